@@ -78,7 +78,8 @@ fn what_the_server_says_that_it_did_not_take_is_known() {
         let told = told(reply.clone()).0;
         assert!(matches!(&told, Err(Broken::NotTaken(_))), "{reply:?}: {told:?}");
     }
-    let (told, stays_open) = told(GrpcReply::message(b"yes").go_away_after_it());
+    // The GOAWAY comes before the end of the answer, so the client has read it when the call returns.
+    let (told, stays_open) = told(GrpcReply::head().go_away_after_it().data(b"yes").status(0, ""));
     assert!(told.is_ok_and(|told| told.is_ok()) && !stays_open, "this call was taken, and no other will be");
 }
 
