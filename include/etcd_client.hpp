@@ -1,26 +1,27 @@
-// etcd_client.hpp - libetcd_client for C++17 and later: this header alone, on top of etcd_client.h. A guide: docs/cpp.md.
+// etcd_client.hpp - a header-only wrapper of etcd_client.h for C++17 and later. See docs/cpp.md for a guide.
 //
 // Seven rules
 //
-//  1. Everything is in the namespace etcd. A function has the name of its C function without etcd_ and the name of its object:
-//     etcd_keys_get is client.get, etcd_keys_delete is client.remove, etcd_auth_user_add is client.auth_user_add. What
-//     etcd_client.h says of a C function holds here too, and is not repeated.
-//  2. What owns is move-only and frees itself. get() is its C pointer, release() gives it away, and the explicit constructor
-//     takes one over. Only error can be copied: errors never change, so copies share one.
-//  3. What can fail returns result<T>, which the compiler does not let one forget. if (result) asks; value(), * and -> give the
-//     value, or throw etcd::exception; error() says what happened. Besides, there are std::bad_alloc, and what callbacks throw.
-//     Without exceptions (-fno-exceptions) value() of an error calls std::terminate; nothing needs RTTI.
-//  4. Text and bytes are std::string_view, and may hold any byte where etcd takes any. A view that is given out lives as long as
-//     the object that it was read from, and a NUL stands behind it, so that its data() is a C string. What would dangle does not
-//     compile: ask objects that have a name.
-//  5. Times are std::chrono durations of any unit, rounded up to milliseconds. To wait for a negative time is not to wait;
-//     settings refuse it.
-//  6. Options and a context come last and may be left out. Options remember the first setting that is refused, and the call
-//     that gets them returns it. No context (or one made by etcd::context()) means the client's request timeout.
-//  7. A callback is anything that can be called, and may be move-only. It is destroyed once, after its last call. An exception
-//     that leaves it comes out of queue::poll when that runs it. Everywhere else it calls std::terminate, as in a std::thread.
+//  1. Everything is in the namespace etcd. A function is named after its C function, without etcd_ and the object's
+//     name: etcd_keys_get is client.get, etcd_keys_delete is client.remove, etcd_auth_user_add is client.auth_user_add.
+//     The documentation in etcd_client.h also applies here, and is not repeated.
+//  2. Owning classes are move-only and free their C object. get() returns the C pointer, release() gives up ownership,
+//     and the explicit constructor takes ownership. Only error is copyable: errors are immutable, so copies share one
+//     object.
+//  3. Functions that can fail return a [[nodiscard]] result<T>. if (result) tests for success; value(), * and -> return
+//     the value or throw etcd::exception; error() returns the error. The only other exceptions are std::bad_alloc and
+//     those thrown by callbacks. With -fno-exceptions, value() on an error calls std::terminate. RTTI is not required.
+//  4. Strings and bytes are std::string_view, and may contain any byte that etcd accepts. A returned view is valid as
+//     long as the object it was read from. It is followed by a NUL, so its data() is a C string. Accessors whose result
+//     would dangle do not compile on temporaries: store the object in a variable first.
+//  5. Times are std::chrono durations of any unit, rounded up to milliseconds. A wait with a negative duration does not
+//     wait; settings reject negative durations.
+//  6. Options and a context come last and are optional. Options record the first rejected setting, and the call that
+//     receives them returns that error. No context, or etcd::context(), means the client's request timeout.
+//  7. A callback is any callable, and may be move-only. It is destroyed once, after its last call. If it throws inside
+//     queue::poll, poll rethrows the exception. Anywhere else std::terminate is called, as in a std::thread.
 //
-// This header is no part of the ABI: each program compiles its own copy of it.
+// This header is not part of the ABI: each program compiles its own copy of it.
 
 #ifndef ETCD_CLIENT_HPP
 #define ETCD_CLIENT_HPP
@@ -59,7 +60,7 @@
 #define ETCD_CLIENT_HPP_NAMESPACE without_exceptions
 #endif
 
-// What two shared libraries of one program have to agree on, such as the type of an exception.
+// Marks symbols that all shared libraries of a program must share, such as the exception type.
 #if defined(__GNUC__) && !defined(_WIN32)
 #define ETCD_CLIENT_HPP_VISIBLE __attribute__((visibility("default")))
 #else
@@ -67,12 +68,13 @@
 #endif
 
 namespace etcd {
-// Files with and without exceptions can be parts of one program: their functions have different names.
+// Separate symbol names let one program mix files compiled with and without exceptions.
 inline namespace ETCD_CLIENT_HPP_NAMESPACE {
 
-// --- Numbers: the constants of etcd_client.h. A later library may give others, which are passed on as they are. ---
+// --- The constants of etcd_client.h. A later library may return other values, which are passed through. ---
 
-/// What a call reports. ETCD_ERR_CANCELED is status::canceled, and so on.
+/// The result of a call.
+/// ETCD_ERR_CANCELED is status::canceled, and so on.
 enum class status : etcd_status {
     ok = ETCD_OK,
     invalid_argument = ETCD_ERR_INVALID_ARGUMENT,
@@ -146,14 +148,14 @@ enum class api_code : std::int32_t {
     client_internal = ETCD_API_CLIENT_INTERNAL,
 };
 
-/// Whether a write happened.
+/// Whether a write was applied.
 enum class outcome : etcd_outcome {
     not_applied = ETCD_NOT_APPLIED,
     maybe_applied = ETCD_MAYBE_APPLIED,
     applied = ETCD_APPLIED,
 };
 
-/// What happened to a key.
+/// The operation that a response or event describes.
 enum class action : etcd_action {
     unknown = ETCD_ACTION_UNKNOWN,
     get = ETCD_ACTION_GET,
@@ -167,20 +169,20 @@ enum class action : etcd_action {
     resync = ETCD_ACTION_RESYNC,
 };
 
-/// What must be true of a key before it is set.
+/// Whether a key must exist before it is set.
 enum class prev_exist : etcd_prev_exist {
     ignore = ETCD_PREV_IGNORE,
     exist = ETCD_PREV_EXIST,
     no_exist = ETCD_PREV_NO_EXIST,
 };
 
-/// What is granted to a role or revoked.
+/// The permission to grant or revoke.
 enum class permission : etcd_permission { read = ETCD_READ, write = ETCD_WRITE, read_write = ETCD_READ_WRITE };
 
 /// How a client chooses the endpoint that it pins.
 enum class selection_mode : etcd_selection_mode { random = ETCD_SELECT_RANDOM, leader = ETCD_SELECT_LEADER };
 
-/// How much is logged: each level with all before it.
+/// A log level. Each includes the ones before it.
 enum class log_level : etcd_log_level {
     error = ETCD_LOG_ERROR,
     warn = ETCD_LOG_WARN,
@@ -188,7 +190,7 @@ enum class log_level : etcd_log_level {
     debug = ETCD_LOG_DEBUG,
 };
 
-/// Which of etcd's APIs is spoken; automatic: the first call finds out.
+/// The etcd API that a client uses. With automatic, the first call detects it.
 enum class protocol : etcd_protocol { automatic = ETCD_PROTOCOL_AUTO, v2 = ETCD_PROTOCOL_V2, v3 = ETCD_PROTOCOL_V3 };
 
 /// The constant's name in C, such as "ETCD_ERR_CLUSTER". Static.
@@ -197,7 +199,7 @@ inline std::string_view status_name(status status) noexcept
     return etcd_status_name(static_cast<etcd_status>(status));
 }
 
-/// What the status means, in a few words. Static.
+/// A short description of the status. Static.
 inline std::string_view status_text(status status) noexcept
 {
     return etcd_status_text(static_cast<etcd_status>(status));
@@ -215,13 +217,14 @@ inline std::uint32_t library_version_number() noexcept
     return etcd_version_number();
 }
 
-/// How the loaded library was built. Static.
+/// A description of the loaded library's build. Static.
 inline std::string_view library_build_info() noexcept
 {
     return etcd_build_info();
 }
 
-/// Any std::chrono duration, in milliseconds: rounded away from 0, so that only 0 is 0; what is too long for the C API is cut off.
+/// Converts any std::chrono duration to milliseconds. Rounds away from 0, so that only 0 becomes 0, and clamps
+/// durations that are too long for the C API.
 class duration {
 public:
     template <class Number, class Unit>
@@ -235,7 +238,7 @@ private:
     template <class Number, class Unit>
     static std::int64_t rounded(std::chrono::duration<Number, Unit> time) noexcept
     {
-        // Seventy million years: far enough from where the arithmetic of any unit ends.
+        // Seventy million years, which leaves a margin against overflow in any unit.
         constexpr auto most = std::int64_t{1} << 61;
         const auto about = std::chrono::duration<long double, std::milli>(time).count();
         if (!(about < static_cast<long double>(most))) return most;
@@ -249,7 +252,7 @@ private:
 
 namespace detail {
 
-/// One for all types, so that it needs no address of a function, which a Windows DLL does not give at compile time.
+/// One deleter for all types, because the address of a function in a Windows DLL is not a compile-time constant.
 struct freer {
     void operator()(etcd_client* object) const noexcept { etcd_client_free(object); }
     void operator()(etcd_config* object) const noexcept { etcd_config_free(object); }
@@ -270,16 +273,16 @@ struct freer {
     inline void operator()(etcd_queue* object) const noexcept;
 };
 
-/// What every owning class is: a C pointer that is freed at the end.
+/// The base of every owning class: a C pointer that the destructor frees.
 template <class Type>
 class owner {
 public:
     using c_type = Type;
 
-    /// The C object, which stays this object's; NULL after a move or a release.
+    /// Returns the C object and keeps ownership. NULL after a move or a release.
     Type* get() const noexcept { return pointer_.get(); }
 
-    /// The C object, which is the caller's from now on.
+    /// Transfers ownership of the C object to the caller.
     [[nodiscard]] Type* release() noexcept { return pointer_.release(); }
 
 protected:
@@ -295,7 +298,7 @@ private:
     std::unique_ptr<Type, freer> pointer_;
 };
 
-/// Small objects that cannot be had end as everything else in C++ does for which there is no memory.
+/// Handles a failed allocation in the C library like any other failed allocation in C++.
 template <class Type>
 Type* allocated(Type* pointer)
 {
@@ -319,14 +322,14 @@ inline std::string_view view_of(const char* text, std::size_t length) noexcept
     return text == nullptr ? std::string_view("") : std::string_view(text, length);
 }
 
-/// Why an argument or an option cannot be used; the texts are static.
+/// The reason why an argument or option is invalid. The strings are static.
 struct refusal {
     etcd_status status = ETCD_OK;
     const char* message = nullptr;
     const char* call = nullptr;
 };
 
-/// Text for C: with a NUL at its end, and none before it, where C would silently take it for the end.
+/// A NUL-terminated string for C. Rejects an embedded NUL, at which C would silently truncate it.
 class text {
 public:
     text(std::string_view bytes, const char* if_one_is_nul)
@@ -356,7 +359,7 @@ private:
     refusal refusal_;
 };
 
-/// An iterator over what C gives by its index. Each * makes its element anew, as std::vector<bool> does.
+/// An iterator over an indexed C collection. Like that of std::vector<bool>, it returns elements by value.
 template <class Access>
 class index_iterator {
 public:
@@ -421,7 +424,7 @@ private:
     difference_type index_ = 0;
 };
 
-/// What a class can do whose get() is something that C counts and gives by index.
+/// The range interface for a class whose get() returns an indexed C collection.
 template <class Self, class Access>
 class indexed {
 public:
@@ -438,7 +441,7 @@ protected:
     const typename Access::parent* parent() const noexcept { return static_cast<const Self*>(this)->get(); }
 };
 
-/// The same for what borrows.
+/// A range over a borrowed C collection.
 template <class Access>
 class borrowed_range : public indexed<borrowed_range<Access>, Access> {
 public:
@@ -476,7 +479,7 @@ struct attempts_access {
     static inline element at(const parent* error, std::size_t index) noexcept;
 };
 
-/// What error and error_view answer alike; Self::parts() has what they know.
+/// The data for the accessors that error and error_view share. Self::parts() returns it.
 struct error_parts {
     const etcd_error* object = nullptr;
     refusal without_object;
@@ -489,13 +492,13 @@ public:
     {
         return etcd::status(object() != nullptr ? etcd_error_status(object()) : parts().without_object.status);
     }
-    /// The HTTP status of the answer; 0 = there was none.
+    /// The HTTP status of the response, or 0 if there was none.
     std::int32_t http_status() const noexcept { return etcd_error_http_status(object()); }
-    /// etcd's own error code; api_code::none = there is none.
+    /// etcd's error code, or api_code::none.
     etcd::api_code api_code() const noexcept { return etcd::api_code(etcd_error_api_code(object())); }
-    /// The index of etcd's store at the time of the refusal; 0 = none.
+    /// The index of etcd's store when it refused the request, or 0.
     std::uint64_t api_index() const noexcept { return etcd_error_api_index(object()); }
-    /// Whether the write happened.
+    /// Whether the write was applied.
     etcd::outcome outcome() const noexcept { return etcd::outcome(etcd_error_outcome(object())); }
 
     bool is_key_not_found() const noexcept { return etcd_error_is_key_not_found(object()); }
@@ -529,10 +532,10 @@ private:
 
 } // namespace detail
 
-/// What happened at each endpoint that was tried, in that order: error_views, borrowed from the error.
+/// The failure of each endpoint, in the order tried, as error_views borrowed from the error.
 using attempts_view = detail::borrowed_range<detail::attempts_access>;
 
-/// An error that belongs to another object: an entry of attempts(), or what a callback is given.
+/// A borrowed error: an entry of attempts(), or the argument of a callback.
 class error_view : public detail::error_reader<error_view> {
 public:
     explicit error_view(const etcd_error* borrowed) noexcept : parts_{borrowed, {}} {}
@@ -541,9 +544,9 @@ public:
 
     const etcd_error* get() const noexcept { return parts_.object; }
 
-    /// What happened, where, and what to do next, on one line.
+    /// One line that says what happened, where, and what to do next.
     std::string_view message() const noexcept { return message_text(); }
-    /// A line for each endpoint that was tried; the message where there is no list.
+    /// One line per endpoint tried, or the message if the error has no list.
     std::string_view detail() const noexcept { return detail_text(); }
     /// The endpoint that the error concerns; "" when it concerns none or several.
     std::string_view endpoint() const noexcept { return detail::view_of(etcd_error_endpoint(get())); }
@@ -558,16 +561,16 @@ private:
     detail::error_parts parts_;
 };
 
-/// What went wrong. Copies share one etcd_error, which lives as long as the last of them.
+/// The details of a failed call. Copies share one etcd_error, which is freed with the last of them.
 class error : public detail::error_reader<error> {
 public:
     /// No error: its status is ok.
     error() noexcept = default;
-    // A move is a copy: what was moved from still knows its text.
+    // Moving copies, so a moved-from error keeps its message.
     error(const error&) noexcept = default;
     error& operator=(const error&) noexcept = default;
 
-    /// Takes over `object`, which may be NULL where a call reports nothing but its status. `call` must be static.
+    /// Takes ownership of `object`, which may be NULL if the call returns only a status. `call` must be static.
     error(etcd_status status, etcd_error* object, const char* call = "")
         : owned_(object == nullptr ? nullptr : std::shared_ptr<const etcd_error>(object, detail::freer())),
           parts_{object, {status, nullptr, call}}
@@ -576,13 +579,13 @@ public:
 
     explicit error(const detail::refusal& refusal) noexcept : parts_{nullptr, refusal} {}
 
-    /// NULL where the call reported nothing but its status.
+    /// NULL if the call returned only a status.
     const etcd_error* get() const noexcept { return parts_.object; }
 
-    /// What happened, where, and what to do next, on one line.
+    /// One line that says what happened, where, and what to do next.
     std::string_view message() const& noexcept { return message_text(); }
     std::string_view message() const&& = delete;
-    /// A line for each endpoint that was tried; the message where there is no list.
+    /// One line per endpoint tried, or the message if the error has no list.
     std::string_view detail() const& noexcept { return detail_text(); }
     std::string_view detail() const&& = delete;
     /// The endpoint that the error concerns; "" when it concerns none or several.
@@ -612,7 +615,7 @@ inline error_view detail::attempts_access::at(const parent* error, std::size_t i
 }
 
 #if ETCD_CLIENT_HPP_EXCEPTIONS
-/// What value() throws. what() is the call and the message; all else that is known is in error().
+/// Thrown by value(). what() has the function name and the message; error() has the details.
 class ETCD_CLIENT_HPP_VISIBLE exception : public std::runtime_error {
 public:
     explicit exception(etcd::error error) : std::runtime_error(text_of(error)), error_(std::move(error)) {}
@@ -645,7 +648,7 @@ namespace detail {
 
 } // namespace detail
 
-/// A value, or the error in its place.
+/// Either a value or an error.
 template <class Value>
 class [[nodiscard]] result {
 public:
@@ -662,7 +665,7 @@ public:
         return has_value();
     }
 
-    /// The value, or the exception. Of a result without a name, the value itself, so that nothing dangles.
+    /// Returns the value or throws. A temporary result returns it by value, so that no reference dangles.
     Value& value() &
     {
         if (!has_value()) detail::fail(error());
@@ -694,7 +697,7 @@ public:
         return has_value() ? value() : static_cast<Value>(std::forward<Other>(otherwise));
     }
 
-    /// What went wrong; its status is ok when nothing did.
+    /// The error. Its status is ok if the call succeeded.
     const etcd::error& error() const& noexcept
     {
         static const etcd::error none;
@@ -719,13 +722,13 @@ public:
     bool has_value() const noexcept { return error_.status() == etcd::status::ok; }
     explicit operator bool() const noexcept { return has_value(); }
 
-    /// Nothing, or the exception.
+    /// Throws if the call failed.
     void value() const
     {
         if (!has_value()) detail::fail(error_);
     }
 
-    /// What went wrong; its status is ok when nothing did.
+    /// The error. Its status is ok if the call succeeded.
     const etcd::error& error() const& noexcept { return error_; }
     etcd::error error() && noexcept { return error_; }
 
@@ -733,7 +736,7 @@ private:
     etcd::error error_;
 };
 
-// --- What answers are made of ---
+// --- Responses and lists ---
 
 class node;
 class response;
@@ -750,13 +753,14 @@ struct children_access {
 
 } // namespace detail
 
-/// The children of a directory: nodes, borrowed from the response. Any number of passes, in any direction, also by <algorithm>.
+/// The child nodes of a directory, borrowed from the response. Supports multiple passes, both directions and
+/// <algorithm>.
 using children_view = detail::borrowed_range<detail::children_access>;
 
 /// Strings that belong to another object.
 using strings_view = detail::borrowed_range<detail::strings_access>;
 
-/// A key or directory, borrowed from its response. One that is absent is false, and answers "", 0 and no children.
+/// A key or directory, borrowed from its response. An absent node converts to false and returns "", 0 and no children.
 class node {
 public:
     explicit node(const etcd_node* borrowed) noexcept : node_(borrowed) {}
@@ -764,7 +768,7 @@ public:
     const etcd_node* get() const noexcept { return node_; }
     explicit operator bool() const noexcept { return node_ != nullptr; }
 
-    /// With its whole path; "" for the root.
+    /// The full path of the key, or "" for the root.
     std::string_view key() const noexcept
     {
         std::size_t length = 0;
@@ -780,16 +784,17 @@ public:
     }
     bool is_dir() const noexcept { return etcd_node_is_dir(node_); }
     std::uint64_t created_index() const noexcept { return etcd_node_created_index(node_); }
-    /// What prev_index compares with.
+    /// The index of the last modification. prev_index is compared with it.
     std::uint64_t modified_index() const noexcept { return etcd_node_modified_index(node_); }
-    /// The time that it has left, rounded up by the server; below 0 when it is overdue. None = it stays.
+    /// The remaining TTL, rounded up by the server and negative if overdue. Empty if the node has no TTL.
     std::optional<std::chrono::seconds> ttl() const noexcept
     {
         const std::int64_t seconds = etcd_node_ttl(node_);
         if (seconds == 0) return std::nullopt;
         return std::chrono::seconds(seconds);
     }
-    /// When it expires by the server's clock, or the latest time that can be told where that is farther away. None = it stays.
+    /// The expiration time by the server's clock, clamped to the latest representable time. Empty if the node has no
+    /// TTL.
     std::optional<std::chrono::system_clock::time_point> expiration() const noexcept
     {
         using clock = std::chrono::system_clock;
@@ -815,18 +820,18 @@ inline node detail::children_access::at(const parent* directory, std::size_t ind
 
 namespace detail {
 
-/// What response and response_view answer alike.
+/// The accessors that response and response_view share.
 template <class Self>
 class response_reader {
 public:
     etcd::action action() const noexcept { return etcd::action(etcd_response_action(object())); }
-    /// The index of etcd's store when it answered: a watch that must miss nothing starts after it.
+    /// The index of etcd's store at the time of the response. Start a watch after it to miss no change.
     std::uint64_t index() const noexcept { return etcd_response_index(object()); }
-    /// Whether another copy of this set may still be carried out, over newer values.
+    /// Whether another copy of this set may still be applied and overwrite newer values.
     bool was_resent() const noexcept { return etcd_response_was_resent(object()); }
-    /// Whether another event of the same index follows: a program that remembers how far it has come waits for the last of them.
+    /// Whether another event with the same index follows. Save a resume position only after the last of them.
     bool more_follow() const noexcept { return etcd_response_more_follow(object()); }
-    /// Another owner of the same response, without a copy of its content.
+    /// Returns another owner of the same response, without copying the data.
     inline response clone() const noexcept;
 
 protected:
@@ -835,7 +840,7 @@ protected:
 
 } // namespace detail
 
-/// A response that belongs to another object: what a watch's callback is given, or a response that a function reads.
+/// A borrowed response, such as the argument of a watch callback or of a function that only reads it.
 class response_view : public detail::response_reader<response_view> {
 public:
     explicit response_view(const etcd_response* borrowed) noexcept : response_(borrowed) {}
@@ -844,15 +849,15 @@ public:
 
     const etcd_response* get() const noexcept { return response_; }
 
-    /// In etcd's words: "get", "set", "compareAndSwap" and so on.
+    /// etcd's name for the action, such as "get", "set" or "compareAndSwap".
     std::string_view action_name() const noexcept { return detail::view_of(etcd_response_action_name(response_)); }
-    /// In hexadecimal; "" where the server did not tell.
+    /// The cluster id in hexadecimal, or "" if the server sent none.
     std::string_view cluster_id() const noexcept { return detail::view_of(etcd_response_cluster_id(response_)); }
-    /// What the call was about, as it is now.
+    /// The key or directory in its state after the call.
     etcd::node node() const noexcept { return etcd::node(etcd_response_node(response_)); }
-    /// The same before a write; absent when there was nothing.
+    /// The key or directory in its state before a write; absent if there was none.
     etcd::node prev_node() const noexcept { return etcd::node(etcd_response_prev_node(response_)); }
-    /// The whole response as one JSON text; "" for lack of memory.
+    /// The whole response as JSON, or "" when out of memory.
     std::string_view json() const noexcept
     {
         std::size_t length = 0;
@@ -864,24 +869,25 @@ private:
     const etcd_response* response_;
 };
 
-/// The answer to a keys call, or an event of a watch. Nodes and texts live until it and all its clones are gone.
+/// The response to a keys call, or a watch event. Nodes and strings are valid until it and all its clones are
+/// destroyed.
 class response : public detail::owner<etcd_response>, public detail::response_reader<response> {
 public:
     explicit response(etcd_response* adopted) noexcept : owner(adopted) {}
 
-    /// In etcd's words: "get", "set", "compareAndSwap" and so on.
+    /// etcd's name for the action, such as "get", "set" or "compareAndSwap".
     std::string_view action_name() const& noexcept { return response_view(*this).action_name(); }
     std::string_view action_name() const&& = delete;
-    /// In hexadecimal; "" where the server did not tell.
+    /// The cluster id in hexadecimal, or "" if the server sent none.
     std::string_view cluster_id() const& noexcept { return response_view(*this).cluster_id(); }
     std::string_view cluster_id() const&& = delete;
-    /// What the call was about, as it is now; absent after a write with no_value_on_success.
+    /// The key or directory in its state after the call; absent after a write with no_value_on_success.
     etcd::node node() const& noexcept { return response_view(*this).node(); }
     etcd::node node() const&& = delete;
-    /// The same before a write; absent when there was nothing.
+    /// The key or directory in its state before a write; absent if there was none.
     etcd::node prev_node() const& noexcept { return response_view(*this).prev_node(); }
     etcd::node prev_node() const&& = delete;
-    /// The whole response as one JSON text; "" for lack of memory.
+    /// The whole response as JSON, or "" when out of memory.
     std::string_view json() const& noexcept { return response_view(*this).json(); }
     std::string_view json() const&& = delete;
 };
@@ -894,7 +900,8 @@ response detail::response_reader<Self>::clone() const noexcept
     return response(etcd_response_clone(object()));
 }
 
-/// A list of strings. Remembers the first one that cannot be added, and the call that gets the list returns it.
+/// A list of strings. It records the first failure to add a string, and a call that receives the list returns that
+/// error.
 class strings : public detail::owner<etcd_strings>, public detail::indexed<strings, detail::strings_access> {
 public:
     strings() : owner(detail::allocated(etcd_strings_new())) {}
@@ -904,7 +911,7 @@ public:
     }
     explicit strings(etcd_strings* adopted) noexcept : owner(adopted) {}
 
-    /// A list of what any range holds that can be read as std::string_view.
+    /// Creates a list from any range whose elements convert to std::string_view.
     template <class Range>
     static strings from(const Range& texts)
     {
@@ -943,7 +950,7 @@ public:
 
     const etcd_member* get() const noexcept { return member_; }
 
-    /// In hexadecimal.
+    /// The member's id in hexadecimal.
     std::string_view id() const noexcept { return detail::view_of(etcd_member_id(member_)); }
     /// "" for a member that was added and has never started.
     std::string_view name() const noexcept { return detail::view_of(etcd_member_name(member_)); }
@@ -977,7 +984,7 @@ public:
     member front() const&& = delete;
 };
 
-/// What a role may read and write: keys, or prefixes that end in "*".
+/// The permissions of a role. Each entry is a key, or a prefix that ends in "*".
 struct role {
     strings read_prefixes;
     strings write_prefixes;
@@ -997,19 +1004,19 @@ public:
 
 // --- Contexts ---
 
-/// Cancels calls and limits their time, as Go's context. Any number of threads may use one. Destroying it cancels nothing.
+/// Cancels calls and sets their deadline, like Go's context. Thread-safe. Destroying it does not cancel it.
 class context : public detail::owner<etcd_context> {
 public:
-    /// None: the client's request timeout, and no cancellation; for a watch, no deadline.
+    /// An empty context means the client's request timeout and no cancellation; for a watch, no deadline.
     context() noexcept = default;
     explicit context(etcd_context* adopted) noexcept : owner(adopted) {}
 
-    /// One without a deadline of its own, for cancel().
+    /// Creates a cancellable context without a deadline.
     static context with_cancel() { return context(detail::allocated(etcd_context_new(nullptr))); }
-    /// One that also ends when its parent ends.
+    /// Creates a cancellable context that also ends when its parent ends.
     static context with_cancel(const context& parent) { return context(detail::allocated(etcd_context_new(parent.get()))); }
 
-    /// One that ends after this time at the latest; at once when the time is not positive.
+    /// Creates a context that expires after this time, or immediately if the time is not positive.
     static context with_timeout(duration time)
     {
         return context(detail::allocated(etcd_context_with_timeout_ms(nullptr, time.milliseconds())));
@@ -1019,7 +1026,7 @@ public:
         return context(detail::allocated(etcd_context_with_timeout_ms(parent.get(), time.milliseconds())));
     }
 
-    /// One that ends at this time at the latest, which any clock may tell.
+    /// Creates a context that expires at this time point of any clock.
     template <class Clock, class Unit>
     static context with_deadline(std::chrono::time_point<Clock, Unit> deadline)
     {
@@ -1031,17 +1038,18 @@ public:
         return with_timeout(remaining(deadline), parent);
     }
 
-    /// Ends it and its children: calls that wait with them return at once. Any thread, but no signal handler.
+    /// Cancels the context and its children; calls blocked on them return immediately. May be called from any thread,
+    /// but not from a signal handler.
     void cancel() const noexcept { etcd_context_cancel(get()); }
 
-    /// ok while it goes on; canceled or deadline_exceeded after its end; forked in a child process.
+    /// ok while active, canceled or deadline_exceeded after it has ended, and forked in a child process.
     etcd::status status() const noexcept
     {
         return get() == nullptr ? etcd::status::ok : etcd::status(etcd_context_status(get()));
     }
 
 private:
-    // The earliest time that a clock can tell is too far away for a subtraction.
+    // Subtracting from a clock's earliest time point would overflow.
     template <class Clock, class Unit>
     static duration remaining(std::chrono::time_point<Clock, Unit> deadline)
     {
@@ -1051,7 +1059,7 @@ private:
     }
 };
 
-// --- Options: pass them on at once, or keep them for many calls ---
+// --- Options: pass them as temporaries, or reuse them for many calls ---
 
 namespace detail {
 
@@ -1061,14 +1069,14 @@ inline void make(etcd_delete_options*& options) { options = allocated(etcd_delet
 inline void make(etcd_create_in_order_options*& options) { options = allocated(etcd_create_in_order_options_new()); }
 inline void make(etcd_watcher_options*& options) { options = allocated(etcd_watcher_options_new()); }
 
-/// Options that have nothing to free as long as nothing is set, and remember what was refused first. What was moved or given away is
-/// refused too: for C it would look like options without a condition.
+/// Options that are allocated by the first setter, and record the first rejected setting. Moved-from or released
+/// options are also rejected, because C would treat them as options without a condition.
 template <class Type>
 class options : public owner<Type> {
 public:
     const refusal& refused() const noexcept { return refusal_; }
 
-    /// The C object, which is the caller's from now on; NULL where nothing was set.
+    /// Transfers ownership of the C object to the caller. NULL if nothing was set.
     [[nodiscard]] Type* release() noexcept
     {
         refusal_ = gone();
@@ -1081,7 +1089,7 @@ protected:
     options(options&& other) noexcept : owner<Type>(std::move(other)), refusal_(std::exchange(other.refusal_, gone())) {}
     options& operator=(options&& other) noexcept
     {
-        // Before the source becomes one that is gone: it may be this one.
+        // Read before the source is marked as moved-from, because this may be a self-assignment.
         const refusal taken = std::exchange(other.refusal_, gone());
         owner<Type>::operator=(std::move(other));
         refusal_ = taken;
@@ -1116,13 +1124,13 @@ inline int flag(bool on) noexcept
 
 } // namespace detail
 
-/// How client::get reads.
+/// Options for client::get.
 class get_options : public detail::options<etcd_get_options> {
 public:
     get_options() noexcept = default;
     explicit get_options(etcd_get_options* adopted) noexcept : options(adopted) {}
 
-    /// The whole tree below a directory, not only its children.
+    /// Returns the whole tree below a directory, not only its children.
     get_options& recursive(bool on = true) &
     {
         note("etcd_get_options_set_recursive", etcd_get_options_set_recursive(made(), detail::flag(on)));
@@ -1130,7 +1138,7 @@ public:
     }
     get_options&& recursive(bool on = true) && { return std::move(recursive(on)); }
 
-    /// The children of every directory sorted by key.
+    /// Sorts the children of every directory by key.
     get_options& sort(bool on = true) &
     {
         note("etcd_get_options_set_sort", etcd_get_options_set_sort(made(), detail::flag(on)));
@@ -1138,7 +1146,7 @@ public:
     }
     get_options&& sort(bool on = true) && { return std::move(sort(on)); }
 
-    /// Through the quorum, which sees every write that was acknowledged before.
+    /// Uses a quorum read, which sees every previously acknowledged write.
     get_options& quorum(bool on = true) &
     {
         note("etcd_get_options_set_quorum", etcd_get_options_set_quorum(made(), detail::flag(on)));
@@ -1147,13 +1155,13 @@ public:
     get_options&& quorum(bool on = true) && { return std::move(quorum(on)); }
 };
 
-/// How client::set writes, and under which conditions.
+/// Options and conditions for client::set.
 class set_options : public detail::options<etcd_set_options> {
 public:
     set_options() noexcept = default;
     explicit set_options(etcd_set_options* adopted) noexcept : options(adopted) {}
 
-    /// Only when the key has this value: compare-and-swap.
+    /// Sets the key only if it has this value (compare-and-swap).
     set_options& prev_value(std::string_view value) &
     {
         note("etcd_set_options_set_prev_value", etcd_set_options_set_prev_value(made(), value.data(), value.size()));
@@ -1161,7 +1169,7 @@ public:
     }
     set_options&& prev_value(std::string_view value) && { return std::move(prev_value(value)); }
 
-    /// Only when the key was last changed at this index: compare-and-swap.
+    /// Sets the key only if it was last modified at this index (compare-and-swap).
     set_options& prev_index(std::uint64_t index) &
     {
         note("etcd_set_options_set_prev_index", etcd_set_options_set_prev_index(made(), index));
@@ -1178,7 +1186,7 @@ public:
     }
     set_options&& prev_exist(etcd::prev_exist exist) && { return std::move(prev_exist(exist)); }
 
-    /// How long the key lives; etcd rounds up to whole seconds.
+    /// The key's time to live, rounded up to whole seconds.
     set_options& ttl(duration time) &
     {
         note("etcd_set_options_set_ttl_ms", etcd_set_options_set_ttl_ms(made(), time.milliseconds()));
@@ -1186,7 +1194,7 @@ public:
     }
     set_options&& ttl(duration time) && { return std::move(ttl(time)); }
 
-    /// Whether a set without a condition may be sent to a second endpoint when the first does not answer.
+    /// Whether an unconditional set may be retried on a second endpoint when the first does not respond.
     set_options& resend(bool on = true) &
     {
         note("etcd_set_options_set_resend", etcd_set_options_set_resend(made(), detail::flag(on)));
@@ -1194,7 +1202,7 @@ public:
     }
     set_options&& resend(bool on = true) && { return std::move(resend(on)); }
 
-    /// Renews the TTL of an existing key, keeps its value, and wakes no watchers: the value of the set must be empty.
+    /// Renews the TTL of an existing key, keeps its value and does not notify watchers. The set's value must be empty.
     set_options& refresh(bool on = true) &
     {
         note("etcd_set_options_set_refresh", etcd_set_options_set_refresh(made(), detail::flag(on)));
@@ -1202,7 +1210,7 @@ public:
     }
     set_options&& refresh(bool on = true) && { return std::move(refresh(on)); }
 
-    /// Makes a directory.
+    /// Creates a directory.
     set_options& dir(bool on = true) &
     {
         note("etcd_set_options_set_dir", etcd_set_options_set_dir(made(), detail::flag(on)));
@@ -1210,7 +1218,7 @@ public:
     }
     set_options&& dir(bool on = true) && { return std::move(dir(on)); }
 
-    /// The response of a success has no nodes.
+    /// Omits the nodes from a successful response.
     set_options& no_value_on_success(bool on = true) &
     {
         note("etcd_set_options_set_no_value_on_success", etcd_set_options_set_no_value_on_success(made(), detail::flag(on)));
@@ -1219,13 +1227,13 @@ public:
     set_options&& no_value_on_success(bool on = true) && { return std::move(no_value_on_success(on)); }
 };
 
-/// What client::remove deletes, and under which conditions.
+/// Options and conditions for client::remove.
 class delete_options : public detail::options<etcd_delete_options> {
 public:
     delete_options() noexcept = default;
     explicit delete_options(etcd_delete_options* adopted) noexcept : options(adopted) {}
 
-    /// Only when the key has this value: compare-and-delete.
+    /// Deletes the key only if it has this value (compare-and-delete).
     delete_options& prev_value(std::string_view value) &
     {
         note("etcd_delete_options_set_prev_value", etcd_delete_options_set_prev_value(made(), value.data(), value.size()));
@@ -1233,7 +1241,7 @@ public:
     }
     delete_options&& prev_value(std::string_view value) && { return std::move(prev_value(value)); }
 
-    /// Only when the key was last changed at this index: compare-and-delete.
+    /// Deletes the key only if it was last modified at this index (compare-and-delete).
     delete_options& prev_index(std::uint64_t index) &
     {
         note("etcd_delete_options_set_prev_index", etcd_delete_options_set_prev_index(made(), index));
@@ -1241,7 +1249,7 @@ public:
     }
     delete_options&& prev_index(std::uint64_t index) && { return std::move(prev_index(index)); }
 
-    /// A directory with everything below it.
+    /// Deletes a directory and everything below it.
     delete_options& recursive(bool on = true) &
     {
         note("etcd_delete_options_set_recursive", etcd_delete_options_set_recursive(made(), detail::flag(on)));
@@ -1249,7 +1257,7 @@ public:
     }
     delete_options&& recursive(bool on = true) && { return std::move(recursive(on)); }
 
-    /// An empty directory.
+    /// Deletes an empty directory.
     delete_options& dir(bool on = true) &
     {
         note("etcd_delete_options_set_dir", etcd_delete_options_set_dir(made(), detail::flag(on)));
@@ -1258,13 +1266,13 @@ public:
     delete_options&& dir(bool on = true) && { return std::move(dir(on)); }
 };
 
-/// How client::create_in_order creates.
+/// Options for client::create_in_order.
 class create_in_order_options : public detail::options<etcd_create_in_order_options> {
 public:
     create_in_order_options() noexcept = default;
     explicit create_in_order_options(etcd_create_in_order_options* adopted) noexcept : options(adopted) {}
 
-    /// How long the key lives; etcd rounds up to whole seconds.
+    /// The key's time to live, rounded up to whole seconds.
     create_in_order_options& ttl(duration time) &
     {
         note("etcd_create_in_order_options_set_ttl_ms",
@@ -1274,13 +1282,13 @@ public:
     create_in_order_options&& ttl(duration time) && { return std::move(ttl(time)); }
 };
 
-/// What client::watch watches.
+/// Options for client::watch.
 class watcher_options : public detail::options<etcd_watcher_options> {
 public:
     watcher_options() noexcept = default;
     explicit watcher_options(etcd_watcher_options* adopted) noexcept : options(adopted) {}
 
-    /// The first event is the one after this index: that of the get that gave the state. 0 = from now on.
+    /// Starts after this index, normally that of the get that read the state. 0 starts from now.
     watcher_options& after_index(std::uint64_t index) &
     {
         note("etcd_watcher_options_set_after_index", etcd_watcher_options_set_after_index(made(), index));
@@ -1288,7 +1296,7 @@ public:
     }
     watcher_options&& after_index(std::uint64_t index) && { return std::move(after_index(index)); }
 
-    /// Everything below the key too, except hidden keys.
+    /// Also watches everything below the key, except hidden keys.
     watcher_options& recursive(bool on = true) &
     {
         note("etcd_watcher_options_set_recursive", etcd_watcher_options_set_recursive(made(), detail::flag(on)));
@@ -1296,7 +1304,7 @@ public:
     }
     watcher_options&& recursive(bool on = true) && { return std::move(recursive(on)); }
 
-    /// Where etcd has forgotten what comes next, the whole state (action::resync) instead of an error.
+    /// Delivers a full snapshot (action::resync) instead of an error if etcd has discarded the next events.
     watcher_options& resync(bool on = true) &
     {
         note("etcd_watcher_options_set_resync", etcd_watcher_options_set_resync(made(), detail::flag(on)));
@@ -1304,7 +1312,7 @@ public:
     }
     watcher_options&& resync(bool on = true) && { return std::move(resync(on)); }
 
-    /// Many events by one request, which is the default.
+    /// Streams many events over one request. This is the default.
     watcher_options& stream(bool on = true) &
     {
         note("etcd_watcher_options_set_stream", etcd_watcher_options_set_stream(made(), detail::flag(on)));
@@ -1312,7 +1320,7 @@ public:
     }
     watcher_options&& stream(bool on = true) && { return std::move(stream(on)); }
 
-    /// The time within which a watch leaves a member that has stopped or is cut off. 0 = never.
+    /// The time within which a watch leaves a stopped or partitioned member. 0 = never.
     watcher_options& idle_timeout(duration time) &
     {
         note("etcd_watcher_options_set_idle_timeout_ms",
@@ -1326,7 +1334,7 @@ public:
 
 namespace detail {
 
-/// A queue::poll that runs on this thread, and what its callback has left behind.
+/// The state of the queue::poll running on this thread, including an exception thrown by its callback.
 struct ETCD_CLIENT_HPP_VISIBLE running_poll {
     const etcd_queue* queue;
     bool is_queue_freed = false;
@@ -1339,7 +1347,7 @@ struct ETCD_CLIENT_HPP_VISIBLE running_poll {
     }
 };
 
-/// Where no poll of ours can pass an exception on, it must not reach the C code below: noexcept ends the program before.
+/// An exception must not unwind into C. If no queue::poll can rethrow it, noexcept terminates the program.
 template <class Function>
 void call_back(Function&& function) noexcept
 {
@@ -1356,7 +1364,7 @@ void call_back(Function&& function) noexcept
     function();
 }
 
-/// Whether there is nothing to call, as in an empty std::function or a null pointer to a function.
+/// Detects an empty callable, such as an empty std::function or a null function pointer.
 template <class Function, class = void>
 struct emptiness {
     static bool of(const Function&) noexcept { return false; }
@@ -1370,7 +1378,7 @@ struct emptiness<Function*, void> {
     static bool of(Function* function) noexcept { return function == nullptr; }
 };
 
-/// What C calls for `function`, or null, which C refuses before it could be called.
+/// Returns the C callback for `function`, or null if it is empty, which the C API then rejects.
 template <class Call, class Function>
 Call* call_of(const Function& function, Call* call) noexcept
 {
@@ -1393,35 +1401,36 @@ inline void freer::operator()(etcd_queue* object) const noexcept
 
 } // namespace detail
 
-/// Callbacks that wait until the application runs them, on its own thread.
+/// A queue of callbacks that the application runs on its own thread.
 class queue : public detail::owner<etcd_queue> {
 public:
     queue() : owner(detail::allocated(etcd_queue_new())) {}
     explicit queue(etcd_queue* adopted) noexcept : owner(adopted) {}
 
-    /// The descriptor for poll, epoll and the like: readable while callbacks wait. -1 = there is none to be had.
+    /// A descriptor for poll, epoll and similar, readable while callbacks are pending. -1 if none is available.
     int fd() const noexcept { return etcd_queue_fd(get()); }
 
 #if defined(_WIN32)
-    /// The HANDLE for WaitForMultipleObjects and the like: signalled while callbacks wait. NULL = there is none to be had.
+    /// A HANDLE for WaitForMultipleObjects and similar, signalled while callbacks are pending. NULL if none is
+    /// available.
     void* handle() const noexcept { return etcd_queue_handle(get()); }
 #endif
 
-    /// Runs what waits and does not wait itself; returns how many callbacks it ran: at most `most`, or 1000 when that is 0.
+    /// Runs up to `most` pending callbacks (1000 if it is 0) without waiting, and returns the number that ran.
     ///
-    /// An exception that leaves a callback comes out here. The callbacks behind it wait for the next poll.
+    /// Rethrows an exception thrown by a callback. The remaining callbacks stay queued for the next poll.
     result<int> poll(int most = 0) const { return run(0, most); }
 
-    /// The same, and waits so long for the first one.
+    /// Like poll, but waits up to `time` for the first callback.
     result<int> poll_for(duration time, int most = 0) const
     {
         return run(time.milliseconds() > 0 ? time.milliseconds() : 0, most);
     }
 
-    /// The same, and waits as long as it takes, or until wakeup.
+    /// Like poll, but waits indefinitely for the first callback or for wakeup.
     result<int> poll_or_wait(int most = 0) const { return run(-1, most); }
 
-    /// Makes one poll return. Any thread, also inside a callback.
+    /// Makes one poll return. May be called from any thread and inside callbacks.
     void wakeup() const noexcept { etcd_queue_wakeup(get()); }
 
 private:
@@ -1436,7 +1445,7 @@ private:
 
         if (most <= 0) most = 1000;
         int all = 0;
-        // One by one, so that nothing is run behind a callback that throws. The queue may be freed by its callback.
+        // One at a time, so that nothing runs after a callback throws. A callback may also free the queue.
         while (all < most && !running.is_queue_freed) {
             const int count = etcd_queue_poll(const_cast<etcd_queue*>(running.queue), all == 0 ? milliseconds : 0, 1);
             if (running.exception != nullptr) std::rethrow_exception(running.exception);
@@ -1454,13 +1463,14 @@ private:
 
 // --- Configuration ---
 
-/// The settings of a client. Remembers the first one that is refused, and client::make returns it, with the reason where C tells one.
+/// A client configuration. It records the first rejected setting, and client::make returns that error, with the reason
+/// if the C API reports one.
 class config : public detail::options<etcd_config> {
 public:
     config() : options(detail::allocated(etcd_config_new())) {}
     explicit config(etcd_config* adopted) noexcept : options(adopted) {}
 
-    /// An endpoint, or several with commas between. Without any: http://127.0.0.1:2379.
+    /// Adds an endpoint or a comma-separated list of endpoints. Default: http://127.0.0.1:2379.
     config& add_endpoint(std::string_view url) &
     {
         const bool was_fine = refused().status == ETCD_OK;
@@ -1470,7 +1480,7 @@ public:
     }
     config&& add_endpoint(std::string_view url) && { return std::move(add_endpoint(url)); }
 
-    /// For Basic authentication on every request. An empty user name means none.
+    /// Credentials for Basic authentication over v2, or for the login over v3. An empty user name means none.
     config& credentials(std::string_view username, std::string_view password) &
     {
         return pass("etcd_config_set_credentials", etcd_config_set_credentials, username, password);
@@ -1480,21 +1490,21 @@ public:
         return std::move(credentials(username, password));
     }
 
-    /// The time limit of calls without a context; 0 = none; 5 seconds unless set.
+    /// The timeout for calls without a context; 0 = none. Default: 5 seconds.
     config& request_timeout(duration time) &
     {
         return noted("etcd_config_set_request_timeout_ms", etcd_config_set_request_timeout_ms(get(), time.milliseconds()));
     }
     config&& request_timeout(duration time) && { return std::move(request_timeout(time)); }
 
-    /// How long one attempt at one endpoint may take until the headers of its answer are there; 0 = no such limit.
+    /// The timeout for one attempt at one endpoint, until the response headers arrive; 0 = none.
     config& header_timeout(duration time) &
     {
         return noted("etcd_config_set_header_timeout_ms", etcd_config_set_header_timeout_ms(get(), time.milliseconds()));
     }
     config&& header_timeout(duration time) && { return std::move(header_timeout(time)); }
 
-    /// How long a connection may take to be made; 0 = no such limit; 30 seconds unless set.
+    /// The timeout for establishing a connection; 0 = none. Default: 30 seconds.
     config& connect_timeout(duration time) &
     {
         return noted("etcd_config_set_connect_timeout_ms", etcd_config_set_connect_timeout_ms(get(), time.milliseconds()));
@@ -1509,42 +1519,42 @@ public:
     }
     config&& selection_mode(etcd::selection_mode mode) && { return std::move(selection_mode(mode)); }
 
-    /// How many redirects of one endpoint are followed; 10 unless set.
+    /// The maximum number of redirects to follow per endpoint. Default: 10.
     config& max_redirects(int most) &
     {
         return noted("etcd_config_set_max_redirects", etcd_config_set_max_redirects(get(), most));
     }
     config&& max_redirects(int most) && { return std::move(max_redirects(most)); }
 
-    /// The largest answer that is read, in bytes; 256 MiB unless set.
+    /// The maximum size of a response, in bytes. Default: 256 MiB.
     config& max_response_bytes(std::int64_t bytes) &
     {
         return noted("etcd_config_set_max_response_bytes", etcd_config_set_max_response_bytes(get(), bytes));
     }
     config&& max_response_bytes(std::int64_t bytes) && { return std::move(max_response_bytes(bytes)); }
 
-    /// The path in front of every key; "/v2/keys" unless set.
+    /// The URL path that precedes every key. Default: "/v2/keys".
     config& keys_prefix(std::string_view prefix) &
     {
         return pass("etcd_config_set_keys_prefix", etcd_config_set_keys_prefix, prefix);
     }
     config&& keys_prefix(std::string_view prefix) && { return std::move(keys_prefix(prefix)); }
 
-    /// What the flat keys of etcd v3 begin with in front of this client's, such as "/team/app"; nothing unless set.
+    /// The prefix under which this client stores its keys in etcd v3, such as "/team/app". Default: none.
     config& v3_root(std::string_view root) & { return pass("etcd_config_set_v3_root", etcd_config_set_v3_root, root); }
     config&& v3_root(std::string_view root) && { return std::move(v3_root(root)); }
 
-    /// The HTTP proxy for all endpoints; that of the environment unless set.
+    /// The HTTP proxy for all endpoints. By default it is read from the environment.
     config& proxy(std::string_view url) & { return pass("etcd_config_set_proxy", etcd_config_set_proxy, url); }
     config&& proxy(std::string_view url) && { return std::move(proxy(url)); }
 
-    /// No proxy, whatever the environment says.
+    /// Disables the proxy, regardless of the environment.
     config& no_proxy() & { return noted("etcd_config_set_proxy", etcd_config_set_proxy(get(), nullptr)); }
     config&& no_proxy() && { return std::move(no_proxy()); }
 
-    /// Log messages go to `receive(log_level, std::string_view)`, on the thread that makes a call or on one of the library's: it must
-    /// be ready for several at once. It is destroyed when neither this configuration nor a client made from it can log any more.
-    /// An exception that leaves it calls std::terminate.
+    /// Sends log messages to `receive(log_level, std::string_view)`. It runs on calling threads and library threads, so
+    /// it must be thread-safe. It is destroyed when neither this configuration nor a client created from it can log any
+    /// more. If it throws, std::terminate is called.
     template <class Receive>
     config& log(log_level level, Receive&& receive) &
     {
@@ -1561,14 +1571,14 @@ public:
         return std::move(log(level, std::forward<Receive>(receive)));
     }
 
-    /// No log, which is the default.
+    /// Disables logging. This is the default.
     config& no_log() &
     {
         return noted("etcd_config_set_log", etcd_config_set_log(get(), ETCD_LOG_ERROR, nullptr, nullptr, nullptr));
     }
     config&& no_log() && { return std::move(no_log()); }
 
-    /// Which of etcd's APIs the client speaks: found out by its first call unless it is set.
+    /// Selects the etcd API. By default the first call detects it.
     config& protocol(etcd::protocol protocol) &
     {
         return noted("etcd_config_set_protocol",
@@ -1580,21 +1590,21 @@ public:
     config& add_ca_file(std::string_view path) & { return pass("etcd_config_add_ca_file", etcd_config_add_ca_file, path); }
     config&& add_ca_file(std::string_view path) && { return std::move(add_ca_file(path)); }
 
-    /// The same with the PEM text itself.
+    /// Like add_ca_file, but takes PEM text.
     config& add_ca_pem(std::string_view pem) &
     {
         return noted("etcd_config_add_ca_pem", etcd_config_add_ca_pem(get(), pem.data(), pem.size()));
     }
     config&& add_ca_pem(std::string_view pem) && { return std::move(add_ca_pem(pem)); }
 
-    /// Whether the system's certificate authorities are trusted; while no other is given, unless set.
+    /// Whether the system's certificate authorities are trusted. By default they are, unless a CA was added.
     config& system_roots(bool on = true) &
     {
         return noted("etcd_config_set_system_roots", etcd_config_set_system_roots(get(), detail::flag(on)));
     }
     config&& system_roots(bool on = true) && { return std::move(system_roots(on)); }
 
-    /// The certificate that servers are shown, and its key: PEM files.
+    /// The PEM files of the client certificate and its key.
     config& client_cert_files(std::string_view certificate_path, std::string_view key_path) &
     {
         return pass("etcd_config_set_client_cert_files", etcd_config_set_client_cert_files, certificate_path, key_path);
@@ -1604,7 +1614,7 @@ public:
         return std::move(client_cert_files(certificate_path, key_path));
     }
 
-    /// Both in one file.
+    /// One PEM file with both the client certificate and its key.
     config& client_cert_file(std::string_view path) &
     {
         return pass("etcd_config_set_client_cert_files",
@@ -1620,7 +1630,7 @@ public:
     }
     config&& no_client_cert() && { return std::move(no_client_cert()); }
 
-    /// The certificate and its key as PEM texts.
+    /// The client certificate and its key as PEM text.
     config& client_cert_pem(std::string_view certificate, std::string_view key) &
     {
         return noted("etcd_config_set_client_cert_pem",
@@ -1631,14 +1641,14 @@ public:
         return std::move(client_cert_pem(certificate, key));
     }
 
-    /// The name that the servers' certificates must have, in place of the host of each endpoint; "" = that host.
+    /// The name that server certificates must match, instead of each endpoint's host. "" selects that host.
     config& server_name(std::string_view name) &
     {
         return pass("etcd_config_set_server_name", etcd_config_set_server_name, name);
     }
     config&& server_name(std::string_view name) && { return std::move(server_name(name)); }
 
-    /// Takes any certificate of any server, for tests.
+    /// Accepts any server certificate. Use this only for tests.
     config& insecure_skip_verify(bool on = true) &
     {
         return noted("etcd_config_set_insecure_skip_verify",
@@ -1646,32 +1656,32 @@ public:
     }
     config&& insecure_skip_verify(bool on = true) && { return std::move(insecure_skip_verify(on)); }
 
-    /// Gets read through the quorum unless their options say otherwise.
+    /// Makes gets quorum reads unless their options override it.
     config& quorum_reads(bool on = true) &
     {
         return noted("etcd_config_set_quorum_reads", etcd_config_set_quorum_reads(get(), detail::flag(on)));
     }
     config&& quorum_reads(bool on = true) && { return std::move(quorum_reads(on)); }
 
-    /// Gets without quorum are answered only by a member that belongs to the majority.
+    /// Allows only members of the majority to serve non-quorum gets.
     config& refuse_isolated(bool on = true) &
     {
         return noted("etcd_config_set_refuse_isolated", etcd_config_set_refuse_isolated(get(), detail::flag(on)));
     }
     config&& refuse_isolated(bool on = true) && { return std::move(refuse_isolated(on)); }
 
-    /// Whether sets without a condition may be sent to a second endpoint, which is the default.
+    /// Whether unconditional sets may be retried on a second endpoint. Enabled by default.
     config& resend_sets(bool on = true) &
     {
         return noted("etcd_config_set_resend_sets", etcd_config_set_resend_sets(get(), detail::flag(on)));
     }
     config&& resend_sets(bool on = true) && { return std::move(resend_sets(on)); }
 
-    /// What is wrong with an endpoint, if that was the first setting to be refused.
+    /// The error for an invalid endpoint, if that was the first rejected setting.
     const etcd::error& endpoint_error() const noexcept { return endpoint_error_; }
 
 private:
-    /// What is wrong with it, etcd_client_new tells for a configuration that has no other endpoint.
+    /// etcd_client_new reports why a URL is invalid only if the configuration has no other endpoint.
     etcd::error error_of(std::string_view url) const
     {
         const config alone;
@@ -1726,7 +1736,7 @@ private:
 
 namespace detail {
 
-/// Where a call leaves what it brings: `into` gives the C function its out-parameters, `take` what has come.
+/// Storage for a call's outputs: `into` passes the out-parameters to the C function, and `take` returns the value.
 template <class Value>
 struct output {
     typename Value::c_type* object = nullptr;
@@ -1791,7 +1801,7 @@ struct output<role> {
     result<role> take() noexcept { return role{strings(read), strings(write)}; }
 };
 
-/// What is wrong with the inputs before the call: texts, lists and options.
+/// Returns the first error among the inputs: strings, lists and options.
 template <class... Inputs>
 refusal first_refusal(const char* call, const Inputs&... inputs) noexcept
 {
@@ -1801,7 +1811,7 @@ refusal first_refusal(const char* call, const Inputs&... inputs) noexcept
     return first;
 }
 
-/// Makes a call, if its inputs are all right: `function` gets the out-parameters, which depend on Value.
+/// Runs a call if its inputs are valid. `function` receives the out-parameters, which depend on Value.
 template <class Value, class Function, class... Inputs>
 result<Value> call(const char* name, Function&& function, const Inputs&... inputs)
 {
@@ -1814,7 +1824,7 @@ result<Value> call(const char* name, Function&& function, const Inputs&... input
     return brought.take();
 }
 
-/// The same for what reports a status and nothing else.
+/// Builds the result of a function that returns only a status.
 inline result<void> result_of(const char* name, etcd_status status)
 {
     if (status != ETCD_OK) return etcd::error(status, nullptr, name);
@@ -1860,49 +1870,51 @@ inline result<server_version> take(etcd_future* future, taken<server_version>)
 
 } // namespace detail
 
-/// A call that goes on by itself. Destroying it cancels nothing. Any number of threads may use one.
+/// An asynchronous call and its result. Thread-safe. Destroying it does not cancel the call.
 ///
-/// Where an argument or an option could not be used, nothing was begun, and take() says so.
+/// If an argument or option was invalid, the call did not start and take() returns the error.
 template <class Value>
 class [[nodiscard]] future : public detail::owner<etcd_future> {
 public:
     explicit future(etcd_future* adopted) noexcept : owner(adopted) {}
     explicit future(etcd::error refused) noexcept : refused_(std::move(refused)) {}
 
-    /// Whether the call has ended. Never waits.
+    /// Whether the call has completed. Never blocks.
     bool is_ready() const noexcept { return is_refused() || etcd_future_is_ready(get()); }
 
-    /// Waits as long as it takes.
+    /// Waits indefinitely for the call to complete.
     result<void> wait() const { return wait_ms(-1); }
-    /// Waits so long at most; then its error is status::not_ready.
+    /// Waits up to `time`, then fails with status::not_ready.
     result<void> wait_for(duration time) const { return wait_ms(time.milliseconds() > 0 ? time.milliseconds() : 0); }
 
-    /// Ends the call soon, with status::canceled.
+    /// Cancels the call, which completes shortly afterwards with status::canceled.
     void cancel() const noexcept { etcd_future_cancel(get()); }
 
-    /// What the call has brought, once. Never waits: status::not_ready while it goes on.
+    /// Takes the result, which is possible only once. Never blocks: returns status::not_ready while the call is
+    /// running.
     result<Value> take() const
     {
         if (is_refused()) return refused_;
         return detail::take(get(), detail::taken<Value>());
     }
 
-    /// Waits as long as it takes, and takes.
+    /// Waits indefinitely, then takes the result.
     result<Value> await() const
     {
         if (auto waited = wait(); !waited) return waited.error();
         return take();
     }
 
-    /// `receive(etcd::result<Value>)` gets what the call brings, once, in queue::poll of `queue`. The future may be destroyed at once.
-    /// When this fails, as for an empty std::function, `receive` is destroyed and not called.
+    /// Calls `receive(etcd::result<Value>)` once with the result, inside queue::poll on `queue`. The future may be
+    /// destroyed immediately. If this call fails, as it does for an empty std::function, `receive` is destroyed without
+    /// being called.
     template <class Receive>
     result<void> on_ready(const queue& queue, Receive&& receive) const
     {
         return begin(queue.get(), std::forward<Receive>(receive));
     }
 
-    /// The same on the library's thread for callbacks, where an exception that leaves `receive` calls std::terminate.
+    /// As above, but on the library's callback thread. If `receive` throws, std::terminate is called.
     template <class Receive>
     result<void> on_ready(Receive&& receive) const
     {
@@ -1940,7 +1952,7 @@ private:
 
 namespace detail {
 
-/// Begins a call, if its inputs are all right.
+/// Starts an asynchronous call if its inputs are valid.
 template <class Value, class Function, class... Inputs>
 future<Value> begin(const char* name, Function&& function, const Inputs&... inputs)
 {
@@ -1955,7 +1967,8 @@ future<Value> begin(const char* name, Function&& function, const Inputs&... inpu
 
 // --- Watchers ---
 
-/// What a watch's callback is given, for the time of the call: an event, or an error, after which the watch goes on.
+/// The argument of a watch callback, valid only during the callback: an event, or an error after which the watch
+/// continues.
 class watch_event {
 public:
     watch_event(const etcd_response* response, const etcd_error* error) noexcept : response_(response), error_(error) {}
@@ -1963,12 +1976,12 @@ public:
     bool has_value() const noexcept { return response_.get() != nullptr; }
     explicit operator bool() const noexcept { return has_value(); }
 
-    /// The event; clone() keeps it for longer. After an error it is empty: "", 0, and no nodes.
+    /// The event; use clone() to keep it. For an error it is empty: "", 0, and no nodes.
     const response_view& response() const noexcept { return response_; }
     const response_view& operator*() const noexcept { return response_; }
     const response_view* operator->() const noexcept { return &response_; }
 
-    /// Its status is ok when there is none.
+    /// The error. Its status is ok for an event.
     const error_view& error() const noexcept { return error_; }
 
 private:
@@ -1976,37 +1989,38 @@ private:
     error_view error_;
 };
 
-/// A watch of one key or tree. Any thread may stop it. Lives without its client, and ends when it is destroyed.
+/// A watch on one key or tree. Any thread may stop it. It may outlive its client, and stops when it is destroyed.
 class watcher : public detail::owner<etcd_watcher> {
 public:
     explicit watcher(etcd_watcher* adopted) noexcept : owner(adopted) {}
 
-    /// Waits for the next event; without a context, for ever. After an error call it again: nothing is lost, and only
-    /// status::closed is for ever.
+    /// Waits for the next event, indefinitely if there is no context. After an error, call it again: no event is lost,
+    /// and only status::closed is final.
     result<response> next(const context& context = etcd::context()) const
     {
         return detail::call<response>("etcd_watcher_next",
                                       [&](auto... out) { return etcd_watcher_next(get(), context.get(), out...); });
     }
 
-    /// `receive(const etcd::watch_event&)` gets each event and each error, one after another, in queue::poll of `queue`. It is
-    /// destroyed after the last one; or when this fails, or when the queue is destroyed, which ends the watch.
+    /// Calls `receive(const etcd::watch_event&)` for each event and error, in order, inside queue::poll on `queue`.
+    /// `receive` is destroyed after its last call, or when this call fails, or when the queue is destroyed, which ends
+    /// the watch.
     template <class Receive>
     result<void> start(const queue& queue, Receive&& receive) const
     {
         return begin(queue.get(), std::forward<Receive>(receive));
     }
 
-    /// The same on the library's thread for callbacks, where an exception that leaves `receive` calls std::terminate.
+    /// As above, but on the library's callback thread. If `receive` throws, std::terminate is called.
     template <class Receive>
     result<void> start(Receive&& receive) const
     {
         return begin(nullptr, std::forward<Receive>(receive));
     }
 
-    /// Ends the watch for ever, and waits until the call or callback that runs has returned.
+    /// Stops the watch permanently, and waits for a running call or callback to return.
     result<void> stop() const { return detail::result_of("etcd_watcher_stop", etcd_watcher_stop(get(), 0)); }
-    /// The same, and waits so long at most, but for a millisecond; then its error is status::deadline_exceeded.
+    /// As above, but waits up to `time` (at least a millisecond), then fails with status::deadline_exceeded.
     result<void> stop(duration time) const
     {
         return detail::result_of("etcd_watcher_stop",
@@ -2034,26 +2048,26 @@ private:
 
 // --- Clients ---
 
-/// A client of one etcd cluster. Any number of threads may use one at once, so its calls are const. Destroying it does not wait:
-/// calls that other threads have running go on to their end.
+/// A client for one etcd cluster. It is thread-safe, so its calls are const. The destructor does not block: calls in
+/// progress on other threads run to completion.
 class client : public detail::owner<etcd_client> {
 public:
     explicit client(etcd_client* adopted) noexcept : owner(adopted) {}
 
-    /// A client with these settings, or with all defaults: etcd_client_new. No network traffic.
+    /// Creates a client from a configuration, or with all defaults (etcd_client_new). Sends no request.
     static result<client> make(const config& config = etcd::config())
     {
         if (config.endpoint_error().get() != nullptr) return config.endpoint_error();
         const auto create = [&](auto... out) { return etcd_client_new(config.get(), out...); };
         const detail::refusal& refused = config.refused();
         if (refused.status != ETCD_OK && config.get() != nullptr) {
-            // A setter tells a status alone. What it refuses keeps C from making a client, with the reason.
+            // A setter returns only a status. Creating the client fails for the same reason, and supplies the message.
             auto made = detail::call<client>(refused.call, create);
             if (!made && made.error().status() == etcd::status(refused.status)) return made;
         }
         return detail::call<client>("etcd_client_new", create, config);
     }
-    /// A client of these endpoints (with commas between) and all defaults.
+    /// Creates a client with default settings for a comma-separated list of endpoints.
     static result<client> make(std::string_view endpoints) { return make(config().add_endpoint(endpoints)); }
 
     // Keys.
@@ -2074,7 +2088,7 @@ public:
             [&] { return etcd_keys_get_async(c(), context.get(), key_text.c_str(), options.get()); }, key_text, options);
     }
 
-    /// Sets a key to a value, or makes a directory.
+    /// Sets a key to a value, or creates a directory.
     result<response> set(std::string_view key, std::string_view value, const set_options& options = {},
                          const context& context = {}) const
     {
@@ -2118,7 +2132,7 @@ public:
             key_text);
     }
 
-    /// Changes a key that exists. A TTL that it had is removed.
+    /// Updates an existing key and removes its TTL.
     result<response> update(std::string_view key, std::string_view value, const context& context = {}) const
     {
         const detail::text key_text(key, key_has_nul);
@@ -2138,7 +2152,7 @@ public:
             key_text);
     }
 
-    /// Creates a key below `dir` whose name the server makes, so that names sort by creation.
+    /// Creates a key below `dir`, named by the server so that names sort in creation order.
     result<response> create_in_order(std::string_view dir, std::string_view value, const create_in_order_options& options = {},
                                      const context& context = {}) const
     {
@@ -2164,7 +2178,7 @@ public:
             dir_text, options);
     }
 
-    /// Deletes a key, or a directory where the options say so: etcd_keys_delete.
+    /// Deletes a key, or a directory if the options allow it (etcd_keys_delete).
     result<response> remove(std::string_view key, const delete_options& options = {}, const context& context = {}) const
     {
         const detail::text key_text(key, key_has_nul);
@@ -2181,7 +2195,7 @@ public:
             [&] { return etcd_keys_delete_async(c(), context.get(), key_text.c_str(), options.get()); }, key_text, options);
     }
 
-    /// A watcher of the key: etcd_watcher_new. The watch begins with its next() or start().
+    /// Creates a watcher for the key (etcd_watcher_new). The watch starts with next() or start().
     result<watcher> watch(std::string_view key, const watcher_options& options = {}) const
     {
         const detail::text key_text(key, key_has_nul);
@@ -2202,7 +2216,7 @@ public:
         return detail::begin<members>("etcd_members_list_async", [&] { return etcd_members_list_async(c(), context.get()); });
     }
 
-    /// Makes etcd accept a new member; gives a list of one, with the id that it got.
+    /// Adds a member. Returns a list that holds only the new member, with its assigned id.
     result<members> members_add(std::string_view peer_url, const context& context = {}) const
     {
         const detail::text url(peer_url, url_has_nul);
@@ -2216,7 +2230,7 @@ public:
             "etcd_members_add_async", [&] { return etcd_members_add_async(c(), context.get(), url.c_str()); }, url);
     }
 
-    /// Removes a member for good.
+    /// Removes a member permanently.
     result<void> members_remove(std::string_view member_id, const context& context = {}) const
     {
         const detail::text id(member_id, id_has_nul);
@@ -2247,7 +2261,7 @@ public:
             [&] { return etcd_members_update_async(c(), context.get(), id.c_str(), peer_urls.get()); }, id, peer_urls);
     }
 
-    /// The leader, as a list of one.
+    /// Returns the leader, as a list with one member.
     result<members> members_leader(const context& context = {}) const
     {
         return detail::call<members>("etcd_members_leader",
@@ -2260,7 +2274,7 @@ public:
 
     // Auth: users and roles.
 
-    /// Makes the cluster ask for users.
+    /// Enables authentication in the cluster.
     result<void> auth_enable(const context& context = {}) const
     {
         return detail::call<void>("etcd_auth_enable",
@@ -2292,7 +2306,7 @@ public:
         return detail::begin<bool>("etcd_auth_status_async", [&] { return etcd_auth_status_async(c(), context.get()); });
     }
 
-    /// A user that exists is refused and keeps its password.
+    /// Adds a user. If the user exists, the call fails and the password is kept.
     result<void> auth_user_add(std::string_view user, std::string_view password, const context& context = {}) const
     {
         const detail::text name(user, user_has_nul), secret(password, password_has_nul);
@@ -2369,7 +2383,7 @@ public:
         return detail::begin<strings>("etcd_auth_user_list_async", [&] { return etcd_auth_user_list_async(c(), context.get()); });
     }
 
-    /// Gives a user roles: all of them or, on failure, none.
+    /// Grants roles to a user: all of them or, on failure, none.
     result<void> auth_user_grant(std::string_view user, const strings& roles, const context& context = {}) const
     {
         const detail::text name(user, user_has_nul);
@@ -2386,7 +2400,7 @@ public:
             [&] { return etcd_auth_user_grant_async(c(), context.get(), name.c_str(), roles.get()); }, name, roles);
     }
 
-    /// Takes roles from a user: all of them or, on failure, none.
+    /// Revokes roles from a user: all of them or, on failure, none.
     result<void> auth_user_revoke(std::string_view user, const strings& roles, const context& context = {}) const
     {
         const detail::text name(user, user_has_nul);
@@ -2403,7 +2417,7 @@ public:
             [&] { return etcd_auth_user_revoke_async(c(), context.get(), name.c_str(), roles.get()); }, name, roles);
     }
 
-    /// A role without permissions.
+    /// Adds a role without permissions.
     result<void> auth_role_add(std::string_view role, const context& context = {}) const
     {
         const detail::text name(role, role_has_nul);
@@ -2432,7 +2446,7 @@ public:
             "etcd_auth_role_remove_async", [&] { return etcd_auth_role_remove_async(c(), context.get(), name.c_str()); }, name);
     }
 
-    /// What a role may read and write.
+    /// Lists the keys that a role may read and write.
     result<role> auth_role_get(std::string_view role, const context& context = {}) const
     {
         const detail::text name(role, role_has_nul);
@@ -2458,7 +2472,7 @@ public:
         return detail::begin<strings>("etcd_auth_role_list_async", [&] { return etcd_auth_role_list_async(c(), context.get()); });
     }
 
-    /// Lets a role read or write these keys: "/a" is the key alone, "/a*" everything that starts so.
+    /// Grants a role permission on keys. "/a" matches that key only, and "/a*" every key with that prefix.
     result<void> auth_role_grant_kv(std::string_view role, const strings& prefixes, permission permission,
                                     const context& context = {}) const
     {
@@ -2480,7 +2494,7 @@ public:
             name, prefixes);
     }
 
-    /// Takes permissions from a role.
+    /// Revokes permissions from a role.
     result<void> auth_role_revoke_kv(std::string_view role, const strings& prefixes, permission permission,
                                      const context& context = {}) const
     {
@@ -2504,7 +2518,7 @@ public:
 
     // Endpoints and the health of the cluster.
 
-    /// Which of etcd's APIs this client speaks; automatic as long as no call has found out.
+    /// The etcd API that this client uses, or automatic until a call has detected it.
     etcd::protocol protocol() const noexcept { return static_cast<etcd::protocol>(etcd_client_protocol(c())); }
 
     /// The endpoints in the order in which they are tried.
@@ -2512,7 +2526,7 @@ public:
     {
         return detail::call<strings>("etcd_client_endpoints", [&](auto... out) { return etcd_client_endpoints(c(), out...); });
     }
-    /// Replaces the endpoints, all or nothing.
+    /// Replaces the endpoints. On failure the old ones are kept.
     result<void> set_endpoints(const strings& endpoints) const
     {
         return detail::call<void>(
@@ -2520,7 +2534,7 @@ public:
             endpoints);
     }
 
-    /// Replaces the endpoints by those that the members advertise.
+    /// Replaces the endpoints with those that the members advertise.
     result<void> sync(const context& context = {}) const
     {
         return detail::call<void>("etcd_client_sync",
@@ -2531,14 +2545,14 @@ public:
         return detail::begin<void>("etcd_client_sync_async", [&] { return etcd_client_sync_async(c(), context.get()); });
     }
 
-    /// Syncs at once and then every `interval`, on this thread. Returns only with an error.
+    /// Syncs immediately and then every `interval`, on this thread. Returns only with an error.
     result<void> auto_sync(duration interval, const context& context = {}) const
     {
         return detail::call<void>("etcd_client_auto_sync", [&](auto... out) {
             return etcd_client_auto_sync(c(), context.get(), interval.milliseconds(), out...);
         });
     }
-    /// Syncs at once and then every `interval` in the background, and goes on after failures.
+    /// Syncs immediately and then every `interval` on the background thread, and continues after failures.
     result<void> start_auto_sync(duration interval) const
     {
         return detail::call<void>("etcd_client_start_auto_sync", [&](auto... out) {
@@ -2550,7 +2564,7 @@ public:
         return detail::result_of("etcd_client_stop_auto_sync", etcd_client_stop_auto_sync(c()));
     }
 
-    /// The versions of the server that answers, and of its cluster.
+    /// The versions of the responding server and its cluster.
     result<server_version> version(const context& context = {}) const
     {
         return detail::call<server_version>("etcd_client_version",
@@ -2562,7 +2576,7 @@ public:
                                              [&] { return etcd_client_version_async(c(), context.get()); });
     }
 
-    /// Whether the member has a leader and can commit: the first endpoint that answers is asked.
+    /// Whether the first member that responds has a leader and can commit.
     result<bool> health(const context& context = {}) const
     {
         return detail::call<bool>("etcd_client_health",
@@ -2574,7 +2588,7 @@ public:
                                    [&] { return etcd_client_health_async(c(), context.get(), nullptr); });
     }
 
-    /// The same of the one member at this endpoint, which need not be one of the client's.
+    /// Like health, for the member at this endpoint, which need not be one of the client's.
     result<bool> health_of(std::string_view endpoint, const context& context = {}) const
     {
         const detail::text url(endpoint, url_has_nul);
@@ -2588,7 +2602,7 @@ public:
             "etcd_client_health_async", [&] { return etcd_client_health_async(c(), context.get(), url.c_str()); }, url);
     }
 
-    /// The statistics that the server has, in JSON. `kind` is "self", "store" or "leader".
+    /// The server's statistics as JSON. `kind` is "self", "store" or "leader".
     result<std::string> stats(std::string_view kind, const context& context = {}) const
     {
         const detail::text kind_text(kind, kind_has_nul);
@@ -2604,14 +2618,14 @@ public:
             kind_text);
     }
 
-    // The end.
+    // Closing.
 
-    /// Ends all calls with status::closed, and waits until they have returned and the library's threads have ended.
+    /// Ends all calls with status::closed, and waits until they have returned and the library's threads have exited.
     result<void> close() const
     {
         return detail::call<void>("etcd_client_close", [&](auto... out) { return etcd_client_close(c(), 0, out...); });
     }
-    /// The same, and waits so long at most, but for a millisecond; then its error is status::deadline_exceeded.
+    /// As above, but waits up to `time` (at least a millisecond), then fails with status::deadline_exceeded.
     result<void> close(duration time) const
     {
         return detail::call<void>("etcd_client_close", [&](auto... out) {
@@ -2638,7 +2652,8 @@ private:
 
 // --- Discovery ---
 
-/// The endpoints that the SRV records of `domain` name, asked of the system's name servers. Without a context: 5 seconds.
+/// Looks up endpoints in the SRV records of `domain`, using the system's name servers. Without a context, the timeout
+/// is 5 seconds.
 inline result<strings> discover_srv(std::string_view domain, std::string_view service_name = {},
                                     const context& context = etcd::context())
 {
@@ -2650,7 +2665,7 @@ inline result<strings> discover_srv(std::string_view domain, std::string_view se
         domain_text, service_text);
 }
 
-/// The same, asked of these name servers, such as "127.0.0.1:5353".
+/// Like discover_srv, but queries the given name servers, such as "127.0.0.1:5353".
 inline result<strings> discover_srv_at(const strings& name_servers, std::string_view domain, std::string_view service_name = {},
                                        const context& context = etcd::context())
 {
@@ -2668,7 +2683,8 @@ inline result<strings> discover_srv_at(const strings& name_servers, std::string_
 } // namespace etcd
 
 #if defined(__cpp_lib_ranges)
-// Iterators know what they read from, so that a range may end before them, and be the begin of a pipe: node.children() | std::views::...
+// Iterators do not refer to their range, so they may outlive it, and a temporary range can start a pipeline:
+// node.children() | std::views::...
 template <class Access>
 inline constexpr bool std::ranges::enable_borrowed_range<etcd::detail::borrowed_range<Access>> = true;
 template <class Access>

@@ -1,4 +1,4 @@
-//! Auth: whether the cluster asks for users.
+//! Enables, disables and queries authentication.
 
 use super::border;
 use super::client::{self, etcd_client};
@@ -8,16 +8,18 @@ use super::status::etcd_status;
 use crate::core::caller::Caller;
 use crate::ffi::out;
 
-/// Makes the cluster ask for users. The user root must exist (etcd_auth_user_add); the client's own credentials are
-/// needed from then on: see etcd_config_set_credentials. Requests without a user act in the role guest, which may do
-/// everything with keys until its permissions are revoked; over v3 there is no such role, and they may do nothing. Like
-/// every write of this API, it is sent elsewhere only while no byte of it has gone out.
+/// Enables authentication in the cluster. The user root must exist (etcd_auth_user_add). From then on the client needs
+/// credentials: see etcd_config_set_credentials. Requests without a user have the role guest, which has full access to
+/// keys until its permissions are revoked. Over v3 there is no guest role, and such requests have no access.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: client is NULL. ETCD_ERR_AUTH: etcd refused; etcd_error_api_message has its words, such
-/// as "auth: No root user available, please create one" or "auth: already enabled" (HTTP 409), or "Insufficient
-/// credentials" (HTTP 401). The other statuses of etcd_auth_status, and for a write that must not be sent again what
-/// happened at its endpoint: ETCD_ERR_IO, ETCD_ERR_TIMEOUT, ETCD_ERR_HTTP_STATUS, ETCD_ERR_NO_LEADER,
-/// ETCD_ERR_INVALID_RESPONSE; its outcome is ETCD_MAYBE_APPLIED then.
+/// Like every write of the auth API, the request is retried on another endpoint only if no byte of it has been sent.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL.
+/// ETCD_ERR_AUTH: etcd refused the request. etcd_error_api_message returns the reason, such as "auth: No root user
+/// available, please create one" or "auth: already enabled" (HTTP 409), or "Insufficient credentials" (HTTP 401).
+/// The other statuses of etcd_auth_status also apply. A write that must not be retried returns the failure of its one
+/// endpoint, with the outcome ETCD_MAYBE_APPLIED: ETCD_ERR_IO, ETCD_ERR_TIMEOUT, ETCD_ERR_HTTP_STATUS,
+/// ETCD_ERR_NO_LEADER, ETCD_ERR_INVALID_RESPONSE.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_enable(
     client: *mut etcd_client,
@@ -28,9 +30,11 @@ pub unsafe extern "C" fn etcd_auth_enable(
     unsafe { client::write(client, context, error, |client, context| client.carry_out(context, Caller::auth_enable)) }
 }
 
-/// Lets everybody do everything again; users and roles stay. While auth is enabled, this and all other calls of this
-/// API but etcd_auth_status need a user with the role root. Statuses as for etcd_auth_enable; ETCD_ERR_AUTH: "auth:
-/// already disabled" (HTTP 409), or "Insufficient credentials" (HTTP 401).
+/// Disables authentication, so that all requests are permitted. Users and roles are kept. While authentication is
+/// enabled, every call of the auth API except etcd_auth_status requires a user with the role root.
+///
+/// Statuses as for etcd_auth_enable.
+/// ETCD_ERR_AUTH: "auth: already disabled" (HTTP 409), or "Insufficient credentials" (HTTP 401).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_disable(
     client: *mut etcd_client,
@@ -41,14 +45,17 @@ pub unsafe extern "C" fn etcd_auth_disable(
     unsafe { client::write(client, context, error, |client, context| client.carry_out(context, Caller::auth_disable)) }
 }
 
-/// Whether auth is enabled. Needs no user. `enabled` is false on failure. A read: it may be sent to one endpoint after
-/// another until one answers.
+/// Reports whether authentication is enabled. Requires no user. `enabled` is set to false on failure. This is a read,
+/// so it may be retried on each endpoint until one responds.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: client or enabled is NULL. ETCD_ERR_AUTH: etcd refused; etcd_error_api_message has its
-/// words. ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context's end. ETCD_ERR_CLUSTER: no endpoint answered.
-/// ETCD_ERR_API_NOT_SERVED: v2 is off or gone. ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_EMPTY_BODY, ETCD_ERR_TOO_LARGE: the
-/// answer. ETCD_ERR_API: a refusal with a code. ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK,
-/// ETCD_ERR_PANIC, ETCD_ERR_NO_MEMORY, ETCD_ERR_INTERNAL.
+/// ETCD_ERR_INVALID_ARGUMENT: client or enabled is NULL.
+/// ETCD_ERR_AUTH: etcd refused the request; etcd_error_api_message returns the reason.
+/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
+/// ETCD_ERR_CLUSTER: no endpoint responded.
+/// ETCD_ERR_API_NOT_SERVED: the v2 API is disabled or was removed.
+/// ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_EMPTY_BODY, ETCD_ERR_TOO_LARGE: the response is unusable.
+/// ETCD_ERR_API: etcd refused the request with an error code.
+/// ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_NO_MEMORY, ETCD_ERR_INTERNAL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_status(
     client: *mut etcd_client,

@@ -1,4 +1,4 @@
-//! Auth and users, without waiting.
+//! Asynchronous calls for authentication and users.
 
 use std::ffi::c_char;
 
@@ -10,7 +10,7 @@ use crate::core::caller::Caller;
 use crate::core::error::Outcome;
 use crate::ffi::strings;
 
-/// Begins etcd_auth_enable, as etcd_keys_get_async does it; its future is taken with etcd_future_take.
+/// Starts etcd_auth_enable asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_enable_async(
     client: *mut etcd_client,
@@ -24,7 +24,7 @@ pub unsafe extern "C" fn etcd_auth_enable_async(
     }
 }
 
-/// Begins etcd_auth_disable, as etcd_keys_get_async does it; its future is taken with etcd_future_take.
+/// Starts etcd_auth_disable asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_disable_async(
     client: *mut etcd_client,
@@ -38,7 +38,7 @@ pub unsafe extern "C" fn etcd_auth_disable_async(
     }
 }
 
-/// Begins etcd_auth_status, as etcd_keys_get_async does it; its future is taken with etcd_future_take_bool.
+/// Starts etcd_auth_status asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_bool.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_status_async(
     client: *mut etcd_client,
@@ -52,7 +52,7 @@ pub unsafe extern "C" fn etcd_auth_status_async(
     }
 }
 
-/// Begins etcd_auth_user_add, as etcd_keys_get_async does it; its future is taken with etcd_future_take.
+/// Starts etcd_auth_user_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_user_add_async(
     client: *mut etcd_client,
@@ -70,7 +70,8 @@ pub unsafe extern "C" fn etcd_auth_user_add_async(
     }
 }
 
-/// Begins etcd_auth_user_change_password, as etcd_keys_get_async does it; its future is taken with etcd_future_take.
+/// Starts etcd_auth_user_change_password asynchronously; see etcd_keys_get_async. Take the result with
+/// etcd_future_take.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_user_change_password_async(
     client: *mut etcd_client,
@@ -90,7 +91,7 @@ pub unsafe extern "C" fn etcd_auth_user_change_password_async(
     }
 }
 
-/// Begins etcd_auth_user_remove, as etcd_keys_get_async does it; its future is taken with etcd_future_take.
+/// Starts etcd_auth_user_remove asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_user_remove_async(
     client: *mut etcd_client,
@@ -106,7 +107,7 @@ pub unsafe extern "C" fn etcd_auth_user_remove_async(
     }
 }
 
-/// Begins etcd_auth_user_get, as etcd_keys_get_async does it; its future is taken with etcd_future_take_strings.
+/// Starts etcd_auth_user_get asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_strings.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_user_get_async(
     client: *mut etcd_client,
@@ -122,7 +123,7 @@ pub unsafe extern "C" fn etcd_auth_user_get_async(
     }
 }
 
-/// Begins etcd_auth_user_list, as etcd_keys_get_async does it; its future is taken with etcd_future_take_strings.
+/// Starts etcd_auth_user_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_strings.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_user_list_async(
     client: *mut etcd_client,
@@ -136,7 +137,7 @@ pub unsafe extern "C" fn etcd_auth_user_list_async(
     }
 }
 
-/// Begins etcd_auth_user_grant, as etcd_keys_get_async does it; its future is taken with etcd_future_take.
+/// Starts etcd_auth_user_grant asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_user_grant_async(
     client: *mut etcd_client,
@@ -154,7 +155,7 @@ pub unsafe extern "C" fn etcd_auth_user_grant_async(
     }
 }
 
-/// Begins etcd_auth_user_revoke, as etcd_keys_get_async does it; its future is taken with etcd_future_take.
+/// Starts etcd_auth_user_revoke asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_user_revoke_async(
     client: *mut etcd_client,

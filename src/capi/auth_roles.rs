@@ -1,4 +1,4 @@
-//! Roles: what users may do with keys. While auth is enabled, all these calls need a user with the role root.
+//! Roles and their permissions on keys. While authentication is enabled, these calls require the role root.
 
 use std::ffi::c_char;
 use std::ptr;
@@ -14,14 +14,14 @@ use crate::core::caller::Caller;
 use crate::core::error::{Error, Result};
 use crate::ffi::{handle, out, strings};
 
-/// What is granted or revoked: ETCD_READ, ETCD_WRITE or ETCD_READ_WRITE.
+/// The permission to grant or revoke: ETCD_READ, ETCD_WRITE or ETCD_READ_WRITE.
 pub type etcd_permission = i32;
 
-/// Reading and watching.
+/// Permission to read and watch keys.
 pub const ETCD_READ: etcd_permission = 0;
-/// Setting, creating and deleting.
+/// Permission to set, create and delete keys.
 pub const ETCD_WRITE: etcd_permission = 1;
-/// Both.
+/// Both read and write permission.
 pub const ETCD_READ_WRITE: etcd_permission = 2;
 
 pub(super) fn permission(number: etcd_permission) -> Result<Permission> {
@@ -33,8 +33,10 @@ pub(super) fn permission(number: etcd_permission) -> Result<Permission> {
     }
 }
 
-/// Adds a role without permissions. Names are as for users. Statuses as for etcd_auth_enable.
-/// ETCD_ERR_INVALID_ARGUMENT: client or role is NULL, or the name is empty, has a "/", or is "." or "..".
+/// Adds a role without permissions. Role names follow the same rules as user names.
+///
+/// Statuses as for etcd_auth_enable.
+/// ETCD_ERR_INVALID_ARGUMENT: client or role is NULL, or the name is empty, contains "/", or is "." or "..".
 /// ETCD_ERR_AUTH: the role exists (HTTP 409), it is the built-in role root (HTTP 403), or "Insufficient credentials"
 /// (HTTP 401).
 #[unsafe(no_mangle)]
@@ -53,10 +55,12 @@ pub unsafe extern "C" fn etcd_auth_role_add(
     }
 }
 
-/// Removes a role. Users to whom it was granted keep its name, and etcd cannot answer etcd_auth_user_get for them until
-/// it is revoked; over v3 they lose it. Statuses as for etcd_auth_role_add. ETCD_ERR_AUTH: there is no such role, for which
-/// etcd_error_is_role_not_found is true (HTTP 404), it is the built-in role root (HTTP 403), or "Insufficient
-/// credentials" (HTTP 401).
+/// Removes a role. Over v2, users who have the role keep its name, and etcd_auth_user_get fails for them until it is
+/// revoked. Over v3 they lose the role.
+///
+/// Statuses as for etcd_auth_role_add.
+/// ETCD_ERR_AUTH: the role does not exist (etcd_error_is_role_not_found, HTTP 404), it is the built-in role root
+/// (HTTP 403), or "Insufficient credentials" (HTTP 401).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_role_remove(
     client: *mut etcd_client,
@@ -73,11 +77,14 @@ pub unsafe extern "C" fn etcd_auth_role_remove(
     }
 }
 
-/// What a role may read and write: keys, or prefixes that end in "*". A range of v3 that is neither, or lies outside the
-/// client's root, is shown as "[first, last)". Both lists may be NULL when they are not wanted;
-/// the caller frees them with etcd_strings_free. Statuses as for etcd_auth_status. ETCD_ERR_INVALID_ARGUMENT: client or
-/// role is NULL, or the name is one that etcd_auth_role_add refuses. ETCD_ERR_AUTH: there is no such role
-/// (etcd_error_is_role_not_found, HTTP 404), or "Insufficient credentials" (HTTP 401).
+/// Lists the keys that a role may read and write. Each entry is a key, or a prefix that ends in "*". A v3 range that is
+/// neither, or that lies outside the client's root, is shown as "[first, last)". Pass NULL for a list that you do not
+/// need. The caller frees the lists with etcd_strings_free.
+///
+/// Statuses as for etcd_auth_status.
+/// ETCD_ERR_INVALID_ARGUMENT: client or role is NULL, or the name is invalid (see etcd_auth_role_add).
+/// ETCD_ERR_AUTH: the role does not exist (etcd_error_is_role_not_found, HTTP 404), or "Insufficient credentials"
+/// (HTTP 401).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_role_get(
     client: *mut etcd_client,
@@ -107,9 +114,11 @@ pub unsafe extern "C" fn etcd_auth_role_get(
     }
 }
 
-/// The names of all roles, the built-in root among them. The caller frees the list with etcd_strings_free. Statuses as
-/// for etcd_auth_status.
-/// ETCD_ERR_INVALID_ARGUMENT: client or roles is NULL. ETCD_ERR_AUTH: "Insufficient credentials" (HTTP 401).
+/// Lists the names of all roles, including the built-in role root. The caller frees the list with etcd_strings_free.
+///
+/// Statuses as for etcd_auth_status.
+/// ETCD_ERR_INVALID_ARGUMENT: client or roles is NULL.
+/// ETCD_ERR_AUTH: "Insufficient credentials" (HTTP 401).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_role_list(
     client: *mut etcd_client,
@@ -129,13 +138,17 @@ pub unsafe extern "C" fn etcd_auth_role_list(
     }
 }
 
-/// Lets a role read or write these keys: "/a" is the key alone, "/a*" everything that starts so, "/a/" followed by "*"
-/// all below the directory. Recursive calls need a prefix that ends in "*". All are granted or, on failure, none; over v3 a call
-/// that breaks off between two of them may have granted the first, which it tells: ETCD_MAYBE_APPLIED.
+/// Grants a role permission to read or write keys. "/a" matches that key only, "/a*" matches every key with that
+/// prefix, and "/a/" followed by "*" matches everything below the directory. Recursive calls require a prefix that ends
+/// in "*".
+///
+/// Either all prefixes are granted or, on failure, none. Over v3, however, a call that is interrupted between two
+/// prefixes may have granted the earlier ones; its outcome is then ETCD_MAYBE_APPLIED.
+///
 /// Statuses as for etcd_auth_role_remove.
-/// ETCD_ERR_INVALID_ARGUMENT also when prefixes is NULL or empty (etcd would take that for a new role) or has an empty
-/// string (etcd would crash in every request that it checks against it), or the permission is unknown. ETCD_ERR_AUTH
-/// also when one of them was granted already (HTTP 409).
+/// ETCD_ERR_INVALID_ARGUMENT: also if the permission is unknown, if prefixes is NULL or empty (etcd would treat that as
+/// a new role), or if it contains an empty string (etcd would crash in every request that it checks against it).
+/// ETCD_ERR_AUTH: also if one of the prefixes is already granted (HTTP 409).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_role_grant_kv(
     client: *mut etcd_client,
@@ -156,9 +169,12 @@ pub unsafe extern "C" fn etcd_auth_role_grant_kv(
     }
 }
 
-/// Takes permissions from a role; those that it does not have are passed over as long as there is one that it has.
-/// Statuses as for etcd_auth_role_remove. ETCD_ERR_INVALID_ARGUMENT also when prefixes is NULL or empty, or the
-/// permission is unknown. ETCD_ERR_AUTH also when it has none of them (HTTP 400).
+/// Revokes permissions from a role. Permissions that the role does not have are ignored, provided that it has at least
+/// one of those listed.
+///
+/// Statuses as for etcd_auth_role_remove.
+/// ETCD_ERR_INVALID_ARGUMENT: also if prefixes is NULL or empty, or the permission is unknown.
+/// ETCD_ERR_AUTH: also if the role has none of the permissions (HTTP 400).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_role_revoke_kv(
     client: *mut etcd_client,

@@ -1,4 +1,4 @@
-//! Roles, without waiting.
+//! Asynchronous calls for roles.
 
 use std::ffi::c_char;
 
@@ -11,7 +11,7 @@ use crate::core::caller::Caller;
 use crate::core::error::Outcome;
 use crate::ffi::strings;
 
-/// Begins etcd_auth_role_add, as etcd_keys_get_async does it; its future is taken with etcd_future_take.
+/// Starts etcd_auth_role_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_role_add_async(
     client: *mut etcd_client,
@@ -27,7 +27,7 @@ pub unsafe extern "C" fn etcd_auth_role_add_async(
     }
 }
 
-/// Begins etcd_auth_role_remove, as etcd_keys_get_async does it; its future is taken with etcd_future_take.
+/// Starts etcd_auth_role_remove asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_role_remove_async(
     client: *mut etcd_client,
@@ -43,7 +43,7 @@ pub unsafe extern "C" fn etcd_auth_role_remove_async(
     }
 }
 
-/// Begins etcd_auth_role_get, as etcd_keys_get_async does it; its future is taken with etcd_future_take_prefixes.
+/// Starts etcd_auth_role_get asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_prefixes.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_role_get_async(
     client: *mut etcd_client,
@@ -59,7 +59,7 @@ pub unsafe extern "C" fn etcd_auth_role_get_async(
     }
 }
 
-/// Begins etcd_auth_role_list, as etcd_keys_get_async does it; its future is taken with etcd_future_take_strings.
+/// Starts etcd_auth_role_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_strings.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_role_list_async(
     client: *mut etcd_client,
@@ -73,7 +73,7 @@ pub unsafe extern "C" fn etcd_auth_role_list_async(
     }
 }
 
-/// Begins etcd_auth_role_grant_kv, as etcd_keys_get_async does it; its future is taken with etcd_future_take.
+/// Starts etcd_auth_role_grant_kv asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_role_grant_kv_async(
     client: *mut etcd_client,
@@ -95,7 +95,7 @@ pub unsafe extern "C" fn etcd_auth_role_grant_kv_async(
     }
 }
 
-/// Begins etcd_auth_role_revoke_kv, as etcd_keys_get_async does it; its future is taken with etcd_future_take.
+/// Starts etcd_auth_role_revoke_kv asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_role_revoke_kv_async(
     client: *mut etcd_client,

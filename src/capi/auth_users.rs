@@ -1,4 +1,4 @@
-//! Users. While auth is enabled, all these calls need a user with the role root.
+//! Users. While authentication is enabled, these calls require the role root.
 
 use std::ffi::c_char;
 use std::ptr;
@@ -12,17 +12,20 @@ use super::strings::{self as string_list, etcd_strings};
 use crate::core::caller::Caller;
 use crate::ffi::{out, strings};
 
-/// Adds a user with a password; the user root gets the role root by itself. A user that exists is refused and keeps its
-/// password, which Go and the server would replace: the user is looked for first, all in the time of one call. When
-/// another client adds the same user between the look and the request, or the member that is asked lags behind, the
-/// server replaces the password all the same, and the call says so: ETCD_ERR_AUTH with outcome ETCD_APPLIED.
+/// Adds a user with a password. The user root gets the role root automatically.
 ///
-/// Names are case-sensitive and cannot have a "/". etcd does not list users whose name starts with "_", and no one can
-/// log in as a user with a ":" in the name.
+/// If the user exists, the call fails and the password is kept. The server and the Go client would replace it, so this
+/// call first checks for the user, within the same deadline. If another client adds the user between the check and the
+/// write, or the member that is checked lags, the server still replaces the password. The call then returns
+/// ETCD_ERR_AUTH with the outcome ETCD_APPLIED.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: client, user or password is NULL or empty, or the name has a "/" or is "." or "..".
-/// ETCD_ERR_AUTH: "auth: User bob already exists." (HTTP 409), or "Insufficient credentials" (HTTP 401): nobody with
-/// the role root. The statuses of etcd_auth_enable.
+/// Names are case-sensitive and cannot contain "/". etcd does not list users whose name starts with "_". A user whose
+/// name contains ":" cannot log in.
+///
+/// Statuses as for etcd_auth_enable.
+/// ETCD_ERR_INVALID_ARGUMENT: client, user or password is NULL or empty, or the name contains "/" or is "." or "..".
+/// ETCD_ERR_AUTH: "auth: User bob already exists." (HTTP 409), or "Insufficient credentials" (HTTP 401) if the client
+/// has no user with the role root.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_user_add(
     client: *mut etcd_client,
@@ -41,10 +44,12 @@ pub unsafe extern "C" fn etcd_auth_user_add(
     }
 }
 
-/// Replaces the password of a user that exists; a missing one is refused and not made. Clients that use the old
-/// password are refused from then on, this one too if it is its own user. Statuses as for etcd_auth_user_add.
-/// ETCD_ERR_AUTH: there is no such user, for which etcd_error_is_user_not_found is true (HTTP 404), or "Insufficient
-/// credentials" (HTTP 401).
+/// Changes the password of an existing user. It never creates a user. From then on etcd refuses clients that use the
+/// old password, including this client if it changed its own.
+///
+/// Statuses as for etcd_auth_user_add.
+/// ETCD_ERR_AUTH: the user does not exist (etcd_error_is_user_not_found, HTTP 404), or "Insufficient credentials"
+/// (HTTP 401).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_user_change_password(
     client: *mut etcd_client,
@@ -63,8 +68,10 @@ pub unsafe extern "C" fn etcd_auth_user_change_password(
     }
 }
 
-/// Removes a user. Statuses as for etcd_auth_user_change_password; ETCD_ERR_AUTH also for root while auth is enabled
-/// (HTTP 403).
+/// Removes a user.
+///
+/// Statuses as for etcd_auth_user_change_password.
+/// ETCD_ERR_AUTH: also if the user is root and authentication is enabled (HTTP 403).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_user_remove(
     client: *mut etcd_client,
@@ -81,11 +88,13 @@ pub unsafe extern "C" fn etcd_auth_user_remove(
     }
 }
 
-/// The names of a user's roles, as the member that answers knows them. The caller frees the list with
-/// etcd_strings_free. Statuses as for etcd_auth_status. ETCD_ERR_INVALID_ARGUMENT: client, user or roles is NULL, or
-/// the name is one that etcd_auth_user_add refuses. ETCD_ERR_AUTH: there is no such user (etcd_error_is_user_not_found,
-/// HTTP 404), one of its roles is gone (etcd_error_is_role_not_found, HTTP 404), or "Insufficient credentials" (HTTP
-/// 401).
+/// Lists the names of a user's roles, as known to the responding member. The caller frees the list with
+/// etcd_strings_free.
+///
+/// Statuses as for etcd_auth_status.
+/// ETCD_ERR_INVALID_ARGUMENT: client, user or roles is NULL, or the name is invalid (see etcd_auth_user_add).
+/// ETCD_ERR_AUTH: the user does not exist (etcd_error_is_user_not_found, HTTP 404), one of its roles does not exist
+/// (etcd_error_is_role_not_found, HTTP 404), or "Insufficient credentials" (HTTP 401).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_user_get(
     client: *mut etcd_client,
@@ -108,8 +117,11 @@ pub unsafe extern "C" fn etcd_auth_user_get(
     }
 }
 
-/// The names of all users. The caller frees the list with etcd_strings_free. Statuses as for etcd_auth_status.
-/// ETCD_ERR_INVALID_ARGUMENT: client or users is NULL. ETCD_ERR_AUTH: "Insufficient credentials" (HTTP 401).
+/// Lists the names of all users. The caller frees the list with etcd_strings_free.
+///
+/// Statuses as for etcd_auth_status.
+/// ETCD_ERR_INVALID_ARGUMENT: client or users is NULL.
+/// ETCD_ERR_AUTH: "Insufficient credentials" (HTTP 401).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_user_list(
     client: *mut etcd_client,
@@ -129,12 +141,13 @@ pub unsafe extern "C" fn etcd_auth_user_list(
     }
 }
 
-/// Gives a user roles: all of them or, on failure, none. etcd takes roles that do not exist too, and then cannot answer
-/// etcd_auth_user_get. Over v3 it refuses them (HTTP 404), and grants one role at a time: a call that breaks off between two
-/// says so, with the outcome ETCD_MAYBE_APPLIED.
+/// Grants roles to a user: all of them or, on failure, none. Over v2, etcd also accepts roles that do not exist, and
+/// etcd_auth_user_get then fails for the user. Over v3, etcd refuses such roles (HTTP 404) and grants one role at a
+/// time; a call that is interrupted between two roles has the outcome ETCD_MAYBE_APPLIED.
 ///
-/// Statuses as for etcd_auth_user_change_password. ETCD_ERR_INVALID_ARGUMENT also when roles is NULL or empty or has an empty
-/// name. ETCD_ERR_AUTH also when the user has one of the roles already (HTTP 409).
+/// Statuses as for etcd_auth_user_change_password.
+/// ETCD_ERR_INVALID_ARGUMENT: also if roles is NULL, is empty or contains an empty name.
+/// ETCD_ERR_AUTH: also if the user already has one of the roles (HTTP 409).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_user_grant(
     client: *mut etcd_client,
@@ -153,9 +166,12 @@ pub unsafe extern "C" fn etcd_auth_user_grant(
     }
 }
 
-/// Takes roles from a user: all of them or, on failure, none; over v3 as etcd_auth_user_grant. Statuses as for
-/// etcd_auth_user_change_password. ETCD_ERR_INVALID_ARGUMENT also when roles is NULL or empty. ETCD_ERR_AUTH also when the
-/// user does not have one of the roles (HTTP 409).
+/// Revokes roles from a user: all of them or, on failure, none. Over v3 the call can be interrupted between two roles,
+/// like etcd_auth_user_grant.
+///
+/// Statuses as for etcd_auth_user_change_password.
+/// ETCD_ERR_INVALID_ARGUMENT: also if roles is NULL or empty.
+/// ETCD_ERR_AUTH: also if the user lacks one of the roles (HTTP 409).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_auth_user_revoke(
     client: *mut etcd_client,

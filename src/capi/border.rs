@@ -1,4 +1,4 @@
-//! What every exported function does at its edges: catch panics, hand errors out, look at handles.
+//! Checks that all exported functions share: catch panics, validate handles, return errors to C.
 
 use crate::capi::error::{self, etcd_error};
 use crate::capi::status::etcd_status;
@@ -36,18 +36,18 @@ unsafe fn report(error: *mut *mut etcd_error, ended: Result<Result<()>>) -> etcd
     }
 }
 
-/// Runs the body of a function that reports by its status alone.
+/// Runs the body of a function that returns a status but no error object.
 pub(super) fn status(body: impl FnOnce() -> Result<()>) -> etcd_status {
     // SAFETY: NULL is allowed.
     unsafe { report(std::ptr::null_mut(), panics::catch(body)) }
 }
 
-/// Runs the body of a function that cannot report; a panic gives `otherwise`.
+/// Runs the body of a function that cannot report an error. Returns `otherwise` after a panic.
 pub(super) fn infallible<T>(otherwise: T, body: impl FnOnce() -> T) -> T {
     panics::catch(body).unwrap_or(otherwise)
 }
 
-/// The object behind an argument that must not be NULL.
+/// Borrows a handle argument that must not be NULL.
 ///
 /// # Safety
 /// As for `handle::borrow`.
@@ -56,7 +56,7 @@ pub(super) unsafe fn required<'a, H: Handle>(argument: &str, pointer: *const H) 
     unsafe { handle::borrow(pointer) }.ok_or_else(|| wrong(argument, pointer.is_null()))
 }
 
-/// The object behind an argument that one thread at a time may change.
+/// Borrows a handle argument mutably. The header allows only one thread at a time to use such an object.
 ///
 /// # Safety
 /// As for `handle::borrow_mut`.
@@ -65,7 +65,7 @@ pub(super) unsafe fn required_mut<'a, H: Handle>(argument: &str, pointer: *mut H
     unsafe { handle::borrow_mut(pointer) }.ok_or_else(|| wrong(argument, pointer.is_null()))
 }
 
-/// The object behind an argument that may be NULL.
+/// Borrows a handle argument that may be NULL.
 ///
 /// # Safety
 /// As for `handle::borrow`.
@@ -79,7 +79,7 @@ pub(super) unsafe fn optional<'a, H: Handle>(argument: &str, pointer: *const H) 
     Ok(value)
 }
 
-/// As `optional`, for a function that knows what to do with an object from before a fork.
+/// Like `optional`, but also accepts an object created before a fork.
 ///
 /// # Safety
 /// As for `handle::borrow`.
@@ -94,12 +94,12 @@ pub(super) unsafe fn optional_or_inherited<'a, H: Handle>(
     unsafe { required(argument, pointer) }.map(Some)
 }
 
-/// An out-parameter that must not be NULL. Functions set their outputs to NULL or false before anything can fail.
+/// Checks that an out-parameter is not NULL. Functions reset their outputs before anything can fail.
 pub(super) fn present<T>(argument: &str, pointer: *mut T) -> Result<()> {
     if pointer.is_null() { Err(wrong(argument, true)) } else { Ok(()) }
 }
 
-/// Frees an object; NULL is fine. One from before a fork is forgotten, because to drop it may take its locks.
+/// Frees an object, ignoring NULL. An object created before a fork is leaked, because dropping it may take its locks.
 ///
 /// # Safety
 /// As for `handle::take`.

@@ -1,4 +1,4 @@
-//! Client: made from a configuration, used by any number of threads, closed or just freed.
+//! The client: creation, closing, endpoints, and the wrappers for blocking calls.
 
 use std::ffi::{CString, c_char};
 use std::ptr;
@@ -21,20 +21,20 @@ use crate::ffi::process;
 use crate::ffi::{out, panics, strings};
 use crate::rt::context::Context;
 
-/// A client of one etcd cluster. May be used from many threads at once. Calls in flight keep it alive.
+/// A client for one etcd cluster. May be used from many threads at once. Calls in flight keep it alive.
 pub struct etcd_client {
     _opaque: [u8; 0],
 }
 
-/// The versions of a server and its cluster. Immutable, so any number of threads may read it.
+/// The versions of a server and its cluster. Immutable: any number of threads may read it.
 pub struct etcd_server_version {
     _opaque: [u8; 0],
 }
 
-/// A client with what the border has to know of it.
+/// A client, guarded against use after a fork or a panic.
 pub struct ClientHandle {
     client: Arc<Client>,
-    /// The process that made it: in a forked child its locks and sockets are the parent's.
+    /// The process that created the client. A forked child must not use the parent's locks and sockets.
     process: u32,
 }
 
@@ -67,7 +67,7 @@ impl ClientHandle {
         self.process != process::id()
     }
 
-    /// Runs a call of this client, unless it was inherited by fork or struck by a panic.
+    /// Runs a call, unless the client was inherited through fork or poisoned by a panic.
     pub(super) fn call(&self, body: impl FnOnce(&Arc<Client>) -> Result<()>) -> Result<()> {
         self.end(|client| {
             client.trust().refuse_when_lost()?;
@@ -75,7 +75,7 @@ impl ClientHandle {
         })
     }
 
-    /// As `call`, for what ends something: that has to work after a panic too.
+    /// Like `call`, for closing and stopping, which must also work after a panic.
     pub(super) fn end(&self, body: impl FnOnce(&Arc<Client>) -> Result<()>) -> Result<()> {
         if self.is_inherited() {
             return Err(Error::new(Status::Forked, "the client was made before fork(); make a new one in the child"));
@@ -83,12 +83,12 @@ impl ClientHandle {
         self.finish(|| body(&self.client))
     }
 
-    /// Runs code of the library that has nobody to return to; a panic in it strikes the client.
+    /// Runs library code outside a C call. A panic poisons the client.
     pub(super) fn caught<T>(&self, body: impl FnOnce() -> T) -> Result<T> {
         panics::catch(body).inspect_err(|panic| self.client.trust().lost(panic))
     }
 
-    /// Runs the library's code; a panic in it, or one that it tells of, strikes the client.
+    /// Runs `body`, and poisons the client if it panics or returns a panic error.
     pub(super) fn finish(&self, body: impl FnOnce() -> Result<()>) -> Result<()> {
         let result = panics::catch(body).and_then(|result| result);
         if let Err(error) = &result
@@ -99,13 +99,13 @@ impl ClientHandle {
         result.map_err(|error| self.told(error))
     }
 
-    /// An error as C gets it.
+    /// Prepares an error for the application.
     pub(super) fn told(&self, error: Error) -> Error {
         self.client.told(error)
     }
 }
 
-/// Runs a call that can fail on the client and context that C gave.
+/// Validates the client and context arguments, then runs a call that can fail.
 ///
 /// # Safety
 /// The pointers are NULL or valid, as the header asks.
@@ -119,7 +119,7 @@ pub(super) unsafe fn call(
     unsafe { call_once(client, context, error, &mut once(body)) }
 }
 
-/// Compiled once, and not for each function of the header.
+/// Not generic, so that all exported functions share one copy.
 ///
 /// # Safety
 /// As for `call`.
@@ -141,7 +141,7 @@ unsafe fn call_once(
     unsafe { border::fallible(error, call) }
 }
 
-/// What a write had done when a panic struck, here or on the library's own thread, nobody can say.
+/// Marks a write as `MaybeApplied` if it panicked, on this thread or on the background thread.
 pub(super) fn undecided_by_a_panic(is_write: impl FnOnce() -> bool, result: Result<Result<()>>) -> Result<()> {
     result.and_then(|result| result).map_err(|error| match error.status() == Status::Panic && is_write() {
         true => error.with_outcome(Outcome::MaybeApplied),
@@ -149,7 +149,7 @@ pub(super) fn undecided_by_a_panic(is_write: impl FnOnce() -> bool, result: Resu
     })
 }
 
-/// As `call`, for what changes the cluster: what it had done when a panic struck, nobody can say.
+/// Like `call`, for a write, whose outcome is unknown after a panic.
 ///
 /// # Safety
 /// As for `call`.
@@ -163,7 +163,7 @@ pub(super) unsafe fn write(
     unsafe { write_once(client, context, error, &mut once(body)) }
 }
 
-/// As `call_once`.
+/// Not generic, so that all exported functions share one copy.
 ///
 /// # Safety
 /// As for `call`.
@@ -181,7 +181,7 @@ unsafe fn write_once(
     unsafe { call(client, context, error, run) }
 }
 
-/// What a function of the header does, behind a pointer.
+/// The type-erased body of an exported function.
 type Body<'a> = &'a mut dyn FnMut(&Client, Option<&Context>) -> Result<()>;
 
 fn once(
@@ -194,13 +194,16 @@ fn once(
     }
 }
 
-/// Makes a client from a copy of `config`; NULL takes all defaults. No network traffic, no thread. The caller frees it with
-/// etcd_client_free. Create clients before threads that change the environment: the proxy variables are read here.
+/// Creates a client from a copy of `config`; NULL selects all defaults. Sends no request and starts no thread. The
+/// caller frees the client with etcd_client_free. This call reads the proxy environment variables, so create clients
+/// before starting threads that modify the environment.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, config is not a configuration, or one of its setters has refused what decides where the
-/// client goes or as whom, such as a URL, a proxy or a certificate; the error says why. A NULL in place of a text is
-/// not remembered, nor is one of several endpoints or authorities: look at what the setters return. ETCD_ERR_TLS: a CA or client certificate file
-/// cannot be read or used, or a key is not that of its certificate; the error names the file and says why.
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, config is not a configuration, or a setter rejected a value that
+/// determines the client's destination or identity, such as a URL, a proxy or a certificate. The error gives the
+/// reason. A NULL string is not reported here, nor is one rejected endpoint or authority among several, so check the
+/// status of each setter.
+/// ETCD_ERR_TLS: a CA or client certificate file is unreadable or unusable, or a key does not match its certificate.
+/// The error gives the file and the reason.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_new(
     config: *const etcd_config,
@@ -222,8 +225,8 @@ pub unsafe extern "C" fn etcd_client_new(
     unsafe { border::fallible(error, make) }
 }
 
-/// Frees a client; NULL is fine. Never waits: calls that other threads have running go on to their end. Any thread. In a
-/// forked child the client is left alone and its memory is not given back.
+/// Frees a client. NULL is ignored. Never blocks: calls in progress on other threads run to completion. May be called
+/// from any thread. In a forked child, an inherited client is left untouched and its memory is not released.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_free(client: *mut etcd_client) {
     border::infallible((), || {
@@ -236,13 +239,15 @@ pub unsafe extern "C" fn etcd_client_free(client: *mut etcd_client) {
     });
 }
 
-/// Closes a client in good order: running calls return ETCD_ERR_CLOSED within 20 ms, new ones are refused with it, and this call
-/// waits, at most `timeout_ms` milliseconds (0 = as long as it takes), until all have returned, all connections are closed and
-/// the library's thread has ended. The client must still be freed. Closing twice is fine, and so is closing after a caught panic.
+/// Shuts a client down. Calls in progress return ETCD_ERR_CLOSED within 20 ms, and new calls fail with the same status.
+/// Waits up to `timeout_ms` milliseconds (0 = no limit) until all calls have returned, all connections are closed and
+/// the background thread has exited. The client must still be freed. It is safe to close a client twice, or after a
+/// caught panic.
 ///
-/// ETCD_ERR_DEADLINE_EXCEEDED: something was still running at the end; the client is closed all the same.
-/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, or timeout_ms is negative. ETCD_ERR_WOULD_DEADLOCK: called inside one of the
-/// library's callbacks. ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+/// ETCD_ERR_DEADLINE_EXCEEDED: work was still in progress when the timeout expired. The client is closed anyway.
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, or timeout_ms is negative.
+/// ETCD_ERR_WOULD_DEADLOCK: called inside a library callback.
+/// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_close(
     client: *mut etcd_client,
@@ -258,11 +263,12 @@ pub unsafe extern "C" fn etcd_client_close(
     unsafe { border::fallible(error, close) }
 }
 
-/// The endpoints in the shuffled order in which they are tried, without credentials. After a sync those that the cluster
-/// advertises come first, and behind them the configured ones that it does not advertise, which are the last resort. The
-/// caller frees the list. No network traffic.
+/// Lists the endpoints, without credentials, in the shuffled order in which they are tried. After a sync, the endpoints
+/// that the cluster advertises come first, followed by the remaining configured endpoints as a last resort. The caller
+/// frees the list. Sends no request.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: client or endpoints is NULL. ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+/// ETCD_ERR_INVALID_ARGUMENT: client or endpoints is NULL.
+/// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_endpoints(
     client: *mut etcd_client,
@@ -281,12 +287,13 @@ pub unsafe extern "C" fn etcd_client_endpoints(
     unsafe { call(client, ptr::null(), error, body) }
 }
 
-/// Replaces the endpoints, all or nothing; the list is copied. They are shuffled, and the first is pinned. Calls in flight keep
-/// the endpoints that they started with, and a sync in flight changes nothing any more. From now on these are the endpoints
-/// that a sync keeps as a last resort.
+/// Replaces the endpoints with a copy of the list, shuffles them and pins the first. On failure the old endpoints are
+/// kept. Calls in flight keep the endpoints that they started with, and the result of a sync in flight is discarded.
+/// Later syncs keep the new endpoints as the last resort.
 ///
-/// ETCD_ERR_NO_ENDPOINTS: the list is empty. ETCD_ERR_INVALID_ARGUMENT: client or endpoints is NULL, or a URL cannot work.
-/// ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC. The old endpoints stay then.
+/// ETCD_ERR_NO_ENDPOINTS: the list is empty.
+/// ETCD_ERR_INVALID_ARGUMENT: client or endpoints is NULL, or a URL is invalid.
+/// ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_set_endpoints(
     client: *mut etcd_client,
@@ -302,8 +309,9 @@ pub unsafe extern "C" fn etcd_client_set_endpoints(
     unsafe { call(client, ptr::null(), error, body) }
 }
 
-/// Which of etcd's APIs this client speaks: ETCD_PROTOCOL_V2 or ETCD_PROTOCOL_V3, and ETCD_PROTOCOL_AUTO as long as no call has found
-/// out (etcd_config_set_protocol); AUTO for NULL. Once it is known it stays. Any thread; no network traffic.
+/// Returns the API that the client uses: ETCD_PROTOCOL_V2 or ETCD_PROTOCOL_V3. Returns ETCD_PROTOCOL_AUTO until a call
+/// has detected the protocol (see etcd_config_set_protocol), and if client is NULL. Once known, the protocol never
+/// changes. Sends no request. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_protocol(client: *const etcd_client) -> etcd_protocol {
     // SAFETY: the C caller's promise.
@@ -315,11 +323,13 @@ pub unsafe extern "C" fn etcd_client_protocol(client: *const etcd_client) -> etc
     })
 }
 
-/// The version of the server that answers, and of its cluster. The caller frees it with etcd_server_version_free. Blocks.
+/// Gets the versions of the responding server and its cluster. The caller frees the result with
+/// etcd_server_version_free. This call blocks.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: client or version is NULL. ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_CLUSTER,
-/// ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_EMPTY_BODY, ETCD_ERR_API, ETCD_ERR_TOO_LARGE, ETCD_ERR_CLOSED, ETCD_ERR_FORKED,
-/// ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_NO_MEMORY, ETCD_ERR_INTERNAL.
+/// ETCD_ERR_INVALID_ARGUMENT: client or version is NULL.
+/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_CLUSTER, ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_EMPTY_BODY,
+/// ETCD_ERR_API, ETCD_ERR_TOO_LARGE, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC,
+/// ETCD_ERR_NO_MEMORY, ETCD_ERR_INTERNAL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_version(
     client: *mut etcd_client,
@@ -340,22 +350,22 @@ pub unsafe extern "C" fn etcd_client_version(
     unsafe { call(client, context, error, body) }
 }
 
-/// The server's version, such as "3.4.23"; borrowed; NULL for NULL.
+/// Returns the server version, such as "3.4.23", or NULL if v is NULL. The string is borrowed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_server_version_server(v: *const etcd_server_version) -> *const c_char {
     // SAFETY: the C caller's promise.
     unsafe { handle::borrow(v) }.map_or(ptr::null(), |version| version.server.as_ptr())
 }
 
-/// The cluster's version, such as "3.4.0", or "not_decided" while it starts; borrowed; NULL for NULL. Empty for an etcd before 3.6
-/// whose client port speaks gRPC alone.
+/// Returns the cluster version, such as "3.4.0", or "not_decided" while the cluster starts. The string is borrowed. It
+/// is empty for an etcd before 3.6 whose client port serves only gRPC. Returns NULL if v is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_server_version_cluster(v: *const etcd_server_version) -> *const c_char {
     // SAFETY: the C caller's promise.
     unsafe { handle::borrow(v) }.map_or(ptr::null(), |version| version.cluster.as_ptr())
 }
 
-/// Frees a version; NULL is fine; any thread.
+/// Frees a version. NULL is ignored. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_server_version_free(v: *mut etcd_server_version) {
     // SAFETY: the caller owns the object.

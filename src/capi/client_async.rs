@@ -1,4 +1,4 @@
-//! Sync and monitoring, without waiting.
+//! Asynchronous calls for sync and monitoring.
 
 use std::ffi::c_char;
 
@@ -9,7 +9,7 @@ use crate::core::caller::Caller;
 use crate::core::error::Outcome;
 use crate::ffi::strings;
 
-/// Begins etcd_client_sync, as etcd_keys_get_async does it; its future is taken with etcd_future_take.
+/// Starts etcd_client_sync asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_sync_async(
     client: *mut etcd_client,
@@ -23,7 +23,7 @@ pub unsafe extern "C" fn etcd_client_sync_async(
     }
 }
 
-/// Begins etcd_client_version, as etcd_keys_get_async does it; its future is taken with etcd_future_take_version.
+/// Starts etcd_client_version asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_version.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_version_async(
     client: *mut etcd_client,
@@ -37,7 +37,7 @@ pub unsafe extern "C" fn etcd_client_version_async(
     }
 }
 
-/// Begins etcd_client_health, as etcd_keys_get_async does it; its future is taken with etcd_future_take_bool.
+/// Starts etcd_client_health asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_bool.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_health_async(
     client: *mut etcd_client,
@@ -53,7 +53,7 @@ pub unsafe extern "C" fn etcd_client_health_async(
     }
 }
 
-/// Begins etcd_client_stats, as etcd_keys_get_async does it; its future is taken with etcd_future_take_string.
+/// Starts etcd_client_stats asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_string.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_stats_async(
     client: *mut etcd_client,

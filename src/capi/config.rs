@@ -1,4 +1,4 @@
-//! Config: what a client is made from.
+//! The client configuration.
 
 use std::ffi::{c_char, c_void};
 use std::sync::Arc;
@@ -15,7 +15,7 @@ use crate::ffi::strings;
 use crate::ffi::user_data::UserData;
 use crate::rt::callback;
 
-/// The configuration of a client. One thread at a time; etcd_client_new copies it, and the caller always frees it.
+/// A client configuration. Use it from one thread at a time. etcd_client_new copies it, so the caller always frees it.
 pub struct etcd_config {
     _opaque: [u8; 0],
 }
@@ -25,42 +25,43 @@ impl Handle for etcd_config {
     const TAG: u64 = 0x6563_6f6e_6669_6731;
 }
 
-/// How a client chooses the endpoint that it pins: ETCD_SELECT_RANDOM or ETCD_SELECT_LEADER.
+/// How a client chooses its pinned endpoint, the one that calls try first: ETCD_SELECT_RANDOM or ETCD_SELECT_LEADER.
 pub type etcd_selection_mode = i32;
 
 /// The endpoints are shuffled, and the first one is pinned.
 pub const ETCD_SELECT_RANDOM: etcd_selection_mode = 0;
-/// As ETCD_SELECT_RANDOM, but a sync pins the leader.
+/// Like ETCD_SELECT_RANDOM, but a sync pins the leader.
 pub const ETCD_SELECT_LEADER: etcd_selection_mode = 1;
 
-/// How much is logged: ETCD_LOG_ERROR to ETCD_LOG_DEBUG, each with all before it.
+/// A log level, from ETCD_LOG_ERROR to ETCD_LOG_DEBUG. Each level includes the ones before it.
 pub type etcd_log_level = i32;
 
-/// What the library could not do.
+/// Logs operations that the library could not perform.
 pub const ETCD_LOG_ERROR: etcd_log_level = 1;
-/// Endpoints that failed.
+/// Logs endpoint failures.
 pub const ETCD_LOG_WARN: etcd_log_level = 2;
-/// Changes of the endpoints.
+/// Logs changes to the endpoints.
 pub const ETCD_LOG_INFO: etcd_log_level = 3;
-/// Every attempt, as a cURL command without credentials.
+/// Logs every attempt as a cURL command, without credentials.
 pub const ETCD_LOG_DEBUG: etcd_log_level = 4;
 
-/// The protocol spoken to etcd: ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2 or ETCD_PROTOCOL_V3.
+/// The etcd API that a client uses: ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2 or ETCD_PROTOCOL_V3.
 pub type etcd_protocol = i32;
 
-/// What the server offers: v2 where it is served, v3 elsewhere. Found out with the first call.
+/// Uses v2 if the server offers it, otherwise v3. The first call detects which.
 pub const ETCD_PROTOCOL_AUTO: etcd_protocol = 0;
 /// etcd's v2 API.
 pub const ETCD_PROTOCOL_V2: etcd_protocol = 2;
-/// etcd's v3 API, which every etcd from 3.3 on serves.
+/// etcd's v3 API, served by etcd 3.3 and later.
 pub const ETCD_PROTOCOL_V3: etcd_protocol = 3;
 
-/// Frees `user_data`. Called exactly once, after the last callback that gets it: where callbacks run, or on the thread whose
-/// call fails, before that call returns. Blocking calls inside give ETCD_ERR_WOULD_DEADLOCK; everything may be freed.
+/// Frees `user_data`. Called exactly once, after the last callback that receives it, on the thread that runs the
+/// callbacks. If the registering call fails, it is called on that call's thread before the call returns. It may free
+/// any object. Blocking calls inside it return ETCD_ERR_WOULD_DEADLOCK.
 pub type etcd_drop_fn = Option<unsafe extern "C" fn(user_data: *mut c_void)>;
 
-/// Receives a log message: one line of UTF-8, without credentials, borrowed for the call. Called on the thread that
-/// makes the call, or on one of the library's; calls that block return ETCD_ERR_WOULD_DEADLOCK inside it.
+/// Receives a log message: one line of UTF-8 without credentials, valid only during the callback. Runs on the calling
+/// thread or on a library thread. Blocking calls inside it return ETCD_ERR_WOULD_DEADLOCK.
 pub type etcd_log_fn =
     Option<unsafe extern "C" fn(user_data: *mut c_void, level: etcd_log_level, message: *const c_char)>;
 
@@ -72,8 +73,8 @@ pub(super) unsafe fn change(config: *mut etcd_config, body: impl FnOnce(&mut Con
     unsafe { change_once(config, &mut |config| body.take().map_or(Ok(()), |body| body(config))) }
 }
 
-/// As `change`, for a setting without which a client would go elsewhere, or as somebody else: a refusal is remembered, but for that of an
-/// argument that is not there.
+/// Like `change`, for a setting that determines the client's destination or identity. A rejected value is recorded so
+/// that `etcd_client_new` fails; a missing argument is not.
 ///
 /// # Safety
 /// As for `change`.
@@ -91,7 +92,7 @@ pub(super) unsafe fn decide(
     unsafe { change(config, decide) }
 }
 
-/// Compiled once, and not for each function of the header.
+/// Not generic, so that all exported functions share one copy.
 ///
 /// # Safety
 /// As for `change`.
@@ -101,31 +102,35 @@ unsafe fn change_once(config: *mut etcd_config, body: &mut dyn FnMut(&mut Config
     border::status(|| body(unsafe { border::required_mut("config", config) }?))
 }
 
-/// A configuration with every default. The caller frees it with etcd_config_free. Never NULL but for lack of memory.
+/// Creates a configuration with default values. The caller frees it with etcd_config_free. Returns NULL only when out
+/// of memory.
 #[unsafe(no_mangle)]
 pub extern "C" fn etcd_config_new() -> *mut etcd_config {
     border::infallible(std::ptr::null_mut(), || handle::give(Config::default()))
 }
 
-/// Frees a configuration; NULL is fine. Clients made from it live on.
+/// Frees a configuration. NULL is ignored. Clients created from it remain valid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_free(config: *mut etcd_config) {
     // SAFETY: the caller owns the object.
     unsafe { border::free(config) }
 }
 
-/// Adds an endpoint, or several with commas between: http://host:port, https://host:port, unix:///path/to/socket, and unixs
-/// for TLS over a socket. host:port alone means https where another endpoint does or a setter of TLS was called, before or after this
-/// call, whatever it was given, and http elsewhere. What is https is never sent in plain text. Without any, a client
-/// uses http://127.0.0.1:2379. An IPv6 address in brackets may name its interface, as in
-/// http://[fe80::1%25eth0]:2379. A path in front of the API is kept; that of the API itself, such as /v2/keys, is added by the library,
-/// and etcd_client_new refuses an endpoint that has it too. A query is merged into every request as in Go; it is no place
-/// for secrets, since it shows in messages and logs. user:password@ never shows, and is sent to that endpoint alone;
-/// etcd_config_set_credentials goes before it. A comma in a password must be written %2C.
+/// Adds an endpoint, or a comma-separated list of endpoints. Without any, a client uses http://127.0.0.1:2379.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: config or url is NULL, or one of the URLs cannot work (another scheme than
-/// http, https, unix, unixs, no host, neither scheme nor port, a bad port); none of them is added then. The reason is told by
-/// etcd_client_new, which fails with the same status where no other endpoint was added.
+/// The forms are http://host:port, https://host:port, unix:///path/to/socket, and unixs for TLS over a socket. A bare
+/// host:port uses https if another endpoint does, or if any TLS setter is called, with any value, before or after this
+/// call. Otherwise it uses http. An https endpoint never falls back to plain text. A bracketed IPv6 address may name
+/// its interface, as in http://[fe80::1%25eth0]:2379.
+///
+/// A path in the URL is kept as a prefix. The library appends the API path, such as /v2/keys, and etcd_client_new
+/// rejects an endpoint that already contains it. A query is merged into every request, as in the Go client. Keep
+/// secrets out of the query, because it appears in messages and logs. user:password@ never appears there and is sent
+/// only to that endpoint; etcd_config_set_credentials takes precedence over it. Write a comma in a password as %2C.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config or url is NULL, or a URL is invalid: it has a scheme other than http, https, unix
+/// or unixs, no host, neither scheme nor port, or a bad port. None of the URLs is added. If no other endpoint was
+/// added, etcd_client_new fails with the same status and reports the reason.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_add_endpoint(config: *mut etcd_config, url: *const c_char) -> etcd_status {
     // SAFETY: the C caller's promises for pointers and strings.
@@ -134,12 +139,13 @@ pub unsafe extern "C" fn etcd_config_add_endpoint(config: *mut etcd_config, url:
     }
 }
 
-/// User name and password: for Basic authentication on every request over v2, and for a login over v3, whose token goes along
-/// with every request and is renewed when it is old. They go to configured endpoints only, never to
-/// where a redirect leads otherwise, and are never logged. A NULL or empty user name means none.
+/// Sets the user name and password. Over v2 they are sent with every request as Basic authentication. Over v3 the
+/// client logs in, sends the token with every request and renews it when it expires. Credentials are sent only to
+/// configured endpoints, never to other redirect targets, and are never logged. A NULL or empty user name means no
+/// credentials.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, the text is not UTF-8, or the user name has a colon (RFC 7617); etcd_client_new then
-/// fails with the reason, unless others have been set.
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, a string is not UTF-8, or the user name contains a colon (RFC 7617).
+/// etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_credentials(
     config: *mut etcd_config,
@@ -161,7 +167,7 @@ pub unsafe extern "C" fn etcd_config_set_credentials(
     unsafe { decide(config, Setting::Credentials, true, body) }
 }
 
-/// The time limit in milliseconds of calls with a NULL context; 0 = none; default 5000.
+/// Sets the timeout for calls with a NULL context, in milliseconds. 0 means no timeout. Default: 5000.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is negative.
 #[unsafe(no_mangle)]
@@ -172,11 +178,13 @@ pub unsafe extern "C" fn etcd_config_set_request_timeout_ms(config: *mut etcd_co
     }
 }
 
-/// How long one attempt at one endpoint may take until the headers of its answer are there, in milliseconds: connect,
-/// send and wait, anew for each redirect, not the body. Go's HeaderTimeoutPerRequest: an endpoint that takes longer is given
-/// up. 0 = none, the default: then one that takes longer than a fair share of what is left of the deadline is overtaken; the
-/// next one is asked as well, and whoever answers first counts. A time in which this process was stopped, or had
-/// no processor, counts against no endpoint.
+/// Sets how long one attempt at one endpoint may take until the response headers arrive, in milliseconds. It covers
+/// connecting, sending and waiting, but not the response body, and restarts at each redirect. A slower attempt is
+/// abandoned. This is the Go client's HeaderTimeoutPerRequest.
+///
+/// 0, the default, means no timeout. In that case, when an attempt exceeds its fair share of the remaining deadline,
+/// the next endpoint is tried in parallel and the first response wins. Time during which this process was stopped or
+/// not scheduled does not count against an endpoint.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is negative.
 #[unsafe(no_mangle)]
@@ -185,8 +193,9 @@ pub unsafe extern "C" fn etcd_config_set_header_timeout_ms(config: *mut etcd_con
     unsafe { change(config, |config| config::timeout_from_ms("ms", ms).map(|timeout| config.header_timeout = timeout)) }
 }
 
-/// How long a connection may take to be made, in milliseconds, name resolution, proxy and TLS included; 0 = none; default 30000, as
-/// Go's DefaultTransport. A time in which this process was stopped does not count.
+/// Sets the timeout for establishing a connection, in milliseconds, including name resolution, proxy and TLS. Time
+/// during which this process was stopped does not count. 0 means no timeout. Default: 30000, as in Go's
+/// DefaultTransport.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is negative.
 #[unsafe(no_mangle)]
@@ -197,7 +206,8 @@ pub unsafe extern "C" fn etcd_config_set_connect_timeout_ms(config: *mut etcd_co
     }
 }
 
-/// How the pinned endpoint is chosen; default ETCD_SELECT_RANDOM. ETCD_SELECT_LEADER takes effect with a sync, as in Go.
+/// Sets how the pinned endpoint is chosen. ETCD_SELECT_LEADER takes effect at a sync, as in the Go client. Default:
+/// ETCD_SELECT_RANDOM.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the mode is unknown.
 #[unsafe(no_mangle)]
@@ -217,7 +227,8 @@ pub unsafe extern "C" fn etcd_config_set_selection_mode(
     unsafe { change(config, body) }
 }
 
-/// How many redirects of one endpoint are followed; default 10, 0 = none; never more than 99, as in Go.
+/// Sets the maximum number of redirects to follow per endpoint. 0 follows none. At most 99 are ever followed, as in the
+/// Go client. Default: 10.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or max is negative.
 #[unsafe(no_mangle)]
@@ -231,24 +242,25 @@ pub unsafe extern "C" fn etcd_config_set_max_redirects(config: *mut etcd_config,
     unsafe { change(config, body) }
 }
 
-/// The largest answer that is read, in bytes: the body of a response, or one event of a watch. A larger one ends its call
-/// with ETCD_ERR_TOO_LARGE: at once where the server announces its length, and otherwise when it has come so far. Default
-/// 256 MiB (268435456). What an answer lists counts by the memory that it takes as well. The head of an answer has limits of
-/// its own: 64 KiB and 100 headers.
+/// Sets the maximum size of a response body or of one watch event, in bytes. Default: 256 MiB (268435456).
 ///
-/// An answer below the limit for which there is no memory ends its call with ETCD_ERR_NO_MEMORY.
+/// A larger response fails the call with ETCD_ERR_TOO_LARGE: immediately if the server announces its length, otherwise
+/// when the limit is reached. The limit also applies to the memory that the listed entries of a response occupy.
+/// Response headers have separate limits: 64 KiB and 100 headers. A response within the limit that does not fit in
+/// memory fails the call with ETCD_ERR_NO_MEMORY.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or bytes is 0, negative, or more than a size_t holds.
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or bytes is 0, negative or too large for a size_t.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_max_response_bytes(config: *mut etcd_config, bytes: i64) -> etcd_status {
     // SAFETY: the C caller's promise.
     unsafe { change(config, |config| config.set_max_body(bytes)) }
 }
 
-/// The path in front of every key: Go's NewKeysAPIWithPrefix. Default "/v2/keys"; "" for none.
+/// Sets the URL path that precedes every key, like the Go client's NewKeysAPIWithPrefix. "" means no prefix. Default:
+/// "/v2/keys".
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: config or prefix is NULL, or prefix is not UTF-8, too long, or climbs out with ".."; etcd_client_new
-/// then fails with the reason, unless another one has been set.
+/// ETCD_ERR_INVALID_ARGUMENT: config or prefix is NULL, or prefix is not UTF-8, is too long, or escapes the root with
+/// "..". etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_keys_prefix(config: *mut etcd_config, prefix: *const c_char) -> etcd_status {
     // SAFETY: the C caller's promises for pointers and strings.
@@ -259,17 +271,18 @@ pub unsafe extern "C" fn etcd_config_set_keys_prefix(config: *mut etcd_config, p
     }
 }
 
-/// Where etcd v3 has the keys of this client: what its flat keys begin with, such as "/team/app". The key /a is then
-/// /team/app/a for programs that speak v3, and for `etcdctl get --prefix /team/app/`; this client sees /a, and nothing above or beside
-/// the root. Default "": the key /a is /a. Clients that are to see the same keys need the same root. For v2, which has nothing of
-/// the kind, it means nothing.
+/// Sets the prefix under which this client stores its keys in etcd v3, such as "/team/app". The key /a is then
+/// /team/app/a for other v3 programs and for `etcdctl get --prefix /team/app/`. This client sees it as /a, and sees
+/// nothing outside the root. With the default, "", the key /a is stored as /a. Clients that share keys need the same
+/// root. The setting has no effect over v2.
 ///
-/// A user of v3 whose rights end at a prefix needs it: a write looks at every directory above its key, up to the root, and is
-/// refused (api code 110) where it may not look; only a plain set of a key that is there does without.
-/// `etcdctl role grant-permission ROLE readwrite /team/app/ --prefix=true` gives the rights for the root "/team/app".
+/// A v3 user whose permissions are limited to a prefix needs a root. A write checks every parent directory of its key
+/// up to the root, and is refused (API code 110) if it may not read one. Only a plain set of an existing key works
+/// without that check. `etcdctl role grant-permission ROLE readwrite /team/app/ --prefix=true` grants the permissions
+/// for the root "/team/app".
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: config or root is NULL, or root is not UTF-8, too long, or climbs out with ".."; etcd_client_new then
-/// fails with the reason, unless another one has been set.
+/// ETCD_ERR_INVALID_ARGUMENT: config or root is NULL, or root is not UTF-8, is too long, or escapes the top level with
+/// "..". etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_v3_root(config: *mut etcd_config, root: *const c_char) -> etcd_status {
     // SAFETY: the C caller's promises for pointers and strings.
@@ -278,23 +291,25 @@ pub unsafe extern "C" fn etcd_config_set_v3_root(config: *mut etcd_config, root:
     }
 }
 
-/// The HTTP proxy for all endpoints, as http://host:port; user:password@ is sent to the proxy alone. For https it is asked for a
-/// tunnel (CONNECT) and sees nothing of what is said. NULL = none. Default: the environment (HTTP_PROXY for http, HTTPS_PROXY for
-/// https, ALL_PROXY, NO_PROXY, and all in lower case), read once by etcd_client_new, as Go reads it: NO_PROXY lists names, with
-/// all below them, .names for those below alone, addresses, networks such as 10.0.0.0/8, each but networks with :port if wanted, or *.
-/// Loopback addresses, localhost and sockets are never proxied.
+/// Sets the HTTP proxy for all endpoints, as http://host:port. NULL means no proxy. user:password@ is sent only to the
+/// proxy. https endpoints use a CONNECT tunnel, so the proxy cannot read the traffic. Loopback addresses, localhost and
+/// Unix sockets are never proxied.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or url is not a URL with scheme http; etcd_client_new then fails with the reason, unless
-/// another proxy or none has been set: nobody goes past a proxy by mistake.
+/// By default, etcd_client_new reads the environment once, as Go does: HTTP_PROXY for http, HTTPS_PROXY for https,
+/// ALL_PROXY, NO_PROXY, and their lower-case forms. An entry of NO_PROXY is a name (which includes its subdomains), a
+/// .name (subdomains only), an address, a network such as 10.0.0.0/8, or *. Names and addresses may have a :port.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or url is not an http URL. etcd_client_new then fails and reports the
+/// reason, unless a later call replaces the setting. This prevents bypassing a proxy by mistake.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_proxy(config: *mut etcd_config, url: *const c_char) -> etcd_status {
     // SAFETY: the C caller's promises for pointers and strings.
     unsafe { decide(config, Setting::Proxy, true, |config| config.set_proxy(strings::optional_text("url", url)?)) }
 }
 
-/// Sends log messages up to `level` to `fn`, with `user_data`. A NULL fn switches logging off. `drop`, which may be NULL,
-/// is called exactly once with user_data when neither this configuration nor a client made from it can log any more,
-/// also when this call fails. Nothing is ever written to stdout or stderr.
+/// Sends log messages up to `level` to `fn`, with `user_data`. A NULL fn disables logging. `drop` may be NULL. It is
+/// called exactly once with user_data, when neither this configuration nor a client created from it can log any more,
+/// or when this call fails. The library never writes to stdout or stderr.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the level is unknown.
 #[unsafe(no_mangle)]
@@ -305,7 +320,7 @@ pub unsafe extern "C" fn etcd_config_set_log(
     user_data: *mut c_void,
     drop: etcd_drop_fn,
 ) -> etcd_status {
-    // Made first, so that drop is called on every path.
+    // Created first, so that `drop` is called on every path.
     let user_data = UserData::new(user_data, drop);
     let body = |config: &mut Config| {
         let unknown = || Error::invalid_argument("level", format_args!("{level} is not a log level"));
@@ -326,17 +341,19 @@ fn sink(function: LogFunction, user_data: UserData) -> Sink {
     Arc::new(move |level, message| {
         faults::here(Place::Log, message.as_bytes());
         let message = strings::c_string(message);
-        // SAFETY: the application gave the function for this user data, which lives as long as this closure.
+        // SAFETY: the application registered the function with this user data, which this closure keeps alive.
         callback::inside(|| unsafe { function(user_data.pointer(), level as i32, message.as_ptr()) });
     })
 }
 
-/// Which of etcd's APIs the client speaks; default ETCD_PROTOCOL_AUTO: its first call finds out, and etcd_client_protocol tells.
+/// Selects the etcd API. With the default, ETCD_PROTOCOL_AUTO, the first call detects it and etcd_client_protocol
+/// returns the result.
 ///
-/// AUTO takes v2 where the cluster serves it, because whoever runs etcd 3.4 or 3.5 with --enable-v2=true does so for what is stored
-/// there, and v3 everywhere else. v2 and v3 are two stores, each without the other's keys. So a client never goes over from one
-/// to the other: when an upgrade takes v2 away, calls fail with ETCD_ERR_API_NOT_SERVED, until the program makes a new client.
-/// Programs that share keys should speak the same: set it where some of them run during an upgrade.
+/// AUTO selects v2 if the cluster serves it, because an etcd 3.4 or 3.5 that runs with --enable-v2=true does so for its
+/// v2 data. Otherwise it selects v3. v2 and v3 are separate stores that share no keys, so a client never switches
+/// between them. If an upgrade removes v2, calls fail with ETCD_ERR_API_NOT_SERVED until the program creates a new
+/// client. Programs that share keys should use the same protocol: set it explicitly if any of them runs during an
+/// upgrade.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the protocol is unknown.
 #[unsafe(no_mangle)]

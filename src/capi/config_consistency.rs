@@ -1,13 +1,13 @@
-//! Config: what calls do where a member is frozen or cut off from the others.
+//! Settings for calls that reach a frozen or partitioned member.
 
 use std::ffi::c_int;
 
 use super::config::{change, etcd_config};
 use super::status::etcd_status;
 
-/// Non-zero: gets without options, and those whose options do not say otherwise (etcd_get_options_set_quorum), read through
-/// the quorum, which sees every write that was acknowledged before. Each such read costs the cluster about as much as a
-/// write. Default 0, as in Go.
+/// If `on` is non-zero, gets are quorum reads unless their options override it (etcd_get_options_set_quorum). A quorum
+/// read sees every previously acknowledged write, and costs the cluster about as much as a write. Default: 0, as in the
+/// Go client.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
 #[unsafe(no_mangle)]
@@ -21,11 +21,13 @@ pub unsafe extern "C" fn etcd_config_set_quorum_reads(config: *mut etcd_config, 
     }
 }
 
-/// Non-zero: a get that does not read through the quorum is answered only by a member that has shown within the last 3 seconds
-/// that it belongs to the majority of its cluster, so that no answer misses a write that was acknowledged earlier than that.
-/// One get in 3 seconds waits for that question to its member, a read through the quorum. The others cost nothing more. A
-/// member that is cut off is passed over; where all are, the get fails with ETCD_ERR_CLUSTER (in its list ETCD_ERR_NO_LEADER).
-/// Default 0, as in Go: a member that is cut off answers with what it has.
+/// If `on` is non-zero, a non-quorum get is served only by a member that has proved within the last 3 seconds that it
+/// belongs to the cluster's majority. The response therefore includes every write acknowledged before that. One get
+/// every 3 seconds waits for this check, which is a quorum read; the others cost nothing extra. A partitioned member is
+/// skipped. If all members are partitioned, the get fails with ETCD_ERR_CLUSTER, and the error's list contains
+/// ETCD_ERR_NO_LEADER.
+///
+/// Default: 0, as in the Go client. A partitioned member then serves its local data.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
 #[unsafe(no_mangle)]
@@ -39,10 +41,14 @@ pub unsafe extern "C" fn etcd_config_set_refuse_isolated(config: *mut etcd_confi
     }
 }
 
-/// Zero: a plain set (no condition, no dir, no refresh) that may have reached an endpoint is never sent again, and ends with
-/// ETCD_MAYBE_APPLIED where that endpoint does not answer, as every other write does. Default 1, as in Go: it goes on to
-/// another endpoint, and to the same one once more. The first copy can be carried out later, over newer values, also where only
-/// the leader behind the endpoint froze: etcd_response_was_resent tells when that is possible. etcd_set_options_set_resend decides for one set.
+/// Sets whether a plain set (no condition, dir or refresh) is retried after it may have reached an endpoint.
+///
+/// With the default, 1, it is retried on another endpoint and once more on the same one, as in the Go client. The first
+/// copy may still be applied later and overwrite newer values, even if only that endpoint's leader froze.
+/// etcd_response_was_resent reports when this is possible.
+///
+/// If `on` is zero, such a set is never retried. When the endpoint does not respond, it fails with the outcome
+/// ETCD_MAYBE_APPLIED, like every other write. etcd_set_options_set_resend overrides this setting for one set.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
 #[unsafe(no_mangle)]

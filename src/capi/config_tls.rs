@@ -1,4 +1,4 @@
-//! Config, TLS: whom the client trusts, and what it shows of itself.
+//! TLS settings: trusted authorities and the client certificate.
 
 use std::ffi::{c_char, c_int};
 
@@ -7,14 +7,16 @@ use super::status::etcd_status;
 use crate::core::config::{Config, Setting};
 use crate::ffi::strings;
 
-/// Adds the certificate authorities in a PEM file to those that are trusted. Once an authority is given, the system's are not
-/// trusted any more, unless etcd_config_set_system_roots says so. etcd_client_new reads the file, and reports ETCD_ERR_TLS when it
-/// cannot. The client reads it again when it has changed, at a new connection and at most once a second; a file
-/// that cannot be used then leaves the old one in use, with a warning in the log. A server's own self-signed certificate is
-/// an authority too.
+/// Trusts the certificate authorities in a PEM file. A server's self-signed certificate also counts as an authority.
+/// Once an authority is added, the system's authorities are no longer trusted unless etcd_config_set_system_roots
+/// enables them.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: config or path is NULL, or path is empty, not UTF-8, or PEM itself; where no authority was accepted,
-/// etcd_client_new then fails with the reason.
+/// etcd_client_new reads the file, and returns ETCD_ERR_TLS if it cannot. The client reloads a changed file when it
+/// opens a connection, at most once a second. If the new file is unusable, the client logs a warning and keeps the old
+/// contents.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config or path is NULL, or path is empty, is not UTF-8, or is PEM text instead of a path.
+/// If no authority was accepted, etcd_client_new then fails and reports the reason.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_add_ca_file(config: *mut etcd_config, path: *const c_char) -> etcd_status {
     // SAFETY: the C caller's promises for pointers and strings.
@@ -25,10 +27,11 @@ pub unsafe extern "C" fn etcd_config_add_ca_file(config: *mut etcd_config, path:
     }
 }
 
-/// As etcd_config_add_ca_file, with the PEM text itself, which is copied; len may be ETCD_STRLEN.
+/// Like etcd_config_add_ca_file, but takes PEM text and copies it. len may be ETCD_STRLEN.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: config or pem is NULL, or the text holds no certificate, or one that cannot be used, or has more than
-/// 16 MiB; where no authority was accepted, etcd_client_new then fails with the reason. ETCD_ERR_NO_MEMORY.
+/// ETCD_ERR_INVALID_ARGUMENT: config or pem is NULL, or the text contains no certificate, contains an unusable one, or
+/// exceeds 16 MiB. If no authority was accepted, etcd_client_new then fails and reports the reason.
+/// ETCD_ERR_NO_MEMORY.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_add_ca_pem(
     config: *mut etcd_config,
@@ -43,9 +46,9 @@ pub unsafe extern "C" fn etcd_config_add_ca_pem(
     }
 }
 
-/// Whether the system's certificate authorities are trusted: 0 = no, anything else = yes; default: while no CA is given. They
-/// are read at the first connection that needs them, and so are SSL_CERT_FILE and SSL_CERT_DIR, which say where else they are; an
-/// empty one counts as unset.
+/// Sets whether the system's certificate authorities are trusted (0 = no, non-zero = yes). By default they are trusted
+/// only if no CA was added. They are loaded by the first connection that needs them. SSL_CERT_FILE and SSL_CERT_DIR,
+/// which override their location, are read at the same time; an empty variable counts as unset.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
 #[unsafe(no_mangle)]
@@ -59,12 +62,14 @@ pub unsafe extern "C" fn etcd_config_set_system_roots(config: *mut etcd_config, 
     unsafe { change(config, body) }
 }
 
-/// The certificate, with its intermediates, that is shown to servers which ask for one, and its private key, as PEM files. A NULL
-/// key_path: the key is in cert_path too. Both NULL: none. Keys are RSA, ECDSA (P-256, P-384, P-521) or Ed25519, in PKCS#1, SEC1
-/// or PKCS#8, not encrypted. Read by etcd_client_new, and again when they have changed, as etcd_config_add_ca_file tells.
+/// Sets the PEM files of the client certificate, with its intermediates, and of its private key. The certificate is
+/// presented to servers that request one. If key_path is NULL, the key is read from cert_path. If both are NULL, no
+/// certificate is used. The key must be an unencrypted RSA, ECDSA (P-256, P-384, P-521) or Ed25519 key in PKCS#1, SEC1
+/// or PKCS#8 format. etcd_client_new reads the files, and changed files are reloaded as described for
+/// etcd_config_add_ca_file.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, a path is empty, not UTF-8, or PEM itself, or cert_path alone is NULL; etcd_client_new
-/// then fails with the reason, unless another certificate or none has been set.
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL; only cert_path is NULL; or a path is empty, is not UTF-8, or is PEM text
+/// instead of a path. etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_client_cert_files(
     config: *mut etcd_config,
@@ -81,12 +86,13 @@ pub unsafe extern "C" fn etcd_config_set_client_cert_files(
     unsafe { decide(config, Setting::ClientCertificate, true, body) }
 }
 
-/// As etcd_config_set_client_cert_files, with the PEM texts themselves, which are copied; both lengths may be ETCD_STRLEN. The texts
-/// are never logged.
+/// Like etcd_config_set_client_cert_files, but takes PEM text and copies it. Both lengths may be ETCD_STRLEN. The text
+/// is never logged.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: config, cert or key is NULL, one of the texts does not hold what it should, the key is
-/// encrypted, of a kind that cannot be used, or not that of the certificate, or one of them has more than 16 MiB; etcd_client_new
-/// then fails with the reason, unless another certificate or none has been set. ETCD_ERR_NO_MEMORY.
+/// ETCD_ERR_INVALID_ARGUMENT: config, cert or key is NULL; cert or key lacks the expected content or exceeds 16 MiB; or
+/// the key is encrypted, has an unsupported type, or does not match the certificate. etcd_client_new then fails and
+/// reports the reason, unless a later call replaces the setting.
+/// ETCD_ERR_NO_MEMORY.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_client_cert_pem(
     config: *mut etcd_config,
@@ -104,11 +110,11 @@ pub unsafe extern "C" fn etcd_config_set_client_cert_pem(
     unsafe { decide(config, Setting::ClientCertificate, true, body) }
 }
 
-/// The DNS name or IP address that the servers' certificates must have, in place of the host of each endpoint; a DNS name is
-/// sent to the server too (SNI). NULL or "" = the host of the endpoint, which for unixs is "localhost".
+/// Sets the DNS name or IP address that server certificates must match, instead of each endpoint's host. A DNS name is
+/// also sent to the server (SNI). NULL or "" selects the endpoint's host, which is "localhost" for unixs.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or name is neither a DNS name nor an IP address; etcd_client_new then fails with the
-/// reason, unless another name or none has been set.
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or name is neither a DNS name nor an IP address. etcd_client_new then
+/// fails and reports the reason, unless a later call replaces the setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_server_name(config: *mut etcd_config, name: *const c_char) -> etcd_status {
     // SAFETY: the C caller's promises for pointers and strings.
@@ -119,8 +125,8 @@ pub unsafe extern "C" fn etcd_config_set_server_name(config: *mut etcd_config, n
     }
 }
 
-/// Takes any certificate of any server, for tests: 0 = no (default), anything else = yes. Whoever is on the way can then read and
-/// change everything, credentials too; each client warns of it in the log.
+/// If `on` is non-zero, accepts any server certificate. Use this only for tests: an attacker on the network path can
+/// read and modify all traffic, including credentials. Each such client logs a warning. Default: 0.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
 #[unsafe(no_mangle)]

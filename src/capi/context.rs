@@ -1,4 +1,4 @@
-//! Context: cancellation and deadlines, as Go's context.
+//! Contexts: cancellation and deadlines, like Go's context.
 
 use super::border;
 use super::status::etcd_status;
@@ -6,9 +6,9 @@ use crate::core::status::Status;
 use crate::ffi::handle::{self, Handle};
 use crate::rt::context::Context;
 
-/// Cancels calls and limits their time: Go's context. May be used from many threads at once. A context that is freed
-/// while calls use it, or while it has children, stays alive for them. In a forked child a context from before the fork has
-/// no use any more: calls with it return ETCD_ERR_FORKED. It can be freed there, and new ones can be made.
+/// Cancels calls and sets their deadline, like Go's context. May be used from many threads at once. A freed context
+/// stays alive for the calls and child contexts that still use it. In a forked child process, calls with an inherited
+/// context return ETCD_ERR_FORKED. The child can free that context and create new ones.
 pub struct etcd_context {
     _opaque: [u8; 0],
 }
@@ -22,17 +22,18 @@ impl Handle for etcd_context {
     }
 }
 
-/// A context that ends when it is cancelled or when its parent ends; parent may be NULL. The caller frees it with
-/// etcd_context_free. NULL only for lack of memory, or when parent is not a context. Any thread. In a forked child the
-/// child of a context from before the fork is as useless as its parent.
+/// Creates a context that ends when it is cancelled or its parent ends. parent may be NULL. The caller frees it with
+/// etcd_context_free. Returns NULL only when out of memory or if parent is not a context. May be called from any
+/// thread. In a forked child process, a context derived from an inherited one is also unusable.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_context_new(parent: *const etcd_context) -> *mut etcd_context {
     // SAFETY: the C caller's promise.
     unsafe { make(parent, Context::new) }
 }
 
-/// Like etcd_context_new, and it ends `ms` milliseconds from now at the latest. With 0 or a negative number it has
-/// ended already, as in Go: calls with it fail with ETCD_ERR_DEADLINE_EXCEEDED and send nothing. Any thread.
+/// Like etcd_context_new, with a deadline `ms` milliseconds from now. If ms is 0 or negative, the context has already
+/// expired, as in Go: calls that use it send nothing and fail with ETCD_ERR_DEADLINE_EXCEEDED. May be called from any
+/// thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_context_with_timeout_ms(parent: *const etcd_context, ms: i64) -> *mut etcd_context {
     // SAFETY: the C caller's promise.
@@ -49,9 +50,10 @@ unsafe fn make(parent: *const etcd_context, body: impl FnOnce(Option<&Context>) 
     })
 }
 
-/// Ends the context and its children: calls that are blocked with them return ETCD_ERR_CANCELED at once, those that have only
-/// just been made within 20 ms. Idempotent; NULL is fine; any thread, but not a signal handler, since it takes locks. In a forked
-/// child a context from before the fork is left alone; the parent's calls go on.
+/// Cancels a context and its children. Calls blocked on them return ETCD_ERR_CANCELED immediately, or within 20 ms if
+/// they have only just started. Idempotent. NULL is ignored. May be called from any thread, but not from a signal
+/// handler, because it takes locks. In a forked child process it has no effect on an inherited context, and the
+/// parent's calls continue.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_context_cancel(context: *mut etcd_context) {
     // SAFETY: the C caller's promise.
@@ -59,9 +61,11 @@ pub unsafe extern "C" fn etcd_context_cancel(context: *mut etcd_context) {
     border::infallible((), || context.into_iter().for_each(Context::cancel));
 }
 
-/// ETCD_OK while the context goes on, ETCD_ERR_CANCELED or ETCD_ERR_DEADLINE_EXCEEDED after its end, whichever came first.
-/// ETCD_ERR_FORKED: it, or the one it descends from, was made before fork(), in another process.
-/// ETCD_ERR_INVALID_ARGUMENT: context is NULL. Any thread.
+/// Returns ETCD_OK while the context is active. After it has ended, returns ETCD_ERR_CANCELED or
+/// ETCD_ERR_DEADLINE_EXCEEDED, whichever happened first. May be called from any thread.
+///
+/// ETCD_ERR_FORKED: the context or an ancestor was created in another process, before fork().
+/// ETCD_ERR_INVALID_ARGUMENT: context is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_context_status(context: *const etcd_context) -> etcd_status {
     // SAFETY: the C caller's promise.
@@ -69,8 +73,8 @@ pub unsafe extern "C" fn etcd_context_status(context: *const etcd_context) -> et
     border::infallible(Status::Internal.number(), || context.map_or(Status::InvalidArgument, Context::status).number())
 }
 
-/// Frees a context; it does not cancel it. NULL is fine; any thread. In a forked child a context from before the fork is left
-/// alone and its memory is not given back.
+/// Frees a context without cancelling it. NULL is ignored. May be called from any thread. In a forked child process, an
+/// inherited context is left untouched and its memory is not released.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_context_free(context: *mut etcd_context) {
     // SAFETY: the caller owns the object.

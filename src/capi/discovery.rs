@@ -12,18 +12,22 @@ use crate::core::discovery::{self, NameServers};
 use crate::core::error::Result;
 use crate::ffi::{handle, out, strings};
 
-/// The endpoints that the SRV records of `domain` name, for etcd_config_add_endpoint or etcd_client_set_endpoints; the caller
-/// frees the list. Asks the system's name servers (those of /etc/resolv.conf, with its search list, timeout and attempts; on
-/// Windows those of the network adapters that are up, without a search list) for _etcd-client-ssl._tcp.DOMAIN, which gives
-/// https URLs, and _etcd-client._tcp.DOMAIN, which gives http ones; the https ones come first, each by priority and, at
-/// random, by weight. A `service_name` NAME other than NULL and "" makes it _etcd-client-ssl-NAME and _etcd-client-NAME. Who
-/// must not fall back to plain text leaves the http ones out. A NULL context means 5 seconds and no cancellation. Needs no
-/// client. Blocks.
+/// Looks up endpoints in the SRV records of `domain`, for use with etcd_config_add_endpoint or
+/// etcd_client_set_endpoints. The caller frees the list. A NULL context means a timeout of 5 seconds and no
+/// cancellation. This call blocks and needs no client.
 ///
-/// ETCD_ERR_DNS: neither name has a record that can be used; the message says why for both. On Windows also: the system has
-/// no name server; etcd_discover_srv_at asks those that it is given. ETCD_ERR_INVALID_ARGUMENT: domain or endpoints is NULL,
-/// or domain and service name make no domain name. ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_WOULD_DEADLOCK,
-/// ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+/// It queries _etcd-client-ssl._tcp.DOMAIN for https URLs and _etcd-client._tcp.DOMAIN for http URLs. With a
+/// `service_name` NAME other than NULL or "", the services are _etcd-client-ssl-NAME and _etcd-client-NAME. The https
+/// URLs come first. Each group is ordered by priority, then randomly by weight. Discard the http URLs if you must not
+/// fall back to plain text.
+///
+/// It uses the name servers, search list, timeout and attempts of /etc/resolv.conf. On Windows it uses the name servers
+/// of the active network adapters, without a search list.
+///
+/// ETCD_ERR_DNS: neither name has a usable record; the message gives the reason for each. On Windows, also if the
+/// system has no name server; etcd_discover_srv_at takes an explicit list.
+/// ETCD_ERR_INVALID_ARGUMENT: domain or endpoints is NULL, or domain and service name do not form a valid domain name.
+/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_discover_srv(
     context: *const etcd_context,
@@ -36,12 +40,14 @@ pub unsafe extern "C" fn etcd_discover_srv(
     unsafe { discover(context, NameServers::of_the_system, domain, service_name, endpoints, error) }
 }
 
-/// As etcd_discover_srv, but asks these name servers instead of the system's, in this order until one answers: addresses such
-/// as "127.0.0.1:5353", "10.0.0.1" (port 53) or "[::1]:53". For consul, split DNS and tests.
+/// Like etcd_discover_srv, but queries the given name servers instead of the system's, in order, until one responds.
+/// Each is an address such as "127.0.0.1:5353", "10.0.0.1" (port 53) or "[::1]:53". Useful for Consul, split DNS and
+/// tests.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: name_servers, domain or endpoints is NULL, name_servers is empty or holds what is no address, or
-/// domain and service name make no domain name. ETCD_ERR_DNS, ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED,
-/// ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+/// ETCD_ERR_INVALID_ARGUMENT: name_servers, domain or endpoints is NULL, name_servers is empty or contains an invalid
+/// address, or domain and service name do not form a valid domain name.
+/// ETCD_ERR_DNS, ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC,
+/// ETCD_ERR_INTERNAL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_discover_srv_at(
     context: *const etcd_context,

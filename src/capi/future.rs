@@ -1,4 +1,4 @@
-//! Future: a call that goes on by itself, and what it brings.
+//! Futures: starting, awaiting and cancelling asynchronous calls.
 
 use std::ffi::c_void;
 use std::ptr;
@@ -27,19 +27,21 @@ use crate::rt::completion::{HasOne, Taken};
 use crate::rt::context::Context;
 use crate::rt::steps::Place;
 
-/// A call that goes on by itself. It keeps its client alive. May be used from many threads at once.
+/// An asynchronous call and its result. Keeps its client alive. May be used from many threads at once.
 pub struct etcd_future {
     _opaque: [u8; 0],
 }
 
-/// Called when the call has ended. `future` is borrowed, the same pointer that the call gave, and valid during the callback
-/// also when the application has freed it; take the response inside, or later if the future is still yours. Inside you may
-/// start calls, cancel, and free anything, this future too if it is still yours; blocking calls and etcd_queue_poll give
-/// ETCD_ERR_WOULD_DEADLOCK. It must not throw or longjmp, and a child that it forks must exec or _exit and not return from
-/// it.
+/// Called when an asynchronous call completes. `future` is the pointer that the call returned. It is borrowed, and is
+/// valid during the callback even if the application has freed it. Take the result in the callback, or later if you
+/// still own the future.
+///
+/// The callback may start calls, cancel, and free any object, including this future if you still own it. Blocking calls
+/// and etcd_queue_poll return ETCD_ERR_WOULD_DEADLOCK. The callback must not throw or longjmp. If it forks, the child
+/// must exec or _exit instead of returning.
 pub type etcd_future_fn = Option<unsafe extern "C" fn(user_data: *mut c_void, future: *mut etcd_future)>;
 
-/// What a future will bring, which is known from the start.
+/// The type of a future's result, known when the call starts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kind {
     Response,
@@ -71,10 +73,10 @@ pub struct FutureHandle {
     kind: Kind,
     completed: Arc<Completed>,
     cancel: Context,
-    /// None when the call could not even begin.
+    /// `None` if the call failed to start.
     client: Option<Arc<ClientHandle>>,
     callbacks: Arc<CallbackThread>,
-    /// What the call may have done as far as one knows who has not taken its result.
+    /// The outcome to report when the result cannot be taken.
     lost: Outcome,
     process: u32,
 }
@@ -85,7 +87,7 @@ impl Handle for etcd_future {
 }
 
 impl FutureHandle {
-    /// A call that has ended before it began.
+    /// A completed future for a call that failed to start.
     fn failed(kind: Kind, error: Error) -> FutureHandle {
         let completed = Arc::<Completed>::default();
         completed.complete(Err(error));
@@ -118,7 +120,7 @@ impl FutureHandle {
         if is_ready { Ok(()) } else { Err(not_ready()) }
     }
 
-    /// As in a call that blocks, a panic strikes the client.
+    /// A panic in `body` poisons the client, as in a blocking call.
     pub(super) fn finish(&self, body: impl FnOnce() -> Result<()>) -> Result<()> {
         match &self.client {
             Some(client) if !self.is_inherited() => client.finish(body),
@@ -126,7 +128,8 @@ impl FutureHandle {
         }
     }
 
-    /// None takes whatever it is. Who gets none of it learns what the call may have done: nobody is to do it again for that.
+    /// Takes the result; `None` accepts any kind. A failure to take it says whether the write may have been applied, so
+    /// that the application does not repeat it by mistake.
     pub(super) fn take(&self, wanted: Option<Kind>) -> Result<Value> {
         let not_told = |error: Error| error.with_outcome(self.lost);
         self.refuse_in_a_child().map_err(not_told)?;
@@ -148,7 +151,7 @@ fn not_ready() -> Error {
     Error::new(Status::NotReady, "the call goes on")
 }
 
-/// Begins a call of `client`. What is wrong with the arguments comes through the future too.
+/// Starts an asynchronous call. Invalid arguments are also reported through the future.
 ///
 /// # Safety
 /// The pointers are NULL or valid, as the header asks.
@@ -167,10 +170,10 @@ pub(super) unsafe fn begin(
     unsafe { begin_once(kind, client, context, &mut once) }
 }
 
-/// What begins a call, behind a pointer.
+/// The type-erased body of an `_async` function.
 type Body<'a> = &'a mut dyn FnMut(&Arc<Client>, &Context, &Arc<Completed>) -> Result<Outcome>;
 
-/// Compiled once, and not for each function of the header.
+/// Not generic, so that all exported functions share one copy.
 ///
 /// # Safety
 /// As for `begin`.
@@ -204,27 +207,30 @@ unsafe fn begin_once(
     })
 }
 
-/// A panic may have struck when the call was on its way already.
+/// A panic may have happened after the call had started.
 fn undecided(error: Error) -> Error {
     if error.status() == Status::Panic { error.with_outcome(Outcome::MaybeApplied) } else { error }
 }
 
-/// Waits until the call has ended, at most `timeout_ms` milliseconds; 0 does not wait, a negative number waits as long as it
-/// takes. Any number of threads at once.
+/// Waits up to `timeout_ms` milliseconds for the call to complete. 0 does not wait, and a negative value waits
+/// indefinitely. Any number of threads may wait at once.
 ///
-/// ETCD_OK: it has ended; how, etcd_future_take_response and its like tell. ETCD_ERR_NOT_READY: not in time.
-/// ETCD_ERR_INVALID_ARGUMENT: future is NULL. ETCD_ERR_WOULD_DEADLOCK: it would have to wait inside a callback of the
-/// library. ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+/// ETCD_OK: the call has completed. Get its status from etcd_future_take_response or another take function.
+/// ETCD_ERR_NOT_READY: the timeout expired.
+/// ETCD_ERR_INVALID_ARGUMENT: future is NULL.
+/// ETCD_ERR_WOULD_DEADLOCK: it would have to wait inside a library callback.
+/// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_wait(future: *mut etcd_future, timeout_ms: i64) -> etcd_status {
     border::status(|| {
-        // SAFETY: the C caller's promise. A share of its own, so that a free meanwhile does no harm.
+        // SAFETY: the C caller's promise. The extra reference makes a concurrent free harmless.
         let future = unsafe { shared(future) }?;
         future.wait(queue::patience(timeout_ms))
     })
 }
 
-/// Whether the call has ended; it stays so when its response is taken. False for NULL and in a forked child. Never waits.
+/// Returns true if the call has completed, even after its result was taken. Returns false if future is NULL or was
+/// inherited through fork. Never blocks.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_is_ready(future: *const etcd_future) -> bool {
     // SAFETY: the C caller's promise.
@@ -232,9 +238,9 @@ pub unsafe extern "C" fn etcd_future_is_ready(future: *const etcd_future) -> boo
     border::infallible(false, || future.is_some_and(|future| !future.is_inherited() && future.completed.is_ready()))
 }
 
-/// Ends the call, if it has not ended: it completes soon, though not before this returns (wait for it), with
-/// ETCD_ERR_CANCELED, and its outcome says whether a write may have happened. The context of the call is not cancelled.
-/// Idempotent, any thread, also inside callbacks; NULL is fine. Never waits.
+/// Cancels the call if it is still running. It completes shortly afterwards with ETCD_ERR_CANCELED, so you must still
+/// wait for it. Its outcome says whether a write may have been applied. The call's context is not cancelled.
+/// Idempotent, and never blocks. NULL is ignored. May be called from any thread and inside callbacks.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_cancel(future: *mut etcd_future) {
     // SAFETY: the C caller's promise.
@@ -244,14 +250,18 @@ pub unsafe extern "C" fn etcd_future_cancel(future: *mut etcd_future) {
     });
 }
 
-/// Calls `fn` once with user_data when the call has ended, or soon when it has ended already: in etcd_queue_poll of `queue`,
-/// or, with a NULL queue, on the client's one thread for callbacks, which is started here if it does not run. One callback
-/// for each future. The library does not look at user_data: a number cast to a pointer is fine. `drop`, which may be NULL,
-/// is called once with user_data after `fn`, or when `fn` will not be called: because this fails, or because the queue is
-/// freed. The future may be freed at once; the callback comes all the same.
+/// Registers `fn` to be called once with user_data when the call completes, or soon if it has already completed. It
+/// runs inside etcd_queue_poll on `queue`. If queue is NULL, it runs on the client's single callback thread, which this
+/// call starts if necessary. A future can have one callback. You may free the future immediately; the callback still
+/// runs.
 ///
-/// ETCD_ERR_BUSY: it has a callback. ETCD_ERR_INVALID_ARGUMENT: future or fn is NULL, or queue is not a queue.
-/// ETCD_ERR_INTERNAL: no thread to be had. ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+/// The library never dereferences user_data, so it may be an integer cast to a pointer. `drop` may be NULL. It is
+/// called once with user_data: after `fn`, or instead of `fn` if this call fails or the queue is freed.
+///
+/// ETCD_ERR_BUSY: the future already has a callback.
+/// ETCD_ERR_INVALID_ARGUMENT: future or fn is NULL, or queue is not a queue.
+/// ETCD_ERR_INTERNAL: no thread could be started.
+/// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_on_ready(
     future: *mut etcd_future,
@@ -270,7 +280,7 @@ pub unsafe extern "C" fn etcd_future_on_ready(
         let reserved = place.reserve()?;
         let told = future.clone();
         let job = Box::new(move || {
-            // SAFETY: the application gave the function for this pointer; `told` keeps the future alive.
+            // SAFETY: the application registered the function with this user data, and the job keeps the future alive.
             callback::call(|| unsafe { function(user_data.pointer(), told.handle()) });
         });
         let registered = future.completed.on_ready(Box::new(move || {
@@ -281,8 +291,9 @@ pub unsafe extern "C" fn etcd_future_on_ready(
     })
 }
 
-/// Frees a future; NULL is fine; any thread, in flight, inside callbacks. The call goes on, and so does its callback; cancel
-/// it first if nobody wants its result. What was not taken is lost. In a forked child nothing happens.
+/// Frees a future, and its result if that was not taken. NULL is ignored. May be called from any thread, inside
+/// callbacks, and while the call is in flight. The call continues and its callback still runs; cancel it first if you
+/// do not need the result. In a forked child, an inherited future is left untouched.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_free(future: *mut etcd_future) {
     border::infallible((), || {

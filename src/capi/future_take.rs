@@ -1,4 +1,4 @@
-//! What a future has brought: one function for each kind, each of which takes it once.
+//! Takes the result of a future, with one function for each kind of result.
 
 use std::ffi::c_char;
 use std::ptr;
@@ -28,7 +28,7 @@ unsafe fn take(
     unsafe { take_once(future, wanted, error, &mut |value| body.take().map_or(Ok(()), |body| body(value))) }
 }
 
-/// Compiled once, and not for each function of the header.
+/// Not generic, so that all exported functions share one copy.
 ///
 /// # Safety
 /// As for `take`.
@@ -48,14 +48,17 @@ unsafe fn take_once(
     unsafe { border::fallible(error, take) }
 }
 
-/// Gives the response of a keys call, to be freed with etcd_response_free; `response` may be NULL. Once: what was taken,
-/// response or error, is gone. Never waits; any thread, also inside callbacks. The answer is parsed here, on the thread that
-/// takes it.
+/// Takes the result of an asynchronous keys call. `response` may be NULL; otherwise the caller frees it with
+/// etcd_response_free. A result, whether response or error, can be taken only once. The response is parsed on the
+/// calling thread. Never blocks. May be called from any thread and inside callbacks.
 ///
-/// The status of the call itself, as its blocking twin returns it. Who is refused the result of a write is told by
-/// etcd_error_outcome that it may have happened. ETCD_ERR_NOT_READY: it goes on.
-/// ETCD_ERR_ALREADY_TAKEN: it was taken before. ETCD_ERR_INVALID_ARGUMENT: future is NULL, or is that of no keys call
-/// (nothing is taken then). ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+/// Returns the status that the blocking version of the call would return, or one of those below. If the result of a
+/// write cannot be taken, etcd_error_outcome reports that the write may have been applied.
+///
+/// ETCD_ERR_NOT_READY: the call is still running.
+/// ETCD_ERR_ALREADY_TAKEN: the result was already taken.
+/// ETCD_ERR_INVALID_ARGUMENT: future is NULL or does not belong to a keys call; the result is not consumed.
+/// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_take_response(
     future: *mut etcd_future,
@@ -67,7 +70,7 @@ pub unsafe extern "C" fn etcd_future_take_response(
         let give = || {
             let answer = value.into_response()?;
             if !response.is_null() {
-                // Behind an answer that was understood.
+                // The response reported success, so a write has been applied.
                 let outcome = if is_write { Outcome::Applied } else { Outcome::NotApplied };
                 let given = response::give(answer).map_err(|error| error.with_outcome(outcome))?;
                 // SAFETY: the C caller's promise.
@@ -84,13 +87,15 @@ pub unsafe extern "C" fn etcd_future_take_response(
     }
 }
 
-/// Ends with the status of a call of any kind, and throws away what it brought: for calls that bring nothing else. As
-/// etcd_future_take_response in everything else: ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT for
-/// NULL only, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+/// Takes the status of any asynchronous call and discards its value. Intended for calls that have no value. Otherwise
+/// like etcd_future_take_response.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: future is NULL (futures of every kind are accepted).
+/// ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_take(future: *mut etcd_future, error: *mut *mut etcd_error) -> etcd_status {
     let body = |value| match value {
-        // An answer that makes no sense is an error also for one who does not want to see it.
+        // A malformed response is an error even if the caller discards it.
         Value::Keys(answered, effect) => client::undecided_by_a_panic(
             || effect.is_write(),
             panics::catch(|| Value::Keys(answered, effect).into_response().map(drop)),
@@ -101,9 +106,11 @@ pub unsafe extern "C" fn etcd_future_take(future: *mut etcd_future, error: *mut 
     unsafe { take(future, None, error, body) }
 }
 
-/// As etcd_future_take_response, for etcd_members_list_async, _add_async and _leader_async. The caller frees the list with
-/// etcd_members_free; `members` may be NULL. ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
-/// ETCD_ERR_FORKED, ETCD_ERR_PANIC, or the call's own status.
+/// Like etcd_future_take_response, for etcd_members_list_async, etcd_members_add_async and etcd_members_leader_async.
+/// `members` may be NULL. The caller frees the list with etcd_members_free.
+///
+/// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+/// ETCD_ERR_FORKED or ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_take_members(
     future: *mut etcd_future,
@@ -130,9 +137,11 @@ pub unsafe extern "C" fn etcd_future_take_members(
     }
 }
 
-/// As etcd_future_take_response, for etcd_auth_user_get_async, _user_list_async and _role_list_async. The caller frees the
-/// list with etcd_strings_free; `strings` may be NULL. ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN,
-/// ETCD_ERR_INVALID_ARGUMENT, ETCD_ERR_FORKED, ETCD_ERR_PANIC, or the call's own status.
+/// Like etcd_future_take_response, for etcd_auth_user_get_async, etcd_auth_user_list_async and
+/// etcd_auth_role_list_async. `strings` may be NULL. The caller frees the list with etcd_strings_free.
+///
+/// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+/// ETCD_ERR_FORKED or ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_take_strings(
     future: *mut etcd_future,
@@ -155,9 +164,11 @@ pub unsafe extern "C" fn etcd_future_take_strings(
     }
 }
 
-/// As etcd_future_take_response, for etcd_auth_role_get_async. The caller frees both lists with etcd_strings_free; each may
-/// be NULL. ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT, ETCD_ERR_FORKED, ETCD_ERR_PANIC, or the
-/// call's own status.
+/// Like etcd_future_take_response, for etcd_auth_role_get_async. Either output may be NULL. The caller frees both lists
+/// with etcd_strings_free.
+///
+/// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+/// ETCD_ERR_FORKED or ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_take_prefixes(
     future: *mut etcd_future,
@@ -185,9 +196,11 @@ pub unsafe extern "C" fn etcd_future_take_prefixes(
     }
 }
 
-/// As etcd_future_take_response, for etcd_auth_status_async and etcd_client_health_async. `value` may be NULL; it is false
-/// on failure. ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT, ETCD_ERR_FORKED, ETCD_ERR_PANIC, or
-/// the call's own status.
+/// Like etcd_future_take_response, for etcd_auth_status_async and etcd_client_health_async. `value` may be NULL, and is
+/// set to false on failure.
+///
+/// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+/// ETCD_ERR_FORKED or ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_take_bool(
     future: *mut etcd_future,
@@ -208,9 +221,11 @@ pub unsafe extern "C" fn etcd_future_take_bool(
     }
 }
 
-/// As etcd_future_take_response, for etcd_client_stats_async. The caller frees the text with etcd_string_free; `text` may be
-/// NULL, and so may `len`, its length without the NUL. ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN,
-/// ETCD_ERR_INVALID_ARGUMENT, ETCD_ERR_FORKED, ETCD_ERR_PANIC, or the call's own status.
+/// Like etcd_future_take_response, for etcd_client_stats_async. The caller frees `text` with etcd_string_free. `len`
+/// receives its length without the NUL. Either output may be NULL.
+///
+/// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+/// ETCD_ERR_FORKED or ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_take_string(
     future: *mut etcd_future,
@@ -239,9 +254,11 @@ pub unsafe extern "C" fn etcd_future_take_string(
     }
 }
 
-/// As etcd_future_take_response, for etcd_client_version_async. The caller frees the version with etcd_server_version_free;
-/// `version` may be NULL. ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT, ETCD_ERR_FORKED,
-/// ETCD_ERR_PANIC, or the call's own status.
+/// Like etcd_future_take_response, for etcd_client_version_async. `version` may be NULL. The caller frees it with
+/// etcd_server_version_free.
+///
+/// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+/// ETCD_ERR_FORKED or ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_take_version(
     future: *mut etcd_future,

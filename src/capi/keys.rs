@@ -1,4 +1,4 @@
-//! Keys: the six calls. All of them block until the answer, the context's end, or close.
+//! The six blocking keys calls. Each returns when the response arrives, the context ends or the client closes.
 
 use std::cell::Cell;
 use std::ffi::c_char;
@@ -34,7 +34,7 @@ unsafe fn call(
                 is_write.set(operation.is_write());
                 let answer = client.keys(operation, context)?;
                 if !response.is_null() {
-                    // Behind an answer that was understood.
+                    // The response reported success, so a write has been applied.
                     let outcome = if is_write.get() { Outcome::Applied } else { Outcome::NotApplied };
                     let given = response::give(answer).map_err(|error| error.with_outcome(outcome))?;
                     // SAFETY: the caller's promise.
@@ -49,18 +49,20 @@ unsafe fn call(
     unsafe { client::call(client, context, error, run) }
 }
 
-/// Reads a key or lists a directory. `options` may be NULL. `response`, which may be NULL, receives the answer, to be freed with
-/// etcd_response_free. A NULL context means the client's request timeout. Any number of threads at once.
+/// Reads a key or lists a directory. `options` and `response` may be NULL. The caller frees the response with
+/// etcd_response_free. A NULL context means the client's request timeout. Any number of threads may call it at once.
 ///
-/// A read may be sent to one endpoint after another until one answers.
+/// A read may be retried on each endpoint until one responds.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: client or key is NULL, the key is not UTF-8, longer than 60000 bytes when encoded with its
-/// prefix, or climbs out of the keys with "..".
-/// ETCD_ERR_API: etcd refused; ETCD_API_KEY_NOT_FOUND for a key that is not there.
-/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context's end. ETCD_ERR_CLUSTER: no endpoint answered.
-/// ETCD_ERR_API_NOT_SERVED: v2 is off or gone. ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_EMPTY_BODY, ETCD_ERR_TOO_LARGE: the answer.
-/// ETCD_ERR_NO_MEMORY: for what is to be sent (nothing was), or for the answer. ETCD_ERR_CLOSED, ETCD_ERR_FORKED,
-/// ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+/// ETCD_ERR_INVALID_ARGUMENT: client or key is NULL, or the key is not UTF-8, exceeds 60000 bytes when encoded with its
+/// prefix, or escapes the key space with "..".
+/// ETCD_ERR_API: etcd refused the request; the code is ETCD_API_KEY_NOT_FOUND if the key does not exist.
+/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
+/// ETCD_ERR_CLUSTER: no endpoint responded.
+/// ETCD_ERR_API_NOT_SERVED: the v2 API is disabled or was removed.
+/// ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_EMPTY_BODY, ETCD_ERR_TOO_LARGE: the response is unusable.
+/// ETCD_ERR_NO_MEMORY: out of memory for the request (nothing was sent) or for the response.
+/// ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_keys_get(
     client: *mut etcd_client,
@@ -74,23 +76,25 @@ pub unsafe extern "C" fn etcd_keys_get(
     unsafe { call(client, context, response, error, |run| operations::get(key, options, run)) }
 }
 
-/// Sets a key to a value of `value_len` bytes (ETCD_STRLEN: up to its NUL), or makes a directory, under the conditions of
-/// `options`, which may be NULL. Over v3 the value is any bytes. Over v2, which would silently replace some, it must be UTF-8: otherwise the
-/// call fails with ETCD_ERR_INVALID_ARGUMENT and writes nothing. `response` may be NULL.
+/// Sets a key to a value, or creates a directory, under the conditions in `options`. `value_len` is the length in
+/// bytes, or ETCD_STRLEN for a NUL-terminated value. `options` and `response` may be NULL. Over v3 the value may
+/// contain any bytes. Over v2 it must be UTF-8, because etcd would silently replace invalid bytes; otherwise the call
+/// writes nothing and fails with ETCD_ERR_INVALID_ARGUMENT.
 ///
-/// Without conditions it is sent to one endpoint after another until one answers, unless etcd_config_set_resend_sets or
-/// etcd_set_options_set_resend say otherwise; an endpoint that froze or broke off with the request in hand may have carried its
-/// copy out, or do so later, over newer values: etcd_response_was_resent. With a condition (prev_value, prev_index,
-/// prev_exist), dir or refresh it is sent elsewhere only while no byte of it has gone out. When an error follows, etcd_error_outcome
-/// says whether the write happened.
+/// An unconditional set is retried on each endpoint until one responds, unless etcd_config_set_resend_sets or
+/// etcd_set_options_set_resend disables that. An endpoint that froze or disconnected after receiving the request may
+/// have applied its copy, or may apply it later and overwrite newer values: see etcd_response_was_resent. A set with a
+/// condition (prev_value, prev_index, prev_exist), dir or refresh is retried on another endpoint only if no byte of it
+/// has been sent. After a failure, etcd_error_outcome reports whether the write was applied.
 ///
-/// The statuses of etcd_keys_get, and for a write that must not be sent again what happened at its endpoint: ETCD_ERR_IO,
-/// ETCD_ERR_TLS (plain text was spoken to a TLS port),
-/// ETCD_ERR_TIMEOUT, ETCD_ERR_HTTP_STATUS, ETCD_ERR_NO_LEADER, ETCD_ERR_INVALID_RESPONSE; its outcome is ETCD_MAYBE_APPLIED then.
-/// ETCD_ERR_API has ETCD_API_COMPARE_FAILED, ETCD_API_NODE_EXIST, ETCD_API_KEY_NOT_FOUND, ETCD_API_NOT_FILE, ETCD_API_NOT_DIR,
-/// ETCD_API_ROOT_READ_ONLY and so on. Its outcome is ETCD_NOT_APPLIED, but for one refusal of etcd v3: "database space exceeded" can
-/// come after the write was carried out, and has ETCD_MAYBE_APPLIED.
-/// ETCD_ERR_INVALID_ARGUMENT also for a key of more than 4095 levels over v2, which no listing could show.
+/// Statuses as for etcd_keys_get. A write that must not be retried returns the failure of its one endpoint, with the
+/// outcome ETCD_MAYBE_APPLIED: ETCD_ERR_IO, ETCD_ERR_TLS (plain text was sent to a TLS port), ETCD_ERR_TIMEOUT,
+/// ETCD_ERR_HTTP_STATUS, ETCD_ERR_NO_LEADER, ETCD_ERR_INVALID_RESPONSE.
+/// ETCD_ERR_API: the codes include ETCD_API_COMPARE_FAILED, ETCD_API_NODE_EXIST, ETCD_API_KEY_NOT_FOUND,
+/// ETCD_API_NOT_FILE, ETCD_API_NOT_DIR and ETCD_API_ROOT_READ_ONLY. The outcome is ETCD_NOT_APPLIED, with one
+/// exception: etcd v3 can report "database space exceeded" after applying the write, so that error has
+/// ETCD_MAYBE_APPLIED.
+/// ETCD_ERR_INVALID_ARGUMENT: over v2, also if the key has more than 4095 levels, because no listing could show it.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_keys_set(
     client: *mut etcd_client,
@@ -106,8 +110,10 @@ pub unsafe extern "C" fn etcd_keys_set(
     unsafe { call(client, context, response, error, |run| operations::set(key, value, value_len, options, run)) }
 }
 
-/// Creates a key that does not exist yet; ETCD_API_NODE_EXIST otherwise. As etcd_keys_set with ETCD_PREV_NO_EXIST: sent elsewhere
-/// only while no byte of it has gone out. Statuses as for etcd_keys_set.
+/// Creates a key, or fails with ETCD_API_NODE_EXIST if it exists. Equivalent to etcd_keys_set with ETCD_PREV_NO_EXIST.
+/// The request is retried on another endpoint only if no byte of it has been sent.
+///
+/// Statuses as for etcd_keys_set.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_keys_create(
     client: *mut etcd_client,
@@ -122,8 +128,10 @@ pub unsafe extern "C" fn etcd_keys_create(
     unsafe { call(client, context, response, error, |run| operations::create(key, value, value_len, run)) }
 }
 
-/// Changes a key that exists; ETCD_API_KEY_NOT_FOUND otherwise. As etcd_keys_set with ETCD_PREV_EXIST: sent elsewhere only while
-/// no byte of it has gone out. A TTL that the key had is removed. Statuses as for etcd_keys_set.
+/// Updates a key, or fails with ETCD_API_KEY_NOT_FOUND if it does not exist. Removes the key's TTL. Equivalent to
+/// etcd_keys_set with ETCD_PREV_EXIST. The request is retried on another endpoint only if no byte of it has been sent.
+///
+/// Statuses as for etcd_keys_set.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_keys_update(
     client: *mut etcd_client,
@@ -138,9 +146,11 @@ pub unsafe extern "C" fn etcd_keys_update(
     unsafe { call(client, context, response, error, |run| operations::update(key, value, value_len, run)) }
 }
 
-/// Creates a key below `dir` whose name the server makes from its index, so that names sort by creation; the name is in the response's
-/// node. `options` may be NULL. Sent elsewhere only while no byte of it has gone out: an entry is never doubled behind the
-/// caller's back. Statuses as for etcd_keys_set.
+/// Creates a key below `dir`, named after the server's index so that names sort in creation order. The response's node
+/// holds the name. `options` may be NULL. The request is retried on another endpoint only if no byte of it has been
+/// sent, so the library never creates a duplicate entry.
+///
+/// Statuses as for etcd_keys_set.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_keys_create_in_order(
     client: *mut etcd_client,
@@ -158,10 +168,14 @@ pub unsafe extern "C" fn etcd_keys_create_in_order(
     }
 }
 
-/// Deletes a key, or a directory where `options`, which may be NULL, say so. Sent elsewhere only while no byte of it has gone out.
-/// Statuses as for etcd_keys_set; ETCD_ERR_API has ETCD_API_KEY_NOT_FOUND, ETCD_API_NOT_FILE for a directory without dir or
-/// recursive, ETCD_API_DIR_NOT_EMPTY, ETCD_API_COMPARE_FAILED. ETCD_ERR_INVALID_ARGUMENT also for a prev_value that does not fit
-/// into the request line (see etcd_delete_options_set_prev_value).
+/// Deletes a key, or a directory if `options` allow it. `options` may be NULL. The request is retried on another
+/// endpoint only if no byte of it has been sent.
+///
+/// Statuses as for etcd_keys_set.
+/// ETCD_ERR_API: the codes include ETCD_API_KEY_NOT_FOUND, ETCD_API_NOT_FILE (a directory, without dir or recursive),
+/// ETCD_API_DIR_NOT_EMPTY and ETCD_API_COMPARE_FAILED.
+/// ETCD_ERR_INVALID_ARGUMENT: also if prev_value does not fit in the request line (see
+/// etcd_delete_options_set_prev_value).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_keys_delete(
     client: *mut etcd_client,

@@ -1,4 +1,4 @@
-//! Keys, without waiting: the same six calls, each of which gives a future at once.
+//! The six asynchronous keys calls. Each returns a future immediately.
 
 use std::cell::Cell;
 use std::ffi::c_char;
@@ -27,14 +27,17 @@ unsafe fn begin(
     }
 }
 
-/// Begins etcd_keys_get and returns at once. The future is the caller's, to be freed with etcd_future_free; take the
-/// response with etcd_future_take_response. All arguments are copied. Any number may be in flight: they share one thread and
-/// at most 64 connections to each endpoint, and wait for their turn, which counts against the deadline. A call whose time is
-/// over before its turn has sent nothing. A NULL context means the client's request timeout from now on: give a context of your
-/// own to a burst that may take longer. The client may be freed meanwhile.
+/// Starts etcd_keys_get asynchronously and returns a future immediately. Take the result with
+/// etcd_future_take_response. The caller frees the future with etcd_future_free. All arguments are copied, and the
+/// client may be freed while the call runs. May be called from any thread and inside library callbacks.
 ///
-/// Never NULL but for lack of memory: what is wrong with the arguments comes through the future too, as do ETCD_ERR_CLOSED
-/// and ETCD_ERR_FORKED. Any thread, also inside callbacks of the library.
+/// Any number of calls may be in flight. They share the background thread and at most 64 connections per endpoint;
+/// further calls are queued. Time in the queue counts against the deadline, and a call that expires there has sent
+/// nothing. A NULL context means the client's request timeout, measured from now, so pass your own context for a burst
+/// that may take longer.
+///
+/// Returns NULL only when out of memory. Invalid arguments, ETCD_ERR_CLOSED and ETCD_ERR_FORKED are reported through
+/// the future.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_keys_get_async(
     client: *mut etcd_client,
@@ -46,8 +49,8 @@ pub unsafe extern "C" fn etcd_keys_get_async(
     unsafe { begin(client, context, |run| operations::get(key, options, run)) }
 }
 
-/// Begins etcd_keys_set, as etcd_keys_get_async does it. Calls in flight may be carried out in any order: wait for one
-/// before the next where the order counts.
+/// Starts etcd_keys_set asynchronously; see etcd_keys_get_async. Calls in flight may be applied in any order. If the
+/// order matters, wait for each call before starting the next.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_keys_set_async(
     client: *mut etcd_client,
@@ -61,7 +64,7 @@ pub unsafe extern "C" fn etcd_keys_set_async(
     unsafe { begin(client, context, |run| operations::set(key, value, value_len, options, run)) }
 }
 
-/// Begins etcd_keys_create, as etcd_keys_get_async does it.
+/// Starts etcd_keys_create asynchronously; see etcd_keys_get_async.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_keys_create_async(
     client: *mut etcd_client,
@@ -74,7 +77,7 @@ pub unsafe extern "C" fn etcd_keys_create_async(
     unsafe { begin(client, context, |run| operations::create(key, value, value_len, run)) }
 }
 
-/// Begins etcd_keys_update, as etcd_keys_get_async does it.
+/// Starts etcd_keys_update asynchronously; see etcd_keys_get_async.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_keys_update_async(
     client: *mut etcd_client,
@@ -87,7 +90,7 @@ pub unsafe extern "C" fn etcd_keys_update_async(
     unsafe { begin(client, context, |run| operations::update(key, value, value_len, run)) }
 }
 
-/// Begins etcd_keys_create_in_order, as etcd_keys_get_async does it.
+/// Starts etcd_keys_create_in_order asynchronously; see etcd_keys_get_async.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_keys_create_in_order_async(
     client: *mut etcd_client,
@@ -101,7 +104,7 @@ pub unsafe extern "C" fn etcd_keys_create_in_order_async(
     unsafe { begin(client, context, |run| operations::create_in_order(dir, value, value_len, options, run)) }
 }
 
-/// Begins etcd_keys_delete, as etcd_keys_get_async does it.
+/// Starts etcd_keys_delete asynchronously; see etcd_keys_get_async.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_keys_delete_async(
     client: *mut etcd_client,

@@ -1,4 +1,4 @@
-//! Members: who belongs to the cluster. All calls block until the answer, the context's end, or close.
+//! Cluster membership. Each call blocks until the response arrives, the context ends or the client closes.
 
 use std::ffi::{CString, c_char};
 use std::ptr;
@@ -16,12 +16,12 @@ use crate::core::memory;
 use crate::ffi::handle::{self, Handle, Object};
 use crate::ffi::{out, strings};
 
-/// Members of a cluster. Immutable, so any number of threads may read it.
+/// A list of cluster members. Immutable: any number of threads may read it.
 pub struct etcd_members {
     _opaque: [u8; 0],
 }
 
-/// A member; borrowed from its list, never freed by the caller. Every accessor accepts NULL.
+/// A cluster member. It is borrowed from its list: do not free it. Every accessor accepts NULL.
 pub struct etcd_member {
     _opaque: [u8; 0],
 }
@@ -63,15 +63,18 @@ pub(super) fn give(members: &[Member]) -> Result<*mut etcd_members> {
     Ok(handle::give(texts))
 }
 
-/// The members of the cluster, as the member that answers knows them. The caller frees the list with etcd_members_free.
-/// A NULL context means the client's request timeout. Needs no user over v2, and any user over v3. A read: it may be
-/// sent to one endpoint after another until one answers.
+/// Lists the members of the cluster, as known to the responding member. The caller frees the list with
+/// etcd_members_free. A NULL context means the client's request timeout. Over v2 it requires no user; over v3 any user
+/// suffices. This is a read, so it may be retried on each endpoint until one responds.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: client or members is NULL. ETCD_ERR_MEMBERS: etcd refused; etcd_error_api_message has its
-/// words. ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context's end. ETCD_ERR_CLUSTER: no endpoint answered.
-/// ETCD_ERR_API_NOT_SERVED: v2 is off or gone. ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_EMPTY_BODY, ETCD_ERR_TOO_LARGE: the
-/// answer. ETCD_ERR_API: a refusal with a code. ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK,
-/// ETCD_ERR_PANIC, ETCD_ERR_NO_MEMORY, ETCD_ERR_INTERNAL.
+/// ETCD_ERR_INVALID_ARGUMENT: client or members is NULL.
+/// ETCD_ERR_MEMBERS: etcd refused the request; etcd_error_api_message returns the reason.
+/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
+/// ETCD_ERR_CLUSTER: no endpoint responded.
+/// ETCD_ERR_API_NOT_SERVED: the v2 API is disabled or was removed.
+/// ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_EMPTY_BODY, ETCD_ERR_TOO_LARGE: the response is unusable.
+/// ETCD_ERR_API: etcd refused the request with an error code.
+/// ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_NO_MEMORY, ETCD_ERR_INTERNAL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_members_list(
     client: *mut etcd_client,
@@ -91,21 +94,21 @@ pub unsafe extern "C" fn etcd_members_list(
     }
 }
 
-/// Makes etcd accept a new member with this peer URL, such as "http://10.0.0.4:2380". `added`, which may be NULL,
-/// receives a list of one with the id that it got, to be freed with etcd_members_free. The new member counts for the
-/// quorum at once: start it right after, with this URL and --initial-cluster-state existing. While auth is enabled, the
-/// client's user needs the role root.
+/// Adds a member with the given peer URL, such as "http://10.0.0.4:2380". If `added` is not NULL, it receives a list
+/// that holds only the new member, with its assigned id; the caller frees it with etcd_members_free. The member counts
+/// towards the quorum immediately, so start it promptly, with this URL and --initial-cluster-state existing. While
+/// authentication is enabled, the client's user needs the role root.
 ///
-/// Like every write of this API, it is sent elsewhere only while no byte of it has gone out; etcd_error_outcome says
-/// whether it happened, and etcd_members_list shows it.
+/// Like every write of the members API, the request is retried on another endpoint only if no byte of it has been sent.
+/// etcd_error_outcome reports whether it was applied, and etcd_members_list shows the result.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: client or peer_url is NULL, or the URL is not http, https, unix or unixs with a host:port
-/// and nothing behind it; the words are those of Go. ETCD_ERR_MEMBERS: etcd refused; etcd_error_api_message has its
-/// words, such as "membership: peerURL exists" (HTTP 409) or "Insufficient credentials" (HTTP 401). The other statuses
-/// of etcd_members_list, and for a write that must not be sent again what happened at its endpoint: ETCD_ERR_IO,
-/// ETCD_ERR_TLS (plain text was spoken to a TLS port),
-/// ETCD_ERR_TIMEOUT, ETCD_ERR_HTTP_STATUS, ETCD_ERR_NO_LEADER, ETCD_ERR_INVALID_RESPONSE; its outcome is
-/// ETCD_MAYBE_APPLIED then.
+/// ETCD_ERR_INVALID_ARGUMENT: client or peer_url is NULL, or the URL is not an http, https, unix or unixs URL that ends
+/// with host:port. The messages match the Go client's.
+/// ETCD_ERR_MEMBERS: etcd refused the request. etcd_error_api_message returns the reason, such as "membership: peerURL
+/// exists" (HTTP 409) or "Insufficient credentials" (HTTP 401).
+/// The other statuses of etcd_members_list also apply. A write that must not be retried returns the failure of its one
+/// endpoint, with the outcome ETCD_MAYBE_APPLIED: ETCD_ERR_IO, ETCD_ERR_TLS (plain text was sent to a TLS port),
+/// ETCD_ERR_TIMEOUT, ETCD_ERR_HTTP_STATUS, ETCD_ERR_NO_LEADER, ETCD_ERR_INVALID_RESPONSE.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_members_add(
     client: *mut etcd_client,
@@ -131,10 +134,13 @@ pub unsafe extern "C" fn etcd_members_add(
     }
 }
 
-/// Removes a member for good: its process ends, and its id never comes back. Removing one that was removed before is
-/// fine, as in Go. Statuses as for etcd_members_add. ETCD_ERR_INVALID_ARGUMENT: client or member_id is NULL, or
-/// member_id is empty, has a "/", or is "." or "..". ETCD_ERR_MEMBERS: "No such member" (HTTP 404), or "Insufficient
-/// credentials" (HTTP 401). Over v3, etcd does not tell a member that was removed from one that never was: HTTP 404.
+/// Removes a member permanently: its process exits and its id is never reused. Over v2, removing an already removed
+/// member succeeds, as in the Go client. Over v3, etcd does not distinguish a removed member from an unknown one, so
+/// that fails with HTTP 404.
+///
+/// Statuses as for etcd_members_add.
+/// ETCD_ERR_INVALID_ARGUMENT: client or member_id is NULL, or member_id is empty, contains "/", or is "." or "..".
+/// ETCD_ERR_MEMBERS: "No such member" (HTTP 404), or "Insufficient credentials" (HTTP 401).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_members_remove(
     client: *mut etcd_client,
@@ -151,11 +157,13 @@ pub unsafe extern "C" fn etcd_members_remove(
     }
 }
 
-/// Replaces the peer URLs of a member; the list is copied, its URLs are trimmed and sorted. Statuses as for
-/// etcd_members_add.
-/// ETCD_ERR_INVALID_ARGUMENT: client, member_id or peer_urls is NULL, the id is one that etcd_members_remove refuses,
-/// the list is empty, or a URL is one that etcd_members_add refuses. ETCD_ERR_MEMBERS: "No such member" (HTTP 404),
-/// "membership: peerURL exists" (HTTP 409), or "Insufficient credentials" (HTTP 401).
+/// Replaces the peer URLs of a member. The URLs are copied, trimmed and sorted.
+///
+/// Statuses as for etcd_members_add.
+/// ETCD_ERR_INVALID_ARGUMENT: client, member_id or peer_urls is NULL, the id is invalid (see etcd_members_remove), the
+/// list is empty, or a URL is invalid (see etcd_members_add).
+/// ETCD_ERR_MEMBERS: "No such member" (HTTP 404), "membership: peerURL exists" (HTTP 409), or "Insufficient
+/// credentials" (HTTP 401).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_members_update(
     client: *mut etcd_client,
@@ -174,11 +182,13 @@ pub unsafe extern "C" fn etcd_members_update(
     }
 }
 
-/// The leader of the cluster, as a list of one. The caller frees it with etcd_members_free. Statuses as for
-/// etcd_members_list;
-/// ETCD_ERR_INVALID_ARGUMENT: client or leader is NULL. While the cluster elects one, every endpoint fails:
-/// ETCD_ERR_CLUSTER, with ETCD_ERR_NO_LEADER in the error's list. Over v3, some patch releases from the spring of 2026 on tell
-/// the leader to users with the role root alone: ETCD_ERR_MEMBERS, "Insufficient credentials" (HTTP 401).
+/// Gets the cluster's leader, as a list with one member. The caller frees it with etcd_members_free.
+///
+/// Statuses as for etcd_members_list.
+/// ETCD_ERR_INVALID_ARGUMENT: client or leader is NULL.
+/// ETCD_ERR_CLUSTER: during an election every endpoint fails, and the error's list contains ETCD_ERR_NO_LEADER.
+/// ETCD_ERR_MEMBERS: "Insufficient credentials" (HTTP 401). Over v3, some etcd patch releases since spring 2026 report
+/// the leader only to users with the role root.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_members_leader(
     client: *mut etcd_client,
@@ -198,14 +208,14 @@ pub unsafe extern "C" fn etcd_members_leader(
     }
 }
 
-/// How many members there are; 0 for NULL.
+/// Returns the number of members, or 0 if members is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_members_len(members: *const etcd_members) -> usize {
     // SAFETY: the C caller's promise.
     unsafe { handle::borrow(members) }.map_or(0, Vec::len)
 }
 
-/// A member, borrowed from the list; NULL past the end and for NULL.
+/// Returns a member, borrowed from the list, or NULL if index is out of range or members is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_members_get(members: *const etcd_members, index: usize) -> *const etcd_member {
     // SAFETY: the C caller's promise.
@@ -213,36 +223,38 @@ pub unsafe extern "C" fn etcd_members_get(members: *const etcd_members, index: u
     list.and_then(|list| handle::element(list, index)).unwrap_or(ptr::null())
 }
 
-/// Frees a list with its members; NULL is fine; any thread.
+/// Frees a list and its members. NULL is ignored. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_members_free(members: *mut etcd_members) {
     // SAFETY: the caller owns the object.
     unsafe { border::free(members) }
 }
 
-/// The member's id, in hexadecimal; borrowed; NULL for NULL.
+/// Returns the member's id in hexadecimal, or NULL if member is NULL. The string is borrowed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_member_id(member: *const etcd_member) -> *const c_char {
     // SAFETY: the C caller's promise.
     unsafe { handle::borrow(member) }.map_or(ptr::null(), |member| member.id.as_ptr())
 }
 
-/// The member's name; borrowed; "" for a member that was added and has never started; NULL for NULL.
+/// Returns the member's name, or NULL if member is NULL. The string is borrowed. It is "" for a member that was added
+/// but has never started.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_member_name(member: *const etcd_member) -> *const c_char {
     // SAFETY: the C caller's promise.
     unsafe { handle::borrow(member) }.map_or(ptr::null(), |member| member.name.as_ptr())
 }
 
-/// Where the other members reach it; borrowed, and neither to be changed nor freed; NULL for NULL.
+/// Returns the URLs at which other members reach this member, or NULL if member is NULL. The list is borrowed: do not
+/// modify or free it.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_member_peer_urls(member: *const etcd_member) -> *const etcd_strings {
     // SAFETY: the C caller's promise.
     unsafe { handle::borrow(member) }.map_or(ptr::null(), |member| handle::inside(&member.peer_urls))
 }
 
-/// Where clients reach it; borrowed, and neither to be changed nor freed; empty for a member that was added and has
-/// never started; NULL for NULL.
+/// Returns the URLs at which clients reach this member, or NULL if member is NULL. The list is borrowed: do not modify
+/// or free it. It is empty for a member that was added but has never started.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_member_client_urls(member: *const etcd_member) -> *const etcd_strings {
     // SAFETY: the C caller's promise.

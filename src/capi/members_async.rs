@@ -1,4 +1,4 @@
-//! Members, without waiting.
+//! Asynchronous calls for cluster membership.
 
 use std::ffi::c_char;
 
@@ -11,7 +11,7 @@ use crate::core::error::Outcome;
 use crate::core::value::Value;
 use crate::ffi::strings;
 
-/// Begins etcd_members_list, as etcd_keys_get_async does it; its future is taken with etcd_future_take_members.
+/// Starts etcd_members_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_members_list_async(
     client: *mut etcd_client,
@@ -25,7 +25,7 @@ pub unsafe extern "C" fn etcd_members_list_async(
     }
 }
 
-/// Begins etcd_members_add, as etcd_keys_get_async does it; its future is taken with etcd_future_take_members.
+/// Starts etcd_members_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_members_add_async(
     client: *mut etcd_client,
@@ -43,7 +43,7 @@ pub unsafe extern "C" fn etcd_members_add_async(
     }
 }
 
-/// Begins etcd_members_remove, as etcd_keys_get_async does it; its future is taken with etcd_future_take.
+/// Starts etcd_members_remove asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_members_remove_async(
     client: *mut etcd_client,
@@ -59,7 +59,7 @@ pub unsafe extern "C" fn etcd_members_remove_async(
     }
 }
 
-/// Begins etcd_members_update, as etcd_keys_get_async does it; its future is taken with etcd_future_take.
+/// Starts etcd_members_update asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_members_update_async(
     client: *mut etcd_client,
@@ -77,7 +77,7 @@ pub unsafe extern "C" fn etcd_members_update_async(
     }
 }
 
-/// Begins etcd_members_leader, as etcd_keys_get_async does it; its future is taken with etcd_future_take_members.
+/// Starts etcd_members_leader asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_members_leader_async(
     client: *mut etcd_client,

@@ -1,4 +1,4 @@
-//! The arguments of the keys calls as operations of `core`, for the calls that block and for those that do not.
+//! Converts the arguments of a keys call, blocking or asynchronous, to an `Operation`.
 
 use std::ffi::c_char;
 
@@ -8,7 +8,7 @@ use crate::core::error::Result;
 use crate::core::keys::{CreateInOrderOptions, DeleteOptions, GetOptions, Operation, PrevExist, SetOptions};
 use crate::ffi::strings;
 
-/// What to do with the operation, which borrows from the arguments.
+/// Runs or starts the operation. It is a callback because the operation borrows from local values.
 pub(super) type Run<'a> = &'a dyn Fn(&Operation<'_>) -> Result<()>;
 
 /// # Safety

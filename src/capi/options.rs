@@ -1,4 +1,4 @@
-//! Options of the keys calls. Setters copy what they are given; NULL options are the defaults.
+//! Options for the keys calls. Setters copy their arguments, and NULL options mean the defaults.
 
 use std::ffi::{c_char, c_int};
 
@@ -10,32 +10,32 @@ use crate::core::memory;
 use crate::ffi::handle::{self, Handle};
 use crate::ffi::strings;
 
-/// What must be true of the key before it is set: ETCD_PREV_IGNORE, ETCD_PREV_EXIST or ETCD_PREV_NO_EXIST.
+/// Whether a key must exist before it is set: ETCD_PREV_IGNORE, ETCD_PREV_EXIST or ETCD_PREV_NO_EXIST.
 pub type etcd_prev_exist = i32;
 
-/// Set whether or not the key exists.
+/// Sets the key whether or not it exists.
 pub const ETCD_PREV_IGNORE: etcd_prev_exist = 0;
-/// Set only a key that exists; ETCD_API_KEY_NOT_FOUND otherwise.
+/// Sets the key only if it exists; otherwise fails with ETCD_API_KEY_NOT_FOUND.
 pub const ETCD_PREV_EXIST: etcd_prev_exist = 1;
-/// Set only a key that does not exist; ETCD_API_NODE_EXIST otherwise.
+/// Sets the key only if it does not exist; otherwise fails with ETCD_API_NODE_EXIST.
 pub const ETCD_PREV_NO_EXIST: etcd_prev_exist = 2;
 
-/// Options of etcd_keys_get. One thread at a time while they are changed.
+/// Options for etcd_keys_get. While one thread modifies them, no other may use them.
 pub struct etcd_get_options {
     _opaque: [u8; 0],
 }
 
-/// Options of etcd_keys_set. One thread at a time while they are changed.
+/// Options for etcd_keys_set. While one thread modifies them, no other may use them.
 pub struct etcd_set_options {
     _opaque: [u8; 0],
 }
 
-/// Options of etcd_keys_delete. One thread at a time while they are changed.
+/// Options for etcd_keys_delete. While one thread modifies them, no other may use them.
 pub struct etcd_delete_options {
     _opaque: [u8; 0],
 }
 
-/// Options of etcd_keys_create_in_order. One thread at a time while they are changed.
+/// Options for etcd_keys_create_in_order. While one thread modifies them, no other may use them.
 pub struct etcd_create_in_order_options {
     _opaque: [u8; 0],
 }
@@ -93,20 +93,22 @@ unsafe fn prev_value(value: *const c_char, len: usize) -> Result<Option<Vec<u8>>
     memory::copy_bytes(value, COMPARED).map(Some)
 }
 
-/// Default options. The caller frees them with etcd_get_options_free. Never NULL but for lack of memory.
+/// Creates options with default values. The caller frees them with etcd_get_options_free. Returns NULL only when out of
+/// memory.
 #[unsafe(no_mangle)]
 pub extern "C" fn etcd_get_options_new() -> *mut etcd_get_options {
     border::infallible(std::ptr::null_mut(), || handle::give(GetOptions::default()))
 }
 
-/// Frees options; NULL is fine.
+/// Frees options. NULL is ignored.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_get_options_free(options: *mut etcd_get_options) {
     // SAFETY: the caller owns the object.
     unsafe { border::free(options) }
 }
 
-/// Non-zero: give the whole tree below a directory, not only its children. Default 0.
+/// If `on` is non-zero, the get returns the whole tree below a directory, not only its children. Default: 0.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_get_options_set_recursive(options: *mut etcd_get_options, on: c_int) -> etcd_status {
@@ -114,7 +116,8 @@ pub unsafe extern "C" fn etcd_get_options_set_recursive(options: *mut etcd_get_o
     unsafe { change(options, |options| options.recursive = on != 0) }
 }
 
-/// Non-zero: sort the children of every directory by key. Default 0.
+/// If `on` is non-zero, the children of every directory are sorted by key. Default: 0.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_get_options_set_sort(options: *mut etcd_get_options, on: c_int) -> etcd_status {
@@ -122,8 +125,10 @@ pub unsafe extern "C" fn etcd_get_options_set_sort(options: *mut etcd_get_option
     unsafe { change(options, |options| options.sort = on != 0) }
 }
 
-/// Non-zero: read through the quorum, which sees every write that was acknowledged before. Without it a member answers from
-/// what it has, which is stale where the member is cut off. Default: what etcd_config_set_quorum_reads says, 0 unless set.
+/// If `on` is non-zero, the get is a quorum read, which sees every previously acknowledged write. Otherwise the member
+/// serves its local data, which is stale if it is partitioned. Default: the value of etcd_config_set_quorum_reads,
+/// which defaults to 0.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_get_options_set_quorum(options: *mut etcd_get_options, on: c_int) -> etcd_status {
@@ -131,22 +136,24 @@ pub unsafe extern "C" fn etcd_get_options_set_quorum(options: *mut etcd_get_opti
     unsafe { change(options, |options| options.quorum = Some(on != 0)) }
 }
 
-/// Default options. The caller frees them with etcd_set_options_free. Never NULL but for lack of memory.
+/// Creates options with default values. The caller frees them with etcd_set_options_free. Returns NULL only when out of
+/// memory.
 #[unsafe(no_mangle)]
 pub extern "C" fn etcd_set_options_new() -> *mut etcd_set_options {
     border::infallible(std::ptr::null_mut(), || handle::give(SetOptions::default()))
 }
 
-/// Frees options; NULL is fine.
+/// Frees options. NULL is ignored.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_free(options: *mut etcd_set_options) {
     // SAFETY: the caller owns the object.
     unsafe { border::free(options) }
 }
 
-/// Set only when the key has this value: compare-and-swap. `len` may be ETCD_STRLEN.
-/// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or the value is empty, with which etcd cannot compare.
-/// ETCD_ERR_NO_MEMORY: for the copy of the value.
+/// Sets the key only if it has this value (compare-and-swap). `len` may be ETCD_STRLEN.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or the value is empty; etcd cannot compare with an empty value.
+/// ETCD_ERR_NO_MEMORY: the value could not be copied.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_prev_value(
     options: *mut etcd_set_options,
@@ -162,7 +169,8 @@ pub unsafe extern "C" fn etcd_set_options_set_prev_value(
     }
 }
 
-/// Set only when the key was last changed at this index: compare-and-swap. 0, the default, means no comparison.
+/// Sets the key only if it was last modified at this index (compare-and-swap). 0, the default, means no comparison.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_prev_index(options: *mut etcd_set_options, index: u64) -> etcd_status {
@@ -170,7 +178,8 @@ pub unsafe extern "C" fn etcd_set_options_set_prev_index(options: *mut etcd_set_
     unsafe { change(options, |options| options.prev_index = index) }
 }
 
-/// Whether the key must exist; default ETCD_PREV_IGNORE.
+/// Sets whether the key must exist. Default: ETCD_PREV_IGNORE.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or the constant is unknown.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_prev_exist(
@@ -195,10 +204,11 @@ pub unsafe extern "C" fn etcd_set_options_set_prev_exist(
     unsafe { try_change(options, body) }
 }
 
-/// The time to live in milliseconds. etcd counts whole seconds, so it is rounded up. Unset, the default, means that the key
-/// stays, and that a TTL which it had is removed.
-/// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ms is 0 or less, or more than 200 years, beyond which
-/// etcd's own arithmetic overflows.
+/// Sets the time to live in milliseconds. It is rounded up, because etcd counts whole seconds. By default the key does
+/// not expire, and an existing TTL is removed.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ms is 0, negative, or more than 200 years (etcd's arithmetic would
+/// overflow).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_ttl_ms(options: *mut etcd_set_options, ms: i64) -> etcd_status {
     // SAFETY: the C caller's promise.
@@ -210,9 +220,11 @@ pub unsafe extern "C" fn etcd_set_options_set_ttl_ms(options: *mut etcd_set_opti
     }
 }
 
-/// Zero: when the set has no condition and may have reached an endpoint that does not answer, it is not sent to another one;
-/// it ends with ETCD_MAYBE_APPLIED instead. Non-zero: it is. Default: what etcd_config_set_resend_sets says, 1 unless set. It
-/// means nothing for sets with prev_value, prev_index, prev_exist, dir or refresh, which are never sent again.
+/// Sets whether an unconditional set is retried after it may have reached an endpoint that does not respond. If `on` is
+/// non-zero, it is retried on another endpoint. If zero, it fails with the outcome ETCD_MAYBE_APPLIED. Default: the
+/// value of etcd_config_set_resend_sets, which defaults to 1. Has no effect on sets with prev_value, prev_index,
+/// prev_exist, dir or refresh, which are never sent twice.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_resend(options: *mut etcd_set_options, on: c_int) -> etcd_status {
@@ -220,9 +232,10 @@ pub unsafe extern "C" fn etcd_set_options_set_resend(options: *mut etcd_set_opti
     unsafe { change(options, |options| options.resend = Some(on != 0)) }
 }
 
-/// Non-zero: renew the TTL of an existing key, keep its value, and do not notify watchers. The value of the set must be empty
-/// and a TTL must be given. Default 0. An etcd before 2.3 knows no refresh: the call fails with ETCD_ERR_UNSUPPORTED then, and
-/// nothing is written.
+/// If `on` is non-zero, the set renews the TTL of an existing key, keeps its value and does not notify watchers. The
+/// set must have an empty value and a TTL. etcd before 2.3 does not support refresh: there the set writes nothing and
+/// fails with ETCD_ERR_UNSUPPORTED. Default: 0.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_refresh(options: *mut etcd_set_options, on: c_int) -> etcd_status {
@@ -230,7 +243,8 @@ pub unsafe extern "C" fn etcd_set_options_set_refresh(options: *mut etcd_set_opt
     unsafe { change(options, |options| options.refresh = on != 0) }
 }
 
-/// Non-zero: make a directory; value and prev_value are not sent then. Default 0.
+/// If `on` is non-zero, the set creates a directory, and value and prev_value are not sent. Default: 0.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_dir(options: *mut etcd_set_options, on: c_int) -> etcd_status {
@@ -238,7 +252,8 @@ pub unsafe extern "C" fn etcd_set_options_set_dir(options: *mut etcd_set_options
     unsafe { change(options, |options| options.dir = on != 0) }
 }
 
-/// Non-zero: the response of a success has neither node nor previous node, which saves their transfer. Default 0.
+/// If `on` is non-zero, a successful response omits the node and the previous node, which saves bandwidth. Default: 0.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_no_value_on_success(
@@ -249,22 +264,26 @@ pub unsafe extern "C" fn etcd_set_options_set_no_value_on_success(
     unsafe { change(options, |options| options.no_value_on_success = on != 0) }
 }
 
-/// Default options. The caller frees them with etcd_delete_options_free. Never NULL but for lack of memory.
+/// Creates options with default values. The caller frees them with etcd_delete_options_free. Returns NULL only when out
+/// of memory.
 #[unsafe(no_mangle)]
 pub extern "C" fn etcd_delete_options_new() -> *mut etcd_delete_options {
     border::infallible(std::ptr::null_mut(), || handle::give(DeleteOptions::default()))
 }
 
-/// Frees options; NULL is fine.
+/// Frees options. NULL is ignored.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_delete_options_free(options: *mut etcd_delete_options) {
     // SAFETY: the caller owns the object.
     unsafe { border::free(options) }
 }
 
-/// Delete only when the key has this value: compare-and-delete. `len` may be ETCD_STRLEN. etcd takes it in the URL alone:
-/// with the key it must fit into about 4000 encoded bytes over plain HTTP, or the call is refused.
-/// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or the value is empty. ETCD_ERR_NO_MEMORY: for the copy of the value.
+/// Deletes the key only if it has this value (compare-and-delete). `len` may be ETCD_STRLEN. etcd accepts the value
+/// only in the URL, so over plain HTTP the key and value together must fit in about 4000 encoded bytes, or the delete
+/// is rejected.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or the value is empty.
+/// ETCD_ERR_NO_MEMORY: the value could not be copied.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_delete_options_set_prev_value(
     options: *mut etcd_delete_options,
@@ -280,7 +299,9 @@ pub unsafe extern "C" fn etcd_delete_options_set_prev_value(
     }
 }
 
-/// Delete only when the key was last changed at this index: compare-and-delete. 0, the default, means no comparison.
+/// Deletes the key only if it was last modified at this index (compare-and-delete). 0, the default, means no
+/// comparison.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_delete_options_set_prev_index(
@@ -291,7 +312,8 @@ pub unsafe extern "C" fn etcd_delete_options_set_prev_index(
     unsafe { change(options, |options| options.prev_index = index) }
 }
 
-/// Non-zero: delete a directory with everything below it. Default 0.
+/// If `on` is non-zero, deletes a directory and everything below it. Default: 0.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_delete_options_set_recursive(
@@ -302,7 +324,8 @@ pub unsafe extern "C" fn etcd_delete_options_set_recursive(
     unsafe { change(options, |options| options.recursive = on != 0) }
 }
 
-/// Non-zero: delete an empty directory. Default 0.
+/// If `on` is non-zero, deletes an empty directory. Default: 0.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_delete_options_set_dir(options: *mut etcd_delete_options, on: c_int) -> etcd_status {
@@ -310,22 +333,24 @@ pub unsafe extern "C" fn etcd_delete_options_set_dir(options: *mut etcd_delete_o
     unsafe { change(options, |options| options.dir = on != 0) }
 }
 
-/// Default options. The caller frees them with etcd_create_in_order_options_free. Never NULL but for lack of memory.
+/// Creates options with default values. The caller frees them with etcd_create_in_order_options_free. Returns NULL only
+/// when out of memory.
 #[unsafe(no_mangle)]
 pub extern "C" fn etcd_create_in_order_options_new() -> *mut etcd_create_in_order_options {
     border::infallible(std::ptr::null_mut(), || handle::give(CreateInOrderOptions::default()))
 }
 
-/// Frees options; NULL is fine.
+/// Frees options. NULL is ignored.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_create_in_order_options_free(options: *mut etcd_create_in_order_options) {
     // SAFETY: the caller owns the object.
     unsafe { border::free(options) }
 }
 
-/// The time to live in milliseconds, rounded up to whole seconds. Unset, the default, means that the key stays.
-/// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ms is 0 or less, or more than 200 years, beyond which
-/// etcd's own arithmetic overflows.
+/// Sets the time to live in milliseconds, rounded up to whole seconds. By default the key does not expire.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ms is 0, negative, or more than 200 years (etcd's arithmetic would
+/// overflow).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_create_in_order_options_set_ttl_ms(
     options: *mut etcd_create_in_order_options,

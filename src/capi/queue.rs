@@ -1,4 +1,4 @@
-//! Queue: callbacks that wait for a thread of the application to run them.
+//! Queues of callbacks that the application runs on its own threads.
 
 #[cfg(windows)]
 use std::ffi::c_void;
@@ -15,20 +15,20 @@ use crate::rt::callback;
 use crate::rt::callback_place::HostQueue;
 use crate::rt::callback_queue::Patience;
 
-/// Callbacks that wait until the application runs them, in etcd_queue_poll, on its own thread: as long as the queue lives,
-/// neither they nor their `drop` are called from a thread of the library. Belongs to no client; one for a whole program is
-/// fine, and so is one for each thread or event loop. May be used from many threads at once. An event loop watches
-/// etcd_queue_fd (on Windows etcd_queue_handle), and calls etcd_queue_poll(queue, 0, 0) when it is readable.
+/// A queue of callbacks that the application runs on its own thread with etcd_queue_poll. While the queue exists, no
+/// library thread calls these callbacks or their `drop` functions. A queue is not tied to a client: use one per
+/// program, per thread or per event loop. May be used from many threads at once. An event loop watches etcd_queue_fd
+/// (etcd_queue_handle on Windows) and calls etcd_queue_poll(queue, 0, 0) when it is readable.
 pub struct etcd_queue {
     _opaque: [u8; 0],
 }
 
-/// For one who does not say how many callbacks one poll may run.
+/// The number of callbacks that one poll runs if the caller sets no limit.
 const MOST_AT_ONCE: u64 = 1000;
 
 pub struct QueueHandle {
     queue: Arc<HostQueue>,
-    /// The process that made it: in a forked child its locks are the parent's.
+    /// The process that created the queue. A forked child must not use the parent's locks.
     process: u32,
 }
 
@@ -46,7 +46,7 @@ impl QueueHandle {
     }
 }
 
-/// The queue behind an argument that may be NULL.
+/// Resolves a queue argument that may be NULL.
 ///
 /// # Safety
 /// As for `handle::borrow`.
@@ -56,20 +56,24 @@ pub(super) unsafe fn optional(queue: *mut etcd_queue) -> Result<Option<Arc<HostQ
     queue.map(|queue| queue.of_this_process().map(Arc::clone)).transpose()
 }
 
-/// A new queue, without a thread and without a descriptor. The caller frees it with etcd_queue_free. NULL only for lack of
-/// memory.
+/// Creates a queue. Starts no thread and opens no descriptor. The caller frees it with etcd_queue_free. Returns NULL
+/// only when out of memory.
 #[unsafe(no_mangle)]
 pub extern "C" fn etcd_queue_new() -> *mut etcd_queue {
     border::infallible(ptr::null_mut(), || handle::give(QueueHandle { queue: Arc::default(), process: process::id() }))
 }
 
-/// Frees a queue; NULL is fine; from any thread, also inside a callback that it runs. Callbacks that still wait are not
-/// called any more, neither are those of calls that are still in flight, and watches that deliver to it end; each `drop` is
-/// called all the same: of what waits here on this thread, of the rest on the client's thread for callbacks, as soon as its
-/// call ends. Who wants none there (Ruby's Fiddle cannot be called from it), or none later, closes the client first and
-/// polls until 0 comes. The descriptor closes when nothing uses the queue any more: take it out of the event loop first. As
-/// with any object, no other thread may be using it: threads that poll are told by a flag and one etcd_queue_wakeup each,
-/// and joined. In a forked child nothing happens.
+/// Frees a queue. NULL is ignored. May be called from any thread, and inside one of the queue's callbacks. In a forked
+/// child, an inherited queue is left untouched.
+///
+/// Pending callbacks and those of calls in flight are discarded, and watches that deliver to the queue end. Every
+/// `drop` is still called: on this thread for pending callbacks, and for the others on the client's callback thread
+/// when their call completes. To avoid a later `drop`, or one on that thread (which cannot call into Ruby's Fiddle),
+/// first close the client and poll until the result is 0.
+///
+/// The descriptor is closed once nothing uses the queue, so remove it from the event loop first. As with any object, no
+/// other thread may be using the queue. To stop polling threads, set a flag, call etcd_queue_wakeup once for each, and
+/// join them.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_queue_free(queue: *mut etcd_queue) {
     border::infallible((), || {
@@ -82,12 +86,12 @@ pub unsafe extern "C" fn etcd_queue_free(queue: *mut etcd_queue) {
     });
 }
 
-/// A descriptor for poll, epoll, kqueue or select: readable while callbacks wait, or after etcd_queue_wakeup. Never read
-/// from it, write to it or close it: it belongs to the queue, and etcd_queue_poll makes it unreadable again. It is made by
-/// the first call, and is close-on-exec.
+/// Returns a file descriptor for poll, epoll, kqueue or select. It is readable while callbacks are pending and after
+/// etcd_queue_wakeup; etcd_queue_poll clears it. The queue owns the descriptor: never read, write or close it. The
+/// first call creates it, with close-on-exec set.
 ///
-/// -1: queue is NULL or was made before fork(), the process has no descriptor left (try again), or this is Windows, which
-/// has etcd_queue_handle instead.
+/// Returns -1 if queue is NULL or was created before fork(), if the process is out of descriptors (try again), and on
+/// Windows, which has etcd_queue_handle instead.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_queue_fd(queue: *const etcd_queue) -> i32 {
     border::infallible(-1, || {
@@ -97,12 +101,12 @@ pub unsafe extern "C" fn etcd_queue_fd(queue: *const etcd_queue) -> i32 {
     })
 }
 
-/// Windows only: what etcd_queue_fd is elsewhere. A HANDLE for WaitForSingleObject, WaitForMultipleObjects,
-/// MsgWaitForMultipleObjects or RegisterWaitForSingleObject: signalled while callbacks wait, or after etcd_queue_wakeup.
-/// Never set it, reset it or close it: it belongs to the queue, and etcd_queue_poll resets it when nothing waits any more.
-/// It is made by the first call, and child processes do not inherit it.
+/// The Windows equivalent of etcd_queue_fd. Returns a HANDLE for WaitForSingleObject, WaitForMultipleObjects,
+/// MsgWaitForMultipleObjects or RegisterWaitForSingleObject. It is signalled while callbacks are pending and after
+/// etcd_queue_wakeup; etcd_queue_poll resets it when the queue is empty. The queue owns the handle: never set, reset or
+/// close it. The first call creates it, and child processes do not inherit it.
 ///
-/// NULL: queue is NULL, or the process has no handle left (try again).
+/// Returns NULL if queue is NULL or the process is out of handles (try again).
 #[cfg(windows)]
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_queue_handle(queue: *const etcd_queue) -> *mut c_void {
@@ -113,19 +117,23 @@ pub unsafe extern "C" fn etcd_queue_handle(queue: *const etcd_queue) -> *mut c_v
     })
 }
 
-/// Runs callbacks that wait, on this thread, one after another until none waits, and returns how many it ran. At most `max`
-/// of them; 0 or less means 1000, so that a busy watch does not hold the event loop up: the descriptor stays readable then.
-/// When none waits: with `timeout_ms` 0 it returns 0 at once, with a positive number it waits as many milliseconds for the
-/// first, with a negative one as long as it takes or until etcd_queue_wakeup, which makes it return as well. A signal does
-/// not end the wait: a handler that sets a flag needs a thread that calls etcd_queue_wakeup. Several threads may poll one
-/// queue; the callbacks of one watch never run at the same time. An edge-triggered loop has to poll until 0 comes.
+/// Runs pending callbacks on the calling thread, one at a time, until the queue is empty or `max` have run. Returns the
+/// number that ran. A max of 0 or less means 1000, so that a busy watch cannot stall the event loop. The descriptor
+/// stays readable if callbacks remain. An edge-triggered loop must poll until the result is 0.
 ///
-/// A negative result is a status with its sign changed: -ETCD_ERR_INVALID_ARGUMENT: queue is NULL. -ETCD_ERR_WOULD_DEADLOCK:
-/// called inside a callback of the library. -ETCD_ERR_FORKED, -ETCD_ERR_PANIC.
+/// If the queue is empty, waits up to `timeout_ms` milliseconds for the first callback. A timeout of 0 returns 0
+/// immediately, and a negative timeout waits indefinitely. etcd_queue_wakeup ends the wait. A signal does not, so a
+/// handler that sets a flag needs a thread that calls etcd_queue_wakeup. Several threads may poll one queue; the
+/// callbacks of one watch never run concurrently.
+///
+/// A negative result is a negated status.
+/// -ETCD_ERR_INVALID_ARGUMENT: queue is NULL.
+/// -ETCD_ERR_WOULD_DEADLOCK: called inside a library callback.
+/// -ETCD_ERR_FORKED, -ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_queue_poll(queue: *mut etcd_queue, timeout_ms: i64, max: i32) -> i32 {
     let poll = || {
-        // SAFETY: the C caller's promise. Held while it polls, since a callback may free the queue.
+        // SAFETY: the C caller's promise. Cloned because a callback may free the queue.
         let queue = Arc::clone(unsafe { border::required("queue", queue.cast_const()) }?.of_this_process()?);
         callback::refuse_to_block()?;
         let most = u64::try_from(max).ok().filter(|max| *max > 0).unwrap_or(MOST_AT_ONCE);
@@ -135,7 +143,7 @@ pub unsafe extern "C" fn etcd_queue_poll(queue: *mut etcd_queue, timeout_ms: i64
     border::infallible(Err(Error::new(Status::Panic, "")), poll).unwrap_or_else(|error| -error.status().number())
 }
 
-/// As poll(2) counts: 0 does not wait, and a negative number waits for ever.
+/// Interprets a timeout like poll(2): 0 does not wait, and a negative value waits indefinitely.
 pub(super) fn patience(timeout_ms: i64) -> Patience {
     match u64::try_from(timeout_ms) {
         Ok(0) => Patience::None,
@@ -144,9 +152,9 @@ pub(super) fn patience(timeout_ms: i64) -> Patience {
     }
 }
 
-/// Makes one etcd_queue_poll return: one that waits, or else the next; the descriptor is readable until then. Call it once
-/// for each thread that polls. Any thread, also inside a callback; NULL is fine. Not in a signal handler, since it takes a
-/// lock.
+/// Makes one etcd_queue_poll return: a call that is waiting, or else the next one. The descriptor is readable until
+/// then. Call it once for each polling thread. NULL is ignored. May be called from any thread and inside callbacks, but
+/// not from a signal handler, because it takes a lock.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_queue_wakeup(queue: *mut etcd_queue) {
     border::infallible((), || {

@@ -1,4 +1,4 @@
-//! String lists, and texts that the caller owns.
+//! String lists, and strings that the caller owns.
 
 use std::ffi::{CString, c_char};
 use std::ptr;
@@ -10,7 +10,8 @@ use crate::core::memory;
 use crate::ffi::handle::{self, Handle};
 use crate::ffi::strings;
 
-/// A list of strings. One thread at a time while strings are added; afterwards any number may read.
+/// A list of strings. Use it from one thread at a time while adding strings; afterwards any number of threads may read
+/// it.
 pub struct etcd_strings {
     _opaque: [u8; 0],
 }
@@ -20,14 +21,14 @@ impl Handle for etcd_strings {
     const TAG: u64 = 0x6573_7472_696e_6773;
 }
 
-/// A list that the caller frees.
+/// Creates a list that the C caller owns.
 pub(super) fn give<T: AsRef<str>>(texts: &[T]) -> Result<*mut etcd_strings> {
     c_strings(texts).map(handle::give)
 }
 
 pub(super) fn c_strings<T: AsRef<str>>(texts: &[T]) -> Result<Vec<CString>> {
     let mut list = memory::list(texts.len(), "a list of strings")?;
-    // Each of them may be small, and all of them together may not.
+    // Many small strings can add up to a large amount.
     memory::room(texts.iter().map(|text| text.as_ref().len() + SMALLEST).sum(), "a list of strings")?;
     for text in texts {
         list.push(strings::large_c_string(text.as_ref(), "a string of a list")?);
@@ -35,10 +36,10 @@ pub(super) fn c_strings<T: AsRef<str>>(texts: &[T]) -> Result<Vec<CString>> {
     Ok(list)
 }
 
-/// What an allocator takes for a string besides its bytes, or more.
+/// An upper bound on the allocator's overhead per string.
 const SMALLEST: usize = 48;
 
-/// The texts of a list that must not be NULL.
+/// Borrows the strings of a list argument that must not be NULL.
 ///
 /// # Safety
 /// As for `border::required`.
@@ -51,7 +52,7 @@ pub(super) unsafe fn texts<'a>(argument: &str, list: *const etcd_strings) -> Res
     Ok(texts)
 }
 
-/// As `texts`, for a call that may outlive the list.
+/// Like `texts`, but copies them, for a call that may outlive the list.
 ///
 /// # Safety
 /// As for `texts`.
@@ -62,14 +63,16 @@ pub(super) unsafe fn owned(argument: &str, list: *const etcd_strings) -> Result<
     memory::collected(texts.into_iter().map(str::to_owned), "a list of strings")
 }
 
-/// An empty list. The caller frees it with etcd_strings_free. Never NULL but for lack of memory.
+/// Creates an empty list. The caller frees it with etcd_strings_free. Returns NULL only when out of memory.
 #[unsafe(no_mangle)]
 pub extern "C" fn etcd_strings_new() -> *mut etcd_strings {
     border::infallible(ptr::null_mut(), || handle::give(Vec::new()))
 }
 
-/// Appends a copy of `text`. ETCD_ERR_INVALID_ARGUMENT: strings or text is NULL, the text is not UTF-8, or the list is one
-/// that belongs to another object. ETCD_ERR_NO_MEMORY: the list stays as it was.
+/// Appends a copy of `text` to the list.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: strings or text is NULL, text is not UTF-8, or the list belongs to another object.
+/// ETCD_ERR_NO_MEMORY: the list is unchanged.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_strings_add(strings: *mut etcd_strings, text: *const c_char) -> etcd_status {
     border::status(|| {
@@ -82,14 +85,15 @@ pub unsafe extern "C" fn etcd_strings_add(strings: *mut etcd_strings, text: *con
     })
 }
 
-/// How many strings there are; 0 for NULL.
+/// Returns the number of strings, or 0 if strings is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_strings_len(strings: *const etcd_strings) -> usize {
     // SAFETY: the C caller's promise.
     unsafe { handle::borrow(strings) }.map_or(0, Vec::len)
 }
 
-/// A string, borrowed from the list until it changes or is freed; NULL past the end and for NULL.
+/// Returns a string, or NULL if index is out of range or strings is NULL. The string is borrowed, and is valid until
+/// the list is modified or freed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_strings_get(strings: *const etcd_strings, index: usize) -> *const c_char {
     // SAFETY: the C caller's promise.
@@ -97,14 +101,14 @@ pub unsafe extern "C" fn etcd_strings_get(strings: *const etcd_strings, index: u
     text.map_or(ptr::null(), |text| text.as_ptr())
 }
 
-/// Frees a list; NULL is fine, and a list that belongs to another object is left alone; any thread.
+/// Frees a list. NULL and lists that belong to another object are ignored. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_strings_free(strings: *mut etcd_strings) {
     // SAFETY: the caller owns the object.
     unsafe { border::free(strings) }
 }
 
-/// Frees a text that the library handed out as `char *`; NULL is fine; any thread.
+/// Frees a string that the library returned as `char *`. NULL is ignored. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_string_free(text: *mut c_char) {
     // SAFETY: the caller owns the text, and it came from this library.

@@ -1,4 +1,4 @@
-//! Sync: the endpoints become those that the cluster advertises.
+//! Sync: replaces the endpoints with those that the cluster advertises.
 
 use super::client::{self, etcd_client};
 use super::context::etcd_context;
@@ -8,24 +8,26 @@ use crate::core::caller::Caller;
 use crate::core::client::Client;
 use crate::rt::context::Context;
 
-/// Replaces the endpoints by those that the members advertise as their client URLs. The configured endpoints (or those of the
-/// last etcd_client_set_endpoints) that are not advertised stay behind them as a last resort, so that URLs which cannot be
-/// reached from here do no harm. URLs that this client cannot or must not use are left out with a warning in the log: a
-/// client with https endpoints only never takes a plain one. Blocks.
+/// Replaces the endpoints with the client URLs that the members advertise. Configured endpoints (or those of the last
+/// etcd_client_set_endpoints) that are not advertised are kept after them as a last resort, in case the advertised URLs
+/// are unreachable. URLs that this client cannot or must not use are skipped with a logged warning; a client with only
+/// https endpoints never adopts a plain-text one. A concurrent etcd_client_set_endpoints takes precedence. On failure
+/// the endpoints are unchanged. This call blocks.
 ///
-/// An address like http://localhost:2379 may lead to another etcd from here. So each connection to an address that only the members
-/// have named begins with a question for the id of its cluster. Where another cluster answers, no call goes there: the endpoint fails with
-/// ETCD_ERR_INVALID_RESPONSE, and the next one is asked.
+/// An advertised address such as http://localhost:2379 may reach a different etcd from this host. Each connection to an
+/// address known only from the members therefore first checks the cluster id. If it differs, no call is sent there: the
+/// endpoint fails with ETCD_ERR_INVALID_RESPONSE and the next one is tried.
 ///
-/// ETCD_SELECT_RANDOM: when the advertised endpoints are still the same, nothing changes; otherwise they are shuffled, and the
-/// first at which a member of the cluster answers is pinned. ETCD_SELECT_LEADER: calls start at the leader, until it fails or the next sync.
-/// An etcd_client_set_endpoints made meanwhile wins.
+/// With ETCD_SELECT_RANDOM, nothing changes if the advertised endpoints are the same as before. Otherwise they are
+/// shuffled, and the first at which a cluster member responds is pinned. With ETCD_SELECT_LEADER, calls try the leader
+/// first, until it fails or until the next sync.
 ///
-/// On failure the endpoints stay. ETCD_ERR_NO_ENDPOINTS: no client URL is advertised, or none can be used.
-/// ETCD_ERR_NO_LEADER_ENDPOINT: with ETCD_SELECT_LEADER, no leader was found; the error's list says why.
-/// ETCD_ERR_INVALID_ARGUMENT: client is NULL. ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_CLUSTER,
-/// ETCD_ERR_API_NOT_SERVED, ETCD_ERR_MEMBERS, ETCD_ERR_API, ETCD_ERR_EMPTY_BODY, ETCD_ERR_INVALID_RESPONSE,
-/// ETCD_ERR_TOO_LARGE, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_NO_MEMORY, ETCD_ERR_INTERNAL.
+/// ETCD_ERR_NO_ENDPOINTS: no usable client URL is advertised.
+/// ETCD_ERR_NO_LEADER_ENDPOINT: with ETCD_SELECT_LEADER, no leader was found; the error's list gives the reason.
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL.
+/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_CLUSTER, ETCD_ERR_API_NOT_SERVED, ETCD_ERR_MEMBERS,
+/// ETCD_ERR_API, ETCD_ERR_EMPTY_BODY, ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_TOO_LARGE, ETCD_ERR_CLOSED, ETCD_ERR_FORKED,
+/// ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_NO_MEMORY, ETCD_ERR_INTERNAL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_sync(
     client: *mut etcd_client,
@@ -37,10 +39,10 @@ pub unsafe extern "C" fn etcd_client_sync(
     unsafe { client::call(client, context, error, body) }
 }
 
-/// Syncs at once and then every `interval_ms` milliseconds, on the calling thread, as Go's AutoSync. It returns only with an
-/// error: that of the first sync that fails, ETCD_ERR_CANCELED or ETCD_ERR_DEADLINE_EXCEEDED when the context ends, or
-/// ETCD_ERR_CLOSED. Each sync may take the client's request timeout at most; a NULL context sets no limit to the whole.
-/// Waiting between two syncs holds no connection back from other calls. Programs that want to go on after failures use
+/// Syncs immediately and then every `interval_ms` milliseconds on the calling thread, like the Go client's AutoSync. It
+/// returns only with an error: that of the first failed sync, ETCD_ERR_CANCELED or ETCD_ERR_DEADLINE_EXCEEDED when the
+/// context ends, or ETCD_ERR_CLOSED. Each sync is limited by the client's request timeout; a NULL context sets no
+/// overall limit. No connection is reserved between syncs. To keep syncing after failures, use
 /// etcd_client_start_auto_sync.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: client is NULL, or interval_ms is not positive. All others as for etcd_client_sync:
@@ -59,13 +61,14 @@ pub unsafe extern "C" fn etcd_client_auto_sync(
     unsafe { client::call(client, context, error, body) }
 }
 
-/// Syncs at once and then every `interval_ms` milliseconds in the background, until etcd_client_stop_auto_sync,
-/// etcd_client_close or etcd_client_free. Starts the client's thread if it does not run yet. A sync that fails is a warning
-/// in the log, and is tried again sooner than the interval, less and less often. Called again, the new interval replaces
-/// the old one, beginning with a sync. Does not block. Ten seconds to a minute is a good interval.
+/// Syncs immediately and then every `interval_ms` milliseconds on the background thread, until
+/// etcd_client_stop_auto_sync, etcd_client_close or etcd_client_free. Starts that thread if necessary, and does not
+/// block. A failed sync is logged as a warning and retried sooner than the interval, with increasing delays. Calling
+/// this again replaces the interval and syncs immediately. Ten seconds to a minute is a good interval.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, or interval_ms is not positive. ETCD_ERR_CLOSED, ETCD_ERR_FORKED,
-/// ETCD_ERR_PANIC, ETCD_ERR_NO_MEMORY, ETCD_ERR_INTERNAL: no thread could be started.
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, or interval_ms is not positive.
+/// ETCD_ERR_INTERNAL: no thread could be started.
+/// ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC, ETCD_ERR_NO_MEMORY.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_start_auto_sync(
     client: *mut etcd_client,
@@ -77,10 +80,11 @@ pub unsafe extern "C" fn etcd_client_start_auto_sync(
     unsafe { client::call(client, std::ptr::null(), error, body) }
 }
 
-/// Ends the background auto-sync: no sync starts after this has returned, and one that runs is given up. Fine when none runs.
-/// The endpoints stay as they are. Does not block.
+/// Stops the background auto-sync, if one is running. A sync in progress is abandoned, and none starts after this call
+/// returns. The endpoints are unchanged. Does not block.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: client is NULL. ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL.
+/// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_stop_auto_sync(client: *mut etcd_client) -> etcd_status {
     let body = |client: &Client, _: Option<&Context>| {

@@ -1,4 +1,4 @@
-//! Version: which library is loaded.
+//! The version of the loaded library.
 
 use std::ffi::{CStr, c_char};
 
@@ -23,8 +23,9 @@ const BUILD_INFO: &CStr = match CStr::from_bytes_with_nul(
     Err(_) => c"",
 };
 
-/// ETCD_CLIENT_VERSION_NUMBER of the loaded library: major << 16 | minor << 8 | patch. A program can compare it with the
-/// macro, which is that of the header it was compiled with. Any thread.
+/// Returns the version of the loaded library as major << 16 | minor << 8 | patch. Compare it with
+/// ETCD_CLIENT_VERSION_NUMBER, the version of the header that the program was compiled with. May be called from any
+/// thread.
 #[unsafe(no_mangle)]
 pub extern "C" fn etcd_version_number() -> u32 {
     const fn part(text: &str) -> u32 {
@@ -41,14 +42,15 @@ pub extern "C" fn etcd_version_number() -> u32 {
         | part(env!("CARGO_PKG_VERSION_PATCH"))
 }
 
-/// The version of the loaded library, such as "0.1.0". Static; never NULL; any thread.
+/// Returns the version of the loaded library, such as "0.1.0". The string is static and never NULL. May be called from
+/// any thread.
 #[unsafe(no_mangle)]
 pub extern "C" fn etcd_version() -> *const c_char {
     VERSION.as_ptr()
 }
 
-/// How the loaded library was built: version, target, protocols, TLS backend. For people and bug reports; its form may
-/// change. Static; never NULL; any thread.
+/// Describes the build of the loaded library: version, target, protocols and TLS backend. Intended for display and bug
+/// reports; the format may change. The string is static and never NULL. May be called from any thread.
 #[unsafe(no_mangle)]
 pub extern "C" fn etcd_build_info() -> *const c_char {
     BUILD_INFO.as_ptr()

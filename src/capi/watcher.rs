@@ -1,4 +1,4 @@
-//! Watcher: the changes of a key or a tree, one after another.
+//! Watchers: the changes to a key or tree, in order.
 
 use std::ffi::{c_char, c_int};
 use std::ptr;
@@ -15,18 +15,18 @@ use crate::core::watch::{WatchOptions, Watcher};
 use crate::ffi::handle::{self, Handle};
 use crate::ffi::{out, strings};
 
-/// A watch of one key or tree. Many threads at once, but only one waits for the next event at a time. Keeps what it needs
-/// of its client, which may be freed before it.
+/// A watch on one key or tree. May be used from many threads at once, but only one at a time can wait for an event. The
+/// client may be freed before the watcher.
 pub struct etcd_watcher {
     _opaque: [u8; 0],
 }
 
-/// Options of etcd_watcher_new. One thread at a time while they are changed.
+/// Options for etcd_watcher_new. While one thread modifies them, no other may use them.
 pub struct etcd_watcher_options {
     _opaque: [u8; 0],
 }
 
-/// A watcher with the client that it was made from, which knows about forks and panics.
+/// A watcher and its client, which checks for forks and panics.
 pub struct WatcherHandle {
     pub(super) client: Arc<ClientHandle>,
     pub(super) watcher: Arc<Watcher>,
@@ -52,22 +52,24 @@ unsafe fn change(
     border::status(|| body(unsafe { border::required_mut("options", options) }?))
 }
 
-/// Default options. The caller frees them with etcd_watcher_options_free. Never NULL but for lack of memory.
+/// Creates options with default values. The caller frees them with etcd_watcher_options_free. Returns NULL only when
+/// out of memory.
 #[unsafe(no_mangle)]
 pub extern "C" fn etcd_watcher_options_new() -> *mut etcd_watcher_options {
     border::infallible(ptr::null_mut(), || handle::give(WatchOptions::default()))
 }
 
-/// Frees options; NULL is fine.
+/// Frees options. NULL is ignored.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_options_free(options: *mut etcd_watcher_options) {
     // SAFETY: the caller owns the object.
     unsafe { border::free(options) }
 }
 
-/// The first event is the one after `index`: pass etcd_response_index of the get that gave the state, or etcd_error_api_index
-/// of the error that said that there is none. 0, the default: from now on, which is when etcd answers the first
-/// request of the watch: what is written a moment after etcd_watcher_start can come before that.
+/// Starts the watch with the first event after `index`. Pass the etcd_response_index of the get that read the state, or
+/// the etcd_error_api_index of its error if the key did not exist. With 0, the default, the watch starts when etcd
+/// responds to its first request, so it can miss a write made just after etcd_watcher_start.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_options_set_after_index(
@@ -82,7 +84,9 @@ pub unsafe extern "C" fn etcd_watcher_options_set_after_index(
     unsafe { change(options, body) }
 }
 
-/// Non-zero: watch everything below the key too, except hidden keys (whose name begins with _). Default 0.
+/// If `on` is non-zero, also watches everything below the key, except hidden keys (names that begin with _).
+/// Default: 0.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_options_set_recursive(
@@ -97,11 +101,14 @@ pub unsafe extern "C" fn etcd_watcher_options_set_recursive(
     unsafe { change(options, body) }
 }
 
-/// Non-zero: where etcd has forgotten the events that come next (v2 keeps 1000 for the whole store, v3 all until it is
-/// compacted), etcd_watcher_next gives
-/// the whole state instead of the error ETCD_API_EVENT_INDEX_CLEARED: a response of action ETCD_ACTION_RESYNC, whose node is
-/// what a quorum get of the key gives (recursive as the watch, sorted; hidden keys are not in it), or NULL when the key is
-/// not there. It replaces everything known before. The watch goes on from its index. Default 0.
+/// If `on` is non-zero, etcd_watcher_next returns a full snapshot instead of the error ETCD_API_EVENT_INDEX_CLEARED
+/// when etcd has discarded the next events. (v2 keeps 1000 events for the whole store; v3 keeps all until compaction.)
+/// Default: 0.
+///
+/// The snapshot is a response with the action ETCD_ACTION_RESYNC. Its node is the result of a sorted quorum get of the
+/// key, recursive if the watch is, without hidden keys. The node is NULL if the key does not exist. The snapshot
+/// replaces all earlier state, and the watch continues from its index.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_options_set_resync(options: *mut etcd_watcher_options, on: c_int) -> etcd_status {
@@ -113,9 +120,11 @@ pub unsafe extern "C" fn etcd_watcher_options_set_resync(options: *mut etcd_watc
     unsafe { change(options, body) }
 }
 
-/// Non-zero, the default: one request brings many events. 0: one request per event, as the Go client does it, for a proxy that
-/// cannot pass on an answer piece by piece (nginx with proxy_buffering, etcd --proxy on). A watch notices such a proxy by itself, but
-/// that takes a second or more, up to the idle timeout. On etcd v3 it means nothing: there all watches of a client share one stream.
+/// If `on` is non-zero, the default, one request streams many events. If 0, the watch sends one request per event, like
+/// the Go client. Use that with a proxy that buffers responses (nginx with proxy_buffering, etcd --proxy on). A watch
+/// detects such a proxy automatically, but that takes a second or more, up to the idle timeout. Has no effect over v3,
+/// where all watches of a client share one stream.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_options_set_stream(options: *mut etcd_watcher_options, on: c_int) -> etcd_status {
@@ -127,20 +136,21 @@ pub unsafe extern "C" fn etcd_watcher_options_set_stream(options: *mut etcd_watc
     unsafe { change(options, body) }
 }
 
-/// The time in milliseconds within which a watch leaves a member that has stopped, is cut off from the majority or cannot be
-/// reached, and goes on at another one, with nothing lost: after two thirds of it without an event, the member is asked for a
-/// quorum read of a key that is not there (/_etcd_client_is_this_member_alive; /health where the user may not read), once for
-/// all watches on it, and has the rest of the time to answer. However short it is, the member gets 500 ms to answer, and is first asked a
-/// second after the watch began there. On a busy store it is asked more often, up to five times a second.
+/// Sets the time, in milliseconds, within which a watch leaves a stopped, partitioned or unreachable member and
+/// continues on another without losing events. 0 disables all the checks below, as in the Go client. Default: 10000.
 ///
-/// Over v2 a silent watch also looks into the history when the store has moved on, by a request without a stream: so it loses nothing
-/// where its own connection has died without a word, where one URL stands for several members and its own has stopped, or
-/// where a proxy holds streams back. Up to 64 watches of a client look at the same time; thousands take turns. One request more for all
-/// watches of a client, a recursive watch of / for an index that is still to come, tells them when the store has gone on by 200 changes;
-/// it is done without where the user may not do that.
+/// After two thirds of this time without an event, the client probes the member, once for all watches on it. The probe
+/// is a quorum read of a nonexistent key (/_etcd_client_is_this_member_alive), or /health if the user may not read it.
+/// The member has the remaining time to respond, but at least 500 ms. The first probe is sent no sooner than one second
+/// after the watch started on that member. On a busy store, probes are more frequent, up to five per second. With
+/// authentication enabled, each probe takes etcd a tenth of a second or more, so avoid very short timeouts.
 ///
-/// Where users and passwords are on, etcd takes a tenth of a second or more for each question: do not make it too short. 0 = never,
-/// as in Go: then nothing of all this is noticed. Default 10000.
+/// Over v2, an idle watch also checks the history with a non-streaming request when the store's index has advanced. It
+/// therefore loses no event if its connection died silently, if its member stopped behind a URL that several members
+/// share, or if a proxy buffers streams. Up to 64 watches per client check at once; the others take turns. One extra
+/// request per client, a recursive watch of / at a future index, notifies the watches when the store has advanced by
+/// 200 changes. It is omitted if the user lacks permission.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ms is negative.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_options_set_idle_timeout_ms(
@@ -155,11 +165,11 @@ pub unsafe extern "C" fn etcd_watcher_options_set_idle_timeout_ms(
     unsafe { change(options, body) }
 }
 
-/// Makes a watcher of `key`. `options`, which are copied, may be NULL. No network traffic: the watch begins with the first
-/// etcd_watcher_next, or with etcd_watcher_start. The caller frees it with etcd_watcher_free.
+/// Creates a watcher for `key`. `options` are copied and may be NULL. Sends no request: the watch starts with the first
+/// etcd_watcher_next or with etcd_watcher_start. The caller frees the watcher with etcd_watcher_free.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: client, key or watcher is NULL, or the key cannot be one (see etcd_keys_get). ETCD_ERR_CLOSED,
-/// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+/// ETCD_ERR_INVALID_ARGUMENT: client, key or watcher is NULL, or the key is invalid (see etcd_keys_get).
+/// ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_new(
     client: *mut etcd_client,
@@ -190,28 +200,35 @@ pub unsafe extern "C" fn etcd_watcher_new(
     unsafe { border::fallible(error, make) }
 }
 
-/// Waits for the next event and gives it, to be freed with etcd_response_free; `response` may be NULL. Its action says what
-/// happened, its node where (after a delete: without a value), its previous node what was there before. Events come in the
-/// order of their indexes, none twice and none left out, from whichever member. etcd v3 does not tell with which conditions a key
-/// was changed, nor the TTL that it got: there the action is ETCD_ACTION_CREATE for a new key, ETCD_ACTION_SET for every other
-/// write, ETCD_ACTION_DELETE or ETCD_ACTION_EXPIRE. A NULL context waits for ever: neither the
-/// client's request timeout nor its header timeout is for watches. Between two calls events are collected, up to a limit; a
-/// reader that is slower for long gets ETCD_API_EVENT_INDEX_CLEARED (or a resync), never a gap.
+/// Waits for the next event. `response` may be NULL; otherwise the caller frees it with etcd_response_free. A NULL
+/// context waits indefinitely: the client's request timeout and header timeout do not apply to watches.
 ///
-/// An error does not end the watch, and loses nothing: call again and it goes on from where it was, after a pause of up to 3
-/// seconds that keeps a loop around a dead cluster from spinning. Only ETCD_ERR_CLOSED is for ever. Where the watch was can be a
-/// place at which it cannot go on: after ETCD_API_EVENT_INDEX_CLEARED and after an event of another cluster (without
-/// resync), and after ETCD_ERR_TOO_LARGE, each further call says the same; make a new watcher behind that place.
+/// An event has an action, the affected node (without a value after a delete) and the previous node. etcd v3 reports
+/// neither the conditions of a write nor the TTL that it set. Over v3 the action is therefore ETCD_ACTION_CREATE for a
+/// new key, ETCD_ACTION_SET for any other write, ETCD_ACTION_DELETE or ETCD_ACTION_EXPIRE.
 ///
-/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context's end; an event that has come meanwhile stays for the next call.
-/// ETCD_ERR_CLOSED: the watcher was stopped or the client closed, before or while it waited; or the watcher was freed while it
-/// waited. (As with any object, a call that begins after the free is a mistake: stop, join the readers, then free.)
-/// ETCD_ERR_BUSY: another thread waits for the next event of this watcher, or etcd_watcher_start has given them a callback.
-/// ETCD_ERR_API: etcd refused; ETCD_API_EVENT_INDEX_CLEARED: the events that come next are forgotten. Get the state, and watch
-/// anew from its index. ETCD_ERR_CLUSTER: every endpoint failed, one after another. ETCD_ERR_API_NOT_SERVED.
-/// ETCD_ERR_INVALID_RESPONSE: no event of etcd, or one of another cluster. ETCD_ERR_TOO_LARGE. ETCD_ERR_NO_MEMORY: for the next
-/// event, which the next call asks for again. ETCD_ERR_INVALID_ARGUMENT:
-/// watcher is NULL. ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+/// Events arrive in index order, without duplicates or gaps, whichever member serves them. Between calls they are
+/// buffered up to a limit. A reader that stays too slow gets ETCD_API_EVENT_INDEX_CLEARED (or a resync), never a gap.
+///
+/// An error neither ends the watch nor loses events. The next call resumes at the same position, after a delay of up to
+/// 3 seconds that prevents a busy loop while the cluster is down. Only ETCD_ERR_CLOSED is final. Some errors recur on
+/// every call, because the watch cannot pass that position: ETCD_ERR_TOO_LARGE and, without resync,
+/// ETCD_API_EVENT_INDEX_CLEARED or an event from another cluster. In those cases, create a new watcher that starts
+/// after the position.
+///
+/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended. An event that arrived meanwhile is kept for the
+/// next call.
+/// ETCD_ERR_CLOSED: the watcher was stopped or the client closed, before or during the wait, or the watcher was freed
+/// during the wait. (As with any object, no call may start after the free: stop, join the readers, then free.)
+/// ETCD_ERR_BUSY: another thread is waiting on this watcher, or etcd_watcher_start has registered a callback.
+/// ETCD_ERR_API: etcd refused the request. The code ETCD_API_EVENT_INDEX_CLEARED means that the next events were
+/// discarded: read the current state and watch again from its index.
+/// ETCD_ERR_CLUSTER: every endpoint failed in turn.
+/// ETCD_ERR_INVALID_RESPONSE: the response is not an etcd event, or comes from another cluster.
+/// ETCD_ERR_NO_MEMORY: out of memory for the event; the next call tries it again.
+/// ETCD_ERR_INVALID_ARGUMENT: watcher is NULL.
+/// ETCD_ERR_API_NOT_SERVED, ETCD_ERR_TOO_LARGE, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC,
+/// ETCD_ERR_INTERNAL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_next(
     watcher: *mut etcd_watcher,
@@ -222,7 +239,7 @@ pub unsafe extern "C" fn etcd_watcher_next(
     // SAFETY: the C caller's promise.
     unsafe { out::put(response, ptr::null_mut()) };
     let next = || {
-        // SAFETY: the C caller's promise. Held by this call, so that a free meanwhile only ends the wait.
+        // SAFETY: the C caller's promise. Cloned so that a concurrent free only ends the wait.
         let handle = Arc::clone(unsafe { border::required("watcher", watcher.cast_const()) }?);
         // SAFETY: the C caller's promise.
         let context = unsafe { border::optional("context", context) }?.cloned();
@@ -243,15 +260,18 @@ pub unsafe extern "C" fn etcd_watcher_next(
     unsafe { border::fallible(error, next) }
 }
 
-/// Ends the watch for ever: an etcd_watcher_next that waits in another thread returns ETCD_ERR_CLOSED at once, and so does every
-/// later one; a callback of etcd_watcher_start is not called any more when this has returned. Waits until the call or
-/// callback that runs has returned, at most `timeout_ms` milliseconds (0 = as long as it takes); inside the callback of this watcher it
-/// returns at once, and the callback is the last. The watcher must still be freed. Stopping twice is fine, and so is stopping after a
-/// caught panic.
+/// Stops the watch permanently. An etcd_watcher_next waiting on another thread returns ETCD_ERR_CLOSED immediately, as
+/// do all later ones. After this call returns, the callback of etcd_watcher_start is not called again.
 ///
-/// ETCD_ERR_DEADLINE_EXCEEDED: a call or callback had not returned in time. ETCD_ERR_WOULD_DEADLOCK: one runs in another
-/// thread, and this was called inside another callback, which must not wait. The watcher is stopped all the same.
-/// ETCD_ERR_INVALID_ARGUMENT: watcher is NULL, or timeout_ms is negative. ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+/// Waits up to `timeout_ms` milliseconds (0 = no limit) for a running call or callback to return. Inside this watcher's
+/// own callback it returns immediately, and that callback is the last. The watcher must still be freed. It is safe to
+/// stop a watcher twice, or after a caught panic.
+///
+/// ETCD_ERR_DEADLINE_EXCEEDED: a call or callback did not return in time. The watcher is stopped anyway.
+/// ETCD_ERR_WOULD_DEADLOCK: a call or callback is running on another thread, and this call was made inside a different
+/// callback, which must not wait. The watcher is stopped anyway.
+/// ETCD_ERR_INVALID_ARGUMENT: watcher is NULL, or timeout_ms is negative.
+/// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_stop(watcher: *mut etcd_watcher, timeout_ms: i64) -> etcd_status {
     border::status(|| {
@@ -261,8 +281,9 @@ pub unsafe extern "C" fn etcd_watcher_stop(watcher: *mut etcd_watcher, timeout_m
     })
 }
 
-/// Ends the watch and frees the watcher; NULL is fine. Never waits: an etcd_watcher_next in another thread returns
-/// ETCD_ERR_CLOSED by itself. Any thread, before or after the client is freed. In a forked child nothing happens.
+/// Stops the watch and frees the watcher. NULL is ignored. Never blocks: an etcd_watcher_next waiting on another thread
+/// returns ETCD_ERR_CLOSED. May be called from any thread, before or after the client is freed. In a forked child, an
+/// inherited watcher is left untouched.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_free(watcher: *mut etcd_watcher) {
     border::infallible((), || {

@@ -1,4 +1,4 @@
-//! Watcher, pushed: a callback for each event.
+//! Watchers that deliver each event to a callback.
 
 use std::ffi::c_void;
 use std::ptr;
@@ -19,31 +19,39 @@ use crate::ffi::user_data::UserData;
 use crate::rt::callback;
 use crate::rt::callback_place::CallbackPlace;
 
-/// Receives what etcd_watcher_next would give: an event, or an error of the watch; exactly one of the two is not NULL. Both
-/// are borrowed for the call (etcd_response_clone keeps a response). Inside you may start calls, stop or free this watcher,
-/// and free anything else; blocking calls and etcd_queue_poll give ETCD_ERR_WOULD_DEADLOCK. It must not throw or longjmp,
-/// and a child that it forks must exec or _exit and not return from it.
+/// Receives an event or an error, as etcd_watcher_next would return it. Exactly one of the two is not NULL. Both are
+/// valid only during the callback; use etcd_response_clone to keep a response.
+///
+/// The callback may start calls, stop or free this watcher, and free any other object. Blocking calls and
+/// etcd_queue_poll return ETCD_ERR_WOULD_DEADLOCK. The callback must not throw or longjmp. If it forks, the child must
+/// exec or _exit instead of returning.
 pub type etcd_watch_fn =
     Option<unsafe extern "C" fn(user_data: *mut c_void, response: *const etcd_response, error: *const etcd_error)>;
 
 type WatchFunction =
     unsafe extern "C" fn(user_data: *mut c_void, response: *const etcd_response, error: *const etcd_error);
 
-/// Calls `fn` with user_data for each event, one after another and in their order, never two at a time: in etcd_queue_poll
-/// of `queue`, or, with a NULL queue, on the client's one thread for callbacks, which is started here if it does not run.
-/// The watch begins now, and is there when etcd has answered: to miss nothing, read first and watch after the index of the
-/// answer (etcd_watcher_options_set_after_index). While the callback runs, or nobody polls, events are collected up to a
-/// limit, as between two calls of etcd_watcher_next. Nothing else may read the watcher then.
+/// Starts the watch and calls `fn` with user_data for each event, in order and never concurrently. It runs inside
+/// etcd_queue_poll on `queue`. If queue is NULL, it runs on the client's single callback thread, which this call starts
+/// if necessary. From then on, events can be read only through the callback.
 ///
-/// An error does not end the watch: as with etcd_watcher_next it goes on from where it was after a pause of up to 3 seconds,
-/// and an error that comes again each time is told each time: stop then. The last callback has ETCD_ERR_CLOSED when the
-/// client was closed, ETCD_ERR_INTERNAL or ETCD_ERR_PANIC when the watch has broken down; after etcd_watcher_stop and
-/// etcd_watcher_free there is none. `drop`, which may be NULL, is called once with user_data after the last callback, where
-/// callbacks run; or when this fails, or when the queue is freed, which ends the watch.
+/// The watch is established only when etcd responds. To miss no change, read first and watch after the index of that
+/// response (etcd_watcher_options_set_after_index). While the callback runs or the queue is not polled, events are
+/// buffered up to a limit, as between calls of etcd_watcher_next.
 ///
-/// ETCD_ERR_BUSY: it has a callback, or another thread waits for its next event. ETCD_ERR_CLOSED: it was stopped, or the
-/// client closed. ETCD_ERR_INVALID_ARGUMENT: watcher or fn is NULL, or queue is not a queue. ETCD_ERR_INTERNAL: no thread to
-/// be had. ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+/// An error does not end the watch. As with etcd_watcher_next, it resumes at the same position after a delay of up to 3
+/// seconds. A persistent error is reported every time; stop the watcher in that case. A final callback reports
+/// ETCD_ERR_CLOSED if the client was closed, or ETCD_ERR_INTERNAL or ETCD_ERR_PANIC if the watch failed permanently.
+/// There is no final callback after etcd_watcher_stop or etcd_watcher_free.
+///
+/// `drop` may be NULL. It is called once with user_data: after the last callback, on the thread that runs callbacks; or
+/// when this call fails; or when the queue is freed, which ends the watch.
+///
+/// ETCD_ERR_BUSY: the watcher already has a callback, or another thread is waiting for its next event.
+/// ETCD_ERR_CLOSED: the watcher was stopped or the client closed.
+/// ETCD_ERR_INVALID_ARGUMENT: watcher or fn is NULL, or queue is not a queue.
+/// ETCD_ERR_INTERNAL: no thread could be started.
+/// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_start(
     watcher: *mut etcd_watcher,
@@ -70,7 +78,8 @@ pub unsafe extern "C" fn etcd_watcher_start(
     unsafe { border::fallible(error, start) }
 }
 
-/// What C gets is marked as borrowed: a free inside the callback does nothing.
+/// Runs the callback. Its arguments are marked as borrowed, so freeing them does nothing. Returns the event if there
+/// was no memory to deliver it.
 fn call(
     client: &ClientHandle,
     function: WatchFunction,
@@ -85,7 +94,7 @@ fn call(
     }
     let response = response.as_ref().map_or(ptr::null(), handle::inside::<etcd_response>);
     let error = error.as_ref().map_or(ptr::null(), handle::inside::<etcd_error>);
-    // SAFETY: the application gave the function for this pointer; both objects outlive the call.
+    // SAFETY: the application registered the function with this user data, and both objects outlive the call.
     callback::call(|| unsafe { function(user_data.pointer(), response, error) });
     kept
 }

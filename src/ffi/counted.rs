@@ -1,5 +1,5 @@
-//! Handles of objects that the library may still need, and still show to the application, when the application has freed
-//! them: the same pointer as long as anybody has it.
+//! Reference-counted handles, for objects that the library may still use, and pass to callbacks, after the application
+//! has freed them. The pointer stays the same while any reference exists.
 
 use std::ops::Deref;
 use std::ptr;
@@ -8,20 +8,20 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::handle::{self, FREED, Handle, Object};
 
-/// A share in such an object.
+/// A counted reference to such an object.
 pub struct Counted<H: Handle>(Arc<Slot<H::Value>>);
 
-/// It starts as every object does, so that `handle::borrow` can read it.
+/// Starts with an `Object`, so that `handle::borrow` can read it.
 #[repr(C)]
 struct Slot<V> {
     object: Object<V>,
-    /// C gives back what it got once.
+    /// Ensures that C's reference is released only once.
     is_freed: AtomicBool,
 }
 
 impl<V> Drop for Slot<V> {
     fn drop(&mut self) {
-        // SAFETY: the tag is ours to write; volatile, so that the optimiser keeps it for a handle that is used too late.
+        // SAFETY: the pointer comes from `&mut self`. The write is volatile so that the optimiser keeps it.
         unsafe { ptr::write_volatile(&raw mut self.object.tag, FREED) };
     }
 }
@@ -31,12 +31,12 @@ impl<H: Handle> Counted<H> {
         Counted(Arc::new(Slot { object: Object { tag: H::TAG, value }, is_freed: AtomicBool::new(false) }))
     }
 
-    /// As C knows it, lent for as long as this share lives.
+    /// The C pointer, valid while this reference lives.
     pub fn handle(&self) -> *mut H {
         Arc::as_ptr(&self.0).cast_mut().cast()
     }
 
-    /// Gives this share to C; `take` gets it back.
+    /// Transfers this reference to C; `take` reclaims it.
     pub fn give(self) -> *mut H {
         Arc::into_raw(self.0).cast_mut().cast()
     }
@@ -56,30 +56,30 @@ impl<H: Handle> Deref for Counted<H> {
     }
 }
 
-/// A share of its own in what C has; None for NULL and for a handle of another type.
+/// Returns a new reference to the object, or `None` for NULL and for a handle of another type.
 ///
 /// # Safety
 /// `handle` is NULL, or an object of this library that is not freed meanwhile; one of type `H` came from `Counted`.
 pub unsafe fn share<H: Handle>(handle: *const H) -> Option<Counted<H>> {
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller passes NULL or a live object.
     unsafe { handle::borrow(handle) }?;
     let slot = handle.cast::<Slot<H::Value>>();
-    // SAFETY: the tag was right, so it came from `Arc::into_raw` or `as_ptr`, and is alive.
+    // SAFETY: the tag matches, so the pointer came from `Arc::into_raw` or `as_ptr`, and the object is alive.
     unsafe {
         Arc::increment_strong_count(slot);
         Some(Counted(Arc::from_raw(slot)))
     }
 }
 
-/// Takes back the share that C was given. None for NULL, another type, or what was given back already.
+/// Reclaims C's reference. Returns `None` for NULL, another type, or a reference that was already reclaimed.
 ///
 /// # Safety
-/// As for `share`; afterwards the handle is gone, but for those who still have a share.
+/// As for `share`. Afterwards the handle is valid only while another reference exists.
 pub unsafe fn take<H: Handle>(handle: *mut H) -> Option<Counted<H>> {
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller passes NULL or a live object.
     unsafe { handle::borrow(handle.cast_const()) }?;
     let slot = handle.cast_const().cast::<Slot<H::Value>>();
-    // SAFETY: as in `share`; the flag says that C's share is taken once.
+    // SAFETY: the tag matches, so this is a live `Arc`. The flag ensures that C's reference is reclaimed once.
     unsafe {
         if (*slot).is_freed.swap(true, Ordering::AcqRel) {
             return None;

@@ -1,21 +1,21 @@
-//! Handles: what C sees as an opaque pointer. Each carries a tag that tells its type, so that a handle of the
-//! wrong type, which is a bare pointer in Ruby or Python, is refused and not read as something else.
+//! Handles: the opaque pointers of the C API. Each object starts with a type tag, so that a handle of the wrong type is
+//! rejected. That mistake is easy in Ruby or Python, where handles are untyped pointers.
 
 use std::ptr;
 
-/// An opaque C type and the Rust value behind it.
+/// An opaque C type and the Rust value that it points to.
 pub trait Handle: Sized {
     type Value;
     /// Different for every type.
     const TAG: u64;
 
-    /// Whether another process made it, so that its locks may be held for ever by threads that are not in this one.
+    /// True if the value was created before a fork. Its locks may be held forever by threads that no longer exist.
     fn is_inherited(_value: &Self::Value) -> bool {
         false
     }
 }
 
-/// What a handle points to.
+/// The target of a handle.
 #[repr(C)]
 #[derive(Debug)]
 pub struct Object<V> {
@@ -26,11 +26,13 @@ pub struct Object<V> {
 /// Marks an object that belongs to another one: it can be read, and freeing it does nothing.
 const BORROWED: u64 = 1 << 63;
 
-/// Overwrites the tag of a freed object, so that a second free is noticed while the memory is untouched.
+/// Overwrites the tag of a freed object, so that a later use or a second free is usually rejected. That check reads
+/// freed memory, which is undefined behaviour, and works only until the allocator reuses or unmaps it. It is a
+/// debugging aid for callers that have already broken the contract; nothing may rely on it.
 pub(super) const FREED: u64 = 0xdead_dead_dead_dead;
 
 impl<V> Object<V> {
-    /// An object inside another one, handed out as `const` pointer.
+    /// Creates an object that another one owns, and that C receives as a `const` pointer.
     pub fn borrowed<H: Handle<Value = V>>(value: V) -> Object<V> {
         Object { tag: H::TAG | BORROWED, value }
     }
@@ -41,22 +43,22 @@ pub fn element<H: Handle>(objects: &[Object<H::Value>], position: usize) -> Opti
     (position < objects.len()).then(|| objects.as_ptr().wrapping_add(position).cast())
 }
 
-/// The handle of an object that stands inside another one.
+/// The handle of an object embedded in another one.
 pub fn inside<H: Handle>(object: &Object<H::Value>) -> *const H {
     ptr::from_ref(object).cast()
 }
 
-/// The position of a handle in its list; None where it stands before it.
+/// The position of a handle in its list, or `None` if it points before the list.
 pub fn position<H: Handle>(objects: &[Object<H::Value>], handle: *const H) -> Option<usize> {
     Some(handle.addr().checked_sub(objects.as_ptr().addr())? / size_of::<Object<H::Value>>())
 }
 
-/// Gives the value to C; `take` gets it back.
+/// Transfers the value to C; `take` reclaims it.
 pub fn give<H: Handle>(value: H::Value) -> *mut H {
     Box::into_raw(Box::new(Object { tag: H::TAG, value })).cast()
 }
 
-/// The value behind a handle; None for NULL and for a handle of another type.
+/// Borrows a handle's value. Returns `None` for NULL and for a handle of another type.
 ///
 /// # Safety
 /// `handle` is NULL or points to an object of this library that is not freed while the borrow lasts.
@@ -74,35 +76,35 @@ pub unsafe fn borrow<'a, H: Handle>(handle: *const H) -> Option<&'a H::Value> {
     Some(unsafe { &(*object).value })
 }
 
-/// Like `borrow`, for objects that one thread at a time may change. None for a borrowed object too, which others may read.
+/// Like `borrow`, but mutable. Also returns `None` for a borrowed object, which other threads may be reading.
 ///
 /// # Safety
 /// As for `borrow`, and no other borrow of the same object exists.
 pub unsafe fn borrow_mut<'a, H: Handle>(handle: *mut H) -> Option<&'a mut H::Value> {
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller passes NULL or a live object.
     unsafe { borrow(handle.cast_const()) }?;
     let object = handle.cast::<Object<H::Value>>();
-    // SAFETY: the tag was right, so there is an object.
+    // SAFETY: the tag matches, so this is an object of this type.
     if unsafe { (*object).tag } & BORROWED != 0 {
         return None;
     }
-    // SAFETY: as above, and the caller promises that nobody else has it.
+    // SAFETY: the tag matches, and the caller guarantees exclusive access.
     Some(unsafe { &mut (*object).value })
 }
 
-/// Takes the value back from C, to be dropped. None for NULL, a borrowed object or another type.
+/// Reclaims the value from C. Returns `None` for NULL, a borrowed object or another type.
 ///
 /// # Safety
-/// As for `borrow`; afterwards the handle is gone.
+/// As for `borrow`. Afterwards the handle is invalid.
 pub unsafe fn take<H: Handle>(handle: *mut H) -> Option<H::Value> {
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller passes NULL or a live object.
     unsafe { borrow(handle.cast_const()) }?;
     let object = handle.cast::<Object<H::Value>>();
-    // SAFETY: the tag was right, so `give` made it or it stands inside another object.
+    // SAFETY: the tag matches, so this is an object of this type, boxed or embedded.
     if unsafe { (*object).tag } & BORROWED != 0 {
         return None;
     }
-    // SAFETY: `give` made it with Box; the tag is overwritten through a volatile write, which the optimiser keeps.
+    // SAFETY: it is not embedded, so `give` boxed it. The write is volatile so that the optimiser keeps it.
     let object = unsafe {
         ptr::write_volatile(object.cast::<u64>(), FREED);
         Box::from_raw(object)

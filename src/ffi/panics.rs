@@ -1,4 +1,4 @@
-//! Panics end at the C border: they become errors with message and place, and print nothing.
+//! Converts panics to errors with a message and location, so that they neither unwind into C nor print.
 
 use std::cell::{Cell, RefCell};
 use std::panic::{self, AssertUnwindSafe, PanicHookInfo};
@@ -14,18 +14,18 @@ thread_local! {
     static LAST: RefCell<Option<String>> = const { RefCell::new(None) };
 }
 
-/// Runs the library's code: a panic in it becomes an error.
+/// Runs `body` and converts a panic to an error.
 pub fn catch<T>(body: impl FnOnce() -> T) -> Result<T, Error> {
     let (mut body, mut result) = (Some(body), None);
     run(&mut || result = body.take().map(|body| body()))?;
     result.ok_or_else(|| Error::new(Status::Internal, "a call has not been made"))
 }
 
-/// Compiled once, and not into each of the exported functions.
+/// Not generic, so that all exported functions share one copy.
 #[inline(never)]
 fn run(body: &mut dyn FnMut()) -> Result<(), Error> {
     silently(|| panic::catch_unwind(AssertUnwindSafe(body))).map_err(|_| {
-        // At the very end of a thread it is gone.
+        // The thread-local may already be destroyed if the thread is exiting.
         let last = LAST.try_with(|last| last.borrow_mut().take()).ok().flatten();
         let place = last.unwrap_or_else(|| "at an unknown place".into());
         let text = format!("a bug in libetcd_client {}: panic {place}; please report it", env!("CARGO_PKG_VERSION"));
@@ -38,14 +38,15 @@ pub fn caught<F: Future>(future: F) -> impl Future<Output = Result<F::Output, Er
     then(future, |result| result)
 }
 
-/// As `caught`; `last` makes the result out of it. No larger than its parts, since many tasks rest inside one.
+/// Like `catch`, for a future: passes its output, or the panic of a poll, to `last`. Not an async block, which would be
+/// larger, because many idle tasks each hold one.
 pub fn then<F: Future, T>(future: F, last: impl FnOnce(Result<F::Output, Error>) -> T) -> impl Future<Output = T> {
     Caught { future, last: Some(last) }
 }
 
 struct Caught<F, L> {
     future: F,
-    /// None after the end.
+    /// `None` after completion.
     last: Option<L>,
 }
 
@@ -67,7 +68,7 @@ impl<F: Future, T, L: FnOnce(Result<F::Output, Error>) -> T> Future for Caught<F
     }
 }
 
-/// Runs code of the library in which panics are recorded and not printed. Panics of the host go to its own hook.
+/// Runs library code, recording its panics instead of printing them. The host's panics still go to its own hook.
 pub fn silently<T>(body: impl FnOnce() -> T) -> T {
     struct Leave;
     impl Drop for Leave {
@@ -81,7 +82,7 @@ pub fn silently<T>(body: impl FnOnce() -> T) -> T {
     body()
 }
 
-/// Runs the host's code inside the library's: what panics there goes to the host's own hook.
+/// Runs a host callback from library code, so that its panics go to the host's hook.
 pub fn as_the_host<T>(body: impl FnOnce() -> T) -> T {
     struct Return(u32);
     impl Drop for Return {
@@ -93,7 +94,7 @@ pub fn as_the_host<T>(body: impl FnOnce() -> T) -> T {
     body()
 }
 
-/// Nobody waits for the thread that installs it: in a child that was forked in that moment, it would be for ever.
+/// Does not use `Once`: a child forked during the installation would wait for it forever.
 fn install_hook() {
     static IS_INSTALLED: AtomicBool = AtomicBool::new(false);
     if IS_INSTALLED.load(Ordering::Relaxed) || IS_INSTALLED.swap(true, Ordering::Relaxed) {
@@ -105,7 +106,7 @@ fn install_hook() {
 
 fn record(info: &PanicHookInfo<'_>) {
     let payload = info.payload();
-    // What was put together may quote a text that was given, and that is a secret.
+    // A formatted message may quote an argument, which may be a secret.
     let unquoted = |text: &String| text.split_once('`').map_or(text.as_str(), |(before, _)| before).to_owned();
     let fixed = payload.downcast_ref::<&str>().map(|text| (*text).to_owned());
     let text = fixed.or_else(|| payload.downcast_ref().map(unquoted));

@@ -1,4 +1,4 @@
-//! Waiting for sockets on the calling thread, and reading them into memory that nobody has to clear first.
+//! Polls sockets on the calling thread, and reads them into uninitialised buffers.
 
 use std::io;
 use std::os::fd::RawFd;
@@ -12,14 +12,14 @@ pub enum Interest {
     Write,
 }
 
-/// Whether a read waits for something to read.
+/// Whether a read waits for data.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Waiting {
     No,
     ForAWhile,
 }
 
-/// A socket that is waited for, and whether there is news of it.
+/// A socket to poll, and whether it is ready.
 #[repr(transparent)]
 pub struct Wanted(libc::pollfd);
 
@@ -38,19 +38,19 @@ impl Wanted {
         self.0.fd == descriptor
     }
 
-    /// Nobody knows whether there is news of it.
+    /// Marks the socket as ready when its state is unknown.
     fn assume_news(&mut self) {
         self.0.revents = self.0.events;
     }
 
-    /// Its end and its failure are news as well. They are told once.
+    /// Returns and clears the readiness. Hang-up and errors count as ready.
     pub fn take_news(&mut self) -> bool {
         std::mem::take(&mut self.0.revents) != 0
     }
 }
 
-/// Waits until there is news of one of them, or the time is over, or a signal comes. None for `timeout` waits as long as it
-/// takes. Where the system cannot wait, there may be news of all: whoever asks finds out.
+/// Waits until a socket is ready, the timeout expires or a signal arrives. `None` waits indefinitely. If the poll
+/// fails, all sockets are marked ready, so that the next I/O call finds their real state.
 pub fn wait(wanted: &mut [Wanted], timeout: Option<Duration>) -> io::Result<()> {
     if system_wait(wanted, timeout) >= 0 {
         return Ok(());
@@ -66,31 +66,31 @@ pub fn wait(wanted: &mut [Wanted], timeout: Option<Duration>) -> io::Result<()> 
 #[cfg(any(target_os = "linux", target_os = "android"))]
 fn system_wait(wanted: &mut [Wanted], timeout: Option<Duration>) -> i32 {
     let limit = timeout.map(|timeout| libc::timespec {
-        // No longer than 68 years, whatever a second's type is: libc warns of its name for musl.
+        // Converts through i32 (68 years) to avoid naming `time_t`, which libc deprecates on musl.
         tv_sec: i32::try_from(timeout.as_secs()).unwrap_or(i32::MAX).into(),
         tv_nsec: timeout.subsec_nanos().into(),
     });
     let limit = limit.as_ref().map_or(std::ptr::null(), std::ptr::from_ref);
-    // SAFETY: the list is as long as said, and `Wanted` is nothing but a pollfd; the limit outlives the call.
+    // SAFETY: pointer and length come from one slice of transparent `pollfd`s, and the limit outlives the call.
     unsafe { libc::ppoll(wanted.as_mut_ptr().cast(), wanted.len() as libc::nfds_t, limit, std::ptr::null()) }
 }
 
-/// Other systems wait in whole milliseconds: never less than was asked for.
+/// Other systems wait in whole milliseconds, so the timeout is rounded up.
 #[cfg(not(any(target_os = "linux", target_os = "android")))]
 fn system_wait(wanted: &mut [Wanted], timeout: Option<Duration>) -> i32 {
     let milliseconds =
         timeout.map_or(-1, |timeout| i32::try_from(timeout.as_micros().div_ceil(1000)).unwrap_or(i32::MAX));
-    // SAFETY: the list is as long as said, and `Wanted` is nothing but a pollfd.
+    // SAFETY: pointer and length come from one slice of transparent `pollfd`s.
     unsafe { libc::poll(wanted.as_mut_ptr().cast(), wanted.len() as libc::nfds_t, milliseconds) }
 }
 
-/// Takes what the socket has; 0 at its end. Where it has nothing, `WouldBlock` says so: at once, or when it was waited for as
-/// long as the socket itself allows.
+/// Reads the available bytes; 0 means end of stream. Without data it returns `WouldBlock`, either immediately or after
+/// the socket's read timeout.
 pub fn receive(socket: &socket2::Socket, buffer: &mut ReadBuf<'_>, waiting: Waiting) -> io::Result<usize> {
     let flags = if waiting == Waiting::No { libc::MSG_DONTWAIT } else { 0 };
-    // SAFETY: the kernel only writes there, so what was initialised stays so.
+    // SAFETY: the kernel only writes to the buffer, so initialised bytes stay initialised.
     let received = socket.recv_with_flags(unsafe { buffer.unfilled_mut() }, flags)?;
-    // SAFETY: so much has just been written.
+    // SAFETY: the kernel has just written `received` bytes.
     unsafe { buffer.assume_init(received) };
     buffer.advance(received);
     Ok(received)
@@ -135,7 +135,7 @@ mod tests {
         assert_eq!(receive(Waiting::ForAWhile), Err(io::ErrorKind::WouldBlock));
         assert!(began.elapsed() >= pause);
         theirs.write_all(b"news").expect("written");
-        // To drop it would not end it where another test forks just now.
+        // Dropping would not close the socket if another test forks at this moment.
         theirs.shutdown(Shutdown::Write).expect("ended");
         assert_eq!((receive(Waiting::ForAWhile), receive(Waiting::No)), (Ok(4), Ok(0)));
         assert_eq!(buffer.filled(), b"news");

@@ -1,16 +1,16 @@
-//! The number of this process. Every call asks for it, to notice a fork: `getpid` would be a system call each time.
+//! The cached process id. Every call checks it to detect a fork, and `getpid` would cost a system call each time.
 
-/// A page that the system clears in the child of a fork, however that was made.
+/// Caches the id in a page that the kernel zeroes in the child of any kind of fork.
 #[cfg(any(target_os = "linux", target_os = "android"))]
 mod page {
     use std::sync::atomic::{AtomicU8, AtomicU32, Ordering};
 
     const SIZE: usize = 4096;
 
-    /// Which no system knows.
+    /// An `madvise` value that no kernel accepts.
     const NONSENSE: i32 = -1;
 
-    /// In memory of the library itself, so that it goes with it when it is unloaded.
+    /// Static, so that it is released when the library is unloaded.
     #[repr(C, align(4096))]
     struct Page {
         id: AtomicU32,
@@ -42,15 +42,15 @@ mod page {
         }
     }
 
-    /// Where pages are larger, others' data would be in it and be cleared too. Systems older than Linux 4.14 refuse. qemu's
-    /// user mode agrees to all advice, nonsense too, and follows none. Several threads may do it at once.
+    /// Enables the wipe on fork. That is not possible with larger pages (other data would be wiped too), before Linux
+    /// 4.14, or under qemu's user mode, which accepts any advice and ignores it. Several threads may run this at once.
     #[cold]
     fn prepare() -> bool {
         // SAFETY: takes no pointers.
         let is_whole_page =
             usize::try_from(unsafe { libc::sysconf(libc::_SC_PAGESIZE) }).is_ok_and(|size| size == SIZE);
         let page = std::ptr::from_ref(&PAGE).cast_mut().cast();
-        // SAFETY: it is exactly our own page, of which nothing but this process's number is read.
+        // SAFETY: the range is exactly `PAGE`, which holds only the process id.
         let is_taken = |advice| !cfg!(miri) && unsafe { libc::madvise(page, SIZE, advice) } == 0;
         let is_ready = is_whole_page && !is_taken(NONSENSE) && is_taken(libc::MADV_WIPEONFORK);
         STATE.store(if is_ready { CLEARED_BY_FORKS } else { USELESS }, Ordering::Release);
@@ -77,7 +77,7 @@ mod tests {
     #[test]
     fn the_child_of_a_fork_has_another_one() {
         let ours = super::id();
-        // SAFETY: the child calls nothing that could wait for a thread which is not there.
+        // SAFETY: the child takes no lock that another thread could hold.
         let child = unsafe { libc::fork() };
         if child == 0 {
             let is_another = super::id() != ours && super::id() == std::process::id();

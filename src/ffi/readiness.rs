@@ -1,9 +1,8 @@
-//! What an event loop can watch: a descriptor that is readable, or on Windows an event that is set, while there is something
-//! to do.
+//! Signals pending work to an event loop, through a readable descriptor or, on Windows, an event object.
 
 use crate::rt::callback_queue::Signal;
 
-/// An eventfd, where there is one.
+/// An eventfd on Linux.
 #[cfg(any(target_os = "linux", target_os = "android"))]
 mod system {
     use std::fs::File;
@@ -17,7 +16,7 @@ mod system {
         pub fn new() -> Option<Readiness> {
             // SAFETY: takes no pointers.
             let descriptor = unsafe { libc::eventfd(0, libc::EFD_CLOEXEC | libc::EFD_NONBLOCK) };
-            // SAFETY: it was just made, and nobody else has it.
+            // SAFETY: the descriptor is new and has no other owner.
             (descriptor >= 0).then(|| Readiness(unsafe { OwnedFd::from_raw_fd(descriptor) }.into()))
         }
 
@@ -29,7 +28,7 @@ mod system {
             let _ = (&self.0).write(&1u64.to_ne_bytes());
         }
 
-        /// One read takes the whole count.
+        /// One read resets the counter.
         pub(super) fn lower(&self) {
             let _ = (&self.0).read(&mut [0; 8]);
         }
@@ -84,7 +83,7 @@ mod system {
         pub fn new() -> Option<Readiness> {
             // SAFETY: no name, and without attributes: child processes do not inherit it.
             let event = unsafe { CreateEventW(ptr::null(), 1, 0, ptr::null()) };
-            // SAFETY: it was just made, and nobody else has it.
+            // SAFETY: the handle is new and has no other owner.
             (!event.is_null()).then(|| Readiness(unsafe { OwnedHandle::from_raw_handle(event) }))
         }
 
@@ -93,12 +92,12 @@ mod system {
         }
 
         pub(super) fn raise(&self) {
-            // SAFETY: the handle is open as long as we are.
+            // SAFETY: `self` keeps the handle open.
             unsafe { SetEvent(self.handle()) };
         }
 
         pub(super) fn lower(&self) {
-            // SAFETY: the handle is open as long as we are.
+            // SAFETY: `self` keeps the handle open.
             unsafe { ResetEvent(self.handle()) };
         }
     }

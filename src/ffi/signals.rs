@@ -1,7 +1,7 @@
-//! Signal masks around the creation of our own threads.
+//! Blocks signals on the library's threads.
 
-/// Runs `body` with every signal blocked on this thread, and restores the caller's mask. A thread made
-/// inside inherits the full mask, so there is no moment at which a signal could reach it.
+/// Runs `body` with all signals blocked on this thread, then restores the mask. A thread spawned inside inherits the
+/// full mask, so no signal can ever reach it.
 #[cfg(unix)]
 pub fn with_all_blocked<T>(body: impl FnOnce() -> T) -> T {
     struct Restore(libc::sigset_t);

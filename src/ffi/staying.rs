@@ -1,6 +1,6 @@
-//! A library whose threads may be running must not be unmapped. On ELF systems the linker marks it so (build.rs).
+//! Prevents unloading the library while its threads may be running. On ELF systems a linker flag does it (build.rs).
 
-/// Windows counts: as many FreeLibrary as LoadLibrary unload it, unless it was pinned. Called before a thread is started.
+/// Pins the DLL, so that the last FreeLibrary does not unload it. Called before a thread is started.
 #[cfg(windows)]
 pub fn never_unload() {
     use std::ptr;
@@ -14,8 +14,8 @@ pub fn never_unload() {
     PINNED.call_once(|| {
         let by_address = GET_MODULE_HANDLE_EX_FLAG_FROM_ADDRESS | GET_MODULE_HANDLE_EX_FLAG_PIN;
         let mut module = ptr::null_mut();
-        // SAFETY: with this flag the name is an address inside the module, such as that of a static; the result lives on this
-        // stack. Where the library was linked into a program, that is pinned, which changes nothing.
+        // SAFETY: with this flag the name is any address inside the module, here a static, and `module` is writable. In
+        // a statically linked program this pins the executable, which is harmless.
         unsafe { GetModuleHandleExW(by_address, ptr::from_ref(&PINNED).cast(), &raw mut module) };
     });
 }

@@ -1,4 +1,4 @@
-//! Text and bytes across the border.
+//! Converts strings and bytes between C and Rust.
 
 use std::ffi::{CStr, CString, c_char};
 use std::slice;
@@ -7,14 +7,14 @@ use crate::core::encoding;
 use crate::core::error::{Error, Result};
 use crate::core::memory;
 
-/// `ETCD_STRLEN`: the length of bytes that end with a NUL.
+/// `ETCD_STRLEN`: the length that means NUL-terminated.
 pub const STRLEN: usize = usize::MAX;
 
-/// Far more than etcd takes; a length beyond it is a caller's mistake, found before a byte is read.
+/// Far more than etcd accepts. A larger length is a caller's mistake, and is rejected before any byte is read.
 const LONGEST: usize = 256 << 20;
 
-/// No URL, name, path or password of any use is longer. So what is made of them is small, and only values and lists can be
-/// too large for the memory.
+/// No useful URL, name, path or password is longer. The limit keeps their allocations small, so only values and lists
+/// need out-of-memory handling.
 const LONGEST_TEXT: usize = 64 << 10;
 
 /// NUL-terminated UTF-8.
@@ -22,16 +22,16 @@ const LONGEST_TEXT: usize = 64 << 10;
 /// # Safety
 /// `text` is NULL or points to a NUL-terminated string that lives as long as the borrow.
 pub unsafe fn text<'a>(argument: &str, text: *const c_char) -> Result<&'a str> {
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller passes NULL or a NUL-terminated string that outlives the borrow.
     unsafe { optional_text(argument, text) }?.ok_or_else(|| Error::invalid_argument(argument, "is NULL"))
 }
 
-/// As `text`, for a call that may outlive it.
+/// Like `text`, but copies the string, for a call that may outlive it.
 ///
 /// # Safety
 /// As for `text`, until this returns.
 pub unsafe fn owned_text(argument: &str, text: *const c_char) -> Result<String> {
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller passes NULL or a NUL-terminated string, which is copied here.
     Ok(unsafe { self::text(argument, text) }?.to_owned())
 }
 
@@ -43,7 +43,7 @@ pub unsafe fn optional_text<'a>(argument: &str, text: *const c_char) -> Result<O
     if text.is_null() {
         return Ok(None);
     }
-    // SAFETY: not NULL, so NUL-terminated by the caller's promise.
+    // SAFETY: the caller guarantees that a non-NULL string is NUL-terminated.
     let bytes = unsafe { CStr::from_ptr(text) }.to_bytes();
     if bytes.len() > LONGEST_TEXT {
         let why = format_args!("has {} bytes, which is more than the {LONGEST_TEXT} that are accepted", bytes.len());
@@ -63,7 +63,7 @@ pub unsafe fn bytes<'a>(argument: &str, bytes: *const c_char, len: usize) -> Res
     if bytes.is_null() {
         return Err(Error::invalid_argument(argument, "is NULL, but its length is not 0"));
     }
-    // SAFETY: the caller promises a NUL.
+    // SAFETY: with `STRLEN`, the caller guarantees a terminating NUL.
     let up_to_nul = (len == STRLEN).then(|| unsafe { CStr::from_ptr(bytes) }.to_bytes());
     let len = up_to_nul.map_or(len, <[u8]>::len);
     if len > LONGEST {
@@ -73,16 +73,16 @@ pub unsafe fn bytes<'a>(argument: &str, bytes: *const c_char, len: usize) -> Res
     if let Some(bytes) = up_to_nul {
         return Ok(bytes);
     }
-    // SAFETY: not NULL, of a sane length, and readable by the caller's promise.
+    // SAFETY: not NULL, at most `LONGEST`, and the caller guarantees `len` readable bytes.
     Ok(unsafe { slice::from_raw_parts(bytes.cast(), len) })
 }
 
-/// For text that goes out: a NUL inside would end it early, so it becomes U+FFFD.
+/// Converts a string for C. An embedded NUL would truncate it, so it becomes U+FFFD.
 pub fn c_string(text: &str) -> CString {
     CString::new(text.replace('\0', "\u{fffd}")).unwrap_or_default()
 }
 
-/// As `c_string`, for what may be large; `what` it is, where there is no memory for it.
+/// Like `c_string`, for a string that may be large. `what` names it in the out-of-memory error.
 pub fn large_c_string(text: &str, what: &str) -> Result<CString> {
     const REPLACEMENT: &str = "\u{fffd}";
     let nuls = text.bytes().filter(|byte| *byte == 0).count();
@@ -95,18 +95,18 @@ pub fn large_c_string(text: &str, what: &str) -> Result<CString> {
     Ok(CString::new(bytes).unwrap_or_default())
 }
 
-/// A text for the caller to own, until `take_back`.
+/// Transfers a string to C; `take_back` frees it.
 pub fn give(text: CString) -> *mut c_char {
     text.into_raw()
 }
 
-/// Frees what `give` gave; NULL is fine.
+/// Frees a string returned by `give`. NULL is ignored.
 ///
 /// # Safety
 /// `text` is NULL, or came from `give` and is not used any more.
 pub unsafe fn take_back(text: *mut c_char) {
     if !text.is_null() {
-        // SAFETY: not NULL, so from `into_raw` by the caller's promise.
+        // SAFETY: the caller guarantees that a non-NULL string came from `give`.
         drop(unsafe { CString::from_raw(text) });
     }
 }

@@ -1,4 +1,4 @@
-//! The application's pointer that comes back with its callbacks, and the function that frees it.
+//! The application's `user_data` pointer and the function that frees it.
 
 use std::ffi::c_void;
 
@@ -14,7 +14,7 @@ pub struct UserData {
 
 // SAFETY: the header says that callbacks and drop may run on any thread; the pointer is only handed back to them.
 unsafe impl Send for UserData {}
-// SAFETY: as above; nothing is read through the pointer here.
+// SAFETY: the library never dereferences the pointer.
 unsafe impl Sync for UserData {}
 
 impl UserData {
@@ -30,7 +30,7 @@ impl UserData {
 impl Drop for UserData {
     fn drop(&mut self) {
         if let Some(drop) = self.drop.take() {
-            // SAFETY: the application gave the function for this pointer, and it is called once.
+            // SAFETY: the application registered the function with this pointer, and it is called once.
             crate::rt::callback::inside(|| unsafe { drop(self.pointer) });
         }
     }
