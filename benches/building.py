@@ -71,7 +71,7 @@ def build_cetcd():
 
 
 def go_command():
-    """As tests/support/src/go_program.rs looks for it: GO names another one."""
+    """As tests/lib/support/src/go_program.rs looks for it: GO names another one."""
     for candidate in [os.environ["GO"]] if "GO" in os.environ else ["go", "/usr/local/go/bin/go"]:
         if shutil.which(candidate):
             return candidate

@@ -1,4 +1,4 @@
-# What `make install` installs beside the libraries and headers, how it is taken away again, and how both are tested.
+# What `make install` installs beside the libraries and headers, how it is removed, and how both are tested.
 
 # Where find_package looks, whatever the architecture: the files are the same for all, and the same from `cargo cinstall`.
 CMAKE_DIR := $(PREFIX)/share/cmake/EtcdClient
@@ -21,7 +21,7 @@ install-data:
 	sed -e '' $(NAME_FOLDERS) packaging/cmake/EtcdClientConfig.cmake >'$(DESTDIR)$(CMAKE_DIR)/EtcdClientConfig.cmake'
 	sed 's|@VERSION@|$(VERSION)|' packaging/cmake/EtcdClientConfigVersion.cmake.in >'$(DESTDIR)$(CMAKE_DIR)/EtcdClientConfigVersion.cmake'
 	@packaging/install-manuals '$(DESTDIR)$(MAN_DIR)'
-	@# Where `make etcdc` has built it.
+	@# Only if `make etcdc` has built it.
 	@[ ! -e $(ETCDC) ] || $(MAKE) --no-print-directory install-etcdc
 
 .PHONY: install-etcdc
@@ -30,7 +30,7 @@ install-etcdc:
 	install -D -m 644 docs/man/etcdc.1 '$(DESTDIR)$(MAN_DIR)/man1/etcdc.1'
 
 .PHONY: uninstall
-uninstall: ## Remove what `make install` installed, given the same PREFIX, LIBDIR, INCLUDEDIR and DESTDIR
+uninstall: ## use: Remove what `make install` installed, given the same PREFIX, LIBDIR, INCLUDEDIR and DESTDIR
 	rm -f '$(DESTDIR)$(LIBDIR)'/libetcd_client.so '$(DESTDIR)$(LIBDIR)'/libetcd_client.so.$(SOVERSION) \
 		'$(DESTDIR)$(LIBDIR)'/libetcd_client.so.$(SOVERSION).*.* '$(DESTDIR)$(LIBDIR)'/.debug/libetcd_client.so.$(SOVERSION).*.debug \
 		'$(DESTDIR)$(LIBDIR)/libetcd_client.a' '$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client.pc' \
@@ -38,29 +38,29 @@ uninstall: ## Remove what `make install` installed, given the same PREFIX, LIBDI
 		'$(DESTDIR)$(PREFIX)/bin/etcdc' '$(DESTDIR)$(MAN_DIR)/man1/etcdc.1'
 	rm -rf '$(DESTDIR)$(PREFIX)/share/etcd_client' '$(DESTDIR)$(CMAKE_DIR)'
 	@packaging/install-manuals --remove '$(DESTDIR)$(MAN_DIR)'
-	@# Which may hold files of others.
+	@# These may hold files of other packages.
 	@rmdir --ignore-fail-on-non-empty '$(DESTDIR)$(LIBDIR)/.debug' '$(DESTDIR)$(PREFIX)/share/cmake' 2>/dev/null || true
 
 .PHONY: check-installed
-check-installed: $(SHARED) ## Install into an empty prefix, and build and run programs from there alone: cc, CMake, Meson, C++
+check-installed: $(SHARED) ## release: Install into an empty prefix, and build and run programs from there alone: cc, CMake, Meson, C++
 	@scripts/install-missing gcc g++ pkg-config $(if $(ETCD_ENDPOINTS),,etcd)
-	@# What is for one kind of build alone is skipped without, and it is said.
+	@# Optional: builds that need a missing one are reported as skipped.
 	@scripts/install-missing cmake meson || true
 	scripts/check-static-link
 	scripts/with-etcd scripts/check-installed $(SHARED) $(STATIC)
 
 .PHONY: check-cinstall
-check-cinstall: ## Compare the tree of `cargo cinstall` with that of `make install`, where cargo-c is installed
+check-cinstall: ## release: Compare the tree of `cargo cinstall` with that of `make install`, where cargo-c is installed
 	@scripts/install-missing gcc pkg-config
 	scripts/check-cinstall
 
 .PHONY: abi
-abi: ## Write packaging/abi anew from the header: symbols, numbers, types
+abi: ## release: Regenerate packaging/abi from the header: symbols, numbers, types
 	@scripts/install-missing gcc abidw python3
 	packaging/abi/write
 
 .PHONY: check-abi
-check-abi: $(SHARED) ## Compare the library and its header with packaging/abi, and the glibc it needs with the stated one
+check-abi: $(SHARED) ## release: Compare the library and its header with packaging/abi, and the glibc it needs with the stated one
 	@scripts/install-missing gcc
 	@scripts/install-missing abidw || true
 	scripts/check-abi $(SHARED)

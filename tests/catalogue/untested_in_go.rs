@@ -1,4 +1,4 @@
-//! What the behaviour of clients depends on and Go never tests: section 5.5 of the catalogue.
+//! What the behaviour of clients depends on and Go never tests: the last table of README.md.
 
 use std::ffi::{CStr, c_char, c_void};
 use std::ptr::{null, null_mut};

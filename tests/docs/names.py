@@ -31,10 +31,14 @@ def check(file):
         if not (name in header or name in NOT_OF_THE_API or is_family or is_variable):
             yield f"{file} names {name}, which is neither in the header nor a variable that is read anywhere."
 
-    for directory, module, test in re.findall(r"`([a-z_]+)::([a-z_0-9]+)::([a-z_0-9]+)`", text):
-        files = [ROOT / "tests" / directory / f"{module}.rs", *(ROOT / "tests" / directory / module).glob("**/*.rs")]
-        if not any(re.search(rf"^fn {test}\(", path.read_text(), re.MULTILINE) for path in files if path.exists()):
+    for directory, module, test in re.findall(r"`([a-z_0-9]+)::([a-z_0-9]+)::([a-z_0-9]+)`", text):
+        files = [*ROOT.glob(f"tests/**/{directory}/{module}.rs"), *ROOT.glob(f"tests/**/{directory}/{module}/**/*.rs")]
+        if not any(re.search(rf"^fn {test}\(", path.read_text(), re.MULTILINE) for path in files):
             yield f"{file} names the test {directory}::{module}::{test}, which does not exist."
+
+    for path in re.findall(r"`((?:tests|scripts)/[\w./-]+)[` ]", text):
+        if not (ROOT / path).exists():
+            yield f"{file} names {path}, which does not exist."
 
     # Files of the source, and unit tests in them.
     for path, test in re.findall(r"`(src/[\w/]+(?:\.rs)?)`(?:, `([a-z]+_[a-z0-9_]+)`)?", text):

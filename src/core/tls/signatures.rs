@@ -135,9 +135,9 @@ mod tests {
     #[test]
     fn what_openssl_signs_on_each_curve_with_each_hash_is_verified() {
         let signed = [
-            include_bytes!("../../../tests/support/openssl/signed-p256.pem").as_slice(),
-            include_bytes!("../../../tests/support/openssl/signed-p384.pem"),
-            include_bytes!("../../../tests/support/openssl/signed-p521.pem"),
+            include_bytes!("../../../tests/lib/support/openssl/signed-p256.pem").as_slice(),
+            include_bytes!("../../../tests/lib/support/openssl/signed-p384.pem"),
+            include_bytes!("../../../tests/lib/support/openssl/signed-p521.pem"),
         ];
         let verdict = |certificate: &CertificateDer<'static>, authority: &CertificateDer<'static>| {
             let mut roots = RootCertStore::empty();

@@ -152,7 +152,7 @@ fn child(variables: &[(&str, &str)], expectation: &str) {
     assert!(output.status.success() && text.contains("1 passed"), "{variables:?}: {text}");
 }
 
-const EXPECTATION: &str = "CONFORMANCE_PROXY_EXPECTATION";
+const EXPECTATION: &str = "SCRIPTED_PROXY_EXPECTATION";
 
 #[test]
 #[ignore = "run by the next test, in a process of its own"]

@@ -89,7 +89,7 @@ fn a_death_by_a_signal_is_reported() {
 
 #[test]
 fn the_directories_are_those_of_this_build() {
-    assert!(stage::repository().join("tests/support/Cargo.toml").is_file());
+    assert!(stage::repository().join("tests/lib/support/Cargo.toml").is_file());
     assert_eq!(stage::include_dir(), stage::repository().join("include"));
     assert!(std::env::current_exe().unwrap().starts_with(stage::profile_dir().join("deps")));
 }

@@ -30,7 +30,7 @@ pub(crate) const TEXT_ALONE: Reason = Reason("v3 keeps the bytes of a value that
 pub(crate) const LIFETIMES_OF_DIRECTORIES: Reason = Reason("a directory has no TTL: ETCD_ERR_UNSUPPORTED says so");
 pub(crate) const NO_V2_ANYWHERE: Reason = Reason("no other server has it either");
 pub(crate) const WRITES_WITHOUT_A_DECISION: Reason =
-    Reason("members do not count them, and an in-order create begins with a read; tests/conformance shows the same");
+    Reason("members do not count them, and an in-order create begins with a read; tests/scripted shows the same");
 pub(crate) const ONE_CONNECTION_PER_WATCH: Reason =
     Reason("all watches share a stream of HTTP/2, whose member is asked over that very connection");
 pub(crate) const GUESTS: Reason = Reason("who is nobody may do nothing, where v2 has the role guest");

@@ -155,7 +155,7 @@ fn a_server_that_never_answers_the_handshake_costs_no_more_than_the_deadline(pro
     assert_eq!((failure.statuses(), failure.outcome), (vec![ETCD_ERR_CONNECT], ETCD_NOT_APPLIED), "{failure:?}");
 }
 
-// SIGPIPE has its default action in a program that is not Rust's: tests/c/tls.c checks that too.
+// SIGPIPE has its default action in a program that is not Rust's: tests/abi/capi/tls.rs checks that too.
 #[on_both_protocols]
 fn a_server_that_closes_while_a_large_write_goes_out_fails_the_call_and_no_more(protocol: Protocol) {
     let authority = Authority::new("tests");

@@ -1,5 +1,5 @@
-//! The catalogue of the Go client's own tests, and the cases that its behaviour depends on and that it never tests,
-//! against a server that answers by script. Comments name the Go test where there is one.
+//! What the client sends, and how it handles each response and failure, shown against a server that answers by script.
+//! Comments name the Go test where there is one.
 //!
 //! What the client promises whichever protocol it speaks is written once, for a `member` that speaks both, and runs as `NAME::v2`
 //! and `NAME::v3`. Other tests look at what only one of them has.

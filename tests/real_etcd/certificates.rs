@@ -6,9 +6,9 @@ use etcd_test_support::{EtcdServer, EtcdServerBuilder, PrivateDir, free_port};
 
 use crate::tls::tls_failure;
 
-/// What tests/support/openssl/make has made.
+/// What tests/lib/support/openssl/make has made.
 fn made(name: &str) -> String {
-    format!("{}/tests/support/openssl/{name}", env!("CARGO_MANIFEST_DIR"))
+    format!("{}/tests/lib/support/openssl/{name}", env!("CARGO_MANIFEST_DIR"))
 }
 
 /// The etcds to look at, each with more flags for it.

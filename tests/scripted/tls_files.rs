@@ -236,7 +236,7 @@ fn authorities_of_the_system_are_where_ssl_cert_file_says() {
     let failure = |variables: &[(&str, &str)]| {
         let mut command = std::process::Command::new(std::env::current_exe().expect("this program"));
         command.args(["--exact", "tls_files::with_the_systems_authorities", "--ignored"]);
-        command.env("CONFORMANCE_TLS_SERVER", server.https());
+        command.env("SCRIPTED_TLS_SERVER", server.https());
         let output = command.envs(variables.iter().copied()).output().expect("start it");
         (!output.status.success())
             .then(|| String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned())
@@ -244,8 +244,8 @@ fn authorities_of_the_system_are_where_ssl_cert_file_says() {
     let run = |variables: &[(&str, &str)]| failure(variables).is_none();
     assert!(!run(&[]), "nobody trusts an authority of a test");
     assert!(run(&[("SSL_CERT_FILE", &files.ca_path())]));
-    assert!(run(&[("SSL_CERT_FILE", &files.ca_path()), ("CONFORMANCE_TLS_BOTH", "1")]));
-    assert!(!run(&[("SSL_CERT_FILE", &files.ca_path()), ("CONFORMANCE_TLS_OTHER", "1")]), "only the given one counts");
+    assert!(run(&[("SSL_CERT_FILE", &files.ca_path()), ("SCRIPTED_TLS_BOTH", "1")]));
+    assert!(!run(&[("SSL_CERT_FILE", &files.ca_path()), ("SCRIPTED_TLS_OTHER", "1")]), "only the given one counts");
 
     // An empty variable counts as unset. What is said without one depends on whether this machine has authorities.
     let says_unknown = |variables| failure(variables).expect("not trusted").contains("signed by an unknown authority");
@@ -261,10 +261,10 @@ fn authorities_of_the_system_are_where_ssl_cert_file_says() {
 #[test]
 #[ignore = "run by the test before, in a process of its own"]
 fn with_the_systems_authorities() {
-    let Ok(server) = std::env::var("CONFORMANCE_TLS_SERVER") else { return };
+    let Ok(server) = std::env::var("SCRIPTED_TLS_SERVER") else { return };
     let config = Config::new(&[]).endpoints(&[server]);
     let other = Authority::new("other");
-    let config = match (std::env::var_os("CONFORMANCE_TLS_BOTH"), std::env::var_os("CONFORMANCE_TLS_OTHER")) {
+    let config = match (std::env::var_os("SCRIPTED_TLS_BOTH"), std::env::var_os("SCRIPTED_TLS_OTHER")) {
         (Some(_), _) => config.ca_pem(other.pem()).system_roots(true),
         (_, Some(_)) => config.ca_pem(other.pem()),
         _ => config,

@@ -41,8 +41,9 @@ impl GoClient {
     /// Starts it; None where there is no Go, or no network to fetch the client with, which is said on the terminal.
     pub(crate) fn start() -> Option<GoClient> {
         static DRIVER: OnceLock<Option<PathBuf>> = OnceLock::new();
-        let driver = DRIVER
-            .get_or_init(|| build("tests/differential/go", "go-client-driver").inspect_err(|why| say_loudly(why)).ok());
+        let driver = DRIVER.get_or_init(|| {
+            build("tests/differential/against_go/go", "go-client-driver").inspect_err(|why| say_loudly(why)).ok()
+        });
         let is_required = std::env::var_os("ETCD_DIFFERENTIAL_REQUIRED").is_some();
         assert!(driver.is_some() || !is_required, "no Go client to compare with");
         let mut command = Command::new(driver.as_ref()?);

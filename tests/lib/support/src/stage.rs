@@ -43,7 +43,7 @@ impl AsRef<OsStr> for Program {
 /// The repository's root.
 pub fn repository() -> &'static Path {
     let here = Path::new(env!("CARGO_MANIFEST_DIR"));
-    here.ancestors().nth(2).expect("this crate is in tests/support")
+    here.ancestors().nth(3).expect("this crate is in tests/lib/support")
 }
 
 /// The directory with the generated header.

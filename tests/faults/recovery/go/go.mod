@@ -1,4 +1,4 @@
-module libetcd_client/fault_table
+module libetcd_client/recovery
 
 go 1.19
 
