@@ -20,12 +20,25 @@
 #![recursion_limit = "256"]
 
 pub mod capi;
-pub mod core;
-#[doc(hidden)]
-pub mod faults;
-pub mod ffi;
-pub mod rt;
+mod client;
+mod cluster;
+mod common;
+mod compat;
+mod ffi;
+mod net;
+mod rt;
+mod types;
+mod v2;
+mod v3;
 
-/// Where build.rs has put the header that it generated; a test compares it with the committed one.
+/// Everything besides the C API that the tests need. It is not stable.
 #[doc(hidden)]
-pub const GENERATED_HEADER: &str = env!("ETCD_GENERATED_HEADER");
+pub mod testing {
+    pub use crate::common::faults;
+    pub use crate::common::memory::LARGE;
+    pub use crate::common::status::Status;
+    pub use crate::v3::{known_refusals, messages};
+
+    /// The path of the header that build.rs generated; a test compares it with the committed one.
+    pub const GENERATED_HEADER: &str = env!("ETCD_GENERATED_HEADER");
+}

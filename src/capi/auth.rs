@@ -1,11 +1,11 @@
 //! Enables, disables and queries authentication.
 
-use super::border;
-use super::client::{self, etcd_client};
+use super::client::etcd_client;
 use super::context::etcd_context;
 use super::error::etcd_error;
 use super::status::etcd_status;
-use crate::core::caller::Caller;
+use super::{border, client};
+use crate::cluster::caller::Caller;
 use crate::ffi::out;
 
 /// Enables authentication in the cluster. The user root must exist (etcd_auth_user_add). From then on the client needs
@@ -27,7 +27,7 @@ pub unsafe extern "C" fn etcd_auth_enable(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     // SAFETY: the C caller's promises for pointers and strings.
-    unsafe { client::write(client, context, error, |client, context| client.carry_out(context, Caller::auth_enable)) }
+    unsafe { client::write(client, context, error, |client, context| client.run(context, Caller::auth_enable)) }
 }
 
 /// Disables authentication, so that all requests are permitted. Users and roles are kept. While authentication is
@@ -42,7 +42,7 @@ pub unsafe extern "C" fn etcd_auth_disable(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     // SAFETY: the C caller's promises for pointers and strings.
-    unsafe { client::write(client, context, error, |client, context| client.carry_out(context, Caller::auth_disable)) }
+    unsafe { client::write(client, context, error, |client, context| client.run(context, Caller::auth_disable)) }
 }
 
 /// Reports whether authentication is enabled. Requires no user. `enabled` is set to false on failure. This is a read,
@@ -69,7 +69,7 @@ pub unsafe extern "C" fn etcd_auth_status(
     unsafe {
         client::call(client, context, error, |client, context| {
             border::present("enabled", enabled)?;
-            out::put(enabled, client.carry_out(context, Caller::auth_status)?);
+            out::put(enabled, client.run(context, Caller::auth_status)?);
             Ok(())
         })
     }

@@ -4,10 +4,11 @@ use std::ffi::c_char;
 
 use super::client::etcd_client;
 use super::context::etcd_context;
-use super::future::{self, Kind, etcd_future};
-use super::strings::{self as string_list, etcd_strings};
-use crate::core::caller::Caller;
-use crate::core::error::Outcome;
+use super::future::{Kind, etcd_future};
+use super::strings::etcd_strings;
+use super::{future, strings as string_list};
+use crate::cluster::caller::Caller;
+use crate::common::error::Outcome;
 use crate::ffi::strings;
 
 /// Starts etcd_auth_enable asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.

@@ -3,16 +3,16 @@
 use std::ffi::c_char;
 use std::ptr;
 
-use super::border;
-use super::client::{self, etcd_client};
+use super::client::etcd_client;
 use super::context::etcd_context;
 use super::error::etcd_error;
 use super::status::etcd_status;
-use super::strings::{self as string_list, etcd_strings};
-use crate::core::auth::Permission;
-use crate::core::caller::Caller;
-use crate::core::error::{Error, Result};
+use super::strings::etcd_strings;
+use super::{border, client, strings as string_list};
+use crate::cluster::caller::Caller;
+use crate::common::error::{Error, Result};
 use crate::ffi::{handle, out, strings};
+use crate::types::role::Permission;
 
 /// The permission to grant or revoke: ETCD_READ, ETCD_WRITE or ETCD_READ_WRITE.
 pub type etcd_permission = i32;
@@ -50,7 +50,7 @@ pub unsafe extern "C" fn etcd_auth_role_add(
     unsafe {
         client::write(client, context, error, |client, context| {
             let role = strings::owned_text("role", role)?;
-            client.carry_out(context, |caller| caller.auth_role_add(role))
+            client.run(context, |caller| caller.auth_role_add(role))
         })
     }
 }
@@ -72,7 +72,7 @@ pub unsafe extern "C" fn etcd_auth_role_remove(
     unsafe {
         client::write(client, context, error, |client, context| {
             let role = strings::owned_text("role", role)?;
-            client.carry_out(context, |caller| caller.auth_role_remove(role))
+            client.run(context, |caller| caller.auth_role_remove(role))
         })
     }
 }
@@ -102,7 +102,7 @@ pub unsafe extern "C" fn etcd_auth_role_get(
     unsafe {
         client::call(client, context, error, |client, context| {
             let role = strings::owned_text("role", role)?;
-            let prefixes = client.carry_out(context, |caller| caller.auth_role_get(role))?;
+            let prefixes = client.run(context, |caller| caller.auth_role_get(role))?;
             let lists = [string_list::c_strings(&prefixes.read)?, string_list::c_strings(&prefixes.write)?];
             for (list, output) in lists.into_iter().zip([read_prefixes, write_prefixes]) {
                 if !output.is_null() {
@@ -132,7 +132,7 @@ pub unsafe extern "C" fn etcd_auth_role_list(
     unsafe {
         client::call(client, context, error, |client, context| {
             border::present("roles", roles)?;
-            out::put(roles, string_list::give(&client.carry_out(context, Caller::auth_role_list)?)?);
+            out::put(roles, string_list::give(&client.run(context, Caller::auth_role_list)?)?);
             Ok(())
         })
     }
@@ -164,7 +164,7 @@ pub unsafe extern "C" fn etcd_auth_role_grant_kv(
             let prefixes = string_list::owned("prefixes", prefixes)?;
             let permission = self::permission(permission)?;
             let role = strings::owned_text("role", role)?;
-            client.carry_out(context, |caller| caller.auth_role_grant(role, prefixes, permission))
+            client.run(context, |caller| caller.auth_role_grant(role, prefixes, permission))
         })
     }
 }
@@ -190,7 +190,7 @@ pub unsafe extern "C" fn etcd_auth_role_revoke_kv(
             let prefixes = string_list::owned("prefixes", prefixes)?;
             let permission = self::permission(permission)?;
             let role = strings::owned_text("role", role)?;
-            client.carry_out(context, |caller| caller.auth_role_revoke(role, prefixes, permission))
+            client.run(context, |caller| caller.auth_role_revoke(role, prefixes, permission))
         })
     }
 }

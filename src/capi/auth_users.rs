@@ -3,13 +3,13 @@
 use std::ffi::c_char;
 use std::ptr;
 
-use super::border;
-use super::client::{self, etcd_client};
+use super::client::etcd_client;
 use super::context::etcd_context;
 use super::error::etcd_error;
 use super::status::etcd_status;
-use super::strings::{self as string_list, etcd_strings};
-use crate::core::caller::Caller;
+use super::strings::etcd_strings;
+use super::{border, client, strings as string_list};
+use crate::cluster::caller::Caller;
 use crate::ffi::{out, strings};
 
 /// Adds a user with a password. The user root gets the role root automatically.
@@ -39,7 +39,7 @@ pub unsafe extern "C" fn etcd_auth_user_add(
         client::write(client, context, error, |client, context| {
             let user = strings::owned_text("user", user)?;
             let password = strings::owned_text("password", password)?;
-            client.carry_out(context, |caller| caller.auth_user_add(user, password))
+            client.run(context, |caller| caller.auth_user_add(user, password))
         })
     }
 }
@@ -63,7 +63,7 @@ pub unsafe extern "C" fn etcd_auth_user_change_password(
         client::write(client, context, error, |client, context| {
             let user = strings::owned_text("user", user)?;
             let password = strings::owned_text("password", password)?;
-            client.carry_out(context, |caller| caller.auth_user_change_password(user, password))
+            client.run(context, |caller| caller.auth_user_change_password(user, password))
         })
     }
 }
@@ -83,7 +83,7 @@ pub unsafe extern "C" fn etcd_auth_user_remove(
     unsafe {
         client::write(client, context, error, |client, context| {
             let user = strings::owned_text("user", user)?;
-            client.carry_out(context, |caller| caller.auth_user_remove(user))
+            client.run(context, |caller| caller.auth_user_remove(user))
         })
     }
 }
@@ -110,7 +110,7 @@ pub unsafe extern "C" fn etcd_auth_user_get(
         client::call(client, context, error, |client, context| {
             border::present("roles", roles)?;
             let user = strings::owned_text("user", user)?;
-            let list = client.carry_out(context, |caller| caller.auth_user_get(user))?;
+            let list = client.run(context, |caller| caller.auth_user_get(user))?;
             out::put(roles, string_list::give(&list)?);
             Ok(())
         })
@@ -135,7 +135,7 @@ pub unsafe extern "C" fn etcd_auth_user_list(
     unsafe {
         client::call(client, context, error, |client, context| {
             border::present("users", users)?;
-            out::put(users, string_list::give(&client.carry_out(context, Caller::auth_user_list)?)?);
+            out::put(users, string_list::give(&client.run(context, Caller::auth_user_list)?)?);
             Ok(())
         })
     }
@@ -161,7 +161,7 @@ pub unsafe extern "C" fn etcd_auth_user_grant(
         client::write(client, context, error, |client, context| {
             let roles = string_list::owned("roles", roles)?;
             let user = strings::owned_text("user", user)?;
-            client.carry_out(context, |caller| caller.auth_user_grant(user, roles))
+            client.run(context, |caller| caller.auth_user_grant(user, roles))
         })
     }
 }
@@ -185,7 +185,7 @@ pub unsafe extern "C" fn etcd_auth_user_revoke(
         client::write(client, context, error, |client, context| {
             let roles = string_list::owned("roles", roles)?;
             let user = strings::owned_text("user", user)?;
-            client.carry_out(context, |caller| caller.auth_user_revoke(user, roles))
+            client.run(context, |caller| caller.auth_user_revoke(user, roles))
         })
     }
 }

@@ -1,11 +1,12 @@
 //! Checks that all exported functions share: catch panics, validate handles, return errors to C.
 
-use crate::capi::error::{self, etcd_error};
-use crate::capi::status::etcd_status;
-use crate::core::error::{Error, Result};
-use crate::core::status::Status;
-use crate::ffi::handle::{self, Handle};
-use crate::ffi::{out, panics};
+use super::error;
+use super::error::etcd_error;
+use super::status::etcd_status;
+use crate::common::error::{Error, Result};
+use crate::common::status::Status;
+use crate::ffi::handle::Handle;
+use crate::ffi::{handle, out, panics};
 
 /// Runs the body of a function that can fail; `error` receives an object on failure and NULL on success.
 ///

@@ -4,22 +4,22 @@ use std::ffi::{CString, c_char};
 use std::ptr;
 use std::sync::Arc;
 
-use super::border;
 use super::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3, etcd_config, etcd_protocol};
 use super::context::etcd_context;
 use super::error::etcd_error;
 use super::status::etcd_status;
-use super::strings::{self as string_list, etcd_strings};
-use crate::core::caller::Caller;
-use crate::core::client::Client;
-use crate::core::config::{Config, Protocol, timeout_from_ms};
-use crate::core::error::{Error, Outcome, Result};
-use crate::core::status::Status;
-use crate::core::v2::version::ServerVersion;
-use crate::ffi::handle::{self, Handle};
-use crate::ffi::process;
-use crate::ffi::{out, panics, strings};
+use super::strings::etcd_strings;
+use super::{border, strings as string_list};
+use crate::client::Client;
+use crate::cluster::caller::Caller;
+use crate::cluster::config::{Config, timeout_from_ms};
+use crate::cluster::protocol::Protocol;
+use crate::common::error::{Error, Outcome, Result};
+use crate::common::status::Status;
+use crate::ffi::handle::Handle;
+use crate::ffi::{handle, out, panics, process, strings};
 use crate::rt::context::Context;
+use crate::types::version::ServerVersion;
 
 /// A client for one etcd cluster. May be used from many threads at once. Calls in flight keep it alive.
 pub struct etcd_client {
@@ -341,7 +341,7 @@ pub unsafe extern "C" fn etcd_client_version(
     unsafe { out::put(version, ptr::null_mut()) };
     let body = |client: &Client, context: Option<&Context>| {
         border::present("version", version)?;
-        let text = VersionText::new(&client.carry_out(context, Caller::version)?)?;
+        let text = VersionText::new(&client.run(context, Caller::version)?)?;
         // SAFETY: the C caller's promise.
         unsafe { out::put(version, handle::give(text)) };
         Ok(())

@@ -4,9 +4,10 @@ use std::ffi::c_char;
 
 use super::client::etcd_client;
 use super::context::etcd_context;
-use super::future::{self, Kind, etcd_future};
-use crate::core::caller::Caller;
-use crate::core::error::Outcome;
+use super::future;
+use super::future::{Kind, etcd_future};
+use crate::cluster::caller::Caller;
+use crate::common::error::Outcome;
 use crate::ffi::strings;
 
 /// Starts etcd_client_sync asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.

@@ -5,14 +5,17 @@ use std::sync::Arc;
 
 use super::border;
 use super::status::etcd_status;
-use crate::core::config::{self, Config, Protocol, SelectionMode, Setting};
-use crate::core::credentials::Credentials;
-use crate::core::error::{Error, Result};
-use crate::core::log::{Level, Log, Sink};
-use crate::faults::{self, Place};
-use crate::ffi::handle::{self, Handle};
-use crate::ffi::strings;
-use crate::ffi::user_data::UserData;
+use super::user_data::UserData;
+use crate::cluster::config;
+use crate::cluster::config::{Config, SelectionMode, Setting};
+use crate::cluster::protocol::Protocol;
+use crate::common::credentials::Credentials;
+use crate::common::error::{Error, Result};
+use crate::common::faults;
+use crate::common::faults::Place;
+use crate::common::log::{Level, Log, Sink};
+use crate::ffi::handle::Handle;
+use crate::ffi::{handle, strings};
 use crate::rt::callback;
 
 /// A client configuration. Use it from one thread at a time. etcd_client_new copies it, so the caller always frees it.

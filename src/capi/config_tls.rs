@@ -4,7 +4,7 @@ use std::ffi::{c_char, c_int};
 
 use super::config::{change, decide, etcd_config};
 use super::status::etcd_status;
-use crate::core::config::{Config, Setting};
+use crate::cluster::config::{Config, Setting};
 use crate::ffi::strings;
 
 /// Trusts the certificate authorities in a PEM file. A server's self-signed certificate also counts as an authority.

@@ -2,8 +2,9 @@
 
 use super::border;
 use super::status::etcd_status;
-use crate::core::status::Status;
-use crate::ffi::handle::{self, Handle};
+use crate::common::status::Status;
+use crate::ffi::handle;
+use crate::ffi::handle::Handle;
 use crate::rt::context::Context;
 
 /// Cancels calls and sets their deadline, like Go's context. May be used from many threads at once. A freed context

@@ -3,13 +3,14 @@
 use std::ffi::c_char;
 use std::ptr;
 
-use super::border;
 use super::context::etcd_context;
 use super::error::etcd_error;
 use super::status::etcd_status;
-use super::strings::{self as string_list, etcd_strings};
-use crate::core::discovery::{self, NameServers};
-use crate::core::error::Result;
+use super::strings::etcd_strings;
+use super::{border, strings as string_list};
+use crate::client::discovery;
+use crate::client::discovery::NameServers;
+use crate::common::error::Result;
 use crate::ffi::{handle, out, strings};
 
 /// Looks up endpoints in the SRV records of `domain`, for use with etcd_config_add_endpoint or

@@ -5,9 +5,10 @@ use std::ptr;
 
 use super::border;
 use super::status::{etcd_outcome, etcd_status};
-use crate::core::error::{Error, Outcome};
-use crate::core::status::Status;
-use crate::ffi::handle::{self, Handle, Object};
+use crate::common::error::{Error, Outcome};
+use crate::common::status::Status;
+use crate::ffi::handle;
+use crate::ffi::handle::{Handle, Object};
 use crate::ffi::strings::{c_string, large_c_string};
 
 /// The details of a failed call. Immutable: any number of threads may read it. Every accessor accepts NULL and then

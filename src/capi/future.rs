@@ -4,28 +4,28 @@ use std::ffi::c_void;
 use std::ptr;
 use std::sync::Arc;
 
-use super::border;
 use super::client::{ClientHandle, etcd_client};
 use super::config::etcd_drop_fn;
 use super::context::etcd_context;
-use super::queue::{self, etcd_queue};
+use super::queue::etcd_queue;
 use super::status::etcd_status;
-use crate::core::client::Client;
-use crate::core::error::{Error, Outcome, Result};
-use crate::core::in_flight::Completed;
-use crate::core::status::Status;
-use crate::core::value::Value;
-use crate::ffi::counted::{self, Counted};
-use crate::ffi::handle::{self, Handle};
-use crate::ffi::process;
-use crate::ffi::user_data::UserData;
+use super::user_data::UserData;
+use super::{border, queue};
+use crate::client::Client;
+use crate::client::futures::Completed;
+use crate::common::error::{Error, Outcome, Result};
+use crate::common::status::Status;
+use crate::ffi::counted::Counted;
+use crate::ffi::handle::Handle;
+use crate::ffi::{counted, handle, process};
 use crate::rt::callback;
-use crate::rt::callback_place::CallbackPlace;
-use crate::rt::callback_queue::Patience;
-use crate::rt::callback_thread::CallbackThread;
+use crate::rt::callback::queue::Patience;
+use crate::rt::callback::target::CallbackPlace;
+use crate::rt::callback::task::Place;
+use crate::rt::callback::thread::CallbackThread;
 use crate::rt::completion::{HasOne, Taken};
 use crate::rt::context::Context;
-use crate::rt::steps::Place;
+use crate::types::value::Value;
 
 /// An asynchronous call and its result. Keeps its client alive. May be used from many threads at once.
 pub struct etcd_future {

@@ -3,17 +3,17 @@
 use std::ffi::c_char;
 use std::ptr;
 
-use super::border;
-use super::client::{self, VersionText, etcd_server_version};
+use super::client::{VersionText, etcd_server_version};
 use super::error::etcd_error;
 use super::future::{Kind, etcd_future};
-use super::members::{self, etcd_members};
-use super::response::{self, etcd_response};
+use super::members::etcd_members;
+use super::response::etcd_response;
 use super::status::etcd_status;
-use super::strings::{self as string_list, etcd_strings};
-use crate::core::error::{Outcome, Result};
-use crate::core::value::Value;
+use super::strings::etcd_strings;
+use super::{border, client, members, response, strings as string_list};
+use crate::common::error::{Outcome, Result};
 use crate::ffi::{handle, out, panics, strings};
+use crate::types::value::Value;
 
 /// # Safety
 /// The pointers are NULL or valid, as the header asks.

@@ -3,18 +3,18 @@
 use std::cell::Cell;
 use std::ffi::c_char;
 
-use super::client::{self, etcd_client};
+use super::client::etcd_client;
 use super::context::etcd_context;
 use super::error::etcd_error;
-use super::operations;
 use super::options::{etcd_create_in_order_options, etcd_delete_options, etcd_get_options, etcd_set_options};
-use super::response::{self, etcd_response};
+use super::response::etcd_response;
 use super::status::etcd_status;
-use crate::core::client::Client;
-use crate::core::error::{Outcome, Result};
-use crate::core::keys::Operation;
+use super::{client, operations, response};
+use crate::client::Client;
+use crate::common::error::{Outcome, Result};
 use crate::ffi::{out, panics};
 use crate::rt::context::Context;
+use crate::types::keys::Operation;
 
 /// # Safety
 /// The pointers are NULL or valid, as the header asks.
@@ -29,7 +29,7 @@ unsafe fn call(
     unsafe { out::put(response, std::ptr::null_mut()) };
     let run = |client: &Client, context: Option<&Context>| {
         let is_write = Cell::new(false);
-        let carry_out = || {
+        let run = || {
             body(&|operation| {
                 is_write.set(operation.is_write());
                 let answer = client.keys(operation, context)?;
@@ -43,7 +43,7 @@ unsafe fn call(
                 Ok(())
             })
         };
-        client::undecided_by_a_panic(|| is_write.get(), panics::catch(carry_out))
+        client::undecided_by_a_panic(|| is_write.get(), panics::catch(run))
     };
     // SAFETY: the caller's promise.
     unsafe { client::call(client, context, error, run) }

@@ -5,10 +5,10 @@ use std::ffi::c_char;
 
 use super::client::etcd_client;
 use super::context::etcd_context;
-use super::future::{self, Kind, etcd_future};
-use super::operations;
+use super::future::{Kind, etcd_future};
 use super::options::{etcd_create_in_order_options, etcd_delete_options, etcd_get_options, etcd_set_options};
-use crate::core::error::{Outcome, Result};
+use super::{future, operations};
+use crate::common::error::{Outcome, Result};
 
 /// # Safety
 /// The pointers are NULL or valid, as the header asks.

@@ -3,18 +3,18 @@
 use std::ffi::{CString, c_char};
 use std::ptr;
 
-use super::border;
-use super::client::{self, etcd_client};
+use super::client::etcd_client;
 use super::context::etcd_context;
 use super::error::etcd_error;
 use super::status::etcd_status;
-use super::strings::{self as string_list, etcd_strings};
-use crate::core::caller::Caller;
-use crate::core::error::{Outcome, Result};
-use crate::core::members::Member;
-use crate::core::memory;
-use crate::ffi::handle::{self, Handle, Object};
-use crate::ffi::{out, strings};
+use super::strings::etcd_strings;
+use super::{border, client, strings as string_list};
+use crate::cluster::caller::Caller;
+use crate::common::error::{Outcome, Result};
+use crate::common::memory;
+use crate::ffi::handle::{Handle, Object};
+use crate::ffi::{handle, out, strings};
+use crate::types::member::Member;
 
 /// A list of cluster members. Immutable: any number of threads may read it.
 pub struct etcd_members {
@@ -88,7 +88,7 @@ pub unsafe extern "C" fn etcd_members_list(
     unsafe {
         client::call(client, context, error, |client, context| {
             border::present("members", members)?;
-            out::put(members, give(&client.carry_out(context, Caller::members_list)?)?);
+            out::put(members, give(&client.run(context, Caller::members_list)?)?);
             Ok(())
         })
     }
@@ -124,7 +124,7 @@ pub unsafe extern "C" fn etcd_members_add(
         client::write(client, context, error, |client, context| {
             let member = {
                 let peer_url = strings::owned_text("peer_url", peer_url)?;
-                client.carry_out(context, |caller| caller.members_add(peer_url))?
+                client.run(context, |caller| caller.members_add(peer_url))?
             };
             if !added.is_null() {
                 out::put(added, give(&[member]).map_err(|error| error.with_outcome(Outcome::Applied))?);
@@ -152,7 +152,7 @@ pub unsafe extern "C" fn etcd_members_remove(
     unsafe {
         client::write(client, context, error, |client, context| {
             let member_id = strings::owned_text("member_id", member_id)?;
-            client.carry_out(context, |caller| caller.members_remove(member_id))
+            client.run(context, |caller| caller.members_remove(member_id))
         })
     }
 }
@@ -177,7 +177,7 @@ pub unsafe extern "C" fn etcd_members_update(
         client::write(client, context, error, |client, context| {
             let peer_urls = string_list::owned("peer_urls", peer_urls)?;
             let member_id = strings::owned_text("member_id", member_id)?;
-            client.carry_out(context, |caller| caller.members_update(member_id, peer_urls))
+            client.run(context, |caller| caller.members_update(member_id, peer_urls))
         })
     }
 }
@@ -202,7 +202,7 @@ pub unsafe extern "C" fn etcd_members_leader(
     unsafe {
         client::call(client, context, error, |client, context| {
             border::present("leader", leader)?;
-            out::put(leader, give(&[client.carry_out(context, Caller::members_leader)?])?);
+            out::put(leader, give(&[client.run(context, Caller::members_leader)?])?);
             Ok(())
         })
     }

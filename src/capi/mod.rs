@@ -30,6 +30,7 @@ pub mod response;
 pub mod status;
 pub mod strings;
 pub mod sync;
+pub mod user_data;
 pub mod version;
 pub mod watcher;
 pub mod watcher_push;

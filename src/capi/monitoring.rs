@@ -3,12 +3,12 @@
 use std::ffi::c_char;
 use std::ptr;
 
-use super::border;
-use super::client::{self, etcd_client};
+use super::client::etcd_client;
 use super::context::etcd_context;
 use super::error::etcd_error;
 use super::status::etcd_status;
-use crate::core::client::Client;
+use super::{border, client};
+use crate::client::Client;
 use crate::ffi::{out, strings};
 use crate::rt::context::Context;
 
@@ -40,7 +40,7 @@ pub unsafe extern "C" fn etcd_client_health(
         border::present("healthy", healthy)?;
         // SAFETY: the C caller's promise.
         let endpoint = unsafe { strings::optional_text("endpoint", endpoint) }?.map(str::to_owned);
-        let answer = client.carry_out(context, |caller| caller.health(endpoint))?;
+        let answer = client.run(context, |caller| caller.health(endpoint))?;
         // SAFETY: the C caller's promise.
         unsafe { out::put(healthy, answer) };
         Ok(())
@@ -78,7 +78,7 @@ pub unsafe extern "C" fn etcd_client_stats(
         border::present("json", json)?;
         // SAFETY: the C caller's promise.
         let kind = unsafe { strings::owned_text("kind", kind) }?;
-        let text = client.carry_out(context, |caller| caller.stats(kind))?;
+        let text = client.run(context, |caller| caller.stats(kind))?;
         let text = strings::large_c_string(&text, "statistics")?;
         // SAFETY: the C caller's promises.
         unsafe {

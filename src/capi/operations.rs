@@ -4,9 +4,9 @@ use std::ffi::c_char;
 
 use super::border;
 use super::options::{etcd_create_in_order_options, etcd_delete_options, etcd_get_options, etcd_set_options};
-use crate::core::error::Result;
-use crate::core::keys::{CreateInOrderOptions, DeleteOptions, GetOptions, Operation, PrevExist, SetOptions};
+use crate::common::error::Result;
 use crate::ffi::strings;
+use crate::types::keys::{CreateInOrderOptions, DeleteOptions, GetOptions, Operation, PrevExist, SetOptions};
 
 /// Runs or starts the operation. It is a callback because the operation borrows from local values.
 pub(super) type Run<'a> = &'a dyn Fn(&Operation<'_>) -> Result<()>;

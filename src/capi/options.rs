@@ -4,11 +4,11 @@ use std::ffi::{c_char, c_int};
 
 use super::border;
 use super::status::etcd_status;
-use crate::core::error::{Error, Result};
-use crate::core::keys::{COMPARED, CreateInOrderOptions, DeleteOptions, GetOptions, PrevExist, SetOptions, Ttl};
-use crate::core::memory;
-use crate::ffi::handle::{self, Handle};
-use crate::ffi::strings;
+use crate::common::error::{Error, Result};
+use crate::common::memory;
+use crate::ffi::handle::Handle;
+use crate::ffi::{handle, strings};
+use crate::types::keys::{COMPARED, CreateInOrderOptions, DeleteOptions, GetOptions, PrevExist, SetOptions, Ttl};
 
 /// Whether a key must exist before it is set: ETCD_PREV_IGNORE, ETCD_PREV_EXIST or ETCD_PREV_NO_EXIST.
 pub type etcd_prev_exist = i32;

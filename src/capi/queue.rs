@@ -7,13 +7,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::border;
-use crate::core::error::{Error, Result};
-use crate::core::status::Status;
-use crate::ffi::handle::{self, Handle};
-use crate::ffi::process;
+use crate::common::error::{Error, Result};
+use crate::common::status::Status;
+use crate::ffi::handle::Handle;
+use crate::ffi::{handle, process};
 use crate::rt::callback;
-use crate::rt::callback_place::HostQueue;
-use crate::rt::callback_queue::Patience;
+use crate::rt::callback::queue::Patience;
+use crate::rt::callback::target::HostQueue;
 
 /// A queue of callbacks that the application runs on its own thread with etcd_queue_poll. While the queue exists, no
 /// library thread calls these callbacks or their `drop` functions. A queue is not tied to a client: use one per

@@ -5,13 +5,13 @@ use std::ptr;
 use std::sync::{Arc, OnceLock};
 
 use super::border;
-use crate::core::error::{Error, Result};
-use crate::core::memory;
-use crate::core::response::{Action, Node, Response};
-use crate::core::response_json;
-use crate::faults::{self, Place};
-use crate::ffi::handle::{self, Handle, Object};
-use crate::ffi::out;
+use crate::common::error::{Error, Result};
+use crate::common::faults::Place;
+use crate::common::{faults, memory};
+use crate::ffi::handle::{Handle, Object};
+use crate::ffi::{handle, out};
+use crate::types::response::{Action, Node, Response};
+use crate::types::response_json;
 
 /// The response to a keys call. Immutable: any number of threads may read it. Strings and nodes are borrowed from it,
 /// and remain valid until it and all its clones are freed.
@@ -357,8 +357,8 @@ pub unsafe extern "C" fn etcd_node_child(node: *const etcd_node, index: usize) -
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::core::response::Builder;
     use crate::ffi::strings;
+    use crate::types::response::Builder;
 
     /// A response with a previous node and a directory of two children, the second of which has a child.
     fn response() -> Response {

@@ -5,10 +5,10 @@ use std::ptr;
 
 use super::border;
 use super::status::etcd_status;
-use crate::core::error::Result;
-use crate::core::memory;
-use crate::ffi::handle::{self, Handle};
-use crate::ffi::strings;
+use crate::common::error::Result;
+use crate::common::memory;
+use crate::ffi::handle::Handle;
+use crate::ffi::{handle, strings};
 
 /// A list of strings. Use it from one thread at a time while adding strings; afterwards any number of threads may read
 /// it.

@@ -1,11 +1,12 @@
 //! Sync: replaces the endpoints with those that the cluster advertises.
 
-use super::client::{self, etcd_client};
+use super::client;
+use super::client::etcd_client;
 use super::context::etcd_context;
 use super::error::etcd_error;
 use super::status::etcd_status;
-use crate::core::caller::Caller;
-use crate::core::client::Client;
+use crate::client::Client;
+use crate::cluster::caller::Caller;
 use crate::rt::context::Context;
 
 /// Replaces the endpoints with the client URLs that the members advertise. Configured endpoints (or those of the last
@@ -34,7 +35,7 @@ pub unsafe extern "C" fn etcd_client_sync(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let body = |client: &Client, context: Option<&Context>| client.carry_out(context, Caller::sync);
+    let body = |client: &Client, context: Option<&Context>| client.run(context, Caller::sync);
     // SAFETY: the C caller's promise.
     unsafe { client::call(client, context, error, body) }
 }

@@ -4,16 +4,17 @@ use std::ffi::{c_char, c_int};
 use std::ptr;
 use std::sync::Arc;
 
-use super::border;
 use super::client::{ClientHandle, etcd_client};
 use super::context::etcd_context;
 use super::error::etcd_error;
-use super::response::{self, ResponseObject, etcd_response};
+use super::response::{ResponseObject, etcd_response};
 use super::status::etcd_status;
-use crate::core::config::timeout_from_ms;
-use crate::core::watch::{WatchOptions, Watcher};
-use crate::ffi::handle::{self, Handle};
-use crate::ffi::{out, strings};
+use super::{border, response};
+use crate::client::watcher::Watcher;
+use crate::cluster::config::timeout_from_ms;
+use crate::ffi::handle::Handle;
+use crate::ffi::{handle, out, strings};
+use crate::types::watch::WatchOptions;
 
 /// A watch on one key or tree. May be used from many threads at once, but only one at a time can wait for an event. The
 /// client may be freed before the watcher.
@@ -46,7 +47,7 @@ impl Handle for etcd_watcher_options {
 /// As for `handle::borrow_mut`.
 unsafe fn change(
     options: *mut etcd_watcher_options,
-    body: impl FnOnce(&mut WatchOptions) -> crate::core::error::Result<()>,
+    body: impl FnOnce(&mut WatchOptions) -> crate::common::error::Result<()>,
 ) -> etcd_status {
     // SAFETY: the caller's promise.
     border::status(|| body(unsafe { border::required_mut("options", options) }?))

@@ -4,20 +4,21 @@ use std::ffi::c_void;
 use std::ptr;
 use std::sync::Arc;
 
-use super::border;
 use super::client::ClientHandle;
 use super::config::etcd_drop_fn;
 use super::error::{ErrorText, etcd_error};
-use super::queue::{self, etcd_queue};
+use super::queue::etcd_queue;
 use super::response::{ResponseObject, etcd_response};
 use super::status::etcd_status;
+use super::user_data::UserData;
 use super::watcher::etcd_watcher;
-use crate::core::error::{Error, Result};
-use crate::core::response::Response;
-use crate::ffi::handle::{self, Object};
-use crate::ffi::user_data::UserData;
+use super::{border, queue};
+use crate::common::error::{Error, Result};
+use crate::ffi::handle;
+use crate::ffi::handle::Object;
 use crate::rt::callback;
-use crate::rt::callback_place::CallbackPlace;
+use crate::rt::callback::target::CallbackPlace;
+use crate::types::response::Response;
 
 /// Receives an event or an error, as etcd_watcher_next would return it. Exactly one of the two is not NULL. Both are
 /// valid only during the callback; use etcd_response_clone to keep a response.

@@ -6,7 +6,8 @@ use std::ptr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use super::handle::{self, FREED, Handle, Object};
+use super::handle;
+use super::handle::{FREED, Handle, Object};
 
 /// A counted reference to such an object.
 pub struct Counted<H: Handle>(Arc<Slot<H::Value>>);

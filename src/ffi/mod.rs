@@ -12,4 +12,3 @@ pub mod readiness;
 pub mod signals;
 pub mod staying;
 pub mod strings;
-pub mod user_data;

@@ -1,13 +1,14 @@
 //! Converts panics to errors with a message and location, so that they neither unwind into C nor print.
 
 use std::cell::{Cell, RefCell};
-use std::panic::{self, AssertUnwindSafe, PanicHookInfo};
+use std::panic;
+use std::panic::{AssertUnwindSafe, PanicHookInfo};
 use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::{Context, Poll};
 
-use crate::core::error::Error;
-use crate::core::status::Status;
+use crate::common::error::Error;
+use crate::common::status::Status;
 
 thread_local! {
     static DEPTH: Cell<u32> = const { Cell::new(0) };

@@ -58,11 +58,11 @@ mod page {
     }
 }
 
-#[cfg(any(target_os = "linux", target_os = "android"))]
-pub use page::id;
-
 #[cfg(not(any(target_os = "linux", target_os = "android")))]
 pub use std::process::id;
+
+#[cfg(any(target_os = "linux", target_os = "android"))]
+pub use page::id;
 
 #[cfg(test)]
 mod tests {

@@ -1,7 +1,5 @@
 //! Signals pending work to an event loop, through a readable descriptor or, on Windows, an event object.
 
-use crate::rt::callback_queue::Signal;
-
 /// An eventfd on Linux.
 #[cfg(any(target_os = "linux", target_os = "android"))]
 mod system {
@@ -24,12 +22,12 @@ mod system {
             self.0.as_raw_fd()
         }
 
-        pub(super) fn raise(&self) {
+        pub fn raise(&self) {
             let _ = (&self.0).write(&1u64.to_ne_bytes());
         }
 
         /// One read resets the counter.
-        pub(super) fn lower(&self) {
+        pub fn lower(&self) {
             let _ = (&self.0).read(&mut [0; 8]);
         }
     }
@@ -58,11 +56,11 @@ mod system {
             self.0.as_raw_fd()
         }
 
-        pub(super) fn raise(&self) {
+        pub fn raise(&self) {
             let _ = (&self.1).write(&[1]);
         }
 
-        pub(super) fn lower(&self) {
+        pub fn lower(&self) {
             while matches!((&self.0).read(&mut [0; 64]), Ok(64)) {}
         }
     }
@@ -91,12 +89,12 @@ mod system {
             self.0.as_raw_handle()
         }
 
-        pub(super) fn raise(&self) {
+        pub fn raise(&self) {
             // SAFETY: `self` keeps the handle open.
             unsafe { SetEvent(self.handle()) };
         }
 
-        pub(super) fn lower(&self) {
+        pub fn lower(&self) {
             // SAFETY: `self` keeps the handle open.
             unsafe { ResetEvent(self.handle()) };
         }
@@ -104,13 +102,3 @@ mod system {
 }
 
 pub use system::Readiness;
-
-impl Signal for Readiness {
-    fn raise(&self) {
-        system::Readiness::raise(self);
-    }
-
-    fn lower(&self) {
-        system::Readiness::lower(self);
-    }
-}

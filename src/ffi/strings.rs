@@ -3,9 +3,8 @@
 use std::ffi::{CStr, CString, c_char};
 use std::slice;
 
-use crate::core::encoding;
-use crate::core::error::{Error, Result};
-use crate::core::memory;
+use crate::common::error::{Error, Result};
+use crate::common::{memory, percent};
 
 /// `ETCD_STRLEN`: the length that means NUL-terminated.
 pub const STRLEN: usize = usize::MAX;
@@ -49,7 +48,7 @@ pub unsafe fn optional_text<'a>(argument: &str, text: *const c_char) -> Result<O
         let why = format_args!("has {} bytes, which is more than the {LONGEST_TEXT} that are accepted", bytes.len());
         return Err(Error::invalid_argument(argument, why));
     }
-    encoding::utf8(argument, bytes).map(Some)
+    percent::utf8(argument, bytes).map(Some)
 }
 
 /// Pointer and length. Length STRLEN means NUL-terminated; NULL with length 0 is empty.

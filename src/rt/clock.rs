@@ -9,9 +9,9 @@ use std::time::{Duration, Instant};
 
 use tokio::task::coop::has_budget_remaining;
 
-use super::race::{First, first};
+use super::future::{First, first};
 #[cfg(unix)]
-use super::turn;
+use super::lane::poll_set;
 
 /// The time was over.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -21,7 +21,7 @@ pub struct Elapsed;
 /// has had something large to do in it looks before.
 pub fn now() -> Instant {
     #[cfg(unix)]
-    if let Some(now) = turn::now() {
+    if let Some(now) = poll_set::now() {
         return now;
     }
     Instant::now()
@@ -31,7 +31,7 @@ pub fn now() -> Instant {
 pub fn look() -> Instant {
     let now = Instant::now();
     #[cfg(unix)]
-    turn::with(|turn| turn.now = now);
+    poll_set::with(|turn| turn.now = now);
     now
 }
 
@@ -74,7 +74,7 @@ impl Future for Sleep {
     #[expect(clippy::disallowed_methods, reason = "this is what the others use")]
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<()> {
         #[cfg(unix)]
-        match turn::alarm(self.at) {
+        match poll_set::alarm(self.at) {
             Some(true) => return Poll::Ready(()),
             Some(false) => return Poll::Pending,
             None => {}
@@ -196,7 +196,7 @@ mod tests {
     fn on_each<F: Future<Output = ()>>(call: impl Fn() -> F) {
         tokio::runtime::Builder::new_current_thread().enable_time().build().expect("a runtime").block_on(call());
         #[cfg(unix)]
-        super::super::driver::Driver::new().expect("a driver").block_on(&call, &mut |_| {});
+        crate::rt::lane::driver::Driver::new().expect("a driver").block_on(&call, &mut |_| {});
     }
 
     #[test]

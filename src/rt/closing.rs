@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use tokio_util::sync::CancellationToken;
 
 #[cfg(unix)]
-use super::turn;
+use super::lane::poll_set;
 
 #[derive(Debug, Default)]
 pub struct Closing {
@@ -32,7 +32,7 @@ impl Closing {
 
     pub async fn closed(&self) {
         #[cfg(unix)]
-        if turn::is_here() {
+        if poll_set::is_here() {
             return std::future::poll_fn(|_| {
                 if self.is_closed() { std::task::Poll::Ready(()) } else { std::task::Poll::Pending }
             })
@@ -48,10 +48,10 @@ mod tests {
     use std::sync::Arc;
     use std::thread;
 
-    use super::super::gate::Answering;
-    use super::super::lanes::Lanes;
-    use super::super::park::wait_until;
     use super::*;
+    use crate::rt::lane::Lanes;
+    use crate::rt::lane::admission::Answering;
+    use crate::rt::park::wait_until;
 
     #[test]
     fn whoever_waits_for_the_end_of_a_client_hears_of_it_on_a_lane_and_elsewhere() {

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use tokio_util::sync::CancellationToken;
 
-use crate::core::status::Status;
+use crate::common::status::Status;
 use crate::ffi::process;
 
 #[derive(Debug, Clone)]
@@ -135,6 +135,13 @@ impl Drop for Node {
             parent = Arc::into_inner(node).and_then(|mut node| node.parent.take());
         }
     }
+}
+
+/// A context for one of several requests: `parent` with a time limit of its own, if there is one.
+pub fn within(parent: Option<&Context>, limit: Option<Duration>) -> Option<Context> {
+    let Some(limit) = limit else { return parent.cloned() };
+    let ms = i64::try_from(limit.as_millis()).unwrap_or(i64::MAX);
+    Some(Context::with_timeout_ms(parent, ms))
 }
 
 #[cfg(test)]

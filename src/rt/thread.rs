@@ -5,9 +5,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::{Builder, JoinHandle};
 use std::time::Instant;
 
-use super::running::Running;
-use crate::core::error::{Error, Result};
-use crate::core::status::Status;
+use super::wait_group::Running;
+use crate::common::error::{Error, Result};
+use crate::common::status::Status;
 use crate::ffi::{panics, signals, staying};
 
 /// Runs `body` on a thread with a stack of its own and waits for it, for work that is too deep for the caller's.

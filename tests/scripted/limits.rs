@@ -1,6 +1,6 @@
 //! What is too large or too deep is refused at once, and named, before much has gone out for it.
 
-use etcd_client::core::v3::messages::TxnRequest;
+use etcd_client::testing::messages::TxnRequest;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Delete, Get};
 use etcd_test_support::{GrpcReply, Reply, ScriptedGrpc, ScriptedServer};

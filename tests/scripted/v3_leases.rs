@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
-use etcd_client::core::v3::messages::response_op::Response as Answer;
-use etcd_client::core::v3::messages::{
+use etcd_client::testing::messages::response_op::Response as Answer;
+use etcd_client::testing::messages::{
     KeyValue, LeaseGrantRequest, LeaseKeepAliveResponse, LeaseRevokeRequest, RangeResponse, ResponseOp, TxnResponse,
 };
 use etcd_test_harness::capi::status::*;

@@ -3,7 +3,7 @@
 
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
-use etcd_client::core::v3::messages::{
+use etcd_client::testing::messages::{
     AuthNamesResponse, AuthRoleGetResponse, AuthStatusResponse, Permission, permission,
 };
 use etcd_test_harness::capi::status::*;

@@ -1,10 +1,10 @@
 //! Servers of both protocols whose answers are large in every way that an answer can be: by a value, by the number of nodes, members,
 //! names or permissions, and by the reason of a refusal.
 
-use etcd_client::core::v3::messages::request_op::Request as Asked;
-use etcd_client::core::v3::messages::response_op::Response as Told;
-use etcd_client::core::v3::messages::watch_request::RequestUnion;
-use etcd_client::core::v3::messages::*;
+use etcd_client::testing::messages::request_op::Request as Asked;
+use etcd_client::testing::messages::response_op::Response as Told;
+use etcd_client::testing::messages::watch_request::RequestUnion;
+use etcd_client::testing::messages::*;
 use etcd_test_support::{GrpcCall, GrpcReply, Reply, Request};
 use prost::Message;
 

@@ -80,18 +80,18 @@ fn in_a_foreign_runtime(call: &dyn Fn()) {
 
 #[test]
 fn in_a_call_on_the_callers_lane() {
-    strikes_calls(Place::Call, "src/core/call.rs", "lane", directly);
+    strikes_calls(Place::Call, "src/cluster/call.rs", "lane", directly);
 }
 
 #[test]
 fn in_a_call_on_the_internal_runtime() {
-    strikes_calls(Place::Call, "src/core/call.rs", "internal", in_a_foreign_runtime);
+    strikes_calls(Place::Call, "src/cluster/call.rs", "internal", in_a_foreign_runtime);
 }
 
 #[test]
 fn while_an_answer_is_read() {
-    strikes_calls(Place::Decode, "src/core/v2/keys_answer.rs", "decode", directly);
-    strikes_calls(Place::Decode, "src/core/v2/keys_answer.rs", "decode-inside", in_a_foreign_runtime);
+    strikes_calls(Place::Decode, "src/v2/keys/response.rs", "decode", directly);
+    strikes_calls(Place::Decode, "src/v2/keys/response.rs", "decode-inside", in_a_foreign_runtime);
 }
 
 #[test]
@@ -110,8 +110,8 @@ fn while_a_deep_tree_is_read_on_a_thread_of_its_own() {
     let client = Client::of(&server.endpoint());
     client.get(key).expect("a deep tree");
     panic_once(Place::DeepDecode, key);
-    is_panic_at("src/core/v2/keys_document.rs", &client.get(key).expect_err("a panic"));
-    is_struck(client, &server, "src/core/v2/keys_document.rs");
+    is_panic_at("src/v2/keys/general_parser.rs", &client.get(key).expect_err("a panic"));
+    is_struck(client, &server, "src/v2/keys/general_parser.rs");
 }
 
 /// What a log callback was told.
@@ -156,11 +156,11 @@ fn in_the_task_behind_a_watcher_its_reader_is_told() {
     let watcher = client.watch_key("/watched-and-panics");
     panic_once(Place::Follower, "/watched-and-panics");
     let failure = watcher.next_within(20_000).expect_err("a panic");
-    is_panic_at("src/core/watch/follower.rs", &failure);
-    assert!(told.has(ETCD_LOG_ERROR, "src/core/watch/follower.rs"), "{:?}", told.0);
-    is_panic_at("src/core/watch/follower.rs", &watcher.next_within(20_000).expect_err("again"));
+    is_panic_at("src/v2/watch/follower.rs", &failure);
+    assert!(told.has(ETCD_LOG_ERROR, "src/v2/watch/follower.rs"), "{:?}", told.0);
+    is_panic_at("src/v2/watch/follower.rs", &watcher.next_within(20_000).expect_err("again"));
     assert_eq!(watcher.stop(5_000), ETCD_OK);
-    is_struck(client, &server, "src/core/watch/follower.rs");
+    is_struck(client, &server, "src/v2/watch/follower.rs");
 }
 
 #[test]
@@ -169,8 +169,8 @@ fn in_an_event_of_a_watcher_its_reader_is_told() {
     let client = Client::of(&server.endpoint());
     let watcher = client.watch_key("/event-that-panics");
     panic_once(Place::Decode, "/event-that-panics");
-    is_panic_at("src/core/v2/keys_answer.rs", &watcher.next_within(20_000).expect_err("a panic"));
-    is_struck(client, &server, "src/core/v2/keys_answer.rs");
+    is_panic_at("src/v2/keys/response.rs", &watcher.next_within(20_000).expect_err("a panic"));
+    is_struck(client, &server, "src/v2/keys/response.rs");
 }
 
 #[test]
@@ -186,8 +186,8 @@ fn while_a_watcher_reads_what_it_has_missed_its_reader_is_told() {
     // What it has missed is read behind the second answer, which waits until then.
     panic_once(Place::CatchUp, "/missed-and-panics");
     server.release();
-    is_panic_at("src/core/watch/catch_up.rs", &watcher.next_within(20_000).expect_err("a panic"));
-    is_struck(client, &server, "src/core/watch/catch_up.rs");
+    is_panic_at("src/v2/watch/catch_up.rs", &watcher.next_within(20_000).expect_err("a panic"));
+    is_struck(client, &server, "src/v2/watch/catch_up.rs");
 }
 
 #[test]
@@ -196,8 +196,8 @@ fn in_the_background_auto_sync_the_log_and_the_next_caller_are_told() {
     let client = told.config(&server, ETCD_LOG_ERROR).build();
     panic_once(Place::AutoSync, &server.endpoint());
     client.start_auto_sync(60_000).expect("started");
-    wait_until("the log is told", || told.has(ETCD_LOG_ERROR, "src/core/auto_sync.rs"));
-    is_struck(client, &server, "src/core/auto_sync.rs");
+    wait_until("the log is told", || told.has(ETCD_LOG_ERROR, "src/client/auto_sync.rs"));
+    is_struck(client, &server, "src/client/auto_sync.rs");
 }
 
 #[test]
@@ -207,9 +207,9 @@ fn in_a_look_at_an_endpoint_the_log_and_the_next_caller_are_told() {
     panic_once(Place::Look, &server.endpoint());
     wait_until("the log is told", || {
         client.get("/a").expect_err("nobody is good");
-        told.has(ETCD_LOG_ERROR, "src/core/lookout.rs")
+        told.has(ETCD_LOG_ERROR, "src/cluster/lookout.rs")
     });
-    is_panic_at("src/core/lookout.rs", &client.get("/a").expect_err("refused"));
+    is_panic_at("src/cluster/lookout.rs", &client.get("/a").expect_err("refused"));
     client.close(5_000).expect("closed");
 }
 
@@ -219,7 +219,7 @@ fn in_a_lookup_of_a_host_nobody_is_left_waiting() {
         Config::new(&["http://name-whose-lookup-panics.invalid:1".to_owned()]).request_timeout_ms(60_000).build();
     panic_once(Place::Lookup, "name-whose-lookup-panics");
     let failure = client.get("/a").expect_err("no address");
-    assert!(failure.detail.contains("src/rt/resolver.rs:"), "{failure:?}");
+    assert!(failure.detail.contains("src/net/resolver.rs:"), "{failure:?}");
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::ops::Range;
 use std::ptr::null_mut;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
-use etcd_client::core::memory::LARGE;
+use etcd_client::testing::LARGE;
 
 /// Of the large ones since `refusing` was called last.
 static COUNT: AtomicUsize = AtomicUsize::new(0);

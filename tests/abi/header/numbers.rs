@@ -5,7 +5,7 @@ use std::ffi::CStr;
 use std::fs;
 
 use etcd_client::capi::{status, version};
-use etcd_client::core::status::Status;
+use etcd_client::testing::Status;
 use etcd_test_support::stage::include_dir;
 
 fn constants() -> BTreeMap<String, String> {

@@ -2,39 +2,41 @@
 // Their unit tests belong to the library, and are compiled there.
 #![cfg(not(test))]
 
-#[path = "../../../src/rt/callback_queue.rs"]
-pub mod callback_queue;
-#[path = "../../../src/rt/completion.rs"]
-pub mod completion;
-#[path = "../../../src/rt/steps.rs"]
-pub mod steps;
-#[path = "../../../src/rt/waiting.rs"]
-pub mod waiting;
-#[path = "../../../src/rt/wakeup.rs"]
-pub mod wakeup;
+#[path = "../../../src/rt"]
+pub mod rt {
+    pub mod completion;
+    pub mod waiting;
 
-/// In place of `src/rt/sync.rs`.
-pub mod sync {
-    pub use loom::sync::atomic::{AtomicU8, Ordering};
-    pub use loom::sync::{Condvar, Mutex, MutexGuard};
-    pub use std::process::id as process_id;
-}
-
-/// In place of `src/rt/callback.rs`: the model's threads are no threads of the system.
-pub mod callback {
-    use std::cell::Cell;
-
-    loom::thread_local! {
-        static CALLED: Cell<u64> = Cell::new(0);
+    pub mod lane {
+        pub mod wakeup;
     }
 
-    pub fn call<T>(callback: impl FnOnce() -> T) -> T {
-        CALLED.with(|called| called.set(called.get() + 1));
-        callback()
+    /// In place of `src/rt/sync.rs`.
+    pub mod sync {
+        pub use loom::sync::atomic::{AtomicU8, Ordering};
+        pub use loom::sync::{Condvar, Mutex, MutexGuard};
+        pub use std::process::id as process_id;
     }
 
-    pub fn called() -> u64 {
-        CALLED.with(Cell::get)
+    /// In place of `src/rt/callback/mod.rs`: the model's threads are no threads of the system.
+    pub mod callback {
+        pub mod queue;
+        pub mod task;
+
+        use std::cell::Cell;
+
+        loom::thread_local! {
+            static CALLED: Cell<u64> = Cell::new(0);
+        }
+
+        pub fn call<T>(callback: impl FnOnce() -> T) -> T {
+            CALLED.with(|called| called.set(called.get() + 1));
+            callback()
+        }
+
+        pub fn called() -> u64 {
+            CALLED.with(Cell::get)
+        }
     }
 }
 
@@ -42,8 +44,6 @@ pub mod callback {
 pub mod ffi {
     pub mod readiness {
         use loom::sync::{Condvar, Mutex};
-
-        use crate::callback_queue::Signal;
 
         #[derive(Default)]
         pub struct Readiness {
@@ -64,15 +64,13 @@ pub mod ffi {
                 }
                 0
             }
-        }
 
-        impl Signal for Readiness {
-            fn raise(&self) {
+            pub fn raise(&self) {
                 *self.is_raised.lock().expect("unpoisoned") = true;
                 self.raised.notify_all();
             }
 
-            fn lower(&self) {
+            pub fn lower(&self) {
                 *self.is_raised.lock().expect("unpoisoned") = false;
             }
         }

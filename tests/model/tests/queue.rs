@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use etcd_test_model::callback;
-use etcd_test_model::callback_queue::{CallbackQueue, Job, Patience, Signal};
+use etcd_test_model::rt::callback;
+use etcd_test_model::rt::callback::queue::{CallbackQueue, Job, Patience, Signal};
 use loom::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use loom::thread;
 

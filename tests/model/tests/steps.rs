@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::task::{Poll, Waker};
 
-use etcd_test_model::callback_queue::{CallbackQueue, Job, Patience};
-use etcd_test_model::steps::{Place, Steps, next_step};
+use etcd_test_model::rt::callback::queue::{CallbackQueue, Job, Patience};
+use etcd_test_model::rt::callback::task::{Place, Steps, next_step};
 use loom::sync::Mutex;
 use loom::sync::atomic::{AtomicUsize, Ordering};
 use loom::thread;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::task::Wake;
 
-use etcd_test_model::wakeup::Wakeup;
+use etcd_test_model::rt::lane::wakeup::Wakeup;
 use loom::sync::atomic::{AtomicBool, Ordering};
 use loom::thread;
 

@@ -3,9 +3,9 @@
 mod watches;
 
 use bytes::Bytes;
-use etcd_client::core::v3::messages::request_op::Request;
-use etcd_client::core::v3::messages::response_op::Response;
-use etcd_client::core::v3::messages::{
+use etcd_client::testing::messages::request_op::Request;
+use etcd_client::testing::messages::response_op::Response;
+use etcd_client::testing::messages::{
     DeleteRangeResponse, KeyValue, LeaseGrantRequest, LeaseGrantResponse, Member, MemberAddResponse,
     MemberListResponse, PutResponse, RangeRequest, RangeResponse, RequestOp, ResponseHeader, ResponseOp,
     StatusResponse, TxnRequest, TxnResponse,

@@ -1,8 +1,8 @@
 //! The watch streams of a member: every watch is one of `/k`. A request for one that wants none of the events is a question about the
 //! member.
 
-use etcd_client::core::v3::messages::watch_request::RequestUnion;
-use etcd_client::core::v3::messages::{Event, KeyValue, ResponseHeader, WatchRequest, WatchResponse};
+use etcd_client::testing::messages::watch_request::RequestUnion;
+use etcd_client::testing::messages::{Event, KeyValue, ResponseHeader, WatchRequest, WatchResponse};
 use etcd_test_support::{GrpcCall, GrpcReply};
 use prost::Message;
 

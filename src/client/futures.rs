@@ -1,0 +1,149 @@
+//! Calls that go on without a caller, on the internal runtime, until they complete their completion.
+
+use std::sync::Arc;
+
+use super::Client;
+use super::admission::Admitted;
+use crate::cluster::call::Answered;
+use crate::cluster::caller::{Boxed, Caller};
+use crate::cluster::protocol::Protocol;
+use crate::cluster::{Shared, call};
+use crate::common::error::{Error, Outcome, Result};
+use crate::common::status::Status;
+use crate::ffi::panics;
+use crate::net::pool::Pool;
+use crate::rt::completion::Completion;
+use crate::rt::context::Context;
+use crate::rt::future::rare;
+use crate::rt::lane::admission::Answering;
+use crate::types::keys::{KeysSettings, Operation};
+use crate::types::value::Value;
+
+pub type Completed = Completion<Result<Value>>;
+
+impl Client {
+    /// Begins a keys call. It ends by `cancel`, whose deadline counts from now, also while it waits for its turn.
+    pub fn start_keys(
+        self: &Arc<Client>,
+        operation: &Operation<'_>,
+        cancel: &Context,
+        to: &Arc<Completed>,
+    ) -> Result<Outcome> {
+        let answering = answering(operation, &self.shared().config.keys);
+        let outcome = if operation.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
+        if self.shared().protocol.now() != Protocol::V2 {
+            let operation = operation.kept()?;
+            return self.begin(answering, cancel, outcome, to, |caller| caller.keys(operation));
+        }
+        let request = self.shared().keys_request(operation)?;
+        let effect = request.effect;
+        self.begin(answering, cancel, outcome, to, move |caller| async move {
+            let answered = caller.http(request).await?;
+            let answer = answered.answer.detached();
+            Ok(Value::Keys(Box::new(Answered { answer, ..answered }), effect))
+        })
+    }
+
+    /// Begins a call of another API. `lost`, which it gives back, is the outcome of a call that has
+    /// not told yet.
+    pub fn start<T: Into<Value>, F: Future<Output = Result<T>> + Send + 'static>(
+        self: &Arc<Client>,
+        cancel: &Context,
+        lost: Outcome,
+        to: &Arc<Completed>,
+        body: impl FnOnce(Caller) -> F + Send + 'static,
+    ) -> Result<Outcome> {
+        self.begin(Answering::Cluster, cancel, lost, to, body)
+    }
+
+    fn begin<T: Into<Value>, F: Future<Output = Result<T>> + Send + 'static>(
+        self: &Arc<Client>,
+        answering: Answering,
+        cancel: &Context,
+        lost: Outcome,
+        to: &Arc<Completed>,
+        body: impl FnOnce(Caller) -> F + Send + 'static,
+    ) -> Result<Outcome> {
+        let body = Box::new(|caller| -> Boxed<Value> {
+            let call = body(caller);
+            Box::pin(async move { call.await.map(Into::into) })
+        });
+        self.begin_boxed(answering, cancel, lost, to, body).map(|()| lost)
+    }
+
+    /// Compiled once, and not for each call.
+    #[inline(never)]
+    fn begin_boxed(
+        self: &Arc<Client>,
+        answering: Answering,
+        cancel: &Context,
+        lost: Outcome,
+        to: &Arc<Completed>,
+        body: Body,
+    ) -> Result<()> {
+        let running = self.enter_for_long()?;
+        let (shared, context, client) = (self.shared().clone(), cancel.clone(), self.clone());
+        let ending = CompleteAtEnd { to: to.clone(), lost };
+        self.spawn(|pool| {
+            let call = async move {
+                let _admitted = match pool.admission().at_once(answering) {
+                    Some(admitted) => admitted,
+                    None => rare(|| in_turn(&shared, &pool, &context, answering)).await?,
+                };
+                body(Caller { shared, pool: pool.clone(), context: Some(context) }).await
+            };
+            panics::then(call, move |ended| {
+                let result = ended.unwrap_or_else(|panic| {
+                    client.trust().lost(&panic);
+                    Err(panic.with_outcome(lost))
+                });
+                ending.to.complete(result);
+                drop(ending);
+                // Only then, so that close returns when nothing is left to be told.
+                drop(running);
+                drop(client);
+            })
+        })
+    }
+
+    /// What ends a call that goes on by itself: its own cancellation, or what ends its parent. Without a parent it has the
+    /// client's request timeout.
+    pub fn cancellation(&self, parent: Option<&Context>) -> Context {
+        let timeout = if parent.is_some() { None } else { self.shared().config.request_timeout };
+        Context::of_a_call(parent, timeout)
+    }
+}
+
+/// Makes the call when it is its turn: until then it is a tenth of its size.
+type Body = Box<dyn FnOnce(Caller) -> Boxed<Value> + Send>;
+
+/// Waits for calls to end that came before. What ends the call itself ends that too.
+async fn in_turn<'a>(shared: &Shared, pool: &'a Pool, context: &Context, answering: Answering) -> Result<Admitted<'a>> {
+    let waiting = call::unless_interrupted(Some(context), &shared.closed, pool.admission().in_turn(answering));
+    waiting.await.map_err(|error| {
+        let why = error.message();
+        error.with_message(format!("{why}, while the call waited for its turn behind others; nothing was sent"))
+    })
+}
+
+fn answering(operation: &Operation<'_>, settings: &KeysSettings) -> Answering {
+    match operation {
+        Operation::Get { options, .. } if !options.quorum.unwrap_or(settings.quorum_reads) => Answering::Member,
+        _ => Answering::Cluster,
+    }
+}
+
+/// A call always comes back, also when its task is dropped before its end.
+struct CompleteAtEnd {
+    to: Arc<Completed>,
+    lost: Outcome,
+}
+
+impl Drop for CompleteAtEnd {
+    fn drop(&mut self) {
+        if !self.to.is_ready() {
+            let error = Error::new(Status::Internal, "the call ended without a result").with_outcome(self.lost);
+            self.to.complete(Err(error));
+        }
+    }
+}

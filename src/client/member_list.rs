@@ -1,0 +1,86 @@
+//! The members as sync and leader mode need them: where clients reach them, over either API.
+
+use std::sync::Arc;
+
+use crate::cluster::call::{Answered, Destination};
+use crate::cluster::caller::Caller;
+use crate::cluster::protocol::Protocol;
+use crate::common::error::{Effect, Error, Result};
+use crate::common::status::Status;
+use crate::net::cluster_id::ClusterId;
+use crate::v2::failure::Asked;
+use crate::{compat, v2};
+
+/// What one member says.
+#[derive(Debug)]
+pub struct MemberList {
+    /// Who has said it.
+    pub endpoint: Arc<str>,
+    /// In the server's order.
+    pub client_urls: Vec<String>,
+    pub cluster: Option<ClusterId>,
+}
+
+impl MemberList {
+    pub fn is_of_another_cluster(&self, other: &MemberList) -> bool {
+        self.cluster.is_some() && other.cluster.is_some() && self.cluster != other.cluster
+    }
+}
+
+impl Caller {
+    pub async fn member_list_at(&self, protocol: Protocol, destination: Destination) -> Result<MemberList> {
+        if protocol == Protocol::V3 {
+            let Answered { answer, endpoint, .. } = compat::members::list_at(self, &destination).await?;
+            // One that only learns answers next to nothing.
+            let members = answer.members.into_iter().filter(|member| !member.is_learner);
+            let client_urls = client_urls(members.map(|member| member.client_urls), &endpoint)?;
+            let cluster = answer.header.and_then(|header| ClusterId::new(header.cluster_id));
+            return Ok(MemberList { endpoint, client_urls, cluster });
+        }
+        let answered = self.http_to(destination, v2::members_request::list()).await?;
+        let members = match v2::members_response::list(&answered.answer, asked(&answered)) {
+            Ok(members) => members,
+            Err(error) => return Err(answered.explain(error)),
+        };
+        let client_urls = client_urls(members.into_iter().map(|member| member.client_urls), &answered.endpoint)?;
+        let cluster = ClusterId::of(&answered.answer.headers);
+        Ok(MemberList { endpoint: answered.endpoint, client_urls, cluster })
+    }
+
+    /// The client URLs of the leader.
+    pub async fn leader_at(&self, protocol: Protocol, destination: Destination) -> Result<Vec<String>> {
+        if protocol == Protocol::V3 {
+            return Ok(compat::members::leader(self, &destination).await?.client_urls);
+        }
+        let answered = self.http_to(destination, v2::members_request::leader()).await?;
+        let leader = v2::members_response::leader(&answered.answer, asked(&answered));
+        leader.map(|leader| leader.client_urls).map_err(|error| answered.explain(error))
+    }
+}
+
+/// Each of them becomes an endpoint.
+fn client_urls(members: impl Iterator<Item = Vec<String>>, endpoint: &str) -> Result<Vec<String>> {
+    const MOST: usize = 1000;
+    let urls: Vec<String> = members.flatten().take(MOST + 1).collect();
+    if urls.len() <= MOST {
+        return Ok(urls);
+    }
+    let text = format!("{endpoint} lists more than {MOST} URLs for clients, which no cluster has; is it etcd?");
+    Err(Error::new(Status::TooLarge, text).at(endpoint))
+}
+
+fn asked(answered: &Answered) -> Asked<'_> {
+    Asked { endpoint: &answered.endpoint, effect: Effect::Read }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_list_of_members_that_no_cluster_has_makes_no_endpoints() {
+        let members = |count| (0..count).map(|number| vec![format!("http://h:{number}"), "http://h".to_owned()]);
+        assert_eq!(client_urls(members(500), "http://h").expect("many").len(), 1000);
+        assert_eq!(client_urls(members(501), "http://h").expect_err("too many").status(), Status::TooLarge);
+    }
+}

@@ -1,0 +1,333 @@
+//! The client: a configuration, a ring, lanes to run calls on, and the calls themselves.
+#![forbid(unsafe_code)]
+
+pub mod admission;
+pub mod auth;
+pub mod auto_sync;
+pub mod discovery;
+pub mod futures;
+pub mod keys;
+pub mod member_list;
+pub mod members;
+pub mod monitoring;
+pub mod protocol;
+pub mod sync;
+pub mod watcher;
+
+use std::sync::Arc;
+use std::sync::Mutex;
+use std::sync::PoisonError;
+use std::sync::atomic::AtomicBool;
+use std::time::Duration;
+use std::time::Instant;
+
+use tokio::sync::Semaphore;
+
+use self::auto_sync::AutoSync;
+use crate::cluster::Shared;
+use crate::cluster::caller::Boxed;
+use crate::cluster::caller::Caller;
+use crate::cluster::config::Config;
+use crate::cluster::protocol::Decision;
+use crate::cluster::protocol::Protocol;
+use crate::cluster::ring::Ring;
+use crate::common::error::Error;
+use crate::common::error::Result;
+use crate::common::log::Level;
+use crate::common::secrets::Secrets;
+use crate::common::short_list;
+use crate::common::status::Status;
+use crate::compat::keys::directory_locks::Turns;
+use crate::compat::keys::overwrite_hint::Overwriting;
+use crate::compat::keys::spare_leases::SpareLeases;
+use crate::net::connector::Connector;
+use crate::net::pool::Pool;
+use crate::net::proxy::Proxies;
+use crate::net::tls::Tls;
+use crate::rt::background::Internal;
+use crate::rt::callback;
+use crate::rt::callback::thread::CallbackThread;
+use crate::rt::closing::Closing;
+use crate::rt::context::Context;
+use crate::rt::lane;
+use crate::rt::lane::Lanes;
+use crate::rt::lane::admission::Answering;
+use crate::rt::poison::Poison;
+use crate::rt::wait_group::Entered;
+use crate::rt::wait_group::EnteredForLong;
+use crate::rt::wait_group::Running;
+use crate::types::keys::Operation;
+use crate::types::response::Response;
+use crate::v2;
+use crate::v2::watch::store_index::StoreIndex;
+use crate::v3::login::Logins;
+use crate::v3::watch::slots::Registrations;
+
+/// Enough to open a thousand in a second at a member that is 100 ms away.
+const OPENING_WATCHES: usize = 256;
+
+/// A look takes up to a second, and is no more than a precaution.
+const LOOKS_INTO_HISTORY: usize = 64;
+
+pub struct Client {
+    shared: Arc<Shared>,
+    lanes: Arc<Lanes>,
+    internal: Internal,
+    running: Arc<Running>,
+    callbacks: Arc<CallbackThread>,
+    pub auto_sync: AutoSync,
+}
+
+impl Client {
+    /// No network traffic, no thread.
+    pub fn new(mut config: Config) -> Result<Client> {
+        config.complete()?;
+        // A configuration can be used for several clients.
+        config.endpoints.iter_mut().for_each(|endpoint| *endpoint = Arc::new(endpoint.unmet()));
+        let proxies = Proxies::new(&config.proxy);
+        let secrets = Secrets::of(&config, &proxies);
+        config.log = config.log.without(&secrets);
+        let ring = Ring::new(config.endpoints.clone())?;
+        let tls = Tls::new(config.tls.clone(), config.log.clone())?;
+        let connector = Connector::new(proxies, tls);
+        let trust = Arc::new(Poison::new(config.log.clone()));
+        let internal = Internal::new(trust.clone());
+        let (closed, opening_watches) = (Closing::default(), Semaphore::new(OPENING_WATCHES));
+        let looks_into_history = Semaphore::new(LOOKS_INTO_HISTORY);
+        let protocol = Decision::new(config.protocol);
+        let (logins, watches) = (Logins::default(), Registrations::default());
+        let creating_in_order = Turns::default();
+        let shared = Shared {
+            config,
+            protocol,
+            ring,
+            connector,
+            logins,
+            secrets,
+            closed,
+            trust,
+            opening_watches,
+            looks_into_history,
+            store_index: StoreIndex::default(),
+            watches,
+            creating_in_order,
+            overwriting: Overwriting::default(),
+            spare_leases: SpareLeases::default(),
+            is_kept_inside: AtomicBool::new(false),
+            knows_refreshes: AtomicBool::new(false),
+        };
+        Ok(Client {
+            shared: Arc::new(shared),
+            lanes: Arc::default(),
+            internal,
+            running: Arc::default(),
+            callbacks: Arc::default(),
+            auto_sync: AutoSync::default(),
+        })
+    }
+
+    /// Starts a task on the internal runtime; it must not hold the client.
+    pub fn spawn<F: Future<Output = ()> + Send + 'static>(&self, task: impl FnOnce(Arc<Pool>) -> F) -> Result<()> {
+        self.internal.spawn(task)?;
+        self.look_after_lanes();
+        Ok(())
+    }
+
+    /// The internal thread, where it runs, closes the lanes that nobody needs any more.
+    fn look_after_lanes(&self) {
+        let task = || self.lanes.need_a_task().then(|| lane::look_after(Arc::downgrade(&self.lanes)));
+        self.internal.spawn_if_running(task);
+    }
+
+    pub fn running(&self) -> &Running {
+        &self.running
+    }
+
+    /// Runs the callbacks that the application wants on no queue of its own.
+    pub fn callbacks(&self) -> &Arc<CallbackThread> {
+        &self.callbacks
+    }
+
+    /// Whether a panic has struck it; shared with every task of it.
+    pub fn trust(&self) -> &Poison {
+        &self.shared.trust
+    }
+
+    /// As it leaves the client.
+    pub fn told(&self, error: Error) -> Error {
+        error.without(&self.shared.secrets)
+    }
+
+    /// For tasks, which must not hold the client.
+    pub fn trust_of_tasks(&self) -> Arc<Poison> {
+        self.shared.trust.clone()
+    }
+
+    pub fn shared(&self) -> &Arc<Shared> {
+        &self.shared
+    }
+
+    /// AUTO until it is known.
+    pub fn protocol(&self) -> Protocol {
+        self.shared.protocol.now()
+    }
+
+    /// The endpoints in the shuffled order in which they are tried.
+    pub fn endpoints(&self) -> Vec<String> {
+        self.shared.ring.current().list().iter().map(|endpoint| endpoint.url().to_owned()).collect()
+    }
+
+    /// All or nothing; running calls keep the list they started with.
+    pub fn set_endpoints<'a>(&self, urls: impl Iterator<Item = &'a str>) -> Result<()> {
+        self.refuse_when_closed()?;
+        let mut list = Vec::new();
+        for url in urls {
+            list.extend(self.shared.config.endpoints_from("endpoints", url)?);
+        }
+        list.iter().filter_map(|endpoint| endpoint.own_credentials()).for_each(|user| self.shared.secrets.keep(user));
+        self.shared.ring.replace(list)?;
+        self.shared
+            .config
+            .log
+            .write(Level::Info, &format!("endpoints are now {}", short_list::in_words(&self.endpoints(), ", ")));
+        Ok(())
+    }
+
+    pub fn keys(&self, operation: &Operation<'_>, context: Option<&Context>) -> Result<Response> {
+        if self.shared.protocol.now() != Protocol::V2 {
+            let operation = operation.kept()?;
+            return self.run(context, |caller| caller.keys(operation))?.into_response();
+        }
+        let request = self.shared.keys_request(operation)?;
+        let effect = request.effect;
+        let (shared, context) = (self.shared.clone(), context.cloned());
+        let deadline = context.as_ref().and_then(Context::deadline);
+        let answering = if request.is_plain_read() { Answering::Member } else { Answering::Cluster };
+        let answered = self.block_on(answering, deadline, |pool| v2::call::http(shared, pool, request, context))??;
+        v2::keys::response::response(answered, effect)
+    }
+
+    /// Carries a call of another API out, on the calling thread where it can.
+    pub fn run<T: Send + 'static, F: Future<Output = Result<T>> + Send + 'static>(
+        &self,
+        context: Option<&Context>,
+        body: impl FnOnce(Caller) -> F,
+    ) -> Result<T> {
+        let mut body = Some(body);
+        self.carry_out_boxed(context, &mut |caller| Some(Box::pin(body.take()?(caller))))
+    }
+
+    /// Compiled once for each kind of result, and not for each call.
+    #[inline(never)]
+    fn carry_out_boxed<T: Send + 'static>(
+        &self,
+        context: Option<&Context>,
+        body: &mut dyn FnMut(Caller) -> Option<Boxed<T>>,
+    ) -> Result<T> {
+        let result = Arc::new(Mutex::new(None));
+        self.carry_out_task(context, &mut |caller| {
+            let (call, place) = (body(caller)?, result.clone());
+            Some(Box::pin(async move {
+                *place.lock().unwrap_or_else(PoisonError::into_inner) = Some(call.await?);
+                Ok(())
+            }))
+        })?;
+        let result = result.lock().unwrap_or_else(PoisonError::into_inner).take();
+        result.ok_or_else(|| Error::new(Status::Internal, "the call has no result"))
+    }
+
+    /// Compiled once.
+    fn carry_out_task(
+        &self,
+        context: Option<&Context>,
+        body: &mut dyn FnMut(Caller) -> Option<Boxed<()>>,
+    ) -> Result<()> {
+        let (shared, context) = (self.shared.clone(), context.cloned());
+        let deadline = context.as_ref().and_then(Context::deadline);
+        let not_made = || Error::new(Status::Internal, "the call has not been made");
+        let call = |pool| body(Caller { shared, pool, context });
+        self.block_on(Answering::Cluster, deadline, |pool| {
+            let call = call(pool);
+            async move { call.ok_or_else(not_made)?.await }
+        })?
+    }
+
+    /// Runs a call to its end. The calling thread drives the sockets itself, on a lane; only where it cannot
+    /// (no lane left, or it cannot drive one) the internal runtime does it.
+    pub fn block_on<T: Send + 'static, F: Future<Output = T> + Send + 'static>(
+        &self,
+        answering: Answering,
+        deadline: Option<Instant>,
+        call: impl FnOnce(Arc<Pool>) -> F,
+    ) -> Result<T> {
+        callback::refuse_to_block()?;
+        let _running = self.enter()?;
+        if !lane::can_run_here() {
+            return self.internal.run(call);
+        }
+        // The client's own request timeout counts from when the call begins, for which it must not wait longer than that.
+        let deadline = || deadline.or_else(|| Instant::now().checked_add(self.shared.config.request_timeout?));
+        match self.lanes.run(answering, &deadline, call) {
+            Ok(result) => {
+                self.look_after_lanes();
+                Ok(result)
+            }
+            Err(call) => self.internal.run(call),
+        }
+    }
+
+    /// Begins a call; close waits until what this gives is dropped.
+    pub fn enter(&self) -> Result<Entered<'_>> {
+        // Entered before the question, so that close either waits for this call or is seen by it.
+        let entered = self.running.enter();
+        self.refuse_when_closed()?;
+        Ok(entered)
+    }
+
+    /// Begins a call that goes on by itself.
+    pub fn enter_for_long(&self) -> Result<EnteredForLong> {
+        let entered = self.running.enter_for_long();
+        self.refuse_when_closed()?;
+        Ok(entered)
+    }
+
+    pub fn refuse_when_closed(&self) -> Result<()> {
+        match self.shared.closed.is_closed() {
+            true => Err(Error::new(Status::Closed, "the client was closed")),
+            false => Ok(()),
+        }
+    }
+
+    /// Ends every running call with CLOSED, refuses new ones, and waits until all have returned and
+    /// every thread has ended.
+    pub fn close(&self, timeout: Option<Duration>) -> Result<()> {
+        if callback::is_inside() {
+            return Err(Error::new(Status::WouldDeadlock, "close was called inside a callback of this library"));
+        }
+        let until = timeout.and_then(|timeout| Instant::now().checked_add(timeout));
+        self.shared.closed.close();
+        self.lanes.wake_all();
+        let left = self.running.wait_until_none(until);
+        self.lanes.clear();
+        // The callbacks last: what has just ended is still told to them.
+        let is_over = left == 0 && self.internal.stop(until) && self.callbacks.stop(until);
+        if is_over {
+            return Ok(());
+        }
+        let what = match left {
+            0 => "a callback or a thread of its own".to_owned(),
+            1 => "a call".to_owned(),
+            left => format!("{left} calls"),
+        };
+        let text = format!("the client is closed, but {what} had not ended when the time was over");
+        Err(Error::new(Status::DeadlineExceeded, text))
+    }
+}
+
+impl Drop for Client {
+    /// Never waits: lanes and the internal runtime end by themselves.
+    fn drop(&mut self) {
+        self.shared.closed.close();
+        self.callbacks.end();
+    }
+}

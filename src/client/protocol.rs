@@ -1,0 +1,169 @@
+//! Which of etcd's APIs a client speaks. It finds out with its first call, once: the data of v2 and of v3 are two stores, and a
+//! client that went over from one to the other would lose what it knows without a word.
+
+use crate::cluster::call;
+use crate::cluster::call::Answered;
+use crate::cluster::call::Destination;
+use crate::cluster::call::Subject;
+use crate::cluster::caller::Boxed;
+use crate::cluster::caller::Caller;
+use crate::cluster::health::Proof;
+use crate::cluster::protocol::Protocol;
+use crate::common::error::Effect;
+use crate::common::error::Error;
+use crate::common::error::Outcome;
+use crate::common::error::Result;
+use crate::common::log::Level;
+use crate::common::status::Status;
+use crate::types::value::Value;
+use crate::v3::maintenance::Probe;
+use crate::v3::procedure::GrpcAttempt;
+use crate::v3::procedure::Procedure;
+
+impl Caller {
+    /// Carries a call out over the API that the cluster serves. Where both are served it is v2: whoever runs such a cluster
+    /// has switched it on for what is stored there.
+    ///
+    /// The first call goes to v2, as if nothing else existed, so that it costs nothing to find v2. A server that does not
+    /// serve it says so without having done anything.
+    pub async fn by_protocol<T>(
+        self,
+        v2: impl FnOnce(Caller) -> Boxed<T>,
+        v3: impl FnOnce(Caller) -> Boxed<T>,
+    ) -> Result<T> {
+        self.by_protocol_again(Effect::OneShotWrite, v2, v3).await.map(|(answer, _)| answer)
+    }
+
+    /// As `by_protocol`, for a call of which is known what a second sending does. Gives also what may have become of a copy that a
+    /// silent member has got over v2.
+    pub async fn by_protocol_again<T>(
+        self,
+        effect: Effect,
+        v2: impl FnOnce(Caller) -> Boxed<T>,
+        v3: impl FnOnce(Caller) -> Boxed<T>,
+    ) -> Result<(T, Outcome)> {
+        let once = |answer: T| (answer, Outcome::NotApplied);
+        match self.shared.protocol.now() {
+            Protocol::V2 => v2(self).await.map(once),
+            Protocol::V3 => v3(self).await.map(once),
+            Protocol::Auto => {
+                // Both together have the time of one call.
+                let caller = self.for_several();
+                let asked = v2(caller.clone()).await;
+                let before = asked.as_ref().err().map_or(Outcome::NotApplied, Error::outcome);
+                match caller.learn(asked.as_ref().err(), effect).await? {
+                    Protocol::V3 if asked.is_ok() => Err(found_both()),
+                    Protocol::V3 => match v3(caller).await {
+                        Ok(answer) => Ok((answer, before)),
+                        Err(error) => Err(error.with_outcome(before)),
+                    },
+                    _ => asked.map(once),
+                }
+            }
+        }
+    }
+
+    /// What a first call to v2 has shown, and a look at v3 where v2 is not served. AUTO where the call's own error says more.
+    pub async fn learn(&self, error: Option<&Error>, effect: Effect) -> Result<Protocol> {
+        let protocol = &self.shared.protocol;
+        // What another member may have carried out over v2 goes out over v3 only where it may be sent twice.
+        let may_go_on = |error: &Error| effect.may_resend() || error.outcome() == Outcome::NotApplied;
+        let not_served = match error {
+            Some(error) if error.status() == Status::ApiNotServed && may_go_on(error) => error,
+            Some(error) if !is_of_v2(error) => return Ok(Protocol::Auto),
+            _ => return Ok(protocol.settle(Protocol::V2)),
+        };
+        if protocol.now() != Protocol::Auto {
+            return Ok(protocol.now());
+        }
+        match self.v3(&Probe).await {
+            Err(error) if !is_of_v3(&error) => return Err(neither(not_served, error)),
+            _ => {}
+        }
+        let settled = protocol.settle(Protocol::V3);
+        self.forgive_what_was_not_served(not_served);
+        let text = format!("this client speaks etcd v3 from now on: {}", not_served.message());
+        self.shared.config.log.write(Level::Info, &text);
+        Ok(settled)
+    }
+
+    /// Endpoints that refused v2 alone are as good as any, and calls may begin at them at once.
+    fn forgive_what_was_not_served(&self, error: &Error) {
+        let errors = if error.list().is_empty() { std::slice::from_ref(error) } else { error.list() };
+        let refused = errors.iter().filter(|error| error.status() == Status::ApiNotServed);
+        let origins: Vec<&str> = refused.filter_map(Error::endpoint).collect();
+        for endpoint in self.shared.ring.current().list() {
+            if origins.contains(&&*endpoint.origin().to_string()) {
+                endpoint.condition().answered(Proof::Alive);
+            }
+        }
+    }
+
+    /// Carries a procedure out at one of the endpoints.
+    pub async fn v3(&self, procedure: &dyn Procedure) -> Result<Value> {
+        let answered = self.v3_answered(&self.everywhere(), procedure).await?;
+        let was_resent = answered.outcome != Outcome::NotApplied;
+        Ok(match answered.answer {
+            Value::Response(response, effect) => Value::Response(Box::new(response.resent(was_resent)), effect),
+            value => value,
+        })
+    }
+
+    /// As `v3` at any endpoints, with the one that has answered.
+    pub async fn v3_answered(&self, destination: &Destination, procedure: &dyn Procedure) -> Result<Answered<Value>> {
+        let Destination { endpoints, with_credentials } = destination;
+        let with_credentials = *with_credentials;
+        let attempt = GrpcAttempt { client: &self.shared, pool: &self.pool, procedure, with_credentials };
+        let subject = Subject { effect: procedure.effect(), text: procedure.subject() };
+        let asking = call::ask_around(&self.shared, &self.pool, &attempt, subject, self.context.as_ref(), endpoints);
+        let Answered { answer, endpoint, outcome, errors } = Box::pin(asking).await?;
+        match answer {
+            Ok(answer) => Ok(Answered { answer, endpoint, outcome, errors }),
+            Err(error) => Err(error.with_outcome(outcome).with_list(errors)),
+        }
+    }
+}
+
+/// Whether etcd's v2 API itself has refused.
+fn is_of_v2(error: &Error) -> bool {
+    match error.status() {
+        Status::Api | Status::Auth | Status::Members => error.server().is_some(),
+        _ => false,
+    }
+}
+
+/// Whether etcd's v3 API itself has refused, for example who asks.
+fn is_of_v3(error: &Error) -> bool {
+    matches!(error.status(), Status::Api | Status::Auth)
+}
+
+/// What ended the call ends it; otherwise the missing v2 is what the user has to know.
+fn neither(not_served: &Error, error: Error) -> Error {
+    if matches!(error.status(), Status::Canceled | Status::DeadlineExceeded | Status::Closed) {
+        return error;
+    }
+    let text = format!("{}; and v3 cannot be reached either: {}", not_served.message(), error.message());
+    not_served.with_message(text)
+}
+
+/// Two first calls at once, of which one has met the only member that serves v2, and the other one has not.
+fn found_both() -> Error {
+    let text = "this call was carried out over v2, while another one found that the cluster speaks v3, which this client keeps to \
+                from now on: repeat it";
+    Error::new(Status::ApiNotServed, text).with_outcome(Outcome::MaybeApplied)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::cluster::protocol::Decision;
+
+    #[test]
+    fn the_first_word_counts() {
+        let open = Decision::new(Protocol::Auto);
+        assert_eq!(open.now(), Protocol::Auto);
+        assert_eq!(open.settle(Protocol::V3), Protocol::V3);
+        assert_eq!(open.settle(Protocol::V2), Protocol::V3);
+        assert_eq!(Decision::new(Protocol::V2).settle(Protocol::V3), Protocol::V2, "as it was configured");
+    }
+}

@@ -1,0 +1,57 @@
+//! What a protocol implements to run a call at one endpoint, and the four ways in which that can fail.
+
+use std::time::Duration;
+
+use super::health::Proof;
+use crate::common::error::Error;
+use crate::net::deadline::Budget;
+use crate::net::progress::Progress;
+use crate::net::url::Endpoint;
+
+/// An attempt that brought no answer; it decides whether the next endpoint may be asked.
+#[derive(Debug)]
+pub enum Failed {
+    /// The endpoint cannot have acted on the request: every operation may go on.
+    NotSent(Error),
+    /// The endpoint may have acted on the request: only what may be sent twice goes on.
+    Unknown(Error),
+    /// The server itself does not know, and may carry the request out later: no write goes on.
+    Pending(Error),
+    /// Every endpoint would say the same: nothing goes on.
+    Final(Error),
+}
+
+impl Failed {
+    pub fn into_error(self) -> Error {
+        match self {
+            Failed::NotSent(error) | Failed::Unknown(error) | Failed::Pending(error) | Failed::Final(error) => error,
+        }
+    }
+}
+
+/// Carries a call out on one endpoint. A server protocol is an implementation of this.
+pub trait Attempt: Sync {
+    /// What the endpoint answered; it may still be a refusal.
+    type Answer: Send;
+
+    fn on<'a>(
+        &'a self,
+        endpoint: &'a Endpoint,
+        budget: &'a Budget,
+        progress: &'a Progress,
+    ) -> impl Future<Output = Result<Self::Answer, Failed>> + Send + 'a;
+
+    /// What the answer proves about the endpoint.
+    fn proof(&self, _answer: &Self::Answer) -> Proof {
+        Proof::Alive
+    }
+
+    /// Whether an endpoint that has not answered for long shows that it is alive, for which it has `patience`.
+    fn is_alive<'a>(
+        &'a self,
+        _endpoint: &'a Endpoint,
+        _patience: Duration,
+    ) -> impl Future<Output = Result<(), Error>> + Send + 'a {
+        std::future::ready(Ok(()))
+    }
+}

@@ -1,0 +1,301 @@
+//! What a client is made from.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::protocol::Protocol;
+use crate::common::credentials::Credentials;
+use crate::common::error::{Error, Result};
+use crate::common::log::Log;
+use crate::net::proxy::ProxySetting;
+use crate::net::tls::TlsSettings;
+use crate::net::url::Endpoint;
+use crate::types::key_path;
+use crate::types::keys::KeysSettings;
+
+/// etcd's own answers are far smaller, and a broken server must not fill the memory.
+const DEFAULT_MAX_BODY: usize = 256 << 20;
+
+const DEFAULT_ENDPOINT: &str = "http://127.0.0.1:2379";
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum SelectionMode {
+    #[default]
+    Random,
+    Leader,
+}
+
+/// What decides where a client goes, and as whom. For one that was refused the default is no help.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Setting {
+    Endpoint,
+    Credentials,
+    Authority,
+    ClientCertificate,
+    ServerName,
+    Proxy,
+    KeysPrefix,
+    V3Root,
+}
+
+impl Setting {
+    /// How an error about it begins; that about a URL says enough.
+    fn name(self) -> &'static str {
+        match self {
+            Setting::Endpoint => "",
+            Setting::Credentials => "user name and password: ",
+            Setting::Authority => "certificate authority: ",
+            Setting::ClientCertificate => "client certificate: ",
+            Setting::ServerName => "server name: ",
+            Setting::Proxy => "proxy: ",
+            Setting::KeysPrefix => "keys prefix: ",
+            Setting::V3Root => "v3 root: ",
+        }
+    }
+}
+
+#[derive(Clone)]
+pub struct Config {
+    pub endpoints: Vec<Arc<Endpoint>>,
+    /// What was refused, and has not been set since.
+    refused: Vec<(Setting, Error)>,
+    pub credentials: Option<Credentials>,
+    /// For calls without a context; None waits for ever.
+    pub request_timeout: Option<Duration>,
+    pub header_timeout: Option<Duration>,
+    pub connect_timeout: Option<Duration>,
+    pub selection_mode: SelectionMode,
+    pub max_redirects: u32,
+    pub keys: KeysSettings,
+    pub proxy: ProxySetting,
+    pub tls: TlsSettings,
+    pub protocol: Protocol,
+    pub log: Log,
+    /// Whether a plain read takes no answer of a member that is known to be cut off from the others.
+    pub refuse_isolated: bool,
+    /// The largest body of an answer that is read.
+    pub max_body: usize,
+}
+
+impl Default for Config {
+    fn default() -> Config {
+        Config {
+            endpoints: Vec::new(),
+            refused: Vec::new(),
+            credentials: None,
+            request_timeout: Some(Duration::from_secs(5)),
+            header_timeout: None,
+            // As Go's DefaultTransport.
+            connect_timeout: Some(Duration::from_secs(30)),
+            selection_mode: SelectionMode::Random,
+            max_redirects: 10,
+            keys: KeysSettings::default(),
+            proxy: ProxySetting::Environment,
+            tls: TlsSettings::default(),
+            protocol: Protocol::Auto,
+            log: Log::default(),
+            refuse_isolated: false,
+            max_body: DEFAULT_MAX_BODY,
+        }
+    }
+}
+
+impl Config {
+    /// Changes such a setting, and remembers whether it was refused.
+    pub fn decide(&mut self, setting: Setting, change: impl FnOnce(&mut Config) -> Result<()>) -> Result<()> {
+        let changed = change(self);
+        self.refused.retain(|(refused, _)| *refused != setting);
+        if let Err(error) = &changed {
+            let text = format!("{}{}", setting.name(), error.message());
+            self.refused.push((setting, error.with_message(text)));
+        }
+        changed
+    }
+
+    /// Somebody sets it, rightly or not: who speaks of certificates wants TLS.
+    pub fn mention(&mut self, setting: Setting) {
+        if matches!(setting, Setting::Authority | Setting::ClientCertificate | Setting::ServerName) {
+            self.tls.mention();
+        }
+    }
+
+    /// One URL, or several with commas between; all or nothing.
+    pub fn add_endpoints(&mut self, urls: &str) -> Result<()> {
+        self.endpoints.extend(parse_endpoints("url", urls)?);
+        Ok(())
+    }
+
+    /// Where there is no endpoint it is the default one. But whoever wanted another server, or to be somebody else, and did not look
+    /// whether that was accepted, must not get a client without it.
+    pub fn complete(&mut self) -> Result<()> {
+        let has_another = |setting: &Setting| match setting {
+            Setting::Endpoint => !self.endpoints.is_empty(),
+            Setting::Authority => self.tls.has_authorities(),
+            _ => false,
+        };
+        if let Some((_, refused)) = self.refused.iter().find(|(setting, _)| !has_another(setting)) {
+            return Err(refused.clone());
+        }
+        if self.endpoints.is_empty() {
+            self.add_endpoints(DEFAULT_ENDPOINT)?;
+        }
+        let endpoints = std::mem::take(&mut self.endpoints);
+        if endpoints.iter().any(|endpoint| endpoint.origin().scheme.is_encrypted()) {
+            self.tls.mention();
+        }
+        self.endpoints =
+            endpoints.into_iter().map(|endpoint| self.completed("url", endpoint)).collect::<Result<_>>()?;
+        Ok(())
+    }
+
+    /// Endpoints for a client that has these settings already.
+    pub fn endpoints_from(&self, argument: &str, urls: &str) -> Result<Vec<Arc<Endpoint>>> {
+        let endpoints = parse_endpoints(argument, urls)?.into_iter();
+        endpoints.map(|endpoint| self.completed(argument, endpoint)).collect()
+    }
+
+    /// An endpoint for which all other settings are known: TLS is meant where something was said of it, and the path of the API is added
+    /// to that of the endpoint.
+    fn completed(&self, argument: &str, endpoint: Arc<Endpoint>) -> Result<Arc<Endpoint>> {
+        match endpoint.repeats_the_api(&self.keys.prefix) {
+            Some(why) => Err(Error::invalid_argument(argument, why)),
+            None if self.tls.is_mentioned() => Ok(Arc::new(Arc::unwrap_or_clone(endpoint).encrypted_unless_said())),
+            None => Ok(endpoint),
+        }
+    }
+
+    /// None switches proxies off; the default is what the environment says.
+    pub fn set_proxy(&mut self, url: Option<&str>) -> Result<()> {
+        self.proxy = ProxySetting::from_url(url)?;
+        Ok(())
+    }
+
+    /// Who the client is at one of its endpoints.
+    pub fn credentials_at<'a>(&'a self, endpoint: &'a Endpoint) -> Option<&'a Credentials> {
+        self.credentials.as_ref().or(endpoint.own_credentials())
+    }
+
+    pub fn set_max_body(&mut self, bytes: i64) -> Result<()> {
+        let positive = usize::try_from(bytes).ok().filter(|bytes| *bytes > 0);
+        let refused =
+            || Error::invalid_argument("bytes", format_args!("{bytes} is not a size that an answer can have"));
+        self.max_body = positive.ok_or_else(refused)?;
+        Ok(())
+    }
+
+    pub fn set_keys_prefix(&mut self, prefix: &str) -> Result<()> {
+        self.keys.prefix = key_path::encoded_prefix(prefix)?;
+        Ok(())
+    }
+
+    pub fn set_v3_root(&mut self, root: &str) -> Result<()> {
+        self.keys.root = key_path::root("root", root)?;
+        Ok(())
+    }
+}
+
+fn parse_endpoints(argument: &str, urls: &str) -> Result<Vec<Arc<Endpoint>>> {
+    let list = Endpoint::parse_list(urls).map_err(|why| Error::invalid_argument(argument, why))?;
+    Ok(list.into_iter().map(Arc::new).collect())
+}
+
+/// 0 means none; negative times are refused.
+pub fn timeout_from_ms(argument: &str, ms: i64) -> Result<Option<Duration>> {
+    let Ok(positive) = u64::try_from(ms) else {
+        return Err(Error::invalid_argument(argument, format_args!("{ms} is negative; 0 means none")));
+    };
+    Ok((positive > 0).then(|| Duration::from_millis(positive)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn endpoints_are_taken_all_or_none() {
+        let mut config = Config::default();
+        config.add_endpoints("http://a:1, http://b:2").expect("valid");
+        assert!(config.add_endpoints("http://c:3,nonsense").is_err());
+        assert!(config.add_endpoints("http://c:3 http://d:4").is_err());
+        assert!(config.add_endpoints("http://c:3,").is_err());
+        let urls: Vec<_> = config.endpoints.iter().map(|endpoint| endpoint.url()).collect();
+        assert_eq!(urls, ["http://a:1", "http://b:2"]);
+    }
+
+    #[test]
+    fn an_endpoint_without_scheme_is_encrypted_where_tls_is_set_up_before_or_after_it() {
+        let completed = |settings: [fn(&mut Config) -> Result<()>; 2]| {
+            let mut config = Config::default();
+            settings.iter().try_for_each(|set| set(&mut config)).expect("valid");
+            config.complete().expect("complete");
+            let later = config.endpoints_from("endpoints", "b:2").expect("valid");
+            config.endpoints.iter().chain(&later).map(|endpoint| endpoint.url().to_owned()).collect::<Vec<_>>()
+        };
+        let endpoints: fn(&mut Config) -> Result<()> = |config| config.add_endpoints("a:1,http://c:3");
+        let encrypted = ["https://a:1", "http://c:3", "https://b:2"];
+        let mention: fn(&mut Config) -> Result<()> = |config| {
+            config.tls.mention();
+            Ok(())
+        };
+        assert_eq!(completed([endpoints, mention]), encrypted);
+        assert_eq!(completed([mention, endpoints]), encrypted);
+        let beside_another = completed([endpoints, |config| config.add_endpoints("https://d:4")]);
+        assert_eq!(beside_another, ["https://a:1", "http://c:3", "https://d:4", "https://b:2"]);
+        assert_eq!(completed([endpoints, |_| Ok(())]), ["http://a:1", "http://c:3", "http://b:2"]);
+    }
+
+    #[test]
+    fn the_path_of_the_api_is_refused_when_the_prefix_of_keys_is_known() {
+        let mut config = Config::default();
+        config.add_endpoints("http://a:1/v2/keys").expect("with another prefix it is right");
+        let refused = config.clone().complete().expect_err("twice /v2/keys");
+        assert!(refused.message().starts_with("url: 'http://a:1/v2/keys': "), "{refused}");
+        config.set_keys_prefix("").expect("none");
+        config.complete().expect("once /v2/keys");
+    }
+
+    #[test]
+    fn what_was_refused_is_told_until_it_is_set() {
+        let mut config = Config::default();
+        let mut set = |url: &str| config.decide(Setting::Proxy, |config| config.set_proxy(Some(url)));
+        set("http://p:1").expect("valid");
+        set("proxy").expect_err("no URL");
+        let refused = config.clone().complete().expect_err("past the proxy");
+        assert!(refused.message().starts_with("proxy: url: 'proxy': "), "{refused}");
+        config.decide(Setting::Proxy, |config| config.set_proxy(None)).expect("none");
+        config.complete().expect("without a proxy");
+    }
+
+    #[test]
+    fn an_endpoint_or_authority_that_was_refused_matters_where_there_is_no_other() {
+        let mut config = Config::default();
+        let add = |config: &mut Config, url: &str| config.decide(Setting::Endpoint, |config| config.add_endpoints(url));
+        let trust =
+            |config: &mut Config, pem: &[u8]| config.decide(Setting::Authority, |config| config.tls.add_ca_pem(pem));
+        add(&mut config, "ftp://a").expect_err("no scheme of ours");
+        assert!(config.clone().complete().expect_err("no endpoint").message().starts_with("url: 'ftp://a': "));
+        add(&mut config, "http://a:1").expect("valid");
+        add(&mut config, "ftp://a").expect_err("no scheme of ours");
+        config.clone().complete().expect("there is another");
+        trust(&mut config, b"nonsense").expect_err("no PEM");
+        config.clone().complete().expect_err("the authorities of the system are others");
+        config.tls.add_ca_file("/ca.pem").expect("a path");
+        config.complete().expect("there is another");
+    }
+
+    #[test]
+    fn a_limit_is_positive() {
+        let mut config = Config::default();
+        config.set_max_body(1).expect("one byte");
+        assert!(config.set_max_body(0).is_err());
+        assert!(config.set_max_body(-1).expect_err("negative").message().starts_with("bytes: "));
+        assert_eq!(config.max_body, 1);
+    }
+
+    #[test]
+    fn zero_is_no_timeout_and_less_is_refused() {
+        assert_eq!(timeout_from_ms("ms", 0).expect("none"), None);
+        assert_eq!(timeout_from_ms("ms", 5).expect("five"), Some(Duration::from_millis(5)));
+        assert!(timeout_from_ms("ms", -1).expect_err("negative").message().starts_with("ms: "));
+    }
+}

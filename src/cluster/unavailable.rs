@@ -1,0 +1,77 @@
+//! The error of a call that no endpoint has answered.
+
+use crate::common::error::Error;
+use crate::common::short_list;
+use crate::common::status::Status;
+
+/// The missing API is what the user has to know, also when other endpoints are down.
+fn not_served_by_all_that_answered(list: &[Error]) -> Option<&Error> {
+    let answered = |error: &&Error| {
+        error.http_status() != 0 || matches!(error.status(), Status::InvalidResponse | Status::ApiNotServed)
+    };
+    let mut answers = list.iter().filter(answered);
+    let first = answers.next()?;
+    let not_served = |error: &Error| error.status() == Status::ApiNotServed;
+    (not_served(first) && answers.all(not_served)).then_some(first)
+}
+
+/// Every endpoint has failed, each for the reason in the list.
+pub fn nobody_answered(list: Vec<Error>) -> Error {
+    if let Some(error) = not_served_by_all_that_answered(&list) {
+        return error.clone().with_list(list);
+    }
+    let count = list.len();
+    let endpoints = if count == 1 { "the only endpoint".into() } else { format!("none of {count} endpoints") };
+    let verb = if count == 1 { "did not answer" } else { "answered" };
+    let text = format!("etcd cluster is unavailable or misconfigured: {endpoints} {verb}: {}", in_words(&list));
+    Error::new(Status::Cluster, text).with_list(list)
+}
+
+/// Hundreds of endpoints mostly fail for the same reason, which is told once.
+fn in_words(list: &[Error]) -> String {
+    if list.len() <= short_list::MOST_TOLD {
+        return short_list::in_words(&list.iter().map(Error::message).collect::<Vec<_>>(), "; ");
+    }
+    let mut reasons: Vec<(String, &str, Vec<&str>)> = Vec::new();
+    for error in list {
+        let (reason, endpoint) = (reason(error), error.endpoint().unwrap_or_default());
+        match reasons.iter_mut().find(|(known, ..)| *known == reason) {
+            Some((_, _, others)) => others.push(endpoint),
+            None => reasons.push((reason, error.message(), Vec::new())),
+        }
+    }
+    let told = reasons.iter().map(|(_, message, others)| match others.is_empty() {
+        true => (*message).to_owned(),
+        false => format!("{message} (the same from {})", short_list::in_words(others, ", ")),
+    });
+    short_list::in_words(&told.collect::<Vec<_>>(), "; ")
+}
+
+/// The message without what differs from endpoint to endpoint: its name, and how long something took.
+fn reason(error: &Error) -> String {
+    let message = error.message().replace(error.endpoint().unwrap_or_default(), "");
+    message.chars().filter(|character| !character.is_ascii_digit()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn hundreds_of_endpoints_take_a_few_words_and_each_reason_is_told() {
+        let failed = |port: usize| {
+            let endpoint = format!("http://h:{port}");
+            let error = match port {
+                200 => Error::new(Status::Tls, format!("{endpoint}: an unknown authority")),
+                _ => Error::new(Status::Connect, format!("cannot connect to {endpoint}: refused after {port} ms")),
+            };
+            error.at(&endpoint)
+        };
+        let error = nobody_answered((1..=300).map(failed).collect());
+        let message = error.message();
+        assert!(message.len() < 400 && message.contains("none of 300 endpoints"), "{message}");
+        assert!(message.contains("http://h:1: refused after 1 ms (the same from http://h:2, "), "{message}");
+        assert!(message.contains("293 more); http://h:200: an unknown authority"), "{message}");
+        assert_eq!((error.list().len(), error.detail().lines().count()), (300, 300));
+    }
+}

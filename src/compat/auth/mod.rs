@@ -1,0 +1,95 @@
+//! Whether etcd v3 asks for users.
+
+pub mod key_range;
+pub mod roles;
+pub mod subject;
+pub mod users;
+
+use self::subject::About;
+use crate::cluster::attempt::Failed;
+use crate::cluster::caller::Caller;
+use crate::common::error::{Error, Result};
+use crate::common::status::Status;
+use crate::types::value::Value;
+use crate::v3;
+use crate::v3::endpoint_session::{Conversation, Stop};
+use crate::v3::messages::{
+    AuthEmptyRequest, AuthNamesResponse, AuthStatusResponse, AuthUserGrantRoleRequest, AuthenticateRequest,
+    AuthenticateResponse,
+};
+use crate::v3::procedure::{Procedure, Told};
+
+/// The user and the role that may do everything.
+pub const ROOT: &str = "root";
+
+pub async fn enable(caller: Caller) -> Result<()> {
+    let caller = caller.for_several();
+    if is_enabled(&caller).await? {
+        return Err(refuse(&caller, "auth: already enabled").await);
+    }
+    let root = About { user: ROOT, role: ROOT };
+    match root.change(&caller, v3::method::AUTH_ENABLE, &AuthEmptyRequest {}).await {
+        // In v2 the user root has it from the beginning.
+        Err(error) if error.server().is_some_and(|server| server.message.contains("does not have root role")) => {}
+        enabled => return enabled,
+    }
+    let request = AuthUserGrantRoleRequest { user: ROOT.to_owned(), role: ROOT.to_owned() };
+    root.change(&caller, v3::method::USER_GRANT_ROLE, &request).await?;
+    root.change(&caller, v3::method::AUTH_ENABLE, &AuthEmptyRequest {}).await
+}
+
+pub async fn disable(caller: Caller) -> Result<()> {
+    let caller = caller.for_several();
+    if !is_enabled(&caller).await? {
+        return Err(refuse(&caller, "auth: already disabled").await);
+    }
+    About::default().change(&caller, v3::method::AUTH_DISABLE, &AuthEmptyRequest {}).await
+}
+
+/// Where nothing would change, v3 says yes to anybody, and v2 no to those who may ask.
+async fn refuse(caller: &Caller, why: &str) -> Error {
+    match About::default().look::<AuthNamesResponse>(caller, v3::method::USER_LIST, &AuthEmptyRequest {}).await {
+        Ok(looked) => About::default().refuse(&looked.endpoint, 409, why.to_owned(), ""),
+        Err(error) => error,
+    }
+}
+
+pub async fn is_enabled(caller: &Caller) -> Result<bool> {
+    match caller.v3(&IsEnabled).await? {
+        Value::Flag(enabled) => Ok(enabled),
+        _ => Err(Error::new(Status::Internal, "the question for the status of auth has brought something else")),
+    }
+}
+
+/// Asked by nobody, so that it needs no rights: to refuse that is an answer too.
+struct IsEnabled;
+
+impl Procedure for IsEnabled {
+    fn refused_as(&self) -> Status {
+        Status::Auth
+    }
+
+    fn run<'a>(&'a self, with: Conversation<'a>) -> Told<'a> {
+        Box::pin(async move {
+            let asked = with.ask_with_token::<AuthStatusResponse>(v3::method::AUTH_STATUS, &AuthEmptyRequest {}, None);
+            match asked.await {
+                Ok(answer) => Ok(Value::Flag(answer.enabled)),
+                Err(Stop::Refused(refusal)) if v3::refusal::is_for_rights(&refusal) => Ok(Value::Flag(true)),
+                // Before etcd 3.5.
+                Err(Stop::Failed(Failed::NotSent(error))) if error.status() == Status::ApiNotServed => {
+                    refuses_logins(with).await.map(Value::Flag)
+                }
+                Err(stop) => Err(stop),
+            }
+        })
+    }
+}
+
+/// Whether a login fails for its user, who cannot exist, and not because nobody has to log in.
+async fn refuses_logins(with: Conversation<'_>) -> v3::endpoint_session::Result<bool> {
+    let nobody = AuthenticateRequest::default();
+    match with.ask_with_token::<AuthenticateResponse>(v3::method::AUTHENTICATE, &nobody, None).await {
+        Err(Stop::Refused(refusal)) => Ok(!refusal.message.contains("authentication is not enabled")),
+        answer => answer.map(|_| true),
+    }
+}

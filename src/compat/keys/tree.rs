@@ -1,0 +1,168 @@
+//! Flat keys as a tree of nodes.
+
+use std::cmp::Ordering;
+
+use super::nodes::Nodes;
+use super::tree_key::{Place, shown};
+use crate::common::error::Result;
+use crate::common::memory;
+use crate::types::response::{Builder, Node};
+use crate::v3::messages::KeyValue;
+
+pub struct Tree {
+    /// The marker of the directory, or the first key in it.
+    itself: KeyValue,
+    /// Files and markers, each directory before what is in it, and siblings by their names.
+    keys: Vec<KeyValue>,
+}
+
+/// A directory whose children are being added.
+struct Open<'a> {
+    /// What the flat keys in it begin with.
+    directory: &'a [u8],
+    node: Node,
+    /// Where its children begin.
+    begin: usize,
+}
+
+impl Tree {
+    pub fn new(itself: KeyValue, mut keys: Vec<KeyValue>) -> Tree {
+        keys.sort_unstable_by(|left, right| by_names(&left.key, &right.key));
+        Tree { itself, keys }
+    }
+
+    pub fn keys(&self) -> impl Iterator<Item = &KeyValue> {
+        std::iter::once(&self.itself).chain(&self.keys)
+    }
+
+    pub fn text_length(&self) -> usize {
+        self.keys.iter().map(|kv| kv.key.len().saturating_add(kv.value.len()).saturating_add(2)).sum()
+    }
+
+    /// The directory, with all that is in the tree.
+    pub fn add(&self, builder: &mut Builder, nodes: Nodes<'_>, place: &Place) -> Result<Node> {
+        let node = match place.is_root() {
+            // v2's root has neither a name nor indexes.
+            true => Node { is_dir: true, ..Node::default() },
+            false => {
+                let has_marker = self.itself.key == place.directory();
+                let lease = if has_marker { self.itself.lease } else { 0 };
+                nodes.add_directory(builder, place.key(), &KeyValue { lease, ..self.itself.clone() })?
+            }
+        };
+        let begin = builder.begin_children();
+        builder.expect_children(self.keys.len());
+        let directory = place.directory();
+        let mut open: Vec<Open<'_>> = Vec::new();
+        let mut file: &[u8] = b"";
+        for kv in &self.keys {
+            while let Some(innermost) = open.pop_if(|innermost| !kv.key.starts_with(innermost.directory)) {
+                innermost.close(builder)?;
+            }
+            // Programs that speak v3 can make a file and a directory of the same name: v2 shows the file.
+            if !file.is_empty() && kv.key.strip_prefix(file).is_some_and(|rest| rest.starts_with(b"/")) {
+                continue;
+            }
+            let mut known = open.last().map_or(directory.len(), |innermost| innermost.directory.len());
+            while let Some(slash) = kv.key.get(known..).and_then(|rest| rest.iter().position(|byte| *byte == b'/')) {
+                known += slash + 1;
+                memory::grow(&mut open, 1, "the directories of an answer")?;
+                open.push(Open::new(builder, nodes, kv, known)?);
+            }
+            if known < kv.key.len()
+                && let Some(node) = nodes.add(builder, kv)?
+            {
+                builder.add_child(node)?;
+                file = &kv.key;
+            }
+        }
+        while let Some(innermost) = open.pop() {
+            innermost.close(builder)?;
+        }
+        Ok(Node { children: builder.end_children(begin)?, ..node })
+    }
+}
+
+impl<'a> Open<'a> {
+    /// The directory that is the first `length` bytes of a key in it, or of its marker.
+    fn new(builder: &mut Builder, nodes: Nodes<'_>, kv: &'a KeyValue, length: usize) -> Result<Open<'a>> {
+        let directory = kv.key.get(..length).unwrap_or_default();
+        let is_marker = length == kv.key.len();
+        let lease = if is_marker { kv.lease } else { 0 };
+        let key = shown(nodes.root, directory).map_or("", |shown| shown.key);
+        let node = nodes.add_directory(builder, key, &KeyValue { lease, ..kv.clone() })?;
+        Ok(Open { directory, node, begin: builder.begin_children() })
+    }
+
+    fn close(self, builder: &mut Builder) -> Result<()> {
+        let children = builder.end_children(self.begin)?;
+        builder.add_child(Node { children, ..self.node })
+    }
+}
+
+/// As if the slash came before everything else: `/a/b` before `/a-b`.
+fn by_names(left: &[u8], right: &[u8]) -> Ordering {
+    let rank = |byte: u8| if byte == b'/' { 0 } else { u16::from(byte) + 1 };
+    match left.iter().zip(right).find(|(left, right)| left != right) {
+        Some((left, right)) => rank(*left).cmp(&rank(*right)),
+        None => left.len().cmp(&right.len()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::compat::keys::lifetimes::Lifetimes;
+    use crate::types::keys::KeysSettings;
+    use crate::types::response::Response;
+
+    fn tree(flat: &[&str]) -> Response {
+        let keys = flat.iter().map(|key| KeyValue { key: key.to_string().into(), ..KeyValue::default() }).collect();
+        let place = Place::new("key", &KeysSettings::default(), "/").expect("the root");
+        let mut builder = Builder::with_text_capacity(0).expect("room");
+        let nodes = Nodes { root: "", lifetimes: &Lifetimes::default() };
+        let node = Tree::new(KeyValue::default(), keys).add(&mut builder, nodes, &place).expect("room");
+        builder.set_node(node);
+        builder.finish(1, b"").expect("room")
+    }
+
+    /// `/a(/a/b /a/c)` for a directory with two children.
+    fn written(response: &Response, node: &Node) -> String {
+        let below: Vec<_> =
+            response.nodes()[response.children(node)].iter().map(|node| written(response, node)).collect();
+        let key = String::from_utf8_lossy(response.text(node.key));
+        if node.is_dir { format!("{key}({})", below.join(" ")) } else { key.into() }
+    }
+
+    #[test]
+    fn flat_keys_are_a_tree_with_siblings_in_the_order_of_their_names() {
+        let cases: [(&[&str], &str); 5] = [
+            (&[], "()"),
+            (&["/a-b", "/a/", "/a/x", "/b"], "(/a(/a/x) /a-b /b)"),
+            (&["/a/", "/a/b/", "/a/b/c/", "/d/"], "(/a(/a/b(/a/b/c())) /d())"),
+            (&["/a/b/c", "/a/d", "/e/f"], "(/a(/a/b(/a/b/c) /a/d) /e(/e/f))"),
+            (&["/a", "/a-b", "/a/b/c", "/a/d"], "(/a /a-b)"),
+        ];
+        for (flat, expected) in cases {
+            let response = tree(flat);
+            assert_eq!(written(&response, response.node().expect("a node")), expected, "{flat:?}");
+        }
+    }
+
+    /// A program that speaks v3 may have such a key, of which v2 would show each directory with its whole name.
+    #[test]
+    fn the_names_of_directories_do_not_fill_the_memory() {
+        let key = KeyValue { key: "/a".repeat(100_000).into(), ..KeyValue::default() };
+        let place = Place::new("key", &KeysSettings::default(), "/").expect("the root");
+        let mut builder = Builder::with_text_capacity_and_more(200_000, 1 << 20).expect("room");
+        let nodes = Nodes { root: "", lifetimes: &Lifetimes::default() };
+        let told = Tree::new(KeyValue::default(), vec![key]).add(&mut builder, nodes, &place);
+        assert_eq!(told.expect_err("too much").status(), crate::common::status::Status::TooLarge);
+    }
+
+    #[test]
+    fn no_tree_is_too_deep() {
+        let response = tree(&[&"/a".repeat(2000)]);
+        assert_eq!(response.nodes().len(), 2000);
+    }
+}

@@ -1,0 +1,163 @@
+//! The members API on v3.
+
+use super::unary::{AsV2, Refusals};
+use crate::cluster::attempt::Failed;
+use crate::cluster::call::{Answered, Destination};
+use crate::cluster::caller::Caller;
+use crate::common::error::{Effect, Error, Result, ServerError};
+use crate::common::memory;
+use crate::common::status::Status;
+use crate::net::grpc::status::Refusal;
+use crate::net::url::Endpoint;
+use crate::types::member::Member;
+use crate::types::value::Value;
+use crate::v3;
+use crate::v3::endpoint_session::{Conversation, Stop};
+use crate::v3::messages::{
+    MemberAddRequest, MemberAddResponse, MemberListRequest, MemberListResponse, MemberRemoveRequest,
+    MemberRemoveResponse, MemberUpdateRequest, MemberUpdateResponse, StatusRequest, StatusResponse,
+};
+use crate::v3::procedure::{Procedure, Told};
+
+pub async fn list(caller: Caller) -> Result<Vec<Member>> {
+    let answered = list_at(&caller, &caller.everywhere()).await?;
+    memory::collected(answered.answer.members.into_iter().map(member), "a list of members")
+}
+
+/// What one member knows, as in v2: where the quorum is lost, the list is wanted most.
+pub async fn list_at(caller: &Caller, destination: &Destination) -> Result<Answered<MemberListResponse>> {
+    let request = MemberListRequest { linearizable: false };
+    caller.ask_v3_at(destination, v3::method::MEMBER_LIST, &request, Effect::Read, refusals(&|_| None)).await
+}
+
+pub async fn add(caller: Caller, peer_urls: Vec<String>) -> Result<Member> {
+    let request = MemberAddRequest { peer_urls, is_learner: false };
+    let asked = caller.ask_v3(v3::method::MEMBER_ADD, &request, Effect::OneShotWrite, refusals(&explain));
+    let answer: MemberAddResponse = asked.await?;
+    Ok(member(answer.member.unwrap_or_default()))
+}
+
+pub async fn remove(caller: Caller, id: String) -> Result<()> {
+    let request = MemberRemoveRequest { id: number(&id)? };
+    let explain = |refusal: &Refusal| explain_with_id(refusal, &id);
+    let asked = caller.ask_v3(v3::method::MEMBER_REMOVE, &request, Effect::OneShotWrite, refusals(&explain));
+    asked.await.map(|_: MemberRemoveResponse| ())
+}
+
+pub async fn update(caller: Caller, id: String, peer_urls: Vec<String>) -> Result<()> {
+    let request = MemberUpdateRequest { id: number(&id)?, peer_urls };
+    let explain = |refusal: &Refusal| explain_with_id(refusal, &id);
+    let asked = caller.ask_v3(v3::method::MEMBER_UPDATE, &request, Effect::OneShotWrite, refusals(&explain));
+    asked.await.map(|_: MemberUpdateResponse| ())
+}
+
+pub async fn leader(caller: &Caller, destination: &Destination) -> Result<Member> {
+    match caller.v3_answered(destination, &Leader).await?.answer {
+        Value::Members(members) => members.into_iter().next(),
+        _ => None,
+    }
+    .ok_or_else(|| Error::new(Status::Internal, "the question for the leader has brought no member"))
+}
+
+/// In lower-case hexadecimal, as v2 writes it.
+fn member(member: v3::messages::Member) -> Member {
+    let v3::messages::Member { id, name, peer_urls, client_urls, .. } = member;
+    Member { id: format!("{id:x}"), name, peer_urls, client_urls }
+}
+
+fn number(id: &str) -> Result<u64> {
+    let digits = id.bytes().all(|byte| byte.is_ascii_hexdigit()).then_some(id);
+    let number = digits.and_then(|digits| u64::from_str_radix(digits, 16).ok());
+    number.ok_or_else(|| {
+        let AsV2 { http_status, message, advice } = no_such_member(id);
+        let error = Error::new(Status::Members, format!("{message}; {advice}")).with_http_status(http_status);
+        error.with_server(ServerError { message, ..ServerError::default() })
+    })
+}
+
+fn refusals<'a>(explain: &'a (dyn Fn(&Refusal) -> Option<AsV2> + Sync)) -> Refusals<'a> {
+    Refusals { status: Status::Members, explain }
+}
+
+fn explain(refusal: &Refusal) -> Option<AsV2> {
+    let says = |part: &str| refusal.message.contains(part);
+    let conflict = |message: &str| {
+        let advice = "etcd_members_list shows which member has it";
+        Some(AsV2 { http_status: 409, message: message.to_owned(), advice })
+    };
+    match () {
+        () if says("Peer URLs already exists") => conflict("membership: peerURL exists"),
+        () if says("member ID already exist") => conflict("membership: ID exists"),
+        () if says("unhealthy cluster") || says("not enough started members") => Some(AsV2 {
+            http_status: 500,
+            message: refusal.message.clone(),
+            advice: "the change would cost the cluster its quorum, or its members have met a moment ago: start those \
+                     that are down, and try again in some seconds",
+        }),
+        () => None,
+    }
+}
+
+fn explain_with_id(refusal: &Refusal, id: &str) -> Option<AsV2> {
+    let is_missing = refusal.message.contains("member not found");
+    if is_missing { Some(no_such_member(id)) } else { explain(refusal) }
+}
+
+fn no_such_member(id: &str) -> AsV2 {
+    let advice = "etcd_members_list shows the members and their ids";
+    AsV2 { http_status: 404, message: format!("No such member: {id}"), advice }
+}
+
+/// Whom a member takes for the leader, and what it knows of it.
+struct Leader;
+
+impl Procedure for Leader {
+    fn refused_as(&self) -> Status {
+        Status::Members
+    }
+
+    fn run<'a>(&'a self, with: Conversation<'a>) -> Told<'a> {
+        Box::pin(async move {
+            let status: StatusResponse = match with.ask(v3::method::STATUS, &StatusRequest {}).await {
+                // The security fixes of March 2026 asked for it, and the next versions did not any more.
+                Err(Stop::Refused(refusal)) if refusal.message.contains("permission denied") => {
+                    return Err(needs_root(refusal, with.endpoint).into());
+                }
+                answer => answer?,
+            };
+            if status.leader == 0 {
+                return Err(Stop::Failed(Failed::Unknown(no_leader(with.endpoint))));
+            }
+            let request = MemberListRequest { linearizable: false };
+            let list: MemberListResponse = with.ask(v3::method::MEMBER_LIST, &request).await?;
+            // etcd's grpc-proxy tells itself, and others of its kind, in place of the members. They have no ids.
+            if list.members.first().is_some_and(|member| member.id == 0) {
+                return Err(without_members(with.endpoint).into());
+            }
+            match list.members.into_iter().find(|member| member.id == status.leader) {
+                Some(leader) => Ok(Value::Members(vec![member(leader)])),
+                None => Err(Stop::Failed(Failed::Unknown(no_leader(with.endpoint)))),
+            }
+        })
+    }
+}
+
+fn needs_root(refusal: Refusal, endpoint: &Endpoint) -> Error {
+    let advice =
+        "this version of etcd tells the leader to users with the role root alone; 3.5.32 and 3.6.12 tell everybody";
+    let told = AsV2 { http_status: 401, message: "Insufficient credentials".to_owned(), advice };
+    told.error(Status::Members, endpoint.url(), refusal.message)
+}
+
+fn without_members(endpoint: &Endpoint) -> Error {
+    let url = endpoint.url();
+    let text =
+        format!("{url} does not tell the members of its cluster, and so not who leads: it is a proxy; ask a member");
+    Error::new(Status::NoLeader, text).at(url)
+}
+
+fn no_leader(endpoint: &Endpoint) -> Error {
+    let url = endpoint.url();
+    let text = format!("etcd member {url} has no leader: the cluster is electing one, or has lost its majority");
+    Error::new(Status::NoLeader, text).at(url).with_http_status(503)
+}

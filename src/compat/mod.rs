@@ -1,0 +1,8 @@
+//! TODO
+#![forbid(unsafe_code)]
+
+pub mod auth;
+pub mod keys;
+pub mod members;
+pub mod unary;
+pub mod watch;

@@ -1,0 +1,120 @@
+//! A call of one request, as all APIs but that of the keys make them.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use prost::Message;
+
+use crate::cluster::call::{Answered, Destination};
+use crate::cluster::caller::Caller;
+use crate::common::error::{Effect, Error, Result, ServerError};
+use crate::common::status::Status;
+use crate::net::grpc::message::encode;
+use crate::net::grpc::status::Refusal;
+use crate::net::url::Endpoint;
+use crate::types::value::Value;
+use crate::v3;
+use crate::v3::decode::Answer;
+use crate::v3::endpoint_session::{Conversation, Stop, decode};
+use crate::v3::procedure::{Procedure, Told};
+
+/// How v2 refuses the same.
+#[derive(Debug)]
+pub struct AsV2 {
+    pub http_status: u16,
+    pub message: String,
+    /// What to do next; empty where the words say it all.
+    pub advice: &'static str,
+}
+
+/// What an API makes of refusals.
+#[derive(Clone, Copy)]
+pub struct Refusals<'a> {
+    pub status: Status,
+    /// None for those that v2 does not know.
+    pub explain: &'a (dyn Fn(&Refusal) -> Option<AsV2> + Sync),
+}
+
+impl Refusals<'_> {
+    pub fn error(&self, refusal: Refusal, endpoint: &Endpoint) -> Error {
+        if v3::refusal::is_for_rights(&refusal) {
+            return v3::refusal::refused(refusal, endpoint, self.status);
+        }
+        match (self.explain)(&refusal) {
+            Some(told) => told.error(self.status, endpoint.url(), refusal.message),
+            None => v3::refusal::refused(refusal, endpoint, self.status),
+        }
+    }
+}
+
+impl AsV2 {
+    /// The cause is in the words of v3, where there are any.
+    pub fn error(self, status: Status, endpoint: &str, cause: String) -> Error {
+        let AsV2 { http_status, message, advice } = self;
+        let separator = if advice.is_empty() { "" } else { "; " };
+        let text = format!("{} at {endpoint}{separator}{advice}", message.trim_end_matches('.'));
+        let server = ServerError { message, cause, ..ServerError::default() };
+        Error::new(status, text).with_server(server).at(endpoint).with_http_status(http_status)
+    }
+}
+
+struct OneRequest<'a> {
+    method: &'static str,
+    message: Bytes,
+    effect: Effect,
+    refusals: Refusals<'a>,
+}
+
+impl Procedure for OneRequest<'_> {
+    fn effect(&self) -> Effect {
+        self.effect
+    }
+
+    fn refused_as(&self) -> Status {
+        self.refusals.status
+    }
+
+    fn run<'a>(&'a self, with: Conversation<'a>) -> Told<'a> {
+        Box::pin(async move {
+            match with.decide_message(self.method, self.message.clone(), self.effect).await {
+                Ok(answer) => Ok(Value::Message(answer)),
+                Err(Stop::Refused(refusal)) => Err(self.refusals.error(refusal, with.endpoint).into()),
+                Err(stop) => Err(stop),
+            }
+        })
+    }
+}
+
+impl Caller {
+    /// The answer of v3, or the error that a refusal is.
+    pub async fn ask_v3<A: Answer>(
+        &self,
+        method: &'static str,
+        request: &impl Message,
+        effect: Effect,
+        refusals: Refusals<'_>,
+    ) -> Result<A> {
+        let destination = self.everywhere();
+        let answered = self.ask_v3_at(&destination, method, request, effect, refusals).await?;
+        Ok(answered.answer)
+    }
+
+    /// The same at other endpoints than those of the client, with the one that has answered.
+    pub async fn ask_v3_at<A: Answer>(
+        &self,
+        destination: &Destination,
+        method: &'static str,
+        request: &impl Message,
+        effect: Effect,
+        refusals: Refusals<'_>,
+    ) -> Result<Answered<A>> {
+        let procedure = OneRequest { method, message: encode(request)?, effect, refusals };
+        let Answered { answer, endpoint, outcome, errors } = self.v3_answered(destination, &procedure).await?;
+        let Value::Message(message) = answer else {
+            return Err(Error::new(Status::Internal, "a request has brought something else than its answer"));
+        };
+        let endpoint: Arc<str> = endpoint;
+        let answer = decode(&endpoint, method, message, effect, self.shared.config.max_body)?;
+        Ok(Answered { answer, endpoint, outcome, errors })
+    }
+}

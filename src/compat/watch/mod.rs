@@ -1,0 +1,6 @@
+//! TODO
+
+pub mod changes;
+pub mod follower;
+pub mod lifetimes;
+pub mod resync;

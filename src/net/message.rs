@@ -1,0 +1,88 @@
+//! An HTTP request, its target, its response, and the two ways in which it can fail.
+
+use std::borrow::Cow;
+use std::fmt;
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use super::cluster_id::ClusterId;
+use super::http1::headers::Headers;
+use super::url::Origin;
+use crate::common::credentials::Credentials;
+use crate::common::error::{Effect, Error};
+use crate::common::memory;
+
+/// What a call sends, whichever endpoint it goes to.
+#[derive(Clone)]
+pub struct Request {
+    pub method: http::Method,
+    /// Encoded, without the endpoint's own path.
+    pub path: String,
+    /// Encoded and sorted, without `?`.
+    pub query: Cow<'static, str>,
+    pub content_type: Option<&'static str>,
+    pub body: Bytes,
+    pub effect: Effect,
+}
+
+/// Its body may hold a password.
+impl fmt::Debug for Request {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{} {}?{} with {} bytes", self.method, self.path, self.query, self.body.len())
+    }
+}
+
+impl Request {
+    /// A read of keys to which every member answers by itself, the wire form says it.
+    pub fn is_plain_read(&self) -> bool {
+        self.effect == Effect::Read && self.query.starts_with("quorum=false")
+    }
+
+    pub fn is_quorum_read(&self) -> bool {
+        self.effect == Effect::Read && self.query.starts_with("quorum=true")
+    }
+}
+
+/// Where one HTTP request of an attempt goes: the endpoint itself, or what it redirected to.
+#[derive(Debug, Clone)]
+pub struct Hop {
+    pub origin: Arc<Origin>,
+    pub host_header: Arc<str>,
+    pub target: String,
+    pub credentials: Option<Credentials>,
+    /// To which the server has to belong, where the application has not named it.
+    pub cluster: Option<ClusterId>,
+}
+
+impl Hop {
+    pub fn url(&self) -> String {
+        format!("{}{}", self.origin, self.target)
+    }
+}
+
+/// A complete answer.
+#[derive(Debug, Clone)]
+pub struct Answer {
+    pub http_status: u16,
+    pub headers: Headers,
+    pub body: Bytes,
+}
+
+impl Answer {
+    /// The same in memory of its own, for one that is kept: it was read into a connection's, which is larger. Only what is
+    /// large was read into its own.
+    pub fn detached(self) -> Answer {
+        let body = if self.body.len() <= memory::LARGE { Bytes::copy_from_slice(&self.body) } else { self.body };
+        Answer { http_status: self.http_status, headers: self.headers.detached(), body }
+    }
+}
+
+/// Why there is no complete answer.
+#[derive(Debug)]
+pub enum Failure {
+    /// The server cannot have acted on the request.
+    NotSent(Error),
+    /// The server may have acted on it.
+    Unknown(Error),
+}

@@ -1,0 +1,94 @@
+//! The server's own error codes, and what a user can do about each.
+
+use std::borrow::Cow;
+
+use crate::common::error::{Error, ServerError, one_line};
+use crate::common::status::Status;
+
+pub const UNAUTHORIZED: i32 = 110;
+pub const RAFT_INTERNAL: i32 = 300;
+pub const LEADER_ELECT: i32 = 301;
+
+/// The server's own words.
+pub fn message(code: i32) -> &'static str {
+    match code {
+        100 => "Key not found",
+        101 => "Compare failed",
+        102 => "Not a file",
+        104 => "Not a directory",
+        105 => "Key already exists",
+        107 => "Root is read only",
+        108 => "Directory not empty",
+        110 => "The request requires user authentication",
+        211 => "Value provided on refresh",
+        212 => "A TTL must be provided on refresh",
+        300 => "Raft Internal Error",
+        301 => "During Leader Election",
+        401 => "The event in requested index is outdated and cleared",
+        _ => "",
+    }
+}
+
+/// The HTTP status with which v2 answers it.
+pub fn http_status(code: i32) -> u16 {
+    match code {
+        100 => 404,
+        101 | 105 => 412,
+        102 | 108 => 403,
+        110 => 401,
+        300 | 301 => 500,
+        _ => 400,
+    }
+}
+
+/// What to do next; empty where the server's own words say it all.
+pub fn advice(code: i32) -> &'static str {
+    match code {
+        101 => "the key is not what it was compared with; read it again",
+        102 => "the key is a directory",
+        104 => "a part of the path is a file",
+        105 => "the write was for a missing key only; read what is there",
+        107 => "the root cannot be written or deleted",
+        108 => "delete it recursively, or its children first",
+        110 => "check user name, password and the role's permissions",
+        210 => "the value is probably larger than etcd's limit of 10 MiB, encoded",
+        211 => "a refresh must have an empty value",
+        212 => "a refresh needs a TTL",
+        300 => "the cluster could not decide in time; the write may still happen",
+        301 => "the cluster is electing a leader; try again in a second",
+        401 => "read the current state and watch from its index on, or set the watcher's resync option",
+        _ => "",
+    }
+}
+
+/// What the store refuses, whichever API it was asked over.
+pub fn refused_by_the_store(server: ServerError, endpoint: &str) -> Error {
+    Error::new(Status::Api, api_message(&server, endpoint)).with_server(server).at(endpoint)
+}
+
+/// The advice for "Insufficient credentials", which etcd says for a missing, an unknown and a weak user alike.
+pub const NEEDS_ROOT: &str = "auth is enabled and this call needs a user with the role root: \
+                              check name and password that etcd_config_set_credentials got";
+
+fn api_message(server: &ServerError, endpoint: &str) -> String {
+    let advice = advice(server.code);
+    let separator = if advice.is_empty() { "" } else { "; " };
+    format!("{} at {endpoint}{separator}{advice}", words(server))
+}
+
+/// Go's text of an etcd error: `100: Key not found (/foo) [18]`.
+pub fn words(server: &ServerError) -> String {
+    let code = if server.code == 0 { String::new() } else { format!("{}: ", server.code) };
+    let cause = if server.cause.is_empty() { String::new() } else { format!(" ({})", shortened(&server.cause)) };
+    let index = if server.code == 0 { String::new() } else { format!(" [{}]", server.index) };
+    one_line(&format!("{code}{}{cause}{index}", shortened(&server.message)))
+}
+
+/// A comparison that failed has the whole value in its cause. All of it is in the error's own fields, and not in every message.
+fn shortened(text: &str) -> Cow<'_, str> {
+    const LONGEST: usize = 16 << 10;
+    match text.as_bytes().get(..LONGEST) {
+        Some(beginning) => format!("{}... ({} bytes)", String::from_utf8_lossy(beginning), text.len()).into(),
+        None => text.into(),
+    }
+}

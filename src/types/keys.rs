@@ -1,0 +1,280 @@
+//! The keys operations, whatever protocol carries them out.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use crate::common::error::{Effect, Error, Result};
+use crate::common::memory;
+
+/// What a value is compared with.
+pub const COMPARED: &str = "a value to compare with";
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum PrevExist {
+    #[default]
+    Ignore,
+    Exist,
+    NoExist,
+}
+
+/// What a client's keys calls have in common.
+#[derive(Debug, Clone)]
+pub struct KeysSettings {
+    /// Encoded and canonical.
+    pub prefix: String,
+    /// What the flat keys of v3 begin with, in front of those of the tree: empty, or `/a/b`. v2 knows nothing of it.
+    pub root: String,
+    /// Whether gets read through the quorum that do not say.
+    pub quorum_reads: bool,
+    /// Whether plain sets may be sent again that do not say.
+    pub resend_sets: bool,
+}
+
+impl Default for KeysSettings {
+    fn default() -> KeysSettings {
+        KeysSettings { prefix: "/v2/keys".into(), root: String::new(), quorum_reads: false, resend_sets: true }
+    }
+}
+
+#[derive(Debug, Clone, Copy, Default)]
+pub struct GetOptions {
+    pub recursive: bool,
+    pub sort: bool,
+    /// None leaves it to the client's settings.
+    pub quorum: Option<bool>,
+}
+
+#[derive(Debug, Clone, Default)]
+pub struct SetOptions {
+    pub prev_value: Option<Vec<u8>>,
+    /// 0 means no comparison, as in Go: etcd's indexes start at 1.
+    pub prev_index: u64,
+    pub prev_exist: PrevExist,
+    pub ttl: Option<Ttl>,
+    pub refresh: bool,
+    pub dir: bool,
+    pub no_value_on_success: bool,
+    /// Whether a plain set may be sent again; None leaves it to the client's settings.
+    pub resend: Option<bool>,
+}
+
+#[derive(Debug, Clone, Default)]
+pub struct DeleteOptions {
+    pub prev_value: Option<Vec<u8>>,
+    pub prev_index: u64,
+    pub recursive: bool,
+    pub dir: bool,
+}
+
+#[derive(Debug, Clone, Copy, Default)]
+pub struct CreateInOrderOptions {
+    pub ttl: Option<Ttl>,
+}
+
+/// A time to live in whole seconds, at least one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Ttl(u64);
+
+impl Ttl {
+    /// Rounds up: Go rounds down, and a TTL of 500 ms becomes 0, which the server takes as "expires now".
+    pub fn from_ms(ms: i64) -> Result<Ttl> {
+        // etcd counts nanoseconds since 1970 in 64 bits: an end after the year 2262 overflows, and the key can expire at once.
+        const MOST_SECONDS: u64 = 200 * 365 * 24 * 3600;
+        match u64::try_from(ms) {
+            Ok(ms) if ms > 0 && ms.div_ceil(1000) <= MOST_SECONDS => Ok(Ttl(ms.div_ceil(1000))),
+            Ok(ms) if ms > 0 => Err(Error::invalid_argument(
+                "ms",
+                format_args!(
+                    "{ms} is more than the 200 years that etcd can be trusted to count; leave the TTL unset for none"
+                ),
+            )),
+            _ => Err(Error::invalid_argument("ms", format_args!("{ms} is not positive; leave the TTL unset for none"))),
+        }
+    }
+
+    pub fn seconds(self) -> u64 {
+        self.0
+    }
+}
+
+#[derive(Debug, Clone, Copy)]
+pub enum Operation<'a> {
+    Get {
+        key: &'a str,
+        options: &'a GetOptions,
+    },
+    /// A value is any bytes; v2 takes text alone.
+    Set {
+        key: &'a str,
+        value: &'a [u8],
+        options: &'a SetOptions,
+    },
+    CreateInOrder {
+        dir: &'a str,
+        value: &'a [u8],
+        options: &'a CreateInOrderOptions,
+    },
+    Delete {
+        key: &'a str,
+        options: &'a DeleteOptions,
+    },
+}
+
+/// An operation that outlives who asked for it.
+#[derive(Debug, Clone)]
+pub enum OwnedOperation {
+    Get { key: String, options: GetOptions },
+    Set { key: String, value: Vec<u8>, options: SetOptions },
+    CreateInOrder { dir: String, value: Vec<u8>, options: CreateInOrderOptions },
+    Delete { key: String, options: DeleteOptions },
+}
+
+impl OwnedOperation {
+    pub fn key(&self) -> &str {
+        match self {
+            OwnedOperation::Get { key, .. } | OwnedOperation::Set { key, .. } | OwnedOperation::Delete { key, .. } => {
+                key
+            }
+            OwnedOperation::CreateInOrder { dir, .. } => dir,
+        }
+    }
+
+    /// What it writes, and what it compares with.
+    fn values(&self) -> (&[u8], Option<&Vec<u8>>) {
+        match self {
+            OwnedOperation::Get { .. } => (b"", None),
+            OwnedOperation::Set { value, options, .. } => (value, options.prev_value.as_ref()),
+            OwnedOperation::CreateInOrder { value, .. } => (value, None),
+            OwnedOperation::Delete { options, .. } => (b"", options.prev_value.as_ref()),
+        }
+    }
+
+    /// Of all that the caller has given.
+    pub fn length(&self) -> usize {
+        let (value, compared) = self.values();
+        self.key().len().saturating_add(value.len()).saturating_add(compared.map_or(0, Vec::len))
+    }
+
+    /// Whether v2 can take its values.
+    pub fn is_text(&self) -> bool {
+        let (value, compared) = self.values();
+        std::str::from_utf8(value).is_ok() && compared.is_none_or(|value| std::str::from_utf8(value).is_ok())
+    }
+
+    /// What a write brings, which nobody copies for each request.
+    pub fn value(self: &Arc<Self>) -> Bytes {
+        struct Value(Arc<OwnedOperation>);
+        impl AsRef<[u8]> for Value {
+            fn as_ref(&self) -> &[u8] {
+                self.0.values().0
+            }
+        }
+        Bytes::from_owner(Value(self.clone()))
+    }
+
+    pub fn borrowed(&self) -> Operation<'_> {
+        match self {
+            OwnedOperation::Get { key, options } => Operation::Get { key, options },
+            OwnedOperation::Set { key, value, options } => Operation::Set { key, value, options },
+            OwnedOperation::CreateInOrder { dir, value, options } => Operation::CreateInOrder { dir, value, options },
+            OwnedOperation::Delete { key, options } => Operation::Delete { key, options },
+        }
+    }
+}
+
+impl Operation<'_> {
+    /// The same for one who goes on when the caller has gone.
+    pub fn kept(&self) -> Result<OwnedOperation> {
+        let key = |key: &str| memory::copy(key, "a key");
+        let value = |value: &[u8]| memory::copy_bytes(value, "a value");
+        let compared =
+            |value: &Option<Vec<u8>>| value.as_deref().map(|value| memory::copy_bytes(value, COMPARED)).transpose();
+        Ok(match *self {
+            Operation::Get { key: of, options } => OwnedOperation::Get { key: key(of)?, options: *options },
+            Operation::Set { key: of, value: to, options } => {
+                let options = SetOptions { prev_value: compared(&options.prev_value)?, ..*options };
+                OwnedOperation::Set { key: key(of)?, value: value(to)?, options }
+            }
+            Operation::CreateInOrder { dir, value: of, options } => {
+                OwnedOperation::CreateInOrder { dir: key(dir)?, value: value(of)?, options: *options }
+            }
+            Operation::Delete { key: of, options } => {
+                let options = DeleteOptions { prev_value: compared(&options.prev_value)?, ..*options };
+                OwnedOperation::Delete { key: key(of)?, options }
+            }
+        })
+    }
+
+    pub fn is_write(&self) -> bool {
+        !matches!(self, Operation::Get { .. })
+    }
+
+    /// Only the plain unconditional set of a value may be sent twice. Go resends compare-and-swap, update
+    /// and in-order creates too, and reports false 101s and doubled queue entries.
+    pub fn effect(&self, settings: &KeysSettings) -> Effect {
+        match self {
+            Operation::Get { .. } => Effect::Read,
+            Operation::Set { options, .. } if options.is_plain() && options.resend.unwrap_or(settings.resend_sets) => {
+                Effect::IdempotentWrite
+            }
+            Operation::Set { .. } | Operation::CreateInOrder { .. } | Operation::Delete { .. } => Effect::OneShotWrite,
+        }
+    }
+}
+
+impl SetOptions {
+    fn is_plain(&self) -> bool {
+        let unconditional = self.prev_value.is_none() && self.prev_index == 0 && self.prev_exist == PrevExist::Ignore;
+        unconditional && !self.dir && !self.refresh
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_ttl_is_rounded_up_to_whole_seconds_and_never_zero() {
+        for (ms, seconds) in [(1, 1), (500, 1), (1000, 1), (1001, 2), (6_307_200_000_000, 6_307_200_000)] {
+            assert_eq!(Ttl::from_ms(ms).expect("positive").seconds(), seconds);
+        }
+        for ms in [0, -1, i64::MIN, 6_307_200_000_001, i64::MAX] {
+            assert!(Ttl::from_ms(ms).is_err());
+        }
+    }
+
+    #[test]
+    fn only_the_plain_set_may_be_sent_twice() {
+        let settings = KeysSettings::default();
+        let effect =
+            |options: SetOptions| Operation::Set { key: "k", value: b"v", options: &options }.effect(&settings);
+        let ttl = Ttl::from_ms(1000).ok();
+        assert_eq!(
+            effect(SetOptions { ttl, no_value_on_success: true, ..SetOptions::default() }),
+            Effect::IdempotentWrite
+        );
+        for one_shot in [
+            SetOptions { prev_value: Some("v".into()), ..SetOptions::default() },
+            SetOptions { prev_index: 1, ..SetOptions::default() },
+            SetOptions { prev_exist: PrevExist::Exist, ..SetOptions::default() },
+            SetOptions { prev_exist: PrevExist::NoExist, ..SetOptions::default() },
+            SetOptions { dir: true, ..SetOptions::default() },
+            SetOptions { refresh: true, ..SetOptions::default() },
+            SetOptions { resend: Some(false), ..SetOptions::default() },
+        ] {
+            assert_eq!(effect(one_shot), Effect::OneShotWrite);
+        }
+    }
+
+    #[test]
+    fn the_settings_decide_for_a_set_that_does_not_say_whether_it_may_be_sent_twice() {
+        let settings = KeysSettings { resend_sets: false, ..KeysSettings::default() };
+        let effect = |resend| {
+            let options = SetOptions { resend, ..SetOptions::default() };
+            Operation::Set { key: "k", value: b"v", options: &options }.effect(&settings)
+        };
+        assert_eq!(effect(None), Effect::OneShotWrite);
+        assert_eq!(effect(Some(true)), Effect::IdempotentWrite);
+    }
+}

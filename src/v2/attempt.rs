@@ -1,0 +1,292 @@
+//! One attempt at one endpoint: its exchanges, its redirects, and how it ended.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use super::curl::curl;
+use super::{failure, health, keys, not_served, peer_port, redirect, served_elsewhere, version};
+use crate::cluster::attempt::{Attempt, Failed};
+use crate::cluster::health::Proof;
+use crate::cluster::protocol::Protocol;
+use crate::cluster::ring::Endpoints;
+use crate::cluster::{Shared, member_check};
+use crate::common::credentials::Credentials;
+use crate::common::error::{Error, Outcome};
+use crate::common::log::{Level, Log};
+use crate::common::status::Status;
+use crate::net::body::OpenAnswer;
+use crate::net::cluster_id::ClusterId;
+use crate::net::deadline::Budget;
+use crate::net::exchange::Session;
+use crate::net::message::{Answer, Failure, Hop, Request};
+use crate::net::pool::Pool;
+use crate::net::progress::Progress;
+use crate::net::url::{Endpoint, Origin};
+use crate::net::{explain, tls};
+use crate::rt::clock;
+use crate::rt::future::rare;
+
+/// How long the version for an error's message is waited for; the error itself is known already.
+const ASIDE: Duration = Duration::from_secs(1);
+
+/// An attempt in HTTP/1.1, as the v2 API speaks it.
+pub struct HttpAttempt<'a> {
+    client: &'a Shared,
+    session: Session<'a>,
+    request: &'a Request,
+    credentials: Option<&'a Credentials>,
+    /// The configured endpoints: a redirect to one of them may carry credentials.
+    endpoints: &'a Endpoints,
+    log: &'a Log,
+}
+
+impl Attempt for HttpAttempt<'_> {
+    type Answer = Answer;
+
+    async fn on(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<Answer, Failed> {
+        if self.client.config.refuse_isolated && self.request.is_plain_read() {
+            let pool = self.session.pool.unbounded();
+            rare(|| member_check::prove(self.client, &pool, endpoint, budget)).await.map_err(Failed::NotSent)?;
+        }
+        if keys::refresh::is_one(self.request) && !self.client.knows_refreshes.load(Ordering::Relaxed) {
+            rare(|| self.refuse_a_server_without_refreshes(endpoint, budget)).await?;
+        }
+        let (open, hop) = self.open(endpoint, budget, progress).await?;
+        self.complete(open, &hop, endpoint, budget, progress).await
+    }
+
+    /// The quorum had to agree on a write and on a read that asks for it, when the answer has the store's index.
+    fn proof(&self, answer: &Answer) -> Proof {
+        let asks_the_quorum = self.request.effect.is_write() || self.request.is_quorum_read();
+        let has_index = keys::response::index_of(answer).is_ok_and(|index| index > 0);
+        if asks_the_quorum && has_index { Proof::Quorum } else { Proof::Alive }
+    }
+
+    async fn is_alive(&self, endpoint: &Endpoint, patience: Duration) -> Result<(), Error> {
+        let pool = self.session.pool.unbounded();
+        member_check::is_alive(self.client, &pool, endpoint, patience).await
+    }
+}
+
+impl<'a> HttpAttempt<'a> {
+    pub fn new(client: &'a Shared, pool: &'a Pool, request: &'a Request, endpoints: &'a Endpoints) -> HttpAttempt<'a> {
+        let config = &client.config;
+        HttpAttempt {
+            client,
+            session: Session { connector: &client.connector, pool, max_body: config.max_body, body_lasts: false },
+            request,
+            credentials: config.credentials.as_ref(),
+            endpoints,
+            log: &config.log,
+        }
+    }
+
+    /// The client's user name and password stay here.
+    pub fn without_credentials(self) -> HttpAttempt<'a> {
+        HttpAttempt { credentials: None, ..self }
+    }
+
+    /// The body of a successful answer goes on for as long as there is news.
+    pub fn whose_body_lasts(self) -> HttpAttempt<'a> {
+        HttpAttempt { session: Session { body_lasts: true, ..self.session }, ..self }
+    }
+
+    /// Follows redirects to an answer that is none, and stops at its head.
+    pub async fn open(
+        &self,
+        endpoint: &Endpoint,
+        budget: &Budget,
+        progress: &Progress,
+    ) -> Result<(OpenAnswer, Hop), Failed> {
+        let mut hop = self.first_hop(endpoint);
+        let mut followed = 0;
+        loop {
+            if self.log.is_enabled(Level::Debug) {
+                self.log.write(Level::Debug, &curl(self.request, &hop, self.session.connector));
+            }
+            let opened = self.session.open(self.request, &hop, budget, progress).await;
+            let open = match opened {
+                Ok(open) => open,
+                Err(failure) => {
+                    let explained = rare(|| self.session.connector.explained(failure, &hop.origin)).await;
+                    return Err(rare(|| self.failed_before_an_answer(explained, &hop, endpoint, budget)).await);
+                }
+            };
+            if !redirect::is_redirect(open.http_status) {
+                return Ok((open, hop));
+            }
+            let completed = self.session.complete(open, &hop, progress).await;
+            let answer = completed.map_err(|failure| self.failed(failure))?;
+            // A redirect is an answer which says that this server did not act on the request.
+            let next = redirect::next_hop(&hop, &answer, followed, self.client.config.max_redirects, |origin| {
+                self.credentials_for(origin)
+            });
+            let next = next.map_err(Failed::NotSent)?;
+            hop = Hop { cluster: self.cluster_at(&next.origin, &hop, &answer), ..next };
+            followed += 1;
+        }
+    }
+
+    /// Reads the answer to its end and judges the member by it.
+    pub async fn complete(
+        &self,
+        open: OpenAnswer,
+        hop: &Hop,
+        endpoint: &Endpoint,
+        budget: &Budget,
+        progress: &Progress,
+    ) -> Result<Answer, Failed> {
+        let completed = self.session.complete(open, hop, progress).await;
+        let answer = completed.map_err(|failure| self.failed(failure))?;
+        if answer.http_status < 400 {
+            return Ok(answer);
+        }
+        self.judge(answer, endpoint, hop, budget).await
+    }
+
+    fn first_hop(&self, endpoint: &Endpoint) -> Hop {
+        Hop {
+            origin: Arc::clone(endpoint.origin()),
+            host_header: endpoint.shared_host_header().clone(),
+            target: endpoint.target(&self.request.path, &self.request.query),
+            credentials: self.credentials_of(endpoint),
+            cluster: endpoint.cluster(),
+        }
+    }
+
+    fn credentials_of(&self, endpoint: &Endpoint) -> Option<Credentials> {
+        self.credentials.or(endpoint.own_credentials()).cloned()
+    }
+
+    fn credentials_for(&self, origin: &Origin) -> Option<Credentials> {
+        let known = self.endpoints.list().iter().find(|endpoint| **endpoint.origin() == *origin)?;
+        self.credentials_of(known)
+    }
+
+    /// The cluster to which the server has to belong that is reached by this redirect: that of whoever redirects.
+    fn cluster_at(&self, origin: &Origin, from: &Hop, redirect: &Answer) -> Option<ClusterId> {
+        match self.endpoints.list().iter().find(|endpoint| **endpoint.origin() == *origin) {
+            Some(known) => known.cluster(),
+            None => from.cluster.or_else(|| ClusterId::of(&redirect.headers)),
+        }
+    }
+
+    fn failed(&self, failure: Failure) -> Failed {
+        match failure {
+            Failure::NotSent(error) if error.status() == Status::InvalidArgument => Failed::Final(error),
+            Failure::NotSent(error) => Failed::NotSent(error),
+            // The next endpoint would send the same.
+            Failure::Unknown(error) if matches!(error.status(), Status::TooLarge | Status::NoMemory) => {
+                let outcome = if self.request.effect.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
+                Failed::Final(error.with_outcome(outcome))
+            }
+            Failure::Unknown(error) => Failed::Unknown(error),
+        }
+    }
+
+    /// What kind of server does not serve the API, for the message that says so.
+    async fn without_v2(&self, endpoint: &Endpoint, hop: &Hop, budget: &Budget) -> Failed {
+        let members = self.ask_aside(peer_port::request(), endpoint, hop, budget).await;
+        if let Some(error) = members.and_then(|answer| peer_port::error(hop, &answer)) {
+            return Failed::NotSent(error);
+        }
+        let answer = self.ask_aside(version::request(), endpoint, hop, budget).await;
+        let version = answer.and_then(|answer| version::decode(&answer, "").ok()).map(|version| version.server);
+        self.not_served(not_served::error(hop, version.as_deref()), endpoint, budget).await
+    }
+
+    /// Asked before the first refresh of a client, and again only where nobody has told a version.
+    async fn refuse_a_server_without_refreshes(&self, endpoint: &Endpoint, budget: &Budget) -> Result<(), Failed> {
+        let hop = self.first_hop(endpoint);
+        let hop = Hop { target: endpoint.target(version::PATH, ""), ..hop };
+        let question = version::request();
+        if self.log.is_enabled(Level::Debug) {
+            self.log.write(Level::Debug, &curl(&question, &hop, self.session.connector));
+        }
+        // Nothing of the refresh itself has gone out, whatever becomes of this.
+        let progress = Progress::default();
+        match self.session.exchange(&question, &hop, budget, &progress).await {
+            Ok(answer) => match keys::refresh::refusal(&answer, endpoint) {
+                Some(error) => Err(Failed::Final(error)),
+                None => {
+                    self.client.knows_refreshes.store(answer.http_status < 500, Ordering::Relaxed);
+                    Ok(())
+                }
+            },
+            Err(Failure::NotSent(error) | Failure::Unknown(error)) if error.status() == Status::Timeout => {
+                Err(Failed::NotSent(error))
+            }
+            // The refresh meets the same, and explains it.
+            Err(_) => Ok(()),
+        }
+    }
+
+    async fn ask_aside(&self, request: Request, endpoint: &Endpoint, hop: &Hop, budget: &Budget) -> Option<Answer> {
+        let is_endpoint = hop.origin == *endpoint.origin();
+        let target = if is_endpoint { endpoint.target(&request.path, "") } else { request.path.to_string() };
+        let hop = Hop { target, ..hop.clone() };
+        if self.log.is_enabled(Level::Debug) {
+            self.log.write(Level::Debug, &curl(&request, &hop, self.session.connector));
+        }
+        // Its progress is not the call's: when it is cut off, the call's own request was answered all the same.
+        let progress = Progress::default();
+        let asking = self.session.exchange(&request, &hop, budget, &progress);
+        clock::timeout(ASIDE, asking).await.ok()?.ok()
+    }
+
+    /// Tells a failing member from a member that refuses.
+    async fn judge(&self, answer: Answer, endpoint: &Endpoint, hop: &Hop, budget: &Budget) -> Result<Answer, Failed> {
+        if health::is_report(&self.request.path, &answer) {
+            return Ok(answer);
+        }
+        if answer.http_status >= 500 {
+            let error = failure::server_failure(&answer, hop);
+            let pending = error.server().is_some_and(|server| server.code == failure::RAFT_INTERNAL);
+            return Err(if pending { Failed::Pending(error) } else { Failed::Unknown(error) });
+        }
+        if tls::alerts::is_refusal_of_plain_text(&answer) {
+            return Err(Failed::NotSent(tls::alerts::wants_tls(&hop.origin).with_http_status(answer.http_status)));
+        }
+        if self.request.path != version::PATH && not_served::is_not_served(&answer) {
+            return Err(rare(|| self.without_v2(endpoint, hop, budget)).await);
+        }
+        Ok(answer)
+    }
+
+    async fn failed_before_an_answer(
+        &self,
+        failure: Failure,
+        hop: &Hop,
+        endpoint: &Endpoint,
+        budget: &Budget,
+    ) -> Failed {
+        let (Failure::NotSent(error) | Failure::Unknown(error)) = &failure;
+        let is_cut_off = error.status() == Status::Io || tls::alerts::refuses_the_protocol(error);
+        let may_be_grpc = is_cut_off && self.client.protocol.now() == Protocol::Auto;
+        if may_be_grpc && self.session.connector.speaks_http2_alone(&hop.origin).await {
+            return self.not_served(explain::by_grpc(hop), endpoint, budget).await;
+        }
+        match self.failed(failure) {
+            Failed::NotSent(error) if error.status() == Status::ApiNotServed => {
+                self.not_served(error, endpoint, budget).await
+            }
+            failed => failed,
+        }
+    }
+
+    /// Another member may still serve the API. While it is open which one the client speaks, that is found out at once: where
+    /// nobody does, the call would wait for the silent in vain.
+    async fn not_served(&self, error: Error, endpoint: &Endpoint, budget: &Budget) -> Failed {
+        let protocol = self.client.protocol.now();
+        if protocol == Protocol::V2 && self.client.config.protocol == Protocol::Auto {
+            return Failed::NotSent(not_served::any_more(&error));
+        }
+        let others = || self.endpoints.list().iter().filter(|other| !other.is_same_place(endpoint)).cloned().collect();
+        match protocol == Protocol::Auto && !served_elsewhere::is_served(self.session, others(), budget.deadline).await
+        {
+            true => Failed::Final(error),
+            false => Failed::NotSent(error),
+        }
+    }
+}

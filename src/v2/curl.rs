@@ -1,0 +1,84 @@
+//! Formats a request as a cURL command for the debug log.
+
+use crate::net::connector::Connector;
+use crate::net::message::{Hop, Request};
+use crate::net::url::Address;
+use crate::v2;
+
+/// The request as a cURL command that can be pasted into a shell. Credentials are left out: add `-u`.
+pub fn curl(request: &Request, hop: &Hop, connector: &Connector) -> String {
+    let mut line = format!("curl -X {}", request.method);
+    match &hop.origin.address {
+        Address::Tcp { .. } => line.push_str(&format!(" {}", quoted(&hop.url()))),
+        Address::Unix { path } => {
+            let scheme = if hop.origin.scheme.is_encrypted() { "https" } else { "http" };
+            line.push_str(&format!(
+                " --unix-socket {} {}",
+                quoted(path),
+                quoted(&format!("{scheme}://localhost{}", hop.target))
+            ));
+        }
+    }
+    line.push_str(&connector.curl_options(&hop.origin, quoted));
+    if let Some(content_type) = request.content_type {
+        line.push_str(&format!(" -H {}", quoted(&format!("Content-Type: {content_type}"))));
+    }
+    if !request.body.is_empty() {
+        line.push_str(&format!(" --data-binary {}", quoted(&shown_body(request))));
+    }
+    line
+}
+
+/// The beginning of the body, without the password that a request about a user carries.
+fn shown_body(request: &Request) -> String {
+    const LONGEST: usize = 8 << 10;
+    let beginning = request.body.get(..LONGEST).unwrap_or(&request.body);
+    let body = String::from_utf8_lossy(beginning);
+    let shown = match request.path.starts_with(v2::auth_request::USERS) {
+        true => without_password(&body),
+        false => body.into_owned(),
+    };
+    match request.body.len() {
+        bytes if bytes > LONGEST => format!("{shown}... ({bytes} bytes)"),
+        _ => shown,
+    }
+}
+
+/// A quote inside a JSON string has a backslash before it, so no name can be taken for the field.
+fn without_password(json: &str) -> String {
+    const FIELD: &str = r#""password":""#;
+    let Some((before, after)) = json.split_once(FIELD) else { return json.to_owned() };
+    let mut is_escaped = false;
+    let end = after.find(|character| {
+        let ends = character == '"' && !is_escaped;
+        is_escaped = character == '\\' && !is_escaped;
+        ends
+    });
+    let rest = end.and_then(|end| after.get(end..)).unwrap_or_default();
+    format!("{before}{FIELD}PASSWORD{rest}")
+}
+
+/// Single quotes keep a shell from reading anything into the text.
+fn quoted(text: &str) -> String {
+    format!("'{}'", text.replace('\'', r"'\''"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn quoting_survives_a_quote() {
+        assert_eq!(quoted("it's"), r"'it'\''s'");
+    }
+
+    #[test]
+    fn a_password_is_not_shown_however_it_is_written() {
+        for password in ["secret", r#"se\"cret"#, r"secret\\", ""] {
+            let body = format!(r#"{{"user":"\"password\":\"bob","password":"{password}","roles":null}}"#);
+            let shown = r#"{"user":"\"password\":\"bob","password":"PASSWORD","roles":null}"#;
+            assert_eq!(without_password(&body), shown, "{password}");
+        }
+        assert_eq!(without_password(r#"{"role":"r"}"#), r#"{"role":"r"}"#);
+    }
+}

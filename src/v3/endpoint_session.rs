@@ -1,0 +1,240 @@
+//! What a call says to one endpoint: one request or several, of which at most one may change what the call is about.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use http::HeaderValue;
+use prost::Message;
+
+use super::decode::{Answer, Unreadable};
+use super::refusal::Judged;
+use super::{decode, login, method, refusal};
+use crate::cluster::Shared;
+use crate::cluster::attempt::Failed;
+use crate::common::credentials::Credentials;
+use crate::common::error::{Effect, Error, Outcome};
+use crate::common::log::Level;
+use crate::common::memory::over_the_limit;
+use crate::common::status::Status;
+use crate::net::deadline::Budget;
+use crate::net::exchange::Session;
+use crate::net::grpc::exchange::Call;
+use crate::net::grpc::message::encode;
+use crate::net::grpc::status::Refusal;
+use crate::net::message::{Failure, Hop};
+use crate::net::pool::Pool;
+use crate::net::progress::Progress;
+use crate::net::url::Endpoint;
+
+/// One follows another only where the cluster is in trouble.
+const MOST_ELECTIONS: u32 = 3;
+
+/// How often a request goes out again with the same token. A change of users and roles while it is on its way is over soon.
+const MOST_RACES: u32 = 5;
+
+/// How often it does with a new one.
+const MOST_RENEWALS: u32 = 2;
+
+/// Why a call goes no further at this endpoint.
+#[derive(Debug)]
+pub enum Stop {
+    /// The server refuses the request: an answer, which says that nothing was done.
+    Refused(Refusal),
+    /// The server refuses a write, and may have carried it out all the same.
+    LeftOpen(Refusal),
+    /// The call knows what the answer means: an error that every endpoint would give.
+    Answered(Error),
+    /// There is no answer.
+    Failed(Failed),
+}
+
+impl Stop {
+    /// Whether a write that has ended so is certainly not in the store, and will not be.
+    pub fn excludes_the_write(&self) -> bool {
+        match self {
+            Stop::Refused(_) => true,
+            Stop::Answered(error) => {
+                error.outcome() == Outcome::NotApplied && error.status() != Status::InvalidResponse
+            }
+            Stop::LeftOpen(_) | Stop::Failed(_) => false,
+        }
+    }
+}
+
+impl From<Error> for Stop {
+    fn from(error: Error) -> Stop {
+        Stop::Answered(error)
+    }
+}
+
+pub type Result<T> = std::result::Result<T, Stop>;
+
+#[derive(Clone, Copy)]
+pub struct Conversation<'a> {
+    pub client: &'a Arc<Shared>,
+    pub pool: &'a Arc<Pool>,
+    pub endpoint: &'a Endpoint,
+    /// Who the client is there, if anybody.
+    pub credentials: Option<&'a Credentials>,
+    pub budget: &'a Budget,
+    /// That of the request which decides.
+    pub progress: &'a Progress,
+}
+
+impl Conversation<'_> {
+    /// The request that the call is about. When it breaks off, what it may have done decides whether another endpoint is asked.
+    pub async fn decide<A: Answer>(&self, method: &'static str, request: &impl Message, effect: Effect) -> Result<A> {
+        let answer = self.decide_message(method, encode(request)?, effect).await?;
+        self.decode(method, answer, effect)
+    }
+
+    /// The same for a message that is encoded already, and an answer that is not decoded yet.
+    pub async fn decide_message(&self, method: &'static str, message: Bytes, effect: Effect) -> Result<Bytes> {
+        self.ask_with(method, message, effect, self.progress).await
+    }
+
+    /// A request on the way to that one, or behind it. Whatever becomes of it, the call has not been carried out by it.
+    pub async fn ask<A: Answer>(&self, method: &'static str, request: &impl Message) -> Result<A> {
+        let answer = self.ask_with(method, encode(request)?, Effect::Read, &Progress::default()).await;
+        self.decode(method, answer.map_err(not_decided)?, Effect::Read)
+    }
+
+    /// The same with this token or without one, for which nobody logs in.
+    pub async fn ask_with_token<A: Answer>(
+        &self,
+        method: &'static str,
+        request: &impl Message,
+        token: Option<HeaderValue>,
+    ) -> Result<A> {
+        let call = Call { method, message: encode(request)?, effect: Effect::Read, token, goes_on: false };
+        let answer = self.send(&call, &Progress::default()).await.map_err(not_decided)?;
+        self.decode(method, answer, Effect::Read)
+    }
+
+    fn decode<A: Answer>(&self, method: &str, answer: Bytes, effect: Effect) -> Result<A> {
+        Ok(decode(self.endpoint.url(), method, answer, effect, self.client.config.max_body)?)
+    }
+
+    /// Compiled once, and not for each kind of message. What is refused for an old login has done nothing, and goes out again.
+    async fn ask_with(
+        &self,
+        method: &'static str,
+        message: Bytes,
+        effect: Effect,
+        progress: &Progress,
+    ) -> Result<Bytes> {
+        let log = &self.client.config.log;
+        if log.is_enabled(Level::Debug) {
+            let bytes = message.len();
+            log.write(Level::Debug, &format!("gRPC {} with {bytes} bytes", hop(self.endpoint, method).url()));
+        }
+        let mut login = self.login(None).await?;
+        let (mut races, mut renewals) = (0, 0);
+        loop {
+            let token = login.as_ref().and_then(|login| login.token()).cloned();
+            let goes_on = method == method::LEASE_KEEP_ALIVE;
+            let call = Call { method, message: message.clone(), effect, token, goes_on };
+            match (self.send(&call, progress).await, &login) {
+                (Err(Stop::Refused(refusal)), Some(_)) if races < MOST_RACES && login::has_lost_a_race(&refusal) => {
+                    races += 1;
+                }
+                (Err(Stop::Refused(refusal)), Some(outdated))
+                    if renewals < MOST_RENEWALS && outdated.is_outdated(&refusal) =>
+                {
+                    renewals += 1;
+                    login = self.login(Some(outdated)).await?;
+                }
+                (answer, _) => return answer,
+            }
+        }
+    }
+
+    async fn send(&self, call: &Call, progress: &Progress) -> Result<Bytes> {
+        let (connector, max_body) = (&self.client.connector, self.client.config.max_body);
+        let session = Session { connector, pool: self.pool, max_body, body_lasts: false };
+        let (hop, mut elections) = (hop(self.endpoint, call.method), 0);
+        let answer = loop {
+            match session.call(call, &hop, self.budget, progress).await {
+                Ok(Err(refusal)) if elections < MOST_ELECTIONS && refusal::has_elected(&refusal) => elections += 1,
+                answer => break answer,
+            }
+        };
+        match answer {
+            Ok(Ok(answer)) => Ok(answer),
+            Ok(Err(refusal)) => {
+                let refusal = refusal::with_its_code(refusal);
+                Err(match refusal::judge(&refusal) {
+                    Judged::LeftOpen if call.effect.is_write() => Stop::LeftOpen(refusal),
+                    Judged::Refused | Judged::LeftOpen => Stop::Refused(refusal),
+                    Judged::NotTaken => Stop::Failed(Failed::NotSent(refusal::failure(refusal, self.endpoint))),
+                    Judged::Undecided => Stop::Failed(Failed::Pending(refusal::failure(refusal, self.endpoint))),
+                    Judged::Unknown => Stop::Failed(Failed::Unknown(refusal::failure(refusal, self.endpoint))),
+                })
+            }
+            Err(failure) => {
+                let explained = Box::pin(connector.explained(failure, self.endpoint.origin())).await;
+                Err(Stop::Failed(failed(explained, call.effect)))
+            }
+        }
+    }
+}
+
+/// Where a request to an endpoint goes.
+pub fn hop(endpoint: &Endpoint, method: &'static str) -> Hop {
+    Hop {
+        origin: Arc::clone(endpoint.origin()),
+        host_header: endpoint.shared_host_header().clone(),
+        target: method.to_owned(),
+        credentials: None,
+        cluster: endpoint.cluster(),
+    }
+}
+
+/// `most` is what an answer may take.
+pub fn decode<A: Answer>(
+    endpoint: &str,
+    method: &str,
+    answer: Bytes,
+    effect: Effect,
+    most: usize,
+) -> std::result::Result<A, Error> {
+    decode::read(answer, most).map_err(|why| unreadable(endpoint, method, why, effect, most))
+}
+
+#[cold]
+fn unreadable(endpoint: &str, method: &str, why: Unreadable, effect: Effect, most: usize) -> Error {
+    let error = match why {
+        Unreadable::Senseless(why) => {
+            let text =
+                format!("the answer of {endpoint} to {method} makes no sense ({why}); is it an etcd client port?");
+            Error::new(Status::InvalidResponse, text)
+        }
+        Unreadable::TooLarge => {
+            let text = format!("what the answer of {endpoint} to {method} lists is {}", over_the_limit(most));
+            Error::new(Status::TooLarge, text)
+        }
+        Unreadable::Failed(error) => error,
+    };
+    error.at(endpoint).with_outcome(if effect.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied })
+}
+
+/// Of a request by which the call has not been carried out, whatever became of it.
+fn not_decided(stop: Stop) -> Stop {
+    match stop {
+        Stop::Failed(Failed::Unknown(error) | Failed::Pending(error)) => Stop::Failed(Failed::NotSent(error)),
+        other => other,
+    }
+}
+
+fn failed(failure: Failure, effect: Effect) -> Failed {
+    match failure {
+        Failure::NotSent(error) if error.status() == Status::InvalidArgument => Failed::Final(error),
+        Failure::NotSent(error) => Failed::NotSent(error),
+        // The next endpoint would send the same.
+        Failure::Unknown(error) if matches!(error.status(), Status::TooLarge | Status::NoMemory) => {
+            let outcome = if effect.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
+            Failed::Final(error.with_outcome(outcome))
+        }
+        Failure::Unknown(error) => Failed::Unknown(error),
+    }
+}

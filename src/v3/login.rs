@@ -1,0 +1,207 @@
+//! Who the client is in the eyes of etcd v3: a login with name and password brings a token, which goes along with each request
+//! until the server does not know it any more.
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Instant;
+
+use http::HeaderValue;
+
+use super::endpoint_session::{Conversation, Result, Stop};
+use super::messages::{AuthenticateRequest, AuthenticateResponse};
+use super::method;
+use crate::common::credentials::Credentials;
+use crate::common::error::{Error, one_line};
+use crate::common::log::Level;
+use crate::common::status::Status;
+use crate::net::grpc::status::{Code, Refusal};
+
+/// What a login has brought.
+#[derive(Debug)]
+pub struct Login {
+    /// None where auth is not enabled, and nobody has to log in.
+    token: Option<HeaderValue>,
+}
+
+impl Login {
+    pub fn token(&self) -> Option<&HeaderValue> {
+        self.token.as_ref()
+    }
+
+    /// Whether the refusal may be over with another login. It has done nothing then.
+    pub fn is_outdated(&self, refusal: &Refusal) -> bool {
+        let says = |part: &str| refusal.message.contains(part);
+        match refusal.code {
+            Code::UNAUTHENTICATED => true,
+            _ if says("invalid auth token") || has_lost_a_race(refusal) => true,
+            // Auth has been enabled since. A client certificate may have made the request somebody else's.
+            Code::INVALID_ARGUMENT => self.token.is_none() && says("user name is empty"),
+            Code::PERMISSION_DENIED => self.token.is_none(),
+            _ => false,
+        }
+    }
+}
+
+/// Users or roles were changed while the request was on its way, or since a token was signed.
+pub fn has_lost_a_race(refusal: &Refusal) -> bool {
+    let says = |part: &str| refusal.message.contains(part);
+    says("revision of auth store is old") || says("revision in header is old")
+}
+
+/// The last login of each user that a client is: nearly always one. Every member of a cluster knows its tokens.
+#[derive(Debug, Default)]
+pub struct Logins(Mutex<Vec<(Credentials, Arc<Login>)>>);
+
+impl Logins {
+    pub fn last(&self, credentials: &Credentials) -> Option<Arc<Login>> {
+        self.list().iter().find(|(user, _)| user == credentials).map(|(_, login)| login.clone())
+    }
+
+    fn keep(&self, credentials: &Credentials, login: &Arc<Login>) {
+        let mut list = self.list();
+        match list.iter_mut().find(|(user, _)| user == credentials) {
+            Some((_, last)) => *last = login.clone(),
+            None => list.push((credentials.clone(), login.clone())),
+        }
+    }
+
+    fn list(&self) -> MutexGuard<'_, Vec<(Credentials, Arc<Login>)>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Held while somebody logs in at an endpoint, so that the others wait for the same token. It belongs to the endpoint: nobody who
+/// asks another one waits for an endpoint that keeps silent.
+pub type LoginTurn = tokio::sync::Mutex<Option<Refused>>;
+
+/// A login that was refused, for those who were waiting for it.
+#[derive(Debug)]
+pub struct Refused {
+    began: Instant,
+    refusal: Refusal,
+}
+
+impl Conversation<'_> {
+    /// How requests and streams of the client's user are authorised at this endpoint; None for a client without a user. `outdated` is
+    /// the login with which the server has just refused one, if that is why.
+    pub async fn login(&self, outdated: Option<&Arc<Login>>) -> Result<Option<Arc<Login>>> {
+        let Some(credentials) = self.credentials else { return Ok(None) };
+        match self.last_login(credentials, outdated) {
+            Some(login) => Ok(Some(login)),
+            // Boxed, as everything that is rare.
+            None => Box::pin(self.log_in(credentials, outdated)).await.map(Some),
+        }
+    }
+
+    /// For a request that must not wait for a login.
+    pub fn last_token(&self) -> Option<HeaderValue> {
+        self.client.logins.last(self.credentials?)?.token().cloned()
+    }
+
+    fn last_login(&self, credentials: &Credentials, outdated: Option<&Arc<Login>>) -> Option<Arc<Login>> {
+        let last = self.client.logins.last(credentials)?;
+        outdated.is_none_or(|outdated| !Arc::ptr_eq(&last, outdated)).then_some(last)
+    }
+
+    async fn log_in(&self, credentials: &Credentials, outdated: Option<&Arc<Login>>) -> Result<Arc<Login>> {
+        let waiting_since = Instant::now();
+        let mut turn = self.endpoint.login_turn().lock().await;
+        if let Some(login) = self.last_login(credentials, outdated) {
+            return Ok(login);
+        }
+        if let Some(refused) = &*turn
+            && refused.began >= waiting_since
+        {
+            return Err(Stop::Refused(refused.refusal.clone()));
+        }
+        let began = Instant::now();
+        let login = match self.authenticate(credentials).await {
+            Ok(login) => Arc::new(login),
+            Err(Stop::Refused(refusal)) => {
+                let refusal = self.of_this_user(refusal, credentials);
+                *turn = Some(Refused { began, refusal: refusal.clone() });
+                return Err(Stop::Refused(refusal));
+            }
+            Err(stop) => return Err(stop),
+        };
+        self.client.logins.keep(credentials, &login);
+        Ok(login)
+    }
+
+    /// etcd does not say whose login has failed. A name that stands in a URL does not show.
+    fn of_this_user(&self, refusal: Refusal, credentials: &Credentials) -> Refusal {
+        if !refusal.message.contains("authentication failed") {
+            return refusal;
+        }
+        let user = match self.client.config.credentials {
+            Some(_) => format!("for '{}'", one_line(credentials.username())),
+            None => "in the endpoint's URL".to_owned(),
+        };
+        Refusal { meaning: Some(format!("wrong user name or password {user}")), ..refusal }
+    }
+
+    async fn authenticate(&self, credentials: &Credentials) -> Result<Login> {
+        let log = &self.client.config.log;
+        log.write(Level::Debug, &format!("logs in at {}", self.endpoint.url()));
+        let request = AuthenticateRequest {
+            name: credentials.username().to_owned(),
+            password: credentials.password().to_owned(),
+        };
+        let answer: AuthenticateResponse = match self.ask_with_token(method::AUTHENTICATE, &request, None).await {
+            Err(Stop::Refused(refusal)) if refusal.message.contains("authentication is not enabled") => {
+                return Ok(Login { token: None });
+            }
+            answer => answer?,
+        };
+        let mut token = HeaderValue::from_str(&answer.token).map_err(|_| {
+            let text = format!("{} has given a token that cannot be sent", self.endpoint.url());
+            Error::new(Status::InvalidResponse, text).at(self.endpoint.url())
+        })?;
+        self.client.secrets.note(&answer.token);
+        // Neither printed nor kept in the tables of HTTP/2.
+        token.set_sensitive(true);
+        Ok(Login { token: Some(token) })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn refusal(code: Code, message: &str) -> Refusal {
+        Refusal::new(code, &format!("etcdserver: {message}"))
+    }
+
+    #[test]
+    fn another_login_is_tried_where_it_can_help() {
+        let [nobody, somebody] = [None, Some(HeaderValue::from_static("token"))].map(|token| Login { token });
+        for (code, message, helps_nobody, helps_somebody) in [
+            (Code::UNAUTHENTICATED, "invalid auth token", true, true),
+            (Code::INVALID_ARGUMENT, "revision of auth store is old", true, true),
+            (Code::INVALID_ARGUMENT, "user name is empty", true, false),
+            (Code::PERMISSION_DENIED, "permission denied", true, false),
+            (Code::INVALID_ARGUMENT, "authentication failed, invalid user ID or password", false, false),
+            (Code::FAILED_PRECONDITION, "user name not found", false, false),
+        ] {
+            let refusal = refusal(code, message);
+            let helps = (nobody.is_outdated(&refusal), somebody.is_outdated(&refusal));
+            assert_eq!(helps, (helps_nobody, helps_somebody), "{message}");
+        }
+    }
+
+    #[test]
+    fn each_user_has_one_login_and_it_never_shows() {
+        let logins = Logins::default();
+        let [ann, bob] = ["ann", "bob"].map(|name| Credentials::new(name, "hush"));
+        let login = |token: &'static str| {
+            let mut token = HeaderValue::from_static(token);
+            token.set_sensitive(true);
+            Arc::new(Login { token: Some(token) })
+        };
+        let [first, second] = ["first", "second"].map(login);
+        logins.keep(&ann, &first);
+        logins.keep(&ann, &second);
+        assert!(logins.last(&ann).is_some_and(|last| Arc::ptr_eq(&last, &second)) && logins.last(&bob).is_none());
+        let shown = format!("{logins:?}");
+        assert!(!shown.contains("second") && !shown.contains("hush"), "{shown}");
+    }
+}

@@ -1,0 +1,170 @@
+//! The task that keeps the watch stream of a client open somewhere in the cluster, for as long as there are watchers.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::connect::{Open, Opening};
+use super::serving::{Ended, Serving, shortest};
+use super::slot::{Ending, Registration};
+use super::stream::Stream;
+use crate::cluster::Shared;
+use crate::cluster::attempts::walk;
+use crate::cluster::call_log::History;
+use crate::cluster::failover::Limits;
+use crate::cluster::watch::failures::Failures;
+use crate::common::backoff::Backoff;
+use crate::common::error::{Effect, Error, Result};
+use crate::common::log::Level;
+use crate::common::status::Status;
+use crate::net::pool::Pool;
+use crate::net::url::Endpoint;
+use crate::rt::{clock, spawn};
+use crate::v3::login::Login;
+
+/// Between streams that lead nowhere. Watchers whose reader waits come back at once.
+const PAUSES: Backoff = Backoff::between(Duration::from_millis(50), Duration::from_secs(1));
+
+/// Logins without a stream between them that was worth it. One is enough, unless users and roles are being changed.
+const MOST_RENEWALS: u32 = 3;
+
+pub struct Keeper {
+    client: Arc<Shared>,
+    pool: Arc<Pool>,
+    /// Those that have no place on a stream.
+    waiting: Vec<Arc<Registration>>,
+    failures: Failures,
+    pauses: Backoff,
+    /// The login that a member did not know any more, and how often that happened in a row.
+    outdated: Option<Arc<Login>>,
+    renewals: u32,
+    /// Another one may have taken its place.
+    has_ended: bool,
+}
+
+/// Gives a watcher its place on the stream, and opens one where there is none.
+pub fn register(client: &Arc<Shared>, pool: &Arc<Pool>, registration: Arc<Registration>) {
+    if client.watches.add(registration) {
+        let (client, pool) = (client.clone(), pool.clone());
+        let trust = client.trust.clone();
+        let keeper = Keeper::new(client, pool);
+        spawn::spawn(trust.guard(keeper.keep()));
+    }
+}
+
+/// Whatever ends the task before its time, no watcher is left waiting for it.
+impl Drop for Keeper {
+    fn drop(&mut self) {
+        if !self.has_ended {
+            self.waiting.extend(self.client.watches.abandon().come);
+            self.waiting.iter().for_each(|registration| registration.end(Ending::Over));
+        }
+    }
+}
+
+impl Keeper {
+    fn new(client: Arc<Shared>, pool: Arc<Pool>) -> Keeper {
+        Keeper {
+            client,
+            pool,
+            waiting: Vec::new(),
+            failures: Failures::default(),
+            pauses: PAUSES,
+            outdated: None,
+            renewals: 0,
+            has_ended: false,
+        }
+    }
+
+    async fn keep(mut self) {
+        loop {
+            self.waiting.extend(self.client.watches.take().come);
+            self.waiting.retain(|registration| !registration.is_left());
+            if self.waiting.is_empty() {
+                self.has_ended = self.client.watches.end_where_nobody_comes();
+                if self.has_ended {
+                    return;
+                }
+                continue;
+            }
+            let told = match self.stream_once().await {
+                Ok(true) => continue,
+                Ok(false) => None,
+                Err(error) => Some(Arc::new(error)),
+            };
+            if let Some(error) = told {
+                self.failures.clear();
+                self.waiting.drain(..).for_each(|waiting| waiting.end(Ending::Failed(error.clone())));
+            }
+            clock::sleep(self.pauses.next_pause()).await;
+        }
+    }
+
+    /// One stream, from its opening to its end. Gives whether the next one may follow at once, or that every endpoint has failed.
+    async fn stream_once(&mut self) -> Result<bool> {
+        let (open, endpoint) = Box::pin(self.open()).await?;
+        // The opening has heard of them, and nobody else would.
+        self.waiting.extend(self.client.watches.take().come);
+        let mut stream = Stream::new(open, endpoint, self.renewals < MOST_RENEWALS);
+        let (ended, progressed, was_trusted) = {
+            let mut serving = Serving::new(&self.client, &self.pool, &mut stream);
+            let ended = serving.serve(std::mem::take(&mut self.waiting)).await;
+            (ended, serving.has_progressed(), serving.was_trusted())
+        };
+        if was_trusted {
+            self.failures.clear();
+        }
+        if progressed {
+            self.pauses.reset();
+            self.renewals = 0;
+        }
+        let endpoint = stream.endpoint.clone();
+        let failed = match ended {
+            Ended::Unneeded => return Ok(true),
+            Ended::Outdated => {
+                self.outdated = stream.open.login.clone();
+                self.renewals += 1;
+                Ok(())
+            }
+            Ended::Broken(error) if progressed => {
+                self.log(&error);
+                Ok(())
+            }
+            // One endpoint may lead to several members, and the next connection to another one.
+            Ended::Distrusted(error) if was_trusted && self.client.ring.current().list().len() == 1 => {
+                self.log(&error);
+                Ok(())
+            }
+            Ended::Broken(error) | Ended::Distrusted(error) => self.go_elsewhere(error, &endpoint),
+        };
+        stream.end(&match &failed {
+            Ok(()) => Ending::Interrupted,
+            Err(error) => Ending::Failed(Arc::new(error.clone())),
+        });
+        failed.map(|()| progressed)
+    }
+
+    async fn open(&mut self) -> Result<(Open, Arc<Endpoint>)> {
+        let config = &self.client.config;
+        let idle_timeout = shortest(self.waiting.iter());
+        let outdated = self.outdated.take();
+        let key = self.waiting.first().map(|waiting| waiting.keys.start.clone()).unwrap_or_default();
+        let (client, pool) = (&self.client, &self.pool);
+        let attempt = Opening { client, pool, idle_timeout, key: &key, outdated: outdated.as_ref() };
+        let connect_timeout = [config.connect_timeout, idle_timeout].into_iter().flatten().min();
+        let limits = Limits { deadline: None, header_timeout: None, connect_timeout, may_overtake: false };
+        let endpoints = self.client.ring.current();
+        let mut history = History::new(Effect::Read);
+        let opened = walk(&attempt, &mut endpoints.round(), &limits, &mut history, &config.log).await?;
+        history.take_errors(Status::Timeout, "").into_iter().for_each(|error| self.failures.note(error));
+        Ok(opened)
+    }
+
+    fn log(&self, error: &Error) {
+        self.client.config.log.write(Level::Warn, &format!("watch stream: {}", error.message()));
+    }
+
+    fn go_elsewhere(&mut self, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
+        self.log(&error);
+        self.failures.go_elsewhere(&self.client, error, endpoint)
+    }
+}
