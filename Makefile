@@ -114,10 +114,11 @@ test-languages: ## develop: Test the Go, Ruby and Python packages, and run the s
 
 # Builds etcdc first, so that it is among the installed files.
 .PHONY: test-packages
-test-packages: etcdc ## develop: Check the release build: installation, ABI, cost of a call, size, packages, licences
-	@scripts/install-missing etcd valgrind python3
+test-packages: etcdc ## develop: Check the release build: installation, ABI, programs of 0.1.0, cost of a call, size, packages, licences
+	@scripts/install-missing etcd g++ valgrind go ruby python3
 	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing strace || true
 	@$(MAKE) --no-print-directory --jobs=1 check-installed check-abi check-cinstall
+	scripts/check-released $(STAGE) short
 	scripts/check-counts
 	scripts/check-size $(SHARED)
 	@scripts/install-missing debhelper lintian || true

@@ -65,3 +65,9 @@ check-abi: $(SHARED) ## release: Compare the library and its header with packagi
 	@scripts/install-missing abidw || true
 	scripts/check-abi $(SHARED)
 	scripts/check-glibc $(SHARED)
+
+.PHONY: check-released
+check-released: staged ## release: Run the examples and tests of release 0.1.0, taken from git, with this build
+	@scripts/install-missing etcd gcc g++ pkg-config python3 openssl
+	@scripts/install-missing libuv libevent glib go ruby || true
+	scripts/check-released $(STAGE)
