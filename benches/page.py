@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes the measured part of docs/performance.md, its plots, and the table of the README from docs/performance-data/*.json.
+"""Writes docs/performance-results.md, its plots, and the summary in docs/performance.md from docs/performance-data/*.json.
 
     benches/page.py              writes them
     benches/page.py DIRECTORY    prints the tables of the data there, and puts the plots there
@@ -16,8 +16,8 @@ import plots  # noqa: E402
 from running import FOREIGN_LIMIT  # noqa: E402
 
 REPOSITORY = Path(__file__).resolve().parent.parent
-PAGE = REPOSITORY / "docs" / "performance.md"
-README = REPOSITORY / "README.md"
+PAGE = REPOSITORY / "docs" / "performance-results.md"
+SUMMARY = REPOSITORY / "docs" / "performance.md"
 DATA = REPOSITORY / "docs" / "performance-data"
 BEGIN, END = "<!-- Written by benches/page.py: -->", "<!-- The end of what it writes. -->"
 NAMES = {
@@ -329,7 +329,7 @@ def draw(directory):
 
 
 def summary():
-    """The table and the plot of the README."""
+    """The table and the plot of docs/performance.md."""
     data = Data(DATA, "calls")
     programs = [name for name in data.programs() if name not in (BASE, "etcd_client_polling")]
     rows = []
@@ -341,7 +341,7 @@ def summary():
                     for name in programs]
         rows.append(row)
     heads = ["", *(f"{NAMES[name]}, {view}" for view in ("unpinned", "pinned") for name in programs)]
-    return [*table(heads, rows), "![Calls per second beside Go](docs/performance-data/summary.svg)", ""]
+    return [*table(heads, rows), "![Calls per second beside Go](performance-data/summary.svg)", ""]
 
 
 def replace_part(file, lines):
@@ -357,7 +357,7 @@ def write():
         raise SystemExit("docs/performance-data has no calls.json: run make bench")
     draw(DATA)
     replace_part(PAGE, tables(DATA, TITLES, "performance-data"))
-    replace_part(README, summary())
+    replace_part(SUMMARY, summary())
 
 
 def main():

@@ -1,4 +1,4 @@
-//! Where v3 cannot do what v2 does, and what happens then: the README's table of differences.
+//! Where v3 cannot do what v2 does, and what happens then: the table in docs/guide/etcd-versions.md.
 
 use std::ptr::{null, null_mut};
 use std::thread;
