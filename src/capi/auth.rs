@@ -26,8 +26,7 @@ pub unsafe extern "C" fn etcd_auth_enable(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe { client::write(client, context, error, |client, context| client.run(context, Caller::auth_enable)) }
+    client::write(client, context, error, |client, context| client.run(context, Caller::auth_enable))
 }
 
 /// Disables authentication, so that all requests are permitted. Users and roles are kept. While authentication is
@@ -41,8 +40,7 @@ pub unsafe extern "C" fn etcd_auth_disable(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe { client::write(client, context, error, |client, context| client.run(context, Caller::auth_disable)) }
+    client::write(client, context, error, |client, context| client.run(context, Caller::auth_disable))
 }
 
 /// Reports whether authentication is enabled. Requires no user. `enabled` is set to false on failure. This is a read,
@@ -63,14 +61,10 @@ pub unsafe extern "C" fn etcd_auth_status(
     enabled: *mut bool,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { out::put(enabled, false) };
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        client::call(client, context, error, |client, context| {
-            border::present("enabled", enabled)?;
-            out::put(enabled, client.run(context, Caller::auth_status)?);
-            Ok(())
-        })
-    }
+    out::put(enabled, false);
+    client::call(client, context, error, |client, context| {
+        border::present("enabled", enabled)?;
+        out::put(enabled, client.run(context, Caller::auth_status)?);
+        Ok(())
+    })
 }

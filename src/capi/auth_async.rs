@@ -17,12 +17,9 @@ pub unsafe extern "C" fn etcd_auth_enable_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
-            client.start(cancel, Outcome::MaybeApplied, completed, Caller::auth_enable)
-        })
-    }
+    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+        client.start(cancel, Outcome::MaybeApplied, completed, Caller::auth_enable)
+    })
 }
 
 /// Starts etcd_auth_disable asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -31,12 +28,9 @@ pub unsafe extern "C" fn etcd_auth_disable_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
-            client.start(cancel, Outcome::MaybeApplied, completed, Caller::auth_disable)
-        })
-    }
+    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+        client.start(cancel, Outcome::MaybeApplied, completed, Caller::auth_disable)
+    })
 }
 
 /// Starts etcd_auth_status asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_bool.
@@ -45,12 +39,9 @@ pub unsafe extern "C" fn etcd_auth_status_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Bool, client, context, |client, cancel, completed| {
-            client.start(cancel, Outcome::NotApplied, completed, Caller::auth_status)
-        })
-    }
+    future::begin(Kind::Bool, client, context, |client, cancel, completed| {
+        client.start(cancel, Outcome::NotApplied, completed, Caller::auth_status)
+    })
 }
 
 /// Starts etcd_auth_user_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -61,14 +52,11 @@ pub unsafe extern "C" fn etcd_auth_user_add_async(
     user: *const c_char,
     password: *const c_char,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
-            let user = strings::owned_text("user", user)?;
-            let password = strings::owned_text("password", password)?;
-            client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_user_add(user, password))
-        })
-    }
+    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+        let user = strings::owned_text("user", user)?;
+        let password = strings::owned_text("password", password)?;
+        client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_user_add(user, password))
+    })
 }
 
 /// Starts etcd_auth_user_change_password asynchronously; see etcd_keys_get_async. Take the result with
@@ -80,16 +68,12 @@ pub unsafe extern "C" fn etcd_auth_user_change_password_async(
     user: *const c_char,
     password: *const c_char,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
-            let user = strings::owned_text("user", user)?;
-            let password = strings::owned_text("password", password)?;
-            client.start(cancel, Outcome::MaybeApplied, completed, |caller| {
-                caller.auth_user_change_password(user, password)
-            })
-        })
-    }
+    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+        let user = strings::owned_text("user", user)?;
+        let password = strings::owned_text("password", password)?;
+        client
+            .start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_user_change_password(user, password))
+    })
 }
 
 /// Starts etcd_auth_user_remove asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -99,13 +83,10 @@ pub unsafe extern "C" fn etcd_auth_user_remove_async(
     context: *const etcd_context,
     user: *const c_char,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
-            let user = strings::owned_text("user", user)?;
-            client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_user_remove(user))
-        })
-    }
+    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+        let user = strings::owned_text("user", user)?;
+        client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_user_remove(user))
+    })
 }
 
 /// Starts etcd_auth_user_get asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_strings.
@@ -115,13 +96,10 @@ pub unsafe extern "C" fn etcd_auth_user_get_async(
     context: *const etcd_context,
     user: *const c_char,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Strings, client, context, |client, cancel, completed| {
-            let user = strings::owned_text("user", user)?;
-            client.start(cancel, Outcome::NotApplied, completed, |caller| caller.auth_user_get(user))
-        })
-    }
+    future::begin(Kind::Strings, client, context, |client, cancel, completed| {
+        let user = strings::owned_text("user", user)?;
+        client.start(cancel, Outcome::NotApplied, completed, |caller| caller.auth_user_get(user))
+    })
 }
 
 /// Starts etcd_auth_user_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_strings.
@@ -130,12 +108,9 @@ pub unsafe extern "C" fn etcd_auth_user_list_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Strings, client, context, |client, cancel, completed| {
-            client.start(cancel, Outcome::NotApplied, completed, Caller::auth_user_list)
-        })
-    }
+    future::begin(Kind::Strings, client, context, |client, cancel, completed| {
+        client.start(cancel, Outcome::NotApplied, completed, Caller::auth_user_list)
+    })
 }
 
 /// Starts etcd_auth_user_grant asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -146,14 +121,11 @@ pub unsafe extern "C" fn etcd_auth_user_grant_async(
     user: *const c_char,
     roles: *const etcd_strings,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
-            let user = strings::owned_text("user", user)?;
-            let roles = string_list::owned("roles", roles)?;
-            client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_user_grant(user, roles))
-        })
-    }
+    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+        let user = strings::owned_text("user", user)?;
+        let roles = string_list::owned("roles", roles)?;
+        client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_user_grant(user, roles))
+    })
 }
 
 /// Starts etcd_auth_user_revoke asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -164,12 +136,9 @@ pub unsafe extern "C" fn etcd_auth_user_revoke_async(
     user: *const c_char,
     roles: *const etcd_strings,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
-            let user = strings::owned_text("user", user)?;
-            let roles = string_list::owned("roles", roles)?;
-            client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_user_revoke(user, roles))
-        })
-    }
+    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+        let user = strings::owned_text("user", user)?;
+        let roles = string_list::owned("roles", roles)?;
+        client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_user_revoke(user, roles))
+    })
 }

@@ -46,13 +46,10 @@ pub unsafe extern "C" fn etcd_auth_role_add(
     role: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        client::write(client, context, error, |client, context| {
-            let role = strings::owned_text("role", role)?;
-            client.run(context, |caller| caller.auth_role_add(role))
-        })
-    }
+    client::write(client, context, error, |client, context| {
+        let role = strings::owned_text("role", role)?;
+        client.run(context, |caller| caller.auth_role_add(role))
+    })
 }
 
 /// Removes a role. Over v2, users who have the role keep its name, and etcd_auth_user_get fails for them until it is
@@ -68,13 +65,10 @@ pub unsafe extern "C" fn etcd_auth_role_remove(
     role: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        client::write(client, context, error, |client, context| {
-            let role = strings::owned_text("role", role)?;
-            client.run(context, |caller| caller.auth_role_remove(role))
-        })
-    }
+    client::write(client, context, error, |client, context| {
+        let role = strings::owned_text("role", role)?;
+        client.run(context, |caller| caller.auth_role_remove(role))
+    })
 }
 
 /// Lists the keys that a role may read and write. Each entry is a key, or a prefix that ends in "*". A v3 range that is
@@ -94,24 +88,19 @@ pub unsafe extern "C" fn etcd_auth_role_get(
     write_prefixes: *mut *mut etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { out::put(read_prefixes, ptr::null_mut()) };
-    // SAFETY: the C caller's promise.
-    unsafe { out::put(write_prefixes, ptr::null_mut()) };
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        client::call(client, context, error, |client, context| {
-            let role = strings::owned_text("role", role)?;
-            let prefixes = client.run(context, |caller| caller.auth_role_get(role))?;
-            let lists = [string_list::c_strings(&prefixes.read)?, string_list::c_strings(&prefixes.write)?];
-            for (list, output) in lists.into_iter().zip([read_prefixes, write_prefixes]) {
-                if !output.is_null() {
-                    out::put(output, handle::give(list));
-                }
+    out::put(read_prefixes, ptr::null_mut());
+    out::put(write_prefixes, ptr::null_mut());
+    client::call(client, context, error, |client, context| {
+        let role = strings::owned_text("role", role)?;
+        let prefixes = client.run(context, |caller| caller.auth_role_get(role))?;
+        let lists = [string_list::c_strings(&prefixes.read)?, string_list::c_strings(&prefixes.write)?];
+        for (list, output) in lists.into_iter().zip([read_prefixes, write_prefixes]) {
+            if !output.is_null() {
+                out::put(output, handle::give(list));
             }
-            Ok(())
-        })
-    }
+        }
+        Ok(())
+    })
 }
 
 /// Lists the names of all roles, including the built-in role root. The caller frees the list with etcd_strings_free.
@@ -126,16 +115,12 @@ pub unsafe extern "C" fn etcd_auth_role_list(
     roles: *mut *mut etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { out::put(roles, ptr::null_mut()) };
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        client::call(client, context, error, |client, context| {
-            border::present("roles", roles)?;
-            out::put(roles, string_list::give(&client.run(context, Caller::auth_role_list)?)?);
-            Ok(())
-        })
-    }
+    out::put(roles, ptr::null_mut());
+    client::call(client, context, error, |client, context| {
+        border::present("roles", roles)?;
+        out::put(roles, string_list::give(&client.run(context, Caller::auth_role_list)?)?);
+        Ok(())
+    })
 }
 
 /// Grants a role permission to read or write keys. "/a" matches that key only, "/a*" matches every key with that
@@ -158,15 +143,12 @@ pub unsafe extern "C" fn etcd_auth_role_grant_kv(
     permission: etcd_permission,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        client::write(client, context, error, |client, context| {
-            let prefixes = string_list::owned("prefixes", prefixes)?;
-            let permission = self::permission(permission)?;
-            let role = strings::owned_text("role", role)?;
-            client.run(context, |caller| caller.auth_role_grant(role, prefixes, permission))
-        })
-    }
+    client::write(client, context, error, |client, context| {
+        let prefixes = string_list::owned("prefixes", prefixes)?;
+        let permission = self::permission(permission)?;
+        let role = strings::owned_text("role", role)?;
+        client.run(context, |caller| caller.auth_role_grant(role, prefixes, permission))
+    })
 }
 
 /// Revokes permissions from a role. Permissions that the role does not have are ignored, provided that it has at least
@@ -184,13 +166,10 @@ pub unsafe extern "C" fn etcd_auth_role_revoke_kv(
     permission: etcd_permission,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        client::write(client, context, error, |client, context| {
-            let prefixes = string_list::owned("prefixes", prefixes)?;
-            let permission = self::permission(permission)?;
-            let role = strings::owned_text("role", role)?;
-            client.run(context, |caller| caller.auth_role_revoke(role, prefixes, permission))
-        })
-    }
+    client::write(client, context, error, |client, context| {
+        let prefixes = string_list::owned("prefixes", prefixes)?;
+        let permission = self::permission(permission)?;
+        let role = strings::owned_text("role", role)?;
+        client.run(context, |caller| caller.auth_role_revoke(role, prefixes, permission))
+    })
 }

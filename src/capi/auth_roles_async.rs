@@ -19,13 +19,10 @@ pub unsafe extern "C" fn etcd_auth_role_add_async(
     context: *const etcd_context,
     role: *const c_char,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
-            let role = strings::owned_text("role", role)?;
-            client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_role_add(role))
-        })
-    }
+    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+        let role = strings::owned_text("role", role)?;
+        client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_role_add(role))
+    })
 }
 
 /// Starts etcd_auth_role_remove asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -35,13 +32,10 @@ pub unsafe extern "C" fn etcd_auth_role_remove_async(
     context: *const etcd_context,
     role: *const c_char,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
-            let role = strings::owned_text("role", role)?;
-            client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_role_remove(role))
-        })
-    }
+    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+        let role = strings::owned_text("role", role)?;
+        client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_role_remove(role))
+    })
 }
 
 /// Starts etcd_auth_role_get asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_prefixes.
@@ -51,13 +45,10 @@ pub unsafe extern "C" fn etcd_auth_role_get_async(
     context: *const etcd_context,
     role: *const c_char,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Prefixes, client, context, |client, cancel, completed| {
-            let role = strings::owned_text("role", role)?;
-            client.start(cancel, Outcome::NotApplied, completed, |caller| caller.auth_role_get(role))
-        })
-    }
+    future::begin(Kind::Prefixes, client, context, |client, cancel, completed| {
+        let role = strings::owned_text("role", role)?;
+        client.start(cancel, Outcome::NotApplied, completed, |caller| caller.auth_role_get(role))
+    })
 }
 
 /// Starts etcd_auth_role_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_strings.
@@ -66,12 +57,9 @@ pub unsafe extern "C" fn etcd_auth_role_list_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Strings, client, context, |client, cancel, completed| {
-            client.start(cancel, Outcome::NotApplied, completed, Caller::auth_role_list)
-        })
-    }
+    future::begin(Kind::Strings, client, context, |client, cancel, completed| {
+        client.start(cancel, Outcome::NotApplied, completed, Caller::auth_role_list)
+    })
 }
 
 /// Starts etcd_auth_role_grant_kv asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -83,17 +71,14 @@ pub unsafe extern "C" fn etcd_auth_role_grant_kv_async(
     prefixes: *const etcd_strings,
     permission: etcd_permission,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
-            let role = strings::owned_text("role", role)?;
-            let prefixes = string_list::owned("prefixes", prefixes)?;
-            let permission = auth_roles::permission(permission)?;
-            client.start(cancel, Outcome::MaybeApplied, completed, move |caller| {
-                caller.auth_role_grant(role, prefixes, permission)
-            })
+    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+        let role = strings::owned_text("role", role)?;
+        let prefixes = string_list::owned("prefixes", prefixes)?;
+        let permission = auth_roles::permission(permission)?;
+        client.start(cancel, Outcome::MaybeApplied, completed, move |caller| {
+            caller.auth_role_grant(role, prefixes, permission)
         })
-    }
+    })
 }
 
 /// Starts etcd_auth_role_revoke_kv asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -105,15 +90,12 @@ pub unsafe extern "C" fn etcd_auth_role_revoke_kv_async(
     prefixes: *const etcd_strings,
     permission: etcd_permission,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
-            let role = strings::owned_text("role", role)?;
-            let prefixes = string_list::owned("prefixes", prefixes)?;
-            let permission = auth_roles::permission(permission)?;
-            client.start(cancel, Outcome::MaybeApplied, completed, move |caller| {
-                caller.auth_role_revoke(role, prefixes, permission)
-            })
+    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+        let role = strings::owned_text("role", role)?;
+        let prefixes = string_list::owned("prefixes", prefixes)?;
+        let permission = auth_roles::permission(permission)?;
+        client.start(cancel, Outcome::MaybeApplied, completed, move |caller| {
+            caller.auth_role_revoke(role, prefixes, permission)
         })
-    }
+    })
 }

@@ -34,14 +34,11 @@ pub unsafe extern "C" fn etcd_auth_user_add(
     password: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        client::write(client, context, error, |client, context| {
-            let user = strings::owned_text("user", user)?;
-            let password = strings::owned_text("password", password)?;
-            client.run(context, |caller| caller.auth_user_add(user, password))
-        })
-    }
+    client::write(client, context, error, |client, context| {
+        let user = strings::owned_text("user", user)?;
+        let password = strings::owned_text("password", password)?;
+        client.run(context, |caller| caller.auth_user_add(user, password))
+    })
 }
 
 /// Changes the password of an existing user. It never creates a user. From then on etcd refuses clients that use the
@@ -58,14 +55,11 @@ pub unsafe extern "C" fn etcd_auth_user_change_password(
     password: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        client::write(client, context, error, |client, context| {
-            let user = strings::owned_text("user", user)?;
-            let password = strings::owned_text("password", password)?;
-            client.run(context, |caller| caller.auth_user_change_password(user, password))
-        })
-    }
+    client::write(client, context, error, |client, context| {
+        let user = strings::owned_text("user", user)?;
+        let password = strings::owned_text("password", password)?;
+        client.run(context, |caller| caller.auth_user_change_password(user, password))
+    })
 }
 
 /// Removes a user.
@@ -79,13 +73,10 @@ pub unsafe extern "C" fn etcd_auth_user_remove(
     user: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        client::write(client, context, error, |client, context| {
-            let user = strings::owned_text("user", user)?;
-            client.run(context, |caller| caller.auth_user_remove(user))
-        })
-    }
+    client::write(client, context, error, |client, context| {
+        let user = strings::owned_text("user", user)?;
+        client.run(context, |caller| caller.auth_user_remove(user))
+    })
 }
 
 /// Lists the names of a user's roles, as known to the responding member. The caller frees the list with
@@ -103,18 +94,14 @@ pub unsafe extern "C" fn etcd_auth_user_get(
     roles: *mut *mut etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { out::put(roles, ptr::null_mut()) };
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        client::call(client, context, error, |client, context| {
-            border::present("roles", roles)?;
-            let user = strings::owned_text("user", user)?;
-            let list = client.run(context, |caller| caller.auth_user_get(user))?;
-            out::put(roles, string_list::give(&list)?);
-            Ok(())
-        })
-    }
+    out::put(roles, ptr::null_mut());
+    client::call(client, context, error, |client, context| {
+        border::present("roles", roles)?;
+        let user = strings::owned_text("user", user)?;
+        let list = client.run(context, |caller| caller.auth_user_get(user))?;
+        out::put(roles, string_list::give(&list)?);
+        Ok(())
+    })
 }
 
 /// Lists the names of all users. The caller frees the list with etcd_strings_free.
@@ -129,16 +116,12 @@ pub unsafe extern "C" fn etcd_auth_user_list(
     users: *mut *mut etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { out::put(users, ptr::null_mut()) };
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        client::call(client, context, error, |client, context| {
-            border::present("users", users)?;
-            out::put(users, string_list::give(&client.run(context, Caller::auth_user_list)?)?);
-            Ok(())
-        })
-    }
+    out::put(users, ptr::null_mut());
+    client::call(client, context, error, |client, context| {
+        border::present("users", users)?;
+        out::put(users, string_list::give(&client.run(context, Caller::auth_user_list)?)?);
+        Ok(())
+    })
 }
 
 /// Grants roles to a user: all of them or, on failure, none. Over v2, etcd also accepts roles that do not exist, and
@@ -156,14 +139,11 @@ pub unsafe extern "C" fn etcd_auth_user_grant(
     roles: *const etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        client::write(client, context, error, |client, context| {
-            let roles = string_list::owned("roles", roles)?;
-            let user = strings::owned_text("user", user)?;
-            client.run(context, |caller| caller.auth_user_grant(user, roles))
-        })
-    }
+    client::write(client, context, error, |client, context| {
+        let roles = string_list::owned("roles", roles)?;
+        let user = strings::owned_text("user", user)?;
+        client.run(context, |caller| caller.auth_user_grant(user, roles))
+    })
 }
 
 /// Revokes roles from a user: all of them or, on failure, none. Over v3 the call can be interrupted between two roles,
@@ -180,12 +160,9 @@ pub unsafe extern "C" fn etcd_auth_user_revoke(
     roles: *const etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        client::write(client, context, error, |client, context| {
-            let roles = string_list::owned("roles", roles)?;
-            let user = strings::owned_text("user", user)?;
-            client.run(context, |caller| caller.auth_user_revoke(user, roles))
-        })
-    }
+    client::write(client, context, error, |client, context| {
+        let roles = string_list::owned("roles", roles)?;
+        let user = strings::owned_text("user", user)?;
+        client.run(context, |caller| caller.auth_user_revoke(user, roles))
+    })
 }

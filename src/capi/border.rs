@@ -9,18 +9,11 @@ use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, panics};
 
 /// Runs the body of a function that can fail; `error` receives an object on failure and NULL on success.
-///
-/// # Safety
-/// `error` is NULL or writable.
 pub(super) unsafe fn fallible(error: *mut *mut etcd_error, body: impl FnOnce() -> Result<()>) -> etcd_status {
-    // SAFETY: the caller's promise.
-    unsafe { out::put(error, std::ptr::null_mut()) };
-    // SAFETY: the caller's promise.
-    unsafe { report(error, panics::catch(body)) }
+    out::put(error, std::ptr::null_mut());
+    report(error, panics::catch(body))
 }
 
-/// # Safety
-/// `error` is NULL or writable.
 #[inline(never)]
 unsafe fn report(error: *mut *mut etcd_error, ended: Result<Result<()>>) -> etcd_status {
     match ended.and_then(|result| result) {
@@ -29,8 +22,7 @@ unsafe fn report(error: *mut *mut etcd_error, ended: Result<Result<()>>) -> etcd
             let status = failure.status().number();
             if !error.is_null() {
                 let object = panics::catch(|| error::give(failure)).unwrap_or(std::ptr::null_mut());
-                // SAFETY: the caller's promise.
-                unsafe { out::put(error, object) };
+                out::put(error, object);
             }
             status
         }
@@ -49,30 +41,18 @@ pub(super) fn infallible<T>(otherwise: T, body: impl FnOnce() -> T) -> T {
 }
 
 /// Borrows a handle argument that must not be NULL.
-///
-/// # Safety
-/// As for `handle::borrow`.
 pub(super) unsafe fn required<'a, H: Handle>(argument: &str, pointer: *const H) -> Result<&'a H::Value> {
-    // SAFETY: the caller's promise.
-    unsafe { handle::borrow(pointer) }.ok_or_else(|| wrong(argument, pointer.is_null()))
+    handle::borrow(pointer).ok_or_else(|| wrong(argument, pointer.is_null()))
 }
 
 /// Borrows a handle argument mutably. The header allows only one thread at a time to use such an object.
-///
-/// # Safety
-/// As for `handle::borrow_mut`.
 pub(super) unsafe fn required_mut<'a, H: Handle>(argument: &str, pointer: *mut H) -> Result<&'a mut H::Value> {
-    // SAFETY: the caller's promise.
-    unsafe { handle::borrow_mut(pointer) }.ok_or_else(|| wrong(argument, pointer.is_null()))
+    handle::borrow_mut(pointer).ok_or_else(|| wrong(argument, pointer.is_null()))
 }
 
 /// Borrows a handle argument that may be NULL.
-///
-/// # Safety
-/// As for `handle::borrow`.
 pub(super) unsafe fn optional<'a, H: Handle>(argument: &str, pointer: *const H) -> Result<Option<&'a H::Value>> {
-    // SAFETY: the caller's promise.
-    let value = unsafe { optional_or_inherited(argument, pointer) }?;
+    let value = optional_or_inherited(argument, pointer)?;
     if value.is_some_and(H::is_inherited) {
         let text = format!("{argument}: it was made before fork(); make a new one in the child");
         return Err(Error::new(Status::Forked, text));
@@ -81,9 +61,6 @@ pub(super) unsafe fn optional<'a, H: Handle>(argument: &str, pointer: *const H) 
 }
 
 /// Like `optional`, but also accepts an object created before a fork.
-///
-/// # Safety
-/// As for `handle::borrow`.
 pub(super) unsafe fn optional_or_inherited<'a, H: Handle>(
     argument: &str,
     pointer: *const H,
@@ -91,8 +68,7 @@ pub(super) unsafe fn optional_or_inherited<'a, H: Handle>(
     if pointer.is_null() {
         return Ok(None);
     }
-    // SAFETY: the caller's promise.
-    unsafe { required(argument, pointer) }.map(Some)
+    required(argument, pointer).map(Some)
 }
 
 /// Checks that an out-parameter is not NULL. Functions reset their outputs before anything can fail.
@@ -101,13 +77,9 @@ pub(super) fn present<T>(argument: &str, pointer: *mut T) -> Result<()> {
 }
 
 /// Frees an object, ignoring NULL. An object created before a fork is leaked, because dropping it may take its locks.
-///
-/// # Safety
-/// As for `handle::take`.
 pub(super) unsafe fn free<H: Handle>(pointer: *mut H) {
     infallible((), || {
-        // SAFETY: the caller's promise.
-        if let Some(value) = unsafe { handle::take(pointer) }
+        if let Some(value) = handle::take(pointer)
             && H::is_inherited(&value)
         {
             std::mem::forget(value);

@@ -106,23 +106,16 @@ impl ClientHandle {
 }
 
 /// Validates the client and context arguments, then runs a call that can fail.
-///
-/// # Safety
-/// The pointers are NULL or valid, as the header asks.
 pub(super) unsafe fn call(
     client: *mut etcd_client,
     context: *const etcd_context,
     error: *mut *mut etcd_error,
     body: impl FnOnce(&Client, Option<&Context>) -> Result<()>,
 ) -> etcd_status {
-    // SAFETY: the caller's promise.
-    unsafe { call_once(client, context, error, &mut once(body)) }
+    call_once(client, context, error, &mut once(body))
 }
 
 /// Not generic, so that all exported functions share one copy.
-///
-/// # Safety
-/// As for `call`.
 #[inline(never)]
 unsafe fn call_once(
     client: *mut etcd_client,
@@ -131,14 +124,11 @@ unsafe fn call_once(
     body: Body<'_>,
 ) -> etcd_status {
     let call = || {
-        // SAFETY: the caller's promise.
-        let client = Arc::clone(unsafe { border::required("client", client.cast_const()) }?);
-        // SAFETY: the caller's promise.
-        let context = unsafe { border::optional("context", context) }?.cloned();
+        let client = Arc::clone(border::required("client", client.cast_const())?);
+        let context = border::optional("context", context)?.cloned();
         client.call(|client| body(client, context.as_ref()))
     };
-    // SAFETY: the caller's promise.
-    unsafe { border::fallible(error, call) }
+    border::fallible(error, call)
 }
 
 /// Marks a write as `MaybeApplied` if it panicked, on this thread or on the background thread.
@@ -150,23 +140,16 @@ pub(super) fn undecided_by_a_panic(is_write: impl FnOnce() -> bool, result: Resu
 }
 
 /// Like `call`, for a write, whose outcome is unknown after a panic.
-///
-/// # Safety
-/// As for `call`.
 pub(super) unsafe fn write(
     client: *mut etcd_client,
     context: *const etcd_context,
     error: *mut *mut etcd_error,
     body: impl FnOnce(&Client, Option<&Context>) -> Result<()>,
 ) -> etcd_status {
-    // SAFETY: the caller's promise.
-    unsafe { write_once(client, context, error, &mut once(body)) }
+    write_once(client, context, error, &mut once(body))
 }
 
 /// Not generic, so that all exported functions share one copy.
-///
-/// # Safety
-/// As for `call`.
 #[inline(never)]
 unsafe fn write_once(
     client: *mut etcd_client,
@@ -177,8 +160,7 @@ unsafe fn write_once(
     let run = |client: &Client, context: Option<&Context>| {
         undecided_by_a_panic(|| true, panics::catch(|| body(client, context)))
     };
-    // SAFETY: the caller's promise.
-    unsafe { call(client, context, error, run) }
+    call(client, context, error, run)
 }
 
 /// The type-erased body of an exported function.
@@ -210,19 +192,15 @@ pub unsafe extern "C" fn etcd_client_new(
     client: *mut *mut etcd_client,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { out::put(client, ptr::null_mut()) };
+    out::put(client, ptr::null_mut());
     let make = || {
         border::present("client", client)?;
-        // SAFETY: the C caller's promise.
-        let config = unsafe { border::optional("config", config) }?.map_or_else(Config::default, Config::clone);
+        let config = border::optional("config", config)?.map_or_else(Config::default, Config::clone);
         let made = ClientHandle { client: Arc::new(Client::new(config)?), process: process::id() };
-        // SAFETY: the C caller's promise.
-        unsafe { out::put(client, handle::give(Arc::new(made))) };
+        out::put(client, handle::give(Arc::new(made)));
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe { border::fallible(error, make) }
+    border::fallible(error, make)
 }
 
 /// Frees a client. NULL is ignored. Never blocks: calls in progress on other threads run to completion. May be called
@@ -230,8 +208,7 @@ pub unsafe extern "C" fn etcd_client_new(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_free(client: *mut etcd_client) {
     border::infallible((), || {
-        // SAFETY: the caller owns the object.
-        if let Some(client) = unsafe { handle::take(client) }
+        if let Some(client) = handle::take(client)
             && client.is_inherited()
         {
             std::mem::forget(client);
@@ -255,12 +232,10 @@ pub unsafe extern "C" fn etcd_client_close(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let close = || {
-        // SAFETY: the C caller's promise.
-        let client = Arc::clone(unsafe { border::required("client", client.cast_const()) }?);
+        let client = Arc::clone(border::required("client", client.cast_const())?);
         client.end(|client| client.close(timeout_from_ms("timeout_ms", timeout_ms)?))
     };
-    // SAFETY: the C caller's promise.
-    unsafe { border::fallible(error, close) }
+    border::fallible(error, close)
 }
 
 /// Lists the endpoints, without credentials, in the shuffled order in which they are tried. After a sync, the endpoints
@@ -275,16 +250,13 @@ pub unsafe extern "C" fn etcd_client_endpoints(
     endpoints: *mut *mut etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { out::put(endpoints, ptr::null_mut()) };
+    out::put(endpoints, ptr::null_mut());
     let body = |client: &Client, _: Option<&Context>| {
         border::present("endpoints", endpoints)?;
-        // SAFETY: the C caller's promise.
-        unsafe { out::put(endpoints, string_list::give(&client.endpoints())?) };
+        out::put(endpoints, string_list::give(&client.endpoints())?);
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe { call(client, ptr::null(), error, body) }
+    call(client, ptr::null(), error, body)
 }
 
 /// Replaces the endpoints with a copy of the list, shuffles them and pins the first. On failure the old endpoints are
@@ -301,12 +273,10 @@ pub unsafe extern "C" fn etcd_client_set_endpoints(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let body = |client: &Client, _: Option<&Context>| {
-        // SAFETY: the C caller's promise.
-        let list = unsafe { string_list::texts("endpoints", endpoints) }?;
+        let list = string_list::texts("endpoints", endpoints)?;
         client.set_endpoints(list.into_iter())
     };
-    // SAFETY: the C caller's promise.
-    unsafe { call(client, ptr::null(), error, body) }
+    call(client, ptr::null(), error, body)
 }
 
 /// Returns the API that the client uses: ETCD_PROTOCOL_V2 or ETCD_PROTOCOL_V3. Returns ETCD_PROTOCOL_AUTO until a call
@@ -314,8 +284,7 @@ pub unsafe extern "C" fn etcd_client_set_endpoints(
 /// changes. Sends no request. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_protocol(client: *const etcd_client) -> etcd_protocol {
-    // SAFETY: the C caller's promise.
-    let client = unsafe { handle::borrow(client) };
+    let client = handle::borrow(client);
     client.map_or(ETCD_PROTOCOL_AUTO, |client| match client.client.protocol() {
         Protocol::Auto => ETCD_PROTOCOL_AUTO,
         Protocol::V2 => ETCD_PROTOCOL_V2,
@@ -337,37 +306,31 @@ pub unsafe extern "C" fn etcd_client_version(
     version: *mut *mut etcd_server_version,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { out::put(version, ptr::null_mut()) };
+    out::put(version, ptr::null_mut());
     let body = |client: &Client, context: Option<&Context>| {
         border::present("version", version)?;
         let text = VersionText::new(&client.run(context, Caller::version)?)?;
-        // SAFETY: the C caller's promise.
-        unsafe { out::put(version, handle::give(text)) };
+        out::put(version, handle::give(text));
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe { call(client, context, error, body) }
+    call(client, context, error, body)
 }
 
 /// Returns the server version, such as "3.4.23", or NULL if v is NULL. The string is borrowed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_server_version_server(v: *const etcd_server_version) -> *const c_char {
-    // SAFETY: the C caller's promise.
-    unsafe { handle::borrow(v) }.map_or(ptr::null(), |version| version.server.as_ptr())
+    handle::borrow(v).map_or(ptr::null(), |version| version.server.as_ptr())
 }
 
 /// Returns the cluster version, such as "3.4.0", or "not_decided" while the cluster starts. The string is borrowed. It
 /// is empty for an etcd before 3.6 whose client port serves only gRPC. Returns NULL if v is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_server_version_cluster(v: *const etcd_server_version) -> *const c_char {
-    // SAFETY: the C caller's promise.
-    unsafe { handle::borrow(v) }.map_or(ptr::null(), |version| version.cluster.as_ptr())
+    handle::borrow(v).map_or(ptr::null(), |version| version.cluster.as_ptr())
 }
 
 /// Frees a version. NULL is ignored. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_server_version_free(v: *mut etcd_server_version) {
-    // SAFETY: the caller owns the object.
-    unsafe { border::free(v) }
+    border::free(v)
 }

@@ -16,12 +16,9 @@ pub unsafe extern "C" fn etcd_client_sync_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
-            client.start(cancel, Outcome::NotApplied, completed, Caller::sync)
-        })
-    }
+    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+        client.start(cancel, Outcome::NotApplied, completed, Caller::sync)
+    })
 }
 
 /// Starts etcd_client_version asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_version.
@@ -30,12 +27,9 @@ pub unsafe extern "C" fn etcd_client_version_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Version, client, context, |client, cancel, completed| {
-            client.start(cancel, Outcome::NotApplied, completed, Caller::version)
-        })
-    }
+    future::begin(Kind::Version, client, context, |client, cancel, completed| {
+        client.start(cancel, Outcome::NotApplied, completed, Caller::version)
+    })
 }
 
 /// Starts etcd_client_health asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_bool.
@@ -45,13 +39,10 @@ pub unsafe extern "C" fn etcd_client_health_async(
     context: *const etcd_context,
     endpoint: *const c_char,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Bool, client, context, |client, cancel, completed| {
-            let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
-            client.start(cancel, Outcome::NotApplied, completed, |caller| caller.health(endpoint))
-        })
-    }
+    future::begin(Kind::Bool, client, context, |client, cancel, completed| {
+        let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
+        client.start(cancel, Outcome::NotApplied, completed, |caller| caller.health(endpoint))
+    })
 }
 
 /// Starts etcd_client_stats asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_string.
@@ -61,11 +52,8 @@ pub unsafe extern "C" fn etcd_client_stats_async(
     context: *const etcd_context,
     kind: *const c_char,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::String, client, context, |client, cancel, completed| {
-            let kind = strings::owned_text("kind", kind)?;
-            client.start(cancel, Outcome::NotApplied, completed, |caller| caller.stats(kind))
-        })
-    }
+    future::begin(Kind::String, client, context, |client, cancel, completed| {
+        let kind = strings::owned_text("kind", kind)?;
+        client.start(cancel, Outcome::NotApplied, completed, |caller| caller.stats(kind))
+    })
 }

@@ -68,19 +68,13 @@ pub type etcd_drop_fn = Option<unsafe extern "C" fn(user_data: *mut c_void)>;
 pub type etcd_log_fn =
     Option<unsafe extern "C" fn(user_data: *mut c_void, level: etcd_log_level, message: *const c_char)>;
 
-/// # Safety
-/// As for `handle::borrow_mut`.
 pub(super) unsafe fn change(config: *mut etcd_config, body: impl FnOnce(&mut Config) -> Result<()>) -> etcd_status {
     let mut body = Some(body);
-    // SAFETY: the caller's promise.
-    unsafe { change_once(config, &mut |config| body.take().map_or(Ok(()), |body| body(config))) }
+    change_once(config, &mut |config| body.take().map_or(Ok(()), |body| body(config)))
 }
 
 /// Like `change`, for a setting that determines the client's destination or identity. A rejected value is recorded so
 /// that `etcd_client_new` fails; a missing argument is not.
-///
-/// # Safety
-/// As for `change`.
 pub(super) unsafe fn decide(
     config: *mut etcd_config,
     setting: Setting,
@@ -91,18 +85,13 @@ pub(super) unsafe fn decide(
         config.mention(setting);
         if is_there { config.decide(setting, body) } else { body(config) }
     };
-    // SAFETY: the caller's promise.
-    unsafe { change(config, decide) }
+    change(config, decide)
 }
 
 /// Not generic, so that all exported functions share one copy.
-///
-/// # Safety
-/// As for `change`.
 #[inline(never)]
 unsafe fn change_once(config: *mut etcd_config, body: &mut dyn FnMut(&mut Config) -> Result<()>) -> etcd_status {
-    // SAFETY: the caller's promise.
-    border::status(|| body(unsafe { border::required_mut("config", config) }?))
+    border::status(|| body(border::required_mut("config", config)?))
 }
 
 /// Creates a configuration with default values. The caller frees it with etcd_config_free. Returns NULL only when out
@@ -115,8 +104,7 @@ pub extern "C" fn etcd_config_new() -> *mut etcd_config {
 /// Frees a configuration. NULL is ignored. Clients created from it remain valid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_free(config: *mut etcd_config) {
-    // SAFETY: the caller owns the object.
-    unsafe { border::free(config) }
+    border::free(config)
 }
 
 /// Adds an endpoint, or a comma-separated list of endpoints. Without any, a client uses http://127.0.0.1:2379.
@@ -136,10 +124,7 @@ pub unsafe extern "C" fn etcd_config_free(config: *mut etcd_config) {
 /// added, etcd_client_new fails with the same status and reports the reason.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_add_endpoint(config: *mut etcd_config, url: *const c_char) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        decide(config, Setting::Endpoint, !url.is_null(), |config| config.add_endpoints(strings::text("url", url)?))
-    }
+    decide(config, Setting::Endpoint, !url.is_null(), |config| config.add_endpoints(strings::text("url", url)?))
 }
 
 /// Sets the user name and password. Over v2 they are sent with every request as Basic authentication. Over v3 the
@@ -156,9 +141,8 @@ pub unsafe extern "C" fn etcd_config_set_credentials(
     password: *const c_char,
 ) -> etcd_status {
     let body = |config: &mut Config| {
-        // SAFETY: the C caller's promise for strings.
-        let (username, password) =
-            unsafe { (strings::optional_text("username", username)?, strings::optional_text("password", password)?) };
+        let username = strings::optional_text("username", username)?;
+        let password = strings::optional_text("password", password)?;
         let username = username.unwrap_or_default();
         if username.contains(':') {
             return Err(Error::invalid_argument("username", "has a colon, which Basic authentication cannot carry"));
@@ -166,8 +150,7 @@ pub unsafe extern "C" fn etcd_config_set_credentials(
         config.credentials = (!username.is_empty()).then(|| Credentials::new(username, password.unwrap_or_default()));
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe { decide(config, Setting::Credentials, true, body) }
+    decide(config, Setting::Credentials, true, body)
 }
 
 /// Sets the timeout for calls with a NULL context, in milliseconds. 0 means no timeout. Default: 5000.
@@ -175,10 +158,7 @@ pub unsafe extern "C" fn etcd_config_set_credentials(
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is negative.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_request_timeout_ms(config: *mut etcd_config, ms: i64) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe {
-        change(config, |config| config::timeout_from_ms("ms", ms).map(|timeout| config.request_timeout = timeout))
-    }
+    change(config, |config| config::timeout_from_ms("ms", ms).map(|timeout| config.request_timeout = timeout))
 }
 
 /// Sets how long one attempt at one endpoint may take until the response headers arrive, in milliseconds. It covers
@@ -192,8 +172,7 @@ pub unsafe extern "C" fn etcd_config_set_request_timeout_ms(config: *mut etcd_co
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is negative.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_header_timeout_ms(config: *mut etcd_config, ms: i64) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { change(config, |config| config::timeout_from_ms("ms", ms).map(|timeout| config.header_timeout = timeout)) }
+    change(config, |config| config::timeout_from_ms("ms", ms).map(|timeout| config.header_timeout = timeout))
 }
 
 /// Sets the timeout for establishing a connection, in milliseconds, including name resolution, proxy and TLS. Time
@@ -203,10 +182,7 @@ pub unsafe extern "C" fn etcd_config_set_header_timeout_ms(config: *mut etcd_con
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is negative.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_connect_timeout_ms(config: *mut etcd_config, ms: i64) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe {
-        change(config, |config| config::timeout_from_ms("ms", ms).map(|timeout| config.connect_timeout = timeout))
-    }
+    change(config, |config| config::timeout_from_ms("ms", ms).map(|timeout| config.connect_timeout = timeout))
 }
 
 /// Sets how the pinned endpoint is chosen. ETCD_SELECT_LEADER takes effect at a sync, as in the Go client. Default:
@@ -226,8 +202,7 @@ pub unsafe extern "C" fn etcd_config_set_selection_mode(
         };
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe { change(config, body) }
+    change(config, body)
 }
 
 /// Sets the maximum number of redirects to follow per endpoint. 0 follows none. At most 99 are ever followed, as in the
@@ -241,8 +216,7 @@ pub unsafe extern "C" fn etcd_config_set_max_redirects(config: *mut etcd_config,
         config.max_redirects = u32::try_from(max).map_err(negative)?;
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe { change(config, body) }
+    change(config, body)
 }
 
 /// Sets the maximum size of a response body or of one watch event, in bytes. Default: 256 MiB (268435456).
@@ -255,8 +229,7 @@ pub unsafe extern "C" fn etcd_config_set_max_redirects(config: *mut etcd_config,
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or bytes is 0, negative or too large for a size_t.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_max_response_bytes(config: *mut etcd_config, bytes: i64) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { change(config, |config| config.set_max_body(bytes)) }
+    change(config, |config| config.set_max_body(bytes))
 }
 
 /// Sets the URL path that precedes every key, like the Go client's NewKeysAPIWithPrefix. "" means no prefix. Default:
@@ -266,12 +239,9 @@ pub unsafe extern "C" fn etcd_config_set_max_response_bytes(config: *mut etcd_co
 /// "..". etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_keys_prefix(config: *mut etcd_config, prefix: *const c_char) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        decide(config, Setting::KeysPrefix, !prefix.is_null(), |config| {
-            config.set_keys_prefix(strings::text("prefix", prefix)?)
-        })
-    }
+    decide(config, Setting::KeysPrefix, !prefix.is_null(), |config| {
+        config.set_keys_prefix(strings::text("prefix", prefix)?)
+    })
 }
 
 /// Sets the prefix under which this client stores its keys in etcd v3, such as "/team/app". The key /a is then
@@ -288,10 +258,7 @@ pub unsafe extern "C" fn etcd_config_set_keys_prefix(config: *mut etcd_config, p
 /// "..". etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_v3_root(config: *mut etcd_config, root: *const c_char) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        decide(config, Setting::V3Root, !root.is_null(), |config| config.set_v3_root(strings::text("root", root)?))
-    }
+    decide(config, Setting::V3Root, !root.is_null(), |config| config.set_v3_root(strings::text("root", root)?))
 }
 
 /// Sets the HTTP proxy for all endpoints, as http://host:port. NULL means no proxy. user:password@ is sent only to the
@@ -306,8 +273,7 @@ pub unsafe extern "C" fn etcd_config_set_v3_root(config: *mut etcd_config, root:
 /// reason, unless a later call replaces the setting. This prevents bypassing a proxy by mistake.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_proxy(config: *mut etcd_config, url: *const c_char) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe { decide(config, Setting::Proxy, true, |config| config.set_proxy(strings::optional_text("url", url)?)) }
+    decide(config, Setting::Proxy, true, |config| config.set_proxy(strings::optional_text("url", url)?))
 }
 
 /// Sends log messages up to `level` to `fn`, with `user_data`. A NULL fn disables logging. `drop` may be NULL. It is
@@ -334,8 +300,7 @@ pub unsafe extern "C" fn etcd_config_set_log(
         };
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe { change(config, body) }
+    change(config, body)
 }
 
 type LogFunction = unsafe extern "C" fn(user_data: *mut c_void, level: etcd_log_level, message: *const c_char);
@@ -370,6 +335,5 @@ pub unsafe extern "C" fn etcd_config_set_protocol(config: *mut etcd_config, prot
         };
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe { change(config, body) }
+    change(config, body)
 }

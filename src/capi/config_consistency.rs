@@ -12,13 +12,10 @@ use super::status::etcd_status;
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_quorum_reads(config: *mut etcd_config, on: c_int) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe {
-        change(config, |config| {
-            config.keys.quorum_reads = on != 0;
-            Ok(())
-        })
-    }
+    change(config, |config| {
+        config.keys.quorum_reads = on != 0;
+        Ok(())
+    })
 }
 
 /// If `on` is non-zero, a non-quorum get is served only by a member that has proved within the last 3 seconds that it
@@ -32,13 +29,10 @@ pub unsafe extern "C" fn etcd_config_set_quorum_reads(config: *mut etcd_config, 
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_refuse_isolated(config: *mut etcd_config, on: c_int) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe {
-        change(config, |config| {
-            config.refuse_isolated = on != 0;
-            Ok(())
-        })
-    }
+    change(config, |config| {
+        config.refuse_isolated = on != 0;
+        Ok(())
+    })
 }
 
 /// Sets whether a plain set (no condition, dir or refresh) is retried after it may have reached an endpoint.
@@ -53,11 +47,8 @@ pub unsafe extern "C" fn etcd_config_set_refuse_isolated(config: *mut etcd_confi
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_resend_sets(config: *mut etcd_config, on: c_int) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe {
-        change(config, |config| {
-            config.keys.resend_sets = on != 0;
-            Ok(())
-        })
-    }
+    change(config, |config| {
+        config.keys.resend_sets = on != 0;
+        Ok(())
+    })
 }

@@ -19,12 +19,7 @@ use crate::ffi::strings;
 /// If no authority was accepted, etcd_client_new then fails and reports the reason.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_add_ca_file(config: *mut etcd_config, path: *const c_char) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        decide(config, Setting::Authority, !path.is_null(), |config| {
-            config.tls.add_ca_file(strings::text("path", path)?)
-        })
-    }
+    decide(config, Setting::Authority, !path.is_null(), |config| config.tls.add_ca_file(strings::text("path", path)?))
 }
 
 /// Like etcd_config_add_ca_file, but takes PEM text and copies it. len may be ETCD_STRLEN.
@@ -38,12 +33,7 @@ pub unsafe extern "C" fn etcd_config_add_ca_pem(
     pem: *const c_char,
     len: usize,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and bytes.
-    unsafe {
-        decide(config, Setting::Authority, !pem.is_null(), |config| {
-            config.tls.add_ca_pem(strings::bytes("pem", pem, len)?)
-        })
-    }
+    decide(config, Setting::Authority, !pem.is_null(), |config| config.tls.add_ca_pem(strings::bytes("pem", pem, len)?))
 }
 
 /// Sets whether the system's certificate authorities are trusted (0 = no, non-zero = yes). By default they are trusted
@@ -58,8 +48,7 @@ pub unsafe extern "C" fn etcd_config_set_system_roots(config: *mut etcd_config, 
         config.tls.set_system_roots(on != 0);
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe { change(config, body) }
+    change(config, body)
 }
 
 /// Sets the PEM files of the client certificate, with its intermediates, and of its private key. The certificate is
@@ -77,13 +66,10 @@ pub unsafe extern "C" fn etcd_config_set_client_cert_files(
     key_path: *const c_char,
 ) -> etcd_status {
     let body = |config: &mut Config| {
-        // SAFETY: the C caller's promise for strings.
-        let paths =
-            unsafe { (strings::optional_text("cert_path", cert_path)?, strings::optional_text("key_path", key_path)?) };
+        let paths = (strings::optional_text("cert_path", cert_path)?, strings::optional_text("key_path", key_path)?);
         config.tls.set_client_cert_files(paths.0, paths.1)
     };
-    // SAFETY: the C caller's promise.
-    unsafe { decide(config, Setting::ClientCertificate, true, body) }
+    decide(config, Setting::ClientCertificate, true, body)
 }
 
 /// Like etcd_config_set_client_cert_files, but takes PEM text and copies it. Both lengths may be ETCD_STRLEN. The text
@@ -102,12 +88,10 @@ pub unsafe extern "C" fn etcd_config_set_client_cert_pem(
     key_len: usize,
 ) -> etcd_status {
     let body = |config: &mut Config| {
-        // SAFETY: the C caller's promise for bytes.
-        let (cert, key) = unsafe { (strings::bytes("cert", cert, cert_len)?, strings::bytes("key", key, key_len)?) };
+        let (cert, key) = (strings::bytes("cert", cert, cert_len)?, strings::bytes("key", key, key_len)?);
         config.tls.set_client_cert_pem(cert, key)
     };
-    // SAFETY: the C caller's promise.
-    unsafe { decide(config, Setting::ClientCertificate, true, body) }
+    decide(config, Setting::ClientCertificate, true, body)
 }
 
 /// Sets the DNS name or IP address that server certificates must match, instead of each endpoint's host. A DNS name is
@@ -117,12 +101,9 @@ pub unsafe extern "C" fn etcd_config_set_client_cert_pem(
 /// fails and reports the reason, unless a later call replaces the setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_server_name(config: *mut etcd_config, name: *const c_char) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        decide(config, Setting::ServerName, true, |config| {
-            config.tls.set_server_name(strings::optional_text("name", name)?)
-        })
-    }
+    decide(config, Setting::ServerName, true, |config| {
+        config.tls.set_server_name(strings::optional_text("name", name)?)
+    })
 }
 
 /// If `on` is non-zero, accepts any server certificate. Use this only for tests: an attacker on the network path can
@@ -136,6 +117,5 @@ pub unsafe extern "C" fn etcd_config_set_insecure_skip_verify(config: *mut etcd_
         config.tls.set_insecure_skip_verify(on != 0);
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe { change(config, body) }
+    change(config, body)
 }

@@ -28,8 +28,7 @@ impl Handle for etcd_context {
 /// thread. In a forked child process, a context derived from an inherited one is also unusable.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_context_new(parent: *const etcd_context) -> *mut etcd_context {
-    // SAFETY: the C caller's promise.
-    unsafe { make(parent, Context::new) }
+    make(parent, Context::new)
 }
 
 /// Like etcd_context_new, with a deadline `ms` milliseconds from now. If ms is 0 or negative, the context has already
@@ -37,15 +36,11 @@ pub unsafe extern "C" fn etcd_context_new(parent: *const etcd_context) -> *mut e
 /// thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_context_with_timeout_ms(parent: *const etcd_context, ms: i64) -> *mut etcd_context {
-    // SAFETY: the C caller's promise.
-    unsafe { make(parent, |parent| Context::with_timeout_ms(parent, ms)) }
+    make(parent, |parent| Context::with_timeout_ms(parent, ms))
 }
 
-/// # Safety
-/// As for `handle::borrow`.
 unsafe fn make(parent: *const etcd_context, body: impl FnOnce(Option<&Context>) -> Context) -> *mut etcd_context {
-    // SAFETY: the caller's promise.
-    let parent = unsafe { border::optional_or_inherited("parent", parent) };
+    let parent = border::optional_or_inherited("parent", parent);
     border::infallible(std::ptr::null_mut(), || {
         parent.map_or(std::ptr::null_mut(), |parent| handle::give(body(parent)))
     })
@@ -57,8 +52,7 @@ unsafe fn make(parent: *const etcd_context, body: impl FnOnce(Option<&Context>) 
 /// parent's calls continue.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_context_cancel(context: *mut etcd_context) {
-    // SAFETY: the C caller's promise.
-    let context = unsafe { handle::borrow(context.cast_const()) };
+    let context = handle::borrow(context.cast_const());
     border::infallible((), || context.into_iter().for_each(Context::cancel));
 }
 
@@ -69,8 +63,7 @@ pub unsafe extern "C" fn etcd_context_cancel(context: *mut etcd_context) {
 /// ETCD_ERR_INVALID_ARGUMENT: context is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_context_status(context: *const etcd_context) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    let context = unsafe { handle::borrow(context) };
+    let context = handle::borrow(context);
     border::infallible(Status::Internal.number(), || context.map_or(Status::InvalidArgument, Context::status).number())
 }
 
@@ -78,6 +71,5 @@ pub unsafe extern "C" fn etcd_context_status(context: *const etcd_context) -> et
 /// inherited context is left untouched and its memory is not released.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_context_free(context: *mut etcd_context) {
-    // SAFETY: the caller owns the object.
-    unsafe { border::free(context) }
+    border::free(context)
 }

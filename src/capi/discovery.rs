@@ -37,8 +37,7 @@ pub unsafe extern "C" fn etcd_discover_srv(
     endpoints: *mut *mut etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { discover(context, NameServers::of_the_system, domain, service_name, endpoints, error) }
+    discover(context, NameServers::of_the_system, domain, service_name, endpoints, error)
 }
 
 /// Like etcd_discover_srv, but queries the given name servers instead of the system's, in order, until one responds.
@@ -59,16 +58,12 @@ pub unsafe extern "C" fn etcd_discover_srv_at(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let servers = || {
-        // SAFETY: the C caller's promise.
-        let list = unsafe { border::required("name_servers", name_servers) }?;
+        let list = border::required("name_servers", name_servers)?;
         NameServers::at(list.iter().map(|server| server.to_str().unwrap_or_default()))
     };
-    // SAFETY: the C caller's promise.
-    unsafe { discover(context, servers, domain, service_name, endpoints, error) }
+    discover(context, servers, domain, service_name, endpoints, error)
 }
 
-/// # Safety
-/// The pointers are NULL or valid, as the header asks.
 unsafe fn discover(
     context: *const etcd_context,
     servers: impl FnOnce() -> Result<NameServers>,
@@ -77,25 +72,17 @@ unsafe fn discover(
     endpoints: *mut *mut etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the caller's promise.
-    unsafe { out::put(endpoints, ptr::null_mut()) };
+    out::put(endpoints, ptr::null_mut());
     let body = || {
         border::present("endpoints", endpoints)?;
         let servers = servers()?;
-        // SAFETY: the caller's promises.
-        let (context, domain, service_name) = unsafe {
-            (
-                border::optional("context", context)?,
-                strings::text("domain", domain)?,
-                strings::optional_text("service_name", service_name)?,
-            )
-        };
+        let context = border::optional("context", context)?;
+        let domain = strings::text("domain", domain)?;
+        let service_name = strings::optional_text("service_name", service_name)?;
         let found = discovery::discover(servers, domain, service_name, context)?;
         let list = string_list::c_strings(&found)?;
-        // SAFETY: the caller's promise.
-        unsafe { out::put(endpoints, handle::give(list)) };
+        out::put(endpoints, handle::give(list));
         Ok(())
     };
-    // SAFETY: the caller's promise.
-    unsafe { border::fallible(error, body) }
+    border::fallible(error, body)
 }

@@ -60,149 +60,127 @@ pub fn give(error: Error) -> *mut etcd_error {
     handle::give(ErrorText::new(error))
 }
 
-/// # Safety
-/// As for `handle::borrow`.
 unsafe fn read<T>(error: *const etcd_error, otherwise: T, body: impl FnOnce(&ErrorText) -> Option<T>) -> T {
-    // SAFETY: the caller's promise.
-    unsafe { handle::borrow(error) }.and_then(body).unwrap_or(otherwise)
+    handle::borrow(error).and_then(body).unwrap_or(otherwise)
 }
 
 /// Returns the status of the failed call, or ETCD_OK if error is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_status(error: *const etcd_error) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { read(error, Status::Ok.number(), |text| Some(text.error.status().number())) }
+    read(error, Status::Ok.number(), |text| Some(text.error.status().number()))
 }
 
 /// Returns one line that says what happened, where, and what to do next, or NULL if error is NULL. If many endpoints
 /// failed, it names a few of them and each reason once; etcd_error_detail lists them all.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_message(error: *const etcd_error) -> *const c_char {
-    // SAFETY: the C caller's promise.
-    unsafe { read(error, ptr::null(), |text| Some(text.message.as_ptr())) }
+    read(error, ptr::null(), |text| Some(text.message.as_ptr()))
 }
 
 /// Returns one line per endpoint tried ("error #0: ..." and so on), like the Go client's ClusterError.Detail(). Returns
 /// the message if the error has no list, and NULL if error is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_detail(error: *const etcd_error) -> *const c_char {
-    // SAFETY: the C caller's promise.
-    unsafe { read(error, ptr::null(), |text| Some(text.detail.as_ptr())) }
+    read(error, ptr::null(), |text| Some(text.detail.as_ptr()))
 }
 
 /// Returns the URL of the endpoint that failed, without credentials, or NULL if the error concerns none or several.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_endpoint(error: *const etcd_error) -> *const c_char {
-    // SAFETY: the C caller's promise.
-    unsafe { read(error, ptr::null(), |text| text.endpoint.as_ref().map(|endpoint| endpoint.as_ptr())) }
+    read(error, ptr::null(), |text| text.endpoint.as_ref().map(|endpoint| endpoint.as_ptr()))
 }
 
 /// Returns the HTTP status of the response, or 0 if there was none.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_http_status(error: *const etcd_error) -> i32 {
-    // SAFETY: the C caller's promise.
-    unsafe { read(error, 0, |text| Some(text.error.http_status().into())) }
+    read(error, 0, |text| Some(text.error.http_status().into()))
 }
 
 /// Returns etcd's error code, such as ETCD_API_KEY_NOT_FOUND, or 0 if there is none. Unknown codes are returned
 /// unchanged.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_api_code(error: *const etcd_error) -> i32 {
-    // SAFETY: the C caller's promise.
-    unsafe { read(error, 0, |text| text.error.server().map(|server| server.code)) }
+    read(error, 0, |text| text.error.server().map(|server| server.code))
 }
 
 /// Returns etcd's error message, such as "Compare failed", or NULL if there is none.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_api_message(error: *const etcd_error) -> *const c_char {
-    // SAFETY: the C caller's promise.
-    unsafe { read(error, ptr::null(), |text| text.api_message.as_ref().map(|message| message.as_ptr())) }
+    read(error, ptr::null(), |text| text.api_message.as_ref().map(|message| message.as_ptr()))
 }
 
 /// Returns the cause that etcd reported, such as "[wanted != actual]" or the missing key, or NULL if there is none.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_api_cause(error: *const etcd_error) -> *const c_char {
-    // SAFETY: the C caller's promise.
-    unsafe { read(error, ptr::null(), |text| text.api_cause.as_ref().map(|cause| cause.as_ptr())) }
+    read(error, ptr::null(), |text| text.api_cause.as_ref().map(|cause| cause.as_ptr()))
 }
 
 /// Returns the index of etcd's store when it refused the request, or 0 if there is none. After ETCD_API_KEY_NOT_FOUND,
 /// a watch can start from this index.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_api_index(error: *const etcd_error) -> u64 {
-    // SAFETY: the C caller's promise.
-    unsafe { read(error, 0, |text| text.error.server().map(|server| server.index)) }
+    read(error, 0, |text| text.error.server().map(|server| server.index))
 }
 
 /// Returns whether the write was applied: ETCD_NOT_APPLIED, ETCD_MAYBE_APPLIED or ETCD_APPLIED. Returns
 /// ETCD_NOT_APPLIED for a read and if error is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_outcome(error: *const etcd_error) -> etcd_outcome {
-    // SAFETY: the C caller's promise.
-    unsafe { read(error, Outcome::NotApplied as i32, |text| Some(text.error.outcome() as i32)) }
+    read(error, Outcome::NotApplied as i32, |text| Some(text.error.outcome() as i32))
 }
 
 /// Returns the number of attempts in the error's list. The list holds the failure of every endpoint, in the order
 /// tried.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_list_len(error: *const etcd_error) -> usize {
-    // SAFETY: the C caller's promise.
-    unsafe { read(error, 0, |text| Some(text.list.len())) }
+    read(error, 0, |text| Some(text.list.len()))
 }
 
 /// Returns an entry of the list, or NULL if index is out of range. The entry is borrowed from the error: do not free
 /// it.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_list_get(error: *const etcd_error, index: usize) -> *const etcd_error {
-    // SAFETY: the C caller's promise.
-    unsafe { read(error, ptr::null(), |text| handle::element(&text.list, index)) }
+    read(error, ptr::null(), |text| handle::element(&text.list, index))
 }
 
 /// Returns true if etcd reported that the key, or a part of its path, does not exist.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_is_key_not_found(error: *const etcd_error) -> bool {
-    // SAFETY: the C caller's promise.
-    unsafe { read(error, false, |text| Some(text.error.is_key_not_found())) }
+    read(error, false, |text| Some(text.error.is_key_not_found()))
 }
 
 /// Returns true if etcd's auth API reported that the user does not exist.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_is_user_not_found(error: *const etcd_error) -> bool {
-    // SAFETY: the C caller's promise.
-    unsafe { read(error, false, |text| Some(text.error.is_user_not_found())) }
+    read(error, false, |text| Some(text.error.is_user_not_found()))
 }
 
 /// Returns true if etcd's auth API reported that the role does not exist.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_is_role_not_found(error: *const etcd_error) -> bool {
-    // SAFETY: the C caller's promise.
-    unsafe { read(error, false, |text| Some(text.error.is_role_not_found())) }
+    read(error, false, |text| Some(text.error.is_role_not_found()))
 }
 
 /// Returns true if the context was cancelled.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_is_canceled(error: *const etcd_error) -> bool {
-    // SAFETY: the C caller's promise.
-    unsafe { read(error, false, |text| Some(text.error.status() == Status::Canceled)) }
+    read(error, false, |text| Some(text.error.status() == Status::Canceled))
 }
 
 /// Returns true if the context's deadline or the client's request timeout expired.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_is_deadline(error: *const etcd_error) -> bool {
-    // SAFETY: the C caller's promise.
-    unsafe { read(error, false, |text| Some(text.error.status() == Status::DeadlineExceeded)) }
+    read(error, false, |text| Some(text.error.status() == Status::DeadlineExceeded))
 }
 
 /// Returns true if no endpoint responded. The error's list gives the reason for each endpoint.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_is_cluster(error: *const etcd_error) -> bool {
-    // SAFETY: the C caller's promise.
-    unsafe { read(error, false, |text| Some(text.error.status() == Status::Cluster)) }
+    read(error, false, |text| Some(text.error.status() == Status::Cluster))
 }
 
 /// Frees an error. NULL and entries of an error's list are ignored. Needs no client. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_free(error: *mut etcd_error) {
-    // SAFETY: the caller owns the object.
-    unsafe { border::free(error) }
+    border::free(error)
 }

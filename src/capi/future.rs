@@ -152,9 +152,6 @@ fn not_ready() -> Error {
 }
 
 /// Starts an asynchronous call. Invalid arguments are also reported through the future.
-///
-/// # Safety
-/// The pointers are NULL or valid, as the header asks.
 pub(super) unsafe fn begin(
     kind: Kind,
     client: *mut etcd_client,
@@ -166,17 +163,13 @@ pub(super) unsafe fn begin(
         Some(body) => body(client, cancel, completed),
         None => Err(Error::new(Status::Internal, "a call was to begin twice")),
     };
-    // SAFETY: the caller's promise.
-    unsafe { begin_once(kind, client, context, &mut once) }
+    begin_once(kind, client, context, &mut once)
 }
 
 /// The type-erased body of an `_async` function.
 type Body<'a> = &'a mut dyn FnMut(&Arc<Client>, &Context, &Arc<Completed>) -> Result<Outcome>;
 
 /// Not generic, so that all exported functions share one copy.
-///
-/// # Safety
-/// As for `begin`.
 #[inline(never)]
 unsafe fn begin_once(
     kind: Kind,
@@ -185,10 +178,8 @@ unsafe fn begin_once(
     body: Body<'_>,
 ) -> *mut etcd_future {
     let mut begin = || {
-        // SAFETY: the caller's promise.
-        let handle = Arc::clone(unsafe { border::required("client", client.cast_const()) }?);
-        // SAFETY: the caller's promise.
-        let context = unsafe { border::optional("context", context) }?;
+        let handle = Arc::clone(border::required("client", client.cast_const())?);
+        let context = border::optional("context", context)?;
         let mut begun = None;
         handle.call(|client| {
             let (cancel, completed) = (client.cancellation(context), Arc::<Completed>::default());
@@ -223,8 +214,8 @@ fn undecided(error: Error) -> Error {
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_wait(future: *mut etcd_future, timeout_ms: i64) -> etcd_status {
     border::status(|| {
-        // SAFETY: the C caller's promise. The extra reference makes a concurrent free harmless.
-        let future = unsafe { shared(future) }?;
+        // The extra reference makes a concurrent free harmless.
+        let future = shared(future)?;
         future.wait(queue::patience(timeout_ms))
     })
 }
@@ -233,8 +224,7 @@ pub unsafe extern "C" fn etcd_future_wait(future: *mut etcd_future, timeout_ms: 
 /// inherited through fork. Never blocks.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_is_ready(future: *const etcd_future) -> bool {
-    // SAFETY: the C caller's promise.
-    let future = unsafe { handle::borrow(future) };
+    let future = handle::borrow(future);
     border::infallible(false, || future.is_some_and(|future| !future.is_inherited() && future.completed.is_ready()))
 }
 
@@ -243,8 +233,7 @@ pub unsafe extern "C" fn etcd_future_is_ready(future: *const etcd_future) -> boo
 /// Idempotent, and never blocks. NULL is ignored. May be called from any thread and inside callbacks.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_cancel(future: *mut etcd_future) {
-    // SAFETY: the C caller's promise.
-    let future = unsafe { handle::borrow(future.cast_const()) };
+    let future = handle::borrow(future.cast_const());
     border::infallible((), || {
         future.filter(|future| !future.is_inherited()).into_iter().for_each(|future| future.cancel.cancel());
     });
@@ -272,8 +261,7 @@ pub unsafe extern "C" fn etcd_future_on_ready(
 ) -> etcd_status {
     let user_data = UserData::new(user_data, drop);
     border::status(|| {
-        // SAFETY: the C caller's promise.
-        let (future, queue) = unsafe { (shared(future)?, queue::optional(queue)) };
+        let (future, queue) = (shared(future)?, queue::optional(queue));
         future.refuse_in_a_child()?;
         let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
         let place = CallbackPlace::new(queue?, future.callbacks.clone());
@@ -297,8 +285,7 @@ pub unsafe extern "C" fn etcd_future_on_ready(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_free(future: *mut etcd_future) {
     border::infallible((), || {
-        // SAFETY: the caller owns the object.
-        if let Some(future) = unsafe { counted::take(future) }
+        if let Some(future) = counted::take(future)
             && future.is_inherited()
         {
             std::mem::forget(future);
@@ -306,13 +293,7 @@ pub unsafe extern "C" fn etcd_future_free(future: *mut etcd_future) {
     });
 }
 
-/// # Safety
-/// As for `counted::share`.
 unsafe fn shared(future: *mut etcd_future) -> Result<Counted<etcd_future>> {
-    // SAFETY: the caller's promise.
-    unsafe {
-        border::required("future", future.cast_const())?;
-        counted::share(future.cast_const())
-    }
-    .ok_or_else(|| Error::invalid_argument("future", "is NULL"))
+    border::required("future", future.cast_const())?;
+    counted::share(future.cast_const()).ok_or_else(|| Error::invalid_argument("future", "is NULL"))
 }

@@ -15,8 +15,6 @@ use crate::common::error::{Outcome, Result};
 use crate::ffi::{handle, out, panics, strings};
 use crate::types::value::Value;
 
-/// # Safety
-/// The pointers are NULL or valid, as the header asks.
 unsafe fn take(
     future: *mut etcd_future,
     wanted: Option<Kind>,
@@ -24,14 +22,10 @@ unsafe fn take(
     body: impl FnOnce(Value) -> Result<()>,
 ) -> etcd_status {
     let mut body = Some(body);
-    // SAFETY: the caller's promise.
-    unsafe { take_once(future, wanted, error, &mut |value| body.take().map_or(Ok(()), |body| body(value))) }
+    take_once(future, wanted, error, &mut |value| body.take().map_or(Ok(()), |body| body(value)))
 }
 
 /// Not generic, so that all exported functions share one copy.
-///
-/// # Safety
-/// As for `take`.
 #[inline(never)]
 unsafe fn take_once(
     future: *mut etcd_future,
@@ -40,12 +34,10 @@ unsafe fn take_once(
     body: &mut dyn FnMut(Value) -> Result<()>,
 ) -> etcd_status {
     let take = || {
-        // SAFETY: the caller's promise.
-        let future = unsafe { border::required("future", future.cast_const()) }?;
+        let future = border::required("future", future.cast_const())?;
         future.finish(|| body(future.take(wanted)?))
     };
-    // SAFETY: the caller's promise.
-    unsafe { border::fallible(error, take) }
+    border::fallible(error, take)
 }
 
 /// Takes the result of an asynchronous keys call. `response` may be NULL; otherwise the caller frees it with
@@ -73,18 +65,14 @@ pub unsafe extern "C" fn etcd_future_take_response(
                 // The response reported success, so a write has been applied.
                 let outcome = if is_write { Outcome::Applied } else { Outcome::NotApplied };
                 let given = response::give(answer).map_err(|error| error.with_outcome(outcome))?;
-                // SAFETY: the C caller's promise.
-                unsafe { out::put(response, given) };
+                out::put(response, given);
             }
             Ok(())
         };
         client::undecided_by_a_panic(|| is_write, panics::catch(give))
     };
-    // SAFETY: the C caller's promise.
-    unsafe {
-        out::put(response, ptr::null_mut());
-        take(future, Some(Kind::Response), error, body)
-    }
+    out::put(response, ptr::null_mut());
+    take(future, Some(Kind::Response), error, body)
 }
 
 /// Takes the status of any asynchronous call and discards its value. Intended for calls that have no value. Otherwise
@@ -102,8 +90,7 @@ pub unsafe extern "C" fn etcd_future_take(future: *mut etcd_future, error: *mut 
         ),
         _ => Ok(()),
     };
-    // SAFETY: the C caller's promise.
-    unsafe { take(future, None, error, body) }
+    take(future, None, error, body)
 }
 
 /// Like etcd_future_take_response, for etcd_members_list_async, etcd_members_add_async and etcd_members_leader_async.
@@ -126,15 +113,11 @@ pub unsafe extern "C" fn etcd_future_take_members(
                 .map_err(|error| error.with_outcome(Outcome::Applied)),
             _ => return Ok(()),
         };
-        // SAFETY: the C caller's promise.
-        unsafe { out::put(members, given?) };
+        out::put(members, given?);
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe {
-        out::put(members, ptr::null_mut());
-        take(future, Some(Kind::Members), error, body)
-    }
+    out::put(members, ptr::null_mut());
+    take(future, Some(Kind::Members), error, body)
 }
 
 /// Like etcd_future_take_response, for etcd_auth_user_get_async, etcd_auth_user_list_async and
@@ -152,16 +135,12 @@ pub unsafe extern "C" fn etcd_future_take_strings(
         if let Value::Texts(list) = value
             && !strings.is_null()
         {
-            // SAFETY: the C caller's promise.
-            unsafe { out::put(strings, string_list::give(&list)?) };
+            out::put(strings, string_list::give(&list)?);
         }
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe {
-        out::put(strings, ptr::null_mut());
-        take(future, Some(Kind::Strings), error, body)
-    }
+    out::put(strings, ptr::null_mut());
+    take(future, Some(Kind::Strings), error, body)
 }
 
 /// Like etcd_future_take_response, for etcd_auth_role_get_async. Either output may be NULL. The caller frees both lists
@@ -181,19 +160,15 @@ pub unsafe extern "C" fn etcd_future_take_prefixes(
             let lists = [string_list::c_strings(&prefixes.read)?, string_list::c_strings(&prefixes.write)?];
             for (list, output) in lists.into_iter().zip([read_prefixes, write_prefixes]) {
                 if !output.is_null() {
-                    // SAFETY: the C caller's promise.
-                    unsafe { out::put(output, handle::give(list)) };
+                    out::put(output, handle::give(list));
                 }
             }
         }
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe {
-        out::put(read_prefixes, ptr::null_mut());
-        out::put(write_prefixes, ptr::null_mut());
-        take(future, Some(Kind::Prefixes), error, body)
-    }
+    out::put(read_prefixes, ptr::null_mut());
+    out::put(write_prefixes, ptr::null_mut());
+    take(future, Some(Kind::Prefixes), error, body)
 }
 
 /// Like etcd_future_take_response, for etcd_auth_status_async and etcd_client_health_async. `value` may be NULL, and is
@@ -209,16 +184,12 @@ pub unsafe extern "C" fn etcd_future_take_bool(
 ) -> etcd_status {
     let body = |taken| {
         if let Value::Flag(flag) = taken {
-            // SAFETY: the C caller's promise.
-            unsafe { out::put(value, flag) };
+            out::put(value, flag);
         }
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe {
-        out::put(value, false);
-        take(future, Some(Kind::Bool), error, body)
-    }
+    out::put(value, false);
+    take(future, Some(Kind::Bool), error, body)
 }
 
 /// Like etcd_future_take_response, for etcd_client_stats_async. The caller frees `text` with etcd_string_free. `len`
@@ -238,20 +209,14 @@ pub unsafe extern "C" fn etcd_future_take_string(
             && !text.is_null()
         {
             let taken = strings::large_c_string(&taken, "statistics")?;
-            // SAFETY: the C caller's promise.
-            unsafe {
-                out::put(len, taken.count_bytes());
-                out::put(text, strings::give(taken));
-            }
+            out::put(len, taken.count_bytes());
+            out::put(text, strings::give(taken));
         }
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe {
-        out::put(text, ptr::null_mut());
-        out::put(len, 0);
-        take(future, Some(Kind::String), error, body)
-    }
+    out::put(text, ptr::null_mut());
+    out::put(len, 0);
+    take(future, Some(Kind::String), error, body)
 }
 
 /// Like etcd_future_take_response, for etcd_client_version_async. `version` may be NULL. The caller frees it with
@@ -269,14 +234,10 @@ pub unsafe extern "C" fn etcd_future_take_version(
         if let Value::Version(taken) = value
             && !version.is_null()
         {
-            // SAFETY: the C caller's promise.
-            unsafe { out::put(version, handle::give(VersionText::new(&taken)?)) };
+            out::put(version, handle::give(VersionText::new(&taken)?));
         }
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe {
-        out::put(version, ptr::null_mut());
-        take(future, Some(Kind::Version), error, body)
-    }
+    out::put(version, ptr::null_mut());
+    take(future, Some(Kind::Version), error, body)
 }

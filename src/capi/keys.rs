@@ -16,8 +16,6 @@ use crate::ffi::{out, panics};
 use crate::rt::context::Context;
 use crate::types::keys::Operation;
 
-/// # Safety
-/// The pointers are NULL or valid, as the header asks.
 unsafe fn call(
     client: *mut etcd_client,
     context: *const etcd_context,
@@ -25,8 +23,7 @@ unsafe fn call(
     error: *mut *mut etcd_error,
     body: impl FnOnce(&dyn Fn(&Operation<'_>) -> Result<()>) -> Result<()>,
 ) -> etcd_status {
-    // SAFETY: the caller's promise.
-    unsafe { out::put(response, std::ptr::null_mut()) };
+    out::put(response, std::ptr::null_mut());
     let run = |client: &Client, context: Option<&Context>| {
         let is_write = Cell::new(false);
         let run = || {
@@ -37,16 +34,14 @@ unsafe fn call(
                     // The response reported success, so a write has been applied.
                     let outcome = if is_write.get() { Outcome::Applied } else { Outcome::NotApplied };
                     let given = response::give(answer).map_err(|error| error.with_outcome(outcome))?;
-                    // SAFETY: the caller's promise.
-                    unsafe { out::put(response, given) };
+                    out::put(response, given);
                 }
                 Ok(())
             })
         };
         client::undecided_by_a_panic(|| is_write.get(), panics::catch(run))
     };
-    // SAFETY: the caller's promise.
-    unsafe { client::call(client, context, error, run) }
+    client::call(client, context, error, run)
 }
 
 /// Reads a key or lists a directory. `options` and `response` may be NULL. The caller frees the response with
@@ -72,8 +67,7 @@ pub unsafe extern "C" fn etcd_keys_get(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe { call(client, context, response, error, |run| operations::get(key, options, run)) }
+    call(client, context, response, error, |run| operations::get(key, options, run))
 }
 
 /// Sets a key to a value, or creates a directory, under the conditions in `options`. `value_len` is the length in
@@ -106,8 +100,7 @@ pub unsafe extern "C" fn etcd_keys_set(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe { call(client, context, response, error, |run| operations::set(key, value, value_len, options, run)) }
+    call(client, context, response, error, |run| operations::set(key, value, value_len, options, run))
 }
 
 /// Creates a key, or fails with ETCD_API_NODE_EXIST if it exists. Equivalent to etcd_keys_set with ETCD_PREV_NO_EXIST.
@@ -124,8 +117,7 @@ pub unsafe extern "C" fn etcd_keys_create(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe { call(client, context, response, error, |run| operations::create(key, value, value_len, run)) }
+    call(client, context, response, error, |run| operations::create(key, value, value_len, run))
 }
 
 /// Updates a key, or fails with ETCD_API_KEY_NOT_FOUND if it does not exist. Removes the key's TTL. Equivalent to
@@ -142,8 +134,7 @@ pub unsafe extern "C" fn etcd_keys_update(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe { call(client, context, response, error, |run| operations::update(key, value, value_len, run)) }
+    call(client, context, response, error, |run| operations::update(key, value, value_len, run))
 }
 
 /// Creates a key below `dir`, named after the server's index so that names sort in creation order. The response's node
@@ -162,10 +153,7 @@ pub unsafe extern "C" fn etcd_keys_create_in_order(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        call(client, context, response, error, |run| operations::create_in_order(dir, value, value_len, options, run))
-    }
+    call(client, context, response, error, |run| operations::create_in_order(dir, value, value_len, options, run))
 }
 
 /// Deletes a key, or a directory if `options` allow it. `options` may be NULL. The request is retried on another
@@ -185,6 +173,5 @@ pub unsafe extern "C" fn etcd_keys_delete(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe { call(client, context, response, error, |run| operations::delete(key, options, run)) }
+    call(client, context, response, error, |run| operations::delete(key, options, run))
 }

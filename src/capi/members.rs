@@ -82,16 +82,12 @@ pub unsafe extern "C" fn etcd_members_list(
     members: *mut *mut etcd_members,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { out::put(members, ptr::null_mut()) };
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        client::call(client, context, error, |client, context| {
-            border::present("members", members)?;
-            out::put(members, give(&client.run(context, Caller::members_list)?)?);
-            Ok(())
-        })
-    }
+    out::put(members, ptr::null_mut());
+    client::call(client, context, error, |client, context| {
+        border::present("members", members)?;
+        out::put(members, give(&client.run(context, Caller::members_list)?)?);
+        Ok(())
+    })
 }
 
 /// Adds a member with the given peer URL, such as "http://10.0.0.4:2380". If `added` is not NULL, it receives a list
@@ -117,21 +113,17 @@ pub unsafe extern "C" fn etcd_members_add(
     added: *mut *mut etcd_members,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { out::put(added, ptr::null_mut()) };
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        client::write(client, context, error, |client, context| {
-            let member = {
-                let peer_url = strings::owned_text("peer_url", peer_url)?;
-                client.run(context, |caller| caller.members_add(peer_url))?
-            };
-            if !added.is_null() {
-                out::put(added, give(&[member]).map_err(|error| error.with_outcome(Outcome::Applied))?);
-            }
-            Ok(())
-        })
-    }
+    out::put(added, ptr::null_mut());
+    client::write(client, context, error, |client, context| {
+        let member = {
+            let peer_url = strings::owned_text("peer_url", peer_url)?;
+            client.run(context, |caller| caller.members_add(peer_url))?
+        };
+        if !added.is_null() {
+            out::put(added, give(&[member]).map_err(|error| error.with_outcome(Outcome::Applied))?);
+        }
+        Ok(())
+    })
 }
 
 /// Removes a member permanently: its process exits and its id is never reused. Over v2, removing an already removed
@@ -148,13 +140,10 @@ pub unsafe extern "C" fn etcd_members_remove(
     member_id: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        client::write(client, context, error, |client, context| {
-            let member_id = strings::owned_text("member_id", member_id)?;
-            client.run(context, |caller| caller.members_remove(member_id))
-        })
-    }
+    client::write(client, context, error, |client, context| {
+        let member_id = strings::owned_text("member_id", member_id)?;
+        client.run(context, |caller| caller.members_remove(member_id))
+    })
 }
 
 /// Replaces the peer URLs of a member. The URLs are copied, trimmed and sorted.
@@ -172,14 +161,11 @@ pub unsafe extern "C" fn etcd_members_update(
     peer_urls: *const etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        client::write(client, context, error, |client, context| {
-            let peer_urls = string_list::owned("peer_urls", peer_urls)?;
-            let member_id = strings::owned_text("member_id", member_id)?;
-            client.run(context, |caller| caller.members_update(member_id, peer_urls))
-        })
-    }
+    client::write(client, context, error, |client, context| {
+        let peer_urls = string_list::owned("peer_urls", peer_urls)?;
+        let member_id = strings::owned_text("member_id", member_id)?;
+        client.run(context, |caller| caller.members_update(member_id, peer_urls))
+    })
 }
 
 /// Gets the cluster's leader, as a list with one member. The caller frees it with etcd_members_free.
@@ -196,67 +182,56 @@ pub unsafe extern "C" fn etcd_members_leader(
     leader: *mut *mut etcd_members,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { out::put(leader, ptr::null_mut()) };
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        client::call(client, context, error, |client, context| {
-            border::present("leader", leader)?;
-            out::put(leader, give(&[client.run(context, Caller::members_leader)?])?);
-            Ok(())
-        })
-    }
+    out::put(leader, ptr::null_mut());
+    client::call(client, context, error, |client, context| {
+        border::present("leader", leader)?;
+        out::put(leader, give(&[client.run(context, Caller::members_leader)?])?);
+        Ok(())
+    })
 }
 
 /// Returns the number of members, or 0 if members is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_members_len(members: *const etcd_members) -> usize {
-    // SAFETY: the C caller's promise.
-    unsafe { handle::borrow(members) }.map_or(0, Vec::len)
+    handle::borrow(members).map_or(0, Vec::len)
 }
 
 /// Returns a member, borrowed from the list, or NULL if index is out of range or members is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_members_get(members: *const etcd_members, index: usize) -> *const etcd_member {
-    // SAFETY: the C caller's promise.
-    let list = unsafe { handle::borrow(members) };
+    let list = handle::borrow(members);
     list.and_then(|list| handle::element(list, index)).unwrap_or(ptr::null())
 }
 
 /// Frees a list and its members. NULL is ignored. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_members_free(members: *mut etcd_members) {
-    // SAFETY: the caller owns the object.
-    unsafe { border::free(members) }
+    border::free(members)
 }
 
 /// Returns the member's id in hexadecimal, or NULL if member is NULL. The string is borrowed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_member_id(member: *const etcd_member) -> *const c_char {
-    // SAFETY: the C caller's promise.
-    unsafe { handle::borrow(member) }.map_or(ptr::null(), |member| member.id.as_ptr())
+    handle::borrow(member).map_or(ptr::null(), |member| member.id.as_ptr())
 }
 
 /// Returns the member's name, or NULL if member is NULL. The string is borrowed. It is "" for a member that was added
 /// but has never started.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_member_name(member: *const etcd_member) -> *const c_char {
-    // SAFETY: the C caller's promise.
-    unsafe { handle::borrow(member) }.map_or(ptr::null(), |member| member.name.as_ptr())
+    handle::borrow(member).map_or(ptr::null(), |member| member.name.as_ptr())
 }
 
 /// Returns the URLs at which other members reach this member, or NULL if member is NULL. The list is borrowed: do not
 /// modify or free it.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_member_peer_urls(member: *const etcd_member) -> *const etcd_strings {
-    // SAFETY: the C caller's promise.
-    unsafe { handle::borrow(member) }.map_or(ptr::null(), |member| handle::inside(&member.peer_urls))
+    handle::borrow(member).map_or(ptr::null(), |member| handle::inside(&member.peer_urls))
 }
 
 /// Returns the URLs at which clients reach this member, or NULL if member is NULL. The list is borrowed: do not modify
 /// or free it. It is empty for a member that was added but has never started.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_member_client_urls(member: *const etcd_member) -> *const etcd_strings {
-    // SAFETY: the C caller's promise.
-    unsafe { handle::borrow(member) }.map_or(ptr::null(), |member| handle::inside(&member.client_urls))
+    handle::borrow(member).map_or(ptr::null(), |member| handle::inside(&member.client_urls))
 }

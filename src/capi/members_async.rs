@@ -18,12 +18,9 @@ pub unsafe extern "C" fn etcd_members_list_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Members, client, context, |client, cancel, completed| {
-            client.start(cancel, Outcome::NotApplied, completed, Caller::members_list)
-        })
-    }
+    future::begin(Kind::Members, client, context, |client, cancel, completed| {
+        client.start(cancel, Outcome::NotApplied, completed, Caller::members_list)
+    })
 }
 
 /// Starts etcd_members_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
@@ -33,15 +30,12 @@ pub unsafe extern "C" fn etcd_members_add_async(
     context: *const etcd_context,
     peer_url: *const c_char,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Members, client, context, |client, cancel, completed| {
-            let peer_url = strings::owned_text("peer_url", peer_url)?;
-            client.start(cancel, Outcome::MaybeApplied, completed, |caller| async move {
-                caller.members_add(peer_url).await.map(Value::Added)
-            })
+    future::begin(Kind::Members, client, context, |client, cancel, completed| {
+        let peer_url = strings::owned_text("peer_url", peer_url)?;
+        client.start(cancel, Outcome::MaybeApplied, completed, |caller| async move {
+            caller.members_add(peer_url).await.map(Value::Added)
         })
-    }
+    })
 }
 
 /// Starts etcd_members_remove asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -51,13 +45,10 @@ pub unsafe extern "C" fn etcd_members_remove_async(
     context: *const etcd_context,
     member_id: *const c_char,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
-            let member_id = strings::owned_text("member_id", member_id)?;
-            client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.members_remove(member_id))
-        })
-    }
+    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+        let member_id = strings::owned_text("member_id", member_id)?;
+        client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.members_remove(member_id))
+    })
 }
 
 /// Starts etcd_members_update asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -68,14 +59,11 @@ pub unsafe extern "C" fn etcd_members_update_async(
     member_id: *const c_char,
     peer_urls: *const etcd_strings,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
-            let member_id = strings::owned_text("member_id", member_id)?;
-            let peer_urls = string_list::owned("peer_urls", peer_urls)?;
-            client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.members_update(member_id, peer_urls))
-        })
-    }
+    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+        let member_id = strings::owned_text("member_id", member_id)?;
+        let peer_urls = string_list::owned("peer_urls", peer_urls)?;
+        client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.members_update(member_id, peer_urls))
+    })
 }
 
 /// Starts etcd_members_leader asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
@@ -84,10 +72,7 @@ pub unsafe extern "C" fn etcd_members_leader_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        future::begin(Kind::Members, client, context, |client, cancel, completed| {
-            client.start(cancel, Outcome::NotApplied, completed, Caller::members_leader)
-        })
-    }
+    future::begin(Kind::Members, client, context, |client, cancel, completed| {
+        client.start(cancel, Outcome::NotApplied, completed, Caller::members_leader)
+    })
 }

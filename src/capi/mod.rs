@@ -1,8 +1,27 @@
-//! The exported functions, one file per section of the header, in the header's order. Bodies convert in,
-//! ask `core`, and convert out; they decide nothing.
-#![allow(non_camel_case_types)]
-// The documentation is the header's: it is written for the C reader.
-#![allow(clippy::missing_safety_doc)]
+//! The exported C functions, one file per section of the header. Each function converts its arguments, calls
+//! `client` and converts the result; it makes no decisions. cbindgen turns the doc comments into
+//! `include/etcd_client.h`, so they are written for C programmers. `build.rs` lists the files in the header's order.
+//!
+//! Main types: `ClientHandle` (a client, guarded against forks and panics), `FutureHandle` (an asynchronous call) and
+//! `ResponseObject` (a response with handles for its nodes). C sees them as opaque types such as `etcd_client`.
+//!
+//! Start reading at `keys.rs`: `etcd_keys_get` is a typical blocking call. It goes through `client.rs` and
+//! `guard.rs`, which validate handles and catch panics. Asynchronous calls go through `future.rs`.
+//!
+//! # Safety
+//!
+//! Every `unsafe fn` in this folder, exported or not, has the contract that the header gives C callers:
+//!
+//! - A handle is NULL or a live object of this library. It stays alive during the call, unless the header allows a
+//!   concurrent free. A `_free` function consumes it.
+//! - No other thread uses an object while a setter modifies it.
+//! - A string is NULL or NUL-terminated, and bytes are NULL or readable for their length, until the call returns.
+//!   `etcd_string_free` takes only NULL or a string that this library allocated for the caller.
+//! - An out-parameter is NULL or writable.
+//!
+//! A reference made from such a pointer must not outlive the exported call. Operations that rely only on this
+//! contract need no `unsafe` block here. All others have a block and a SAFETY comment.
+#![allow(non_camel_case_types, unsafe_op_in_unsafe_fn, clippy::missing_safety_doc)]
 
 pub mod auth;
 pub mod auth_async;

@@ -34,19 +34,15 @@ pub unsafe extern "C" fn etcd_client_health(
     healthy: *mut bool,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { out::put(healthy, false) };
+    out::put(healthy, false);
     let body = |client: &Client, context: Option<&Context>| {
         border::present("healthy", healthy)?;
-        // SAFETY: the C caller's promise.
-        let endpoint = unsafe { strings::optional_text("endpoint", endpoint) }?.map(str::to_owned);
+        let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
         let answer = client.run(context, |caller| caller.health(endpoint))?;
-        // SAFETY: the C caller's promise.
-        unsafe { out::put(healthy, answer) };
+        out::put(healthy, answer);
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe { client::call(client, context, error, body) }
+    client::call(client, context, error, body)
 }
 
 /// Gets the statistics of /v2/stats as the server's unmodified JSON. `kind` is "self" (the responding member), "store"
@@ -69,24 +65,16 @@ pub unsafe extern "C" fn etcd_client_stats(
     len: *mut usize,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises.
-    unsafe {
-        out::put(json, ptr::null_mut());
-        out::put(len, 0);
-    }
+    out::put(json, ptr::null_mut());
+    out::put(len, 0);
     let body = |client: &Client, context: Option<&Context>| {
         border::present("json", json)?;
-        // SAFETY: the C caller's promise.
-        let kind = unsafe { strings::owned_text("kind", kind) }?;
+        let kind = strings::owned_text("kind", kind)?;
         let text = client.run(context, |caller| caller.stats(kind))?;
         let text = strings::large_c_string(&text, "statistics")?;
-        // SAFETY: the C caller's promises.
-        unsafe {
-            out::put(len, text.count_bytes());
-            out::put(json, strings::give(text));
-        }
+        out::put(len, text.count_bytes());
+        out::put(json, strings::give(text));
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe { client::call(client, context, error, body) }
+    client::call(client, context, error, body)
 }

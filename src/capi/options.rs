@@ -60,30 +60,19 @@ impl Handle for etcd_create_in_order_options {
     const TAG: u64 = 0x6569_6e6f_6f70_7473;
 }
 
-/// # Safety
-/// As for `handle::borrow_mut`.
 unsafe fn change<H: Handle>(options: *mut H, body: impl FnOnce(&mut H::Value)) -> etcd_status {
-    // SAFETY: the caller's promise.
-    unsafe {
-        try_change(options, |options| {
-            body(options);
-            Ok(())
-        })
-    }
+    try_change(options, |options| {
+        body(options);
+        Ok(())
+    })
 }
 
-/// # Safety
-/// As for `handle::borrow_mut`.
 unsafe fn try_change<H: Handle>(options: *mut H, body: impl FnOnce(&mut H::Value) -> Result<()>) -> etcd_status {
-    // SAFETY: the caller's promise.
-    border::status(|| body(unsafe { border::required_mut("options", options) }?))
+    border::status(|| body(border::required_mut("options", options)?))
 }
 
-/// # Safety
-/// As for `strings::bytes`.
 unsafe fn prev_value(value: *const c_char, len: usize) -> Result<Option<Vec<u8>>> {
-    // SAFETY: the caller's promise.
-    let value = unsafe { strings::bytes("value", value, len) }?;
+    let value = strings::bytes("value", value, len)?;
     if value.is_empty() {
         return Err(Error::invalid_argument(
             "value",
@@ -103,8 +92,7 @@ pub extern "C" fn etcd_get_options_new() -> *mut etcd_get_options {
 /// Frees options. NULL is ignored.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_get_options_free(options: *mut etcd_get_options) {
-    // SAFETY: the caller owns the object.
-    unsafe { border::free(options) }
+    border::free(options)
 }
 
 /// If `on` is non-zero, the get returns the whole tree below a directory, not only its children. Default: 0.
@@ -112,8 +100,7 @@ pub unsafe extern "C" fn etcd_get_options_free(options: *mut etcd_get_options) {
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_get_options_set_recursive(options: *mut etcd_get_options, on: c_int) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { change(options, |options| options.recursive = on != 0) }
+    change(options, |options| options.recursive = on != 0)
 }
 
 /// If `on` is non-zero, the children of every directory are sorted by key. Default: 0.
@@ -121,8 +108,7 @@ pub unsafe extern "C" fn etcd_get_options_set_recursive(options: *mut etcd_get_o
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_get_options_set_sort(options: *mut etcd_get_options, on: c_int) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { change(options, |options| options.sort = on != 0) }
+    change(options, |options| options.sort = on != 0)
 }
 
 /// If `on` is non-zero, the get is a quorum read, which sees every previously acknowledged write. Otherwise the member
@@ -132,8 +118,7 @@ pub unsafe extern "C" fn etcd_get_options_set_sort(options: *mut etcd_get_option
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_get_options_set_quorum(options: *mut etcd_get_options, on: c_int) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { change(options, |options| options.quorum = Some(on != 0)) }
+    change(options, |options| options.quorum = Some(on != 0))
 }
 
 /// Creates options with default values. The caller frees them with etcd_set_options_free. Returns NULL only when out of
@@ -146,8 +131,7 @@ pub extern "C" fn etcd_set_options_new() -> *mut etcd_set_options {
 /// Frees options. NULL is ignored.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_free(options: *mut etcd_set_options) {
-    // SAFETY: the caller owns the object.
-    unsafe { border::free(options) }
+    border::free(options)
 }
 
 /// Sets the key only if it has this value (compare-and-swap). `len` may be ETCD_STRLEN.
@@ -160,13 +144,10 @@ pub unsafe extern "C" fn etcd_set_options_set_prev_value(
     value: *const c_char,
     len: usize,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        try_change(options, |options| {
-            options.prev_value = prev_value(value, len)?;
-            Ok(())
-        })
-    }
+    try_change(options, |options| {
+        options.prev_value = prev_value(value, len)?;
+        Ok(())
+    })
 }
 
 /// Sets the key only if it was last modified at this index (compare-and-swap). 0, the default, means no comparison.
@@ -174,8 +155,7 @@ pub unsafe extern "C" fn etcd_set_options_set_prev_value(
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_prev_index(options: *mut etcd_set_options, index: u64) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { change(options, |options| options.prev_index = index) }
+    change(options, |options| options.prev_index = index)
 }
 
 /// Sets whether the key must exist. Default: ETCD_PREV_IGNORE.
@@ -200,8 +180,7 @@ pub unsafe extern "C" fn etcd_set_options_set_prev_exist(
         };
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe { try_change(options, body) }
+    try_change(options, body)
 }
 
 /// Sets the time to live in milliseconds. It is rounded up, because etcd counts whole seconds. By default the key does
@@ -211,13 +190,10 @@ pub unsafe extern "C" fn etcd_set_options_set_prev_exist(
 /// overflow).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_ttl_ms(options: *mut etcd_set_options, ms: i64) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe {
-        try_change(options, |options| {
-            options.ttl = Some(Ttl::from_ms(ms)?);
-            Ok(())
-        })
-    }
+    try_change(options, |options| {
+        options.ttl = Some(Ttl::from_ms(ms)?);
+        Ok(())
+    })
 }
 
 /// Sets whether an unconditional set is retried after it may have reached an endpoint that does not respond. If `on` is
@@ -228,8 +204,7 @@ pub unsafe extern "C" fn etcd_set_options_set_ttl_ms(options: *mut etcd_set_opti
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_resend(options: *mut etcd_set_options, on: c_int) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { change(options, |options| options.resend = Some(on != 0)) }
+    change(options, |options| options.resend = Some(on != 0))
 }
 
 /// If `on` is non-zero, the set renews the TTL of an existing key, keeps its value and does not notify watchers. The
@@ -239,8 +214,7 @@ pub unsafe extern "C" fn etcd_set_options_set_resend(options: *mut etcd_set_opti
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_refresh(options: *mut etcd_set_options, on: c_int) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { change(options, |options| options.refresh = on != 0) }
+    change(options, |options| options.refresh = on != 0)
 }
 
 /// If `on` is non-zero, the set creates a directory, and value and prev_value are not sent. Default: 0.
@@ -248,8 +222,7 @@ pub unsafe extern "C" fn etcd_set_options_set_refresh(options: *mut etcd_set_opt
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_dir(options: *mut etcd_set_options, on: c_int) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { change(options, |options| options.dir = on != 0) }
+    change(options, |options| options.dir = on != 0)
 }
 
 /// If `on` is non-zero, a successful response omits the node and the previous node, which saves bandwidth. Default: 0.
@@ -260,8 +233,7 @@ pub unsafe extern "C" fn etcd_set_options_set_no_value_on_success(
     options: *mut etcd_set_options,
     on: c_int,
 ) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { change(options, |options| options.no_value_on_success = on != 0) }
+    change(options, |options| options.no_value_on_success = on != 0)
 }
 
 /// Creates options with default values. The caller frees them with etcd_delete_options_free. Returns NULL only when out
@@ -274,8 +246,7 @@ pub extern "C" fn etcd_delete_options_new() -> *mut etcd_delete_options {
 /// Frees options. NULL is ignored.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_delete_options_free(options: *mut etcd_delete_options) {
-    // SAFETY: the caller owns the object.
-    unsafe { border::free(options) }
+    border::free(options)
 }
 
 /// Deletes the key only if it has this value (compare-and-delete). `len` may be ETCD_STRLEN. etcd accepts the value
@@ -290,13 +261,10 @@ pub unsafe extern "C" fn etcd_delete_options_set_prev_value(
     value: *const c_char,
     len: usize,
 ) -> etcd_status {
-    // SAFETY: the C caller's promises for pointers and strings.
-    unsafe {
-        try_change(options, |options| {
-            options.prev_value = prev_value(value, len)?;
-            Ok(())
-        })
-    }
+    try_change(options, |options| {
+        options.prev_value = prev_value(value, len)?;
+        Ok(())
+    })
 }
 
 /// Deletes the key only if it was last modified at this index (compare-and-delete). 0, the default, means no
@@ -308,8 +276,7 @@ pub unsafe extern "C" fn etcd_delete_options_set_prev_index(
     options: *mut etcd_delete_options,
     index: u64,
 ) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { change(options, |options| options.prev_index = index) }
+    change(options, |options| options.prev_index = index)
 }
 
 /// If `on` is non-zero, deletes a directory and everything below it. Default: 0.
@@ -320,8 +287,7 @@ pub unsafe extern "C" fn etcd_delete_options_set_recursive(
     options: *mut etcd_delete_options,
     on: c_int,
 ) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { change(options, |options| options.recursive = on != 0) }
+    change(options, |options| options.recursive = on != 0)
 }
 
 /// If `on` is non-zero, deletes an empty directory. Default: 0.
@@ -329,8 +295,7 @@ pub unsafe extern "C" fn etcd_delete_options_set_recursive(
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_delete_options_set_dir(options: *mut etcd_delete_options, on: c_int) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { change(options, |options| options.dir = on != 0) }
+    change(options, |options| options.dir = on != 0)
 }
 
 /// Creates options with default values. The caller frees them with etcd_create_in_order_options_free. Returns NULL only
@@ -343,8 +308,7 @@ pub extern "C" fn etcd_create_in_order_options_new() -> *mut etcd_create_in_orde
 /// Frees options. NULL is ignored.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_create_in_order_options_free(options: *mut etcd_create_in_order_options) {
-    // SAFETY: the caller owns the object.
-    unsafe { border::free(options) }
+    border::free(options)
 }
 
 /// Sets the time to live in milliseconds, rounded up to whole seconds. By default the key does not expire.
@@ -356,11 +320,8 @@ pub unsafe extern "C" fn etcd_create_in_order_options_set_ttl_ms(
     options: *mut etcd_create_in_order_options,
     ms: i64,
 ) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe {
-        try_change(options, |options| {
-            options.ttl = Some(Ttl::from_ms(ms)?);
-            Ok(())
-        })
-    }
+    try_change(options, |options| {
+        options.ttl = Some(Ttl::from_ms(ms)?);
+        Ok(())
+    })
 }

@@ -47,12 +47,8 @@ impl QueueHandle {
 }
 
 /// Resolves a queue argument that may be NULL.
-///
-/// # Safety
-/// As for `handle::borrow`.
 pub(super) unsafe fn optional(queue: *mut etcd_queue) -> Result<Option<Arc<HostQueue>>> {
-    // SAFETY: the caller's promise.
-    let queue = unsafe { border::optional("queue", queue.cast_const()) }?;
+    let queue = border::optional("queue", queue.cast_const())?;
     queue.map(|queue| queue.of_this_process().map(Arc::clone)).transpose()
 }
 
@@ -77,8 +73,7 @@ pub extern "C" fn etcd_queue_new() -> *mut etcd_queue {
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_queue_free(queue: *mut etcd_queue) {
     border::infallible((), || {
-        // SAFETY: the caller owns the object.
-        let Some(handle) = (unsafe { handle::take(queue) }) else { return };
+        let Some(handle) = handle::take(queue) else { return };
         match handle.of_this_process() {
             Ok(queue) => queue.free(),
             Err(_) => std::mem::forget(handle),
@@ -95,8 +90,7 @@ pub unsafe extern "C" fn etcd_queue_free(queue: *mut etcd_queue) {
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_queue_fd(queue: *const etcd_queue) -> i32 {
     border::infallible(-1, || {
-        // SAFETY: the C caller's promise.
-        let queue = unsafe { handle::borrow(queue) }.and_then(|handle| handle.of_this_process().ok());
+        let queue = handle::borrow(queue).and_then(|handle| handle.of_this_process().ok());
         queue.and_then(|queue| queue.descriptor()).unwrap_or(-1)
     })
 }
@@ -111,8 +105,7 @@ pub unsafe extern "C" fn etcd_queue_fd(queue: *const etcd_queue) -> i32 {
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_queue_handle(queue: *const etcd_queue) -> *mut c_void {
     border::infallible(ptr::null_mut(), || {
-        // SAFETY: the C caller's promise.
-        let queue = unsafe { handle::borrow(queue) }.and_then(|handle| handle.of_this_process().ok());
+        let queue = handle::borrow(queue).and_then(|handle| handle.of_this_process().ok());
         queue.and_then(|queue| queue.handle()).unwrap_or(ptr::null_mut())
     })
 }
@@ -133,8 +126,8 @@ pub unsafe extern "C" fn etcd_queue_handle(queue: *const etcd_queue) -> *mut c_v
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_queue_poll(queue: *mut etcd_queue, timeout_ms: i64, max: i32) -> i32 {
     let poll = || {
-        // SAFETY: the C caller's promise. Cloned because a callback may free the queue.
-        let queue = Arc::clone(unsafe { border::required("queue", queue.cast_const()) }?.of_this_process()?);
+        // Cloned because a callback may free the queue.
+        let queue = Arc::clone(border::required("queue", queue.cast_const())?.of_this_process()?);
         callback::refuse_to_block()?;
         let most = u64::try_from(max).ok().filter(|max| *max > 0).unwrap_or(MOST_AT_ONCE);
         let ran = queue.poll(patience(timeout_ms), most);
@@ -158,8 +151,7 @@ pub(super) fn patience(timeout_ms: i64) -> Patience {
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_queue_wakeup(queue: *mut etcd_queue) {
     border::infallible((), || {
-        // SAFETY: the C caller's promise.
-        let queue = unsafe { handle::borrow(queue.cast_const()) }.and_then(|handle| handle.of_this_process().ok());
+        let queue = handle::borrow(queue.cast_const()).and_then(|handle| handle.of_this_process().ok());
         queue.into_iter().for_each(|queue| queue.wakeup());
     });
 }

@@ -132,36 +132,26 @@ pub(super) fn give_object(object: Arc<ResponseObject>) -> *mut etcd_response {
     handle::give(object)
 }
 
-/// # Safety
-/// As for `handle::borrow`.
 unsafe fn read<T>(response: *const etcd_response, otherwise: T, body: impl FnOnce(&ResponseObject) -> Option<T>) -> T {
-    // SAFETY: the caller's promise.
-    unsafe { handle::borrow(response) }.and_then(|object| body(object)).unwrap_or(otherwise)
+    handle::borrow(response).and_then(|object| body(object)).unwrap_or(otherwise)
 }
 
-/// # Safety
-/// As for `handle::borrow`.
 unsafe fn read_node<T>(node: *const etcd_node, otherwise: T, body: impl FnOnce(&ResponseObject, &Node) -> T) -> T {
-    // SAFETY: the caller's promise.
-    let Some(view) = (unsafe { handle::borrow(node) }) else { return otherwise };
+    let Some(view) = handle::borrow(node) else { return otherwise };
     // SAFETY: the view is part of the object that it points to, so the object is alive.
     let object = unsafe { &*view.object };
     object.meant(node).map_or(otherwise, |node| body(object, node))
 }
 
-/// # Safety
-/// `len` is NULL or writable.
 unsafe fn text(bytes_with_nul: &[u8], len: *mut usize) -> *const c_char {
-    // SAFETY: the caller's promise.
-    unsafe { out::put(len, bytes_with_nul.len().saturating_sub(1)) };
+    out::put(len, bytes_with_nul.len().saturating_sub(1));
     bytes_with_nul.as_ptr().cast()
 }
 
 /// Returns etcd's name for the action, such as "get", "set" or "compareAndSwap", or NULL if response is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_response_action_name(response: *const etcd_response) -> *const c_char {
-    // SAFETY: the C caller's promise.
-    unsafe { read(response, ptr::null(), |object| Some(object.response.action_with_nul().as_ptr().cast())) }
+    read(response, ptr::null(), |object| Some(object.response.action_with_nul().as_ptr().cast()))
 }
 
 /// Returns true if the set was sent to several endpoints, or twice to one, so that another copy may still be applied
@@ -170,8 +160,7 @@ pub unsafe extern "C" fn etcd_response_action_name(response: *const etcd_respons
 /// etcd_config_set_resend_sets or etcd_set_options_set_resend.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_response_was_resent(response: *const etcd_response) -> bool {
-    // SAFETY: the C caller's promise.
-    unsafe { read(response, false, |object| Some(object.response.was_resent())) }
+    read(response, false, |object| Some(object.response.was_resent()))
 }
 
 /// Returns true if another watch event with the same index follows this one. Over v3, a transaction can change several
@@ -182,15 +171,13 @@ pub unsafe extern "C" fn etcd_response_was_resent(response: *const etcd_response
 /// is lost. For an ETCD_ACTION_RESYNC snapshot, save etcd_response_index.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_response_more_follow(response: *const etcd_response) -> bool {
-    // SAFETY: the C caller's promise.
-    unsafe { read(response, false, |object| Some(object.response.more_follow())) }
+    read(response, false, |object| Some(object.response.more_follow()))
 }
 
 /// Returns the action as a constant, or ETCD_ACTION_UNKNOWN if response is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_response_action(response: *const etcd_response) -> etcd_action {
-    // SAFETY: the C caller's promise.
-    unsafe { read(response, Action::Unknown as i32, |object| Some(object.response.action() as i32)) }
+    read(response, Action::Unknown as i32, |object| Some(object.response.action() as i32))
 }
 
 /// Returns the index of etcd's store at the time of the response (X-Etcd-Index), or 0 if there is none. Start a watch
@@ -198,30 +185,26 @@ pub unsafe extern "C" fn etcd_response_action(response: *const etcd_response) ->
 /// event's etcd_node_modified_index instead, and only if etcd_response_more_follow is false.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_response_index(response: *const etcd_response) -> u64 {
-    // SAFETY: the C caller's promise.
-    unsafe { read(response, 0, |object| Some(object.response.index())) }
+    read(response, 0, |object| Some(object.response.index()))
 }
 
 /// Returns the cluster id in hexadecimal (X-Etcd-Cluster-ID), "" if the server sent none, or NULL if response is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_response_cluster_id(response: *const etcd_response) -> *const c_char {
-    // SAFETY: the C caller's promise.
-    unsafe { read(response, ptr::null(), |object| Some(object.response.cluster_id_with_nul().as_ptr().cast())) }
+    read(response, ptr::null(), |object| Some(object.response.cluster_id_with_nul().as_ptr().cast()))
 }
 
 /// Returns the key or directory in its state after the call, or NULL if the response has none, as after a write with
 /// no_value_on_success.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_response_node(response: *const etcd_response) -> *const etcd_node {
-    // SAFETY: the C caller's promise.
-    unsafe { read(response, ptr::null(), ResponseObject::node) }
+    read(response, ptr::null(), ResponseObject::node)
 }
 
 /// Returns the key or directory in its state before a write, or NULL if there was none.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_response_prev_node(response: *const etcd_response) -> *const etcd_node {
-    // SAFETY: the C caller's promise.
-    unsafe { read(response, ptr::null(), ResponseObject::prev_node) }
+    read(response, ptr::null(), ResponseObject::prev_node)
 }
 
 /// Returns the whole response as JSON, for languages in which one call per field is expensive. It has etcd's fields
@@ -233,8 +216,7 @@ pub unsafe extern "C" fn etcd_response_prev_node(response: *const etcd_response)
 /// response. Returns NULL if response is NULL or when out of memory.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_response_json(response: *const etcd_response, len: *mut usize) -> *const c_char {
-    // SAFETY: the C caller's promise.
-    unsafe { out::put(len, 0) };
+    out::put(len, 0);
     border::infallible(ptr::null(), || {
         let body = |object: &ResponseObject| {
             if object.json.get().is_none() {
@@ -242,11 +224,9 @@ pub unsafe extern "C" fn etcd_response_json(response: *const etcd_response, len:
                 let _ = object.json.set(CString::new(response_json::json(&object.response)?).unwrap_or_default());
             }
             let json = object.json.get()?;
-            // SAFETY: the C caller's promise.
-            Some(unsafe { text(json.as_bytes_with_nul(), len) })
+            Some(text(json.as_bytes_with_nul(), len))
         };
-        // SAFETY: the C caller's promise.
-        unsafe { read(response, ptr::null(), body) }
+        read(response, ptr::null(), body)
     })
 }
 
@@ -254,67 +234,55 @@ pub unsafe extern "C" fn etcd_response_json(response: *const etcd_response, len:
 /// response is NULL. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_response_clone(response: *const etcd_response) -> *mut etcd_response {
-    // SAFETY: the C caller's promise.
-    let object = unsafe { handle::borrow(response) };
+    let object = handle::borrow(response);
     border::infallible(ptr::null_mut(), || object.map_or(ptr::null_mut(), |object| handle::give(Arc::clone(object))))
 }
 
 /// Frees a response with its nodes and strings. NULL is ignored. Needs no client. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_response_free(response: *mut etcd_response) {
-    // SAFETY: the caller owns the object.
-    unsafe { border::free(response) }
+    border::free(response)
 }
 
 /// Returns the full path of the key, "" for the root, or NULL if node is NULL. If `len` is not NULL, it receives the
 /// length in bytes. A key may contain NUL bytes.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_node_key(node: *const etcd_node, len: *mut usize) -> *const c_char {
-    // SAFETY: the C caller's promise.
-    unsafe {
-        out::put(len, 0);
-        read_node(node, ptr::null(), |object, node| text(object.response.text_with_nul(node.key), len))
-    }
+    out::put(len, 0);
+    read_node(node, ptr::null(), |object, node| text(object.response.text_with_nul(node.key), len))
 }
 
 /// Returns the value, "" for a directory or a deleted key, or NULL if node is NULL. If `len` is not NULL, it receives
 /// the length in bytes. The value is NUL-terminated and may also contain NUL bytes.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_node_value(node: *const etcd_node, len: *mut usize) -> *const c_char {
-    // SAFETY: the C caller's promise.
-    unsafe {
-        out::put(len, 0);
-        read_node(node, ptr::null(), |object, node| text(object.response.text_with_nul(node.value), len))
-    }
+    out::put(len, 0);
+    read_node(node, ptr::null(), |object, node| text(object.response.text_with_nul(node.value), len))
 }
 
 /// Returns true if the node is a directory.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_node_is_dir(node: *const etcd_node) -> bool {
-    // SAFETY: the C caller's promise.
-    unsafe { read_node(node, false, |_, node| node.is_dir) }
+    read_node(node, false, |_, node| node.is_dir)
 }
 
 /// Returns the index at which the node was created, or 0 if it is unknown, as for the root.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_node_created_index(node: *const etcd_node) -> u64 {
-    // SAFETY: the C caller's promise.
-    unsafe { read_node(node, 0, |_, node| node.created_index) }
+    read_node(node, 0, |_, node| node.created_index)
 }
 
 /// Returns the index of the node's last modification. prev_index is compared with this index.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_node_modified_index(node: *const etcd_node) -> u64 {
-    // SAFETY: the C caller's promise.
-    unsafe { read_node(node, 0, |_, node| node.modified_index) }
+    read_node(node, 0, |_, node| node.modified_index)
 }
 
 /// Returns the remaining TTL in seconds, rounded up by the server, or 0 if the node has no TTL. May be negative if the
 /// node is overdue.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_node_ttl(node: *const etcd_node) -> i64 {
-    // SAFETY: the C caller's promise.
-    unsafe { read_node(node, 0, |object, node| object.response.ttl(node)) }
+    read_node(node, 0, |object, node| object.response.ttl(node))
 }
 
 /// Gets the node's expiration time by the server's clock, as seconds since 1970 and nanoseconds. Either output may be
@@ -325,21 +293,16 @@ pub unsafe extern "C" fn etcd_node_expiration(
     unix_seconds: *mut i64,
     nanoseconds: *mut i32,
 ) -> bool {
-    // SAFETY: the C caller's promise.
-    let expiration = unsafe { read_node(node, None, |object, node| object.response.expiration(node)) };
-    // SAFETY: the C caller's promise.
-    unsafe {
-        out::put(unix_seconds, expiration.map_or(0, |expiration| expiration.unix_seconds));
-        out::put(nanoseconds, expiration.map_or(0, |expiration| expiration.nanoseconds));
-    }
+    let expiration = read_node(node, None, |object, node| object.response.expiration(node));
+    out::put(unix_seconds, expiration.map_or(0, |expiration| expiration.unix_seconds));
+    out::put(nanoseconds, expiration.map_or(0, |expiration| expiration.nanoseconds));
     expiration.is_some()
 }
 
 /// Returns the number of children that a directory has in this response.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_node_child_count(node: *const etcd_node) -> usize {
-    // SAFETY: the C caller's promise.
-    unsafe { read_node(node, 0, |object, node| object.response.children(node).len()) }
+    read_node(node, 0, |object, node| object.response.children(node).len())
 }
 
 /// Returns a child, borrowed from the response, or NULL if index is out of range. Children are in the server's order,
@@ -350,8 +313,7 @@ pub unsafe extern "C" fn etcd_node_child(node: *const etcd_node, index: usize) -
         let position = object.response.children(node).nth(index)?;
         handle::element(&object.children, position)
     };
-    // SAFETY: the C caller's promise.
-    unsafe { read_node(node, None, child) }.unwrap_or(ptr::null())
+    read_node(node, None, child).unwrap_or(ptr::null())
 }
 
 #[cfg(test)]
@@ -385,11 +347,8 @@ mod tests {
         builder.finish(1, b"id").expect("room")
     }
 
-    /// # Safety
-    /// The node is NULL or of a response that is not freed.
     unsafe fn key<'a>(node: *const etcd_node) -> &'a str {
-        // SAFETY: the caller's promise.
-        unsafe { strings::text("key", etcd_node_key(node, ptr::null_mut())) }.expect("a key")
+        strings::text("key", etcd_node_key(node, ptr::null_mut())).expect("a key")
     }
 
     #[test]

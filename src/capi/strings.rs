@@ -40,12 +40,8 @@ pub(super) fn c_strings<T: AsRef<str>>(texts: &[T]) -> Result<Vec<CString>> {
 const SMALLEST: usize = 48;
 
 /// Borrows the strings of a list argument that must not be NULL.
-///
-/// # Safety
-/// As for `border::required`.
 pub(super) unsafe fn texts<'a>(argument: &str, list: *const etcd_strings) -> Result<Vec<&'a str>> {
-    // SAFETY: the caller's promise.
-    let list = unsafe { border::required(argument, list) }?;
+    let list = border::required(argument, list)?;
     let mut texts = memory::list(list.len(), "a list of strings")?;
     // They were UTF-8 when they were added.
     texts.extend(list.iter().map(|text| text.to_str().unwrap_or_default()));
@@ -53,12 +49,8 @@ pub(super) unsafe fn texts<'a>(argument: &str, list: *const etcd_strings) -> Res
 }
 
 /// Like `texts`, but copies them, for a call that may outlive the list.
-///
-/// # Safety
-/// As for `texts`.
 pub(super) unsafe fn owned(argument: &str, list: *const etcd_strings) -> Result<Vec<String>> {
-    // SAFETY: the caller's promise.
-    let texts = unsafe { texts(argument, list) }?;
+    let texts = texts(argument, list)?;
     memory::room(texts.iter().map(|text| text.len() + SMALLEST).sum(), "a list of strings")?;
     memory::collected(texts.into_iter().map(str::to_owned), "a list of strings")
 }
@@ -76,8 +68,7 @@ pub extern "C" fn etcd_strings_new() -> *mut etcd_strings {
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_strings_add(strings: *mut etcd_strings, text: *const c_char) -> etcd_status {
     border::status(|| {
-        // SAFETY: the C caller's promises for pointers and strings.
-        let (list, text) = unsafe { (border::required_mut("strings", strings)?, strings::text("text", text)?) };
+        let (list, text) = (border::required_mut("strings", strings)?, strings::text("text", text)?);
         memory::spare("a list of strings")?;
         memory::grow(list, 1, "a list of strings")?;
         list.push(strings::large_c_string(text, "a string of a list")?);
@@ -88,29 +79,25 @@ pub unsafe extern "C" fn etcd_strings_add(strings: *mut etcd_strings, text: *con
 /// Returns the number of strings, or 0 if strings is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_strings_len(strings: *const etcd_strings) -> usize {
-    // SAFETY: the C caller's promise.
-    unsafe { handle::borrow(strings) }.map_or(0, Vec::len)
+    handle::borrow(strings).map_or(0, Vec::len)
 }
 
 /// Returns a string, or NULL if index is out of range or strings is NULL. The string is borrowed, and is valid until
 /// the list is modified or freed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_strings_get(strings: *const etcd_strings, index: usize) -> *const c_char {
-    // SAFETY: the C caller's promise.
-    let text = unsafe { handle::borrow(strings) }.and_then(|list| list.get(index));
+    let text = handle::borrow(strings).and_then(|list| list.get(index));
     text.map_or(ptr::null(), |text| text.as_ptr())
 }
 
 /// Frees a list. NULL and lists that belong to another object are ignored. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_strings_free(strings: *mut etcd_strings) {
-    // SAFETY: the caller owns the object.
-    unsafe { border::free(strings) }
+    border::free(strings)
 }
 
 /// Frees a string that the library returned as `char *`. NULL is ignored. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_string_free(text: *mut c_char) {
-    // SAFETY: the caller owns the text, and it came from this library.
-    border::infallible((), || unsafe { strings::take_back(text) });
+    border::infallible((), || strings::take_back(text));
 }

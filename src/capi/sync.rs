@@ -36,8 +36,7 @@ pub unsafe extern "C" fn etcd_client_sync(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let body = |client: &Client, context: Option<&Context>| client.run(context, Caller::sync);
-    // SAFETY: the C caller's promise.
-    unsafe { client::call(client, context, error, body) }
+    client::call(client, context, error, body)
 }
 
 /// Syncs immediately and then every `interval_ms` milliseconds on the calling thread, like the Go client's AutoSync. It
@@ -58,8 +57,7 @@ pub unsafe extern "C" fn etcd_client_auto_sync(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let body = |client: &Client, context: Option<&Context>| client.auto_sync(context, interval_ms);
-    // SAFETY: the C caller's promise.
-    unsafe { client::call(client, context, error, body) }
+    client::call(client, context, error, body)
 }
 
 /// Syncs immediately and then every `interval_ms` milliseconds on the background thread, until
@@ -77,8 +75,7 @@ pub unsafe extern "C" fn etcd_client_start_auto_sync(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let body = |client: &Client, _: Option<&Context>| client.start_auto_sync(interval_ms);
-    // SAFETY: the C caller's promise.
-    unsafe { client::call(client, std::ptr::null(), error, body) }
+    client::call(client, std::ptr::null(), error, body)
 }
 
 /// Stops the background auto-sync, if one is running. A sync in progress is abandoned, and none starts after this call
@@ -92,6 +89,5 @@ pub unsafe extern "C" fn etcd_client_stop_auto_sync(client: *mut etcd_client) ->
         client.stop_auto_sync();
         Ok(())
     };
-    // SAFETY: the C caller's promise; there is no error object.
-    unsafe { client::call(client, std::ptr::null(), std::ptr::null_mut(), body) }
+    client::call(client, std::ptr::null(), std::ptr::null_mut(), body)
 }

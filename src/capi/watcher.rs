@@ -43,14 +43,11 @@ impl Handle for etcd_watcher_options {
     const TAG: u64 = 0x6577_6174_6f70_7473;
 }
 
-/// # Safety
-/// As for `handle::borrow_mut`.
 unsafe fn change(
     options: *mut etcd_watcher_options,
     body: impl FnOnce(&mut WatchOptions) -> crate::common::error::Result<()>,
 ) -> etcd_status {
-    // SAFETY: the caller's promise.
-    border::status(|| body(unsafe { border::required_mut("options", options) }?))
+    border::status(|| body(border::required_mut("options", options)?))
 }
 
 /// Creates options with default values. The caller frees them with etcd_watcher_options_free. Returns NULL only when
@@ -63,8 +60,7 @@ pub extern "C" fn etcd_watcher_options_new() -> *mut etcd_watcher_options {
 /// Frees options. NULL is ignored.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_options_free(options: *mut etcd_watcher_options) {
-    // SAFETY: the caller owns the object.
-    unsafe { border::free(options) }
+    border::free(options)
 }
 
 /// Starts the watch with the first event after `index`. Pass the etcd_response_index of the get that read the state, or
@@ -81,8 +77,7 @@ pub unsafe extern "C" fn etcd_watcher_options_set_after_index(
         options.after_index = index;
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe { change(options, body) }
+    change(options, body)
 }
 
 /// If `on` is non-zero, also watches everything below the key, except hidden keys (names that begin with _).
@@ -98,8 +93,7 @@ pub unsafe extern "C" fn etcd_watcher_options_set_recursive(
         options.recursive = on != 0;
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe { change(options, body) }
+    change(options, body)
 }
 
 /// If `on` is non-zero, etcd_watcher_next returns a full snapshot instead of the error ETCD_API_EVENT_INDEX_CLEARED
@@ -117,8 +111,7 @@ pub unsafe extern "C" fn etcd_watcher_options_set_resync(options: *mut etcd_watc
         options.resync = on != 0;
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe { change(options, body) }
+    change(options, body)
 }
 
 /// If `on` is non-zero, the default, one request streams many events. If 0, the watch sends one request per event, like
@@ -133,8 +126,7 @@ pub unsafe extern "C" fn etcd_watcher_options_set_stream(options: *mut etcd_watc
         options.stream = on != 0;
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe { change(options, body) }
+    change(options, body)
 }
 
 /// Sets the time, in milliseconds, within which a watch leaves a stopped, partitioned or unreachable member and
@@ -162,8 +154,7 @@ pub unsafe extern "C" fn etcd_watcher_options_set_idle_timeout_ms(
         options.idle_timeout = timeout_from_ms("ms", ms)?;
         Ok(())
     };
-    // SAFETY: the C caller's promise.
-    unsafe { change(options, body) }
+    change(options, body)
 }
 
 /// Creates a watcher for `key`. `options` are copied and may be NULL. Sends no request: the watch starts with the first
@@ -179,26 +170,20 @@ pub unsafe extern "C" fn etcd_watcher_new(
     watcher: *mut *mut etcd_watcher,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { out::put(watcher, ptr::null_mut()) };
+    out::put(watcher, ptr::null_mut());
     let make = || {
         border::present("watcher", watcher)?;
-        // SAFETY: the C caller's promises for pointers and strings.
-        let (client, key, options) = unsafe {
-            let client = Arc::clone(border::required("client", client.cast_const())?);
-            (client, strings::text("key", key)?, border::optional("options", options)?)
-        };
-        let options = options.cloned().unwrap_or_default();
+        let client = Arc::clone(border::required("client", client.cast_const())?);
+        let key = strings::text("key", key)?;
+        let options = border::optional("options", options)?.cloned().unwrap_or_default();
         client.call(|core| {
             let core = Watcher::new(core.clone(), key, options)?;
             let made = WatcherHandle { client: client.clone(), watcher: Arc::new(core) };
-            // SAFETY: the C caller's promise.
-            unsafe { out::put(watcher, handle::give(Arc::new(made))) };
+            out::put(watcher, handle::give(Arc::new(made)));
             Ok(())
         })
     };
-    // SAFETY: the C caller's promise.
-    unsafe { border::fallible(error, make) }
+    border::fallible(error, make)
 }
 
 /// Waits for the next event. `response` may be NULL; otherwise the caller frees it with etcd_response_free. A NULL
@@ -237,13 +222,11 @@ pub unsafe extern "C" fn etcd_watcher_next(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    // SAFETY: the C caller's promise.
-    unsafe { out::put(response, ptr::null_mut()) };
+    out::put(response, ptr::null_mut());
     let next = || {
-        // SAFETY: the C caller's promise. Cloned so that a concurrent free only ends the wait.
-        let handle = Arc::clone(unsafe { border::required("watcher", watcher.cast_const()) }?);
-        // SAFETY: the C caller's promise.
-        let context = unsafe { border::optional("context", context) }?.cloned();
+        // Cloned so that a concurrent free only ends the wait.
+        let handle = Arc::clone(border::required("watcher", watcher.cast_const())?);
+        let context = border::optional("context", context)?.cloned();
         handle.client.call(|_| {
             let event = handle.watcher.next(context.as_ref())?;
             if !response.is_null() {
@@ -251,14 +234,12 @@ pub unsafe extern "C" fn etcd_watcher_next(
                     handle.watcher.put_back(event);
                     error
                 })?;
-                // SAFETY: the C caller's promise.
-                unsafe { out::put(response, response::give_object(object)) };
+                out::put(response, response::give_object(object));
             }
             Ok(())
         })
     };
-    // SAFETY: the C caller's promise.
-    unsafe { border::fallible(error, next) }
+    border::fallible(error, next)
 }
 
 /// Stops the watch permanently. An etcd_watcher_next waiting on another thread returns ETCD_ERR_CLOSED immediately, as
@@ -276,8 +257,7 @@ pub unsafe extern "C" fn etcd_watcher_next(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_stop(watcher: *mut etcd_watcher, timeout_ms: i64) -> etcd_status {
     border::status(|| {
-        // SAFETY: the C caller's promise.
-        let handle = Arc::clone(unsafe { border::required("watcher", watcher.cast_const()) }?);
+        let handle = Arc::clone(border::required("watcher", watcher.cast_const())?);
         handle.client.end(|_| handle.watcher.stop(timeout_from_ms("timeout_ms", timeout_ms)?))
     })
 }
@@ -288,8 +268,7 @@ pub unsafe extern "C" fn etcd_watcher_stop(watcher: *mut etcd_watcher, timeout_m
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_free(watcher: *mut etcd_watcher) {
     border::infallible((), || {
-        // SAFETY: the caller owns the object.
-        let Some(handle) = (unsafe { handle::take(watcher) }) else { return };
+        let Some(handle) = handle::take(watcher) else { return };
         if handle.client.is_inherited() {
             std::mem::forget(handle);
         } else {

@@ -64,10 +64,8 @@ pub unsafe extern "C" fn etcd_watcher_start(
 ) -> etcd_status {
     let user_data = UserData::new(user_data, drop);
     let start = || {
-        // SAFETY: the C caller's promise.
-        let handle = Arc::clone(unsafe { border::required("watcher", watcher.cast_const()) }?);
-        // SAFETY: the C caller's promise.
-        let queue = unsafe { queue::optional(queue) };
+        let handle = Arc::clone(border::required("watcher", watcher.cast_const())?);
+        let queue = queue::optional(queue);
         let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
         handle.client.call(|client| {
             let place = CallbackPlace::new(queue?, client.callbacks().clone());
@@ -75,8 +73,7 @@ pub unsafe extern "C" fn etcd_watcher_start(
             handle.watcher.start(place, move |event| call(&maker, function, &user_data, event))
         })
     };
-    // SAFETY: the C caller's promise.
-    unsafe { border::fallible(error, start) }
+    border::fallible(error, start)
 }
 
 /// Runs the callback. Its arguments are marked as borrowed, so freeing them does nothing. Returns the event if there

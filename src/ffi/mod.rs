@@ -1,4 +1,13 @@
-//! Every unsafe idiom of the C border, once: handles, strings, out-parameters, panics, user data, signals.
+//! The library's unsafe idioms, each written once with its justification. This folder knows C's memory rules and the
+//! operating system, but nothing about etcd. `clippy.toml` bans the raw operations elsewhere.
+//!
+//! For the C API it has handles, strings, out-parameters and panic catching. From the operating system it wraps socket
+//! polling, readiness descriptors, signal masks, the process id and the pinning of the loaded library.
+//!
+//! Main types: `Handle` (ties an opaque C type to its Rust value, type tag and storage), `Counted` (a reference to an
+//! object that C and the library share) and `Readiness` (a descriptor or event that an event loop can watch).
+//!
+//! Start reading at `handle.rs`, then `strings.rs` and `panics.rs`: most exported functions use all three.
 #![allow(clippy::disallowed_methods)]
 
 pub mod counted;
