@@ -46,7 +46,10 @@ pub(super) unsafe fn required<'a, H: Handle>(argument: &str, pointer: *const H) 
 }
 
 /// Borrows a handle argument mutably. The header allows only one thread at a time to use such an object.
-pub(super) unsafe fn required_mut<'a, H: Handle>(argument: &str, pointer: *mut H) -> Result<&'a mut H::Value> {
+pub(super) unsafe fn required_mut<'a, H: Handle<Storage = handle::Boxed>>(
+    argument: &str,
+    pointer: *mut H,
+) -> Result<&'a mut H::Value> {
     handle::borrow_mut(pointer).ok_or_else(|| wrong(argument, pointer.is_null()))
 }
 
@@ -77,7 +80,7 @@ pub(super) fn present<T>(argument: &str, pointer: *mut T) -> Result<()> {
 }
 
 /// Frees an object, ignoring NULL. An object created before a fork is leaked, because dropping it may take its locks.
-pub(super) unsafe fn free<H: Handle>(pointer: *mut H) {
+pub(super) unsafe fn free<H: Handle<Storage = handle::Boxed>>(pointer: *mut H) {
     infallible((), || {
         if let Some(value) = handle::take(pointer)
             && H::is_inherited(&value)

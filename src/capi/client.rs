@@ -54,11 +54,13 @@ impl VersionText {
 
 impl Handle for etcd_client {
     type Value = Arc<ClientHandle>;
+    type Storage = handle::Boxed;
     const TAG: u64 = 0x6563_6c69_656e_7431;
 }
 
 impl Handle for etcd_server_version {
     type Value = VersionText;
+    type Storage = handle::Boxed;
     const TAG: u64 = 0x6576_6572_7369_6f6e;
 }
 

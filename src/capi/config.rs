@@ -25,6 +25,7 @@ pub struct etcd_config {
 
 impl Handle for etcd_config {
     type Value = Config;
+    type Storage = handle::Boxed;
     const TAG: u64 = 0x6563_6f6e_6669_6731;
 }
 

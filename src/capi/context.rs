@@ -16,6 +16,7 @@ pub struct etcd_context {
 
 impl Handle for etcd_context {
     type Value = Context;
+    type Storage = handle::Boxed;
     const TAG: u64 = 0x6563_6f6e_7465_7874;
 
     fn is_inherited(context: &Context) -> bool {

@@ -30,6 +30,7 @@ pub struct ErrorText {
 
 impl Handle for etcd_error {
     type Value = ErrorText;
+    type Storage = handle::Boxed;
     const TAG: u64 = 0x6565_7272_6f72_3131;
 }
 

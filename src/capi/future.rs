@@ -83,6 +83,7 @@ pub struct FutureHandle {
 
 impl Handle for etcd_future {
     type Value = FutureHandle;
+    type Storage = handle::RefCounted;
     const TAG: u64 = 0x6566_7574_7572_6531;
 }
 

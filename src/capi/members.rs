@@ -35,11 +35,13 @@ pub struct MemberText {
 
 impl Handle for etcd_members {
     type Value = Vec<Object<MemberText>>;
+    type Storage = handle::Boxed;
     const TAG: u64 = 0x656d_656d_6265_7273;
 }
 
 impl Handle for etcd_member {
     type Value = MemberText;
+    type Storage = handle::Embedded;
     const TAG: u64 = 0x656d_656d_6265_7231;
 }
 

@@ -42,32 +42,39 @@ pub struct etcd_create_in_order_options {
 
 impl Handle for etcd_get_options {
     type Value = GetOptions;
+    type Storage = handle::Boxed;
     const TAG: u64 = 0x6567_6574_6f70_7473;
 }
 
 impl Handle for etcd_set_options {
     type Value = SetOptions;
+    type Storage = handle::Boxed;
     const TAG: u64 = 0x6573_6574_6f70_7473;
 }
 
 impl Handle for etcd_delete_options {
     type Value = DeleteOptions;
+    type Storage = handle::Boxed;
     const TAG: u64 = 0x6564_656c_6f70_7473;
 }
 
 impl Handle for etcd_create_in_order_options {
     type Value = CreateInOrderOptions;
+    type Storage = handle::Boxed;
     const TAG: u64 = 0x6569_6e6f_6f70_7473;
 }
 
-unsafe fn change<H: Handle>(options: *mut H, body: impl FnOnce(&mut H::Value)) -> etcd_status {
+unsafe fn change<H: Handle<Storage = handle::Boxed>>(options: *mut H, body: impl FnOnce(&mut H::Value)) -> etcd_status {
     try_change(options, |options| {
         body(options);
         Ok(())
     })
 }
 
-unsafe fn try_change<H: Handle>(options: *mut H, body: impl FnOnce(&mut H::Value) -> Result<()>) -> etcd_status {
+unsafe fn try_change<H: Handle<Storage = handle::Boxed>>(
+    options: *mut H,
+    body: impl FnOnce(&mut H::Value) -> Result<()>,
+) -> etcd_status {
     border::status(|| body(border::required_mut("options", options)?))
 }
 

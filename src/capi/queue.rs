@@ -34,6 +34,7 @@ pub struct QueueHandle {
 
 impl Handle for etcd_queue {
     type Value = QueueHandle;
+    type Storage = handle::Boxed;
     const TAG: u64 = 0x6571_7565_7565_3131;
 }
 

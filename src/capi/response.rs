@@ -71,11 +71,13 @@ unsafe impl Sync for ResponseObject {}
 
 impl Handle for etcd_response {
     type Value = Arc<ResponseObject>;
+    type Storage = handle::Boxed;
     const TAG: u64 = 0x6572_6573_706f_6e73;
 }
 
 impl Handle for etcd_node {
     type Value = NodeView;
+    type Storage = handle::Embedded;
     const TAG: u64 = 0x656e_6f64_6531_3131;
 }
 

@@ -18,6 +18,7 @@ pub struct etcd_strings {
 
 impl Handle for etcd_strings {
     type Value = Vec<CString>;
+    type Storage = handle::Boxed;
     const TAG: u64 = 0x6573_7472_696e_6773;
 }
 

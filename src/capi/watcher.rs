@@ -35,11 +35,13 @@ pub struct WatcherHandle {
 
 impl Handle for etcd_watcher {
     type Value = Arc<WatcherHandle>;
+    type Storage = handle::Boxed;
     const TAG: u64 = 0x6577_6174_6368_6572;
 }
 
 impl Handle for etcd_watcher_options {
     type Value = WatchOptions;
+    type Storage = handle::Boxed;
     const TAG: u64 = 0x6577_6174_6f70_7473;
 }
 

@@ -7,10 +7,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::handle;
-use super::handle::{FREED, Handle, Object};
+use super::handle::{FREED, Handle, Object, RefCounted};
 
 /// A counted reference to such an object.
-pub struct Counted<H: Handle>(Arc<Slot<H::Value>>);
+pub struct Counted<H: Handle<Storage = RefCounted>>(Arc<Slot<H::Value>>);
 
 /// Starts with an `Object`, so that `handle::borrow` can read it.
 #[repr(C)]
@@ -27,7 +27,7 @@ impl<V> Drop for Slot<V> {
     }
 }
 
-impl<H: Handle> Counted<H> {
+impl<H: Handle<Storage = RefCounted>> Counted<H> {
     pub fn new(value: H::Value) -> Counted<H> {
         Counted(Arc::new(Slot { object: Object { tag: H::TAG, value }, is_freed: AtomicBool::new(false) }))
     }
@@ -43,13 +43,13 @@ impl<H: Handle> Counted<H> {
     }
 }
 
-impl<H: Handle> Clone for Counted<H> {
+impl<H: Handle<Storage = RefCounted>> Clone for Counted<H> {
     fn clone(&self) -> Counted<H> {
         Counted(self.0.clone())
     }
 }
 
-impl<H: Handle> Deref for Counted<H> {
+impl<H: Handle<Storage = RefCounted>> Deref for Counted<H> {
     type Target = H::Value;
 
     fn deref(&self) -> &H::Value {
@@ -60,8 +60,8 @@ impl<H: Handle> Deref for Counted<H> {
 /// Returns a new reference to the object, or `None` for NULL and for a handle of another type.
 ///
 /// # Safety
-/// `handle` is NULL, or an object of this library that is not freed meanwhile; one of type `H` came from `Counted`.
-pub unsafe fn share<H: Handle>(handle: *const H) -> Option<Counted<H>> {
+/// `handle` is NULL, or an object of this library that is not freed meanwhile.
+pub unsafe fn share<H: Handle<Storage = RefCounted>>(handle: *const H) -> Option<Counted<H>> {
     // SAFETY: the caller passes NULL or a live object.
     unsafe { handle::borrow(handle) }?;
     let slot = handle.cast::<Slot<H::Value>>();
@@ -76,7 +76,7 @@ pub unsafe fn share<H: Handle>(handle: *const H) -> Option<Counted<H>> {
 ///
 /// # Safety
 /// As for `share`. Afterwards the handle is valid only while another reference exists.
-pub unsafe fn take<H: Handle>(handle: *mut H) -> Option<Counted<H>> {
+pub unsafe fn take<H: Handle<Storage = RefCounted>>(handle: *mut H) -> Option<Counted<H>> {
     // SAFETY: the caller passes NULL or a live object.
     unsafe { handle::borrow(handle.cast_const()) }?;
     let slot = handle.cast_const().cast::<Slot<H::Value>>();
@@ -96,6 +96,7 @@ mod tests {
     struct Plum;
     impl Handle for Plum {
         type Value = String;
+        type Storage = RefCounted;
         const TAG: u64 = 0x706c_756d;
     }
 

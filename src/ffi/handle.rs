@@ -6,6 +6,8 @@ use std::ptr;
 /// An opaque C type and the Rust value that it points to.
 pub trait Handle: Sized {
     type Value;
+    /// `Boxed`, `RefCounted` or `Embedded`. Allocating or freeing a handle in another way does not compile.
+    type Storage;
     /// Different for every type.
     const TAG: u64;
 
@@ -14,6 +16,20 @@ pub trait Handle: Sized {
         false
     }
 }
+
+/// Storage in a `Box` that C owns: see `give` and `take`. Individual objects may also be embedded.
+pub enum Boxed {}
+
+/// Storage in an `Arc` that C and the library share: see `counted`.
+pub enum RefCounted {}
+
+/// Storage inside another object only, so C never frees it: see `Object::borrowed`.
+pub enum Embedded {}
+
+/// Storage that allows `Object::borrowed`. Not `RefCounted`, whose handles must all point into an `Arc`.
+pub trait Embeddable {}
+impl Embeddable for Boxed {}
+impl Embeddable for Embedded {}
 
 /// The target of a handle.
 #[repr(C)]
@@ -33,7 +49,7 @@ pub(super) const FREED: u64 = 0xdead_dead_dead_dead;
 
 impl<V> Object<V> {
     /// Creates an object that another one owns, and that C receives as a `const` pointer.
-    pub fn borrowed<H: Handle<Value = V>>(value: V) -> Object<V> {
+    pub fn borrowed<H: Handle<Value = V, Storage: Embeddable>>(value: V) -> Object<V> {
         Object { tag: H::TAG | BORROWED, value }
     }
 }
@@ -54,7 +70,7 @@ pub fn position<H: Handle>(objects: &[Object<H::Value>], handle: *const H) -> Op
 }
 
 /// Transfers the value to C; `take` reclaims it.
-pub fn give<H: Handle>(value: H::Value) -> *mut H {
+pub fn give<H: Handle<Storage = Boxed>>(value: H::Value) -> *mut H {
     Box::into_raw(Box::new(Object { tag: H::TAG, value })).cast()
 }
 
@@ -80,7 +96,7 @@ pub unsafe fn borrow<'a, H: Handle>(handle: *const H) -> Option<&'a H::Value> {
 ///
 /// # Safety
 /// As for `borrow`, and no other borrow of the same object exists.
-pub unsafe fn borrow_mut<'a, H: Handle>(handle: *mut H) -> Option<&'a mut H::Value> {
+pub unsafe fn borrow_mut<'a, H: Handle<Storage = Boxed>>(handle: *mut H) -> Option<&'a mut H::Value> {
     // SAFETY: the caller passes NULL or a live object.
     unsafe { borrow(handle.cast_const()) }?;
     let object = handle.cast::<Object<H::Value>>();
@@ -96,7 +112,7 @@ pub unsafe fn borrow_mut<'a, H: Handle>(handle: *mut H) -> Option<&'a mut H::Val
 ///
 /// # Safety
 /// As for `borrow`. Afterwards the handle is invalid.
-pub unsafe fn take<H: Handle>(handle: *mut H) -> Option<H::Value> {
+pub unsafe fn take<H: Handle<Storage = Boxed>>(handle: *mut H) -> Option<H::Value> {
     // SAFETY: the caller passes NULL or a live object.
     unsafe { borrow(handle.cast_const()) }?;
     let object = handle.cast::<Object<H::Value>>();
@@ -119,12 +135,14 @@ mod tests {
     struct Apple;
     impl Handle for Apple {
         type Value = String;
+        type Storage = Boxed;
         const TAG: u64 = 0x6170_706c;
     }
 
     struct Pear;
     impl Handle for Pear {
         type Value = String;
+        type Storage = Boxed;
         const TAG: u64 = 0x7065_6172;
     }
 

@@ -34,38 +34,32 @@ fn run(body: &mut dyn FnMut()) -> Result<(), Error> {
     })
 }
 
-/// As `catch`, for a future: the panic of a poll is its result, and it is not polled again.
-pub fn caught<F: Future>(future: F) -> impl Future<Output = Result<F::Output, Error>> {
-    then(future, |result| result)
-}
-
 /// Like `catch`, for a future: passes its output, or the panic of a poll, to `last`. Not an async block, which would be
 /// larger, because many idle tasks each hold one.
 pub fn then<F: Future, T>(future: F, last: impl FnOnce(Result<F::Output, Error>) -> T) -> impl Future<Output = T> {
     Caught { future, last: Some(last) }
 }
 
-struct Caught<F, L> {
-    future: F,
-    /// `None` after completion.
-    last: Option<L>,
+pin_project_lite::pin_project! {
+    struct Caught<F, L> {
+        #[pin]
+        future: F,
+        // `None` after completion.
+        last: Option<L>,
+    }
 }
 
 impl<F: Future, T, L: FnOnce(Result<F::Output, Error>) -> T> Future for Caught<F, L> {
     type Output = T;
 
     fn poll(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<T> {
-        // SAFETY: the future is pinned with its struct, which never moves it; nothing that is pinned is reached otherwise.
-        let (future, last) = unsafe {
-            let this = self.get_unchecked_mut();
-            (Pin::new_unchecked(&mut this.future), &mut this.last)
-        };
-        let ended = match catch(|| future.poll(context)) {
+        let this = self.project();
+        let ended = match catch(|| this.future.poll(context)) {
             Ok(Poll::Pending) => return Poll::Pending,
             Ok(Poll::Ready(result)) => Ok(result),
             Err(panic) => Err(panic),
         };
-        last.take().map_or(Poll::Pending, |last| Poll::Ready(last(ended)))
+        this.last.take().map_or(Poll::Pending, |last| Poll::Ready(last(ended)))
     }
 }
 
@@ -123,6 +117,10 @@ mod tests {
 
     use super::*;
     use crate::rt::park::wait_until;
+
+    fn caught<F: Future>(future: F) -> impl Future<Output = Result<F::Output, Error>> {
+        then(future, |result| result)
+    }
 
     #[test]
     fn a_panic_becomes_an_error_with_its_message_and_place() {
