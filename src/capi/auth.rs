@@ -4,7 +4,7 @@ use super::client::etcd_client;
 use super::context::etcd_context;
 use super::error::etcd_error;
 use super::status::etcd_status;
-use super::{border, client};
+use super::{client, guard};
 use crate::cluster::caller::Caller;
 use crate::ffi::out;
 
@@ -63,7 +63,7 @@ pub unsafe extern "C" fn etcd_auth_status(
 ) -> etcd_status {
     out::put(enabled, false);
     client::call(client, context, error, |client, context| {
-        border::present("enabled", enabled)?;
+        guard::present("enabled", enabled)?;
         out::put(enabled, client.run(context, Caller::auth_status)?);
         Ok(())
     })

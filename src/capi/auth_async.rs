@@ -17,7 +17,7 @@ pub unsafe extern "C" fn etcd_auth_enable_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
         client.start(cancel, Outcome::MaybeApplied, completed, Caller::auth_enable)
     })
 }
@@ -28,7 +28,7 @@ pub unsafe extern "C" fn etcd_auth_disable_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
         client.start(cancel, Outcome::MaybeApplied, completed, Caller::auth_disable)
     })
 }
@@ -39,7 +39,7 @@ pub unsafe extern "C" fn etcd_auth_status_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::begin(Kind::Bool, client, context, |client, cancel, completed| {
+    future::start(Kind::Bool, client, context, |client, cancel, completed| {
         client.start(cancel, Outcome::NotApplied, completed, Caller::auth_status)
     })
 }
@@ -52,7 +52,7 @@ pub unsafe extern "C" fn etcd_auth_user_add_async(
     user: *const c_char,
     password: *const c_char,
 ) -> *mut etcd_future {
-    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
         let user = strings::owned_text("user", user)?;
         let password = strings::owned_text("password", password)?;
         client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_user_add(user, password))
@@ -68,7 +68,7 @@ pub unsafe extern "C" fn etcd_auth_user_change_password_async(
     user: *const c_char,
     password: *const c_char,
 ) -> *mut etcd_future {
-    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
         let user = strings::owned_text("user", user)?;
         let password = strings::owned_text("password", password)?;
         client
@@ -83,7 +83,7 @@ pub unsafe extern "C" fn etcd_auth_user_remove_async(
     context: *const etcd_context,
     user: *const c_char,
 ) -> *mut etcd_future {
-    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
         let user = strings::owned_text("user", user)?;
         client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_user_remove(user))
     })
@@ -96,7 +96,7 @@ pub unsafe extern "C" fn etcd_auth_user_get_async(
     context: *const etcd_context,
     user: *const c_char,
 ) -> *mut etcd_future {
-    future::begin(Kind::Strings, client, context, |client, cancel, completed| {
+    future::start(Kind::Strings, client, context, |client, cancel, completed| {
         let user = strings::owned_text("user", user)?;
         client.start(cancel, Outcome::NotApplied, completed, |caller| caller.auth_user_get(user))
     })
@@ -108,7 +108,7 @@ pub unsafe extern "C" fn etcd_auth_user_list_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::begin(Kind::Strings, client, context, |client, cancel, completed| {
+    future::start(Kind::Strings, client, context, |client, cancel, completed| {
         client.start(cancel, Outcome::NotApplied, completed, Caller::auth_user_list)
     })
 }
@@ -121,7 +121,7 @@ pub unsafe extern "C" fn etcd_auth_user_grant_async(
     user: *const c_char,
     roles: *const etcd_strings,
 ) -> *mut etcd_future {
-    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
         let user = strings::owned_text("user", user)?;
         let roles = string_list::owned("roles", roles)?;
         client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_user_grant(user, roles))
@@ -136,7 +136,7 @@ pub unsafe extern "C" fn etcd_auth_user_revoke_async(
     user: *const c_char,
     roles: *const etcd_strings,
 ) -> *mut etcd_future {
-    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
         let user = strings::owned_text("user", user)?;
         let roles = string_list::owned("roles", roles)?;
         client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_user_revoke(user, roles))

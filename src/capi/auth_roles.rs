@@ -8,7 +8,7 @@ use super::context::etcd_context;
 use super::error::etcd_error;
 use super::status::etcd_status;
 use super::strings::etcd_strings;
-use super::{border, client, strings as string_list};
+use super::{client, guard, strings as string_list};
 use crate::cluster::caller::Caller;
 use crate::common::error::{Error, Result};
 use crate::ffi::{handle, out, strings};
@@ -117,7 +117,7 @@ pub unsafe extern "C" fn etcd_auth_role_list(
 ) -> etcd_status {
     out::put(roles, ptr::null_mut());
     client::call(client, context, error, |client, context| {
-        border::present("roles", roles)?;
+        guard::present("roles", roles)?;
         out::put(roles, string_list::give(&client.run(context, Caller::auth_role_list)?)?);
         Ok(())
     })

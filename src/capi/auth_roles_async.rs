@@ -19,7 +19,7 @@ pub unsafe extern "C" fn etcd_auth_role_add_async(
     context: *const etcd_context,
     role: *const c_char,
 ) -> *mut etcd_future {
-    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
         let role = strings::owned_text("role", role)?;
         client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_role_add(role))
     })
@@ -32,7 +32,7 @@ pub unsafe extern "C" fn etcd_auth_role_remove_async(
     context: *const etcd_context,
     role: *const c_char,
 ) -> *mut etcd_future {
-    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
         let role = strings::owned_text("role", role)?;
         client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_role_remove(role))
     })
@@ -45,7 +45,7 @@ pub unsafe extern "C" fn etcd_auth_role_get_async(
     context: *const etcd_context,
     role: *const c_char,
 ) -> *mut etcd_future {
-    future::begin(Kind::Prefixes, client, context, |client, cancel, completed| {
+    future::start(Kind::Prefixes, client, context, |client, cancel, completed| {
         let role = strings::owned_text("role", role)?;
         client.start(cancel, Outcome::NotApplied, completed, |caller| caller.auth_role_get(role))
     })
@@ -57,7 +57,7 @@ pub unsafe extern "C" fn etcd_auth_role_list_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::begin(Kind::Strings, client, context, |client, cancel, completed| {
+    future::start(Kind::Strings, client, context, |client, cancel, completed| {
         client.start(cancel, Outcome::NotApplied, completed, Caller::auth_role_list)
     })
 }
@@ -71,7 +71,7 @@ pub unsafe extern "C" fn etcd_auth_role_grant_kv_async(
     prefixes: *const etcd_strings,
     permission: etcd_permission,
 ) -> *mut etcd_future {
-    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
         let role = strings::owned_text("role", role)?;
         let prefixes = string_list::owned("prefixes", prefixes)?;
         let permission = auth_roles::permission(permission)?;
@@ -90,7 +90,7 @@ pub unsafe extern "C" fn etcd_auth_role_revoke_kv_async(
     prefixes: *const etcd_strings,
     permission: etcd_permission,
 ) -> *mut etcd_future {
-    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
         let role = strings::owned_text("role", role)?;
         let prefixes = string_list::owned("prefixes", prefixes)?;
         let permission = auth_roles::permission(permission)?;

@@ -8,7 +8,7 @@ use super::context::etcd_context;
 use super::error::etcd_error;
 use super::status::etcd_status;
 use super::strings::etcd_strings;
-use super::{border, client, strings as string_list};
+use super::{client, guard, strings as string_list};
 use crate::cluster::caller::Caller;
 use crate::ffi::{out, strings};
 
@@ -96,7 +96,7 @@ pub unsafe extern "C" fn etcd_auth_user_get(
 ) -> etcd_status {
     out::put(roles, ptr::null_mut());
     client::call(client, context, error, |client, context| {
-        border::present("roles", roles)?;
+        guard::present("roles", roles)?;
         let user = strings::owned_text("user", user)?;
         let list = client.run(context, |caller| caller.auth_user_get(user))?;
         out::put(roles, string_list::give(&list)?);
@@ -118,7 +118,7 @@ pub unsafe extern "C" fn etcd_auth_user_list(
 ) -> etcd_status {
     out::put(users, ptr::null_mut());
     client::call(client, context, error, |client, context| {
-        border::present("users", users)?;
+        guard::present("users", users)?;
         out::put(users, string_list::give(&client.run(context, Caller::auth_user_list)?)?);
         Ok(())
     })

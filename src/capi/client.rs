@@ -9,7 +9,7 @@ use super::context::etcd_context;
 use super::error::etcd_error;
 use super::status::etcd_status;
 use super::strings::etcd_strings;
-use super::{border, strings as string_list};
+use super::{guard, strings as string_list};
 use crate::client::Client;
 use crate::cluster::caller::Caller;
 use crate::cluster::config::{Config, timeout_from_ms};
@@ -71,38 +71,38 @@ impl ClientHandle {
 
     /// Runs a call, unless the client was inherited through fork or poisoned by a panic.
     pub(super) fn call(&self, body: impl FnOnce(&Arc<Client>) -> Result<()>) -> Result<()> {
-        self.end(|client| {
+        self.call_even_if_poisoned(|client| {
             client.trust().refuse_when_lost()?;
             body(client)
         })
     }
 
     /// Like `call`, for closing and stopping, which must also work after a panic.
-    pub(super) fn end(&self, body: impl FnOnce(&Arc<Client>) -> Result<()>) -> Result<()> {
+    pub(super) fn call_even_if_poisoned(&self, body: impl FnOnce(&Arc<Client>) -> Result<()>) -> Result<()> {
         if self.is_inherited() {
             return Err(Error::new(Status::Forked, "the client was made before fork(); make a new one in the child"));
         }
-        self.finish(|| body(&self.client))
+        self.poison_on_panic(|| body(&self.client))
     }
 
     /// Runs library code outside a C call. A panic poisons the client.
-    pub(super) fn caught<T>(&self, body: impl FnOnce() -> T) -> Result<T> {
+    pub(super) fn catch_panic<T>(&self, body: impl FnOnce() -> T) -> Result<T> {
         panics::catch(body).inspect_err(|panic| self.client.trust().lost(panic))
     }
 
     /// Runs `body`, and poisons the client if it panics or returns a panic error.
-    pub(super) fn finish(&self, body: impl FnOnce() -> Result<()>) -> Result<()> {
+    pub(super) fn poison_on_panic(&self, body: impl FnOnce() -> Result<()>) -> Result<()> {
         let result = panics::catch(body).and_then(|result| result);
         if let Err(error) = &result
             && error.status() == Status::Panic
         {
             self.client.trust().lost(error);
         }
-        result.map_err(|error| self.told(error))
+        result.map_err(|error| self.redact(error))
     }
 
-    /// Prepares an error for the application.
-    pub(super) fn told(&self, error: Error) -> Error {
+    /// Removes secrets from an error before the application sees it.
+    pub(super) fn redact(&self, error: Error) -> Error {
         self.client.told(error)
     }
 }
@@ -114,27 +114,27 @@ pub(super) unsafe fn call(
     error: *mut *mut etcd_error,
     body: impl FnOnce(&Client, Option<&Context>) -> Result<()>,
 ) -> etcd_status {
-    call_once(client, context, error, &mut once(body))
+    call_dyn(client, context, error, &mut once(body))
 }
 
 /// Not generic, so that all exported functions share one copy.
 #[inline(never)]
-unsafe fn call_once(
+unsafe fn call_dyn(
     client: *mut etcd_client,
     context: *const etcd_context,
     error: *mut *mut etcd_error,
     body: Body<'_>,
 ) -> etcd_status {
     let call = || {
-        let client = Arc::clone(border::required("client", client.cast_const())?);
-        let context = border::optional("context", context)?.cloned();
+        let client = Arc::clone(guard::required("client", client.cast_const())?);
+        let context = guard::optional("context", context)?.cloned();
         client.call(|client| body(client, context.as_ref()))
     };
-    border::fallible(error, call)
+    guard::fallible(error, call)
 }
 
 /// Marks a write as `MaybeApplied` if it panicked, on this thread or on the background thread.
-pub(super) fn undecided_by_a_panic(is_write: impl FnOnce() -> bool, result: Result<Result<()>>) -> Result<()> {
+pub(super) fn mark_write_after_panic(is_write: impl FnOnce() -> bool, result: Result<Result<()>>) -> Result<()> {
     result.and_then(|result| result).map_err(|error| match error.status() == Status::Panic && is_write() {
         true => error.with_outcome(Outcome::MaybeApplied),
         false => error,
@@ -148,19 +148,19 @@ pub(super) unsafe fn write(
     error: *mut *mut etcd_error,
     body: impl FnOnce(&Client, Option<&Context>) -> Result<()>,
 ) -> etcd_status {
-    write_once(client, context, error, &mut once(body))
+    write_dyn(client, context, error, &mut once(body))
 }
 
 /// Not generic, so that all exported functions share one copy.
 #[inline(never)]
-unsafe fn write_once(
+unsafe fn write_dyn(
     client: *mut etcd_client,
     context: *const etcd_context,
     error: *mut *mut etcd_error,
     body: Body<'_>,
 ) -> etcd_status {
     let run = |client: &Client, context: Option<&Context>| {
-        undecided_by_a_panic(|| true, panics::catch(|| body(client, context)))
+        mark_write_after_panic(|| true, panics::catch(|| body(client, context)))
     };
     call(client, context, error, run)
 }
@@ -196,20 +196,20 @@ pub unsafe extern "C" fn etcd_client_new(
 ) -> etcd_status {
     out::put(client, ptr::null_mut());
     let make = || {
-        border::present("client", client)?;
-        let config = border::optional("config", config)?.map_or_else(Config::default, Config::clone);
-        let made = ClientHandle { client: Arc::new(Client::new(config)?), process: process::id() };
-        out::put(client, handle::give(Arc::new(made)));
+        guard::present("client", client)?;
+        let config = guard::optional("config", config)?.map_or_else(Config::default, Config::clone);
+        let created = ClientHandle { client: Arc::new(Client::new(config)?), process: process::id() };
+        out::put(client, handle::give(Arc::new(created)));
         Ok(())
     };
-    border::fallible(error, make)
+    guard::fallible(error, make)
 }
 
 /// Frees a client. NULL is ignored. Never blocks: calls in progress on other threads run to completion. May be called
 /// from any thread. In a forked child, an inherited client is left untouched and its memory is not released.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_free(client: *mut etcd_client) {
-    border::infallible((), || {
+    guard::infallible((), || {
         if let Some(client) = handle::take(client)
             && client.is_inherited()
         {
@@ -234,10 +234,10 @@ pub unsafe extern "C" fn etcd_client_close(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let close = || {
-        let client = Arc::clone(border::required("client", client.cast_const())?);
-        client.end(|client| client.close(timeout_from_ms("timeout_ms", timeout_ms)?))
+        let client = Arc::clone(guard::required("client", client.cast_const())?);
+        client.call_even_if_poisoned(|client| client.close(timeout_from_ms("timeout_ms", timeout_ms)?))
     };
-    border::fallible(error, close)
+    guard::fallible(error, close)
 }
 
 /// Lists the endpoints, without credentials, in the shuffled order in which they are tried. After a sync, the endpoints
@@ -254,7 +254,7 @@ pub unsafe extern "C" fn etcd_client_endpoints(
 ) -> etcd_status {
     out::put(endpoints, ptr::null_mut());
     let body = |client: &Client, _: Option<&Context>| {
-        border::present("endpoints", endpoints)?;
+        guard::present("endpoints", endpoints)?;
         out::put(endpoints, string_list::give(&client.endpoints())?);
         Ok(())
     };
@@ -310,7 +310,7 @@ pub unsafe extern "C" fn etcd_client_version(
 ) -> etcd_status {
     out::put(version, ptr::null_mut());
     let body = |client: &Client, context: Option<&Context>| {
-        border::present("version", version)?;
+        guard::present("version", version)?;
         let text = VersionText::new(&client.run(context, Caller::version)?)?;
         out::put(version, handle::give(text));
         Ok(())
@@ -334,5 +334,5 @@ pub unsafe extern "C" fn etcd_server_version_cluster(v: *const etcd_server_versi
 /// Frees a version. NULL is ignored. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_server_version_free(v: *mut etcd_server_version) {
-    border::free(v)
+    guard::free(v)
 }

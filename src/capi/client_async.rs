@@ -16,7 +16,7 @@ pub unsafe extern "C" fn etcd_client_sync_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
         client.start(cancel, Outcome::NotApplied, completed, Caller::sync)
     })
 }
@@ -27,7 +27,7 @@ pub unsafe extern "C" fn etcd_client_version_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::begin(Kind::Version, client, context, |client, cancel, completed| {
+    future::start(Kind::Version, client, context, |client, cancel, completed| {
         client.start(cancel, Outcome::NotApplied, completed, Caller::version)
     })
 }
@@ -39,7 +39,7 @@ pub unsafe extern "C" fn etcd_client_health_async(
     context: *const etcd_context,
     endpoint: *const c_char,
 ) -> *mut etcd_future {
-    future::begin(Kind::Bool, client, context, |client, cancel, completed| {
+    future::start(Kind::Bool, client, context, |client, cancel, completed| {
         let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
         client.start(cancel, Outcome::NotApplied, completed, |caller| caller.health(endpoint))
     })
@@ -52,7 +52,7 @@ pub unsafe extern "C" fn etcd_client_stats_async(
     context: *const etcd_context,
     kind: *const c_char,
 ) -> *mut etcd_future {
-    future::begin(Kind::String, client, context, |client, cancel, completed| {
+    future::start(Kind::String, client, context, |client, cancel, completed| {
         let kind = strings::owned_text("kind", kind)?;
         client.start(cancel, Outcome::NotApplied, completed, |caller| caller.stats(kind))
     })

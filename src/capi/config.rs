@@ -3,7 +3,7 @@
 use std::ffi::{c_char, c_void};
 use std::sync::Arc;
 
-use super::border;
+use super::guard;
 use super::status::etcd_status;
 use super::user_data::UserData;
 use crate::cluster::config;
@@ -71,41 +71,41 @@ pub type etcd_log_fn =
 
 pub(super) unsafe fn change(config: *mut etcd_config, body: impl FnOnce(&mut Config) -> Result<()>) -> etcd_status {
     let mut body = Some(body);
-    change_once(config, &mut |config| body.take().map_or(Ok(()), |body| body(config)))
+    change_dyn(config, &mut |config| body.take().map_or(Ok(()), |body| body(config)))
 }
 
 /// Like `change`, for a setting that determines the client's destination or identity. A rejected value is recorded so
 /// that `etcd_client_new` fails; a missing argument is not.
-pub(super) unsafe fn decide(
+pub(super) unsafe fn change_critical(
     config: *mut etcd_config,
     setting: Setting,
-    is_there: bool,
+    is_given: bool,
     body: impl FnOnce(&mut Config) -> Result<()>,
 ) -> etcd_status {
-    let decide = |config: &mut Config| {
+    let apply = |config: &mut Config| {
         config.mention(setting);
-        if is_there { config.decide(setting, body) } else { body(config) }
+        if is_given { config.decide(setting, body) } else { body(config) }
     };
-    change(config, decide)
+    change(config, apply)
 }
 
 /// Not generic, so that all exported functions share one copy.
 #[inline(never)]
-unsafe fn change_once(config: *mut etcd_config, body: &mut dyn FnMut(&mut Config) -> Result<()>) -> etcd_status {
-    border::status(|| body(border::required_mut("config", config)?))
+unsafe fn change_dyn(config: *mut etcd_config, body: &mut dyn FnMut(&mut Config) -> Result<()>) -> etcd_status {
+    guard::status(|| body(guard::required_mut("config", config)?))
 }
 
 /// Creates a configuration with default values. The caller frees it with etcd_config_free. Returns NULL only when out
 /// of memory.
 #[unsafe(no_mangle)]
 pub extern "C" fn etcd_config_new() -> *mut etcd_config {
-    border::infallible(std::ptr::null_mut(), || handle::give(Config::default()))
+    guard::infallible(std::ptr::null_mut(), || handle::give(Config::default()))
 }
 
 /// Frees a configuration. NULL is ignored. Clients created from it remain valid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_free(config: *mut etcd_config) {
-    border::free(config)
+    guard::free(config)
 }
 
 /// Adds an endpoint, or a comma-separated list of endpoints. Without any, a client uses http://127.0.0.1:2379.
@@ -125,7 +125,9 @@ pub unsafe extern "C" fn etcd_config_free(config: *mut etcd_config) {
 /// added, etcd_client_new fails with the same status and reports the reason.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_add_endpoint(config: *mut etcd_config, url: *const c_char) -> etcd_status {
-    decide(config, Setting::Endpoint, !url.is_null(), |config| config.add_endpoints(strings::text("url", url)?))
+    change_critical(config, Setting::Endpoint, !url.is_null(), |config| {
+        config.add_endpoints(strings::text("url", url)?)
+    })
 }
 
 /// Sets the user name and password. Over v2 they are sent with every request as Basic authentication. Over v3 the
@@ -151,7 +153,7 @@ pub unsafe extern "C" fn etcd_config_set_credentials(
         config.credentials = (!username.is_empty()).then(|| Credentials::new(username, password.unwrap_or_default()));
         Ok(())
     };
-    decide(config, Setting::Credentials, true, body)
+    change_critical(config, Setting::Credentials, true, body)
 }
 
 /// Sets the timeout for calls with a NULL context, in milliseconds. 0 means no timeout. Default: 5000.
@@ -240,7 +242,7 @@ pub unsafe extern "C" fn etcd_config_set_max_response_bytes(config: *mut etcd_co
 /// "..". etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_keys_prefix(config: *mut etcd_config, prefix: *const c_char) -> etcd_status {
-    decide(config, Setting::KeysPrefix, !prefix.is_null(), |config| {
+    change_critical(config, Setting::KeysPrefix, !prefix.is_null(), |config| {
         config.set_keys_prefix(strings::text("prefix", prefix)?)
     })
 }
@@ -259,7 +261,7 @@ pub unsafe extern "C" fn etcd_config_set_keys_prefix(config: *mut etcd_config, p
 /// "..". etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_v3_root(config: *mut etcd_config, root: *const c_char) -> etcd_status {
-    decide(config, Setting::V3Root, !root.is_null(), |config| config.set_v3_root(strings::text("root", root)?))
+    change_critical(config, Setting::V3Root, !root.is_null(), |config| config.set_v3_root(strings::text("root", root)?))
 }
 
 /// Sets the HTTP proxy for all endpoints, as http://host:port. NULL means no proxy. user:password@ is sent only to the
@@ -274,7 +276,7 @@ pub unsafe extern "C" fn etcd_config_set_v3_root(config: *mut etcd_config, root:
 /// reason, unless a later call replaces the setting. This prevents bypassing a proxy by mistake.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_proxy(config: *mut etcd_config, url: *const c_char) -> etcd_status {
-    decide(config, Setting::Proxy, true, |config| config.set_proxy(strings::optional_text("url", url)?))
+    change_critical(config, Setting::Proxy, true, |config| config.set_proxy(strings::optional_text("url", url)?))
 }
 
 /// Sends log messages up to `level` to `fn`, with `user_data`. A NULL fn disables logging. `drop` may be NULL. It is

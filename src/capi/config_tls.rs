@@ -2,7 +2,7 @@
 
 use std::ffi::{c_char, c_int};
 
-use super::config::{change, decide, etcd_config};
+use super::config::{change, change_critical, etcd_config};
 use super::status::etcd_status;
 use crate::cluster::config::{Config, Setting};
 use crate::ffi::strings;
@@ -19,7 +19,9 @@ use crate::ffi::strings;
 /// If no authority was accepted, etcd_client_new then fails and reports the reason.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_add_ca_file(config: *mut etcd_config, path: *const c_char) -> etcd_status {
-    decide(config, Setting::Authority, !path.is_null(), |config| config.tls.add_ca_file(strings::text("path", path)?))
+    change_critical(config, Setting::Authority, !path.is_null(), |config| {
+        config.tls.add_ca_file(strings::text("path", path)?)
+    })
 }
 
 /// Like etcd_config_add_ca_file, but takes PEM text and copies it. len may be ETCD_STRLEN.
@@ -33,7 +35,9 @@ pub unsafe extern "C" fn etcd_config_add_ca_pem(
     pem: *const c_char,
     len: usize,
 ) -> etcd_status {
-    decide(config, Setting::Authority, !pem.is_null(), |config| config.tls.add_ca_pem(strings::bytes("pem", pem, len)?))
+    change_critical(config, Setting::Authority, !pem.is_null(), |config| {
+        config.tls.add_ca_pem(strings::bytes("pem", pem, len)?)
+    })
 }
 
 /// Sets whether the system's certificate authorities are trusted (0 = no, non-zero = yes). By default they are trusted
@@ -69,7 +73,7 @@ pub unsafe extern "C" fn etcd_config_set_client_cert_files(
         let paths = (strings::optional_text("cert_path", cert_path)?, strings::optional_text("key_path", key_path)?);
         config.tls.set_client_cert_files(paths.0, paths.1)
     };
-    decide(config, Setting::ClientCertificate, true, body)
+    change_critical(config, Setting::ClientCertificate, true, body)
 }
 
 /// Like etcd_config_set_client_cert_files, but takes PEM text and copies it. Both lengths may be ETCD_STRLEN. The text
@@ -91,7 +95,7 @@ pub unsafe extern "C" fn etcd_config_set_client_cert_pem(
         let (cert, key) = (strings::bytes("cert", cert, cert_len)?, strings::bytes("key", key, key_len)?);
         config.tls.set_client_cert_pem(cert, key)
     };
-    decide(config, Setting::ClientCertificate, true, body)
+    change_critical(config, Setting::ClientCertificate, true, body)
 }
 
 /// Sets the DNS name or IP address that server certificates must match, instead of each endpoint's host. A DNS name is
@@ -101,7 +105,7 @@ pub unsafe extern "C" fn etcd_config_set_client_cert_pem(
 /// fails and reports the reason, unless a later call replaces the setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_server_name(config: *mut etcd_config, name: *const c_char) -> etcd_status {
-    decide(config, Setting::ServerName, true, |config| {
+    change_critical(config, Setting::ServerName, true, |config| {
         config.tls.set_server_name(strings::optional_text("name", name)?)
     })
 }

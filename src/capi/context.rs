@@ -1,6 +1,6 @@
 //! Contexts: cancellation and deadlines, like Go's context.
 
-use super::border;
+use super::guard;
 use super::status::etcd_status;
 use crate::common::status::Status;
 use crate::ffi::handle;
@@ -41,10 +41,8 @@ pub unsafe extern "C" fn etcd_context_with_timeout_ms(parent: *const etcd_contex
 }
 
 unsafe fn make(parent: *const etcd_context, body: impl FnOnce(Option<&Context>) -> Context) -> *mut etcd_context {
-    let parent = border::optional_or_inherited("parent", parent);
-    border::infallible(std::ptr::null_mut(), || {
-        parent.map_or(std::ptr::null_mut(), |parent| handle::give(body(parent)))
-    })
+    let parent = guard::optional_or_inherited("parent", parent);
+    guard::infallible(std::ptr::null_mut(), || parent.map_or(std::ptr::null_mut(), |parent| handle::give(body(parent))))
 }
 
 /// Cancels a context and its children. Calls blocked on them return ETCD_ERR_CANCELED immediately, or within 20 ms if
@@ -54,7 +52,7 @@ unsafe fn make(parent: *const etcd_context, body: impl FnOnce(Option<&Context>) 
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_context_cancel(context: *mut etcd_context) {
     let context = handle::borrow(context.cast_const());
-    border::infallible((), || context.into_iter().for_each(Context::cancel));
+    guard::infallible((), || context.into_iter().for_each(Context::cancel));
 }
 
 /// Returns ETCD_OK while the context is active. After it has ended, returns ETCD_ERR_CANCELED or
@@ -65,12 +63,12 @@ pub unsafe extern "C" fn etcd_context_cancel(context: *mut etcd_context) {
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_context_status(context: *const etcd_context) -> etcd_status {
     let context = handle::borrow(context);
-    border::infallible(Status::Internal.number(), || context.map_or(Status::InvalidArgument, Context::status).number())
+    guard::infallible(Status::Internal.number(), || context.map_or(Status::InvalidArgument, Context::status).number())
 }
 
 /// Frees a context without cancelling it. NULL is ignored. May be called from any thread. In a forked child process, an
 /// inherited context is left untouched and its memory is not released.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_context_free(context: *mut etcd_context) {
-    border::free(context)
+    guard::free(context)
 }

@@ -7,7 +7,7 @@ use super::context::etcd_context;
 use super::error::etcd_error;
 use super::status::etcd_status;
 use super::strings::etcd_strings;
-use super::{border, strings as string_list};
+use super::{guard, strings as string_list};
 use crate::client::discovery;
 use crate::client::discovery::NameServers;
 use crate::common::error::Result;
@@ -58,7 +58,7 @@ pub unsafe extern "C" fn etcd_discover_srv_at(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let servers = || {
-        let list = border::required("name_servers", name_servers)?;
+        let list = guard::required("name_servers", name_servers)?;
         NameServers::at(list.iter().map(|server| server.to_str().unwrap_or_default()))
     };
     discover(context, servers, domain, service_name, endpoints, error)
@@ -74,9 +74,9 @@ unsafe fn discover(
 ) -> etcd_status {
     out::put(endpoints, ptr::null_mut());
     let body = || {
-        border::present("endpoints", endpoints)?;
+        guard::present("endpoints", endpoints)?;
         let servers = servers()?;
-        let context = border::optional("context", context)?;
+        let context = guard::optional("context", context)?;
         let domain = strings::text("domain", domain)?;
         let service_name = strings::optional_text("service_name", service_name)?;
         let found = discovery::discover(servers, domain, service_name, context)?;
@@ -84,5 +84,5 @@ unsafe fn discover(
         out::put(endpoints, handle::give(list));
         Ok(())
     };
-    border::fallible(error, body)
+    guard::fallible(error, body)
 }

@@ -3,7 +3,7 @@
 use std::ffi::{CString, c_char};
 use std::ptr;
 
-use super::border;
+use super::guard;
 use super::status::{etcd_outcome, etcd_status};
 use crate::common::error::{Error, Outcome};
 use crate::common::status::Status;
@@ -40,8 +40,8 @@ impl ErrorText {
             message: c_string(error.message()),
             detail: c_string(&error.detail()),
             endpoint: error.endpoint().map(c_string),
-            api_message: error.server().and_then(|server| present(&server.message)),
-            api_cause: error.server().and_then(|server| present(&server.cause)),
+            api_message: error.server().and_then(|server| non_empty(&server.message)),
+            api_cause: error.server().and_then(|server| non_empty(&server.cause)),
             list: error
                 .list()
                 .iter()
@@ -52,9 +52,10 @@ impl ErrorText {
     }
 }
 
-fn present(text: &str) -> Option<CString> {
+fn non_empty(text: &str) -> Option<CString> {
     // The error must be reported even if there is no memory for its full text.
-    (!text.is_empty()).then(|| large_c_string(text, "an error").unwrap_or_else(|lacking| c_string(lacking.message())))
+    (!text.is_empty())
+        .then(|| large_c_string(text, "an error").unwrap_or_else(|no_memory| c_string(no_memory.message())))
 }
 
 pub fn give(error: Error) -> *mut etcd_error {
@@ -183,5 +184,5 @@ pub unsafe extern "C" fn etcd_error_is_cluster(error: *const etcd_error) -> bool
 /// Frees an error. NULL and entries of an error's list are ignored. Needs no client. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_free(error: *mut etcd_error) {
-    border::free(error)
+    guard::free(error)
 }

@@ -10,7 +10,7 @@ use super::context::etcd_context;
 use super::queue::etcd_queue;
 use super::status::etcd_status;
 use super::user_data::UserData;
-use super::{border, queue};
+use super::{guard, queue};
 use crate::client::Client;
 use crate::client::futures::Completed;
 use crate::common::error::{Error, Outcome, Result};
@@ -55,7 +55,7 @@ pub(super) enum Kind {
 }
 
 impl Kind {
-    fn taker(self) -> &'static str {
+    fn take_function(self) -> &'static str {
         match self {
             Kind::Response => "etcd_future_take_response",
             Kind::Members => "etcd_future_take_members",
@@ -77,7 +77,7 @@ pub struct FutureHandle {
     client: Option<Arc<ClientHandle>>,
     callbacks: Arc<CallbackThread>,
     /// The outcome to report when the result cannot be taken.
-    lost: Outcome,
+    outcome: Outcome,
     process: u32,
 }
 
@@ -93,15 +93,15 @@ impl FutureHandle {
         let completed = Arc::<Completed>::default();
         completed.complete(Err(error));
         let (cancel, callbacks) = (Context::new(None), CallbackThread::passing());
-        let lost = Outcome::NotApplied;
-        FutureHandle { kind, completed, cancel, client: None, callbacks, lost, process: process::id() }
+        let outcome = Outcome::NotApplied;
+        FutureHandle { kind, completed, cancel, client: None, callbacks, outcome, process: process::id() }
     }
 
     fn is_inherited(&self) -> bool {
         self.process != process::id()
     }
 
-    fn refuse_in_a_child(&self) -> Result<()> {
+    fn reject_if_inherited(&self) -> Result<()> {
         match self.is_inherited() {
             true => Err(Error::new(Status::Forked, "the call was made before fork(), and goes on in the parent")),
             false => Ok(()),
@@ -109,7 +109,7 @@ impl FutureHandle {
     }
 
     fn wait(&self, patience: Patience) -> Result<()> {
-        self.refuse_in_a_child()?;
+        self.reject_if_inherited()?;
         let is_ready = match patience {
             _ if self.completed.is_ready() => true,
             Patience::None => false,
@@ -122,9 +122,9 @@ impl FutureHandle {
     }
 
     /// A panic in `body` poisons the client, as in a blocking call.
-    pub(super) fn finish(&self, body: impl FnOnce() -> Result<()>) -> Result<()> {
+    pub(super) fn poison_on_panic(&self, body: impl FnOnce() -> Result<()>) -> Result<()> {
         match &self.client {
-            Some(client) if !self.is_inherited() => client.finish(body),
+            Some(client) if !self.is_inherited() => client.poison_on_panic(body),
             _ => body(),
         }
     }
@@ -132,17 +132,17 @@ impl FutureHandle {
     /// Takes the result; `None` accepts any kind. A failure to take it says whether the write may have been applied, so
     /// that the application does not repeat it by mistake.
     pub(super) fn take(&self, wanted: Option<Kind>) -> Result<Value> {
-        let not_told = |error: Error| error.with_outcome(self.lost);
-        self.refuse_in_a_child().map_err(not_told)?;
+        let with_outcome = |error: Error| error.with_outcome(self.outcome);
+        self.reject_if_inherited().map_err(with_outcome)?;
         if wanted.is_some_and(|wanted| wanted != self.kind) {
-            let why = format_args!("what this call brings is taken with {}", self.kind.taker());
-            return Err(not_told(Error::invalid_argument("future", why)));
+            let why = format_args!("what this call brings is taken with {}", self.kind.take_function());
+            return Err(with_outcome(Error::invalid_argument("future", why)));
         }
         match self.completed.take() {
             Taken::Result(result) => result,
-            Taken::NotReady => Err(not_told(not_ready())),
+            Taken::NotReady => Err(with_outcome(not_ready())),
             Taken::Already => {
-                Err(not_told(Error::new(Status::AlreadyTaken, "what this call brought was taken before")))
+                Err(with_outcome(Error::new(Status::AlreadyTaken, "what this call brought was taken before")))
             }
         }
     }
@@ -153,7 +153,7 @@ fn not_ready() -> Error {
 }
 
 /// Starts an asynchronous call. Invalid arguments are also reported through the future.
-pub(super) unsafe fn begin(
+pub(super) unsafe fn start(
     kind: Kind,
     client: *mut etcd_client,
     context: *const etcd_context,
@@ -164,7 +164,7 @@ pub(super) unsafe fn begin(
         Some(body) => body(client, cancel, completed),
         None => Err(Error::new(Status::Internal, "a call was to begin twice")),
     };
-    begin_once(kind, client, context, &mut once)
+    start_dyn(kind, client, context, &mut once)
 }
 
 /// The type-erased body of an `_async` function.
@@ -172,35 +172,35 @@ type Body<'a> = &'a mut dyn FnMut(&Arc<Client>, &Context, &Arc<Completed>) -> Re
 
 /// Not generic, so that all exported functions share one copy.
 #[inline(never)]
-unsafe fn begin_once(
+unsafe fn start_dyn(
     kind: Kind,
     client: *mut etcd_client,
     context: *const etcd_context,
     body: Body<'_>,
 ) -> *mut etcd_future {
-    let mut begin = || {
-        let handle = Arc::clone(border::required("client", client.cast_const())?);
-        let context = border::optional("context", context)?;
-        let mut begun = None;
+    let mut start = || {
+        let handle = Arc::clone(guard::required("client", client.cast_const())?);
+        let context = guard::optional("context", context)?;
+        let mut started = None;
         handle.call(|client| {
             let (cancel, completed) = (client.cancellation(context), Arc::<Completed>::default());
-            let lost = body(client, &cancel, &completed)?;
-            begun = Some((cancel, completed, lost, client.callbacks().clone()));
+            let outcome = body(client, &cancel, &completed)?;
+            started = Some((cancel, completed, outcome, client.callbacks().clone()));
             Ok(())
         })?;
-        let (cancel, completed, lost, callbacks) =
-            begun.ok_or_else(|| Error::new(Status::Internal, "the call has not begun"))?;
+        let (cancel, completed, outcome, callbacks) =
+            started.ok_or_else(|| Error::new(Status::Internal, "the call has not begun"))?;
         let client = Some(handle);
-        Ok(FutureHandle { kind, completed, cancel, client, callbacks, lost, process: process::id() })
+        Ok(FutureHandle { kind, completed, cancel, client, callbacks, outcome, process: process::id() })
     };
-    border::infallible(ptr::null_mut(), || {
-        let future = begin().unwrap_or_else(|error| FutureHandle::failed(kind, undecided(error)));
+    guard::infallible(ptr::null_mut(), || {
+        let future = start().unwrap_or_else(|error| FutureHandle::failed(kind, mark_after_panic(error)));
         Counted::<etcd_future>::new(future).give()
     })
 }
 
 /// A panic may have happened after the call had started.
-fn undecided(error: Error) -> Error {
+fn mark_after_panic(error: Error) -> Error {
     if error.status() == Status::Panic { error.with_outcome(Outcome::MaybeApplied) } else { error }
 }
 
@@ -214,7 +214,7 @@ fn undecided(error: Error) -> Error {
 /// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_wait(future: *mut etcd_future, timeout_ms: i64) -> etcd_status {
-    border::status(|| {
+    guard::status(|| {
         // The extra reference makes a concurrent free harmless.
         let future = shared(future)?;
         future.wait(queue::patience(timeout_ms))
@@ -226,7 +226,7 @@ pub unsafe extern "C" fn etcd_future_wait(future: *mut etcd_future, timeout_ms: 
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_is_ready(future: *const etcd_future) -> bool {
     let future = handle::borrow(future);
-    border::infallible(false, || future.is_some_and(|future| !future.is_inherited() && future.completed.is_ready()))
+    guard::infallible(false, || future.is_some_and(|future| !future.is_inherited() && future.completed.is_ready()))
 }
 
 /// Cancels the call if it is still running. It completes shortly afterwards with ETCD_ERR_CANCELED, so you must still
@@ -235,7 +235,7 @@ pub unsafe extern "C" fn etcd_future_is_ready(future: *const etcd_future) -> boo
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_cancel(future: *mut etcd_future) {
     let future = handle::borrow(future.cast_const());
-    border::infallible((), || {
+    guard::infallible((), || {
         future.filter(|future| !future.is_inherited()).into_iter().for_each(|future| future.cancel.cancel());
     });
 }
@@ -261,16 +261,16 @@ pub unsafe extern "C" fn etcd_future_on_ready(
     drop: etcd_drop_fn,
 ) -> etcd_status {
     let user_data = UserData::new(user_data, drop);
-    border::status(|| {
+    guard::status(|| {
         let (future, queue) = (shared(future)?, queue::optional(queue));
-        future.refuse_in_a_child()?;
+        future.reject_if_inherited()?;
         let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
         let place = CallbackPlace::new(queue?, future.callbacks.clone());
         let reserved = place.reserve()?;
-        let told = future.clone();
+        let argument = future.clone();
         let job = Box::new(move || {
             // SAFETY: the application registered the function with this user data, and the job keeps the future alive.
-            callback::call(|| unsafe { function(user_data.pointer(), told.handle()) });
+            callback::call(|| unsafe { function(user_data.pointer(), argument.handle()) });
         });
         let registered = future.completed.on_ready(Box::new(move || {
             place.push(job);
@@ -285,7 +285,7 @@ pub unsafe extern "C" fn etcd_future_on_ready(
 /// do not need the result. In a forked child, an inherited future is left untouched.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_free(future: *mut etcd_future) {
-    border::infallible((), || {
+    guard::infallible((), || {
         if let Some(future) = counted::take(future)
             && future.is_inherited()
         {
@@ -295,6 +295,6 @@ pub unsafe extern "C" fn etcd_future_free(future: *mut etcd_future) {
 }
 
 unsafe fn shared(future: *mut etcd_future) -> Result<Counted<etcd_future>> {
-    border::required("future", future.cast_const())?;
+    guard::required("future", future.cast_const())?;
     counted::share(future.cast_const()).ok_or_else(|| Error::invalid_argument("future", "is NULL"))
 }

@@ -10,7 +10,7 @@ use super::members::etcd_members;
 use super::response::etcd_response;
 use super::status::etcd_status;
 use super::strings::etcd_strings;
-use super::{border, client, members, response, strings as string_list};
+use super::{client, guard, members, response, strings as string_list};
 use crate::common::error::{Outcome, Result};
 use crate::ffi::{handle, out, panics, strings};
 use crate::types::value::Value;
@@ -22,22 +22,22 @@ unsafe fn take(
     body: impl FnOnce(Value) -> Result<()>,
 ) -> etcd_status {
     let mut body = Some(body);
-    take_once(future, wanted, error, &mut |value| body.take().map_or(Ok(()), |body| body(value)))
+    take_dyn(future, wanted, error, &mut |value| body.take().map_or(Ok(()), |body| body(value)))
 }
 
 /// Not generic, so that all exported functions share one copy.
 #[inline(never)]
-unsafe fn take_once(
+unsafe fn take_dyn(
     future: *mut etcd_future,
     wanted: Option<Kind>,
     error: *mut *mut etcd_error,
     body: &mut dyn FnMut(Value) -> Result<()>,
 ) -> etcd_status {
     let take = || {
-        let future = border::required("future", future.cast_const())?;
-        future.finish(|| body(future.take(wanted)?))
+        let future = guard::required("future", future.cast_const())?;
+        future.poison_on_panic(|| body(future.take(wanted)?))
     };
-    border::fallible(error, take)
+    guard::fallible(error, take)
 }
 
 /// Takes the result of an asynchronous keys call. `response` may be NULL; otherwise the caller frees it with
@@ -69,7 +69,7 @@ pub unsafe extern "C" fn etcd_future_take_response(
             }
             Ok(())
         };
-        client::undecided_by_a_panic(|| is_write, panics::catch(give))
+        client::mark_write_after_panic(|| is_write, panics::catch(give))
     };
     out::put(response, ptr::null_mut());
     take(future, Some(Kind::Response), error, body)
@@ -84,7 +84,7 @@ pub unsafe extern "C" fn etcd_future_take_response(
 pub unsafe extern "C" fn etcd_future_take(future: *mut etcd_future, error: *mut *mut etcd_error) -> etcd_status {
     let body = |value| match value {
         // A malformed response is an error even if the caller discards it.
-        Value::Keys(answered, effect) => client::undecided_by_a_panic(
+        Value::Keys(answered, effect) => client::mark_write_after_panic(
             || effect.is_write(),
             panics::catch(|| Value::Keys(answered, effect).into_response().map(drop)),
         ),

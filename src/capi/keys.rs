@@ -39,7 +39,7 @@ unsafe fn call(
                 Ok(())
             })
         };
-        client::undecided_by_a_panic(|| is_write.get(), panics::catch(run))
+        client::mark_write_after_panic(|| is_write.get(), panics::catch(run))
     };
     client::call(client, context, error, run)
 }

@@ -10,15 +10,15 @@ use super::options::{etcd_create_in_order_options, etcd_delete_options, etcd_get
 use super::{future, operations};
 use crate::common::error::{Outcome, Result};
 
-unsafe fn begin(
+unsafe fn start(
     client: *mut etcd_client,
     context: *const etcd_context,
     body: impl FnOnce(operations::Run<'_>) -> Result<()>,
 ) -> *mut etcd_future {
-    future::begin(Kind::Response, client, context, |client, cancel, completed| {
-        let lost = Cell::new(Outcome::NotApplied);
-        body(&|operation| client.start_keys(operation, cancel, completed).map(|may_do| lost.set(may_do)))?;
-        Ok(lost.get())
+    future::start(Kind::Response, client, context, |client, cancel, completed| {
+        let outcome = Cell::new(Outcome::NotApplied);
+        body(&|operation| client.start_keys(operation, cancel, completed).map(|possible| outcome.set(possible)))?;
+        Ok(outcome.get())
     })
 }
 
@@ -40,7 +40,7 @@ pub unsafe extern "C" fn etcd_keys_get_async(
     key: *const c_char,
     options: *const etcd_get_options,
 ) -> *mut etcd_future {
-    begin(client, context, |run| operations::get(key, options, run))
+    start(client, context, |run| operations::get(key, options, run))
 }
 
 /// Starts etcd_keys_set asynchronously; see etcd_keys_get_async. Calls in flight may be applied in any order. If the
@@ -54,7 +54,7 @@ pub unsafe extern "C" fn etcd_keys_set_async(
     value_len: usize,
     options: *const etcd_set_options,
 ) -> *mut etcd_future {
-    begin(client, context, |run| operations::set(key, value, value_len, options, run))
+    start(client, context, |run| operations::set(key, value, value_len, options, run))
 }
 
 /// Starts etcd_keys_create asynchronously; see etcd_keys_get_async.
@@ -66,7 +66,7 @@ pub unsafe extern "C" fn etcd_keys_create_async(
     value: *const c_char,
     value_len: usize,
 ) -> *mut etcd_future {
-    begin(client, context, |run| operations::create(key, value, value_len, run))
+    start(client, context, |run| operations::create(key, value, value_len, run))
 }
 
 /// Starts etcd_keys_update asynchronously; see etcd_keys_get_async.
@@ -78,7 +78,7 @@ pub unsafe extern "C" fn etcd_keys_update_async(
     value: *const c_char,
     value_len: usize,
 ) -> *mut etcd_future {
-    begin(client, context, |run| operations::update(key, value, value_len, run))
+    start(client, context, |run| operations::update(key, value, value_len, run))
 }
 
 /// Starts etcd_keys_create_in_order asynchronously; see etcd_keys_get_async.
@@ -91,7 +91,7 @@ pub unsafe extern "C" fn etcd_keys_create_in_order_async(
     value_len: usize,
     options: *const etcd_create_in_order_options,
 ) -> *mut etcd_future {
-    begin(client, context, |run| operations::create_in_order(dir, value, value_len, options, run))
+    start(client, context, |run| operations::create_in_order(dir, value, value_len, options, run))
 }
 
 /// Starts etcd_keys_delete asynchronously; see etcd_keys_get_async.
@@ -102,5 +102,5 @@ pub unsafe extern "C" fn etcd_keys_delete_async(
     key: *const c_char,
     options: *const etcd_delete_options,
 ) -> *mut etcd_future {
-    begin(client, context, |run| operations::delete(key, options, run))
+    start(client, context, |run| operations::delete(key, options, run))
 }

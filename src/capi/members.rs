@@ -8,7 +8,7 @@ use super::context::etcd_context;
 use super::error::etcd_error;
 use super::status::etcd_status;
 use super::strings::etcd_strings;
-use super::{border, client, strings as string_list};
+use super::{client, guard, strings as string_list};
 use crate::cluster::caller::Caller;
 use crate::common::error::{Outcome, Result};
 use crate::common::memory;
@@ -86,7 +86,7 @@ pub unsafe extern "C" fn etcd_members_list(
 ) -> etcd_status {
     out::put(members, ptr::null_mut());
     client::call(client, context, error, |client, context| {
-        border::present("members", members)?;
+        guard::present("members", members)?;
         out::put(members, give(&client.run(context, Caller::members_list)?)?);
         Ok(())
     })
@@ -186,7 +186,7 @@ pub unsafe extern "C" fn etcd_members_leader(
 ) -> etcd_status {
     out::put(leader, ptr::null_mut());
     client::call(client, context, error, |client, context| {
-        border::present("leader", leader)?;
+        guard::present("leader", leader)?;
         out::put(leader, give(&[client.run(context, Caller::members_leader)?])?);
         Ok(())
     })
@@ -208,7 +208,7 @@ pub unsafe extern "C" fn etcd_members_get(members: *const etcd_members, index: u
 /// Frees a list and its members. NULL is ignored. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_members_free(members: *mut etcd_members) {
-    border::free(members)
+    guard::free(members)
 }
 
 /// Returns the member's id in hexadecimal, or NULL if member is NULL. The string is borrowed.

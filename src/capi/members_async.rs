@@ -18,7 +18,7 @@ pub unsafe extern "C" fn etcd_members_list_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::begin(Kind::Members, client, context, |client, cancel, completed| {
+    future::start(Kind::Members, client, context, |client, cancel, completed| {
         client.start(cancel, Outcome::NotApplied, completed, Caller::members_list)
     })
 }
@@ -30,7 +30,7 @@ pub unsafe extern "C" fn etcd_members_add_async(
     context: *const etcd_context,
     peer_url: *const c_char,
 ) -> *mut etcd_future {
-    future::begin(Kind::Members, client, context, |client, cancel, completed| {
+    future::start(Kind::Members, client, context, |client, cancel, completed| {
         let peer_url = strings::owned_text("peer_url", peer_url)?;
         client.start(cancel, Outcome::MaybeApplied, completed, |caller| async move {
             caller.members_add(peer_url).await.map(Value::Added)
@@ -45,7 +45,7 @@ pub unsafe extern "C" fn etcd_members_remove_async(
     context: *const etcd_context,
     member_id: *const c_char,
 ) -> *mut etcd_future {
-    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
         let member_id = strings::owned_text("member_id", member_id)?;
         client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.members_remove(member_id))
     })
@@ -59,7 +59,7 @@ pub unsafe extern "C" fn etcd_members_update_async(
     member_id: *const c_char,
     peer_urls: *const etcd_strings,
 ) -> *mut etcd_future {
-    future::begin(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
         let member_id = strings::owned_text("member_id", member_id)?;
         let peer_urls = string_list::owned("peer_urls", peer_urls)?;
         client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.members_update(member_id, peer_urls))
@@ -72,7 +72,7 @@ pub unsafe extern "C" fn etcd_members_leader_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::begin(Kind::Members, client, context, |client, cancel, completed| {
+    future::start(Kind::Members, client, context, |client, cancel, completed| {
         client.start(cancel, Outcome::NotApplied, completed, Caller::members_leader)
     })
 }

@@ -54,5 +54,5 @@ pub mod version;
 pub mod watcher;
 pub mod watcher_push;
 
-mod border;
+mod guard;
 mod operations;

@@ -7,7 +7,7 @@ use super::client::etcd_client;
 use super::context::etcd_context;
 use super::error::etcd_error;
 use super::status::etcd_status;
-use super::{border, client};
+use super::{client, guard};
 use crate::client::Client;
 use crate::ffi::{out, strings};
 use crate::rt::context::Context;
@@ -36,7 +36,7 @@ pub unsafe extern "C" fn etcd_client_health(
 ) -> etcd_status {
     out::put(healthy, false);
     let body = |client: &Client, context: Option<&Context>| {
-        border::present("healthy", healthy)?;
+        guard::present("healthy", healthy)?;
         let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
         let answer = client.run(context, |caller| caller.health(endpoint))?;
         out::put(healthy, answer);
@@ -68,7 +68,7 @@ pub unsafe extern "C" fn etcd_client_stats(
     out::put(json, ptr::null_mut());
     out::put(len, 0);
     let body = |client: &Client, context: Option<&Context>| {
-        border::present("json", json)?;
+        guard::present("json", json)?;
         let kind = strings::owned_text("kind", kind)?;
         let text = client.run(context, |caller| caller.stats(kind))?;
         let text = strings::large_c_string(&text, "statistics")?;

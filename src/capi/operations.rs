@@ -2,7 +2,7 @@
 
 use std::ffi::c_char;
 
-use super::border;
+use super::guard;
 use super::options::{etcd_create_in_order_options, etcd_delete_options, etcd_get_options, etcd_set_options};
 use crate::common::error::Result;
 use crate::ffi::strings;
@@ -13,7 +13,7 @@ pub(super) type Run<'a> = &'a dyn Fn(&Operation<'_>) -> Result<()>;
 
 pub(super) unsafe fn get(key: *const c_char, options: *const etcd_get_options, run: Run<'_>) -> Result<()> {
     let defaults = GetOptions::default();
-    let options = border::optional("options", options)?.unwrap_or(&defaults);
+    let options = guard::optional("options", options)?.unwrap_or(&defaults);
     run(&Operation::Get { key: strings::text("key", key)?, options })
 }
 
@@ -25,7 +25,7 @@ pub(super) unsafe fn set(
     run: Run<'_>,
 ) -> Result<()> {
     let defaults = SetOptions::default();
-    let options = border::optional("options", options)?.unwrap_or(&defaults);
+    let options = guard::optional("options", options)?.unwrap_or(&defaults);
     set_with(key, value, value_len, options, run)
 }
 
@@ -58,13 +58,13 @@ pub(super) unsafe fn create_in_order(
     run: Run<'_>,
 ) -> Result<()> {
     let defaults = CreateInOrderOptions::default();
-    let options = border::optional("options", options)?.unwrap_or(&defaults);
+    let options = guard::optional("options", options)?.unwrap_or(&defaults);
     let (dir, value) = (strings::text("dir", dir)?, strings::bytes("value", value, value_len)?);
     run(&Operation::CreateInOrder { dir, value, options })
 }
 
 pub(super) unsafe fn delete(key: *const c_char, options: *const etcd_delete_options, run: Run<'_>) -> Result<()> {
     let defaults = DeleteOptions::default();
-    let options = border::optional("options", options)?.unwrap_or(&defaults);
+    let options = guard::optional("options", options)?.unwrap_or(&defaults);
     run(&Operation::Delete { key: strings::text("key", key)?, options })
 }

@@ -2,7 +2,7 @@
 
 use std::ffi::{c_char, c_int};
 
-use super::border;
+use super::guard;
 use super::status::etcd_status;
 use crate::common::error::{Error, Result};
 use crate::common::memory;
@@ -75,7 +75,7 @@ unsafe fn try_change<H: Handle<Storage = handle::Boxed>>(
     options: *mut H,
     body: impl FnOnce(&mut H::Value) -> Result<()>,
 ) -> etcd_status {
-    border::status(|| body(border::required_mut("options", options)?))
+    guard::status(|| body(guard::required_mut("options", options)?))
 }
 
 unsafe fn prev_value(value: *const c_char, len: usize) -> Result<Option<Vec<u8>>> {
@@ -93,13 +93,13 @@ unsafe fn prev_value(value: *const c_char, len: usize) -> Result<Option<Vec<u8>>
 /// memory.
 #[unsafe(no_mangle)]
 pub extern "C" fn etcd_get_options_new() -> *mut etcd_get_options {
-    border::infallible(std::ptr::null_mut(), || handle::give(GetOptions::default()))
+    guard::infallible(std::ptr::null_mut(), || handle::give(GetOptions::default()))
 }
 
 /// Frees options. NULL is ignored.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_get_options_free(options: *mut etcd_get_options) {
-    border::free(options)
+    guard::free(options)
 }
 
 /// If `on` is non-zero, the get returns the whole tree below a directory, not only its children. Default: 0.
@@ -132,13 +132,13 @@ pub unsafe extern "C" fn etcd_get_options_set_quorum(options: *mut etcd_get_opti
 /// memory.
 #[unsafe(no_mangle)]
 pub extern "C" fn etcd_set_options_new() -> *mut etcd_set_options {
-    border::infallible(std::ptr::null_mut(), || handle::give(SetOptions::default()))
+    guard::infallible(std::ptr::null_mut(), || handle::give(SetOptions::default()))
 }
 
 /// Frees options. NULL is ignored.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_free(options: *mut etcd_set_options) {
-    border::free(options)
+    guard::free(options)
 }
 
 /// Sets the key only if it has this value (compare-and-swap). `len` may be ETCD_STRLEN.
@@ -247,13 +247,13 @@ pub unsafe extern "C" fn etcd_set_options_set_no_value_on_success(
 /// of memory.
 #[unsafe(no_mangle)]
 pub extern "C" fn etcd_delete_options_new() -> *mut etcd_delete_options {
-    border::infallible(std::ptr::null_mut(), || handle::give(DeleteOptions::default()))
+    guard::infallible(std::ptr::null_mut(), || handle::give(DeleteOptions::default()))
 }
 
 /// Frees options. NULL is ignored.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_delete_options_free(options: *mut etcd_delete_options) {
-    border::free(options)
+    guard::free(options)
 }
 
 /// Deletes the key only if it has this value (compare-and-delete). `len` may be ETCD_STRLEN. etcd accepts the value
@@ -309,13 +309,13 @@ pub unsafe extern "C" fn etcd_delete_options_set_dir(options: *mut etcd_delete_o
 /// when out of memory.
 #[unsafe(no_mangle)]
 pub extern "C" fn etcd_create_in_order_options_new() -> *mut etcd_create_in_order_options {
-    border::infallible(std::ptr::null_mut(), || handle::give(CreateInOrderOptions::default()))
+    guard::infallible(std::ptr::null_mut(), || handle::give(CreateInOrderOptions::default()))
 }
 
 /// Frees options. NULL is ignored.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_create_in_order_options_free(options: *mut etcd_create_in_order_options) {
-    border::free(options)
+    guard::free(options)
 }
 
 /// Sets the time to live in milliseconds, rounded up to whole seconds. By default the key does not expire.

@@ -6,7 +6,7 @@ use std::ptr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::border;
+use super::guard;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::ffi::handle::Handle;
@@ -24,7 +24,7 @@ pub struct etcd_queue {
 }
 
 /// The number of callbacks that one poll runs if the caller sets no limit.
-const MOST_AT_ONCE: u64 = 1000;
+const DEFAULT_MAX_CALLBACKS: u64 = 1000;
 
 pub struct QueueHandle {
     queue: Arc<HostQueue>,
@@ -39,7 +39,7 @@ impl Handle for etcd_queue {
 }
 
 impl QueueHandle {
-    fn of_this_process(&self) -> Result<&Arc<HostQueue>> {
+    fn unless_inherited(&self) -> Result<&Arc<HostQueue>> {
         match self.process == process::id() {
             true => Ok(&self.queue),
             false => Err(Error::new(Status::Forked, "the queue was made before fork(); make a new one in the child")),
@@ -49,15 +49,15 @@ impl QueueHandle {
 
 /// Resolves a queue argument that may be NULL.
 pub(super) unsafe fn optional(queue: *mut etcd_queue) -> Result<Option<Arc<HostQueue>>> {
-    let queue = border::optional("queue", queue.cast_const())?;
-    queue.map(|queue| queue.of_this_process().map(Arc::clone)).transpose()
+    let queue = guard::optional("queue", queue.cast_const())?;
+    queue.map(|queue| queue.unless_inherited().map(Arc::clone)).transpose()
 }
 
 /// Creates a queue. Starts no thread and opens no descriptor. The caller frees it with etcd_queue_free. Returns NULL
 /// only when out of memory.
 #[unsafe(no_mangle)]
 pub extern "C" fn etcd_queue_new() -> *mut etcd_queue {
-    border::infallible(ptr::null_mut(), || handle::give(QueueHandle { queue: Arc::default(), process: process::id() }))
+    guard::infallible(ptr::null_mut(), || handle::give(QueueHandle { queue: Arc::default(), process: process::id() }))
 }
 
 /// Frees a queue. NULL is ignored. May be called from any thread, and inside one of the queue's callbacks. In a forked
@@ -73,9 +73,9 @@ pub extern "C" fn etcd_queue_new() -> *mut etcd_queue {
 /// join them.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_queue_free(queue: *mut etcd_queue) {
-    border::infallible((), || {
+    guard::infallible((), || {
         let Some(handle) = handle::take(queue) else { return };
-        match handle.of_this_process() {
+        match handle.unless_inherited() {
             Ok(queue) => queue.free(),
             Err(_) => std::mem::forget(handle),
         }
@@ -90,8 +90,8 @@ pub unsafe extern "C" fn etcd_queue_free(queue: *mut etcd_queue) {
 /// Windows, which has etcd_queue_handle instead.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_queue_fd(queue: *const etcd_queue) -> i32 {
-    border::infallible(-1, || {
-        let queue = handle::borrow(queue).and_then(|handle| handle.of_this_process().ok());
+    guard::infallible(-1, || {
+        let queue = handle::borrow(queue).and_then(|handle| handle.unless_inherited().ok());
         queue.and_then(|queue| queue.descriptor()).unwrap_or(-1)
     })
 }
@@ -105,8 +105,8 @@ pub unsafe extern "C" fn etcd_queue_fd(queue: *const etcd_queue) -> i32 {
 #[cfg(windows)]
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_queue_handle(queue: *const etcd_queue) -> *mut c_void {
-    border::infallible(ptr::null_mut(), || {
-        let queue = handle::borrow(queue).and_then(|handle| handle.of_this_process().ok());
+    guard::infallible(ptr::null_mut(), || {
+        let queue = handle::borrow(queue).and_then(|handle| handle.unless_inherited().ok());
         queue.and_then(|queue| queue.handle()).unwrap_or(ptr::null_mut())
     })
 }
@@ -128,13 +128,13 @@ pub unsafe extern "C" fn etcd_queue_handle(queue: *const etcd_queue) -> *mut c_v
 pub unsafe extern "C" fn etcd_queue_poll(queue: *mut etcd_queue, timeout_ms: i64, max: i32) -> i32 {
     let poll = || {
         // Cloned because a callback may free the queue.
-        let queue = Arc::clone(border::required("queue", queue.cast_const())?.of_this_process()?);
+        let queue = Arc::clone(guard::required("queue", queue.cast_const())?.unless_inherited()?);
         callback::refuse_to_block()?;
-        let most = u64::try_from(max).ok().filter(|max| *max > 0).unwrap_or(MOST_AT_ONCE);
+        let most = u64::try_from(max).ok().filter(|max| *max > 0).unwrap_or(DEFAULT_MAX_CALLBACKS);
         let ran = queue.poll(patience(timeout_ms), most);
         Ok(i32::try_from(ran).unwrap_or(i32::MAX))
     };
-    border::infallible(Err(Error::new(Status::Panic, "")), poll).unwrap_or_else(|error| -error.status().number())
+    guard::infallible(Err(Error::new(Status::Panic, "")), poll).unwrap_or_else(|error| -error.status().number())
 }
 
 /// Interprets a timeout like poll(2): 0 does not wait, and a negative value waits indefinitely.
@@ -151,8 +151,8 @@ pub(super) fn patience(timeout_ms: i64) -> Patience {
 /// not from a signal handler, because it takes a lock.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_queue_wakeup(queue: *mut etcd_queue) {
-    border::infallible((), || {
-        let queue = handle::borrow(queue.cast_const()).and_then(|handle| handle.of_this_process().ok());
+    guard::infallible((), || {
+        let queue = handle::borrow(queue.cast_const()).and_then(|handle| handle.unless_inherited().ok());
         queue.into_iter().for_each(|queue| queue.wakeup());
     });
 }

@@ -4,7 +4,7 @@ use std::ffi::{CString, c_char};
 use std::ptr;
 use std::sync::{Arc, OnceLock};
 
-use super::border;
+use super::guard;
 use crate::common::error::{Error, Result};
 use crate::common::faults::Place;
 use crate::common::{faults, memory};
@@ -90,8 +90,8 @@ impl ResponseObject {
             Ok(children) => children,
             Err(error) => return Err((error, response)),
         };
-        let nowhere = || view(ptr::null());
-        let (node, prev_node, json) = (nowhere(), nowhere(), OnceLock::new());
+        let placeholder = || view(ptr::null());
+        let (node, prev_node, json) = (placeholder(), placeholder(), OnceLock::new());
         let mut object = Arc::new(ResponseObject { response, node, prev_node, children, json });
         let pointer = Arc::as_ptr(&object);
         // Always succeeds: the `Arc` is not shared yet.
@@ -111,7 +111,7 @@ impl ResponseObject {
     }
 
     /// Finds the node for one of this response's handles.
-    fn meant(&self, handle: *const etcd_node) -> Option<&Node> {
+    fn resolve(&self, handle: *const etcd_node) -> Option<&Node> {
         if handle == handle::inside(&self.node) {
             return self.response.node();
         }
@@ -142,7 +142,7 @@ unsafe fn read_node<T>(node: *const etcd_node, otherwise: T, body: impl FnOnce(&
     let Some(view) = handle::borrow(node) else { return otherwise };
     // SAFETY: the view is part of the object that it points to, so the object is alive.
     let object = unsafe { &*view.object };
-    object.meant(node).map_or(otherwise, |node| body(object, node))
+    object.resolve(node).map_or(otherwise, |node| body(object, node))
 }
 
 unsafe fn text(bytes_with_nul: &[u8], len: *mut usize) -> *const c_char {
@@ -219,7 +219,7 @@ pub unsafe extern "C" fn etcd_response_prev_node(response: *const etcd_response)
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_response_json(response: *const etcd_response, len: *mut usize) -> *const c_char {
     out::put(len, 0);
-    border::infallible(ptr::null(), || {
+    guard::infallible(ptr::null(), || {
         let body = |object: &ResponseObject| {
             if object.json.get().is_none() {
                 // JSON contains no NUL. If two threads build it at once, the first one wins.
@@ -237,13 +237,13 @@ pub unsafe extern "C" fn etcd_response_json(response: *const etcd_response, len:
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_response_clone(response: *const etcd_response) -> *mut etcd_response {
     let object = handle::borrow(response);
-    border::infallible(ptr::null_mut(), || object.map_or(ptr::null_mut(), |object| handle::give(Arc::clone(object))))
+    guard::infallible(ptr::null_mut(), || object.map_or(ptr::null_mut(), |object| handle::give(Arc::clone(object))))
 }
 
 /// Frees a response with its nodes and strings. NULL is ignored. Needs no client. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_response_free(response: *mut etcd_response) {
-    border::free(response)
+    guard::free(response)
 }
 
 /// Returns the full path of the key, "" for the root, or NULL if node is NULL. If `len` is not NULL, it receives the

@@ -3,7 +3,7 @@
 use std::ffi::{CString, c_char};
 use std::ptr;
 
-use super::border;
+use super::guard;
 use super::status::etcd_status;
 use crate::common::error::Result;
 use crate::common::memory;
@@ -30,7 +30,7 @@ pub(super) fn give<T: AsRef<str>>(texts: &[T]) -> Result<*mut etcd_strings> {
 pub(super) fn c_strings<T: AsRef<str>>(texts: &[T]) -> Result<Vec<CString>> {
     let mut list = memory::list(texts.len(), "a list of strings")?;
     // Many small strings can add up to a large amount.
-    memory::room(texts.iter().map(|text| text.as_ref().len() + SMALLEST).sum(), "a list of strings")?;
+    memory::room(texts.iter().map(|text| text.as_ref().len() + ALLOCATION_OVERHEAD).sum(), "a list of strings")?;
     for text in texts {
         list.push(strings::large_c_string(text.as_ref(), "a string of a list")?);
     }
@@ -38,11 +38,11 @@ pub(super) fn c_strings<T: AsRef<str>>(texts: &[T]) -> Result<Vec<CString>> {
 }
 
 /// An upper bound on the allocator's overhead per string.
-const SMALLEST: usize = 48;
+const ALLOCATION_OVERHEAD: usize = 48;
 
 /// Borrows the strings of a list argument that must not be NULL.
 pub(super) unsafe fn texts<'a>(argument: &str, list: *const etcd_strings) -> Result<Vec<&'a str>> {
-    let list = border::required(argument, list)?;
+    let list = guard::required(argument, list)?;
     let mut texts = memory::list(list.len(), "a list of strings")?;
     // They were UTF-8 when they were added.
     texts.extend(list.iter().map(|text| text.to_str().unwrap_or_default()));
@@ -52,14 +52,14 @@ pub(super) unsafe fn texts<'a>(argument: &str, list: *const etcd_strings) -> Res
 /// Like `texts`, but copies them, for a call that may outlive the list.
 pub(super) unsafe fn owned(argument: &str, list: *const etcd_strings) -> Result<Vec<String>> {
     let texts = texts(argument, list)?;
-    memory::room(texts.iter().map(|text| text.len() + SMALLEST).sum(), "a list of strings")?;
+    memory::room(texts.iter().map(|text| text.len() + ALLOCATION_OVERHEAD).sum(), "a list of strings")?;
     memory::collected(texts.into_iter().map(str::to_owned), "a list of strings")
 }
 
 /// Creates an empty list. The caller frees it with etcd_strings_free. Returns NULL only when out of memory.
 #[unsafe(no_mangle)]
 pub extern "C" fn etcd_strings_new() -> *mut etcd_strings {
-    border::infallible(ptr::null_mut(), || handle::give(Vec::new()))
+    guard::infallible(ptr::null_mut(), || handle::give(Vec::new()))
 }
 
 /// Appends a copy of `text` to the list.
@@ -68,8 +68,8 @@ pub extern "C" fn etcd_strings_new() -> *mut etcd_strings {
 /// ETCD_ERR_NO_MEMORY: the list is unchanged.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_strings_add(strings: *mut etcd_strings, text: *const c_char) -> etcd_status {
-    border::status(|| {
-        let (list, text) = (border::required_mut("strings", strings)?, strings::text("text", text)?);
+    guard::status(|| {
+        let (list, text) = (guard::required_mut("strings", strings)?, strings::text("text", text)?);
         memory::spare("a list of strings")?;
         memory::grow(list, 1, "a list of strings")?;
         list.push(strings::large_c_string(text, "a string of a list")?);
@@ -94,11 +94,11 @@ pub unsafe extern "C" fn etcd_strings_get(strings: *const etcd_strings, index: u
 /// Frees a list. NULL and lists that belong to another object are ignored. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_strings_free(strings: *mut etcd_strings) {
-    border::free(strings)
+    guard::free(strings)
 }
 
 /// Frees a string that the library returned as `char *`. NULL is ignored. May be called from any thread.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_string_free(text: *mut c_char) {
-    border::infallible((), || strings::take_back(text));
+    guard::infallible((), || strings::take_back(text));
 }

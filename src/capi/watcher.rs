@@ -9,7 +9,7 @@ use super::context::etcd_context;
 use super::error::etcd_error;
 use super::response::{ResponseObject, etcd_response};
 use super::status::etcd_status;
-use super::{border, response};
+use super::{guard, response};
 use crate::client::watcher::Watcher;
 use crate::cluster::config::timeout_from_ms;
 use crate::ffi::handle::Handle;
@@ -49,20 +49,20 @@ unsafe fn change(
     options: *mut etcd_watcher_options,
     body: impl FnOnce(&mut WatchOptions) -> crate::common::error::Result<()>,
 ) -> etcd_status {
-    border::status(|| body(border::required_mut("options", options)?))
+    guard::status(|| body(guard::required_mut("options", options)?))
 }
 
 /// Creates options with default values. The caller frees them with etcd_watcher_options_free. Returns NULL only when
 /// out of memory.
 #[unsafe(no_mangle)]
 pub extern "C" fn etcd_watcher_options_new() -> *mut etcd_watcher_options {
-    border::infallible(ptr::null_mut(), || handle::give(WatchOptions::default()))
+    guard::infallible(ptr::null_mut(), || handle::give(WatchOptions::default()))
 }
 
 /// Frees options. NULL is ignored.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_options_free(options: *mut etcd_watcher_options) {
-    border::free(options)
+    guard::free(options)
 }
 
 /// Starts the watch with the first event after `index`. Pass the etcd_response_index of the get that read the state, or
@@ -174,18 +174,18 @@ pub unsafe extern "C" fn etcd_watcher_new(
 ) -> etcd_status {
     out::put(watcher, ptr::null_mut());
     let make = || {
-        border::present("watcher", watcher)?;
-        let client = Arc::clone(border::required("client", client.cast_const())?);
+        guard::present("watcher", watcher)?;
+        let client = Arc::clone(guard::required("client", client.cast_const())?);
         let key = strings::text("key", key)?;
-        let options = border::optional("options", options)?.cloned().unwrap_or_default();
+        let options = guard::optional("options", options)?.cloned().unwrap_or_default();
         client.call(|core| {
             let core = Watcher::new(core.clone(), key, options)?;
-            let made = WatcherHandle { client: client.clone(), watcher: Arc::new(core) };
-            out::put(watcher, handle::give(Arc::new(made)));
+            let created = WatcherHandle { client: client.clone(), watcher: Arc::new(core) };
+            out::put(watcher, handle::give(Arc::new(created)));
             Ok(())
         })
     };
-    border::fallible(error, make)
+    guard::fallible(error, make)
 }
 
 /// Waits for the next event. `response` may be NULL; otherwise the caller frees it with etcd_response_free. A NULL
@@ -227,8 +227,8 @@ pub unsafe extern "C" fn etcd_watcher_next(
     out::put(response, ptr::null_mut());
     let next = || {
         // Cloned so that a concurrent free only ends the wait.
-        let handle = Arc::clone(border::required("watcher", watcher.cast_const())?);
-        let context = border::optional("context", context)?.cloned();
+        let handle = Arc::clone(guard::required("watcher", watcher.cast_const())?);
+        let context = guard::optional("context", context)?.cloned();
         handle.client.call(|_| {
             let event = handle.watcher.next(context.as_ref())?;
             if !response.is_null() {
@@ -241,7 +241,7 @@ pub unsafe extern "C" fn etcd_watcher_next(
             Ok(())
         })
     };
-    border::fallible(error, next)
+    guard::fallible(error, next)
 }
 
 /// Stops the watch permanently. An etcd_watcher_next waiting on another thread returns ETCD_ERR_CLOSED immediately, as
@@ -258,9 +258,9 @@ pub unsafe extern "C" fn etcd_watcher_next(
 /// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_stop(watcher: *mut etcd_watcher, timeout_ms: i64) -> etcd_status {
-    border::status(|| {
-        let handle = Arc::clone(border::required("watcher", watcher.cast_const())?);
-        handle.client.end(|_| handle.watcher.stop(timeout_from_ms("timeout_ms", timeout_ms)?))
+    guard::status(|| {
+        let handle = Arc::clone(guard::required("watcher", watcher.cast_const())?);
+        handle.client.call_even_if_poisoned(|_| handle.watcher.stop(timeout_from_ms("timeout_ms", timeout_ms)?))
     })
 }
 
@@ -269,7 +269,7 @@ pub unsafe extern "C" fn etcd_watcher_stop(watcher: *mut etcd_watcher, timeout_m
 /// inherited watcher is left untouched.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_free(watcher: *mut etcd_watcher) {
-    border::infallible((), || {
+    guard::infallible((), || {
         let Some(handle) = handle::take(watcher) else { return };
         if handle.client.is_inherited() {
             std::mem::forget(handle);

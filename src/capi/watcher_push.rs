@@ -12,7 +12,7 @@ use super::response::{ResponseObject, etcd_response};
 use super::status::etcd_status;
 use super::user_data::UserData;
 use super::watcher::etcd_watcher;
-use super::{border, queue};
+use super::{guard, queue};
 use crate::common::error::{Error, Result};
 use crate::ffi::handle;
 use crate::ffi::handle::Object;
@@ -64,16 +64,16 @@ pub unsafe extern "C" fn etcd_watcher_start(
 ) -> etcd_status {
     let user_data = UserData::new(user_data, drop);
     let start = || {
-        let handle = Arc::clone(border::required("watcher", watcher.cast_const())?);
+        let handle = Arc::clone(guard::required("watcher", watcher.cast_const())?);
         let queue = queue::optional(queue);
         let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
         handle.client.call(|client| {
             let place = CallbackPlace::new(queue?, client.callbacks().clone());
-            let maker = Arc::clone(&handle.client);
-            handle.watcher.start(place, move |event| call(&maker, function, &user_data, event))
+            let owner = Arc::clone(&handle.client);
+            handle.watcher.start(place, move |event| call(&owner, function, &user_data, event))
         })
     };
-    border::fallible(error, start)
+    guard::fallible(error, start)
 }
 
 /// Runs the callback. Its arguments are marked as borrowed, so freeing them does nothing. Returns the event if there
@@ -85,10 +85,10 @@ fn call(
     event: Result<Response>,
 ) -> Option<Response> {
     let (mut response, mut error, mut kept) = (None, None, None);
-    match event.and_then(|event| client.caught(|| ResponseObject::new(event))) {
+    match event.and_then(|event| client.catch_panic(|| ResponseObject::new(event))) {
         Ok(Ok(object)) => response = Some(Object::borrowed::<etcd_response>(object)),
-        Ok(Err((lacking, event))) => (error, kept) = (Some(borrowed(client.told(lacking))), Some(event)),
-        Err(failure) => error = Some(borrowed(client.told(failure))),
+        Ok(Err((no_memory, event))) => (error, kept) = (Some(borrowed(client.redact(no_memory))), Some(event)),
+        Err(failure) => error = Some(borrowed(client.redact(failure))),
     }
     let response = response.as_ref().map_or(ptr::null(), handle::inside::<etcd_response>);
     let error = error.as_ref().map_or(ptr::null(), handle::inside::<etcd_error>);

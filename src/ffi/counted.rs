@@ -101,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn a_handle_that_c_has_freed_is_the_same_for_who_still_has_a_share() {
+    fn a_freed_handle_stays_valid_while_another_reference_exists() {
         let plum = Counted::<Plum>::new("blue".into());
         let ours = plum.clone();
         let handle = plum.give();
@@ -116,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn null_is_nothing() {
+    fn null_is_rejected() {
         // SAFETY: NULL is allowed.
         unsafe {
             assert!(share(ptr::null::<Plum>()).is_none());

@@ -19,5 +19,5 @@ pub mod poll;
 pub mod process;
 pub mod readiness;
 pub mod signals;
-pub mod staying;
 pub mod strings;
+pub mod unload;

@@ -130,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn a_panic_does_not_tell_the_text_that_it_is_about() {
+    fn a_panic_message_omits_quoted_text() {
         let secret = "correct-horse".to_owned();
         let error = catch(|| secret.split_at(99).0.len()).expect_err("no such place");
         assert!(!error.message().contains("horse"), "{error}");
@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn a_future_that_panics_when_it_goes_on_becomes_an_error_too() {
+    fn a_future_that_panics_when_resumed_becomes_an_error_too() {
         let (sender, receiver) = tokio::sync::oneshot::channel::<()>();
         let mut future = Box::pin(caught(async {
             let _ = receiver.await;

@@ -21,16 +21,16 @@ pub enum Waiting {
 
 /// A socket to poll, and whether it is ready.
 #[repr(transparent)]
-pub struct Wanted(libc::pollfd);
+pub struct PollFd(libc::pollfd);
 
-impl Wanted {
-    pub fn new(descriptor: RawFd, interest: Interest) -> Wanted {
+impl PollFd {
+    pub fn new(descriptor: RawFd, interest: Interest) -> PollFd {
         let events = if interest == Interest::Read { libc::POLLIN } else { libc::POLLOUT };
-        Wanted(libc::pollfd { fd: descriptor, events, revents: 0 })
+        PollFd(libc::pollfd { fd: descriptor, events, revents: 0 })
     }
 
     pub fn is(&self, descriptor: RawFd, interest: Interest) -> bool {
-        let wanted = Wanted::new(descriptor, interest).0;
+        let wanted = PollFd::new(descriptor, interest).0;
         (self.0.fd, self.0.events) == (wanted.fd, wanted.events)
     }
 
@@ -39,19 +39,19 @@ impl Wanted {
     }
 
     /// Marks the socket as ready when its state is unknown.
-    fn assume_news(&mut self) {
+    fn assume_ready(&mut self) {
         self.0.revents = self.0.events;
     }
 
     /// Returns and clears the readiness. Hang-up and errors count as ready.
-    pub fn take_news(&mut self) -> bool {
+    pub fn take_ready(&mut self) -> bool {
         std::mem::take(&mut self.0.revents) != 0
     }
 }
 
 /// Waits until a socket is ready, the timeout expires or a signal arrives. `None` waits indefinitely. If the poll
 /// fails, all sockets are marked ready, so that the next I/O call finds their real state.
-pub fn wait(wanted: &mut [Wanted], timeout: Option<Duration>) -> io::Result<()> {
+pub fn wait(wanted: &mut [PollFd], timeout: Option<Duration>) -> io::Result<()> {
     if system_wait(wanted, timeout) >= 0 {
         return Ok(());
     }
@@ -59,12 +59,12 @@ pub fn wait(wanted: &mut [Wanted], timeout: Option<Duration>) -> io::Result<()> 
     if error.kind() == io::ErrorKind::Interrupted {
         return Ok(());
     }
-    wanted.iter_mut().for_each(Wanted::assume_news);
+    wanted.iter_mut().for_each(PollFd::assume_ready);
     Err(error)
 }
 
 #[cfg(any(target_os = "linux", target_os = "android"))]
-fn system_wait(wanted: &mut [Wanted], timeout: Option<Duration>) -> i32 {
+fn system_wait(wanted: &mut [PollFd], timeout: Option<Duration>) -> i32 {
     let limit = timeout.map(|timeout| libc::timespec {
         // Converts through i32 (68 years) to avoid naming `time_t`, which libc deprecates on musl.
         tv_sec: i32::try_from(timeout.as_secs()).unwrap_or(i32::MAX).into(),
@@ -77,7 +77,7 @@ fn system_wait(wanted: &mut [Wanted], timeout: Option<Duration>) -> i32 {
 
 /// Other systems wait in whole milliseconds, so the timeout is rounded up.
 #[cfg(not(any(target_os = "linux", target_os = "android")))]
-fn system_wait(wanted: &mut [Wanted], timeout: Option<Duration>) -> i32 {
+fn system_wait(wanted: &mut [PollFd], timeout: Option<Duration>) -> i32 {
     let milliseconds =
         timeout.map_or(-1, |timeout| i32::try_from(timeout.as_micros().div_ceil(1000)).unwrap_or(i32::MAX));
     // SAFETY: pointer and length come from one slice of transparent `pollfd`s.
@@ -108,17 +108,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn news_end_the_wait_and_without_them_the_time_does() {
+    fn readiness_or_the_timeout_ends_the_wait() {
         let (ours, mut theirs) = UnixStream::pair().expect("a pair");
         let (read, write) = (Interest::Read, Interest::Write);
-        let mut wanted = [Wanted::new(ours.as_raw_fd(), read)];
+        let mut wanted = [PollFd::new(ours.as_raw_fd(), read)];
         let (began, pause) = (Instant::now(), Duration::from_millis(5));
         wait(&mut wanted, Some(pause)).expect("waited");
-        assert!(began.elapsed() >= pause && !wanted[0].take_news());
+        assert!(began.elapsed() >= pause && !wanted[0].take_ready());
         assert!(wanted[0].is(ours.as_raw_fd(), read) && !wanted[0].is(ours.as_raw_fd(), write));
         theirs.write_all(b"news").expect("written");
         wait(&mut wanted, None).expect("waited");
-        assert!(wanted[0].take_news() && !wanted[0].take_news());
+        assert!(wanted[0].take_ready() && !wanted[0].take_ready());
     }
 
     #[test]

@@ -8,7 +8,7 @@ mod page {
     const SIZE: usize = 4096;
 
     /// An `madvise` value that no kernel accepts.
-    const NONSENSE: i32 = -1;
+    const INVALID_ADVICE: i32 = -1;
 
     /// Static, so that it is released when the library is unloaded.
     #[repr(C, align(4096))]
@@ -21,14 +21,14 @@ mod page {
 
     const UNKNOWN: u8 = 0;
     const CLEARED_BY_FORKS: u8 = 1;
-    const USELESS: u8 = 2;
+    const UNSUPPORTED: u8 = 2;
 
     static STATE: AtomicU8 = AtomicU8::new(UNKNOWN);
 
     pub fn id() -> u32 {
         match STATE.load(Ordering::Acquire) {
             CLEARED_BY_FORKS => {}
-            USELESS => return std::process::id(),
+            UNSUPPORTED => return std::process::id(),
             _ if prepare() => {}
             _ => return std::process::id(),
         }
@@ -51,9 +51,9 @@ mod page {
             usize::try_from(unsafe { libc::sysconf(libc::_SC_PAGESIZE) }).is_ok_and(|size| size == SIZE);
         let page = std::ptr::from_ref(&PAGE).cast_mut().cast();
         // SAFETY: the range is exactly `PAGE`, which holds only the process id.
-        let is_taken = |advice| !cfg!(miri) && unsafe { libc::madvise(page, SIZE, advice) } == 0;
-        let is_ready = is_whole_page && !is_taken(NONSENSE) && is_taken(libc::MADV_WIPEONFORK);
-        STATE.store(if is_ready { CLEARED_BY_FORKS } else { USELESS }, Ordering::Release);
+        let is_accepted = |advice| !cfg!(miri) && unsafe { libc::madvise(page, SIZE, advice) } == 0;
+        let is_ready = is_whole_page && !is_accepted(INVALID_ADVICE) && is_accepted(libc::MADV_WIPEONFORK);
+        STATE.store(if is_ready { CLEARED_BY_FORKS } else { UNSUPPORTED }, Ordering::Release);
         is_ready
     }
 }

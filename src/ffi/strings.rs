@@ -10,11 +10,11 @@ use crate::common::{memory, percent};
 pub const STRLEN: usize = usize::MAX;
 
 /// Far more than etcd accepts. A larger length is a caller's mistake, and is rejected before any byte is read.
-const LONGEST: usize = 256 << 20;
+const MAX_BYTES: usize = 256 << 20;
 
 /// No useful URL, name, path or password is longer. The limit keeps their allocations small, so only values and lists
 /// need out-of-memory handling.
-const LONGEST_TEXT: usize = 64 << 10;
+const MAX_TEXT: usize = 64 << 10;
 
 /// NUL-terminated UTF-8.
 ///
@@ -44,8 +44,8 @@ pub unsafe fn optional_text<'a>(argument: &str, text: *const c_char) -> Result<O
     }
     // SAFETY: the caller guarantees that a non-NULL string is NUL-terminated.
     let bytes = unsafe { CStr::from_ptr(text) }.to_bytes();
-    if bytes.len() > LONGEST_TEXT {
-        let why = format_args!("has {} bytes, which is more than the {LONGEST_TEXT} that are accepted", bytes.len());
+    if bytes.len() > MAX_TEXT {
+        let why = format_args!("has {} bytes, which is more than the {MAX_TEXT} that are accepted", bytes.len());
         return Err(Error::invalid_argument(argument, why));
     }
     percent::utf8(argument, bytes).map(Some)
@@ -65,14 +65,14 @@ pub unsafe fn bytes<'a>(argument: &str, bytes: *const c_char, len: usize) -> Res
     // SAFETY: with `STRLEN`, the caller guarantees a terminating NUL.
     let up_to_nul = (len == STRLEN).then(|| unsafe { CStr::from_ptr(bytes) }.to_bytes());
     let len = up_to_nul.map_or(len, <[u8]>::len);
-    if len > LONGEST {
-        let why = format_args!("a length of {len} bytes is more than the {LONGEST} that are accepted");
+    if len > MAX_BYTES {
+        let why = format_args!("a length of {len} bytes is more than the {MAX_BYTES} that are accepted");
         return Err(Error::invalid_argument(argument, why));
     }
     if let Some(bytes) = up_to_nul {
         return Ok(bytes);
     }
-    // SAFETY: not NULL, at most `LONGEST`, and the caller guarantees `len` readable bytes.
+    // SAFETY: not NULL, at most `MAX_BYTES`, and the caller guarantees `len` readable bytes.
     Ok(unsafe { slice::from_raw_parts(bytes.cast(), len) })
 }
 
@@ -133,7 +133,7 @@ mod tests {
             assert!(bytes("v", std::ptr::null(), 1).is_err());
             assert!(bytes("v", std::ptr::null(), STRLEN).is_err());
             assert!(bytes("v", literal, usize::MAX - 1).is_err());
-            assert!(bytes("v", literal, LONGEST + 1).is_err());
+            assert!(bytes("v", literal, MAX_BYTES + 1).is_err());
         }
     }
 
@@ -147,9 +147,9 @@ mod tests {
     }
 
     #[test]
-    fn a_text_has_an_end() {
-        let longest = CString::new("x".repeat(LONGEST_TEXT)).expect("no NUL");
-        let longer = CString::new("x".repeat(LONGEST_TEXT + 1)).expect("no NUL");
+    fn text_length_is_limited() {
+        let longest = CString::new("x".repeat(MAX_TEXT)).expect("no NUL");
+        let longer = CString::new("x".repeat(MAX_TEXT + 1)).expect("no NUL");
         // SAFETY: both are NUL-terminated and alive.
         let (longest, longer) = unsafe { (text("url", longest.as_ptr()), text("url", longer.as_ptr())) };
         assert!(longest.is_ok());

@@ -8,7 +8,7 @@ use std::time::Instant;
 use super::wait_group::Running;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
-use crate::ffi::{panics, signals, staying};
+use crate::ffi::{panics, signals, unload};
 
 /// Runs `body` on a thread with a stack of its own and waits for it, for work that is too deep for the caller's.
 pub fn run_with_stack<T: Send + 'static>(
@@ -16,7 +16,7 @@ pub fn run_with_stack<T: Send + 'static>(
     bytes: usize,
     body: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T> {
-    staying::never_unload();
+    unload::never_unload();
     let builder = Builder::new().name(name.to_owned()).stack_size(bytes);
     let started = signals::with_all_blocked(|| builder.spawn(move || panics::catch(body)));
     let thread = started.map_err(|error| {
@@ -27,7 +27,7 @@ pub fn run_with_stack<T: Send + 'static>(
 
 /// A thread that nobody waits for.
 pub fn spawn(name: &str, body: impl FnOnce() + Send + 'static) -> io::Result<JoinHandle<()>> {
-    staying::never_unload();
+    unload::never_unload();
     let builder = Builder::new().name(name.to_owned());
     signals::with_all_blocked(|| builder.spawn(move || panics::silently(body)))
 }

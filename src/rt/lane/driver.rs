@@ -11,7 +11,7 @@ use super::poll_set;
 use super::poll_set::{Task, Turn};
 use super::wakeup::Wakeup;
 use crate::ffi::poll;
-use crate::ffi::poll::{Interest, Wanted};
+use crate::ffi::poll::{Interest, PollFd};
 use crate::rt::clock;
 
 pub struct Driver {
@@ -140,10 +140,10 @@ impl<'a> Running<'a> {
         let next = [alarm, self.quick_until].into_iter().flatten().min();
         if wakeup.begin_wait() {
             self.tasks_rest_since = None;
-            wanted.push(Wanted::new(wakeup.descriptor(), Interest::Read));
+            wanted.push(PollFd::new(wakeup.descriptor(), Interest::Read));
             // The turn itself may have taken long.
             wait_for(&mut wanted, next.map(|next| next.saturating_duration_since(Instant::now())));
-            let woken = wanted.pop().is_some_and(|mut wakeup| wakeup.take_news());
+            let woken = wanted.pop().is_some_and(|mut wakeup| wakeup.take_ready());
             wakeup.end_wait(woken);
         } else if !wanted.is_empty() {
             // One that is woken all the time must not keep the others from their sockets.
@@ -195,7 +195,7 @@ impl<'a> Running<'a> {
     }
 }
 
-fn wait_for(wanted: &mut [Wanted], timeout: Option<Duration>) {
+fn wait_for(wanted: &mut [PollFd], timeout: Option<Duration>) {
     if poll::wait(wanted, timeout).is_err() {
         // The system cannot wait now, so the sockets are asked every now and then.
         std::thread::sleep(Duration::from_millis(1));

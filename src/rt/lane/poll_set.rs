@@ -8,7 +8,7 @@ use std::os::fd::RawFd;
 use std::pin::Pin;
 use std::time::Instant;
 
-use crate::ffi::poll::{Interest, Wanted};
+use crate::ffi::poll::{Interest, PollFd};
 
 pub type Task = Pin<Box<dyn Future<Output = ()> + Send>>;
 
@@ -17,9 +17,9 @@ pub struct Turn {
     pub now: Instant,
     /// While tasks are polled that have stood still: since when.
     pub tasks_rest_since: Option<Instant>,
-    pub wanted: Vec<Wanted>,
+    pub wanted: Vec<PollFd>,
     /// The sockets that the turn before has waited for.
-    pub found: Vec<Wanted>,
+    pub found: Vec<PollFd>,
     /// The last one that would be read.
     pub reader: Option<RawFd>,
     /// The one whose read may wait for itself, in this turn.
@@ -73,7 +73,7 @@ pub fn now() -> Option<Instant> {
 /// Waits for news of a socket.
 pub fn want(descriptor: RawFd, interest: Interest) {
     with(|turn| {
-        turn.wanted.push(Wanted::new(descriptor, interest));
+        turn.wanted.push(PollFd::new(descriptor, interest));
         if interest == Interest::Read {
             turn.reader = Some(descriptor);
         }
@@ -86,13 +86,13 @@ pub fn may_wait(descriptor: RawFd) -> bool {
 }
 
 /// Whether the last wait has brought news of it, which are told once.
-pub fn take_news(descriptor: RawFd, interest: Interest) -> bool {
-    let take = |wanted: &mut Wanted| wanted.is(descriptor, interest) && wanted.take_news();
+pub fn take_ready(descriptor: RawFd, interest: Interest) -> bool {
+    let take = |wanted: &mut PollFd| wanted.is(descriptor, interest) && wanted.take_ready();
     with(|turn| turn.found.iter_mut().any(take)).unwrap_or(false)
 }
 
 /// A socket that is new may have the descriptor of one that was closed in this turn.
-pub fn forget_news(descriptor: RawFd) {
+pub fn clear_ready(descriptor: RawFd) {
     with(|turn| turn.found.retain(|wanted| !wanted.is_of(descriptor)));
 }
 

@@ -50,14 +50,14 @@ impl LaneSocket {
 
 async fn connect(socket: Socket, address: &SockAddr) -> io::Result<LaneSocket> {
     socket.set_nonblocking(true)?;
-    poll_set::forget_news(socket.as_raw_fd());
+    poll_set::clear_ready(socket.as_raw_fd());
     #[cfg(target_vendor = "apple")]
     socket.set_nosigpipe(true)?;
     match socket.connect(address) {
         Ok(()) => {}
         Err(error) if error.raw_os_error() == Some(libc::EINPROGRESS) => {
             let descriptor = socket.as_raw_fd();
-            std::future::poll_fn(|_| match poll_set::take_news(descriptor, Interest::Write) {
+            std::future::poll_fn(|_| match poll_set::take_ready(descriptor, Interest::Write) {
                 true => Poll::Ready(()),
                 false => wait(descriptor, Interest::Write),
             })
@@ -85,7 +85,7 @@ impl AsyncRead for LaneSocket {
     fn poll_read(self: Pin<&mut Self>, _: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         let lane = self.get_mut();
         let waiting = if poll_set::may_wait(lane.descriptor()) { Waiting::ForAWhile } else { Waiting::No };
-        let has_news = lane.may_have_more || poll_set::take_news(lane.descriptor(), Interest::Read);
+        let has_news = lane.may_have_more || poll_set::take_ready(lane.descriptor(), Interest::Read);
         if waiting == Waiting::No && !has_news {
             return wait(lane.descriptor(), Interest::Read);
         }

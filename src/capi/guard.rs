@@ -42,7 +42,7 @@ pub(super) fn infallible<T>(otherwise: T, body: impl FnOnce() -> T) -> T {
 
 /// Borrows a handle argument that must not be NULL.
 pub(super) unsafe fn required<'a, H: Handle>(argument: &str, pointer: *const H) -> Result<&'a H::Value> {
-    handle::borrow(pointer).ok_or_else(|| wrong(argument, pointer.is_null()))
+    handle::borrow(pointer).ok_or_else(|| invalid_pointer(argument, pointer.is_null()))
 }
 
 /// Borrows a handle argument mutably. The header allows only one thread at a time to use such an object.
@@ -50,7 +50,7 @@ pub(super) unsafe fn required_mut<'a, H: Handle<Storage = handle::Boxed>>(
     argument: &str,
     pointer: *mut H,
 ) -> Result<&'a mut H::Value> {
-    handle::borrow_mut(pointer).ok_or_else(|| wrong(argument, pointer.is_null()))
+    handle::borrow_mut(pointer).ok_or_else(|| invalid_pointer(argument, pointer.is_null()))
 }
 
 /// Borrows a handle argument that may be NULL.
@@ -76,7 +76,7 @@ pub(super) unsafe fn optional_or_inherited<'a, H: Handle>(
 
 /// Checks that an out-parameter is not NULL. Functions reset their outputs before anything can fail.
 pub(super) fn present<T>(argument: &str, pointer: *mut T) -> Result<()> {
-    if pointer.is_null() { Err(wrong(argument, true)) } else { Ok(()) }
+    if pointer.is_null() { Err(invalid_pointer(argument, true)) } else { Ok(()) }
 }
 
 /// Frees an object, ignoring NULL. An object created before a fork is leaked, because dropping it may take its locks.
@@ -90,7 +90,7 @@ pub(super) unsafe fn free<H: Handle<Storage = handle::Boxed>>(pointer: *mut H) {
     });
 }
 
-fn wrong(argument: &str, is_null: bool) -> Error {
+fn invalid_pointer(argument: &str, is_null: bool) -> Error {
     let why = if is_null { "is NULL" } else { "is not an object of the right type, or was freed" };
     Error::invalid_argument(argument, why)
 }
