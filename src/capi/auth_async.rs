@@ -4,11 +4,10 @@ use std::ffi::c_char;
 
 use super::client::etcd_client;
 use super::context::etcd_context;
-use super::future::{Kind, etcd_future};
+use super::future::etcd_future;
 use super::strings::etcd_strings;
 use super::{future, strings as string_list};
 use crate::cluster::caller::Caller;
-use crate::common::error::Outcome;
 use crate::ffi::strings;
 
 /// Starts etcd_auth_enable asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -17,9 +16,7 @@ pub unsafe extern "C" fn etcd_auth_enable_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
-        client.start(cancel, Outcome::MaybeApplied, completed, Caller::auth_enable)
-    })
+    future::write(client, context, || Ok(Caller::auth_enable))
 }
 
 /// Starts etcd_auth_disable asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -28,9 +25,7 @@ pub unsafe extern "C" fn etcd_auth_disable_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
-        client.start(cancel, Outcome::MaybeApplied, completed, Caller::auth_disable)
-    })
+    future::write(client, context, || Ok(Caller::auth_disable))
 }
 
 /// Starts etcd_auth_status asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_bool.
@@ -39,9 +34,7 @@ pub unsafe extern "C" fn etcd_auth_status_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::start(Kind::Bool, client, context, |client, cancel, completed| {
-        client.start(cancel, Outcome::NotApplied, completed, Caller::auth_status)
-    })
+    future::read(client, context, || Ok(Caller::auth_status))
 }
 
 /// Starts etcd_auth_user_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -52,10 +45,10 @@ pub unsafe extern "C" fn etcd_auth_user_add_async(
     user: *const c_char,
     password: *const c_char,
 ) -> *mut etcd_future {
-    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::write(client, context, || {
         let user = strings::owned_text("user", user)?;
         let password = strings::owned_text("password", password)?;
-        client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_user_add(user, password))
+        Ok(|caller: Caller| caller.auth_user_add(user, password))
     })
 }
 
@@ -68,11 +61,10 @@ pub unsafe extern "C" fn etcd_auth_user_change_password_async(
     user: *const c_char,
     password: *const c_char,
 ) -> *mut etcd_future {
-    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::write(client, context, || {
         let user = strings::owned_text("user", user)?;
         let password = strings::owned_text("password", password)?;
-        client
-            .start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_user_change_password(user, password))
+        Ok(|caller: Caller| caller.auth_user_change_password(user, password))
     })
 }
 
@@ -83,9 +75,9 @@ pub unsafe extern "C" fn etcd_auth_user_remove_async(
     context: *const etcd_context,
     user: *const c_char,
 ) -> *mut etcd_future {
-    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::write(client, context, || {
         let user = strings::owned_text("user", user)?;
-        client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_user_remove(user))
+        Ok(|caller: Caller| caller.auth_user_remove(user))
     })
 }
 
@@ -96,9 +88,9 @@ pub unsafe extern "C" fn etcd_auth_user_get_async(
     context: *const etcd_context,
     user: *const c_char,
 ) -> *mut etcd_future {
-    future::start(Kind::Strings, client, context, |client, cancel, completed| {
+    future::read(client, context, || {
         let user = strings::owned_text("user", user)?;
-        client.start(cancel, Outcome::NotApplied, completed, |caller| caller.auth_user_get(user))
+        Ok(|caller: Caller| caller.auth_user_get(user))
     })
 }
 
@@ -108,9 +100,7 @@ pub unsafe extern "C" fn etcd_auth_user_list_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::start(Kind::Strings, client, context, |client, cancel, completed| {
-        client.start(cancel, Outcome::NotApplied, completed, Caller::auth_user_list)
-    })
+    future::read(client, context, || Ok(Caller::auth_user_list))
 }
 
 /// Starts etcd_auth_user_grant asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -121,10 +111,10 @@ pub unsafe extern "C" fn etcd_auth_user_grant_async(
     user: *const c_char,
     roles: *const etcd_strings,
 ) -> *mut etcd_future {
-    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::write(client, context, || {
         let user = strings::owned_text("user", user)?;
         let roles = string_list::owned("roles", roles)?;
-        client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_user_grant(user, roles))
+        Ok(|caller: Caller| caller.auth_user_grant(user, roles))
     })
 }
 
@@ -136,9 +126,9 @@ pub unsafe extern "C" fn etcd_auth_user_revoke_async(
     user: *const c_char,
     roles: *const etcd_strings,
 ) -> *mut etcd_future {
-    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::write(client, context, || {
         let user = strings::owned_text("user", user)?;
         let roles = string_list::owned("roles", roles)?;
-        client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_user_revoke(user, roles))
+        Ok(|caller: Caller| caller.auth_user_revoke(user, roles))
     })
 }

@@ -5,11 +5,10 @@ use std::ffi::c_char;
 use super::auth_roles::etcd_permission;
 use super::client::etcd_client;
 use super::context::etcd_context;
-use super::future::{Kind, etcd_future};
+use super::future::etcd_future;
 use super::strings::etcd_strings;
 use super::{auth_roles, future, strings as string_list};
 use crate::cluster::caller::Caller;
-use crate::common::error::Outcome;
 use crate::ffi::strings;
 
 /// Starts etcd_auth_role_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -19,9 +18,9 @@ pub unsafe extern "C" fn etcd_auth_role_add_async(
     context: *const etcd_context,
     role: *const c_char,
 ) -> *mut etcd_future {
-    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::write(client, context, || {
         let role = strings::owned_text("role", role)?;
-        client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_role_add(role))
+        Ok(|caller: Caller| caller.auth_role_add(role))
     })
 }
 
@@ -32,9 +31,9 @@ pub unsafe extern "C" fn etcd_auth_role_remove_async(
     context: *const etcd_context,
     role: *const c_char,
 ) -> *mut etcd_future {
-    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::write(client, context, || {
         let role = strings::owned_text("role", role)?;
-        client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.auth_role_remove(role))
+        Ok(|caller: Caller| caller.auth_role_remove(role))
     })
 }
 
@@ -45,9 +44,9 @@ pub unsafe extern "C" fn etcd_auth_role_get_async(
     context: *const etcd_context,
     role: *const c_char,
 ) -> *mut etcd_future {
-    future::start(Kind::Prefixes, client, context, |client, cancel, completed| {
+    future::read(client, context, || {
         let role = strings::owned_text("role", role)?;
-        client.start(cancel, Outcome::NotApplied, completed, |caller| caller.auth_role_get(role))
+        Ok(|caller: Caller| caller.auth_role_get(role))
     })
 }
 
@@ -57,9 +56,7 @@ pub unsafe extern "C" fn etcd_auth_role_list_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::start(Kind::Strings, client, context, |client, cancel, completed| {
-        client.start(cancel, Outcome::NotApplied, completed, Caller::auth_role_list)
-    })
+    future::read(client, context, || Ok(Caller::auth_role_list))
 }
 
 /// Starts etcd_auth_role_grant_kv asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -71,13 +68,11 @@ pub unsafe extern "C" fn etcd_auth_role_grant_kv_async(
     prefixes: *const etcd_strings,
     permission: etcd_permission,
 ) -> *mut etcd_future {
-    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::write(client, context, || {
         let role = strings::owned_text("role", role)?;
         let prefixes = string_list::owned("prefixes", prefixes)?;
         let permission = auth_roles::permission(permission)?;
-        client.start(cancel, Outcome::MaybeApplied, completed, move |caller| {
-            caller.auth_role_grant(role, prefixes, permission)
-        })
+        Ok(move |caller: Caller| caller.auth_role_grant(role, prefixes, permission))
     })
 }
 
@@ -90,12 +85,10 @@ pub unsafe extern "C" fn etcd_auth_role_revoke_kv_async(
     prefixes: *const etcd_strings,
     permission: etcd_permission,
 ) -> *mut etcd_future {
-    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::write(client, context, || {
         let role = strings::owned_text("role", role)?;
         let prefixes = string_list::owned("prefixes", prefixes)?;
         let permission = auth_roles::permission(permission)?;
-        client.start(cancel, Outcome::MaybeApplied, completed, move |caller| {
-            caller.auth_role_revoke(role, prefixes, permission)
-        })
+        Ok(move |caller: Caller| caller.auth_role_revoke(role, prefixes, permission))
     })
 }

@@ -14,6 +14,7 @@ use crate::client::Client;
 use crate::cluster::caller::Caller;
 use crate::cluster::config::{Config, timeout_from_ms};
 use crate::cluster::protocol::Protocol;
+use crate::common::call_once::CallOnce;
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::ffi::handle::Handle;
@@ -114,7 +115,8 @@ pub(super) unsafe fn call(
     error: *mut *mut etcd_error,
     body: impl FnOnce(&Client, Option<&Context>) -> Result<()>,
 ) -> etcd_status {
-    call_dyn(client, context, error, &mut once(body))
+    let mut body = CallOnce::new(body);
+    call_dyn(client, context, error, &mut |client, context| body.take()?(client, context))
 }
 
 /// Not generic, so that all exported functions share one copy.
@@ -148,7 +150,8 @@ pub(super) unsafe fn write(
     error: *mut *mut etcd_error,
     body: impl FnOnce(&Client, Option<&Context>) -> Result<()>,
 ) -> etcd_status {
-    write_dyn(client, context, error, &mut once(body))
+    let mut body = CallOnce::new(body);
+    write_dyn(client, context, error, &mut |client, context| body.take()?(client, context))
 }
 
 /// Not generic, so that all exported functions share one copy.
@@ -167,16 +170,6 @@ unsafe fn write_dyn(
 
 /// The type-erased body of an exported function.
 type Body<'a> = &'a mut dyn FnMut(&Client, Option<&Context>) -> Result<()>;
-
-fn once(
-    body: impl FnOnce(&Client, Option<&Context>) -> Result<()>,
-) -> impl FnMut(&Client, Option<&Context>) -> Result<()> {
-    let mut body = Some(body);
-    move |client, context| match body.take() {
-        Some(body) => body(client, context),
-        None => Err(Error::new(Status::Internal, "a call was to be made twice")),
-    }
-}
 
 /// Creates a client from a copy of `config`; NULL selects all defaults. Sends no request and starts no thread. The
 /// caller frees the client with etcd_client_free. This call reads the proxy environment variables, so create clients

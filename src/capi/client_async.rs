@@ -5,9 +5,8 @@ use std::ffi::c_char;
 use super::client::etcd_client;
 use super::context::etcd_context;
 use super::future;
-use super::future::{Kind, etcd_future};
+use super::future::etcd_future;
 use crate::cluster::caller::Caller;
-use crate::common::error::Outcome;
 use crate::ffi::strings;
 
 /// Starts etcd_client_sync asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -16,9 +15,7 @@ pub unsafe extern "C" fn etcd_client_sync_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
-        client.start(cancel, Outcome::NotApplied, completed, Caller::sync)
-    })
+    future::read(client, context, || Ok(Caller::sync))
 }
 
 /// Starts etcd_client_version asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_version.
@@ -27,9 +24,7 @@ pub unsafe extern "C" fn etcd_client_version_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::start(Kind::Version, client, context, |client, cancel, completed| {
-        client.start(cancel, Outcome::NotApplied, completed, Caller::version)
-    })
+    future::read(client, context, || Ok(Caller::version))
 }
 
 /// Starts etcd_client_health asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_bool.
@@ -39,9 +34,9 @@ pub unsafe extern "C" fn etcd_client_health_async(
     context: *const etcd_context,
     endpoint: *const c_char,
 ) -> *mut etcd_future {
-    future::start(Kind::Bool, client, context, |client, cancel, completed| {
+    future::read(client, context, || {
         let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
-        client.start(cancel, Outcome::NotApplied, completed, |caller| caller.health(endpoint))
+        Ok(|caller: Caller| caller.health(endpoint))
     })
 }
 
@@ -52,8 +47,8 @@ pub unsafe extern "C" fn etcd_client_stats_async(
     context: *const etcd_context,
     kind: *const c_char,
 ) -> *mut etcd_future {
-    future::start(Kind::String, client, context, |client, cancel, completed| {
+    future::read(client, context, || {
         let kind = strings::owned_text("kind", kind)?;
-        client.start(cancel, Outcome::NotApplied, completed, |caller| caller.stats(kind))
+        Ok(|caller: Caller| caller.stats(kind))
     })
 }

@@ -9,6 +9,7 @@ use super::user_data::UserData;
 use crate::cluster::config;
 use crate::cluster::config::{Config, SelectionMode, Setting};
 use crate::cluster::protocol::Protocol;
+use crate::common::call_once::CallOnce;
 use crate::common::credentials::Credentials;
 use crate::common::error::{Error, Result};
 use crate::common::faults;
@@ -70,8 +71,8 @@ pub type etcd_log_fn =
     Option<unsafe extern "C" fn(user_data: *mut c_void, level: etcd_log_level, message: *const c_char)>;
 
 pub(super) unsafe fn change(config: *mut etcd_config, body: impl FnOnce(&mut Config) -> Result<()>) -> etcd_status {
-    let mut body = Some(body);
-    change_dyn(config, &mut |config| body.take().map_or(Ok(()), |body| body(config)))
+    let mut body = CallOnce::new(body);
+    change_dyn(config, &mut |config| body.take()?(config))
 }
 
 /// Like `change`, for a setting that determines the client's destination or identity. A rejected value is recorded so

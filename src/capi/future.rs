@@ -13,6 +13,8 @@ use super::user_data::UserData;
 use super::{guard, queue};
 use crate::client::Client;
 use crate::client::futures::Completed;
+use crate::cluster::caller::Caller;
+use crate::common::call_once::CallOnce;
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::ffi::counted::Counted;
@@ -25,7 +27,7 @@ use crate::rt::callback::task::Place;
 use crate::rt::callback::thread::CallbackThread;
 use crate::rt::completion::{HasOne, Taken};
 use crate::rt::context::Context;
-use crate::types::value::Value;
+use crate::types::value::{Kind, Output, Value};
 
 /// An asynchronous call and its result. Keeps its client alive. May be used from many threads at once.
 pub struct etcd_future {
@@ -41,31 +43,17 @@ pub struct etcd_future {
 /// must exec or _exit instead of returning.
 pub type etcd_future_fn = Option<unsafe extern "C" fn(user_data: *mut c_void, future: *mut etcd_future)>;
 
-/// The type of a future's result, known when the call starts.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Kind {
-    Response,
-    Members,
-    Strings,
-    Prefixes,
-    Bool,
-    String,
-    Version,
-    Nothing,
-}
-
-impl Kind {
-    fn take_function(self) -> &'static str {
-        match self {
-            Kind::Response => "etcd_future_take_response",
-            Kind::Members => "etcd_future_take_members",
-            Kind::Strings => "etcd_future_take_strings",
-            Kind::Prefixes => "etcd_future_take_prefixes",
-            Kind::Bool => "etcd_future_take_bool",
-            Kind::String => "etcd_future_take_string",
-            Kind::Version => "etcd_future_take_version",
-            Kind::Nothing => "etcd_future_take",
-        }
+/// The C function that takes a result of this kind.
+fn take_function(kind: Kind) -> &'static str {
+    match kind {
+        Kind::Response => "etcd_future_take_response",
+        Kind::Members => "etcd_future_take_members",
+        Kind::Strings => "etcd_future_take_strings",
+        Kind::Prefixes => "etcd_future_take_prefixes",
+        Kind::Bool => "etcd_future_take_bool",
+        Kind::String => "etcd_future_take_string",
+        Kind::Version => "etcd_future_take_version",
+        Kind::Nothing => "etcd_future_take",
     }
 }
 
@@ -95,6 +83,10 @@ impl FutureHandle {
         let (cancel, callbacks) = (Context::new(None), CallbackThread::passing());
         let outcome = Outcome::NotApplied;
         FutureHandle { kind, completed, cancel, client: None, callbacks, outcome, process: process::id() }
+    }
+
+    pub(super) fn is_write(&self) -> bool {
+        self.outcome == Outcome::MaybeApplied
     }
 
     fn is_inherited(&self) -> bool {
@@ -135,7 +127,7 @@ impl FutureHandle {
         let with_outcome = |error: Error| error.with_outcome(self.outcome);
         self.reject_if_inherited().map_err(with_outcome)?;
         if wanted.is_some_and(|wanted| wanted != self.kind) {
-            let why = format_args!("what this call brings is taken with {}", self.kind.take_function());
+            let why = format_args!("what this call brings is taken with {}", take_function(self.kind));
             return Err(with_outcome(Error::invalid_argument("future", why)));
         }
         match self.completed.take() {
@@ -152,6 +144,36 @@ fn not_ready() -> Error {
     Error::new(Status::NotReady, "the call goes on")
 }
 
+/// Starts a read. `prepare` copies the C arguments and returns the call, whose result type sets the future's kind.
+pub(super) unsafe fn read<
+    T: Output,
+    F: Future<Output = Result<T>> + Send + 'static,
+    C: FnOnce(Caller) -> F + Send + 'static,
+>(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    prepare: impl FnOnce() -> Result<C>,
+) -> *mut etcd_future {
+    start(T::KIND, client, context, |client, cancel, completed| {
+        client.start(cancel, Outcome::NotApplied, completed, prepare()?)
+    })
+}
+
+/// Like `read`, for a call that changes the cluster.
+pub(super) unsafe fn write<
+    T: Output,
+    F: Future<Output = Result<T>> + Send + 'static,
+    C: FnOnce(Caller) -> F + Send + 'static,
+>(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    prepare: impl FnOnce() -> Result<C>,
+) -> *mut etcd_future {
+    start(T::KIND, client, context, |client, cancel, completed| {
+        client.start(cancel, Outcome::MaybeApplied, completed, prepare()?)
+    })
+}
+
 /// Starts an asynchronous call. Invalid arguments are also reported through the future.
 pub(super) unsafe fn start(
     kind: Kind,
@@ -159,12 +181,8 @@ pub(super) unsafe fn start(
     context: *const etcd_context,
     body: impl FnOnce(&Arc<Client>, &Context, &Arc<Completed>) -> Result<Outcome>,
 ) -> *mut etcd_future {
-    let mut body = Some(body);
-    let mut once = |client: &Arc<Client>, cancel: &Context, completed: &Arc<Completed>| match body.take() {
-        Some(body) => body(client, cancel, completed),
-        None => Err(Error::new(Status::Internal, "a call was to begin twice")),
-    };
-    start_dyn(kind, client, context, &mut once)
+    let mut body = CallOnce::new(body);
+    start_dyn(kind, client, context, &mut |client, cancel, completed| body.take()?(client, cancel, completed))
 }
 
 /// The type-erased body of an `_async` function.

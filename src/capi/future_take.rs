@@ -5,37 +5,40 @@ use std::ptr;
 
 use super::client::{VersionText, etcd_server_version};
 use super::error::etcd_error;
-use super::future::{Kind, etcd_future};
+use super::future::etcd_future;
 use super::members::etcd_members;
 use super::response::etcd_response;
 use super::status::etcd_status;
 use super::strings::etcd_strings;
 use super::{client, guard, members, response, strings as string_list};
-use crate::common::error::{Outcome, Result};
+use crate::common::error::{Error, Outcome, Result};
 use crate::ffi::{handle, out, panics, strings};
-use crate::types::value::Value;
+use crate::types::member::Member;
+use crate::types::role::RolePrefixes;
+use crate::types::value::{Kind, Output, Value};
+use crate::types::version::ServerVersion;
 
-unsafe fn take(
+/// Takes a result of type `T`, and passes it to `body` for conversion to C.
+unsafe fn take<T: Output + TryFrom<Value, Error = Error>>(
     future: *mut etcd_future,
-    wanted: Option<Kind>,
     error: *mut *mut etcd_error,
-    body: impl FnOnce(Value) -> Result<()>,
+    body: impl Fn(T) -> Result<()>,
 ) -> etcd_status {
-    let mut body = Some(body);
-    take_dyn(future, wanted, error, &mut |value| body.take().map_or(Ok(()), |body| body(value)))
+    take_dyn(future, Some(T::KIND), error, &|value, _| body(value.try_into()?))
 }
 
-/// Not generic, so that all exported functions share one copy.
+/// Not generic, so that all exported functions share one copy. `body` receives the result and whether the call was a
+/// write.
 #[inline(never)]
 unsafe fn take_dyn(
     future: *mut etcd_future,
     wanted: Option<Kind>,
     error: *mut *mut etcd_error,
-    body: &mut dyn FnMut(Value) -> Result<()>,
+    body: &dyn Fn(Value, bool) -> Result<()>,
 ) -> etcd_status {
     let take = || {
         let future = guard::required("future", future.cast_const())?;
-        future.poison_on_panic(|| body(future.take(wanted)?))
+        future.poison_on_panic(|| body(future.take(wanted)?, future.is_write()))
     };
     guard::fallible(error, take)
 }
@@ -57,8 +60,7 @@ pub unsafe extern "C" fn etcd_future_take_response(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let body = |value: Value| {
-        let is_write = value.is_of_a_write();
+    let body = |value: Value, is_write| {
         let give = || {
             let answer = value.into_response()?;
             if !response.is_null() {
@@ -72,7 +74,7 @@ pub unsafe extern "C" fn etcd_future_take_response(
         client::mark_write_after_panic(|| is_write, panics::catch(give))
     };
     out::put(response, ptr::null_mut());
-    take(future, Some(Kind::Response), error, body)
+    take_dyn(future, Some(Kind::Response), error, &body)
 }
 
 /// Takes the status of any asynchronous call and discards its value. Intended for calls that have no value. Otherwise
@@ -82,7 +84,7 @@ pub unsafe extern "C" fn etcd_future_take_response(
 /// ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_take(future: *mut etcd_future, error: *mut *mut etcd_error) -> etcd_status {
-    let body = |value| match value {
+    let body = |value, _| match value {
         // A malformed response is an error even if the caller discards it.
         Value::Keys(answered, effect) => client::mark_write_after_panic(
             || effect.is_write(),
@@ -90,7 +92,7 @@ pub unsafe extern "C" fn etcd_future_take(future: *mut etcd_future, error: *mut 
         ),
         _ => Ok(()),
     };
-    take(future, None, error, body)
+    take_dyn(future, None, error, &body)
 }
 
 /// Like etcd_future_take_response, for etcd_members_list_async, etcd_members_add_async and etcd_members_leader_async.
@@ -104,20 +106,21 @@ pub unsafe extern "C" fn etcd_future_take_members(
     members: *mut *mut etcd_members,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let body = |value| {
-        let given = match value {
-            _ if members.is_null() => return Ok(()),
-            Value::Members(list) => members::give(&list),
-            Value::Added(member) => panics::catch(|| members::give(&[member]))
-                .and_then(|given| given)
-                .map_err(|error| error.with_outcome(Outcome::Applied)),
-            _ => return Ok(()),
-        };
-        out::put(members, given?);
+    let body = |value: Value, is_write| {
+        if !members.is_null() {
+            let give = || match value {
+                Value::Member(member) => members::give(&[member]),
+                list => members::give(&Vec::<Member>::try_from(list)?),
+            };
+            // The call succeeded, so an added member exists even if it cannot be returned.
+            let outcome = if is_write { Outcome::Applied } else { Outcome::NotApplied };
+            let given = panics::catch(give).and_then(|given| given);
+            out::put(members, given.map_err(|error| error.with_outcome(outcome))?);
+        }
         Ok(())
     };
     out::put(members, ptr::null_mut());
-    take(future, Some(Kind::Members), error, body)
+    take_dyn(future, Some(Kind::Members), error, &body)
 }
 
 /// Like etcd_future_take_response, for etcd_auth_user_get_async, etcd_auth_user_list_async and
@@ -131,16 +134,14 @@ pub unsafe extern "C" fn etcd_future_take_strings(
     strings: *mut *mut etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let body = |value| {
-        if let Value::Texts(list) = value
-            && !strings.is_null()
-        {
+    let body = |list: Vec<String>| {
+        if !strings.is_null() {
             out::put(strings, string_list::give(&list)?);
         }
         Ok(())
     };
     out::put(strings, ptr::null_mut());
-    take(future, Some(Kind::Strings), error, body)
+    take(future, error, body)
 }
 
 /// Like etcd_future_take_response, for etcd_auth_role_get_async. Either output may be NULL. The caller frees both lists
@@ -155,20 +156,18 @@ pub unsafe extern "C" fn etcd_future_take_prefixes(
     write_prefixes: *mut *mut etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let body = |value| {
-        if let Value::Prefixes(prefixes) = value {
-            let lists = [string_list::c_strings(&prefixes.read)?, string_list::c_strings(&prefixes.write)?];
-            for (list, output) in lists.into_iter().zip([read_prefixes, write_prefixes]) {
-                if !output.is_null() {
-                    out::put(output, handle::give(list));
-                }
+    let body = |prefixes: RolePrefixes| {
+        let lists = [string_list::c_strings(&prefixes.read)?, string_list::c_strings(&prefixes.write)?];
+        for (list, output) in lists.into_iter().zip([read_prefixes, write_prefixes]) {
+            if !output.is_null() {
+                out::put(output, handle::give(list));
             }
         }
         Ok(())
     };
     out::put(read_prefixes, ptr::null_mut());
     out::put(write_prefixes, ptr::null_mut());
-    take(future, Some(Kind::Prefixes), error, body)
+    take(future, error, body)
 }
 
 /// Like etcd_future_take_response, for etcd_auth_status_async and etcd_client_health_async. `value` may be NULL, and is
@@ -182,14 +181,12 @@ pub unsafe extern "C" fn etcd_future_take_bool(
     value: *mut bool,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let body = |taken| {
-        if let Value::Flag(flag) = taken {
-            out::put(value, flag);
-        }
+    let body = |flag: bool| {
+        out::put(value, flag);
         Ok(())
     };
     out::put(value, false);
-    take(future, Some(Kind::Bool), error, body)
+    take(future, error, body)
 }
 
 /// Like etcd_future_take_response, for etcd_client_stats_async. The caller frees `text` with etcd_string_free. `len`
@@ -204,10 +201,8 @@ pub unsafe extern "C" fn etcd_future_take_string(
     len: *mut usize,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let body = |value| {
-        if let Value::Text(taken) = value
-            && !text.is_null()
-        {
+    let body = |taken: String| {
+        if !text.is_null() {
             let taken = strings::large_c_string(&taken, "statistics")?;
             out::put(len, taken.count_bytes());
             out::put(text, strings::give(taken));
@@ -216,7 +211,7 @@ pub unsafe extern "C" fn etcd_future_take_string(
     };
     out::put(text, ptr::null_mut());
     out::put(len, 0);
-    take(future, Some(Kind::String), error, body)
+    take(future, error, body)
 }
 
 /// Like etcd_future_take_response, for etcd_client_version_async. `version` may be NULL. The caller frees it with
@@ -230,14 +225,12 @@ pub unsafe extern "C" fn etcd_future_take_version(
     version: *mut *mut etcd_server_version,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let body = |value| {
-        if let Value::Version(taken) = value
-            && !version.is_null()
-        {
+    let body = |taken: ServerVersion| {
+        if !version.is_null() {
             out::put(version, handle::give(VersionText::new(&taken)?));
         }
         Ok(())
     };
     out::put(version, ptr::null_mut());
-    take(future, Some(Kind::Version), error, body)
+    take(future, error, body)
 }

@@ -5,10 +5,11 @@ use std::ffi::c_char;
 
 use super::client::etcd_client;
 use super::context::etcd_context;
-use super::future::{Kind, etcd_future};
+use super::future::etcd_future;
 use super::options::{etcd_create_in_order_options, etcd_delete_options, etcd_get_options, etcd_set_options};
 use super::{future, operations};
 use crate::common::error::{Outcome, Result};
+use crate::types::value::Kind;
 
 unsafe fn start(
     client: *mut etcd_client,

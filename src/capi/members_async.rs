@@ -4,13 +4,11 @@ use std::ffi::c_char;
 
 use super::client::etcd_client;
 use super::context::etcd_context;
-use super::future::{Kind, etcd_future};
+use super::future::etcd_future;
 use super::strings::etcd_strings;
 use super::{future, strings as string_list};
 use crate::cluster::caller::Caller;
-use crate::common::error::Outcome;
 use crate::ffi::strings;
-use crate::types::value::Value;
 
 /// Starts etcd_members_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
 #[unsafe(no_mangle)]
@@ -18,9 +16,7 @@ pub unsafe extern "C" fn etcd_members_list_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::start(Kind::Members, client, context, |client, cancel, completed| {
-        client.start(cancel, Outcome::NotApplied, completed, Caller::members_list)
-    })
+    future::read(client, context, || Ok(Caller::members_list))
 }
 
 /// Starts etcd_members_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
@@ -30,11 +26,9 @@ pub unsafe extern "C" fn etcd_members_add_async(
     context: *const etcd_context,
     peer_url: *const c_char,
 ) -> *mut etcd_future {
-    future::start(Kind::Members, client, context, |client, cancel, completed| {
+    future::write(client, context, || {
         let peer_url = strings::owned_text("peer_url", peer_url)?;
-        client.start(cancel, Outcome::MaybeApplied, completed, |caller| async move {
-            caller.members_add(peer_url).await.map(Value::Added)
-        })
+        Ok(|caller: Caller| caller.members_add(peer_url))
     })
 }
 
@@ -45,9 +39,9 @@ pub unsafe extern "C" fn etcd_members_remove_async(
     context: *const etcd_context,
     member_id: *const c_char,
 ) -> *mut etcd_future {
-    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::write(client, context, || {
         let member_id = strings::owned_text("member_id", member_id)?;
-        client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.members_remove(member_id))
+        Ok(|caller: Caller| caller.members_remove(member_id))
     })
 }
 
@@ -59,10 +53,10 @@ pub unsafe extern "C" fn etcd_members_update_async(
     member_id: *const c_char,
     peer_urls: *const etcd_strings,
 ) -> *mut etcd_future {
-    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
+    future::write(client, context, || {
         let member_id = strings::owned_text("member_id", member_id)?;
         let peer_urls = string_list::owned("peer_urls", peer_urls)?;
-        client.start(cancel, Outcome::MaybeApplied, completed, |caller| caller.members_update(member_id, peer_urls))
+        Ok(|caller: Caller| caller.members_update(member_id, peer_urls))
     })
 }
 
@@ -72,7 +66,5 @@ pub unsafe extern "C" fn etcd_members_leader_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::start(Kind::Members, client, context, |client, cancel, completed| {
-        client.start(cancel, Outcome::NotApplied, completed, Caller::members_leader)
-    })
+    future::read(client, context, || Ok(Caller::members_leader))
 }

@@ -31,6 +31,7 @@ use crate::cluster::config::Config;
 use crate::cluster::protocol::Decision;
 use crate::cluster::protocol::Protocol;
 use crate::cluster::ring::Ring;
+use crate::common::call_once::CallOnce;
 use crate::common::error::Error;
 use crate::common::error::Result;
 use crate::common::log::Level;
@@ -213,21 +214,21 @@ impl Client {
         context: Option<&Context>,
         body: impl FnOnce(Caller) -> F,
     ) -> Result<T> {
-        let mut body = Some(body);
-        self.carry_out_boxed(context, &mut |caller| Some(Box::pin(body.take()?(caller))))
+        let mut body = CallOnce::new(body);
+        self.run_boxed(context, &mut |caller| Ok(Box::pin(body.take()?(caller))))
     }
 
     /// Compiled once for each kind of result, and not for each call.
     #[inline(never)]
-    fn carry_out_boxed<T: Send + 'static>(
+    fn run_boxed<T: Send + 'static>(
         &self,
         context: Option<&Context>,
-        body: &mut dyn FnMut(Caller) -> Option<Boxed<T>>,
+        body: &mut dyn FnMut(Caller) -> Result<Boxed<T>>,
     ) -> Result<T> {
         let result = Arc::new(Mutex::new(None));
-        self.carry_out_task(context, &mut |caller| {
+        self.run_task(context, &mut |caller| {
             let (call, place) = (body(caller)?, result.clone());
-            Some(Box::pin(async move {
+            Ok(Box::pin(async move {
                 *place.lock().unwrap_or_else(PoisonError::into_inner) = Some(call.await?);
                 Ok(())
             }))
@@ -237,18 +238,13 @@ impl Client {
     }
 
     /// Compiled once.
-    fn carry_out_task(
-        &self,
-        context: Option<&Context>,
-        body: &mut dyn FnMut(Caller) -> Option<Boxed<()>>,
-    ) -> Result<()> {
+    fn run_task(&self, context: Option<&Context>, body: &mut dyn FnMut(Caller) -> Result<Boxed<()>>) -> Result<()> {
         let (shared, context) = (self.shared.clone(), context.cloned());
         let deadline = context.as_ref().and_then(Context::deadline);
-        let not_made = || Error::new(Status::Internal, "the call has not been made");
         let call = |pool| body(Caller { shared, pool, context });
         self.block_on(Answering::Cluster, deadline, |pool| {
             let call = call(pool);
-            async move { call.ok_or_else(not_made)?.await }
+            async move { call?.await }
         })?
     }
 

@@ -27,10 +27,7 @@ impl Caller {
             },
             Err(error) => error,
         };
-        match self.without_http(error, &self.everywhere(), &v3::maintenance::Version).await? {
-            Value::Version(version) => Ok(version),
-            _ => Err(Error::new(Status::Internal, "the question for the version has brought something else")),
-        }
+        self.without_http(error, &self.everywhere(), &v3::maintenance::Version).await?.try_into()
     }
 
     /// The health of one endpoint; without one, of the first that answers.
@@ -42,8 +39,7 @@ impl Caller {
             Err(error) => error,
         };
         match self.without_http(error, &destination, &v3::maintenance::Health).await {
-            Ok(Value::Flag(healthy)) => Ok(healthy),
-            Ok(_) => Err(Error::new(Status::Internal, "the question for health has brought something else")),
+            Ok(value) => value.try_into(),
             Err(error) if is_one => Err(of_the_only_endpoint(error)),
             Err(error) => Err(error),
         }

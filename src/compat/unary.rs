@@ -110,9 +110,7 @@ impl Caller {
     ) -> Result<Answered<A>> {
         let procedure = OneRequest { method, message: encode(request)?, effect, refusals };
         let Answered { answer, endpoint, outcome, errors } = self.v3_answered(destination, &procedure).await?;
-        let Value::Message(message) = answer else {
-            return Err(Error::new(Status::Internal, "a request has brought something else than its answer"));
-        };
+        let message: Bytes = answer.try_into()?;
         let endpoint: Arc<str> = endpoint;
         let answer = decode(&endpoint, method, message, effect, self.shared.config.max_body)?;
         Ok(Answered { answer, endpoint, outcome, errors })

@@ -21,8 +21,8 @@ pub enum Value {
     /// An answer of v3 that is not decoded yet.
     Message(Bytes),
     Members(Vec<Member>),
-    /// By this call, unlike a member that was asked for.
-    Added(Member),
+    /// C receives it as a list of one.
+    Member(Member),
     Texts(Vec<String>),
     Prefixes(RolePrefixes),
     Flag(bool),
@@ -32,18 +32,71 @@ pub enum Value {
 }
 
 impl Value {
-    /// Whether it tells of a write.
-    pub fn is_of_a_write(&self) -> bool {
-        matches!(self, Value::Keys(_, effect) | Value::Response(_, effect) if effect.is_write())
-    }
-
     pub fn into_response(self) -> Result<Response> {
         match self {
             Value::Keys(answered, effect) => response(*answered, effect),
             Value::Response(response, _) => Ok(*response),
-            _ => Err(Error::new(Status::Internal, "a keys call has brought something else")),
+            other => Err(wrong_type(other)),
         }
     }
+}
+
+/// The type of an asynchronous call's result, known when the call starts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Kind {
+    Response,
+    Members,
+    Strings,
+    Prefixes,
+    Bool,
+    String,
+    Version,
+    Nothing,
+}
+
+/// The result type of an asynchronous call.
+pub trait Output: Into<Value> {
+    const KIND: Kind;
+}
+
+/// Implements `Output`, and the conversions to and from `Value`, for types that have their own variant.
+macro_rules! outputs {
+    ($($type:ty => Value::$variant:ident, Kind::$kind:ident;)*) => {$(
+        impl Output for $type {
+            const KIND: Kind = Kind::$kind;
+        }
+
+        impl From<$type> for Value {
+            fn from(output: $type) -> Value {
+                Value::$variant(output)
+            }
+        }
+
+        impl TryFrom<Value> for $type {
+            type Error = Error;
+
+            fn try_from(value: Value) -> Result<$type> {
+                match value {
+                    Value::$variant(output) => Ok(output),
+                    other => Err(wrong_type(other)),
+                }
+            }
+        }
+    )*};
+}
+
+outputs! {
+    bool => Value::Flag, Kind::Bool;
+    String => Value::Text, Kind::String;
+    Vec<String> => Value::Texts, Kind::Strings;
+    Vec<Member> => Value::Members, Kind::Members;
+    Member => Value::Member, Kind::Members;
+    RolePrefixes => Value::Prefixes, Kind::Prefixes;
+    ServerVersion => Value::Version, Kind::Version;
+}
+
+impl Output for () {
+    const KIND: Kind = Kind::Nothing;
 }
 
 impl From<()> for Value {
@@ -52,44 +105,20 @@ impl From<()> for Value {
     }
 }
 
-impl From<bool> for Value {
-    fn from(flag: bool) -> Value {
-        Value::Flag(flag)
+impl TryFrom<Value> for Bytes {
+    type Error = Error;
+
+    fn try_from(value: Value) -> Result<Bytes> {
+        match value {
+            Value::Message(message) => Ok(message),
+            other => Err(wrong_type(other)),
+        }
     }
 }
 
-impl From<String> for Value {
-    fn from(text: String) -> Value {
-        Value::Text(text)
-    }
-}
-
-impl From<Vec<String>> for Value {
-    fn from(texts: Vec<String>) -> Value {
-        Value::Texts(texts)
-    }
-}
-
-impl From<Vec<Member>> for Value {
-    fn from(members: Vec<Member>) -> Value {
-        Value::Members(members)
-    }
-}
-
-impl From<Member> for Value {
-    fn from(member: Member) -> Value {
-        Value::Members(vec![member])
-    }
-}
-
-impl From<RolePrefixes> for Value {
-    fn from(prefixes: RolePrefixes) -> Value {
-        Value::Prefixes(prefixes)
-    }
-}
-
-impl From<ServerVersion> for Value {
-    fn from(version: ServerVersion) -> Value {
-        Value::Version(version)
-    }
+/// Only a bug in the library leads here. Consumes the value, so that the code to drop it is not repeated.
+#[cold]
+#[inline(never)]
+fn wrong_type(_: Value) -> Error {
+    Error::new(Status::Internal, "a call returned a result of the wrong type")
 }

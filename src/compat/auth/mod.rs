@@ -55,10 +55,7 @@ async fn refuse(caller: &Caller, why: &str) -> Error {
 }
 
 pub async fn is_enabled(caller: &Caller) -> Result<bool> {
-    match caller.v3(&IsEnabled).await? {
-        Value::Flag(enabled) => Ok(enabled),
-        _ => Err(Error::new(Status::Internal, "the question for the status of auth has brought something else")),
-    }
+    caller.v3(&IsEnabled).await?.try_into()
 }
 
 /// Asked by nobody, so that it needs no rights: to refuse that is an answer too.
