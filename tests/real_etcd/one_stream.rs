@@ -63,9 +63,10 @@ fn watchers_that_come_and_go_leave_nothing_on_the_server() {
         let watcher = client.watch("/gone", &options).expect("a watcher");
         watcher.next_within(number % 3).expect_err("nothing yet");
     }
-    kept.next_within(300).expect_err("nothing yet");
-    wait_until("one watch is left", || count(&server, "etcd_debugging_mvcc_watcher_total") == 1);
-    assert_eq!(streams(&server), 1);
+    wait_until("one watch and one stream are left", || {
+        kept.next_within(300).expect_err("nothing yet");
+        count(&server, "etcd_debugging_mvcc_watcher_total") == 1 && streams(&server) == 1
+    });
     client.set("/kept", "event").expect("set");
     assert_eq!(next(&kept), "event");
 }

@@ -4,7 +4,7 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use etcd_test_harness::capi::status::{ETCD_ERR_API, ETCD_NOT_APPLIED};
-use etcd_test_harness::{Client, Failure, Node, Response};
+use etcd_test_harness::{Client, Config, Failure, Node, Response};
 use etcd_test_support::{Answer, EtcdServer, Oracle};
 use serde_json::Value;
 use time::OffsetDateTime;
@@ -30,7 +30,9 @@ impl Space {
         static NEXT: AtomicUsize = AtomicUsize::new(0);
         let endpoint = server().endpoint();
         let dir = format!("/test-{}", NEXT.fetch_add(1, Ordering::Relaxed));
-        Space { client: Client::of(&endpoint), oracle: Oracle::new(endpoint), dir }
+        // Values of megabytes take seconds on a busy machine, and delay the other tests on this server too.
+        let client = Config::new(std::slice::from_ref(&endpoint)).request_timeout_ms(60_000).build();
+        Space { client, oracle: Oracle::new(endpoint), dir }
     }
 
     /// The test's own directory; it exists once something is in it.

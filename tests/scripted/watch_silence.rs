@@ -120,11 +120,16 @@ fn where_a_dead_connection_has_swallowed_more_than_the_history_holds_the_watch_d
 }
 
 /// A proxy in front of a store that hands an answer on when it is complete: an event of a single answer comes, and nothing else.
-fn buffering(now: impl Fn() -> u64 + Send + 'static, passes_heads: bool) -> ScriptedServer {
+/// It opens `checked` once a check has read the store's index; the server records a request before that.
+fn buffering(now: impl Fn() -> u64 + Send + 'static, passes_heads: bool, checked: Gate) -> ScriptedServer {
     ScriptedServer::by(move |request| {
         let held_back = if passes_heads { head(now()).unfinished_chunks(Vec::<String>::new()) } else { Reply::raw("") };
         match request {
-            request if is_check(request) => alive(now()),
+            request if is_check(request) => {
+                let reply = alive(now());
+                checked.open();
+                reply
+            }
             request if is_stream(request) || wait_index(request) > now() => held_back,
             request => head(now()).chunks([event(wait_index(request))]),
         }
@@ -137,10 +142,10 @@ fn behind_a_proxy_that_holds_streams_back_a_watch_asks_without_one() {
         for (passes_heads, after_index) in [(false, 0), (false, 30), (true, 0), (true, 30)] {
             scope.spawn(move || {
                 let (store, now) = store_at(30);
-                let server = buffering(now, passes_heads);
+                let checked = Gate::new();
+                let server = buffering(now, passes_heads, checked.clone());
                 let watcher = watch(&Client::of(&server.endpoint()), &impatient(after_index));
-                let began = || server.requests().iter().any(is_check);
-                wait_until("the watch has begun", || watcher.next_within(10).is_err() && began());
+                wait_until("the watch has begun", || watcher.next_within(10).is_err() && checked.is_open());
                 store.store(33, Ordering::SeqCst);
                 assert_eq!(indexes(&watcher, 3), [31, 32, 33], "heads pass: {passes_heads}");
                 let streams = server.requests().iter().filter(|request| is_stream(request)).count();
@@ -191,10 +196,11 @@ fn an_answer_without_an_event_is_asked_for_again_while_the_history_is_read() {
 fn a_quiet_watch_is_moved_along_as_soon_as_the_store_runs_away() {
     let (runs, ends) = (Gate::new(), Gate::new());
     let (running, ending) = (runs.clone(), ends.clone());
+    let mut was_asked = false;
     let server = ScriptedServer::by(move |request| match request {
         request if is_check(request) => alive(30),
         // Of the whole store, and of an index that is still to come.
-        request if is_of_the_store(request) => match running.is_open() {
+        request if is_of_the_store(request) => match std::mem::replace(&mut was_asked, true) {
             false => head(30).chunks([event_of("/other", "", 300)]).wait_at(Place::AfterHead, &running),
             true => stream(300, &[]),
         },
@@ -210,10 +216,11 @@ fn a_quiet_watch_is_moved_along_as_soon_as_the_store_runs_away() {
         server.requests().iter().any(is_it)
     };
     wait_until("the client listens", || look(is_of_the_store));
+    let ended = server.connections() - server.open_connections();
     runs.open();
     wait_until("the watch looks into the history", || look(|request| is_watch(request) && wait_index(request) == 31));
-    let looked = std::time::Instant::now();
-    wait_until("it has found nothing there", || look(|_| true) && looked.elapsed().as_millis() > 500);
+    // The client closes that request's connection when it has found nothing there.
+    server.wait_for_ended(ended + 1);
     ends.open();
     while watcher.next_within(PATIENCE_MS).is_err() {}
     let streams = server.requests().into_iter().filter(|request| is_stream(request) && is_watch(request));

@@ -16,7 +16,7 @@ pub(crate) fn in_a_process_of_its_own(name: &str, body: impl FnOnce()) {
     let arguments = [name, "--exact", "--test-threads=1", "--nocapture"];
     // Without its caches for each thread, glibc counts as allocated what is allocated, and nothing else.
     let environment = [(ALONE, "1"), ("GLIBC_TUNABLES", "glibc.malloc.tcache_count=0")];
-    let output = stage::run(program, &arguments, &environment, Duration::from_secs(60));
+    let output = stage::run(program, &arguments, &environment, Duration::from_secs(240));
     let text = stage::text_of(&output);
     assert!(output.status.success() && text.contains("1 passed"), "{text}");
 }

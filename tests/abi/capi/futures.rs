@@ -178,21 +178,39 @@ fn a_context_ends_its_futures() {
 // 64 requests at once to an endpoint, of which writes leave 8 to reads, and the rest waits: for no longer than it has time.
 #[test]
 fn the_time_counts_while_a_call_waits_for_its_turn() {
+    const PLACES: usize = 56;
     let server = stalled();
     let client = Config::new(&[server.endpoint()]).request_timeout_ms(300).build();
-    let began = Instant::now();
-    let futures: Vec<_> = (0..500).map(|number| client.create_async(&format!("/{number}"), "x")).collect();
-    let failures: Vec<_> = futures.iter().map(|future| future.finish().expect_err("late")).collect();
-    assert!(began.elapsed() < Duration::from_secs(5), "{:?}", began.elapsed());
-    assert!(failures.iter().all(|failure| failure.status == ETCD_ERR_DEADLINE_EXCEEDED), "{failures:?}");
-    let sent: Vec<String> = server.requests().iter().map(|request| request.path().to_owned()).collect();
-    assert!((56..400).contains(&sent.len()), "{} requests", sent.len());
+    let expired_writes = || {
+        let began = Instant::now();
+        let futures: Vec<_> = (0..500).map(|number| client.create_async(&format!("/{number}"), "x")).collect();
+        let failures: Vec<_> = futures.iter().map(|future| future.finish().expect_err("late")).collect();
+        assert!(began.elapsed() < Duration::from_secs(5), "{:?}", began.elapsed());
+        assert!(failures.iter().all(|failure| failure.status == ETCD_ERR_DEADLINE_EXCEEDED), "{failures:?}");
+        failures
+    };
+    let sent = || -> Vec<String> {
+        let writes = server.requests().into_iter().filter(|request| request.method == "PUT");
+        writes.map(|request| request.path().to_owned()).collect()
+    };
+
+    // Writes without a deadline hold every place, so scheduling does not decide which calls wait.
+    let endless = Context::new();
+    let held: Vec<_> = (0..PLACES).map(|_| client.create_async_with(Some(&endless), "/held", "x")).collect();
+    wait_until("every place is taken", || sent().len() >= PLACES);
+    let failures = expired_writes();
+    assert!(failures.iter().all(|failure| failure.outcome == ETCD_NOT_APPLIED), "{failures:?}");
+    assert_eq!(sent(), ["/v2/keys/held"; PLACES]);
+
+    // With free places, some calls get their turn just before their deadline.
+    endless.cancel();
+    held.iter().for_each(|future| drop(future.finish().expect_err("cancelled")));
+    let failures = expired_writes();
+    let sent = sent();
     for (number, failure) in failures.iter().enumerate() {
         let was_sent = sent.contains(&format!("/v2/keys/{number}"));
         assert!(!was_sent || failure.outcome == ETCD_MAYBE_APPLIED, "{number}: {failure:?}");
     }
-    let waited = failures.iter().filter(|failure| failure.outcome == ETCD_NOT_APPLIED).count();
-    assert!(waited > 50, "what waited has sent nothing and says so, and there were {waited}");
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! What thousands of watchers cost a process that waits for their events.
 
+use etcd_test_harness::capi::status::ETCD_ERR_DEADLINE_EXCEEDED;
 use etcd_test_harness::{Client, Watch, Watcher};
 use etcd_test_support::{EtcdServer, wait_until};
 
@@ -22,8 +23,13 @@ fn resident_bytes() -> usize {
 /// Starts a watch; its first event is awaited later.
 fn started(client: &Client, key: &str, after_index: u64) -> Watcher {
     let watcher = client.watch(key, &Watch { after_index, ..Watch::default() }).expect("a watcher");
-    watcher.next_within(1).expect_err("nothing has happened");
+    poll(&watcher);
     watcher
+}
+
+fn poll(watcher: &Watcher) {
+    let failure = watcher.next_within(1).expect_err("nothing has happened");
+    assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{failure:?}");
 }
 
 fn assert_small(before: usize, when: &str) {
@@ -43,7 +49,14 @@ fn an_idle_watcher_costs_little_memory_before_and_after_its_events() {
         let (before, descriptors_before) = (resident_bytes(), descriptors());
         let watchers: Vec<_> = (0..WATCHERS).map(|_| started(&client, "/watched", index)).collect();
         // Some may have taken a connection that was idle before.
-        wait_until("every watch has its connection", || descriptors() + IDLE >= descriptors_before + WATCHERS);
+        let are_connected = || descriptors() + IDLE >= descriptors_before + WATCHERS;
+        wait_until("every watch has its connection", || {
+            // On a busy machine the millisecond can expire before the call begins, and such a call starts no watch.
+            if !are_connected() {
+                watchers.iter().for_each(poll);
+            }
+            are_connected()
+        });
         assert_small(before, "idle");
         for value in ["one", "two", "three"] {
             client.set("/watched", value).expect("set");

@@ -4,6 +4,7 @@ use std::ptr::{null, null_mut};
 
 use etcd_test_harness::capi::auth_users::etcd_auth_user_list;
 use etcd_test_harness::capi::client::etcd_client;
+use etcd_test_harness::capi::config::etcd_config_set_request_timeout_ms;
 use etcd_test_harness::capi::config_tls::etcd_config_add_ca_pem;
 use etcd_test_harness::capi::keys::*;
 use etcd_test_harness::capi::members::{etcd_members_free, etcd_members_list};
@@ -17,6 +18,14 @@ use etcd_test_support::{Reply, Request};
 
 use crate::little_memory::{Got, MIB, got, in_little_memory, within};
 use crate::raw::{self, Owned, told};
+
+/// A debug build on a busy machine needs seconds for requests and responses of these sizes.
+fn patient(endpoint: &str) -> Owned<etcd_client> {
+    let config = raw::config(&[endpoint]);
+    // SAFETY: the configuration is alive.
+    assert_eq!(unsafe { etcd_config_set_request_timeout_ms(config.get(), 60_000) }, ETCD_OK);
+    raw::client_of(&config)
+}
 
 fn set(client: *mut etcd_client, value: &str) -> Got {
     let (value, len) = (value.as_ptr().cast(), value.len());
@@ -34,7 +43,7 @@ fn small_answer(_: &Request) -> Reply {
 fn a_value_for_which_there_is_no_room_is_told_and_never_sent() {
     in_little_memory("memory::a_value_for_which_there_is_no_room_is_told_and_never_sent", small_answer, |endpoint| {
         let (plain, escaped) = ("v".repeat(100 * MIB), "\u{1}".repeat(30 * MIB));
-        let client = raw::client(&[endpoint]);
+        let client = patient(endpoint);
         let options = Owned::new(etcd_set_options_new(), etcd_set_options_free);
         assert_eq!(set(client.get(), "v").status, ETCD_OK);
         let refused = Got { status: ETCD_ERR_NO_MEMORY, outcome: ETCD_NOT_APPLIED };
@@ -138,12 +147,7 @@ fn an_answer_for_which_there_is_no_room_is_told_wherever_it_ends() {
         "memory::an_answer_for_which_there_is_no_room_is_told_wherever_it_ends",
         large_answer,
         |endpoint| {
-            let config = raw::config(&[endpoint]);
-            // SAFETY: the configuration is alive.
-            let limit =
-                unsafe { etcd_test_harness::capi::config::etcd_config_set_request_timeout_ms(config.get(), 60_000) };
-            assert_eq!(limit, ETCD_OK);
-            let client = raw::client_of(&config);
+            let client = patient(endpoint);
             let get = |key: &'static std::ffi::CStr| {
                 let mut response = null_mut();
                 // SAFETY: everything lives for the call; the response is freed.
@@ -195,7 +199,7 @@ fn an_answer_for_which_there_is_no_room_is_told_wherever_it_ends() {
 #[test]
 fn an_event_for_which_there_is_no_room_is_told_to_the_reader() {
     in_little_memory("memory::an_event_for_which_there_is_no_room_is_told_to_the_reader", large_answer, |endpoint| {
-        let client = raw::client(&[endpoint]);
+        let client = patient(endpoint);
         let mut watcher = null_mut();
         // SAFETY: everything lives for its call; what is given is freed.
         unsafe {
@@ -217,7 +221,7 @@ fn an_event_for_which_there_is_no_room_is_told_to_the_reader() {
 #[test]
 fn json_for_which_there_is_no_room_is_null() {
     in_little_memory("memory::json_for_which_there_is_no_room_is_null", large_answer, |endpoint| {
-        let client = raw::client(&[endpoint]);
+        let client = patient(endpoint);
         let response = raw::response(&client, "/nodes");
         let mut len = 1;
         // SAFETY: the response is alive.

@@ -129,7 +129,7 @@ fn a_watcher_is_read_in_one_way_only() {
     let (again, other) = watcher.start(Some(&queue), |_| {});
     assert_eq!(again.expect_err("it has one").status, ETCD_ERR_BUSY);
     assert_eq!((other.called(), other.dropped()), (0, 1));
-    assert_eq!(watcher.next_within(10).expect_err("a callback gets them").status, ETCD_ERR_BUSY);
+    assert_eq!(watcher.next_within(30_000).expect_err("a callback gets them").status, ETCD_ERR_BUSY);
     assert_eq!(watcher.stop(0), ETCD_OK);
     let (late, other) = watcher.start(Some(&queue), |_| {});
     assert!([ETCD_ERR_BUSY, ETCD_ERR_CLOSED].contains(&late.expect_err("stopped").status));

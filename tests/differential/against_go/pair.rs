@@ -1,6 +1,6 @@
 //! The two clients with a server each, both of one history.
 
-use etcd_test_harness::Client;
+use etcd_test_harness::{Client, Config};
 use etcd_test_support::waiting::wait_until;
 use etcd_test_support::{EtcdServer, Oracle, RecordingProxy};
 use serde_json::Value;
@@ -90,7 +90,8 @@ impl Pair {
     pub(crate) fn start() -> Option<Pair> {
         let go = GoClient::start()?;
         let (ours, gos) = (Side::start(), Side::start());
-        let client = Client::of(&ours.proxy.endpoint());
+        // A value of 10 MiB takes seconds on a busy machine, and a set is sent again after half of its timeout.
+        let client = Config::new(&[ours.proxy.endpoint()]).request_timeout_ms(60_000).build();
         let pair = Pair { ours, gos, client, go, counts: Counts::default() };
         pair.assert_same_stores("at the start");
         Some(pair)

@@ -39,9 +39,13 @@ impl Client {
     }
 
     pub fn create_async(&self, key: &str, value: &str) -> Future {
+        self.create_async_with(None, key, value)
+    }
+
+    pub fn create_async_with(&self, context: Option<&Context>, key: &str, value: &str) -> Future {
         let (pointer, len) = (value.as_ptr().cast(), value.len());
         // SAFETY: everything lives for the call.
-        Future::of(unsafe { etcd_keys_create_async(self.raw(), null(), c(key).as_ptr(), pointer, len) })
+        Future::of(unsafe { etcd_keys_create_async(self.raw(), raw(context), c(key).as_ptr(), pointer, len) })
     }
 }
 

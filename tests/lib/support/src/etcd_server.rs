@@ -249,12 +249,13 @@ impl EtcdServer {
         health.is_some_and(|health| health == "true" || health == true)
     }
 
-    /// How many calls of that method of gRPC it has answered since its start, as it counts them itself.
+    /// How many calls of that method of gRPC it has received since its start, as it counts them itself.
     pub fn count_of_calls(&self, method: &str) -> u64 {
         let (_, metrics) =
             self.inside(|| plain_http::get(&self.health_endpoint(), "/metrics")).expect("the server's metrics");
         let method = format!("grpc_method=\"{method}\"");
-        let is_count = |line: &&str| line.starts_with("grpc_server_handled_total{") && line.contains(&method);
+        // A stream counts as handled only when the server notices its end, which can be after the client's call returns.
+        let is_count = |line: &&str| line.starts_with("grpc_server_started_total{") && line.contains(&method);
         let count = |line: &str| line.rsplit(' ').next().and_then(|count| count.parse::<u64>().ok()).expect("a count");
         metrics.lines().filter(is_count).map(count).sum()
     }
