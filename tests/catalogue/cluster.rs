@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Context, Failure, Watch};
 use etcd_test_support::waiting::wait_for;
-use etcd_test_support::{EtcdCluster, EtcdServer, EtcdServerBuilder, wait_until};
+use etcd_test_support::{EtcdCluster, EtcdServer, EtcdServerBuilder, TlsFiles, wait_until};
 use serde_json::json;
 
 use crate::space::{Space, node};
@@ -118,7 +118,8 @@ fn cluster_of3() {
 
 #[test]
 fn tls_cluster_of3() {
-    let cluster = EtcdCluster::start_with(3, EtcdServer::builder().peer_auto_tls());
+    let files = TlsFiles::new();
+    let cluster = EtcdCluster::start_with(3, EtcdServer::builder().peer_tls(&files));
     assert!(cluster[0].peer_url().starts_with("https://"));
     must_progress(cluster.members());
 }
@@ -152,7 +153,8 @@ fn cluster_of3_using_discovery() {
 
 #[test]
 fn tls_cluster_of3_using_discovery() {
-    using_discovery(3, EtcdServer::builder().peer_auto_tls());
+    let files = TlsFiles::new();
+    using_discovery(3, EtcdServer::builder().peer_tls(&files));
 }
 
 fn double(mut cluster: EtcdCluster) {
@@ -176,7 +178,8 @@ fn double_cluster_size_of3() {
 
 #[test]
 fn double_tls_cluster_size_of3() {
-    double(EtcdCluster::start_with(3, pliable_member().peer_auto_tls()));
+    let files = TlsFiles::new();
+    double(EtcdCluster::start_with(3, pliable_member().peer_tls(&files)));
 }
 
 fn decrease(size: usize) {

@@ -23,7 +23,8 @@ impl Named {
     fn with_user(user: &str) -> Named {
         let (files, plain) = (TlsFiles::new(), format!("http://127.0.0.1:{}", free_port()));
         let etcd = EtcdServer::builder().plain().client_cert_auth(&files).also_listening(&plain).start();
-        let root = Config::new(&[]).endpoints(std::slice::from_ref(&plain)).credentials("root", "123").build();
+        let root =
+            Config::new(&[]).endpoints(std::slice::from_ref(&plain)).credentials("root", "123").patient().build();
         let auth = root.auth();
         auth.role_add("testrole").expect("added");
         auth.role_grant("testrole", &["/foo"], ETCD_READ_WRITE).expect("granted");

@@ -138,7 +138,7 @@ fn ctl_v2_watch() {
 #[test]
 fn ctl_v2_get_role_user() {
     let etcd = EtcdServer::start();
-    let client = Client::of(&etcd.endpoint());
+    let client = Config::new(&[etcd.endpoint()]).patient().build();
     let auth = client.auth();
     auth.role_add("foo").expect("added");
     auth.user_add("username", "password").expect("added");
@@ -152,7 +152,7 @@ fn ctl_v2_get_role_user() {
 /// A user who was added is listed.
 fn user_list(user: &str) {
     let etcd = EtcdServer::start();
-    let client = Client::of(&etcd.endpoint());
+    let client = Config::new(&[etcd.endpoint()]).patient().build();
     client.auth().user_add(user, "password").expect("added");
     assert_eq!(client.auth().user_list().expect("listed"), [user]);
 }
@@ -215,7 +215,7 @@ fn v2_curl_peer_tls() {
 #[test]
 fn v2_curl_issue5182() {
     let etcd = EtcdServer::start();
-    let anybody = Client::of(&etcd.endpoint());
+    let anybody = Config::new(&[etcd.endpoint()]).patient().build();
     anybody.set("/foo", "bar").expect("set");
     let auth = anybody.auth();
     auth.user_add("foo", "pass").expect("added");
@@ -226,8 +226,9 @@ fn v2_curl_issue5182() {
     assert_eq!(auth.user_get("foo").expect("a user"), ["foo"]);
     auth.user_add("root", "a").expect("added");
     auth.enable().expect("enabled");
-    let get =
-        |user: &str, password: &str| Config::new(&[etcd.endpoint()]).credentials(user, password).build().get("/foo/");
+    let get = |user: &str, password: &str| {
+        Config::new(&[etcd.endpoint()]).credentials(user, password).patient().build().get("/foo/")
+    };
     assert_eq!(get("root", "a").expect("root may").value(), "bar");
     assert_eq!(get("foo", "pass").expect("the user may").value(), "bar");
     let failure = refusal(get("foo", ""), ETCD_API_UNAUTHORIZED);

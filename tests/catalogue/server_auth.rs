@@ -77,7 +77,7 @@ fn auth_flow() {
 #[test]
 fn get_user_granted_with_nonexisting_role() {
     let etcd = EtcdServer::start();
-    let client = Client::of(&etcd.endpoint());
+    let client = Config::new(&[etcd.endpoint()]).patient().build();
     let auth = client.auth();
     auth.user_add("root", "good").expect("added");
     auth.role_add("foo").expect("added");
@@ -100,8 +100,8 @@ struct Guarded {
 impl Guarded {
     fn start() -> Guarded {
         let etcd = EtcdServer::start();
-        Client::of(&etcd.endpoint()).auth().user_add("root", "good").expect("added");
-        let root = Config::new(&[etcd.endpoint()]).credentials("root", "good").build();
+        Config::new(&[etcd.endpoint()]).patient().build().auth().user_add("root", "good").expect("added");
+        let root = Config::new(&[etcd.endpoint()]).credentials("root", "good").patient().build();
         for key in ["/foo", "/bar"] {
             root.set(key, "").expect("set");
         }
@@ -128,7 +128,7 @@ impl Guarded {
     }
 
     fn client(&self, user: &str, password: &str) -> Client {
-        Config::new(&[self.etcd.endpoint()]).credentials(user, password).build()
+        Config::new(&[self.etcd.endpoint()]).credentials(user, password).patient().build()
     }
 }
 

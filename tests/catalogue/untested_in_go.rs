@@ -345,7 +345,7 @@ fn two_events_in_one_answer_are_both_delivered() {
 #[test]
 fn every_auth_call_works_on_a_real_server() {
     let etcd = EtcdServer::start();
-    let anybody = Client::of(&etcd.endpoint());
+    let anybody = Config::new(&[etcd.endpoint()]).patient().build();
     let auth = anybody.auth();
     assert!(!auth.status().expect("off at first"));
     auth.user_add("root", "good").expect("user_add");
@@ -358,14 +358,15 @@ fn every_auth_call_works_on_a_real_server() {
     auth.user_grant("alice", &["reader"]).expect("user_grant");
     auth.user_change_password("alice", "two").expect("user_change_password");
     auth.enable().expect("enable");
-    let root = Config::new(&[etcd.endpoint()]).credentials("root", "good").build();
+    let root = Config::new(&[etcd.endpoint()]).credentials("root", "good").patient().build();
     let auth = root.auth();
     assert!(auth.status().expect("on"));
     assert_eq!(auth.user_list().expect("user_list"), ["alice", "root"]);
     let roles = auth.role_list().expect("role_list");
     assert!(roles.contains(&"reader".to_owned()) && roles.contains(&"root".to_owned()), "{roles:?}");
     root.set("/b", "seen").expect("set");
-    let alice = |password: &str| Config::new(&[etcd.endpoint()]).credentials("alice", password).build().get("/b");
+    let alice =
+        |password: &str| Config::new(&[etcd.endpoint()]).credentials("alice", password).patient().build().get("/b");
     assert_eq!(alice("two").expect("the new password counts").value(), "seen");
     refusal(alice("one"), ETCD_API_UNAUTHORIZED);
     auth.user_revoke("alice", &["reader"]).expect("user_revoke");
@@ -380,12 +381,18 @@ fn every_auth_call_works_on_a_real_server() {
 fn adding_a_user_who_exists_keeps_the_password() {
     // Differs from Go, which reports success and has replaced it.
     let etcd = EtcdServer::start();
-    let anybody = Client::of(&etcd.endpoint());
+    let anybody = Config::new(&[etcd.endpoint()]).patient().build();
     anybody.auth().user_add("root", "first").expect("added");
     let failure = anybody.auth().user_add("root", "second").expect_err("exists");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_AUTH, ETCD_NOT_APPLIED));
     anybody.auth().enable().expect("enabled");
-    Config::new(&[etcd.endpoint()]).credentials("root", "first").build().auth().disable().expect("the first counts");
+    Config::new(&[etcd.endpoint()])
+        .credentials("root", "first")
+        .patient()
+        .build()
+        .auth()
+        .disable()
+        .expect("the first counts");
 }
 
 #[test]
@@ -402,7 +409,7 @@ fn a_missing_user_is_not_made_by_a_password_change() {
 fn the_roles_of_a_user_have_no_empty_names() {
     // Differs from Go, which gives ["", "", "one", "two"].
     let etcd = EtcdServer::start();
-    let client = Client::of(&etcd.endpoint());
+    let client = Config::new(&[etcd.endpoint()]).patient().build();
     let auth = client.auth();
     for role in ["one", "two"] {
         auth.role_add(role).expect("added");

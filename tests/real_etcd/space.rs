@@ -31,7 +31,7 @@ impl Space {
         let endpoint = server().endpoint();
         let dir = format!("/test-{}", NEXT.fetch_add(1, Ordering::Relaxed));
         // Values of megabytes take seconds on a busy machine, and delay the other tests on this server too.
-        let client = Config::new(std::slice::from_ref(&endpoint)).request_timeout_ms(60_000).build();
+        let client = Config::new(std::slice::from_ref(&endpoint)).patient().build();
         Space { client, oracle: Oracle::new(endpoint), dir }
     }
 

@@ -91,7 +91,7 @@ impl Pair {
         let go = GoClient::start()?;
         let (ours, gos) = (Side::start(), Side::start());
         // A value of 10 MiB takes seconds on a busy machine, and a set is sent again after half of its timeout.
-        let client = Config::new(&[ours.proxy.endpoint()]).request_timeout_ms(60_000).build();
+        let client = Config::new(&[ours.proxy.endpoint()]).patient().build();
         let pair = Pair { ours, gos, client, go, counts: Counts::default() };
         pair.assert_same_stores("at the start");
         Some(pair)

@@ -34,6 +34,11 @@ impl Config {
         }
     }
 
+    /// A long request timeout, for calls that take seconds on a busy machine: large values, and passwords that etcd hashes.
+    pub fn patient(self) -> Config {
+        self.request_timeout_ms(60_000)
+    }
+
     /// More endpoints, and nothing else.
     pub fn endpoints(self, endpoints: &[String]) -> Config {
         for endpoint in endpoints {

@@ -114,6 +114,8 @@ impl EtcdServerBuilder {
     }
 
     /// The members speak TLS with each other, with certificates that they make themselves.
+    ///
+    /// These are on P-521, whose handshakes are slow: a cluster on a busy machine needs [`Self::peer_tls`].
     pub fn peer_auto_tls(mut self) -> Self {
         self.peer_tls = vec!["--peer-auto-tls".into()];
         self
