@@ -5,7 +5,7 @@ use super::context::etcd_context;
 use super::error::etcd_error;
 use super::status::etcd_status;
 use super::{client, guard};
-use crate::cluster::caller::Caller;
+use crate::client::dispatcher::Dispatcher;
 use crate::ffi::out;
 
 /// Enables authentication in the cluster. The user root must exist (etcd_auth_user_add). From then on the client needs
@@ -26,7 +26,7 @@ pub unsafe extern "C" fn etcd_auth_enable(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| client.run(context, Caller::auth_enable))
+    client::write(client, context, error, |client, context| client.run(context, Dispatcher::auth_enable))
 }
 
 /// Disables authentication, so that all requests are permitted. Users and roles are kept. While authentication is
@@ -40,7 +40,7 @@ pub unsafe extern "C" fn etcd_auth_disable(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| client.run(context, Caller::auth_disable))
+    client::write(client, context, error, |client, context| client.run(context, Dispatcher::auth_disable))
 }
 
 /// Reports whether authentication is enabled. Requires no user. `enabled` is set to false on failure. This is a read,
@@ -64,7 +64,7 @@ pub unsafe extern "C" fn etcd_auth_status(
     out::put(enabled, false);
     client::call(client, context, error, |client, context| {
         guard::present("enabled", enabled)?;
-        out::put(enabled, client.run(context, Caller::auth_status)?);
+        out::put(enabled, client.run(context, Dispatcher::auth_status)?);
         Ok(())
     })
 }

@@ -7,7 +7,7 @@ use super::context::etcd_context;
 use super::future::etcd_future;
 use super::strings::etcd_strings;
 use super::{future, strings as string_list};
-use crate::cluster::caller::Caller;
+use crate::client::dispatcher::Dispatcher;
 use crate::ffi::strings;
 
 /// Starts etcd_auth_enable asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -16,7 +16,7 @@ pub unsafe extern "C" fn etcd_auth_enable_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::write(client, context, || Ok(Caller::auth_enable))
+    future::write(client, context, || Ok(Dispatcher::auth_enable))
 }
 
 /// Starts etcd_auth_disable asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -25,7 +25,7 @@ pub unsafe extern "C" fn etcd_auth_disable_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::write(client, context, || Ok(Caller::auth_disable))
+    future::write(client, context, || Ok(Dispatcher::auth_disable))
 }
 
 /// Starts etcd_auth_status asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_bool.
@@ -34,7 +34,7 @@ pub unsafe extern "C" fn etcd_auth_status_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::read(client, context, || Ok(Caller::auth_status))
+    future::read(client, context, || Ok(Dispatcher::auth_status))
 }
 
 /// Starts etcd_auth_user_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -48,7 +48,7 @@ pub unsafe extern "C" fn etcd_auth_user_add_async(
     future::write(client, context, || {
         let user = strings::owned_text("user", user)?;
         let password = strings::owned_text("password", password)?;
-        Ok(|caller: Caller| caller.auth_user_add(user, password))
+        Ok(|dispatcher: Dispatcher| dispatcher.auth_user_add(user, password))
     })
 }
 
@@ -64,7 +64,7 @@ pub unsafe extern "C" fn etcd_auth_user_change_password_async(
     future::write(client, context, || {
         let user = strings::owned_text("user", user)?;
         let password = strings::owned_text("password", password)?;
-        Ok(|caller: Caller| caller.auth_user_change_password(user, password))
+        Ok(|dispatcher: Dispatcher| dispatcher.auth_user_change_password(user, password))
     })
 }
 
@@ -77,7 +77,7 @@ pub unsafe extern "C" fn etcd_auth_user_remove_async(
 ) -> *mut etcd_future {
     future::write(client, context, || {
         let user = strings::owned_text("user", user)?;
-        Ok(|caller: Caller| caller.auth_user_remove(user))
+        Ok(|dispatcher: Dispatcher| dispatcher.auth_user_remove(user))
     })
 }
 
@@ -90,7 +90,7 @@ pub unsafe extern "C" fn etcd_auth_user_get_async(
 ) -> *mut etcd_future {
     future::read(client, context, || {
         let user = strings::owned_text("user", user)?;
-        Ok(|caller: Caller| caller.auth_user_get(user))
+        Ok(|dispatcher: Dispatcher| dispatcher.auth_user_get(user))
     })
 }
 
@@ -100,7 +100,7 @@ pub unsafe extern "C" fn etcd_auth_user_list_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::read(client, context, || Ok(Caller::auth_user_list))
+    future::read(client, context, || Ok(Dispatcher::auth_user_list))
 }
 
 /// Starts etcd_auth_user_grant asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -114,7 +114,7 @@ pub unsafe extern "C" fn etcd_auth_user_grant_async(
     future::write(client, context, || {
         let user = strings::owned_text("user", user)?;
         let roles = string_list::owned("roles", roles)?;
-        Ok(|caller: Caller| caller.auth_user_grant(user, roles))
+        Ok(|dispatcher: Dispatcher| dispatcher.auth_user_grant(user, roles))
     })
 }
 
@@ -129,6 +129,6 @@ pub unsafe extern "C" fn etcd_auth_user_revoke_async(
     future::write(client, context, || {
         let user = strings::owned_text("user", user)?;
         let roles = string_list::owned("roles", roles)?;
-        Ok(|caller: Caller| caller.auth_user_revoke(user, roles))
+        Ok(|dispatcher: Dispatcher| dispatcher.auth_user_revoke(user, roles))
     })
 }

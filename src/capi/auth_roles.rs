@@ -9,7 +9,7 @@ use super::error::etcd_error;
 use super::status::etcd_status;
 use super::strings::etcd_strings;
 use super::{client, guard, strings as string_list};
-use crate::cluster::caller::Caller;
+use crate::client::dispatcher::Dispatcher;
 use crate::common::error::{Error, Result};
 use crate::ffi::{handle, out, strings};
 use crate::types::role::Permission;
@@ -48,7 +48,7 @@ pub unsafe extern "C" fn etcd_auth_role_add(
 ) -> etcd_status {
     client::write(client, context, error, |client, context| {
         let role = strings::owned_text("role", role)?;
-        client.run(context, |caller| caller.auth_role_add(role))
+        client.run(context, |dispatcher| dispatcher.auth_role_add(role))
     })
 }
 
@@ -67,7 +67,7 @@ pub unsafe extern "C" fn etcd_auth_role_remove(
 ) -> etcd_status {
     client::write(client, context, error, |client, context| {
         let role = strings::owned_text("role", role)?;
-        client.run(context, |caller| caller.auth_role_remove(role))
+        client.run(context, |dispatcher| dispatcher.auth_role_remove(role))
     })
 }
 
@@ -92,7 +92,7 @@ pub unsafe extern "C" fn etcd_auth_role_get(
     out::put(write_prefixes, ptr::null_mut());
     client::call(client, context, error, |client, context| {
         let role = strings::owned_text("role", role)?;
-        let prefixes = client.run(context, |caller| caller.auth_role_get(role))?;
+        let prefixes = client.run(context, |dispatcher| dispatcher.auth_role_get(role))?;
         let lists = [string_list::c_strings(&prefixes.read)?, string_list::c_strings(&prefixes.write)?];
         for (list, output) in lists.into_iter().zip([read_prefixes, write_prefixes]) {
             if !output.is_null() {
@@ -118,7 +118,7 @@ pub unsafe extern "C" fn etcd_auth_role_list(
     out::put(roles, ptr::null_mut());
     client::call(client, context, error, |client, context| {
         guard::present("roles", roles)?;
-        out::put(roles, string_list::give(&client.run(context, Caller::auth_role_list)?)?);
+        out::put(roles, string_list::give(&client.run(context, Dispatcher::auth_role_list)?)?);
         Ok(())
     })
 }
@@ -147,7 +147,7 @@ pub unsafe extern "C" fn etcd_auth_role_grant_kv(
         let prefixes = string_list::owned("prefixes", prefixes)?;
         let permission = self::permission(permission)?;
         let role = strings::owned_text("role", role)?;
-        client.run(context, |caller| caller.auth_role_grant(role, prefixes, permission))
+        client.run(context, |dispatcher| dispatcher.auth_role_grant(role, prefixes, permission))
     })
 }
 
@@ -170,6 +170,6 @@ pub unsafe extern "C" fn etcd_auth_role_revoke_kv(
         let prefixes = string_list::owned("prefixes", prefixes)?;
         let permission = self::permission(permission)?;
         let role = strings::owned_text("role", role)?;
-        client.run(context, |caller| caller.auth_role_revoke(role, prefixes, permission))
+        client.run(context, |dispatcher| dispatcher.auth_role_revoke(role, prefixes, permission))
     })
 }

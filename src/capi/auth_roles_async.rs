@@ -8,7 +8,7 @@ use super::context::etcd_context;
 use super::future::etcd_future;
 use super::strings::etcd_strings;
 use super::{auth_roles, future, strings as string_list};
-use crate::cluster::caller::Caller;
+use crate::client::dispatcher::Dispatcher;
 use crate::ffi::strings;
 
 /// Starts etcd_auth_role_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -20,7 +20,7 @@ pub unsafe extern "C" fn etcd_auth_role_add_async(
 ) -> *mut etcd_future {
     future::write(client, context, || {
         let role = strings::owned_text("role", role)?;
-        Ok(|caller: Caller| caller.auth_role_add(role))
+        Ok(|dispatcher: Dispatcher| dispatcher.auth_role_add(role))
     })
 }
 
@@ -33,7 +33,7 @@ pub unsafe extern "C" fn etcd_auth_role_remove_async(
 ) -> *mut etcd_future {
     future::write(client, context, || {
         let role = strings::owned_text("role", role)?;
-        Ok(|caller: Caller| caller.auth_role_remove(role))
+        Ok(|dispatcher: Dispatcher| dispatcher.auth_role_remove(role))
     })
 }
 
@@ -46,7 +46,7 @@ pub unsafe extern "C" fn etcd_auth_role_get_async(
 ) -> *mut etcd_future {
     future::read(client, context, || {
         let role = strings::owned_text("role", role)?;
-        Ok(|caller: Caller| caller.auth_role_get(role))
+        Ok(|dispatcher: Dispatcher| dispatcher.auth_role_get(role))
     })
 }
 
@@ -56,7 +56,7 @@ pub unsafe extern "C" fn etcd_auth_role_list_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::read(client, context, || Ok(Caller::auth_role_list))
+    future::read(client, context, || Ok(Dispatcher::auth_role_list))
 }
 
 /// Starts etcd_auth_role_grant_kv asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -72,7 +72,7 @@ pub unsafe extern "C" fn etcd_auth_role_grant_kv_async(
         let role = strings::owned_text("role", role)?;
         let prefixes = string_list::owned("prefixes", prefixes)?;
         let permission = auth_roles::permission(permission)?;
-        Ok(move |caller: Caller| caller.auth_role_grant(role, prefixes, permission))
+        Ok(move |dispatcher: Dispatcher| dispatcher.auth_role_grant(role, prefixes, permission))
     })
 }
 
@@ -89,6 +89,6 @@ pub unsafe extern "C" fn etcd_auth_role_revoke_kv_async(
         let role = strings::owned_text("role", role)?;
         let prefixes = string_list::owned("prefixes", prefixes)?;
         let permission = auth_roles::permission(permission)?;
-        Ok(move |caller: Caller| caller.auth_role_revoke(role, prefixes, permission))
+        Ok(move |dispatcher: Dispatcher| dispatcher.auth_role_revoke(role, prefixes, permission))
     })
 }

@@ -9,7 +9,7 @@ use super::error::etcd_error;
 use super::status::etcd_status;
 use super::strings::etcd_strings;
 use super::{client, guard, strings as string_list};
-use crate::cluster::caller::Caller;
+use crate::client::dispatcher::Dispatcher;
 use crate::ffi::{out, strings};
 
 /// Adds a user with a password. The user root gets the role root automatically.
@@ -37,7 +37,7 @@ pub unsafe extern "C" fn etcd_auth_user_add(
     client::write(client, context, error, |client, context| {
         let user = strings::owned_text("user", user)?;
         let password = strings::owned_text("password", password)?;
-        client.run(context, |caller| caller.auth_user_add(user, password))
+        client.run(context, |dispatcher| dispatcher.auth_user_add(user, password))
     })
 }
 
@@ -58,7 +58,7 @@ pub unsafe extern "C" fn etcd_auth_user_change_password(
     client::write(client, context, error, |client, context| {
         let user = strings::owned_text("user", user)?;
         let password = strings::owned_text("password", password)?;
-        client.run(context, |caller| caller.auth_user_change_password(user, password))
+        client.run(context, |dispatcher| dispatcher.auth_user_change_password(user, password))
     })
 }
 
@@ -75,7 +75,7 @@ pub unsafe extern "C" fn etcd_auth_user_remove(
 ) -> etcd_status {
     client::write(client, context, error, |client, context| {
         let user = strings::owned_text("user", user)?;
-        client.run(context, |caller| caller.auth_user_remove(user))
+        client.run(context, |dispatcher| dispatcher.auth_user_remove(user))
     })
 }
 
@@ -98,7 +98,7 @@ pub unsafe extern "C" fn etcd_auth_user_get(
     client::call(client, context, error, |client, context| {
         guard::present("roles", roles)?;
         let user = strings::owned_text("user", user)?;
-        let list = client.run(context, |caller| caller.auth_user_get(user))?;
+        let list = client.run(context, |dispatcher| dispatcher.auth_user_get(user))?;
         out::put(roles, string_list::give(&list)?);
         Ok(())
     })
@@ -119,7 +119,7 @@ pub unsafe extern "C" fn etcd_auth_user_list(
     out::put(users, ptr::null_mut());
     client::call(client, context, error, |client, context| {
         guard::present("users", users)?;
-        out::put(users, string_list::give(&client.run(context, Caller::auth_user_list)?)?);
+        out::put(users, string_list::give(&client.run(context, Dispatcher::auth_user_list)?)?);
         Ok(())
     })
 }
@@ -142,7 +142,7 @@ pub unsafe extern "C" fn etcd_auth_user_grant(
     client::write(client, context, error, |client, context| {
         let roles = string_list::owned("roles", roles)?;
         let user = strings::owned_text("user", user)?;
-        client.run(context, |caller| caller.auth_user_grant(user, roles))
+        client.run(context, |dispatcher| dispatcher.auth_user_grant(user, roles))
     })
 }
 
@@ -163,6 +163,6 @@ pub unsafe extern "C" fn etcd_auth_user_revoke(
     client::write(client, context, error, |client, context| {
         let roles = string_list::owned("roles", roles)?;
         let user = strings::owned_text("user", user)?;
-        client.run(context, |caller| caller.auth_user_revoke(user, roles))
+        client.run(context, |dispatcher| dispatcher.auth_user_revoke(user, roles))
     })
 }

@@ -11,7 +11,7 @@ use super::status::etcd_status;
 use super::strings::etcd_strings;
 use super::{guard, strings as string_list};
 use crate::client::Client;
-use crate::cluster::caller::Caller;
+use crate::client::dispatcher::Dispatcher;
 use crate::cluster::config::{Config, timeout_from_ms};
 use crate::cluster::protocol::Protocol;
 use crate::common::call_once::CallOnce;
@@ -304,7 +304,7 @@ pub unsafe extern "C" fn etcd_client_version(
     out::put(version, ptr::null_mut());
     let body = |client: &Client, context: Option<&Context>| {
         guard::present("version", version)?;
-        let text = VersionText::new(&client.run(context, Caller::version)?)?;
+        let text = VersionText::new(&client.run(context, Dispatcher::version)?)?;
         out::put(version, handle::give(text));
         Ok(())
     };

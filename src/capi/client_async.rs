@@ -6,7 +6,7 @@ use super::client::etcd_client;
 use super::context::etcd_context;
 use super::future;
 use super::future::etcd_future;
-use crate::cluster::caller::Caller;
+use crate::client::dispatcher::Dispatcher;
 use crate::ffi::strings;
 
 /// Starts etcd_client_sync asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -15,7 +15,7 @@ pub unsafe extern "C" fn etcd_client_sync_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::read(client, context, || Ok(Caller::sync))
+    future::read(client, context, || Ok(Dispatcher::sync))
 }
 
 /// Starts etcd_client_version asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_version.
@@ -24,7 +24,7 @@ pub unsafe extern "C" fn etcd_client_version_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::read(client, context, || Ok(Caller::version))
+    future::read(client, context, || Ok(Dispatcher::version))
 }
 
 /// Starts etcd_client_health asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_bool.
@@ -36,7 +36,7 @@ pub unsafe extern "C" fn etcd_client_health_async(
 ) -> *mut etcd_future {
     future::read(client, context, || {
         let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
-        Ok(|caller: Caller| caller.health(endpoint))
+        Ok(|dispatcher: Dispatcher| dispatcher.health(endpoint))
     })
 }
 
@@ -49,6 +49,6 @@ pub unsafe extern "C" fn etcd_client_stats_async(
 ) -> *mut etcd_future {
     future::read(client, context, || {
         let kind = strings::owned_text("kind", kind)?;
-        Ok(|caller: Caller| caller.stats(kind))
+        Ok(|dispatcher: Dispatcher| dispatcher.stats(kind))
     })
 }

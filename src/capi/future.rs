@@ -12,8 +12,8 @@ use super::status::etcd_status;
 use super::user_data::UserData;
 use super::{guard, queue};
 use crate::client::Client;
+use crate::client::dispatcher::Dispatcher;
 use crate::client::futures::Completed;
-use crate::cluster::caller::Caller;
 use crate::common::call_once::CallOnce;
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::status::Status;
@@ -148,7 +148,7 @@ fn not_ready() -> Error {
 pub(super) unsafe fn read<
     T: Output,
     F: Future<Output = Result<T>> + Send + 'static,
-    C: FnOnce(Caller) -> F + Send + 'static,
+    C: FnOnce(Dispatcher) -> F + Send + 'static,
 >(
     client: *mut etcd_client,
     context: *const etcd_context,
@@ -163,7 +163,7 @@ pub(super) unsafe fn read<
 pub(super) unsafe fn write<
     T: Output,
     F: Future<Output = Result<T>> + Send + 'static,
-    C: FnOnce(Caller) -> F + Send + 'static,
+    C: FnOnce(Dispatcher) -> F + Send + 'static,
 >(
     client: *mut etcd_client,
     context: *const etcd_context,

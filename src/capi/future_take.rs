@@ -84,12 +84,9 @@ pub unsafe extern "C" fn etcd_future_take_response(
 /// ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_take(future: *mut etcd_future, error: *mut *mut etcd_error) -> etcd_status {
-    let body = |value, _| match value {
+    let body = |value, is_write| match value {
         // A malformed response is an error even if the caller discards it.
-        Value::Keys(answered, effect) => client::mark_write_after_panic(
-            || effect.is_write(),
-            panics::catch(|| Value::Keys(answered, effect).into_response().map(drop)),
-        ),
+        Value::Unread(parse) => client::mark_write_after_panic(|| is_write, panics::catch(|| parse().map(drop))),
         _ => Ok(()),
     };
     take_dyn(future, None, error, &body)

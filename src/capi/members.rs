@@ -9,7 +9,7 @@ use super::error::etcd_error;
 use super::status::etcd_status;
 use super::strings::etcd_strings;
 use super::{client, guard, strings as string_list};
-use crate::cluster::caller::Caller;
+use crate::client::dispatcher::Dispatcher;
 use crate::common::error::{Outcome, Result};
 use crate::common::memory;
 use crate::ffi::handle::{Handle, Object};
@@ -87,7 +87,7 @@ pub unsafe extern "C" fn etcd_members_list(
     out::put(members, ptr::null_mut());
     client::call(client, context, error, |client, context| {
         guard::present("members", members)?;
-        out::put(members, give(&client.run(context, Caller::members_list)?)?);
+        out::put(members, give(&client.run(context, Dispatcher::members_list)?)?);
         Ok(())
     })
 }
@@ -119,7 +119,7 @@ pub unsafe extern "C" fn etcd_members_add(
     client::write(client, context, error, |client, context| {
         let member = {
             let peer_url = strings::owned_text("peer_url", peer_url)?;
-            client.run(context, |caller| caller.members_add(peer_url))?
+            client.run(context, |dispatcher| dispatcher.members_add(peer_url))?
         };
         if !added.is_null() {
             out::put(added, give(&[member]).map_err(|error| error.with_outcome(Outcome::Applied))?);
@@ -144,7 +144,7 @@ pub unsafe extern "C" fn etcd_members_remove(
 ) -> etcd_status {
     client::write(client, context, error, |client, context| {
         let member_id = strings::owned_text("member_id", member_id)?;
-        client.run(context, |caller| caller.members_remove(member_id))
+        client.run(context, |dispatcher| dispatcher.members_remove(member_id))
     })
 }
 
@@ -166,7 +166,7 @@ pub unsafe extern "C" fn etcd_members_update(
     client::write(client, context, error, |client, context| {
         let peer_urls = string_list::owned("peer_urls", peer_urls)?;
         let member_id = strings::owned_text("member_id", member_id)?;
-        client.run(context, |caller| caller.members_update(member_id, peer_urls))
+        client.run(context, |dispatcher| dispatcher.members_update(member_id, peer_urls))
     })
 }
 
@@ -187,7 +187,7 @@ pub unsafe extern "C" fn etcd_members_leader(
     out::put(leader, ptr::null_mut());
     client::call(client, context, error, |client, context| {
         guard::present("leader", leader)?;
-        out::put(leader, give(&[client.run(context, Caller::members_leader)?])?);
+        out::put(leader, give(&[client.run(context, Dispatcher::members_leader)?])?);
         Ok(())
     })
 }

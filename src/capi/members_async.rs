@@ -7,7 +7,7 @@ use super::context::etcd_context;
 use super::future::etcd_future;
 use super::strings::etcd_strings;
 use super::{future, strings as string_list};
-use crate::cluster::caller::Caller;
+use crate::client::dispatcher::Dispatcher;
 use crate::ffi::strings;
 
 /// Starts etcd_members_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
@@ -16,7 +16,7 @@ pub unsafe extern "C" fn etcd_members_list_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::read(client, context, || Ok(Caller::members_list))
+    future::read(client, context, || Ok(Dispatcher::members_list))
 }
 
 /// Starts etcd_members_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
@@ -28,7 +28,7 @@ pub unsafe extern "C" fn etcd_members_add_async(
 ) -> *mut etcd_future {
     future::write(client, context, || {
         let peer_url = strings::owned_text("peer_url", peer_url)?;
-        Ok(|caller: Caller| caller.members_add(peer_url))
+        Ok(|dispatcher: Dispatcher| dispatcher.members_add(peer_url))
     })
 }
 
@@ -41,7 +41,7 @@ pub unsafe extern "C" fn etcd_members_remove_async(
 ) -> *mut etcd_future {
     future::write(client, context, || {
         let member_id = strings::owned_text("member_id", member_id)?;
-        Ok(|caller: Caller| caller.members_remove(member_id))
+        Ok(|dispatcher: Dispatcher| dispatcher.members_remove(member_id))
     })
 }
 
@@ -56,7 +56,7 @@ pub unsafe extern "C" fn etcd_members_update_async(
     future::write(client, context, || {
         let member_id = strings::owned_text("member_id", member_id)?;
         let peer_urls = string_list::owned("peer_urls", peer_urls)?;
-        Ok(|caller: Caller| caller.members_update(member_id, peer_urls))
+        Ok(|dispatcher: Dispatcher| dispatcher.members_update(member_id, peer_urls))
     })
 }
 
@@ -66,5 +66,5 @@ pub unsafe extern "C" fn etcd_members_leader_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    future::read(client, context, || Ok(Caller::members_leader))
+    future::read(client, context, || Ok(Dispatcher::members_leader))
 }

@@ -38,7 +38,7 @@ pub unsafe extern "C" fn etcd_client_health(
     let body = |client: &Client, context: Option<&Context>| {
         guard::present("healthy", healthy)?;
         let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
-        let answer = client.run(context, |caller| caller.health(endpoint))?;
+        let answer = client.run(context, |dispatcher| dispatcher.health(endpoint))?;
         out::put(healthy, answer);
         Ok(())
     };
@@ -70,7 +70,7 @@ pub unsafe extern "C" fn etcd_client_stats(
     let body = |client: &Client, context: Option<&Context>| {
         guard::present("json", json)?;
         let kind = strings::owned_text("kind", kind)?;
-        let text = client.run(context, |caller| caller.stats(kind))?;
+        let text = client.run(context, |dispatcher| dispatcher.stats(kind))?;
         let text = strings::large_c_string(&text, "statistics")?;
         out::put(len, text.count_bytes());
         out::put(json, strings::give(text));

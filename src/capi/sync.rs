@@ -6,7 +6,7 @@ use super::context::etcd_context;
 use super::error::etcd_error;
 use super::status::etcd_status;
 use crate::client::Client;
-use crate::cluster::caller::Caller;
+use crate::client::dispatcher::Dispatcher;
 use crate::rt::context::Context;
 
 /// Replaces the endpoints with the client URLs that the members advertise. Configured endpoints (or those of the last
@@ -35,7 +35,7 @@ pub unsafe extern "C" fn etcd_client_sync(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let body = |client: &Client, context: Option<&Context>| client.run(context, Caller::sync);
+    let body = |client: &Client, context: Option<&Context>| client.run(context, Dispatcher::sync);
     client::call(client, context, error, body)
 }
 

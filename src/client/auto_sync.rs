@@ -2,22 +2,21 @@
 //! of them.
 
 use std::pin::pin;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use tokio_util::sync::CancellationToken;
 
 use super::Client;
-use crate::cluster::Shared;
-use crate::cluster::caller::Caller;
+use super::dispatcher::Dispatcher;
 use crate::common::backoff::Backoff;
 use crate::common::error::{Error, Result};
 use crate::common::faults;
 use crate::common::faults::Place;
 use crate::common::log::Level;
 use crate::common::status::Status;
-use crate::net::pool::Pool;
 use crate::rt::context::{Context, within};
+use crate::rt::resources::Resources;
 use crate::rt::{callback, clock, park};
 
 /// The first retry of a failed background sync, before jitter; it doubles up to the interval.
@@ -47,8 +46,8 @@ impl Client {
         callback::refuse_to_block()?;
         let _running = self.enter()?;
         loop {
-            let limited = within(context, self.shared().config.request_timeout);
-            self.run(limited.as_ref(), Caller::sync)?;
+            let limited = within(context, self.cluster().config.request_timeout);
+            self.run(limited.as_ref(), Dispatcher::sync)?;
             self.rest(context, interval)?;
         }
     }
@@ -64,7 +63,7 @@ impl Client {
                 None => std::future::pending().await,
             }
         });
-        let mut closed = pin!(self.shared().closed.closed());
+        let mut closed = pin!(self.cluster().closed.closed());
         let either = std::future::poll_fn(|waker| match cancelled.as_mut().poll(waker).is_ready() {
             true => std::task::Poll::Ready(()),
             false => closed.as_mut().poll(waker),
@@ -83,9 +82,11 @@ impl Client {
         let _running = self.enter()?;
         let stop = CancellationToken::new();
         self.auto_sync.replace(Some(stop.clone()));
-        let shared = self.shared().clone();
-        self.spawn(|pool| async move {
-            let _ = stop.run_until_cancelled(sync_for_ever(shared, pool, interval)).await;
+        self.spawn(|pool| {
+            let dispatcher = self.dispatcher(pool, None);
+            async move {
+                let _ = stop.run_until_cancelled(sync_for_ever(dispatcher, interval)).await;
+            }
         })
     }
 
@@ -105,17 +106,21 @@ fn positive_interval(ms: i64) -> Result<Duration> {
     }
 }
 
-async fn sync_for_ever(client: Arc<Shared>, pool: Arc<Pool>, interval: Duration) {
-    let log = &client.config.log;
+async fn sync_for_ever(dispatcher: Dispatcher, interval: Duration) {
+    let cluster = dispatcher.cluster();
+    let log = &cluster.config.log;
     // The retries are spread, so that many clients do not come back at the same moment.
     let mut retries = Backoff::between(FIRST_RETRY, interval);
-    while !client.closed.is_closed() {
-        faults::here(Place::AutoSync, client.ring.current().list().first().map_or(&[], |first| first.url().as_bytes()));
+    while !cluster.closed.is_closed() {
+        faults::here(
+            Place::AutoSync,
+            cluster.ring.current().list().first().map_or(&[], |first| first.url().as_bytes()),
+        );
         // Boxed, so that the task is small while it waits.
-        let limited = within(None, Some(client.config.request_timeout.unwrap_or(LONGEST_IN_BACKGROUND)));
-        let caller = Caller { shared: client.clone(), pool: pool.clone(), context: limited };
-        let result = Box::pin(caller.sync()).await;
-        pool.close_old(Instant::now());
+        let limited = within(None, Some(cluster.config.request_timeout.unwrap_or(LONGEST_IN_BACKGROUND)));
+
+        let result = Box::pin(dispatcher.with_context(limited).sync()).await;
+        dispatcher.caller.pool.close_idle(Instant::now());
         let pause = match result {
             Ok(()) => {
                 retries.reset();

@@ -3,21 +3,22 @@
 use std::sync::Arc;
 
 use super::Client;
-use super::admission::Admitted;
+use super::admission::{Admission, Admitted};
+use super::dispatcher::Dispatcher;
 use crate::cluster::call::Answered;
 use crate::cluster::caller::{Boxed, Caller};
 use crate::cluster::protocol::Protocol;
-use crate::cluster::{Shared, call};
+use crate::cluster::{Cluster, call};
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::ffi::panics;
-use crate::net::pool::Pool;
 use crate::rt::completion::Completion;
 use crate::rt::context::Context;
 use crate::rt::future::rare;
 use crate::rt::lane::admission::Answering;
 use crate::types::keys::{KeysSettings, Operation};
 use crate::types::value::Value;
+use crate::v2;
 
 pub type Completed = Completion<Result<Value>>;
 
@@ -29,18 +30,19 @@ impl Client {
         cancel: &Context,
         to: &Arc<Completed>,
     ) -> Result<Outcome> {
-        let answering = answering(operation, &self.shared().config.keys);
+        let answering = answering(operation, &self.cluster().config.keys);
         let outcome = if operation.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
-        if self.shared().protocol.now() != Protocol::V2 {
+        if self.cluster().protocol.now() != Protocol::V2 {
             let operation = operation.kept()?;
-            return self.begin(answering, cancel, outcome, to, |caller| caller.keys(operation));
+            return self.begin(answering, cancel, outcome, to, |dispatcher| dispatcher.keys(operation));
         }
-        let request = self.shared().keys_request(operation)?;
+        let request = v2::keys::request::for_cluster(self.cluster(), operation)?;
         let effect = request.effect;
-        self.begin(answering, cancel, outcome, to, move |caller| async move {
-            let answered = caller.http(request).await?;
+        self.begin(answering, cancel, outcome, to, move |dispatcher| async move {
+            let answered = v2::call::run(&dispatcher.caller, request).await?;
             let answer = answered.answer.detached();
-            Ok(Value::Keys(Box::new(Answered { answer, ..answered }), effect))
+            let answered = Answered { answer, ..answered };
+            Ok(Value::Unread(Box::new(move || v2::keys::response::response(answered, effect))))
         })
     }
 
@@ -51,7 +53,7 @@ impl Client {
         cancel: &Context,
         lost: Outcome,
         to: &Arc<Completed>,
-        body: impl FnOnce(Caller) -> F + Send + 'static,
+        body: impl FnOnce(Dispatcher) -> F + Send + 'static,
     ) -> Result<Outcome> {
         self.begin(Answering::Cluster, cancel, lost, to, body)
     }
@@ -62,10 +64,10 @@ impl Client {
         cancel: &Context,
         lost: Outcome,
         to: &Arc<Completed>,
-        body: impl FnOnce(Caller) -> F + Send + 'static,
+        body: impl FnOnce(Dispatcher) -> F + Send + 'static,
     ) -> Result<Outcome> {
-        let body = Box::new(|caller| -> Boxed<Value> {
-            let call = body(caller);
+        let body = Box::new(|dispatcher| -> Boxed<Value> {
+            let call = body(dispatcher);
             Box::pin(async move { call.await.map(Into::into) })
         });
         self.begin_boxed(answering, cancel, lost, to, body).map(|()| lost)
@@ -82,15 +84,17 @@ impl Client {
         body: Body,
     ) -> Result<()> {
         let running = self.enter_for_long()?;
-        let (shared, context, client) = (self.shared().clone(), cancel.clone(), self.clone());
+        let (cluster, state) = (self.cluster().clone(), self.state.clone());
+        let (context, client) = (cancel.clone(), self.clone());
         let ending = CompleteAtEnd { to: to.clone(), lost };
         self.spawn(|pool| {
             let call = async move {
-                let _admitted = match pool.admission().at_once(answering) {
+                let _admitted = match state.admission.at_once(answering) {
                     Some(admitted) => admitted,
-                    None => rare(|| in_turn(&shared, &pool, &context, answering)).await?,
+                    None => rare(|| in_turn(&cluster, &state.admission, &context, answering)).await?,
                 };
-                body(Caller { shared, pool: pool.clone(), context: Some(context) }).await
+                body(Dispatcher { caller: Caller { cluster, pool, context: Some(context) }, state: state.clone() })
+                    .await
             };
             panics::then(call, move |ended| {
                 let result = ended.unwrap_or_else(|panic| {
@@ -109,17 +113,22 @@ impl Client {
     /// What ends a call that goes on by itself: its own cancellation, or what ends its parent. Without a parent it has the
     /// client's request timeout.
     pub fn cancellation(&self, parent: Option<&Context>) -> Context {
-        let timeout = if parent.is_some() { None } else { self.shared().config.request_timeout };
+        let timeout = if parent.is_some() { None } else { self.cluster().config.request_timeout };
         Context::of_a_call(parent, timeout)
     }
 }
 
 /// Makes the call when it is its turn: until then it is a tenth of its size.
-type Body = Box<dyn FnOnce(Caller) -> Boxed<Value> + Send>;
+type Body = Box<dyn FnOnce(Dispatcher) -> Boxed<Value> + Send>;
 
 /// Waits for calls to end that came before. What ends the call itself ends that too.
-async fn in_turn<'a>(shared: &Shared, pool: &'a Pool, context: &Context, answering: Answering) -> Result<Admitted<'a>> {
-    let waiting = call::unless_interrupted(Some(context), &shared.closed, pool.admission().in_turn(answering));
+async fn in_turn<'a>(
+    cluster: &Cluster,
+    admission: &'a Admission,
+    context: &Context,
+    answering: Answering,
+) -> Result<Admitted<'a>> {
+    let waiting = call::unless_interrupted(Some(context), &cluster.closed, admission.in_turn(answering));
     waiting.await.map_err(|error| {
         let why = error.message();
         error.with_message(format!("{why}, while the call waited for its turn behind others; nothing was sent"))

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::cluster::call;
+use super::dispatcher::Dispatcher;
 use crate::cluster::caller::{Boxed, Caller};
 use crate::cluster::protocol::Protocol;
 use crate::common::error::{Outcome, Result};
@@ -22,34 +22,32 @@ fn is_small(operation: &OwnedOperation) -> bool {
     operation.key().len() <= SHORT && operation.length() <= SMALL
 }
 
-impl Caller {
+impl Dispatcher {
     /// For a client that does not know yet that it speaks v2, or does not speak it.
     pub async fn keys(self, operation: OwnedOperation) -> Result<Value> {
-        if self.shared.protocol.now() == Protocol::Auto && !(is_small(&operation) && operation.is_text()) {
+        if self.cluster().protocol.now() == Protocol::Auto && !(is_small(&operation) && operation.is_text()) {
             let argument = if matches!(operation, OwnedOperation::CreateInOrder { .. }) { "dir" } else { "key" };
-            key_path::encoded(argument, &self.shared.config.keys.prefix, operation.key())?;
+            key_path::encoded(argument, &self.cluster().config.keys.prefix, operation.key())?;
             // The first question must not be one that v2 cannot take, nor one that is long and goes out in vain. Both together have the time of one call.
-            let caller = self.for_several();
+            let dispatcher = self.for_several();
             let question = OwnedOperation::Get { key: ABSENT_KEY.to_owned(), options: GetOptions::default() };
-            return match Box::pin(caller.clone().over_any(question)).await {
+            return match Box::pin(dispatcher.clone().over_any(question)).await {
                 // Nobody has said anything, and nothing else would be heard now.
-                Err(error) if caller.shared.protocol.now() == Protocol::Auto => Err(error),
-                _ => caller.over_any(operation).await,
+                Err(error) if dispatcher.cluster().protocol.now() == Protocol::Auto => Err(error),
+                _ => dispatcher.over_any(operation).await,
             };
         }
         self.over_any(operation).await
     }
 
     async fn over_any(self, operation: OwnedOperation) -> Result<Value> {
-        let effect = operation.borrowed().effect(&self.shared.config.keys);
+        let effect = operation.borrowed().effect(&self.cluster().config.keys);
         let operation = Arc::new(operation);
-        let of_v3 = operation.clone();
-        let asking =
-            self.by_protocol_again(effect, |caller| over_v2(caller, operation), |caller| over_v3(caller, of_v3));
+        let (state, of_v3) = (self.state.clone(), operation.clone());
+        let v3 = |api| -> Boxed<Value> { Box::pin(async move { compat::keys::run(api, &state.compat, of_v3).await }) };
+        let asking = self.by_protocol_again(effect, |caller| over_v2(caller, operation), v3);
         match asking.await? {
-            (Value::Response(response, effect), Outcome::MaybeApplied) => {
-                Ok(Value::Response(Box::new(response.resent(true)), effect))
-            }
+            (Value::Response(response), Outcome::MaybeApplied) => Ok(Value::Response(Box::new(response.resent(true)))),
             (value, _) => Ok(value),
         }
     }
@@ -57,22 +55,10 @@ impl Caller {
 
 fn over_v2(caller: Caller, operation: Arc<OwnedOperation>) -> Boxed<Value> {
     Box::pin(async move {
-        let request = caller.shared.keys_request(&operation.borrowed())?;
+        let request = v2::keys::request::for_cluster(&caller.cluster, &operation.borrowed())?;
         let effect = request.effect;
-        let answered = caller.http(request).await?;
+        let answered = v2::call::run(&caller, request).await?;
         // Read at once, because it decides what this client speaks.
-        Ok(Value::Response(Box::new(v2::keys::response::response(answered, effect)?), effect))
-    })
-}
-
-fn over_v3(caller: Caller, operation: Arc<OwnedOperation>) -> Boxed<Value> {
-    Box::pin(async move {
-        let procedure = compat::keys::KeysProcedure::new(&caller.shared.config.keys, operation)?;
-        let Some(directory) = procedure.queue() else { return caller.v3(&procedure).await };
-        // The wait for the turn is part of the call.
-        let caller = caller.for_several();
-        let turn = caller.shared.creating_in_order.take(directory);
-        let _turn = call::unless_interrupted(caller.context.as_ref(), &caller.shared.closed, turn).await?;
-        caller.v3(&procedure).await
+        Ok(Value::Response(Box::new(v2::keys::response::response(answered, effect)?)))
     })
 }

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
+use super::dispatcher::Dispatcher;
 use crate::cluster::call::{Answered, Destination};
-use crate::cluster::caller::Caller;
 use crate::cluster::protocol::Protocol;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
@@ -27,17 +27,17 @@ impl MemberList {
     }
 }
 
-impl Caller {
+impl Dispatcher {
     pub async fn member_list_at(&self, protocol: Protocol, destination: Destination) -> Result<MemberList> {
         if protocol == Protocol::V3 {
-            let Answered { answer, endpoint, .. } = compat::members::list_at(self, &destination).await?;
+            let Answered { answer, endpoint, .. } = compat::members::list_at(&self.v3(), &destination).await?;
             // One that only learns answers next to nothing.
             let members = answer.members.into_iter().filter(|member| !member.is_learner);
             let client_urls = client_urls(members.map(|member| member.client_urls), &endpoint)?;
             let cluster = answer.header.and_then(|header| ClusterId::new(header.cluster_id));
             return Ok(MemberList { endpoint, client_urls, cluster });
         }
-        let answered = self.http_to(destination, v2::members_request::list()).await?;
+        let answered = v2::call::run_at(&self.caller, destination, v2::members_request::list()).await?;
         let members = match v2::members_response::list(&answered.answer, asked(&answered)) {
             Ok(members) => members,
             Err(error) => return Err(answered.explain(error)),
@@ -50,9 +50,9 @@ impl Caller {
     /// The client URLs of the leader.
     pub async fn leader_at(&self, protocol: Protocol, destination: Destination) -> Result<Vec<String>> {
         if protocol == Protocol::V3 {
-            return Ok(compat::members::leader(self, &destination).await?.client_urls);
+            return Ok(compat::members::leader(&self.v3(), &destination).await?.client_urls);
         }
-        let answered = self.http_to(destination, v2::members_request::leader()).await?;
+        let answered = v2::call::run_at(&self.caller, destination, v2::members_request::leader()).await?;
         let leader = v2::members_response::leader(&answered.answer, asked(&answered));
         leader.map(|leader| leader.client_urls).map_err(|error| answered.explain(error))
     }

@@ -5,75 +5,50 @@ pub mod admission;
 pub mod auth;
 pub mod auto_sync;
 pub mod discovery;
+pub mod dispatcher;
 pub mod futures;
 pub mod keys;
 pub mod member_list;
 pub mod members;
 pub mod monitoring;
+pub mod probe;
 pub mod protocol;
 pub mod sync;
 pub mod watcher;
 
-use std::sync::Arc;
-use std::sync::Mutex;
-use std::sync::PoisonError;
-use std::sync::atomic::AtomicBool;
-use std::time::Duration;
-use std::time::Instant;
-
-use tokio::sync::Semaphore;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
 
 use self::auto_sync::AutoSync;
-use crate::cluster::Shared;
-use crate::cluster::caller::Boxed;
-use crate::cluster::caller::Caller;
+use self::dispatcher::{CallState, Dispatcher};
+use self::probe::{ClusterIdProbe, MemberProbe};
+use crate::cluster::Cluster;
+use crate::cluster::caller::{Boxed, Caller};
 use crate::cluster::config::Config;
-use crate::cluster::protocol::Decision;
 use crate::cluster::protocol::Protocol;
-use crate::cluster::ring::Ring;
 use crate::common::call_once::CallOnce;
-use crate::common::error::Error;
-use crate::common::error::Result;
+use crate::common::error::{Error, Result};
 use crate::common::log::Level;
-use crate::common::secrets::Secrets;
 use crate::common::short_list;
 use crate::common::status::Status;
-use crate::compat::keys::directory_locks::Turns;
-use crate::compat::keys::overwrite_hint::Overwriting;
-use crate::compat::keys::spare_leases::SpareLeases;
-use crate::net::connector::Connector;
 use crate::net::pool::Pool;
-use crate::net::proxy::Proxies;
-use crate::net::tls::Tls;
-use crate::rt::background::Internal;
-use crate::rt::callback;
+use crate::rt::background::Background;
 use crate::rt::callback::thread::CallbackThread;
-use crate::rt::closing::Closing;
 use crate::rt::context::Context;
-use crate::rt::lane;
 use crate::rt::lane::Lanes;
 use crate::rt::lane::admission::Answering;
 use crate::rt::poison::Poison;
-use crate::rt::wait_group::Entered;
-use crate::rt::wait_group::EnteredForLong;
-use crate::rt::wait_group::Running;
+use crate::rt::wait_group::{Entered, EnteredForLong, Running};
+use crate::rt::{callback, lane};
 use crate::types::keys::Operation;
 use crate::types::response::Response;
 use crate::v2;
-use crate::v2::watch::store_index::StoreIndex;
-use crate::v3::login::Logins;
-use crate::v3::watch::slots::Registrations;
-
-/// Enough to open a thousand in a second at a member that is 100 ms away.
-const OPENING_WATCHES: usize = 256;
-
-/// A look takes up to a second, and is no more than a precaution.
-const LOOKS_INTO_HISTORY: usize = 64;
 
 pub struct Client {
-    shared: Arc<Shared>,
-    lanes: Arc<Lanes>,
-    internal: Internal,
+    cluster: Arc<Cluster>,
+    state: Arc<CallState>,
+    lanes: Arc<Lanes<Pool>>,
+    background: Background<Pool>,
     running: Arc<Running>,
     callbacks: Arc<CallbackThread>,
     pub auto_sync: AutoSync,
@@ -81,55 +56,28 @@ pub struct Client {
 
 impl Client {
     /// No network traffic, no thread.
-    pub fn new(mut config: Config) -> Result<Client> {
-        config.complete()?;
-        // A configuration can be used for several clients.
-        config.endpoints.iter_mut().for_each(|endpoint| *endpoint = Arc::new(endpoint.unmet()));
-        let proxies = Proxies::new(&config.proxy);
-        let secrets = Secrets::of(&config, &proxies);
-        config.log = config.log.without(&secrets);
-        let ring = Ring::new(config.endpoints.clone())?;
-        let tls = Tls::new(config.tls.clone(), config.log.clone())?;
-        let connector = Connector::new(proxies, tls);
-        let trust = Arc::new(Poison::new(config.log.clone()));
-        let internal = Internal::new(trust.clone());
-        let (closed, opening_watches) = (Closing::default(), Semaphore::new(OPENING_WATCHES));
-        let looks_into_history = Semaphore::new(LOOKS_INTO_HISTORY);
-        let protocol = Decision::new(config.protocol);
-        let (logins, watches) = (Logins::default(), Registrations::default());
-        let creating_in_order = Turns::default();
-        let shared = Shared {
-            config,
-            protocol,
-            ring,
-            connector,
-            logins,
-            secrets,
-            closed,
-            trust,
-            opening_watches,
-            looks_into_history,
-            store_index: StoreIndex::default(),
-            watches,
-            creating_in_order,
-            overwriting: Overwriting::default(),
-            spare_leases: SpareLeases::default(),
-            is_kept_inside: AtomicBool::new(false),
-            knows_refreshes: AtomicBool::new(false),
-        };
+    pub fn new(config: Config) -> Result<Client> {
+        let state = Arc::new(CallState::default());
+        let cluster = Cluster::new(config, Box::new(MemberProbe { v3: state.v3.clone() }), &ClusterIdProbe)?;
+        let background = Background::new(cluster.trust.clone());
         Ok(Client {
-            shared: Arc::new(shared),
+            cluster: Arc::new(cluster),
+            state,
             lanes: Arc::default(),
-            internal,
+            background,
             running: Arc::default(),
             callbacks: Arc::default(),
             auto_sync: AutoSync::default(),
         })
     }
 
+    fn dispatcher(&self, pool: Arc<Pool>, context: Option<Context>) -> Dispatcher {
+        Dispatcher { caller: Caller { cluster: self.cluster.clone(), pool, context }, state: self.state.clone() }
+    }
+
     /// Starts a task on the internal runtime; it must not hold the client.
     pub fn spawn<F: Future<Output = ()> + Send + 'static>(&self, task: impl FnOnce(Arc<Pool>) -> F) -> Result<()> {
-        self.internal.spawn(task)?;
+        self.background.spawn(task)?;
         self.look_after_lanes();
         Ok(())
     }
@@ -137,7 +85,7 @@ impl Client {
     /// The internal thread, where it runs, closes the lanes that nobody needs any more.
     fn look_after_lanes(&self) {
         let task = || self.lanes.need_a_task().then(|| lane::look_after(Arc::downgrade(&self.lanes)));
-        self.internal.spawn_if_running(task);
+        self.background.spawn_if_running(task);
     }
 
     pub fn running(&self) -> &Running {
@@ -151,31 +99,31 @@ impl Client {
 
     /// Whether a panic has struck it; shared with every task of it.
     pub fn trust(&self) -> &Poison {
-        &self.shared.trust
+        &self.cluster.trust
     }
 
     /// As it leaves the client.
     pub fn told(&self, error: Error) -> Error {
-        error.without(&self.shared.secrets)
+        error.without(&self.cluster.secrets)
     }
 
     /// For tasks, which must not hold the client.
     pub fn trust_of_tasks(&self) -> Arc<Poison> {
-        self.shared.trust.clone()
+        self.cluster.trust.clone()
     }
 
-    pub fn shared(&self) -> &Arc<Shared> {
-        &self.shared
+    pub fn cluster(&self) -> &Arc<Cluster> {
+        &self.cluster
     }
 
     /// AUTO until it is known.
     pub fn protocol(&self) -> Protocol {
-        self.shared.protocol.now()
+        self.cluster.protocol.now()
     }
 
     /// The endpoints in the shuffled order in which they are tried.
     pub fn endpoints(&self) -> Vec<String> {
-        self.shared.ring.current().list().iter().map(|endpoint| endpoint.url().to_owned()).collect()
+        self.cluster.ring.current().list().iter().map(|endpoint| endpoint.url().to_owned()).collect()
     }
 
     /// All or nothing; running calls keep the list they started with.
@@ -183,11 +131,11 @@ impl Client {
         self.refuse_when_closed()?;
         let mut list = Vec::new();
         for url in urls {
-            list.extend(self.shared.config.endpoints_from("endpoints", url)?);
+            list.extend(self.cluster.config.endpoints_from("endpoints", url)?);
         }
-        list.iter().filter_map(|endpoint| endpoint.own_credentials()).for_each(|user| self.shared.secrets.keep(user));
-        self.shared.ring.replace(list)?;
-        self.shared
+        list.iter().filter_map(|endpoint| endpoint.own_credentials()).for_each(|user| self.cluster.secrets.keep(user));
+        self.cluster.ring.replace(list)?;
+        self.cluster
             .config
             .log
             .write(Level::Info, &format!("endpoints are now {}", short_list::in_words(&self.endpoints(), ", ")));
@@ -195,16 +143,20 @@ impl Client {
     }
 
     pub fn keys(&self, operation: &Operation<'_>, context: Option<&Context>) -> Result<Response> {
-        if self.shared.protocol.now() != Protocol::V2 {
+        if self.cluster.protocol.now() != Protocol::V2 {
             let operation = operation.kept()?;
-            return self.run(context, |caller| caller.keys(operation))?.into_response();
+            return self.run(context, |dispatcher| dispatcher.keys(operation))?.into_response();
         }
-        let request = self.shared.keys_request(operation)?;
+        let request = v2::keys::request::for_cluster(&self.cluster, operation)?;
         let effect = request.effect;
-        let (shared, context) = (self.shared.clone(), context.cloned());
+        let (cluster, context) = (self.cluster.clone(), context.cloned());
         let deadline = context.as_ref().and_then(Context::deadline);
         let answering = if request.is_plain_read() { Answering::Member } else { Answering::Cluster };
-        let answered = self.block_on(answering, deadline, |pool| v2::call::http(shared, pool, request, context))??;
+        let answered = self.block_on(answering, deadline, |pool| {
+            let caller = Caller { cluster, pool, context };
+            let destination = caller.everywhere();
+            v2::call::run_unboxed(caller, destination, request)
+        })??;
         v2::keys::response::response(answered, effect)
     }
 
@@ -212,10 +164,10 @@ impl Client {
     pub fn run<T: Send + 'static, F: Future<Output = Result<T>> + Send + 'static>(
         &self,
         context: Option<&Context>,
-        body: impl FnOnce(Caller) -> F,
+        body: impl FnOnce(Dispatcher) -> F,
     ) -> Result<T> {
         let mut body = CallOnce::new(body);
-        self.run_boxed(context, &mut |caller| Ok(Box::pin(body.take()?(caller))))
+        self.run_boxed(context, &mut |dispatcher| Ok(Box::pin(body.take()?(dispatcher))))
     }
 
     /// Compiled once for each kind of result, and not for each call.
@@ -223,11 +175,11 @@ impl Client {
     fn run_boxed<T: Send + 'static>(
         &self,
         context: Option<&Context>,
-        body: &mut dyn FnMut(Caller) -> Result<Boxed<T>>,
+        body: &mut dyn FnMut(Dispatcher) -> Result<Boxed<T>>,
     ) -> Result<T> {
         let result = Arc::new(Mutex::new(None));
-        self.run_task(context, &mut |caller| {
-            let (call, place) = (body(caller)?, result.clone());
+        self.run_task(context, &mut |dispatcher| {
+            let (call, place) = (body(dispatcher)?, result.clone());
             Ok(Box::pin(async move {
                 *place.lock().unwrap_or_else(PoisonError::into_inner) = Some(call.await?);
                 Ok(())
@@ -238,10 +190,10 @@ impl Client {
     }
 
     /// Compiled once.
-    fn run_task(&self, context: Option<&Context>, body: &mut dyn FnMut(Caller) -> Result<Boxed<()>>) -> Result<()> {
-        let (shared, context) = (self.shared.clone(), context.cloned());
-        let deadline = context.as_ref().and_then(Context::deadline);
-        let call = |pool| body(Caller { shared, pool, context });
+    fn run_task(&self, context: Option<&Context>, body: &mut dyn FnMut(Dispatcher) -> Result<Boxed<()>>) -> Result<()> {
+        let deadline = context.and_then(Context::deadline);
+
+        let mut call = |pool| body(self.dispatcher(pool, context.cloned()));
         self.block_on(Answering::Cluster, deadline, |pool| {
             let call = call(pool);
             async move { call?.await }
@@ -259,16 +211,16 @@ impl Client {
         callback::refuse_to_block()?;
         let _running = self.enter()?;
         if !lane::can_run_here() {
-            return self.internal.run(call);
+            return self.background.run(call);
         }
         // The client's own request timeout counts from when the call begins, for which it must not wait longer than that.
-        let deadline = || deadline.or_else(|| Instant::now().checked_add(self.shared.config.request_timeout?));
+        let deadline = || deadline.or_else(|| Instant::now().checked_add(self.cluster.config.request_timeout?));
         match self.lanes.run(answering, &deadline, call) {
             Ok(result) => {
                 self.look_after_lanes();
                 Ok(result)
             }
-            Err(call) => self.internal.run(call),
+            Err(call) => self.background.run(call),
         }
     }
 
@@ -288,7 +240,7 @@ impl Client {
     }
 
     pub fn refuse_when_closed(&self) -> Result<()> {
-        match self.shared.closed.is_closed() {
+        match self.cluster.closed.is_closed() {
             true => Err(Error::new(Status::Closed, "the client was closed")),
             false => Ok(()),
         }
@@ -301,12 +253,12 @@ impl Client {
             return Err(Error::new(Status::WouldDeadlock, "close was called inside a callback of this library"));
         }
         let until = timeout.and_then(|timeout| Instant::now().checked_add(timeout));
-        self.shared.closed.close();
+        self.cluster.closed.close();
         self.lanes.wake_all();
         let left = self.running.wait_until_none(until);
         self.lanes.clear();
         // The callbacks last: what has just ended is still told to them.
-        let is_over = left == 0 && self.internal.stop(until) && self.callbacks.stop(until);
+        let is_over = left == 0 && self.background.stop(until) && self.callbacks.stop(until);
         if is_over {
             return Ok(());
         }
@@ -323,7 +275,7 @@ impl Client {
 impl Drop for Client {
     /// Never waits: lanes and the internal runtime end by themselves.
     fn drop(&mut self) {
-        self.shared.closed.close();
+        self.cluster.closed.close();
         self.callbacks.end();
     }
 }

@@ -2,39 +2,41 @@
 
 use std::sync::Arc;
 
+use super::dispatcher::Dispatcher;
 use super::sync::no_leader;
 use crate::cluster::call::Destination;
-use crate::cluster::caller::Caller;
+use crate::cluster::caller::Boxed;
+use crate::cluster::endpoint::Endpoint;
 use crate::cluster::protocol::Protocol;
 use crate::cluster::ring::Endpoints;
 use crate::common::error::{Error, Result};
 use crate::common::redacted_url;
 use crate::common::status::Status;
-use crate::net::url::Endpoint;
+use crate::net::url::Url;
 use crate::types::value::Value;
 use crate::types::version::ServerVersion;
 use crate::v2::stats::Kind;
 use crate::v3::procedure::Procedure;
 use crate::{v2, v3};
 
-impl Caller {
+impl Dispatcher {
     /// The version of the server that answers, and of its cluster.
     pub async fn version(self) -> Result<ServerVersion> {
-        let error = match self.http(v2::version::request()).await {
+        let error = match v2::call::run(&self.caller, v2::version::request()).await {
             Ok(answered) => match v2::version::decode(&answered.answer, &answered.endpoint) {
                 Ok(version) => return Ok(version),
                 Err(error) => answered.explain(error),
             },
             Err(error) => error,
         };
-        self.without_http(error, &self.everywhere(), &v3::maintenance::Version).await?.try_into()
+        self.without_http(error, &self.caller.everywhere(), &v3::maintenance::Version).await?.try_into()
     }
 
     /// The health of one endpoint; without one, of the first that answers.
     pub async fn health(self, endpoint: Option<String>) -> Result<bool> {
         let is_one = endpoint.is_some();
-        let destination = endpoint.map_or_else(|| Ok(self.everywhere()), |url| self.only(&url))?;
-        let error = match self.http_to(destination.clone(), v2::health::request()).await {
+        let destination = endpoint.map_or_else(|| Ok(self.caller.everywhere()), |url| self.only(&url))?;
+        let error = match v2::call::run_at(&self.caller, destination.clone(), v2::health::request()).await {
             Ok(answered) => return v2::health::decode(&answered),
             Err(error) => error,
         };
@@ -51,19 +53,19 @@ impl Caller {
         let speaks_something_else = |status| matches!(status, Status::InvalidResponse | Status::ApiNotServed);
         let may_know = |error: &Error| speaks_something_else(error.status()) && matches!(error.http_status(), 0 | 404);
         let mut errors = std::iter::once(&error).chain(error.list());
-        if self.shared.protocol.now() == Protocol::V2 || !errors.any(may_know) {
+        if self.cluster().protocol.now() == Protocol::V2 || !errors.any(may_know) {
             return Err(error);
         }
-        self.v3_answered(at, procedure).await.map(|answered| answered.answer).map_err(|_| error)
+        self.v3().run_at(at, procedure).await.map(|answered| answered.answer).map_err(|_| error)
     }
 
     /// A place of its own: it may be none of the client's, and gets no credentials of the client then.
     fn only(&self, url: &str) -> Result<Destination> {
-        let mut given = self.shared.config.endpoints_from("endpoint", url)?;
+        let mut given = self.cluster().config.endpoints_from("endpoint", url)?;
         let (Some(parsed), true) = (given.pop(), given.is_empty()) else {
             return Err(Error::invalid_argument("endpoint", "names several; one is asked"));
         };
-        let current = self.shared.ring.current();
+        let current = self.cluster().ring.current();
         let known = current.list().iter().find(|known| known.is_same_place(&parsed)).cloned();
         let with_credentials = known.is_some();
         let endpoints = Endpoints::in_order(vec![known.unwrap_or(parsed)], Vec::new());
@@ -75,15 +77,17 @@ impl Caller {
         let kind = Kind::parse(&kind).ok_or_else(|| {
             Error::invalid_argument("kind", format_args!("'{kind}' is none of \"self\", \"store\" and \"leader\""))
         })?;
-        self.by_protocol(|caller| Box::pin(caller.stats_over_v2(kind)), |_| Box::pin(async { Err(no_stats()) })).await
+        let state = self.state.clone();
+        let v2 = |caller| -> Boxed<String> { Box::pin(Dispatcher { caller, state }.stats_over_v2(kind)) };
+        self.by_protocol(v2, |_| Box::pin(async { Err(no_stats()) })).await
     }
 
     async fn stats_over_v2(self, kind: Kind) -> Result<String> {
-        let caller = self.for_several();
-        let mut answered = caller.http(v2::stats::request(kind)).await?;
+        let dispatcher = self.for_several();
+        let mut answered = v2::call::run(&dispatcher.caller, v2::stats::request(kind)).await?;
         if v2::stats::is_not_leader(kind, &answered) {
-            let destination = caller.leader().await?;
-            answered = caller.http_to(destination, v2::stats::request(kind)).await?;
+            let destination = dispatcher.leader().await?;
+            answered = v2::call::run_at(&dispatcher.caller, destination, v2::stats::request(kind)).await?;
             if v2::stats::is_not_leader(kind, &answered) {
                 let text = format!("{} is not the leader any more; try again", answered.endpoint);
                 return Err(no_leader(Error::new(Status::NoLeader, text).at(&answered.endpoint)));
@@ -94,9 +98,9 @@ impl Caller {
 
     /// Those of the client's endpoints that belong to the leader.
     async fn leader(&self) -> Result<Destination> {
-        let urls = self.leader_at(Protocol::V2, self.everywhere()).await.map_err(no_leader)?;
-        let places: Vec<Endpoint> = urls.iter().filter_map(|url| Endpoint::parse(url).ok()).collect();
-        let current = self.shared.ring.current();
+        let urls = self.leader_at(Protocol::V2, self.caller.everywhere()).await.map_err(no_leader)?;
+        let places: Vec<Url> = urls.iter().filter_map(|url| Url::parse(url).ok()).collect();
+        let current = self.cluster().ring.current();
         let is_leaders = |endpoint: &&Arc<Endpoint>| places.iter().any(|place| place.is_same_place(endpoint));
         let found: Vec<_> = current.list().iter().filter(is_leaders).cloned().collect();
         if found.is_empty() {

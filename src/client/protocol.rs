@@ -1,26 +1,17 @@
 //! Which of etcd's APIs a client speaks. It finds out with its first call, once: the data of v2 and of v3 are two stores, and a
 //! client that went over from one to the other would lose what it knows without a word.
 
-use crate::cluster::call;
-use crate::cluster::call::Answered;
-use crate::cluster::call::Destination;
-use crate::cluster::call::Subject;
-use crate::cluster::caller::Boxed;
-use crate::cluster::caller::Caller;
+use super::dispatcher::Dispatcher;
+use crate::cluster::caller::{Boxed, Caller};
 use crate::cluster::health::Proof;
 use crate::cluster::protocol::Protocol;
-use crate::common::error::Effect;
-use crate::common::error::Error;
-use crate::common::error::Outcome;
-use crate::common::error::Result;
+use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::log::Level;
 use crate::common::status::Status;
-use crate::types::value::Value;
+use crate::v3::Api;
 use crate::v3::maintenance::Probe;
-use crate::v3::procedure::GrpcAttempt;
-use crate::v3::procedure::Procedure;
 
-impl Caller {
+impl Dispatcher {
     /// Carries a call out over the API that the cluster serves. Where both are served it is v2: whoever runs such a cluster
     /// has switched it on for what is stored there.
     ///
@@ -29,7 +20,7 @@ impl Caller {
     pub async fn by_protocol<T>(
         self,
         v2: impl FnOnce(Caller) -> Boxed<T>,
-        v3: impl FnOnce(Caller) -> Boxed<T>,
+        v3: impl FnOnce(Api) -> Boxed<T>,
     ) -> Result<T> {
         self.by_protocol_again(Effect::OneShotWrite, v2, v3).await.map(|(answer, _)| answer)
     }
@@ -40,20 +31,20 @@ impl Caller {
         self,
         effect: Effect,
         v2: impl FnOnce(Caller) -> Boxed<T>,
-        v3: impl FnOnce(Caller) -> Boxed<T>,
+        v3: impl FnOnce(Api) -> Boxed<T>,
     ) -> Result<(T, Outcome)> {
         let once = |answer: T| (answer, Outcome::NotApplied);
-        match self.shared.protocol.now() {
-            Protocol::V2 => v2(self).await.map(once),
-            Protocol::V3 => v3(self).await.map(once),
+        match self.cluster().protocol.now() {
+            Protocol::V2 => v2(self.caller).await.map(once),
+            Protocol::V3 => v3(self.into_v3()).await.map(once),
             Protocol::Auto => {
                 // Both together have the time of one call.
-                let caller = self.for_several();
-                let asked = v2(caller.clone()).await;
+                let dispatcher = self.for_several();
+                let asked = v2(dispatcher.caller.clone()).await;
                 let before = asked.as_ref().err().map_or(Outcome::NotApplied, Error::outcome);
-                match caller.learn(asked.as_ref().err(), effect).await? {
+                match dispatcher.learn(asked.as_ref().err(), effect).await? {
                     Protocol::V3 if asked.is_ok() => Err(found_both()),
-                    Protocol::V3 => match v3(caller).await {
+                    Protocol::V3 => match v3(dispatcher.into_v3()).await {
                         Ok(answer) => Ok((answer, before)),
                         Err(error) => Err(error.with_outcome(before)),
                     },
@@ -65,7 +56,7 @@ impl Caller {
 
     /// What a first call to v2 has shown, and a look at v3 where v2 is not served. AUTO where the call's own error says more.
     pub async fn learn(&self, error: Option<&Error>, effect: Effect) -> Result<Protocol> {
-        let protocol = &self.shared.protocol;
+        let protocol = &self.cluster().protocol;
         // What another member may have carried out over v2 goes out over v3 only where it may be sent twice.
         let may_go_on = |error: &Error| effect.may_resend() || error.outcome() == Outcome::NotApplied;
         let not_served = match error {
@@ -76,14 +67,14 @@ impl Caller {
         if protocol.now() != Protocol::Auto {
             return Ok(protocol.now());
         }
-        match self.v3(&Probe).await {
+        match self.v3().run(&Probe).await {
             Err(error) if !is_of_v3(&error) => return Err(neither(not_served, error)),
             _ => {}
         }
         let settled = protocol.settle(Protocol::V3);
         self.forgive_what_was_not_served(not_served);
         let text = format!("this client speaks etcd v3 from now on: {}", not_served.message());
-        self.shared.config.log.write(Level::Info, &text);
+        self.cluster().config.log.write(Level::Info, &text);
         Ok(settled)
     }
 
@@ -92,34 +83,10 @@ impl Caller {
         let errors = if error.list().is_empty() { std::slice::from_ref(error) } else { error.list() };
         let refused = errors.iter().filter(|error| error.status() == Status::ApiNotServed);
         let origins: Vec<&str> = refused.filter_map(Error::endpoint).collect();
-        for endpoint in self.shared.ring.current().list() {
+        for endpoint in self.cluster().ring.current().list() {
             if origins.contains(&&*endpoint.origin().to_string()) {
                 endpoint.condition().answered(Proof::Alive);
             }
-        }
-    }
-
-    /// Carries a procedure out at one of the endpoints.
-    pub async fn v3(&self, procedure: &dyn Procedure) -> Result<Value> {
-        let answered = self.v3_answered(&self.everywhere(), procedure).await?;
-        let was_resent = answered.outcome != Outcome::NotApplied;
-        Ok(match answered.answer {
-            Value::Response(response, effect) => Value::Response(Box::new(response.resent(was_resent)), effect),
-            value => value,
-        })
-    }
-
-    /// As `v3` at any endpoints, with the one that has answered.
-    pub async fn v3_answered(&self, destination: &Destination, procedure: &dyn Procedure) -> Result<Answered<Value>> {
-        let Destination { endpoints, with_credentials } = destination;
-        let with_credentials = *with_credentials;
-        let attempt = GrpcAttempt { client: &self.shared, pool: &self.pool, procedure, with_credentials };
-        let subject = Subject { effect: procedure.effect(), text: procedure.subject() };
-        let asking = call::ask_around(&self.shared, &self.pool, &attempt, subject, self.context.as_ref(), endpoints);
-        let Answered { answer, endpoint, outcome, errors } = Box::pin(asking).await?;
-        match answer {
-            Ok(answer) => Ok(Answered { answer, endpoint, outcome, errors }),
-            Err(error) => Err(error.with_outcome(outcome).with_list(errors)),
         }
     }
 }

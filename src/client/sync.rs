@@ -3,41 +3,43 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use super::dispatcher::Dispatcher;
 use super::member_list::MemberList;
 use crate::cluster::call;
 use crate::cluster::call::Destination;
-use crate::cluster::caller::Caller;
+use crate::cluster::caller::Boxed;
 use crate::cluster::config::SelectionMode;
+use crate::cluster::endpoint::Endpoint;
 use crate::cluster::protocol::Protocol;
 use crate::cluster::ring::Endpoints;
 use crate::common::error::{Error, Result};
 use crate::common::log::{Level, Log};
 use crate::common::status::Status;
 use crate::common::{random, redacted_url};
-use crate::net::url::Endpoint;
+use crate::net::url::Url;
 use crate::rt::context::{Context, within};
 
 /// How long a sync tries to reach advertised endpoints before it leaves the pin at the one that has just answered.
 const PATIENCE_TO_REACH: Duration = Duration::from_secs(2);
 
-impl Caller {
+impl Dispatcher {
     /// Replaces the endpoints by those that the members advertise.
     pub async fn sync(self) -> Result<()> {
-        self.by_protocol(
-            |caller| Box::pin(caller.for_several().sync_over(Protocol::V2)),
-            |caller| Box::pin(caller.for_several().sync_over(Protocol::V3)),
-        )
-        .await
+        let state = self.state.clone();
+        let sync = |caller, protocol| -> Boxed<()> {
+            Box::pin(Dispatcher { caller, state: state.clone() }.for_several().sync_over(protocol))
+        };
+        self.by_protocol(|caller| sync(caller, Protocol::V2), |api| sync(api.caller, Protocol::V3)).await
     }
 
     async fn sync_over(self, protocol: Protocol) -> Result<()> {
-        let (client, context) = (&self.shared, self.context.as_ref());
-        let started = client.ring.start_sync();
-        let list = self.member_list_at(protocol, self.everywhere()).await?;
-        let current = client.ring.current();
-        let advertised = Advertised::new(&list, &started.configured, current.list(), &client.config.log)?;
+        let (cluster, context) = (self.cluster(), self.caller.context.as_ref());
+        let started = cluster.ring.start_sync();
+        let list = self.member_list_at(protocol, self.caller.everywhere()).await?;
+        let current = cluster.ring.current();
+        let advertised = Advertised::new(&list, &started.configured, current.list(), &cluster.config.log)?;
         let unchanged = advertised.is_the_same_as(current.preferred());
-        let endpoints = match client.config.selection_mode {
+        let endpoints = match cluster.config.selection_mode {
             SelectionMode::Random if unchanged => return Ok(()),
             SelectionMode::Random => Arc::new(advertised.shuffled()),
             SelectionMode::Leader => {
@@ -47,14 +49,14 @@ impl Caller {
             }
         };
         let starting = self.start_where_reachable(protocol, &endpoints, &list, patience(context));
-        call::unless_interrupted(context, &client.closed, starting).await?;
+        call::unless_interrupted(context, &cluster.closed, starting).await?;
         let same_pin =
             current.pinned().map(|endpoint| endpoint.url()) == endpoints.pinned().map(|endpoint| endpoint.url());
-        if client.ring.finish_sync(&started, endpoints.clone()) && !(unchanged && same_pin) {
+        if cluster.ring.finish_sync(&started, endpoints.clone()) && !(unchanged && same_pin) {
             let list: Vec<&str> = endpoints.list().iter().map(|endpoint| endpoint.url()).collect();
             let pinned = endpoints.pinned().map_or("", |endpoint| endpoint.url());
             let text = format!("after a sync the endpoints are {}; calls start at {pinned}", list.join(", "));
-            client.config.log.write(Level::Info, &text);
+            cluster.config.log.write(Level::Info, &text);
         }
         Ok(())
     }
@@ -63,7 +65,7 @@ impl Caller {
     async fn pin_leader(&self, protocol: Protocol, endpoints: &Arc<Endpoints>) -> Result<()> {
         let destination = Destination { endpoints: endpoints.clone(), with_credentials: true };
         let urls = self.leader_at(protocol, destination).await.map_err(no_leader)?;
-        let places = urls.iter().filter_map(|url| Endpoint::parse(url).ok());
+        let places = urls.iter().filter_map(|url| Url::parse(url).ok());
         for place in places {
             if endpoints.pin_to(|endpoint| endpoint.is_same_place(&place)) {
                 return Ok(());
@@ -95,7 +97,7 @@ impl Caller {
                 Ok(()) => return round.pin(endpoint),
                 Err(error) => {
                     let text = format!("sync: {} is advertised, but: {}", endpoint.url(), error.message());
-                    self.shared.config.log.write(Level::Warn, &text);
+                    self.cluster().config.log.write(Level::Warn, &text);
                 }
             }
         }
@@ -113,8 +115,8 @@ impl Caller {
     ) -> Result<()> {
         let endpoints = Arc::new(Endpoints::in_order(vec![endpoint.clone()], Vec::new()));
         let destination = Destination { endpoints, with_credentials: true };
-        let caller = Caller { context: within(None, Some(patience)), ..self.clone() };
-        match caller.member_list_at(protocol, destination).await?.is_of_another_cluster(listed) {
+        let dispatcher = self.with_context(within(None, Some(patience)));
+        match dispatcher.member_list_at(protocol, destination).await?.is_of_another_cluster(listed) {
             true => Err(Error::new(Status::InvalidResponse, format!("{} belongs to another cluster", endpoint.url()))),
             false => Ok(()),
         }
@@ -188,7 +190,7 @@ fn adopt(
     present: &[Arc<Endpoint>],
 ) -> std::result::Result<Arc<Endpoint>, String> {
     let is_told_by_tls = matches!(list.endpoint.split_once("://"), Some(("https" | "unixs", _)));
-    let endpoint = Endpoint::parse_given(url)?;
+    let endpoint = Url::parse_given(url)?;
     let endpoint = if is_told_by_tls { endpoint.encrypted_unless_said() } else { endpoint };
     let cluster = list.cluster;
     let is_it = |known: &&Arc<Endpoint>| known.is_same_place(&endpoint);
@@ -199,7 +201,7 @@ fn adopt(
         let is_told_alike = known.cluster() == cluster;
         return Ok(if is_told_alike { known.clone() } else { Arc::new(Endpoint::clone(known).of_cluster(cluster)) });
     }
-    let is_encrypted = |endpoint: &Endpoint| endpoint.origin().scheme.is_encrypted();
+    let is_encrypted = |endpoint: &Url| endpoint.origin().scheme.is_encrypted();
     if !is_encrypted(&endpoint) && configured.iter().all(|known| is_encrypted(known)) {
         let why = "is plain text, and every configured endpoint is encrypted; configure one plain endpoint to allow it";
         return Err(format!("'{}': {why}", endpoint.url()));
@@ -208,7 +210,7 @@ fn adopt(
     let mut own = configured.iter().map(|known| known.own_credentials());
     let first = own.next().flatten();
     let shared = first.filter(|_| own.all(|other| other == first)).cloned();
-    Ok(Arc::new(endpoint.with_own_credentials(shared).of_cluster(cluster)))
+    Ok(Arc::new(Endpoint::new(endpoint.with_own_credentials(shared)).of_cluster(cluster)))
 }
 
 /// What ended the whole call stays what it is; any other failure means that there is no leader to be found.
@@ -234,7 +236,7 @@ mod tests {
     use crate::net::cluster_id::ClusterId;
 
     fn configured(urls: &[&str]) -> Vec<Arc<Endpoint>> {
-        urls.iter().map(|url| Arc::new(Endpoint::parse(url).expect("valid"))).collect()
+        urls.iter().map(|url| Arc::new(Url::parse(url).map(Endpoint::new).expect("valid"))).collect()
     }
 
     fn advertised(urls: &[&str], known: &[&str]) -> Result<Advertised> {

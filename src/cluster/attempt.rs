@@ -2,11 +2,13 @@
 
 use std::time::Duration;
 
+use super::endpoint::Endpoint;
 use super::health::Proof;
-use crate::common::error::Error;
+use crate::common::error::{Effect, Error};
+use crate::common::status::Status;
 use crate::net::deadline::Budget;
+use crate::net::message::Failure;
 use crate::net::progress::Progress;
-use crate::net::url::Endpoint;
 
 /// An attempt that brought no answer; it decides whether the next endpoint may be asked.
 #[derive(Debug)]
@@ -22,6 +24,20 @@ pub enum Failed {
 }
 
 impl Failed {
+    /// Classifies a request that got no complete response.
+    pub fn of(failure: Failure, effect: Effect) -> Failed {
+        match failure {
+            Failure::NotSent(error) if error.status() == Status::InvalidArgument => Failed::Final(error),
+            Failure::NotSent(error) => Failed::NotSent(error),
+            // The next endpoint would send the same.
+            Failure::Unknown(error) if matches!(error.status(), Status::TooLarge | Status::NoMemory) => {
+                let outcome = effect.outcome_if_unanswered();
+                Failed::Final(error.with_outcome(outcome))
+            }
+            Failure::Unknown(error) => Failed::Unknown(error),
+        }
+    }
+
     pub fn into_error(self) -> Error {
         match self {
             Failed::NotSent(error) | Failed::Unknown(error) | Failed::Pending(error) | Failed::Final(error) => error,

@@ -8,12 +8,12 @@ use std::time::{Duration, Instant};
 
 use super::attempt::Attempt;
 use super::call_log::{History, VisitNumber};
+use super::endpoint::Endpoint;
 use super::failover::{Ended, Late, Limits, Next, Question, Trusted, Walk};
 use super::ring::Round;
 use crate::common::error::Result;
 use crate::common::log::Log;
 use crate::net::deadline::Budget;
-use crate::net::url::Endpoint;
 use crate::rt::clock;
 use crate::rt::clock::Patience;
 use crate::rt::future::rare;

@@ -1,28 +1,22 @@
 //! One call from its context to its answer: what ends it early, and what it reports then.
 
-use std::pin::Pin;
-use std::pin::pin;
+use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::task::Poll;
 use std::time::Instant;
 
-use super::Shared;
 use super::attempt::Attempt;
 use super::attempts::walk;
 use super::call_log::History;
+use super::caller::Caller;
 use super::failover::Limits;
 use super::lookout::look_where_due;
-use super::ring::Endpoints;
-use super::ring::Round;
-use crate::common::error::Effect;
-use crate::common::error::Error;
-use crate::common::error::Outcome;
-use crate::common::error::Result;
+use super::ring::{Endpoints, Round};
+use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::faults;
 use crate::common::faults::Place;
 use crate::common::status::Status;
 use crate::net::message::Answer;
-use crate::net::pool::Pool;
 use crate::rt::clock;
 use crate::rt::closing::Closing;
 use crate::rt::context::Context;
@@ -60,15 +54,13 @@ pub struct Subject<'a> {
 }
 
 /// Attempts a call at one of `endpoints` after the other, until one answers or the call's time is over.
-pub async fn ask_around<A: Attempt>(
-    client: &Arc<Shared>,
-    pool: &Arc<Pool>,
+pub async fn run<A: Attempt>(
+    caller: &Caller,
     attempt: &A,
     subject: Subject<'_>,
-    context: Option<&Context>,
     endpoints: &Endpoints,
 ) -> Result<Answered<A::Answer>> {
-    let config = &client.config;
+    let (config, context) = (caller.config(), caller.context.as_ref());
     // A large request has taken its time.
     let started = clock::look();
     let deadline = match context {
@@ -83,13 +75,13 @@ pub async fn ask_around<A: Attempt>(
     };
     let mut round = endpoints.round();
     let mut history = History::new(subject.effect);
-    let mut interruption = pin!(interruption(context, &client.closed, deadline));
+    let mut interruption = pin!(interruption(context, &caller.cluster.closed, deadline));
     // Asked before anything is sent: a call whose context is over sends nothing.
     if let Poll::Ready(status) = poll_once(interruption.as_mut()).await {
         return Err(interrupted(status, why(status, started, context), &round, history, false));
     }
     faults::here(Place::Call, subject.text);
-    look_where_due(client, pool, endpoints);
+    look_where_due(caller, endpoints);
     let ended = {
         let mut walking = pin!(walk(attempt, &mut round, &limits, &mut history, &config.log));
         std::future::poll_fn(|waker| {

@@ -6,11 +6,11 @@ use std::time::{Duration, Instant};
 
 use smallvec::SmallVec;
 
+use super::endpoint::Endpoint;
 use super::health::Trouble;
 use crate::common::error::{Effect, Error, Outcome};
 use crate::common::status::Status;
 use crate::net::progress::Progress;
-use crate::net::url::Endpoint;
 use crate::rt::clock;
 
 #[derive(Debug)]
@@ -206,10 +206,11 @@ pub fn as_configured(error: Error, endpoint: &Endpoint) -> Error {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::net::url::Url;
 
     #[test]
     fn a_second_question_that_fails_does_not_undo_what_the_first_may_have_done() {
-        let endpoint = Arc::new(Endpoint::parse("http://h:1").expect("valid"));
+        let endpoint = Arc::new(Url::parse("http://h:1").map(Endpoint::new).expect("valid"));
         let mut history = History::new(Effect::IdempotentWrite);
         let (number, first) = history.begin(&endpoint);
         let (_, _, second) = history.ask_again().expect("it owes its answer");
@@ -225,7 +226,7 @@ mod tests {
 
     #[test]
     fn an_endpoint_is_asked_again_once_and_only_while_it_owes_its_answer() {
-        let endpoint = Arc::new(Endpoint::parse("http://h:1").expect("valid"));
+        let endpoint = Arc::new(Url::parse("http://h:1").map(Endpoint::new).expect("valid"));
         let mut history = History::new(Effect::Read);
         let (number, first) = history.begin(&endpoint);
         assert_eq!(history.askable_again(), 1);

@@ -4,14 +4,13 @@
 use std::pin::Pin;
 use std::sync::Arc;
 
-use super::Shared;
-use super::call::{Answered, Destination};
+use super::Cluster;
+use super::call::Destination;
+use super::config::Config;
 use crate::common::error::Result;
-use crate::net::message::{Answer, Request};
+use crate::net::exchange::Session;
 use crate::net::pool::Pool;
 use crate::rt::context::{Context, within};
-use crate::v2;
-use crate::v2::failure::Asked;
 
 /// In a box, so that the whole engine is compiled once, and not into each of the calls.
 pub type Boxed<T> = Pin<Box<dyn Future<Output = Result<T>> + Send>>;
@@ -19,51 +18,45 @@ pub type Boxed<T> = Pin<Box<dyn Future<Output = Result<T>> + Send>>;
 /// Runs on the runtime to which the connections of `pool` belong.
 #[derive(Clone)]
 pub struct Caller {
-    pub shared: Arc<Shared>,
+    pub cluster: Arc<Cluster>,
     pub pool: Arc<Pool>,
     /// None means the client's request timeout, for each request.
     pub context: Option<Context>,
 }
 
 impl Caller {
+    pub fn config(&self) -> &Config {
+        &self.cluster.config
+    }
+
+    /// A caller without a context whose requests do not wait for a slot: for watches and member checks.
+    pub fn unbounded(&self) -> Caller {
+        Caller { cluster: self.cluster.clone(), pool: self.pool.unbounded(), context: None }
+    }
+
+    /// A caller without a context whose requests wait for a slot.
+    pub fn bounded(&self) -> Caller {
+        Caller { cluster: self.cluster.clone(), pool: self.pool.bounded(), context: None }
+    }
+
+    /// Sends requests over this caller's connections.
+    pub fn session(&self) -> Session<'_> {
+        Session {
+            connector: &self.cluster.connector,
+            pool: &self.pool,
+            max_body: self.config().max_body,
+            body_lasts: false,
+        }
+    }
+
     /// For a call of several requests, which all of them together have the time of one call for.
     pub fn for_several(self) -> Caller {
-        let context = self.context.or_else(|| within(None, self.shared.config.request_timeout));
+        let context = self.context.or_else(|| within(None, self.cluster.config.request_timeout));
         Caller { context, ..self }
     }
 
     /// The endpoints of the client, from the pinned one on.
     pub fn everywhere(&self) -> Destination {
-        Destination { endpoints: self.shared.ring.current(), with_credentials: true }
-    }
-
-    pub fn http(&self, request: Request) -> Boxed<Answered> {
-        Box::pin(v2::call::http(self.shared.clone(), self.pool.clone(), request, self.context.clone()))
-    }
-
-    pub fn http_to(&self, destination: Destination, request: Request) -> Boxed<Answered> {
-        let (shared, pool, context) = (self.shared.clone(), self.pool.clone(), self.context.clone());
-        Box::pin(v2::call::http_to(shared, pool, request, context, destination))
-    }
-
-    /// The answer, or the error that the answer is.
-    pub async fn ask<T>(
-        &self,
-        request: Request,
-        decode: impl FnOnce(&Answer, Asked<'_>) -> Result<T> + Send,
-    ) -> Result<T> {
-        let effect = request.effect;
-        let answered = self.http(request).await?;
-        let result = decode(&answered.answer, Asked { endpoint: &answered.endpoint, effect });
-        result.map_err(|error| answered.explain(error))
-    }
-
-    /// The same as all that a call does.
-    pub fn ask_alone<T: Send + 'static>(
-        self,
-        request: Request,
-        decode: impl FnOnce(&Answer, Asked<'_>) -> Result<T> + Send + 'static,
-    ) -> Boxed<T> {
-        Box::pin(async move { self.ask(request, decode).await })
+        Destination { endpoints: self.cluster.ring.current(), with_credentials: true }
     }
 }

@@ -3,13 +3,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::endpoint::Endpoint;
 use super::protocol::Protocol;
 use crate::common::credentials::Credentials;
 use crate::common::error::{Error, Result};
 use crate::common::log::Log;
 use crate::net::proxy::ProxySetting;
 use crate::net::tls::TlsSettings;
-use crate::net::url::Endpoint;
+use crate::net::url::Url;
 use crate::types::key_path;
 use crate::types::keys::KeysSettings;
 
@@ -56,7 +57,7 @@ impl Setting {
 
 #[derive(Clone)]
 pub struct Config {
-    pub endpoints: Vec<Arc<Endpoint>>,
+    pub endpoints: Vec<Url>,
     /// What was refused, and has not been set since.
     refused: Vec<(Setting, Error)>,
     pub credentials: Option<Credentials>,
@@ -151,15 +152,15 @@ impl Config {
     /// Endpoints for a client that has these settings already.
     pub fn endpoints_from(&self, argument: &str, urls: &str) -> Result<Vec<Arc<Endpoint>>> {
         let endpoints = parse_endpoints(argument, urls)?.into_iter();
-        endpoints.map(|endpoint| self.completed(argument, endpoint)).collect()
+        endpoints.map(|url| self.completed(argument, url).map(Endpoint::new).map(Arc::new)).collect()
     }
 
     /// An endpoint for which all other settings are known: TLS is meant where something was said of it, and the path of the API is added
     /// to that of the endpoint.
-    fn completed(&self, argument: &str, endpoint: Arc<Endpoint>) -> Result<Arc<Endpoint>> {
+    fn completed(&self, argument: &str, endpoint: Url) -> Result<Url> {
         match endpoint.repeats_the_api(&self.keys.prefix) {
             Some(why) => Err(Error::invalid_argument(argument, why)),
-            None if self.tls.is_mentioned() => Ok(Arc::new(Arc::unwrap_or_clone(endpoint).encrypted_unless_said())),
+            None if self.tls.is_mentioned() => Ok(endpoint.encrypted_unless_said()),
             None => Ok(endpoint),
         }
     }
@@ -194,9 +195,8 @@ impl Config {
     }
 }
 
-fn parse_endpoints(argument: &str, urls: &str) -> Result<Vec<Arc<Endpoint>>> {
-    let list = Endpoint::parse_list(urls).map_err(|why| Error::invalid_argument(argument, why))?;
-    Ok(list.into_iter().map(Arc::new).collect())
+fn parse_endpoints(argument: &str, urls: &str) -> Result<Vec<Url>> {
+    Url::parse_list(urls).map_err(|why| Error::invalid_argument(argument, why))
 }
 
 /// 0 means none; negative times are refused.
@@ -229,7 +229,12 @@ mod tests {
             settings.iter().try_for_each(|set| set(&mut config)).expect("valid");
             config.complete().expect("complete");
             let later = config.endpoints_from("endpoints", "b:2").expect("valid");
-            config.endpoints.iter().chain(&later).map(|endpoint| endpoint.url().to_owned()).collect::<Vec<_>>()
+            config
+                .endpoints
+                .iter()
+                .chain(later.iter().map(|endpoint| &***endpoint))
+                .map(|endpoint| endpoint.url().to_owned())
+                .collect::<Vec<_>>()
         };
         let endpoints: fn(&mut Config) -> Result<()> = |config| config.add_endpoints("a:1,http://c:3");
         let encrypted = ["https://a:1", "http://c:3", "https://b:2"];

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use super::attempt::{Attempt, Failed};
 use super::call_log::{History, VisitNumber, as_configured};
+use super::endpoint::Endpoint;
 use super::health::Trouble;
 use super::ring::Round;
 use super::unavailable::nobody_answered;
@@ -13,7 +14,6 @@ use crate::common::log::{Level, Log};
 use crate::common::status::Status;
 use crate::net::deadline::{Budget, LONGEST_SHARE, SHORTEST_SECOND_TRY, fair_share};
 use crate::net::progress::Progress;
-use crate::net::url::Endpoint;
 use crate::rt::clock;
 
 /// An endpoint from which so much has come during its share is sending a large answer, which another one could only send

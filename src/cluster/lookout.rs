@@ -5,32 +5,32 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::caller::Caller;
+use super::endpoint::Endpoint;
+use super::member_check;
 use super::ring::Endpoints;
-use super::{Shared, member_check};
 use crate::common::faults;
 use crate::common::faults::Place;
 use crate::common::log::Level;
-use crate::net::pool::Pool;
-use crate::net::url::Endpoint;
 use crate::rt::spawn;
 
 /// A member that needs longer is not good yet.
 const PATIENCE: Duration = Duration::from_secs(3);
 
 /// Begins a look at each endpoint for which it is time.
-pub fn look_where_due(client: &Arc<Shared>, pool: &Arc<Pool>, endpoints: &Endpoints) {
+pub fn look_where_due(caller: &Caller, endpoints: &Endpoints) {
     for endpoint in endpoints.list() {
         if endpoint.condition().begin_look() {
             // A look must not wait behind the requests of which it asks whether they can be answered.
-            spawn::spawn(client.trust.guard(look(client.clone(), pool.unbounded(), endpoint.clone())));
+            spawn::spawn(caller.cluster.trust.guard(look(caller.unbounded(), endpoint.clone())));
         }
     }
 }
 
 /// What it finds is noted in the endpoint's condition.
-async fn look(client: Arc<Shared>, pool: Arc<Pool>, endpoint: Arc<Endpoint>) {
+async fn look(caller: Caller, endpoint: Arc<Endpoint>) {
     faults::here(Place::Look, endpoint.url().as_bytes());
-    if member_check::look(&client, &pool, &endpoint, PATIENCE).await.is_ok() {
-        client.config.log.write(Level::Info, &format!("endpoint {} is good again", endpoint.url()));
+    if member_check::look(&caller, &endpoint, PATIENCE).await.is_ok() {
+        caller.config().log.write(Level::Info, &format!("endpoint {} is good again", endpoint.url()));
     }
 }

@@ -4,26 +4,22 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use tokio::sync::Semaphore;
-
 use self::config::Config;
+use self::endpoint::Endpoint;
+use self::member_check::Probe;
 use self::protocol::Decision;
 use self::ring::Ring;
 use crate::common::error::Result;
+use crate::common::log::Log;
 use crate::common::secrets::Secrets;
-use crate::compat::keys::directory_locks::Turns;
-use crate::compat::keys::overwrite_hint::Overwriting;
-use crate::compat::keys::spare_leases::SpareLeases;
+use crate::net::cluster_id::ClusterIdQuery;
 use crate::net::connector::Connector;
-use crate::net::message::Request;
+use crate::net::proxy::Proxies;
+use crate::net::tls::Tls;
+use crate::net::url::Url;
+use crate::rt::clock;
 use crate::rt::closing::Closing;
 use crate::rt::poison::Poison;
-use crate::types::keys::Operation;
-use crate::v2;
-use crate::v2::keys::request::longest_target;
-use crate::v2::watch::store_index::StoreIndex;
-use crate::v3::login::Logins;
-use crate::v3::watch::slots::Registrations;
 
 pub mod attempt;
 pub mod attempts;
@@ -31,6 +27,7 @@ pub mod call;
 pub mod call_log;
 pub mod caller;
 pub mod config;
+pub mod endpoint;
 pub mod failover;
 pub mod health;
 pub mod lookout;
@@ -40,44 +37,78 @@ pub mod ring;
 pub mod unavailable;
 pub mod watch;
 
-/// What calls need, on whatever runtime they run.
-pub struct Shared {
+/// What every call of a client needs, whichever protocol carries it.
+pub struct Cluster {
     pub config: Config,
     pub protocol: Decision,
+    /// Set once a server has reported a version that knows refreshes. Before etcd 2.3 a refresh empties the key.
+    pub knows_refreshes: AtomicBool,
     pub ring: Ring,
     pub connector: Connector,
-    /// Of v3, which gives a token for a password.
-    pub logins: Logins,
-    /// What no error and no line of the log may have.
+    /// The passwords and tokens to remove from errors and from the log.
     pub secrets: Arc<Secrets>,
     pub closed: Closing,
     pub trust: Arc<Poison>,
-    /// Places for watches that are being opened: thousands at once would need ten times the memory that they need once they
-    /// are open, and more of a member than it takes in.
-    pub opening_watches: Semaphore,
-    /// Places for quiet watches that look into the history, each over a connection of its own.
-    pub looks_into_history: Semaphore,
-    pub store_index: StoreIndex,
-    /// Of v3, where all watches share a stream.
-    pub watches: Registrations,
-    /// Of v3, where those who create in one directory hinder each other.
-    pub creating_in_order: Turns,
-    /// Of v3, where a set of a key that is there is a shorter request.
-    pub overwriting: Overwriting,
-    /// Of v3, where a lease can be taken again.
-    pub spare_leases: SpareLeases,
-    /// Of v3, whether the client's user may not look at keys without a slash.
-    pub is_kept_inside: AtomicBool,
-    /// Of v2, whose servers before etcd 2.3 take a refresh for a set.
-    pub knows_refreshes: AtomicBool,
+    pub probe: Box<dyn Probe>,
 }
 
-impl Shared {
-    /// As v2 wants it.
-    pub fn keys_request(&self, operation: &Operation<'_>) -> Result<Request> {
-        // Only a delete carries a value in its target.
-        let is_delete = matches!(operation, Operation::Delete { .. });
-        let longest_target = if is_delete { longest_target(&self.ring.current()) } else { None };
-        v2::keys::request::keys_request(&self.config.keys, operation, longest_target)
+impl Cluster {
+    /// Validates the configuration. Sends nothing and starts no thread.
+    pub fn new(
+        mut config: Config,
+        probe: Box<dyn Probe>,
+        cluster_id_query: &'static dyn ClusterIdQuery,
+    ) -> Result<Cluster> {
+        config.complete()?;
+        let proxies = Proxies::new(&config.proxy);
+        let secrets = Arc::new(Secrets::default());
+        let in_urls = config.endpoints.iter().filter_map(Url::own_credentials);
+        config.credentials.iter().chain(in_urls).chain(proxies.credentials()).for_each(|user| secrets.keep(user));
+        config.log = with_clock_update(config.log.without(&secrets));
+        let ring = Ring::new(config.endpoints.iter().cloned().map(Endpoint::new).map(Arc::new).collect())?;
+        let tls = Tls::new(config.tls.clone(), config.log.clone())?;
+        Ok(Cluster {
+            protocol: Decision::new(config.protocol),
+            knows_refreshes: AtomicBool::new(false),
+            ring,
+            connector: Connector::new(proxies, tls, cluster_id_query),
+            secrets,
+            closed: Closing::default(),
+            trust: Arc::new(Poison::new(config.log.clone())),
+            probe,
+            config,
+        })
+    }
+}
+
+/// The time that the application's log callback takes must not count against the next server.
+fn with_clock_update(log: Log) -> Log {
+    log.followed_by(|| {
+        clock::look();
+    })
+}
+
+#[cfg(test)]
+#[cfg(unix)]
+mod tests {
+    use super::*;
+    use crate::common::log::Level;
+
+    #[test]
+    fn the_time_that_the_hook_takes_is_not_taken_from_what_follows() {
+        use std::time::{Duration, Instant};
+
+        use crate::rt::lane::Lanes;
+        use crate::rt::lane::admission::Answering;
+
+        let log = Log::new(Level::Debug, Arc::new(|_, _| std::thread::sleep(Duration::from_millis(5))));
+        let log = with_clock_update(log);
+        let logging = async {
+            log.write(Level::Debug, "slowly");
+            clock::now()
+        };
+        let began = Instant::now();
+        let told = Lanes::<()>::default().run(Answering::Member, &|| None, |_| logging);
+        assert!(told.is_ok_and(|told| told.duration_since(began) >= Duration::from_millis(5)));
     }
 }

@@ -3,10 +3,10 @@
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
 
+use super::endpoint::Endpoint;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::common::{random, sort};
-use crate::net::url::Endpoint;
 
 /// One list of endpoints with its pin. A call keeps the list it started with, even when another replaces it meanwhile.
 ///
@@ -224,9 +224,11 @@ impl Ring {
 mod tests {
     use super::*;
     use crate::cluster::health::{Proof, Trouble};
+    use crate::net::url::Url;
 
     fn ring(count: usize) -> Ring {
-        let list = (1..=count).map(|port| Arc::new(Endpoint::parse(&format!("http://h:{port}")).expect("valid")));
+        let list = (1..=count)
+            .map(|port| Arc::new(Url::parse(&format!("http://h:{port}")).map(Endpoint::new).expect("valid")));
         Ring::new(list.collect()).expect("not empty")
     }
 
@@ -313,7 +315,10 @@ mod tests {
     }
 
     fn named(names: &[&str]) -> Vec<Arc<Endpoint>> {
-        names.iter().map(|name| Arc::new(Endpoint::parse(&format!("http://{name}")).expect("valid"))).collect()
+        names
+            .iter()
+            .map(|name| Arc::new(Url::parse(&format!("http://{name}")).map(Endpoint::new).expect("valid")))
+            .collect()
     }
 
     fn names(endpoints: &Endpoints) -> String {

@@ -206,6 +206,11 @@ impl Effect {
         self != Effect::Read
     }
 
+    /// The outcome of a request that was sent and got no usable response.
+    pub fn outcome_if_unanswered(self) -> Outcome {
+        if self.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied }
+    }
+
     pub fn may_resend(self) -> bool {
         self != Effect::OneShotWrite
     }

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use super::secrets::Secrets;
-use crate::rt::clock;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Level {
@@ -41,6 +40,17 @@ impl Log {
         }))
     }
 
+    /// The same log, which calls `after` each time the sink has returned.
+    pub fn followed_by(self, after: fn()) -> Log {
+        Log(self.0.map(|(most, sink)| {
+            let sink: Sink = Arc::new(move |level, message| {
+                sink(level, message);
+                after();
+            });
+            (most, sink)
+        }))
+    }
+
     /// Ask before building a message that costs something.
     pub fn is_enabled(&self, level: Level) -> bool {
         self.0.as_ref().is_some_and(|(most, _)| level <= *most)
@@ -51,8 +61,6 @@ impl Log {
             && level <= *most
         {
             sink(level, message);
-            // It may have taken long, which is no fault of the server that is asked next.
-            clock::look();
         }
     }
 }
@@ -60,24 +68,6 @@ impl Log {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[cfg(unix)]
-    #[test]
-    fn the_time_that_the_hook_takes_is_not_taken_from_what_follows() {
-        use std::time::{Duration, Instant};
-
-        use crate::rt::lane::Lanes;
-        use crate::rt::lane::admission::Answering;
-
-        let log = Log::new(Level::Debug, Arc::new(|_, _| std::thread::sleep(Duration::from_millis(5))));
-        let logging = async {
-            log.write(Level::Debug, "slowly");
-            clock::now()
-        };
-        let began = Instant::now();
-        let told = Lanes::default().run(Answering::Member, &|| None, |_| logging);
-        assert!(told.is_ok_and(|told| told.duration_since(began) >= Duration::from_millis(5)));
-    }
 
     #[test]
     fn only_enabled_levels_are_written() {

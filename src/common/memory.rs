@@ -145,6 +145,9 @@ pub fn over_the_limit(max_body: usize) -> String {
     format!("over the limit of {max_body} bytes; etcd_config_set_max_response_bytes sets another one")
 }
 
+/// Memory that is set aside for a body before it has arrived.
+pub const LARGEST_GUESS: usize = 16 << 20;
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -2,13 +2,11 @@
 //! and so all that a client says of it goes through here: its errors, and its log.
 
 use std::collections::{HashMap, HashSet, VecDeque};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use super::credentials::Credentials;
 use super::error::one_line;
 use super::memory;
-use crate::cluster::config::Config;
-use crate::net::proxy::Proxies;
 
 /// So many bytes in a row are a piece of a secret, which an answer that was cut off may end with. What is shorter would be found in ordinary
 /// words.
@@ -35,14 +33,6 @@ struct Known {
 }
 
 impl Secrets {
-    /// Of a client with these settings, which may go through these proxies.
-    pub fn of(config: &Config, proxies: &Proxies) -> Arc<Secrets> {
-        let secrets = Secrets::default();
-        let own = config.endpoints.iter().filter_map(|endpoint| endpoint.own_credentials());
-        config.credentials.iter().chain(own).chain(proxies.credentials()).for_each(|user| secrets.keep(user));
-        Arc::new(secrets)
-    }
-
     /// For as long as the client lives.
     pub fn keep(&self, credentials: &Credentials) {
         let mut known = self.known();

@@ -1,17 +1,18 @@
 //! The members API on v3.
 
+use super::unary;
 use super::unary::{AsV2, Refusals};
 use crate::cluster::attempt::Failed;
 use crate::cluster::call::{Answered, Destination};
-use crate::cluster::caller::Caller;
+use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Effect, Error, Result, ServerError};
 use crate::common::memory;
 use crate::common::status::Status;
 use crate::net::grpc::status::Refusal;
-use crate::net::url::Endpoint;
 use crate::types::member::Member;
 use crate::types::value::Value;
 use crate::v3;
+use crate::v3::Api;
 use crate::v3::endpoint_session::{Conversation, Stop};
 use crate::v3::messages::{
     MemberAddRequest, MemberAddResponse, MemberListRequest, MemberListResponse, MemberRemoveRequest,
@@ -19,40 +20,40 @@ use crate::v3::messages::{
 };
 use crate::v3::procedure::{Procedure, Told};
 
-pub async fn list(caller: Caller) -> Result<Vec<Member>> {
-    let answered = list_at(&caller, &caller.everywhere()).await?;
+pub async fn list(api: Api) -> Result<Vec<Member>> {
+    let answered = list_at(&api, &api.caller.everywhere()).await?;
     memory::collected(answered.answer.members.into_iter().map(member), "a list of members")
 }
 
 /// What one member knows, as in v2: where the quorum is lost, the list is wanted most.
-pub async fn list_at(caller: &Caller, destination: &Destination) -> Result<Answered<MemberListResponse>> {
+pub async fn list_at(api: &Api, destination: &Destination) -> Result<Answered<MemberListResponse>> {
     let request = MemberListRequest { linearizable: false };
-    caller.ask_v3_at(destination, v3::method::MEMBER_LIST, &request, Effect::Read, refusals(&|_| None)).await
+    unary::run_at(api, destination, v3::method::MEMBER_LIST, &request, Effect::Read, refusals(&|_| None)).await
 }
 
-pub async fn add(caller: Caller, peer_urls: Vec<String>) -> Result<Member> {
+pub async fn add(api: Api, peer_urls: Vec<String>) -> Result<Member> {
     let request = MemberAddRequest { peer_urls, is_learner: false };
-    let asked = caller.ask_v3(v3::method::MEMBER_ADD, &request, Effect::OneShotWrite, refusals(&explain));
+    let asked = unary::run(&api, v3::method::MEMBER_ADD, &request, Effect::OneShotWrite, refusals(&explain));
     let answer: MemberAddResponse = asked.await?;
     Ok(member(answer.member.unwrap_or_default()))
 }
 
-pub async fn remove(caller: Caller, id: String) -> Result<()> {
+pub async fn remove(api: Api, id: String) -> Result<()> {
     let request = MemberRemoveRequest { id: number(&id)? };
     let explain = |refusal: &Refusal| explain_with_id(refusal, &id);
-    let asked = caller.ask_v3(v3::method::MEMBER_REMOVE, &request, Effect::OneShotWrite, refusals(&explain));
+    let asked = unary::run(&api, v3::method::MEMBER_REMOVE, &request, Effect::OneShotWrite, refusals(&explain));
     asked.await.map(|_: MemberRemoveResponse| ())
 }
 
-pub async fn update(caller: Caller, id: String, peer_urls: Vec<String>) -> Result<()> {
+pub async fn update(api: Api, id: String, peer_urls: Vec<String>) -> Result<()> {
     let request = MemberUpdateRequest { id: number(&id)?, peer_urls };
     let explain = |refusal: &Refusal| explain_with_id(refusal, &id);
-    let asked = caller.ask_v3(v3::method::MEMBER_UPDATE, &request, Effect::OneShotWrite, refusals(&explain));
+    let asked = unary::run(&api, v3::method::MEMBER_UPDATE, &request, Effect::OneShotWrite, refusals(&explain));
     asked.await.map(|_: MemberUpdateResponse| ())
 }
 
-pub async fn leader(caller: &Caller, destination: &Destination) -> Result<Member> {
-    match caller.v3_answered(destination, &Leader).await?.answer {
+pub async fn leader(api: &Api, destination: &Destination) -> Result<Member> {
+    match api.run_at(destination, &Leader).await?.answer {
         Value::Members(members) => members.into_iter().next(),
         _ => None,
     }

@@ -1,19 +1,17 @@
 //! A call of one request, as all APIs but that of the keys make them.
 
-use std::sync::Arc;
-
 use bytes::Bytes;
 use prost::Message;
 
 use crate::cluster::call::{Answered, Destination};
-use crate::cluster::caller::Caller;
+use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Effect, Error, Result, ServerError};
 use crate::common::status::Status;
 use crate::net::grpc::message::encode;
 use crate::net::grpc::status::Refusal;
-use crate::net::url::Endpoint;
 use crate::types::value::Value;
 use crate::v3;
+use crate::v3::Api;
 use crate::v3::decode::Answer;
 use crate::v3::endpoint_session::{Conversation, Stop, decode};
 use crate::v3::procedure::{Procedure, Told};
@@ -85,34 +83,31 @@ impl Procedure for OneRequest<'_> {
     }
 }
 
-impl Caller {
-    /// The answer of v3, or the error that a refusal is.
-    pub async fn ask_v3<A: Answer>(
-        &self,
-        method: &'static str,
-        request: &impl Message,
-        effect: Effect,
-        refusals: Refusals<'_>,
-    ) -> Result<A> {
-        let destination = self.everywhere();
-        let answered = self.ask_v3_at(&destination, method, request, effect, refusals).await?;
-        Ok(answered.answer)
-    }
+/// The answer of v3, or the error that a refusal is.
+pub async fn run<A: Answer>(
+    api: &Api,
+    method: &'static str,
+    request: &impl Message,
+    effect: Effect,
+    refusals: Refusals<'_>,
+) -> Result<A> {
+    let destination = api.caller.everywhere();
+    let answered = run_at(api, &destination, method, request, effect, refusals).await?;
+    Ok(answered.answer)
+}
 
-    /// The same at other endpoints than those of the client, with the one that has answered.
-    pub async fn ask_v3_at<A: Answer>(
-        &self,
-        destination: &Destination,
-        method: &'static str,
-        request: &impl Message,
-        effect: Effect,
-        refusals: Refusals<'_>,
-    ) -> Result<Answered<A>> {
-        let procedure = OneRequest { method, message: encode(request)?, effect, refusals };
-        let Answered { answer, endpoint, outcome, errors } = self.v3_answered(destination, &procedure).await?;
-        let message: Bytes = answer.try_into()?;
-        let endpoint: Arc<str> = endpoint;
-        let answer = decode(&endpoint, method, message, effect, self.shared.config.max_body)?;
-        Ok(Answered { answer, endpoint, outcome, errors })
-    }
+/// The same at other endpoints than those of the client, with the one that has answered.
+pub async fn run_at<A: Answer>(
+    api: &Api,
+    destination: &Destination,
+    method: &'static str,
+    request: &impl Message,
+    effect: Effect,
+    refusals: Refusals<'_>,
+) -> Result<Answered<A>> {
+    let procedure = OneRequest { method, message: encode(request)?, effect, refusals };
+    let Answered { answer, endpoint, outcome, errors } = api.run_at(destination, &procedure).await?;
+    let message: Bytes = answer.try_into()?;
+    let answer = decode(&endpoint, method, message, effect, api.config().max_body)?;
+    Ok(Answered { answer, endpoint, outcome, errors })
 }

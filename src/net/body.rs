@@ -17,11 +17,8 @@ use super::pool::Pool;
 use super::url::Origin;
 use crate::common::error::Error;
 use crate::common::memory;
-use crate::common::memory::over_the_limit;
+use crate::common::memory::{LARGEST_GUESS, over_the_limit};
 use crate::common::status::Status;
-
-/// Memory that is set aside for a body before it has arrived.
-const LARGEST_GUESS: usize = 16 << 20;
 
 pub struct OpenAnswer {
     pub http_status: u16,

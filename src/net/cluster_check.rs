@@ -14,7 +14,6 @@ use super::progress::Progress;
 use crate::common::error::Result;
 use crate::rt::clock;
 use crate::rt::future::rare;
-use crate::{v2, v3};
 
 /// How long a server that has answered by HTTP may take to answer by gRPC too.
 const PATIENCE: Duration = Duration::from_secs(1);
@@ -28,7 +27,7 @@ impl Session<'_> {
         budget: &'a Budget,
     ) -> Pin<Box<dyn Future<Output = Result<()>> + Send + 'a>> {
         rare(move || async move {
-            let question = v2::members_request::list();
+            let question = self.connector.cluster_id_query.http_request();
             // Another cluster must not learn who the client is.
             let asked = Hop { target: question.path.clone(), credentials: None, cluster: None, ..hop.clone() };
             let session = Session { body_lasts: false, ..*self };
@@ -45,7 +44,7 @@ impl Session<'_> {
     async fn told_by_grpc(&self, hop: &Hop, budget: &Budget) -> Option<ClusterId> {
         let asking = async {
             let mut channel: Box<Channel> = self.connection(&hop.origin, hop, budget, clock::now()).await.ok()?;
-            v3::cluster_id::ask(&mut channel, hop).await.ok()?
+            self.connector.cluster_id_query.send_grpc(&mut channel, hop).await.ok()?
         };
         clock::timeout(PATIENCE, asking).await.ok()?
     }
@@ -59,7 +58,8 @@ impl Session<'_> {
         budget: &Budget,
         started: Instant,
     ) -> Result<()> {
-        let asked = within(budget.header_limit(started), v3::cluster_id::ask(&mut channel, hop)).await;
+        let asked =
+            within(budget.header_limit(started), self.connector.cluster_id_query.send_grpc(&mut channel, hop)).await;
         let asked = asked.map_err(|limit| timeout(hop, limit, started, "waiting for the id of its cluster"))?;
         let told = asked.map_err(|broken| self.explain_call(broken, hop, "before the answer"))?;
         cluster.expect(told, &hop.origin)?;

@@ -4,10 +4,13 @@
 use std::fmt;
 use std::num::NonZeroU64;
 
+use super::grpc::connection::{Broken, Channel};
 use super::http1::headers::{Headers, Name};
+use super::message::{Hop, Request};
 use super::url::Origin;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
+use crate::rt::future::BoxFuture;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ClusterId(NonZeroU64);
@@ -43,4 +46,17 @@ impl fmt::Display for ClusterId {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "{:x}", self.0)
     }
+}
+
+/// How to ask a server for the id of its cluster. The requests belong to etcd's APIs, so the client supplies them.
+pub trait ClusterIdQuery: Sync {
+    /// A request whose response has the id in a header.
+    fn http_request(&self) -> Request;
+
+    /// Returns None if the server reports no id.
+    fn send_grpc<'a>(
+        &self,
+        channel: &'a mut Channel,
+        hop: &'a Hop,
+    ) -> BoxFuture<'a, std::result::Result<Option<ClusterId>, Broken>>;
 }

@@ -8,6 +8,7 @@ use tokio::net::TcpStream;
 #[cfg(unix)]
 use tokio::net::UnixStream;
 
+use super::cluster_id::ClusterIdQuery;
 use super::grpc::connection::Channel;
 use super::http1::connection::Connection;
 use super::message::Failure;
@@ -40,11 +41,12 @@ pub struct Connector {
     proxies: Proxies,
     tls: Tls,
     probe: Probe,
+    pub cluster_id_query: &'static dyn ClusterIdQuery,
 }
 
 impl Connector {
-    pub fn new(proxies: Proxies, tls: Tls) -> Connector {
-        Connector { resolver: Resolver::default(), proxies, tls, probe: Probe::default() }
+    pub fn new(proxies: Proxies, tls: Tls, cluster_id_query: &'static dyn ClusterIdQuery) -> Connector {
+        Connector { resolver: Resolver::default(), proxies, tls, probe: Probe::default(), cluster_id_query }
     }
 
     /// The proxy that is told the requests for `origin`, if any. One that is only a tunnel hears nothing of them.

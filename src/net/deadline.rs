@@ -31,6 +31,12 @@ pub struct Budget {
 }
 
 impl Budget {
+    /// For a read of one member, which its caller ends after `patience`.
+    pub fn for_one_member(patience: Duration) -> Budget {
+        let share = Instant::now().checked_add(patience);
+        Budget { deadline: None, share, header_timeout: None, connect_timeout: None, may_resend: true }
+    }
+
     /// Until the connection is there.
     pub fn connect_limit(&self, now: Instant, hop_started: Instant) -> Option<Limit> {
         let connect = limit(now, self.connect_timeout, Reason::ConnectTimeout);

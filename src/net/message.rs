@@ -13,6 +13,8 @@ use crate::common::credentials::Credentials;
 use crate::common::error::{Effect, Error};
 use crate::common::memory;
 
+pub const JSON: &str = "application/json";
+
 /// What a call sends, whichever endpoint it goes to.
 #[derive(Clone)]
 pub struct Request {
@@ -34,6 +36,25 @@ impl fmt::Debug for Request {
 }
 
 impl Request {
+    /// A read without a query.
+    pub fn get(path: impl Into<String>) -> Request {
+        Request {
+            method: http::Method::GET,
+            path: path.into(),
+            query: "".into(),
+            content_type: None,
+            body: Bytes::new(),
+            effect: Effect::Read,
+        }
+    }
+
+    /// A write that must not be sent twice, with an optional JSON body.
+    pub fn write(method: http::Method, path: String, json: Option<String>) -> Request {
+        let content_type = json.is_some().then_some(JSON);
+        let body = json.unwrap_or_default().into();
+        Request { method, path, query: "".into(), content_type, body, effect: Effect::OneShotWrite }
+    }
+
     /// A read of keys to which every member answers by itself, the wire form says it.
     pub fn is_plain_read(&self) -> bool {
         self.effect == Effect::Read && self.query.starts_with("quorum=false")

@@ -10,9 +10,9 @@ use super::grpc::connection::Channel;
 use super::http1::connection::Connection;
 use super::slots::{Place, Places, Reader};
 use super::url::Origin;
-use crate::client::admission::Admission;
 use crate::rt::clock;
 use crate::rt::poison::Poison;
+use crate::rt::resources::Resources;
 
 /// Servers and middle boxes drop idle connections after a minute or more; keeping them longer only wastes descriptors.
 const MAX_REST: Duration = Duration::from_secs(60);
@@ -30,7 +30,7 @@ pub struct Pool {
 struct Inner {
     idle: Mutex<Idle>,
     places: Places,
-    admission: Admission,
+
     max_rest: Duration,
     /// Whether a task closes what has rested for too long, while there is something.
     is_looked_after: bool,
@@ -69,22 +69,24 @@ impl<C: Carrier> Resting<C> {
     }
 }
 
-/// That of a lane: one call at a time uses it, on a runtime that stands still between calls.
-impl Default for Pool {
-    fn default() -> Pool {
+impl Resources for Pool {
+    fn for_lane() -> Pool {
         Pool::new(MAX_REST, false, Arc::default())
+    }
+
+    fn for_background(poison: Arc<Poison>) -> Pool {
+        Pool::new(MAX_REST, true, poison)
+    }
+
+    fn close_idle(&self, now: Instant) {
+        self.inner.close_old(&mut self.inner.idle(), now);
     }
 }
 
 impl Pool {
-    /// That of a runtime which always runs, and where any number of requests may come together.
-    pub fn of_a_runtime(trust: Arc<Poison>) -> Pool {
-        Pool::new(MAX_REST, true, trust)
-    }
-
     fn new(max_rest: Duration, is_shared: bool, trust: Arc<Poison>) -> Pool {
-        let (idle, places, admission) = (Mutex::default(), Places::default(), Admission::default());
-        let inner = Inner { idle, places, admission, max_rest, is_looked_after: is_shared, trust };
+        let (idle, places) = (Mutex::default(), Places::default());
+        let inner = Inner { idle, places, max_rest, is_looked_after: is_shared, trust };
         Pool { inner: Arc::new(inner), is_bounded: is_shared }
     }
 
@@ -101,11 +103,6 @@ impl Pool {
 
     pub fn is_bounded(&self) -> bool {
         self.is_bounded
-    }
-
-    /// For calls that go on by themselves.
-    pub fn admission(&self) -> &Admission {
-        &self.inner.admission
     }
 
     /// Waits for a place at `origin`.
@@ -138,11 +135,6 @@ impl Pool {
             idle.has_task = true;
             runtime.spawn(self.inner.trust.guard(look_after(Arc::downgrade(&self.inner))));
         }
-    }
-
-    /// Closes what has rested for too long.
-    pub fn close_old(&self, now: Instant) {
-        self.inner.close_old(&mut self.inner.idle(), now);
     }
 }
 
@@ -184,7 +176,7 @@ mod tests {
 
     use super::*;
     use crate::net::socket::Stream;
-    use crate::net::url::Endpoint;
+    use crate::net::url::Url;
 
     #[test]
     fn what_rests_for_too_long_is_closed_though_nothing_else_happens() {
@@ -192,7 +184,7 @@ mod tests {
         runtime.block_on(async {
             let listener = TcpListener::bind("127.0.0.1:0").expect("a listener");
             let address = listener.local_addr().expect("an address");
-            let origin = Endpoint::parse_list(&format!("http://{address}")).expect("an endpoint")[0].origin().clone();
+            let origin = Url::parse_list(&format!("http://{address}")).expect("an endpoint")[0].origin().clone();
             let pool = Pool::new(Duration::from_millis(20), true, Arc::default());
             for round in 0..2 {
                 let stream = TcpStream::connect(address).await.expect("a connection");

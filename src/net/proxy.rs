@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use super::no_proxy::NoProxy;
-use super::url::{Address, Endpoint, Origin, Scheme};
+use super::url::{Address, Origin, Scheme, Url};
 use crate::common::credentials::Credentials;
 use crate::common::error::{Error, Result};
 use crate::common::redacted_url::without_userinfo;
@@ -29,7 +29,7 @@ impl ProxySetting {
             let why = format_args!("'{shown}': a proxy is reached by http alone; write it as http://host:port");
             return Err(Error::invalid_argument("url", why));
         }
-        let endpoint = Endpoint::parse(url).map_err(|why| Error::invalid_argument("url", why))?;
+        let endpoint = Url::parse(url).map_err(|why| Error::invalid_argument("url", why))?;
         match endpoint.origin().scheme {
             Scheme::Http => Ok(ProxySetting::Url(url.to_owned())),
             other => {
@@ -142,7 +142,7 @@ impl Proxy {
             let shown = without_user.split('/').next().unwrap_or_default();
             return Proxy::Other(without_userinfo(&format!("{scheme}://{shown}")));
         }
-        match Endpoint::parse(&format!("{scheme}://{rest}")) {
+        match Url::parse(&format!("{scheme}://{rest}")) {
             Ok(endpoint) if endpoint.origin().scheme == Scheme::Http => {
                 let credentials = endpoint.own_credentials().cloned();
                 Proxy::Http(Via { origin: endpoint.origin().clone(), credentials })
@@ -162,7 +162,7 @@ mod tests {
     use super::*;
 
     fn via(setting: &ProxySetting, endpoint: &str) -> Option<Via> {
-        Proxies::new(setting).via(Endpoint::parse(endpoint).expect("valid").origin()).expect("supported")
+        Proxies::new(setting).via(Url::parse(endpoint).expect("valid").origin()).expect("supported")
     }
 
     #[test]
@@ -187,7 +187,7 @@ mod tests {
         let via = |variables: &[(&str, &str)], endpoint: &str| {
             let value =
                 |name: &str| variables.iter().find(|(known, _)| *known == name).map(|(_, value)| (*value).to_owned());
-            let origin = Endpoint::parse(endpoint).expect("valid").origin().clone();
+            let origin = Url::parse(endpoint).expect("valid").origin().clone();
             let via = Proxies::from_environment(value).via(&origin).map_err(|error| error.message().to_owned());
             via.map(|via| via.map(|via| via.origin.to_string()))
         };

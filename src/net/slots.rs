@@ -79,10 +79,10 @@ mod tests {
     use std::task::{Context, Poll, Waker};
 
     use super::*;
-    use crate::net::url::Endpoint;
+    use crate::net::url::Url;
 
     fn origin(port: usize) -> Arc<Origin> {
-        let list = Endpoint::parse_list(&format!("http://localhost:{port}")).expect("an endpoint");
+        let list = Url::parse_list(&format!("http://localhost:{port}")).expect("an endpoint");
         list.first().expect("one").origin().clone()
     }
 

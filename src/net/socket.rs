@@ -6,6 +6,7 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::task::{Context, Poll, ready};
+use std::time::Duration;
 
 use rustls::ProtocolVersion;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
@@ -411,6 +412,11 @@ impl AsyncWrite for Socket {
         }
     }
 }
+
+/// A connection that rested for longer is looked at before its next use: an unread FIN means that the server has
+/// closed it. After shorter rests, in back-to-back calls, the look costs a system call and is left to the requests
+/// that could not be sent again if the connection turned out to be dead.
+pub const REST_WITHOUT_A_LOOK: Duration = Duration::from_millis(1);
 
 #[cfg(test)]
 #[cfg(unix)]

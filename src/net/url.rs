@@ -6,13 +6,9 @@ use std::sync::Arc;
 
 use http::uri::{Authority, Uri};
 
-use super::cluster_id::ClusterId;
-use crate::cluster::health::Condition;
-use crate::cluster::member_check::LastCheck;
 use crate::common::credentials::Credentials;
 use crate::common::percent;
 use crate::common::redacted_url::without_userinfo;
-use crate::v3::login::LoginTurn;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Scheme {
@@ -67,7 +63,7 @@ impl fmt::Display for Origin {
 }
 
 #[derive(Debug, Clone)]
-pub struct Endpoint {
+pub struct Url {
     url: Arc<str>,
     origin: Arc<Origin>,
     host_header: Arc<str>,
@@ -76,41 +72,37 @@ pub struct Endpoint {
     credentials: Option<Credentials>,
     /// Whether it was said how the server speaks.
     has_scheme: bool,
-    cluster: Option<ClusterId>,
-    condition: Arc<Condition>,
-    last_check: Arc<LastCheck>,
-    login_turn: Arc<LoginTurn>,
 }
 
-impl Endpoint {
+impl Url {
     /// Takes an endpoint's URL apart; everything that cannot work is refused here and not at the first request.
     /// The error says which URL and why, without credentials.
-    pub fn parse(text: &str) -> Result<Endpoint, String> {
-        Endpoint::take_apart(text).map_err(|why| format!("'{}': {why}", without_userinfo(text)))
+    pub fn parse(text: &str) -> Result<Url, String> {
+        Url::take_apart(text).map_err(|why| format!("'{}': {why}", without_userinfo(text)))
     }
 
     /// As `parse` for what an application or a member writes, which may leave the scheme out: it is http then, until
     /// `encrypted_unless_said`.
-    pub fn parse_given(text: &str) -> Result<Endpoint, String> {
-        Endpoint::parse_shown_as(text, &without_userinfo(text))
+    pub fn parse_given(text: &str) -> Result<Url, String> {
+        Url::parse_shown_as(text, &without_userinfo(text))
     }
 
     /// As `parse_given`, for a list with commas between: a comma in a password cuts it in two, and a piece of it must not be shown.
-    pub fn parse_list(urls: &str) -> Result<Vec<Endpoint>, String> {
+    pub fn parse_list(urls: &str) -> Result<Vec<Url>, String> {
         let has_userinfo = urls.contains('@');
         let pieces = urls.split(',').map(str::trim);
         let shown = |piece: &str| match has_userinfo && !piece.contains('@') {
             true => "one URL of the list".to_owned(),
             false => without_userinfo(piece),
         };
-        pieces.map(|piece| Endpoint::parse_shown_as(piece, &shown(piece))).collect()
+        pieces.map(|piece| Url::parse_shown_as(piece, &shown(piece))).collect()
     }
 
-    fn parse_shown_as(text: &str, shown: &str) -> Result<Endpoint, String> {
+    fn parse_shown_as(text: &str, shown: &str) -> Result<Url, String> {
         let before_query = text.split('?').next().unwrap_or_default();
         let taken = match before_query.matches("://").count() {
-            0 => Endpoint::parse_without_scheme(text),
-            1 => Endpoint::take_apart(text),
+            0 => Url::parse_without_scheme(text),
+            1 => Url::take_apart(text),
             _ => Err("names several URLs".to_owned()),
         };
         taken.map_err(|why| {
@@ -123,18 +115,18 @@ impl Endpoint {
         })
     }
 
-    fn take_apart(text: &str) -> Result<Endpoint, String> {
+    fn take_apart(text: &str) -> Result<Url, String> {
         let (scheme, rest) =
             text.split_once("://").ok_or("has no scheme; write it as https://host:port, or http:// without TLS")?;
         let scheme = Scheme::parse(&scheme.to_ascii_lowercase());
         match scheme.ok_or("the scheme must be http, https, unix or unixs")? {
-            scheme @ (Scheme::Unix | Scheme::Unixs) => Endpoint::parse_unix(scheme, rest),
-            scheme @ (Scheme::Http | Scheme::Https) => Endpoint::parse_tcp(scheme, rest),
+            scheme @ (Scheme::Unix | Scheme::Unixs) => Url::parse_unix(scheme, rest),
+            scheme @ (Scheme::Http | Scheme::Https) => Url::parse_tcp(scheme, rest),
         }
     }
 
     /// `host:port`, and nothing less: a word alone is more likely a slip.
-    fn parse_without_scheme(text: &str) -> Result<Endpoint, String> {
+    fn parse_without_scheme(text: &str) -> Result<Url, String> {
         let before_colon = text.split(':').next().unwrap_or_default();
         if Scheme::parse(before_colon).is_some() {
             return Err("has no // after its scheme; write it as https://host:port or unix:///path/to/socket".into());
@@ -142,16 +134,16 @@ impl Endpoint {
         if text.contains('@') {
             return Err("has no scheme; write it as https://host:port, or http:// without TLS".into());
         }
-        let endpoint = Endpoint::parse_tcp(Scheme::Http, text)?;
+        let endpoint = Url::parse_tcp(Scheme::Http, text)?;
         match after_host(&endpoint.host_header).is_empty() {
             true => {
                 Err("has neither scheme nor port; write it as https://host:port, http://host:port or host:port".into())
             }
-            false => Ok(Endpoint { has_scheme: false, ..endpoint }),
+            false => Ok(Url { has_scheme: false, ..endpoint }),
         }
     }
 
-    fn parse_unix(scheme: Scheme, path: &str) -> Result<Endpoint, String> {
+    fn parse_unix(scheme: Scheme, path: &str) -> Result<Url, String> {
         if path.is_empty() || path.contains('\0') {
             return Err("has no socket path; write it as unix:///path/to/socket".into());
         }
@@ -161,7 +153,7 @@ impl Endpoint {
             return Err("has a user name, which etcd_config_set_credentials takes for a socket".into());
         }
         let origin = Origin { scheme, address: Address::Unix { path: path.to_owned() } };
-        Ok(Endpoint {
+        Ok(Url {
             url: origin.to_string().into(),
             origin: Arc::new(origin),
             host_header: "localhost".into(),
@@ -169,14 +161,10 @@ impl Endpoint {
             query: Vec::new(),
             credentials: None,
             has_scheme: true,
-            cluster: None,
-            condition: Arc::default(),
-            last_check: Arc::default(),
-            login_turn: Arc::default(),
         })
     }
 
-    fn parse_tcp(scheme: Scheme, rest: &str) -> Result<Endpoint, String> {
+    fn parse_tcp(scheme: Scheme, rest: &str) -> Result<Url, String> {
         let (zone, without_zone) = take_zone(rest).unzip();
         let url = format!("{}://{}", scheme.name(), without_zone.as_deref().unwrap_or(rest));
         let uri: Uri = url.parse().map_err(|error| format!("is not a URL ({error}); write it as http://host:port"))?;
@@ -203,7 +191,7 @@ impl Endpoint {
         let shown_path = uri.path().trim_end_matches('/');
         let query = uri.query().map(percent::parse_form).unwrap_or_default();
         let shown_query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
-        Ok(Endpoint {
+        Ok(Url {
             url: format!("{}://{shown_host}{shown_path}{shown_query}", scheme.name()).into(),
             origin: Arc::new(Origin { scheme, address: Address::Tcp { host, port } }),
             host_header: host_header.into(),
@@ -211,10 +199,6 @@ impl Endpoint {
             query,
             credentials: userinfo.map(credentials_of),
             has_scheme: true,
-            cluster: None,
-            condition: Arc::default(),
-            last_check: Arc::default(),
-            login_turn: Arc::default(),
         })
     }
 
@@ -231,11 +215,7 @@ impl Endpoint {
         &self.origin
     }
 
-    pub fn host_header(&self) -> &str {
-        &self.host_header
-    }
-
-    pub fn shared_host_header(&self) -> &Arc<str> {
+    pub fn host_header(&self) -> &Arc<str> {
         &self.host_header
     }
 
@@ -245,19 +225,19 @@ impl Endpoint {
     }
 
     /// The same endpoint with credentials of its own.
-    pub fn with_own_credentials(mut self, credentials: Option<Credentials>) -> Endpoint {
+    pub fn with_own_credentials(mut self, credentials: Option<Credentials>) -> Url {
         self.credentials = credentials;
         self
     }
 
     /// The same endpoint, reached by TLS where its URL did not say how.
-    pub fn encrypted_unless_said(self) -> Endpoint {
+    pub fn encrypted_unless_said(self) -> Url {
         if self.has_scheme {
             return self;
         }
         let origin = Origin { scheme: Scheme::Https, address: self.origin.address.clone() };
         let url = self.url.replacen(Scheme::Http.name(), Scheme::Https.name(), 1).into();
-        Endpoint { url, origin: Arc::new(origin), has_scheme: true, ..self }
+        Url { url, origin: Arc::new(origin), has_scheme: true, ..self }
     }
 
     /// Why requests for keys with this prefix would miss the API: the URL names the API's path, which they bring themselves.
@@ -275,37 +255,8 @@ impl Endpoint {
         Some(format!("'{url}': ends in {api}, which the library adds by itself; write it as {right}"))
     }
 
-    /// The same endpoint as a member has told it, and not the application: only a server of this cluster is spoken to there.
-    pub fn of_cluster(self, cluster: Option<ClusterId>) -> Endpoint {
-        Endpoint { cluster, ..self }
-    }
-
-    pub fn cluster(&self) -> Option<ClusterId> {
-        self.cluster
-    }
-
-    /// The same endpoint for another client, which has met nobody there yet.
-    pub fn unmet(&self) -> Endpoint {
-        Endpoint { condition: Arc::default(), last_check: Arc::default(), login_turn: Arc::default(), ..self.clone() }
-    }
-
-    /// What this client has met there.
-    pub fn condition(&self) -> &Condition {
-        &self.condition
-    }
-
-    /// What the member said when it was last asked whether it can be trusted.
-    pub fn last_check(&self) -> &LastCheck {
-        &self.last_check
-    }
-
-    /// Held by whoever logs in there.
-    pub fn login_turn(&self) -> &LoginTurn {
-        &self.login_turn
-    }
-
     /// Whether requests to both go to the same place, however the URLs are written.
-    pub fn is_same_place(&self, other: &Endpoint) -> bool {
+    pub fn is_same_place(&self, other: &Url) -> bool {
         (&self.origin, &self.path, &self.query) == (&other.origin, &other.path, &other.query)
     }
 
@@ -408,7 +359,7 @@ mod tests {
     use super::*;
 
     fn refusal(text: &str) -> String {
-        Endpoint::parse(text).expect_err(text)
+        Url::parse(text).expect_err(text)
     }
 
     #[test]
@@ -437,14 +388,14 @@ mod tests {
     #[test]
     fn whoever_gives_an_endpoint_may_leave_the_scheme_out() {
         for text in ["localhost:2379", "127.0.0.1:2379", "[::1]:2379", "etcd.example:2379", "etcd.example:2379/path"] {
-            let plain = Endpoint::parse_given(text).expect(text);
+            let plain = Url::parse_given(text).expect(text);
             assert_eq!(plain.url(), format!("http://{text}"));
             assert_eq!(plain.origin().to_string(), format!("http://{}", text.trim_end_matches("/path")));
             let encrypted = plain.encrypted_unless_said();
             assert_eq!(encrypted.url(), format!("https://{text}"));
             assert!(encrypted.origin().scheme.is_encrypted());
         }
-        let said = Endpoint::parse_given("http://localhost:2379").expect("valid").encrypted_unless_said();
+        let said = Url::parse_given("http://localhost:2379").expect("valid").encrypted_unless_said();
         assert_eq!(said.url(), "http://localhost:2379");
     }
 
@@ -466,12 +417,12 @@ mod tests {
             ("http://a:1 http://b:1", "commas between"),
             ("http://a:1; b:1", "commas between"),
         ] {
-            let refused = Endpoint::parse_list(text).expect_err(text);
+            let refused = Url::parse_list(text).expect_err(text);
             assert!(refused.contains(advice) && !refused.contains("secret"), "{text}: {refused}");
         }
-        assert_eq!(Endpoint::parse_list("a:1, https://b:1").expect("two").len(), 2);
+        assert_eq!(Url::parse_list("a:1, https://b:1").expect("two").len(), 2);
         assert!(
-            Endpoint::parse_list("http://u:12,secret@a:1").is_err(),
+            Url::parse_list("http://u:12,secret@a:1").is_err(),
             "a comma in a password makes no endpoint of its piece"
         );
     }
@@ -485,7 +436,7 @@ mod tests {
             ("/v2/", "/v2/keys", "/v2"),
             ("/v3", "/v2/keys", "/v3"),
         ] {
-            let endpoint = Endpoint::parse(&format!("http://u:p@h:1{path}")).expect(path);
+            let endpoint = Url::parse(&format!("http://u:p@h:1{path}")).expect(path);
             let right = format!("http://h:1{}", path.trim_end_matches('/').trim_end_matches(api));
             let why = endpoint.repeats_the_api(prefix).expect(path);
             assert!(why.ends_with(&format!("write it as {right}")), "{why}");
@@ -493,14 +444,14 @@ mod tests {
         for (path, prefix) in
             [("", "/v2/keys"), ("/etcd", "/v2/keys"), ("/etcd/v2", "/v2/keys"), ("/v2/keys", ""), ("/v2", "/keys")]
         {
-            let endpoint = Endpoint::parse(&format!("http://h:1{path}")).expect(path);
+            let endpoint = Url::parse(&format!("http://h:1{path}")).expect(path);
             assert_eq!(endpoint.repeats_the_api(prefix), None, "{path} with {prefix}");
         }
     }
 
     #[test]
     fn credentials_in_a_url_never_show() {
-        let endpoint = Endpoint::parse("http://bob:s%40cret@127.0.0.1:2379").expect("valid");
+        let endpoint = Url::parse("http://bob:s%40cret@127.0.0.1:2379").expect("valid");
         assert_eq!(endpoint.url(), "http://127.0.0.1:2379");
         assert_eq!(endpoint.own_credentials(), Some(&Credentials::new("bob", "s@cret")));
         assert!(!format!("{endpoint:?}").contains("cret"));
@@ -509,21 +460,21 @@ mod tests {
 
     #[test]
     fn host_port_and_path_are_kept() {
-        let endpoint = Endpoint::parse("http://[::1]:2379/pfx/").expect("valid");
+        let endpoint = Url::parse("http://[::1]:2379/pfx/").expect("valid");
         assert_eq!(endpoint.origin().to_string(), "http://[::1]:2379");
-        assert_eq!(endpoint.host_header(), "[::1]:2379");
+        assert_eq!(&**endpoint.host_header(), "[::1]:2379");
         assert_eq!(endpoint.target("/v2/keys/a", ""), "/pfx/v2/keys/a");
-        assert_eq!(Endpoint::parse("https://h").expect("valid").origin().to_string(), "https://h:443");
+        assert_eq!(Url::parse("https://h").expect("valid").origin().to_string(), "https://h:443");
     }
 
     #[test]
     fn an_address_may_have_the_interface_that_leads_there() {
         for text in ["http://[fe80::1%25eth0.1]:2379/pfx", "http://[fe80::1%eth0.1]:2379/pfx"] {
-            let endpoint = Endpoint::parse(text).expect(text);
+            let endpoint = Url::parse(text).expect(text);
             assert_eq!(endpoint.url(), "http://[fe80::1%25eth0.1]:2379/pfx");
             assert_eq!(endpoint.origin().to_string(), "http://[fe80::1%25eth0.1]:2379");
             assert_eq!(endpoint.origin().address, Address::Tcp { host: "fe80::1%eth0.1".into(), port: 2379 });
-            assert_eq!(endpoint.host_header(), "[fe80::1]:2379", "no other machine knows it");
+            assert_eq!(&**endpoint.host_header(), "[fe80::1]:2379", "no other machine knows it");
         }
         for text in ["http://[fe80::1%]:1", "http://[::g%25lo]:1", "http://[fe80::1%25a b]:1", "http://a%25lo:1"] {
             refusal(text);
@@ -534,7 +485,7 @@ mod tests {
     fn the_path_of_an_endpoint_is_cleaned_as_in_go() {
         let cases = [("//a//b/", "/a/b"), ("/a/./b/../c", "/a/c"), ("/../a", "/a"), ("/x%20y%2Fz%21", "/x%20y/z%21")];
         for (path, clean) in cases {
-            let endpoint = Endpoint::parse(&format!("http://h:1{path}")).expect(path);
+            let endpoint = Url::parse(&format!("http://h:1{path}")).expect(path);
             assert_eq!(endpoint.target("/v2/keys/a", ""), format!("{clean}/v2/keys/a"), "{path}");
             assert_eq!(endpoint.url(), format!("http://h:1{}", path.trim_end_matches('/')));
         }
@@ -542,14 +493,14 @@ mod tests {
 
     #[test]
     fn the_query_of_an_endpoint_is_merged_as_in_go() {
-        let endpoint = Endpoint::parse("http://h/pfx/?x=1&recursive=true").expect("valid");
+        let endpoint = Url::parse("http://h/pfx/?x=1&recursive=true").expect("valid");
         assert_eq!(endpoint.target("/v2/keys/a", ""), "/pfx/v2/keys/a?recursive=true&x=1");
         assert_eq!(endpoint.target("/v2/keys/a", "recursive=false"), "/pfx/v2/keys/a?recursive=false&x=1");
     }
 
     #[test]
     fn a_unix_endpoint_is_a_path() {
-        let endpoint = Endpoint::parse("unix:///run/etcd.sock").expect("valid");
+        let endpoint = Url::parse("unix:///run/etcd.sock").expect("valid");
         assert_eq!(endpoint.origin().address, Address::Unix { path: "/run/etcd.sock".into() });
         assert_eq!(endpoint.url(), "unix:///run/etcd.sock");
     }

@@ -27,3 +27,5 @@ pub async fn first<A: Future, B: Future>(mut left: Pin<&mut A>, mut right: Pin<&
 pub fn rare<F: Future>(make: impl FnOnce() -> F) -> Pin<Box<F>> {
     Box::pin(make())
 }
+
+pub type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;

@@ -14,6 +14,7 @@ pub mod lane;
 pub mod one_shot;
 pub mod park;
 pub mod poison;
+pub mod resources;
 pub mod spawn;
 pub mod sync;
 pub mod thread;

@@ -6,18 +6,14 @@ use super::member::Member;
 use super::response::Response;
 use super::role::RolePrefixes;
 use super::version::ServerVersion;
-use crate::cluster::call::Answered;
-use crate::common::error::Effect;
-use crate::common::error::Error;
-use crate::common::error::Result;
+use crate::common::error::{Error, Result};
 use crate::common::status::Status;
-use crate::v2::keys::response::response;
 
 pub enum Value {
     /// As it came: whoever takes it parses it, and not the thread that serves all connections.
-    Keys(Box<Answered>, Effect),
+    Unread(Box<dyn FnOnce() -> Result<Response> + Send>),
     /// Of v3, where several answers may make one.
-    Response(Box<Response>, Effect),
+    Response(Box<Response>),
     /// An answer of v3 that is not decoded yet.
     Message(Bytes),
     Members(Vec<Member>),
@@ -34,8 +30,8 @@ pub enum Value {
 impl Value {
     pub fn into_response(self) -> Result<Response> {
         match self {
-            Value::Keys(answered, effect) => response(*answered, effect),
-            Value::Response(response, _) => Ok(*response),
+            Value::Unread(parse) => parse(),
+            Value::Response(response) => Ok(*response),
             other => Err(wrong_type(other)),
         }
     }

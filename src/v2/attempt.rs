@@ -1,18 +1,19 @@
 //! One attempt at one endpoint: its exchanges, its redirects, and how it ended.
 
-use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use super::curl::curl;
 use super::{failure, health, keys, not_served, peer_port, redirect, served_elsewhere, version};
 use crate::cluster::attempt::{Attempt, Failed};
+use crate::cluster::caller::Caller;
+use crate::cluster::endpoint::Endpoint;
 use crate::cluster::health::Proof;
+use crate::cluster::member_check;
 use crate::cluster::protocol::Protocol;
 use crate::cluster::ring::Endpoints;
-use crate::cluster::{Shared, member_check};
 use crate::common::credentials::Credentials;
-use crate::common::error::{Error, Outcome};
+use crate::common::error::Error;
 use crate::common::log::{Level, Log};
 use crate::common::status::Status;
 use crate::net::body::OpenAnswer;
@@ -20,9 +21,8 @@ use crate::net::cluster_id::ClusterId;
 use crate::net::deadline::Budget;
 use crate::net::exchange::Session;
 use crate::net::message::{Answer, Failure, Hop, Request};
-use crate::net::pool::Pool;
 use crate::net::progress::Progress;
-use crate::net::url::{Endpoint, Origin};
+use crate::net::url::Origin;
 use crate::net::{explain, tls};
 use crate::rt::clock;
 use crate::rt::future::rare;
@@ -32,7 +32,7 @@ const ASIDE: Duration = Duration::from_secs(1);
 
 /// An attempt in HTTP/1.1, as the v2 API speaks it.
 pub struct HttpAttempt<'a> {
-    client: &'a Shared,
+    caller: &'a Caller,
     session: Session<'a>,
     request: &'a Request,
     credentials: Option<&'a Credentials>,
@@ -45,11 +45,10 @@ impl Attempt for HttpAttempt<'_> {
     type Answer = Answer;
 
     async fn on(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<Answer, Failed> {
-        if self.client.config.refuse_isolated && self.request.is_plain_read() {
-            let pool = self.session.pool.unbounded();
-            rare(|| member_check::prove(self.client, &pool, endpoint, budget)).await.map_err(Failed::NotSent)?;
+        if self.caller.config().refuse_isolated && self.request.is_plain_read() {
+            rare(|| member_check::prove(self.caller, endpoint, budget)).await.map_err(Failed::NotSent)?;
         }
-        if keys::refresh::is_one(self.request) && !self.client.knows_refreshes.load(Ordering::Relaxed) {
+        if keys::refresh::is_one(self.request) && !self.caller.cluster.knows_refreshes.load(Ordering::Relaxed) {
             rare(|| self.refuse_a_server_without_refreshes(endpoint, budget)).await?;
         }
         let (open, hop) = self.open(endpoint, budget, progress).await?;
@@ -64,17 +63,16 @@ impl Attempt for HttpAttempt<'_> {
     }
 
     async fn is_alive(&self, endpoint: &Endpoint, patience: Duration) -> Result<(), Error> {
-        let pool = self.session.pool.unbounded();
-        member_check::is_alive(self.client, &pool, endpoint, patience).await
+        member_check::is_alive(self.caller, endpoint, patience).await
     }
 }
 
 impl<'a> HttpAttempt<'a> {
-    pub fn new(client: &'a Shared, pool: &'a Pool, request: &'a Request, endpoints: &'a Endpoints) -> HttpAttempt<'a> {
-        let config = &client.config;
+    pub fn new(caller: &'a Caller, request: &'a Request, endpoints: &'a Endpoints) -> HttpAttempt<'a> {
+        let config = caller.config();
         HttpAttempt {
-            client,
-            session: Session { connector: &client.connector, pool, max_body: config.max_body, body_lasts: false },
+            caller,
+            session: caller.session(),
             request,
             credentials: config.credentials.as_ref(),
             endpoints,
@@ -117,9 +115,9 @@ impl<'a> HttpAttempt<'a> {
                 return Ok((open, hop));
             }
             let completed = self.session.complete(open, &hop, progress).await;
-            let answer = completed.map_err(|failure| self.failed(failure))?;
+            let answer = completed.map_err(|failure| Failed::of(failure, self.request.effect))?;
             // A redirect is an answer which says that this server did not act on the request.
-            let next = redirect::next_hop(&hop, &answer, followed, self.client.config.max_redirects, |origin| {
+            let next = redirect::next_hop(&hop, &answer, followed, self.caller.config().max_redirects, |origin| {
                 self.credentials_for(origin)
             });
             let next = next.map_err(Failed::NotSent)?;
@@ -138,7 +136,7 @@ impl<'a> HttpAttempt<'a> {
         progress: &Progress,
     ) -> Result<Answer, Failed> {
         let completed = self.session.complete(open, hop, progress).await;
-        let answer = completed.map_err(|failure| self.failed(failure))?;
+        let answer = completed.map_err(|failure| Failed::of(failure, self.request.effect))?;
         if answer.http_status < 400 {
             return Ok(answer);
         }
@@ -146,13 +144,8 @@ impl<'a> HttpAttempt<'a> {
     }
 
     fn first_hop(&self, endpoint: &Endpoint) -> Hop {
-        Hop {
-            origin: Arc::clone(endpoint.origin()),
-            host_header: endpoint.shared_host_header().clone(),
-            target: endpoint.target(&self.request.path, &self.request.query),
-            credentials: self.credentials_of(endpoint),
-            cluster: endpoint.cluster(),
-        }
+        let hop = endpoint.request_target(endpoint.target(&self.request.path, &self.request.query));
+        Hop { credentials: self.credentials_of(endpoint), ..hop }
     }
 
     fn credentials_of(&self, endpoint: &Endpoint) -> Option<Credentials> {
@@ -169,19 +162,6 @@ impl<'a> HttpAttempt<'a> {
         match self.endpoints.list().iter().find(|endpoint| **endpoint.origin() == *origin) {
             Some(known) => known.cluster(),
             None => from.cluster.or_else(|| ClusterId::of(&redirect.headers)),
-        }
-    }
-
-    fn failed(&self, failure: Failure) -> Failed {
-        match failure {
-            Failure::NotSent(error) if error.status() == Status::InvalidArgument => Failed::Final(error),
-            Failure::NotSent(error) => Failed::NotSent(error),
-            // The next endpoint would send the same.
-            Failure::Unknown(error) if matches!(error.status(), Status::TooLarge | Status::NoMemory) => {
-                let outcome = if self.request.effect.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
-                Failed::Final(error.with_outcome(outcome))
-            }
-            Failure::Unknown(error) => Failed::Unknown(error),
         }
     }
 
@@ -210,7 +190,7 @@ impl<'a> HttpAttempt<'a> {
             Ok(answer) => match keys::refresh::refusal(&answer, endpoint) {
                 Some(error) => Err(Failed::Final(error)),
                 None => {
-                    self.client.knows_refreshes.store(answer.http_status < 500, Ordering::Relaxed);
+                    self.caller.cluster.knows_refreshes.store(answer.http_status < 500, Ordering::Relaxed);
                     Ok(())
                 }
             },
@@ -263,11 +243,11 @@ impl<'a> HttpAttempt<'a> {
     ) -> Failed {
         let (Failure::NotSent(error) | Failure::Unknown(error)) = &failure;
         let is_cut_off = error.status() == Status::Io || tls::alerts::refuses_the_protocol(error);
-        let may_be_grpc = is_cut_off && self.client.protocol.now() == Protocol::Auto;
+        let may_be_grpc = is_cut_off && self.caller.cluster.protocol.now() == Protocol::Auto;
         if may_be_grpc && self.session.connector.speaks_http2_alone(&hop.origin).await {
             return self.not_served(explain::by_grpc(hop), endpoint, budget).await;
         }
-        match self.failed(failure) {
+        match Failed::of(failure, self.request.effect) {
             Failed::NotSent(error) if error.status() == Status::ApiNotServed => {
                 self.not_served(error, endpoint, budget).await
             }
@@ -278,8 +258,8 @@ impl<'a> HttpAttempt<'a> {
     /// Another member may still serve the API. While it is open which one the client speaks, that is found out at once: where
     /// nobody does, the call would wait for the silent in vain.
     async fn not_served(&self, error: Error, endpoint: &Endpoint, budget: &Budget) -> Failed {
-        let protocol = self.client.protocol.now();
-        if protocol == Protocol::V2 && self.client.config.protocol == Protocol::Auto {
+        let protocol = self.caller.cluster.protocol.now();
+        if protocol == Protocol::V2 && self.caller.config().protocol == Protocol::Auto {
             return Failed::NotSent(not_served::any_more(&error));
         }
         let others = || self.endpoints.list().iter().filter(|other| !other.is_same_place(endpoint)).cloned().collect();

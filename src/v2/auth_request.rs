@@ -1,41 +1,39 @@
 //! Calls of the auth API as HTTP requests, byte for byte as the Go client sends them, but for the change of a password.
 
-use bytes::Bytes;
 use http::Method;
 
 use super::{json_writer, segment};
-use crate::common::error::{Effect, Error, Result};
+use crate::common::error::{Error, Result};
 use crate::common::memory;
-use crate::net::message::Request;
+use crate::net::message::{JSON, Request};
 use crate::types::role::Permission;
 
 const ENABLE: &str = "/v2/auth/enable";
 /// What is sent there may hold a password.
 pub const USERS: &str = "/v2/auth/users";
 const ROLES: &str = "/v2/auth/roles";
-const JSON: &str = "application/json";
 
 /// A role that nobody has. Granted and revoked in one request it leaves the roles as they are, and makes the server take the
 /// request for the change of a user: a PUT with a password alone would make a user that does not exist.
 const NO_ROLE: &str = "libetcd_client-no-such-role";
 
 pub fn enable() -> Request {
-    write(Method::PUT, ENABLE.into(), None)
+    Request::write(Method::PUT, ENABLE.into(), None)
 }
 
 pub fn disable() -> Request {
-    write(Method::DELETE, ENABLE.into(), None)
+    Request::write(Method::DELETE, ENABLE.into(), None)
 }
 
 pub fn status() -> Request {
-    read(ENABLE.into(), None)
+    Request::get(ENABLE)
 }
 
 /// Makes the user, or overwrites its password.
 pub fn user_put(user: &str, password: &str) -> Result<Request> {
     let path = segment::path("user", USERS, user)?;
     let [name, password] = [json_writer::string(user)?, json_writer::string(given(password)?)?];
-    Ok(write(Method::PUT, path, Some(format!("{{\"user\":{name},\"password\":{password},\"roles\":null}}"))))
+    Ok(Request::write(Method::PUT, path, Some(format!("{{\"user\":{name},\"password\":{password},\"roles\":null}}"))))
 }
 
 pub fn user_change_password(user: &str, password: &str) -> Result<Request> {
@@ -43,20 +41,20 @@ pub fn user_change_password(user: &str, password: &str) -> Result<Request> {
     let [name, password] = [json_writer::string(user)?, json_writer::string(given(password)?)?];
     let role = json_writer::list([NO_ROLE])?;
     let body = format!("{{\"user\":{name},\"password\":{password},\"roles\":null,\"grant\":{role},\"revoke\":{role}}}");
-    Ok(write(Method::PUT, path, Some(body)))
+    Ok(Request::write(Method::PUT, path, Some(body)))
 }
 
 pub fn user_remove(user: &str) -> Result<Request> {
-    Ok(write(Method::DELETE, segment::path("user", USERS, user)?, None))
+    Ok(Request::write(Method::DELETE, segment::path("user", USERS, user)?, None))
 }
 
 pub fn user_get(user: &str) -> Result<Request> {
-    Ok(read(segment::path("user", USERS, user)?, None))
+    Ok(Request::get(segment::path("user", USERS, user)?))
 }
 
 pub fn user_list() -> Request {
     // Go sends the type of the body that it does not have.
-    read(USERS.into(), Some(JSON))
+    Request { content_type: Some(JSON), ..Request::get(USERS) }
 }
 
 pub fn user_grant(user: &str, roles: &[impl AsRef<str>]) -> Result<Request> {
@@ -73,7 +71,7 @@ fn user_update(user: &str, verb: &str, roles: &[impl AsRef<str>]) -> Result<Requ
     refuse_empty("roles", roles)?;
     let (name, roles) = (json_writer::string(user)?, json_writer::list(roles.iter().map(AsRef::as_ref))?);
     let parts = ["{\"user\":", &name, ",\"roles\":null,\"", verb, "\":", &roles, "}"];
-    Ok(write(Method::PUT, path, Some(memory::joined(&parts, "a request")?)))
+    Ok(Request::write(Method::PUT, path, Some(memory::joined(&parts, "a request")?)))
 }
 
 pub fn role_add(role: &str) -> Result<Request> {
@@ -81,15 +79,15 @@ pub fn role_add(role: &str) -> Result<Request> {
 }
 
 pub fn role_remove(role: &str) -> Result<Request> {
-    Ok(write(Method::DELETE, segment::path("role", ROLES, role)?, None))
+    Ok(Request::write(Method::DELETE, segment::path("role", ROLES, role)?, None))
 }
 
 pub fn role_get(role: &str) -> Result<Request> {
-    Ok(read(segment::path("role", ROLES, role)?, None))
+    Ok(Request::get(segment::path("role", ROLES, role)?))
 }
 
 pub fn role_list() -> Request {
-    read(ROLES.into(), Some(JSON))
+    Request { content_type: Some(JSON), ..Request::get(ROLES) }
 }
 
 pub fn role_grant(role: &str, prefixes: &[impl AsRef<str>], permission: Permission) -> Result<Request> {
@@ -115,7 +113,7 @@ fn role_put(path: String, role: &str, change: &[&str]) -> Result<Request> {
     let name = json_writer::string(role)?;
     let none = "{\"kv\":{\"read\":null,\"write\":null}}";
     let parts = [&["{\"role\":", &name, ",\"permissions\":", none], change, &["}"]].concat();
-    Ok(write(Method::PUT, path, Some(memory::joined(&parts, "a request")?)))
+    Ok(Request::write(Method::PUT, path, Some(memory::joined(&parts, "a request")?)))
 }
 
 fn given(password: &str) -> Result<&str> {
@@ -139,20 +137,5 @@ fn refuse_empty_entry(argument: &str, list: &[impl AsRef<str>], consequence: &st
             Err(Error::invalid_argument(argument, format_args!("string {number} of the list is empty; {consequence}")))
         }
         None => Ok(()),
-    }
-}
-
-fn read(path: String, content_type: Option<&'static str>) -> Request {
-    Request { method: Method::GET, path, query: "".into(), content_type, body: Bytes::new(), effect: Effect::Read }
-}
-
-fn write(method: Method, path: String, body: Option<String>) -> Request {
-    Request {
-        method,
-        path,
-        query: "".into(),
-        content_type: body.is_some().then_some(JSON),
-        body: body.unwrap_or_default().into(),
-        effect: Effect::OneShotWrite,
     }
 }

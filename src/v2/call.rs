@@ -1,40 +1,42 @@
-//! Calls over the v2 API: one request, with failover.
-
-use crate::cluster::call::Answered;
-use crate::cluster::call::Destination;
-use crate::cluster::call::Subject;
-use crate::cluster::call::ask_around;
-use std::sync::Arc;
+//! Runs a call over the v2 API: one HTTP request, with failover.
 
 use super::attempt::HttpAttempt;
-use crate::cluster::Shared;
+use super::failure::Asked;
+use crate::cluster::call;
+use crate::cluster::call::{Answered, Destination, Subject};
+use crate::cluster::caller::{Boxed, Caller};
 use crate::common::error::Result;
-use crate::net::message::Request;
-use crate::net::pool::Pool;
-use crate::rt::context::Context;
+use crate::net::message::{Answer, Request};
 
-/// Carries `request` out over the connections of `pool`, on whatever runtime polls this.
-pub fn http(
-    client: Arc<Shared>,
-    pool: Arc<Pool>,
-    request: Request,
-    context: Option<Context>,
-) -> impl Future<Output = Result<Answered>> + Send {
-    let destination = Destination { endpoints: client.ring.current(), with_credentials: true };
-    http_to(client, pool, request, context, destination)
+/// Runs the call at the client's endpoints.
+pub fn run(caller: &Caller, request: Request) -> Boxed<Answered> {
+    run_at(caller, caller.everywhere(), request)
 }
 
-/// As `http`, at other endpoints than those of the client.
-pub async fn http_to(
-    client: Arc<Shared>,
-    pool: Arc<Pool>,
-    request: Request,
-    context: Option<Context>,
-    destination: Destination,
-) -> Result<Answered> {
+/// Runs the call at the given endpoints.
+pub fn run_at(caller: &Caller, destination: Destination, request: Request) -> Boxed<Answered> {
+    Box::pin(run_unboxed(caller.clone(), destination, request))
+}
+
+/// Like `run_at`, without the allocation: for blocking keys calls.
+pub async fn run_unboxed(caller: Caller, destination: Destination, request: Request) -> Result<Answered> {
     let Destination { endpoints, with_credentials } = destination;
-    let attempt = HttpAttempt::new(&client, &pool, &request, &endpoints);
+    let attempt = HttpAttempt::new(&caller, &request, &endpoints);
     let attempt = if with_credentials { attempt } else { attempt.without_credentials() };
     let subject = Subject { effect: request.effect, text: request.path.as_bytes() };
-    ask_around(&client, &pool, &attempt, subject, context.as_ref(), &endpoints).await
+    call::run(&caller, &attempt, subject, &endpoints).await
+}
+
+/// Like `run`, and decodes the response.
+pub fn run_and_decode<T: Send + 'static>(
+    caller: Caller,
+    request: Request,
+    decode: impl FnOnce(&Answer, Asked<'_>) -> Result<T> + Send + 'static,
+) -> Boxed<T> {
+    Box::pin(async move {
+        let effect = request.effect;
+        let answered = run(&caller, request).await?;
+        let result = decode(&answered.answer, Asked { endpoint: &answered.endpoint, effect });
+        result.map_err(|error| answered.explain(error))
+    })
 }

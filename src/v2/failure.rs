@@ -3,27 +3,18 @@
 use std::fmt;
 
 use super::json_reader;
-use super::json_reader::Read;
-use super::json_reader::Unread;
-use super::json_reader::Value;
-use crate::common::error::Effect;
-use crate::common::error::Error;
-use crate::common::error::Outcome;
-use crate::common::error::Result;
-use crate::common::error::ServerError;
-use crate::common::error::one_line;
+use super::json_reader::{Read, Unread, Value};
+use crate::common::error::{Effect, Error, Outcome, Result, ServerError, one_line};
 use crate::common::status::Status;
-use crate::net::message::Answer;
-use crate::net::message::Hop;
+use crate::net::message::{Answer, Hop};
 use crate::types::api_code;
 pub use crate::types::api_code::RAFT_INTERNAL;
-use crate::types::api_code::refused_by_the_store;
-use crate::types::api_code::words;
+use crate::types::api_code::{refused_by_the_store, words};
 
 /// An answer below 500 that is no success.
 pub fn refusal(answer: &Answer, endpoint: &str, effect: Effect) -> Error {
     // Where whoever answered was not etcd's store, or cannot be understood.
-    let unknown = if effect.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
+    let unknown = effect.outcome_if_unanswered();
     let error = match server_error(answer) {
         Err(lacking) => lacking.with_outcome(unknown),
         Ok(Some(server)) if server.code != 0 => {
@@ -83,7 +74,7 @@ pub fn read<T>(
     read(body).map_err(|why| match why {
         Unread::Missing => senseless(answer, asked, otherwise),
         Unread::Failed(error) => {
-            let outcome = if asked.effect.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
+            let outcome = asked.effect.outcome_if_unanswered();
             error.at(asked.endpoint).with_http_status(answer.http_status).with_outcome(outcome)
         }
     })
@@ -91,7 +82,7 @@ pub fn read<T>(
 
 /// A success whose body makes no sense: whether it came from etcd, nobody can say.
 pub fn senseless(answer: &Answer, asked: Asked<'_>, why: &dyn fmt::Display) -> Error {
-    let outcome = if asked.effect.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
+    let outcome = asked.effect.outcome_if_unanswered();
     let status = if answer.body.is_empty() { Status::EmptyBody } else { Status::InvalidResponse };
     let text = format!(
         "{} answered HTTP {} with {}, which is not the JSON of etcd ({why}); the endpoint is probably not etcd",
@@ -176,15 +167,16 @@ pub fn excerpt(body: &[u8]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::cluster::endpoint::Endpoint;
     use crate::net::http1::headers::Headers;
-    use crate::net::url::Endpoint;
+    use crate::net::url::Url;
 
     fn answer(http_status: u16, body: &str) -> Answer {
         Answer { http_status, headers: Headers::default(), body: bytes::Bytes::copy_from_slice(body.as_bytes()) }
     }
 
     fn hop() -> Hop {
-        let endpoint = Endpoint::parse("http://h:1").expect("valid");
+        let endpoint = Url::parse("http://h:1").map(Endpoint::new).expect("valid");
         Hop {
             origin: endpoint.origin().clone(),
             host_header: "h:1".into(),

@@ -1,25 +1,15 @@
 //! `GET /health`: whether a member has a leader and can commit, in its own words.
 
-use bytes::Bytes;
-use http::Method;
-
 use super::{failure, json_reader};
 use crate::cluster::call::Answered;
-use crate::common::error::{Effect, Error, Result};
+use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::net::message::{Answer, Request};
 
 const PATH: &str = "/health";
 
 pub fn request() -> Request {
-    Request {
-        method: Method::GET,
-        path: PATH.into(),
-        query: "".into(),
-        content_type: None,
-        body: Bytes::new(),
-        effect: Effect::Read,
-    }
+    Request::get(PATH)
 }
 
 /// Whether this is what the request asked for, and no failure of the member that ends in another endpoint's answer: a

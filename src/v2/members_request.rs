@@ -1,23 +1,21 @@
 //! Calls of the members API as HTTP requests, byte for byte as the Go client sends them.
 
-use bytes::Bytes;
 use http::Method;
 
 use super::{json_writer, segment};
-use crate::common::error::{Effect, Result};
+use crate::common::error::Result;
 use crate::common::memory;
 use crate::net::message::Request;
 use crate::types::peer_url;
 
 const PATH: &str = "/v2/members";
-const JSON: &str = "application/json";
 
 pub fn list() -> Request {
-    read(PATH)
+    Request::get(PATH)
 }
 
 pub fn leader() -> Request {
-    read("/v2/members/leader")
+    Request::get("/v2/members/leader")
 }
 
 pub fn add(peer_url: &str) -> Result<Request> {
@@ -34,26 +32,8 @@ pub fn update(id: &str, peer_urls: &[impl AsRef<str>]) -> Result<Request> {
     write(Method::PUT, segment::path("member_id", PATH, id)?, Some(&urls))
 }
 
-fn read(path: &str) -> Request {
-    Request {
-        method: Method::GET,
-        path: path.into(),
-        query: "".into(),
-        content_type: None,
-        body: Bytes::new(),
-        effect: Effect::Read,
-    }
-}
-
 fn write(method: Method, path: String, peer_urls: Option<&[String]>) -> Result<Request> {
     let list = peer_urls.map(|urls| json_writer::list(urls.iter().map(String::as_str))).transpose()?;
     let body = list.map(|list| memory::joined(&["{\"peerURLs\":", &list, "}"], "a request")).transpose()?;
-    Ok(Request {
-        method,
-        path,
-        query: "".into(),
-        content_type: body.is_some().then_some(JSON),
-        body: body.unwrap_or_default().into(),
-        effect: Effect::OneShotWrite,
-    })
+    Ok(Request::write(method, path, body))
 }

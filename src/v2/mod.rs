@@ -20,5 +20,6 @@ pub mod redirect;
 pub mod segment;
 pub mod served_elsewhere;
 pub mod stats;
+pub mod user_add;
 pub mod version;
 pub mod watch;

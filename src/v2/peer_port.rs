@@ -1,12 +1,9 @@
 //! The port on which the members of a cluster talk to each other. Up to etcd 3.5 it answers gRPC for clients too, so that a client
 //! which is given it would speak v3 there, and find another store than at the right port, without a word.
 
-use bytes::Bytes;
-use http::Method;
-
 use super::json_reader;
 use super::json_reader::Value;
-use crate::common::error::{Effect, Error};
+use crate::common::error::Error;
 use crate::common::redacted_url;
 use crate::common::status::Status;
 use crate::net::message::{Answer, Hop, Request};
@@ -15,14 +12,7 @@ pub const PATH: &str = "/members";
 
 /// Ports for clients have nothing at this path.
 pub fn request() -> Request {
-    Request {
-        method: Method::GET,
-        path: PATH.into(),
-        query: "".into(),
-        content_type: None,
-        body: Bytes::new(),
-        effect: Effect::Read,
-    }
+    Request::get(PATH)
 }
 
 /// Of the URLs for clients, so many are enough.

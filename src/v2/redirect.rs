@@ -8,7 +8,7 @@ use crate::common::redacted_url::without_userinfo;
 use crate::common::status::Status;
 use crate::net::http1::headers::Name;
 use crate::net::message::{Answer, Hop};
-use crate::net::url::{Endpoint, Origin, Scheme};
+use crate::net::url::{Origin, Scheme, Url};
 
 /// Go stops here whatever the policy says: 100 requests in all.
 const MOST_REDIRECTS: u32 = 99;
@@ -77,7 +77,7 @@ fn resolve(hop: &Hop, location: &str) -> Option<Hop> {
 }
 
 fn absolute(url: &str) -> Option<Hop> {
-    let endpoint = Endpoint::parse(url).ok()?;
+    let endpoint = Url::parse(url).ok()?;
     if !matches!(endpoint.origin().scheme, Scheme::Http | Scheme::Https) {
         return None;
     }
@@ -85,7 +85,7 @@ fn absolute(url: &str) -> Option<Hop> {
     let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
     let target = format!("{}{query}", uri.path());
     let origin = Arc::clone(endpoint.origin());
-    Some(Hop { origin, host_header: endpoint.shared_host_header().clone(), target, credentials: None, cluster: None })
+    Some(Hop { origin, host_header: endpoint.host_header().clone(), target, credentials: None, cluster: None })
 }
 
 /// Takes `.` and `..` out of a path; what follows `?` stays.
@@ -121,10 +121,10 @@ mod tests {
     use super::*;
 
     fn hop(origin: &str, target: &str) -> Hop {
-        let endpoint = Endpoint::parse(origin).expect("valid");
+        let endpoint = Url::parse(origin).expect("valid");
         Hop {
             origin: endpoint.origin().clone(),
-            host_header: endpoint.shared_host_header().clone(),
+            host_header: endpoint.host_header().clone(),
             target: target.into(),
             credentials: Some(Credentials::new("u", "p")),
             cluster: None,

@@ -6,11 +6,10 @@ use std::task::Poll;
 use std::time::{Duration, Instant};
 
 use super::{members_request, not_served};
+use crate::cluster::endpoint::Endpoint;
 use crate::net::deadline::Budget;
 use crate::net::exchange::Session;
-use crate::net::message::Hop;
 use crate::net::progress::Progress;
-use crate::net::url::Endpoint;
 use crate::rt::clock;
 
 /// Who is silent for longer keeps nobody from finding out what the others speak.
@@ -40,13 +39,7 @@ pub async fn is_served(session: Session<'_>, others: Vec<Arc<Endpoint>>, deadlin
 
 async fn is_served_by(session: Session<'_>, endpoint: &Endpoint, patience: Duration) -> bool {
     let request = members_request::list();
-    let hop = Hop {
-        origin: endpoint.origin().clone(),
-        host_header: endpoint.shared_host_header().clone(),
-        target: endpoint.target(&request.path, &request.query),
-        credentials: None,
-        cluster: endpoint.cluster(),
-    };
+    let hop = endpoint.request_target(endpoint.target(&request.path, &request.query));
     let limit = Some(patience);
     let budget =
         Budget { deadline: None, share: None, header_timeout: limit, connect_timeout: limit, may_resend: true };

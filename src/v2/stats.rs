@@ -1,8 +1,5 @@
 //! `GET /v2/stats/...`: counters of a member, of its store, and of the leader's view of its followers.
 
-use bytes::Bytes;
-use http::Method;
-
 use super::{failure, json_reader};
 use crate::cluster::call::Answered;
 use crate::common::error::{Effect, Error, Result};
@@ -32,14 +29,7 @@ impl Kind {
 }
 
 pub fn request(kind: Kind) -> Request {
-    Request {
-        method: Method::GET,
-        path: format!("/v2/stats/{}", kind.name()),
-        query: "".into(),
-        content_type: None,
-        body: Bytes::new(),
-        effect: Effect::Read,
-    }
+    Request::get(format!("/v2/stats/{}", kind.name()))
 }
 
 /// Only the leader knows the leader's statistics: a follower answers 403 "not current leader".

@@ -1,8 +1,5 @@
 //! `GET /version`, which every etcd since 2.1 answers, v2 API or not.
 
-use bytes::Bytes;
-use http::Method;
-
 use super::json_reader::{Read, Unread, Value};
 use super::{failure, json_reader};
 use crate::common::error::{Effect, Error, Result};
@@ -14,14 +11,7 @@ pub const PATH: &str = "/version";
 
 /// Go sends the flags of a get with it.
 pub fn request() -> Request {
-    Request {
-        method: Method::GET,
-        path: PATH.into(),
-        query: "quorum=false&recursive=false&sorted=false".into(),
-        content_type: None,
-        body: Bytes::new(),
-        effect: Effect::Read,
-    }
+    Request { query: "quorum=false&recursive=false&sorted=false".into(), ..Request::get(PATH) }
 }
 
 pub fn decode(answer: &Answer, endpoint: &str) -> Result<ServerVersion> {

@@ -1,30 +1,25 @@
 //! What a call says to one endpoint: one request or several, of which at most one may change what the call is about.
 
-use std::sync::Arc;
-
 use bytes::Bytes;
 use http::HeaderValue;
 use prost::Message;
 
 use super::decode::{Answer, Unreadable};
 use super::refusal::Judged;
-use super::{decode, login, method, refusal};
-use crate::cluster::Shared;
+use super::{Api, decode, login, method, refusal};
 use crate::cluster::attempt::Failed;
+use crate::cluster::endpoint::Endpoint;
 use crate::common::credentials::Credentials;
 use crate::common::error::{Effect, Error, Outcome};
 use crate::common::log::Level;
 use crate::common::memory::over_the_limit;
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
-use crate::net::exchange::Session;
 use crate::net::grpc::exchange::Call;
 use crate::net::grpc::message::encode;
 use crate::net::grpc::status::Refusal;
-use crate::net::message::{Failure, Hop};
-use crate::net::pool::Pool;
+use crate::net::message::Hop;
 use crate::net::progress::Progress;
-use crate::net::url::Endpoint;
 
 /// One follows another only where the cluster is in trouble.
 const MOST_ELECTIONS: u32 = 3;
@@ -71,8 +66,7 @@ pub type Result<T> = std::result::Result<T, Stop>;
 
 #[derive(Clone, Copy)]
 pub struct Conversation<'a> {
-    pub client: &'a Arc<Shared>,
-    pub pool: &'a Arc<Pool>,
+    pub api: &'a Api,
     pub endpoint: &'a Endpoint,
     /// Who the client is there, if anybody.
     pub credentials: Option<&'a Credentials>,
@@ -112,7 +106,7 @@ impl Conversation<'_> {
     }
 
     fn decode<A: Answer>(&self, method: &str, answer: Bytes, effect: Effect) -> Result<A> {
-        Ok(decode(self.endpoint.url(), method, answer, effect, self.client.config.max_body)?)
+        Ok(decode(self.endpoint.url(), method, answer, effect, self.api.config().max_body)?)
     }
 
     /// Compiled once, and not for each kind of message. What is refused for an old login has done nothing, and goes out again.
@@ -123,7 +117,7 @@ impl Conversation<'_> {
         effect: Effect,
         progress: &Progress,
     ) -> Result<Bytes> {
-        let log = &self.client.config.log;
+        let log = &self.api.config().log;
         if log.is_enabled(Level::Debug) {
             let bytes = message.len();
             log.write(Level::Debug, &format!("gRPC {} with {bytes} bytes", hop(self.endpoint, method).url()));
@@ -150,8 +144,7 @@ impl Conversation<'_> {
     }
 
     async fn send(&self, call: &Call, progress: &Progress) -> Result<Bytes> {
-        let (connector, max_body) = (&self.client.connector, self.client.config.max_body);
-        let session = Session { connector, pool: self.pool, max_body, body_lasts: false };
+        let session = self.api.caller.session();
         let (hop, mut elections) = (hop(self.endpoint, call.method), 0);
         let answer = loop {
             match session.call(call, &hop, self.budget, progress).await {
@@ -172,8 +165,8 @@ impl Conversation<'_> {
                 })
             }
             Err(failure) => {
-                let explained = Box::pin(connector.explained(failure, self.endpoint.origin())).await;
-                Err(Stop::Failed(failed(explained, call.effect)))
+                let explained = Box::pin(session.connector.explained(failure, self.endpoint.origin())).await;
+                Err(Stop::Failed(Failed::of(explained, call.effect)))
             }
         }
     }
@@ -181,13 +174,7 @@ impl Conversation<'_> {
 
 /// Where a request to an endpoint goes.
 pub fn hop(endpoint: &Endpoint, method: &'static str) -> Hop {
-    Hop {
-        origin: Arc::clone(endpoint.origin()),
-        host_header: endpoint.shared_host_header().clone(),
-        target: method.to_owned(),
-        credentials: None,
-        cluster: endpoint.cluster(),
-    }
+    endpoint.request_target(method.to_owned())
 }
 
 /// `most` is what an answer may take.
@@ -215,7 +202,7 @@ fn unreadable(endpoint: &str, method: &str, why: Unreadable, effect: Effect, mos
         }
         Unreadable::Failed(error) => error,
     };
-    error.at(endpoint).with_outcome(if effect.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied })
+    error.at(endpoint).with_outcome(effect.outcome_if_unanswered())
 }
 
 /// Of a request by which the call has not been carried out, whatever became of it.
@@ -223,18 +210,5 @@ fn not_decided(stop: Stop) -> Stop {
     match stop {
         Stop::Failed(Failed::Unknown(error) | Failed::Pending(error)) => Stop::Failed(Failed::NotSent(error)),
         other => other,
-    }
-}
-
-fn failed(failure: Failure, effect: Effect) -> Failed {
-    match failure {
-        Failure::NotSent(error) if error.status() == Status::InvalidArgument => Failed::Final(error),
-        Failure::NotSent(error) => Failed::NotSent(error),
-        // The next endpoint would send the same.
-        Failure::Unknown(error) if matches!(error.status(), Status::TooLarge | Status::NoMemory) => {
-            let outcome = if effect.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
-            Failed::Final(error.with_outcome(outcome))
-        }
-        Failure::Unknown(error) => Failed::Unknown(error),
     }
 }

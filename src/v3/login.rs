@@ -1,7 +1,7 @@
 //! Who the client is in the eyes of etcd v3: a login with name and password brings a token, which goes along with each request
 //! until the server does not know it any more.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Instant;
 
 use http::HeaderValue;
@@ -14,6 +14,7 @@ use crate::common::error::{Error, one_line};
 use crate::common::log::Level;
 use crate::common::status::Status;
 use crate::net::grpc::status::{Code, Refusal};
+use crate::net::url::Origin;
 
 /// What a login has brought.
 #[derive(Debug)]
@@ -49,7 +50,11 @@ pub fn has_lost_a_race(refusal: &Refusal) -> bool {
 
 /// The last login of each user that a client is: nearly always one. Every member of a cluster knows its tokens.
 #[derive(Debug, Default)]
-pub struct Logins(Mutex<Vec<(Credentials, Arc<Login>)>>);
+pub struct Logins {
+    last: Mutex<Vec<(Credentials, Arc<Login>)>>,
+    /// The locks of the logins in progress.
+    locks: Mutex<Vec<(Origin, Credentials, Weak<LoginLock>)>>,
+}
 
 impl Logins {
     pub fn last(&self, credentials: &Credentials) -> Option<Arc<Login>> {
@@ -64,18 +69,31 @@ impl Logins {
         }
     }
 
+    /// The lock for logging in as this user at this server. It exists while a call holds it or waits for it.
+    fn lock_for(&self, origin: &Origin, credentials: &Credentials) -> Arc<LoginLock> {
+        let mut locks = self.locks.lock().unwrap_or_else(PoisonError::into_inner);
+        locks.retain(|(.., lock)| lock.strong_count() > 0);
+        let mut matching = locks.iter().filter(|(server, user, _)| server == origin && user == credentials);
+        if let Some(lock) = matching.find_map(|(.., lock)| lock.upgrade()) {
+            return lock;
+        }
+        let lock = Arc::default();
+        locks.push((origin.clone(), credentials.clone(), Arc::downgrade(&lock)));
+        lock
+    }
+
     fn list(&self) -> MutexGuard<'_, Vec<(Credentials, Arc<Login>)>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.last.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-/// Held while somebody logs in at an endpoint, so that the others wait for the same token. It belongs to the endpoint: nobody who
-/// asks another one waits for an endpoint that keeps silent.
-pub type LoginTurn = tokio::sync::Mutex<Option<Refused>>;
+/// Stops two threads from logging in at once: the second waits and uses the token of the first. Each server has its own
+/// lock, so a silent server does not delay a login at another one.
+type LoginLock = tokio::sync::Mutex<Option<FailedLogin>>;
 
 /// A login that was refused, for those who were waiting for it.
 #[derive(Debug)]
-pub struct Refused {
+struct FailedLogin {
     began: Instant,
     refusal: Refusal,
 }
@@ -94,21 +112,22 @@ impl Conversation<'_> {
 
     /// For a request that must not wait for a login.
     pub fn last_token(&self) -> Option<HeaderValue> {
-        self.client.logins.last(self.credentials?)?.token().cloned()
+        self.api.state.logins.last(self.credentials?)?.token().cloned()
     }
 
     fn last_login(&self, credentials: &Credentials, outdated: Option<&Arc<Login>>) -> Option<Arc<Login>> {
-        let last = self.client.logins.last(credentials)?;
+        let last = self.api.state.logins.last(credentials)?;
         outdated.is_none_or(|outdated| !Arc::ptr_eq(&last, outdated)).then_some(last)
     }
 
     async fn log_in(&self, credentials: &Credentials, outdated: Option<&Arc<Login>>) -> Result<Arc<Login>> {
         let waiting_since = Instant::now();
-        let mut turn = self.endpoint.login_turn().lock().await;
+        let lock = self.api.state.logins.lock_for(self.endpoint.origin(), credentials);
+        let mut last_failure = lock.lock().await;
         if let Some(login) = self.last_login(credentials, outdated) {
             return Ok(login);
         }
-        if let Some(refused) = &*turn
+        if let Some(refused) = &*last_failure
             && refused.began >= waiting_since
         {
             return Err(Stop::Refused(refused.refusal.clone()));
@@ -118,12 +137,12 @@ impl Conversation<'_> {
             Ok(login) => Arc::new(login),
             Err(Stop::Refused(refusal)) => {
                 let refusal = self.of_this_user(refusal, credentials);
-                *turn = Some(Refused { began, refusal: refusal.clone() });
+                *last_failure = Some(FailedLogin { began, refusal: refusal.clone() });
                 return Err(Stop::Refused(refusal));
             }
             Err(stop) => return Err(stop),
         };
-        self.client.logins.keep(credentials, &login);
+        self.api.state.logins.keep(credentials, &login);
         Ok(login)
     }
 
@@ -132,7 +151,7 @@ impl Conversation<'_> {
         if !refusal.message.contains("authentication failed") {
             return refusal;
         }
-        let user = match self.client.config.credentials {
+        let user = match self.api.config().credentials {
             Some(_) => format!("for '{}'", one_line(credentials.username())),
             None => "in the endpoint's URL".to_owned(),
         };
@@ -140,7 +159,7 @@ impl Conversation<'_> {
     }
 
     async fn authenticate(&self, credentials: &Credentials) -> Result<Login> {
-        let log = &self.client.config.log;
+        let log = &self.api.config().log;
         log.write(Level::Debug, &format!("logs in at {}", self.endpoint.url()));
         let request = AuthenticateRequest {
             name: credentials.username().to_owned(),
@@ -156,7 +175,7 @@ impl Conversation<'_> {
             let text = format!("{} has given a token that cannot be sent", self.endpoint.url());
             Error::new(Status::InvalidResponse, text).at(self.endpoint.url())
         })?;
-        self.client.secrets.note(&answer.token);
+        self.api.cluster().secrets.note(&answer.token);
         // Neither printed nor kept in the tables of HTTP/2.
         token.set_sensitive(true);
         Ok(Login { token: Some(token) })

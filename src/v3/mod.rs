@@ -1,6 +1,7 @@
 //! The etcd v3 API over gRPC: how the calls of the library are carried out where there is no v2 any more.
 #![forbid(unsafe_code)]
 
+pub mod api;
 pub mod login;
 pub mod method;
 pub mod one_member;
@@ -16,3 +17,5 @@ pub mod maintenance;
 pub mod procedure;
 pub mod txn;
 pub mod watch;
+
+pub use self::api::{Api, State};

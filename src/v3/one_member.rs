@@ -2,31 +2,28 @@
 //! read, and proves as much as an answer.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use super::endpoint_session::{decode, hop};
 use super::login::Login;
 use super::maintenance::ABSENT;
 use super::messages::{RangeRequest, RangeResponse};
 use super::refusal::Judged;
-use super::{method, refusal};
-use crate::cluster::Shared;
+use super::{Api, method, refusal};
+use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
-use crate::net::exchange::Session;
 use crate::net::grpc::exchange::Call;
 use crate::net::grpc::message::encode;
 use crate::net::grpc::status::Refusal;
 use crate::net::message::Failure;
-use crate::net::pool::Pool;
 use crate::net::progress::Progress;
-use crate::net::url::Endpoint;
 use crate::rt::clock;
 
 /// The revision that the member has reached with the quorum's agreement; 0 when it does not tell.
-pub async fn ask_the_quorum(client: &Shared, pool: &Pool, endpoint: &Endpoint, patience: Duration) -> Result<u64> {
-    match read(client, pool, endpoint, question(false, last_login(client, endpoint).as_deref())?, patience).await? {
+pub async fn read_with_quorum(api: &Api, endpoint: &Endpoint, patience: Duration) -> Result<u64> {
+    match read(api, endpoint, question(false, last_login(api, endpoint).as_deref())?, patience).await? {
         Ok(answer) => {
             let header = answer.header.unwrap_or_default();
             Ok(u64::try_from(header.revision).unwrap_or(0))
@@ -37,20 +34,14 @@ pub async fn ask_the_quorum(client: &Shared, pool: &Pool, endpoint: &Endpoint, p
 }
 
 /// Whether it answers a question that needs no other member.
-pub async fn is_alive(client: &Shared, pool: &Pool, endpoint: &Endpoint, patience: Duration) -> Result<()> {
-    let question = question(true, last_login(client, endpoint).as_deref())?;
-    read(client, pool, endpoint, question, patience).await.map(|_| ())
+pub async fn is_alive(api: &Api, endpoint: &Endpoint, patience: Duration) -> Result<()> {
+    let question = question(true, last_login(api, endpoint).as_deref())?;
+    read(api, endpoint, question, patience).await.map(|_| ())
 }
 
 /// Whether it still knows who has logged in so.
-pub async fn knows(
-    client: &Shared,
-    pool: &Pool,
-    endpoint: &Endpoint,
-    login: &Login,
-    patience: Duration,
-) -> Result<bool> {
-    let answer = read(client, pool, endpoint, question(true, Some(login))?, patience).await?;
+pub async fn knows(api: &Api, endpoint: &Endpoint, login: &Login, patience: Duration) -> Result<bool> {
+    let answer = read(api, endpoint, question(true, Some(login))?, patience).await?;
     Ok(answer.err().is_none_or(|refusal| !login.is_outdated(&refusal)))
 }
 
@@ -61,33 +52,25 @@ pub fn question(serializable: bool, login: Option<&Login>) -> Result<Call> {
     Ok(Call { method: method::RANGE, message: encode(&request)?, effect: Effect::Read, token, goes_on: false })
 }
 
-fn last_login(client: &Shared, endpoint: &Endpoint) -> Option<Arc<Login>> {
-    client.config.credentials_at(endpoint).and_then(|credentials| client.logins.last(credentials))
+fn last_login(api: &Api, endpoint: &Endpoint) -> Option<Arc<Login>> {
+    api.config().credentials_at(endpoint).and_then(|credentials| api.state.logins.last(credentials))
 }
 
 async fn read(
-    client: &Shared,
-    pool: &Pool,
+    api: &Api,
     endpoint: &Endpoint,
     call: Call,
     patience: Duration,
 ) -> Result<std::result::Result<RangeResponse, Refusal>> {
-    let budget = Budget {
-        // Patience ends it, and no deadline.
-        deadline: None,
-        header_timeout: None,
-        connect_timeout: None,
-        share: Instant::now().checked_add(patience),
-        may_resend: true,
-    };
-    let session = Session { connector: &client.connector, pool, max_body: client.config.max_body, body_lasts: false };
+    let budget = Budget::for_one_member(patience);
+    let session = api.caller.session();
     let (hop, progress, url) = (hop(endpoint, method::RANGE), Progress::default(), endpoint.url());
     let asked = clock::timeout(patience, session.call(&call, &hop, &budget, &progress)).await.map_err(|_| {
         let text = format!("{url} did not answer within {} ms", patience.as_millis());
         Error::new(Status::Timeout, text).at(url)
     })?;
     match asked {
-        Ok(Ok(answer)) => Ok(Ok(decode(url, method::RANGE, answer, Effect::Read, client.config.max_body)?)),
+        Ok(Ok(answer)) => Ok(Ok(decode(url, method::RANGE, answer, Effect::Read, api.config().max_body)?)),
         Ok(Err(refusal)) => Ok(Err(refusal)),
         Err(Failure::NotSent(error) | Failure::Unknown(error)) => Err(error),
     }

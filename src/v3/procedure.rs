@@ -1,20 +1,18 @@
 //! An attempt over gRPC: a procedure, which may take several requests, at one endpoint.
 
 use std::pin::Pin;
-use std::sync::Arc;
 use std::time::Duration;
 
 use super::endpoint_session::{Conversation, Result, Stop};
-use super::refusal;
+use super::{Api, refusal};
 use crate::cluster::attempt::{Attempt, Failed};
+use crate::cluster::endpoint::Endpoint;
 use crate::cluster::health::Proof;
-use crate::cluster::{Shared, member_check};
+use crate::cluster::member_check;
 use crate::common::error::{Effect, Error, Outcome};
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
-use crate::net::pool::Pool;
 use crate::net::progress::Progress;
-use crate::net::url::Endpoint;
 use crate::types::value::Value;
 
 /// In a box, so that the engine is compiled once, and not for each call.
@@ -50,8 +48,7 @@ pub trait Procedure: Send + Sync {
 }
 
 pub struct GrpcAttempt<'a> {
-    pub client: &'a Arc<Shared>,
-    pub pool: &'a Arc<Pool>,
+    pub api: &'a Api,
     pub procedure: &'a dyn Procedure,
     /// Whether the client's user may log in there.
     pub with_credentials: bool,
@@ -67,12 +64,11 @@ impl Attempt for GrpcAttempt<'_> {
         budget: &Budget,
         progress: &Progress,
     ) -> std::result::Result<Self::Answer, Failed> {
-        if self.client.config.refuse_isolated && self.procedure.is_plain_read() {
-            let pool = self.pool.unbounded();
-            Box::pin(member_check::prove(self.client, &pool, endpoint, budget)).await.map_err(Failed::NotSent)?;
+        if self.api.config().refuse_isolated && self.procedure.is_plain_read() {
+            Box::pin(member_check::prove(&self.api.caller, endpoint, budget)).await.map_err(Failed::NotSent)?;
         }
-        let credentials = self.client.config.credentials_at(endpoint).filter(|_| self.with_credentials);
-        let with = Conversation { client: self.client, pool: self.pool, endpoint, credentials, budget, progress };
+        let credentials = self.api.config().credentials_at(endpoint).filter(|_| self.with_credentials);
+        let with = Conversation { api: self.api, endpoint, credentials, budget, progress };
         match self.procedure.run(with).await {
             Ok(value) => Ok(Ok(value)),
             Err(Stop::Answered(error)) => Ok(Err(error)),
@@ -90,7 +86,6 @@ impl Attempt for GrpcAttempt<'_> {
     }
 
     async fn is_alive(&self, endpoint: &Endpoint, patience: Duration) -> std::result::Result<(), Error> {
-        let pool = self.pool.unbounded();
-        member_check::is_alive(self.client, &pool, endpoint, patience).await
+        member_check::is_alive(&self.api.caller, endpoint, patience).await
     }
 }

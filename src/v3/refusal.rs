@@ -2,10 +2,10 @@
 
 use super::known_refusals;
 use super::known_refusals::Known;
+use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Error, ServerError};
 use crate::common::status::Status;
 use crate::net::grpc::status::{Code, Refusal};
-use crate::net::url::Endpoint;
 use crate::types::api_code;
 use crate::types::api_code::{LEADER_ELECT, NEEDS_ROOT, RAFT_INTERNAL, UNAUTHORIZED};
 

@@ -40,11 +40,6 @@ pub fn was_changed_at(key: Bytes, revision: i64) -> Compare {
     compare(key, CompareResult::Equal, CompareTarget::Mod, TargetUnion::ModRevision(revision))
 }
 
-/// 0 is none, and that of a missing key.
-pub fn has_lease(key: Bytes, lease: i64) -> Compare {
-    compare(key, CompareResult::Equal, CompareTarget::Lease, TargetUnion::Lease(lease))
-}
-
 pub fn read(request: RangeRequest) -> RequestOp {
     RequestOp { request: Some(Request::RequestRange(request)) }
 }

@@ -18,7 +18,7 @@ pub use self::name_servers::NameServers;
 use crate::cluster::call;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
-use crate::net::url::Endpoint;
+use crate::net::url::Url;
 use crate::rt::closing::Closing;
 use crate::rt::context::Context;
 use crate::rt::one_shot;
@@ -138,7 +138,7 @@ fn url(scheme: &str, record: &Record) -> Option<String> {
         return None;
     }
     let url = format!("{scheme}://{}:{}", record.target, record.port);
-    Endpoint::parse(&url).ok().map(|_| url)
+    Url::parse(&url).ok().map(|_| url)
 }
 
 #[cfg(test)]

@@ -2,19 +2,19 @@
 
 use std::sync::Arc;
 
-use crate::cluster::Shared;
+use crate::client::dispatcher::Dispatcher;
 use crate::cluster::protocol::Protocol;
 use crate::cluster::watch::Events;
 use crate::cluster::watch::report::{PAUSES, tell};
+use crate::common::error::{Effect, Error};
+use crate::common::status::Status;
 use crate::compat;
-use crate::net::pool::Pool;
 use crate::types::watch::WatchOptions;
 use crate::v2::watch::follower::Follower;
 use crate::v2::watch::request::Watched;
 
 pub struct Following {
-    pub client: Arc<Shared>,
-    pub pool: Arc<Pool>,
+    pub dispatcher: Dispatcher,
     pub key: String,
     pub watched: Watched,
     pub options: WatchOptions,
@@ -25,13 +25,22 @@ impl Following {
     /// Never ends by itself, but where nobody can follow any more. Each API has a box of its own, so that a watch is as large as
     /// what it needs.
     pub async fn run(self) {
-        let Following { client, pool, key, watched, options, events } = self;
-        if client.protocol.now() != Protocol::V3 {
-            let (client, pool, options, events) = (client.clone(), pool.clone(), options.clone(), events.clone());
-            let mut follower = Follower::new(client, pool, &key, watched, options, events);
-            Box::pin(async move { follower.run().await }).await;
+        let Following { dispatcher, key, watched, options, events } = self;
+        if dispatcher.cluster().protocol.now() != Protocol::V3 {
+            let (caller, state) = (dispatcher.caller.clone(), dispatcher.state.v2_watches.clone());
+            let mut follower = Follower::new(caller, state, &key, watched, options.clone(), events.clone());
+            let dispatcher = &dispatcher;
+            Box::pin(async move {
+                while let Some(error) = follower.run_until_error().await {
+                    if let Some(error) = Box::pin(detect_protocol(dispatcher, error)).await {
+                        follower.report(error).await;
+                    }
+                }
+            })
+            .await;
         }
-        match compat::watch::follower::Follower::new(client, pool, key, options, events.clone()) {
+        let state = dispatcher.state.compat.clone();
+        match compat::watch::follower::Follower::new(dispatcher.into_v3(), state, key, options, events.clone()) {
             Ok(mut follower) => Box::pin(async move { follower.run().await }).await,
             // A prefix that only v2 can have.
             Err(error) => {
@@ -41,5 +50,21 @@ impl Following {
                 }
             }
         }
+    }
+}
+
+/// Learns from the error of a v2 watch which API the cluster serves. Returns None if the watch continues on v3.
+async fn detect_protocol(dispatcher: &Dispatcher, error: Error) -> Option<Error> {
+    match dispatcher.cluster().protocol.now() {
+        Protocol::Auto => {}
+        // Another call or watch has detected v3 meanwhile.
+        Protocol::V3 if error.status() == Status::ApiNotServed => return None,
+        Protocol::V2 | Protocol::V3 => return Some(error),
+    }
+    let dispatcher = Dispatcher { caller: dispatcher.caller.bounded().for_several(), state: dispatcher.state.clone() };
+    match dispatcher.learn(Some(&error), Effect::Read).await {
+        Ok(Protocol::V3) => None,
+        Ok(_) => Some(error),
+        Err(error) => Some(error),
     }
 }

@@ -3,28 +3,21 @@
 pub mod follow;
 pub mod push;
 
-use std::sync::Arc;
-use std::sync::Mutex;
-use std::sync::PoisonError;
-use std::sync::atomic::AtomicBool;
-use std::sync::atomic::Ordering;
-use std::time::Duration;
-use std::time::Instant;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
 
 use tokio_util::sync::CancellationToken;
 
 use self::follow::Following;
 use super::Client;
 use crate::cluster::watch::Events;
-use crate::common::error::Error;
-use crate::common::error::Result;
+use crate::common::error::{Error, Result};
 use crate::common::status::Status;
-use crate::rt::callback;
 use crate::rt::context::Context;
-use crate::rt::future::First;
-use crate::rt::future::first;
-use crate::rt::park;
+use crate::rt::future::{First, first};
 use crate::rt::wait_group::Running;
+use crate::rt::{callback, park};
 use crate::types::response::Response;
 use crate::types::watch::WatchOptions;
 use crate::v2::watch::request::Watched;
@@ -60,9 +53,9 @@ impl Watcher {
     /// No network traffic: the watch begins with the first `next`.
     pub fn new(client: Arc<Client>, key: &str, options: WatchOptions) -> Result<Watcher> {
         client.refuse_when_closed()?;
-        let shared = client.shared();
-        let watched = Watched::new(&shared.config.keys.prefix, key, options.recursive)?;
-        let stopped = shared.closed.token().child_token();
+        let cluster = client.cluster();
+        let watched = Watched::new(&cluster.config.keys.prefix, key, options.recursive)?;
+        let stopped = cluster.closed.token().child_token();
         Ok(Watcher {
             client,
             key: key.to_owned(),
@@ -147,13 +140,14 @@ impl Watcher {
         if *has_started {
             return Ok(());
         }
-        let (client, events) = (self.client.shared().clone(), self.events.clone());
+        let events = self.events.clone();
         let (key, watched, options) = (self.key.clone(), self.watched.clone(), self.options.clone());
         let stopped = self.stopped.clone();
         self.client.spawn(move |pool| {
             let closing = CloseAtEnd(events.clone());
-            let trust = client.trust.clone();
-            let following = Following { client, pool: pool.unbounded(), key, watched, options, events };
+            let trust = self.client.trust_of_tasks();
+            let dispatcher = self.client.dispatcher(pool.unbounded(), None);
+            let following = Following { dispatcher, key, watched, options, events };
             async move {
                 // Inside the closing, so that a reader whom it wakes finds the panic.
                 let _closing = closing;

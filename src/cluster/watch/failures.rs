@@ -3,11 +3,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::cluster::Shared;
+use crate::cluster::Cluster;
+use crate::cluster::endpoint::Endpoint;
 use crate::cluster::health::Trouble;
 use crate::cluster::unavailable::nobody_answered;
 use crate::common::error::{Error, Result};
-use crate::net::url::Endpoint;
 
 /// Those since a member has last brought something or was found alive.
 #[derive(Default)]
@@ -25,8 +25,8 @@ impl Failures {
     }
 
     /// Leaves the endpoint. Only when every endpoint in turn has failed, whoever watches is told.
-    pub fn go_elsewhere(&mut self, client: &Shared, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
-        let endpoints = client.ring.current();
+    pub fn go_elsewhere(&mut self, cluster: &Cluster, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
+        let endpoints = cluster.ring.current();
         // A look at the member, if there was one, has noted what is wrong with it.
         if endpoint.condition().is_good() {
             endpoint.condition().failed(Trouble::of(&error, Duration::ZERO));

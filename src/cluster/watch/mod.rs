@@ -7,5 +7,6 @@ use crate::types::response::Response;
 pub mod failures;
 pub mod position;
 pub mod report;
+pub mod silence;
 
 pub type Events = EventQueue<Result<Response>>;

@@ -7,11 +7,11 @@ pub mod users;
 
 use self::subject::About;
 use crate::cluster::attempt::Failed;
-use crate::cluster::caller::Caller;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::types::value::Value;
 use crate::v3;
+use crate::v3::Api;
 use crate::v3::endpoint_session::{Conversation, Stop};
 use crate::v3::messages::{
     AuthEmptyRequest, AuthNamesResponse, AuthStatusResponse, AuthUserGrantRoleRequest, AuthenticateRequest,
@@ -22,40 +22,40 @@ use crate::v3::procedure::{Procedure, Told};
 /// The user and the role that may do everything.
 pub const ROOT: &str = "root";
 
-pub async fn enable(caller: Caller) -> Result<()> {
-    let caller = caller.for_several();
-    if is_enabled(&caller).await? {
-        return Err(refuse(&caller, "auth: already enabled").await);
+pub async fn enable(api: Api) -> Result<()> {
+    let api = api.for_several();
+    if is_enabled(&api).await? {
+        return Err(refuse(&api, "auth: already enabled").await);
     }
     let root = About { user: ROOT, role: ROOT };
-    match root.change(&caller, v3::method::AUTH_ENABLE, &AuthEmptyRequest {}).await {
+    match root.change(&api, v3::method::AUTH_ENABLE, &AuthEmptyRequest {}).await {
         // In v2 the user root has it from the beginning.
         Err(error) if error.server().is_some_and(|server| server.message.contains("does not have root role")) => {}
         enabled => return enabled,
     }
     let request = AuthUserGrantRoleRequest { user: ROOT.to_owned(), role: ROOT.to_owned() };
-    root.change(&caller, v3::method::USER_GRANT_ROLE, &request).await?;
-    root.change(&caller, v3::method::AUTH_ENABLE, &AuthEmptyRequest {}).await
+    root.change(&api, v3::method::USER_GRANT_ROLE, &request).await?;
+    root.change(&api, v3::method::AUTH_ENABLE, &AuthEmptyRequest {}).await
 }
 
-pub async fn disable(caller: Caller) -> Result<()> {
-    let caller = caller.for_several();
-    if !is_enabled(&caller).await? {
-        return Err(refuse(&caller, "auth: already disabled").await);
+pub async fn disable(api: Api) -> Result<()> {
+    let api = api.for_several();
+    if !is_enabled(&api).await? {
+        return Err(refuse(&api, "auth: already disabled").await);
     }
-    About::default().change(&caller, v3::method::AUTH_DISABLE, &AuthEmptyRequest {}).await
+    About::default().change(&api, v3::method::AUTH_DISABLE, &AuthEmptyRequest {}).await
 }
 
 /// Where nothing would change, v3 says yes to anybody, and v2 no to those who may ask.
-async fn refuse(caller: &Caller, why: &str) -> Error {
-    match About::default().look::<AuthNamesResponse>(caller, v3::method::USER_LIST, &AuthEmptyRequest {}).await {
+async fn refuse(api: &Api, why: &str) -> Error {
+    match About::default().look::<AuthNamesResponse>(api, v3::method::USER_LIST, &AuthEmptyRequest {}).await {
         Ok(looked) => About::default().refuse(&looked.endpoint, 409, why.to_owned(), ""),
         Err(error) => error,
     }
 }
 
-pub async fn is_enabled(caller: &Caller) -> Result<bool> {
-    caller.v3(&IsEnabled).await?.try_into()
+pub async fn is_enabled(api: &Api) -> Result<bool> {
+    api.run(&IsEnabled).await?.try_into()
 }
 
 /// Asked by nobody, so that it needs no rights: to refuse that is an answer too.

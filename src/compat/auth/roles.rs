@@ -4,11 +4,11 @@ use super::ROOT;
 use super::key_range::KeyRange;
 use super::subject::{About, in_part};
 use crate::cluster::call::Answered;
-use crate::cluster::caller::Caller;
 use crate::common::error::Result;
 use crate::common::memory;
 use crate::types::role::{Permission, RolePrefixes};
 use crate::v3;
+use crate::v3::Api;
 use crate::v3::messages::permission::Type;
 use crate::v3::messages::{
     AuthEmptyRequest, AuthNameRequest, AuthNamesResponse, AuthRoleGetResponse, AuthRoleGrantPermissionRequest,
@@ -17,26 +17,26 @@ use crate::v3::messages::{
 
 const PERMISSIONS: &str = "the permissions of a role";
 
-pub async fn add(caller: Caller, role: String) -> Result<()> {
-    refuse_root(&caller, &role).await?;
+pub async fn add(api: Api, role: String) -> Result<()> {
+    refuse_root(&api, &role).await?;
     let request = AuthNameRequest { name: role };
-    About { user: "", role: &request.name }.change(&caller, v3::method::ROLE_ADD, &request).await
+    About { user: "", role: &request.name }.change(&api, v3::method::ROLE_ADD, &request).await
 }
 
-pub async fn remove(caller: Caller, role: String) -> Result<()> {
-    refuse_root(&caller, &role).await?;
+pub async fn remove(api: Api, role: String) -> Result<()> {
+    refuse_root(&api, &role).await?;
     let request = AuthRoleRequest { role };
-    About { user: "", role: &request.role }.change(&caller, v3::method::ROLE_DELETE, &request).await
+    About { user: "", role: &request.role }.change(&api, v3::method::ROLE_DELETE, &request).await
 }
 
 /// With the role root, which v3 does not list before somebody has added it.
-pub async fn list(caller: Caller) -> Result<Vec<String>> {
-    Ok(look_at_all(&caller).await?.answer.names)
+pub async fn list(api: Api) -> Result<Vec<String>> {
+    Ok(look_at_all(&api).await?.answer.names)
 }
 
-async fn look_at_all(caller: &Caller) -> Result<Answered<AuthNamesResponse>> {
+async fn look_at_all(api: &Api) -> Result<Answered<AuthNamesResponse>> {
     let mut looked: Answered<AuthNamesResponse> =
-        About::default().look(caller, v3::method::ROLE_LIST, &AuthEmptyRequest {}).await?;
+        About::default().look(api, v3::method::ROLE_LIST, &AuthEmptyRequest {}).await?;
     let names = &mut looked.answer.names;
     if !names.iter().any(|name| name == ROOT) {
         names.push(ROOT.to_owned());
@@ -45,14 +45,14 @@ async fn look_at_all(caller: &Caller) -> Result<Answered<AuthNamesResponse>> {
     Ok(looked)
 }
 
-pub async fn get(caller: Caller, role: String) -> Result<RolePrefixes> {
+pub async fn get(api: Api, role: String) -> Result<RolePrefixes> {
     if role == ROOT {
-        look_at_all(&caller).await?;
+        look_at_all(&api).await?;
         let everything = || vec!["/*".to_owned()];
         return Ok(RolePrefixes { read: everything(), write: everything() });
     }
-    let granted = Granted::look(&caller, &role).await?.answer;
-    let root = &caller.shared.config.keys.root;
+    let granted = Granted::look(&api, &role).await?.answer;
+    let root = &api.config().keys.root;
     let may = |does: fn(Permission) -> bool| {
         let ranges = granted.0.iter().filter(|(_, permission)| does(*permission));
         memory::collected(ranges.map(|(range, _)| range.shown(root)), PERMISSIONS)
@@ -60,29 +60,29 @@ pub async fn get(caller: Caller, role: String) -> Result<RolePrefixes> {
     Ok(RolePrefixes { read: may(Permission::reads)?, write: may(Permission::writes)? })
 }
 
-pub async fn grant(caller: Caller, role: String, prefixes: Vec<String>, permission: Permission) -> Result<()> {
-    let caller = caller.for_several();
-    refuse_root(&caller, &role).await?;
-    let ranges = ranges(&caller, &prefixes)?;
-    let Answered { answer: mut granted, endpoint, .. } = Granted::look(&caller, &role).await?;
+pub async fn grant(api: Api, role: String, prefixes: Vec<String>, permission: Permission) -> Result<()> {
+    let api = api.for_several();
+    refuse_root(&api, &role).await?;
+    let ranges = ranges(&api, &prefixes)?;
+    let Answered { answer: mut granted, endpoint, .. } = Granted::look(&api, &role).await?;
     for (range, prefix) in ranges.iter().zip(&prefixes) {
         let had = granted.permission(range);
         if let Some(what) = had.and_then(|had| in_both(had, permission)) {
             // Users may look at their roles, and change nothing.
-            look_at_all(&caller).await?;
+            look_at_all(&api).await?;
             let message = format!("auth: Granting duplicate {what} permission {prefix}");
             return Err(About { user: "", role: &role }.refuse(&endpoint, 409, message, ""));
         }
         granted.set(range, had.map_or(permission, |_| Permission::ReadWrite));
     }
-    set(&caller, &role, &granted, &ranges, &prefixes).await
+    set(&api, &role, &granted, &ranges, &prefixes).await
 }
 
-pub async fn revoke(caller: Caller, role: String, prefixes: Vec<String>, permission: Permission) -> Result<()> {
-    let caller = caller.for_several();
-    refuse_root(&caller, &role).await?;
-    let ranges = ranges(&caller, &prefixes)?;
-    let Answered { answer: mut granted, endpoint, .. } = Granted::look(&caller, &role).await?;
+pub async fn revoke(api: Api, role: String, prefixes: Vec<String>, permission: Permission) -> Result<()> {
+    let api = api.for_several();
+    refuse_root(&api, &role).await?;
+    let ranges = ranges(&api, &prefixes)?;
+    let Answered { answer: mut granted, endpoint, .. } = Granted::look(&api, &role).await?;
     let before = granted.clone();
     for range in &ranges {
         match granted.permission(range).and_then(|had| without(had, permission)) {
@@ -91,7 +91,7 @@ pub async fn revoke(caller: Caller, role: String, prefixes: Vec<String>, permiss
         }
     }
     if granted == before {
-        look_at_all(&caller).await?;
+        look_at_all(&api).await?;
         let message = "auth: Role not updated. Use grant/revoke to update the role.".to_owned();
         let advice = "none of the prefixes was granted with that permission";
         return Err(About { user: "", role: &role }.refuse(&endpoint, 400, message, advice));
@@ -99,11 +99,11 @@ pub async fn revoke(caller: Caller, role: String, prefixes: Vec<String>, permiss
     let changed =
         ranges.iter().zip(&prefixes).filter(|(range, _)| granted.permission(range) != before.permission(range));
     let (ranges, prefixes): (Vec<_>, Vec<_>) = changed.map(|(range, prefix)| (range.clone(), prefix.clone())).unzip();
-    set(&caller, &role, &granted, &ranges, &prefixes).await
+    set(&api, &role, &granted, &ranges, &prefixes).await
 }
 
 /// Makes the server's permissions for these ranges those of `granted`.
-async fn set(caller: &Caller, role: &str, granted: &Granted, ranges: &[KeyRange], prefixes: &[String]) -> Result<()> {
+async fn set(api: &Api, role: &str, granted: &Granted, ranges: &[KeyRange], prefixes: &[String]) -> Result<()> {
     let about = About { user: "", role };
     for (done, range) in ranges.iter().enumerate() {
         let KeyRange { key, end } = range.clone();
@@ -111,11 +111,11 @@ async fn set(caller: &Caller, role: &str, granted: &Granted, ranges: &[KeyRange]
             Some(permission) => {
                 let perm = v3::messages::Permission { perm_type: of_v3(permission).into(), key, range_end: end };
                 let request = AuthRoleGrantPermissionRequest { name: role.to_owned(), perm: Some(perm) };
-                about.change(caller, v3::method::ROLE_GRANT_PERMISSION, &request).await
+                about.change(api, v3::method::ROLE_GRANT_PERMISSION, &request).await
             }
             None => {
                 let request = AuthRoleRevokePermissionRequest { role: role.to_owned(), key, range_end: end };
-                about.change(caller, v3::method::ROLE_REVOKE_PERMISSION, &request).await
+                about.change(api, v3::method::ROLE_REVOKE_PERMISSION, &request).await
             }
         };
         changed.map_err(|error| in_part(error, prefixes.get(..done)))?;
@@ -123,16 +123,16 @@ async fn set(caller: &Caller, role: &str, granted: &Granted, ranges: &[KeyRange]
     Ok(())
 }
 
-fn ranges(caller: &Caller, prefixes: &[String]) -> Result<Vec<KeyRange>> {
-    prefixes.iter().map(|prefix| KeyRange::of(&caller.shared.config.keys.root, prefix)).collect()
+fn ranges(api: &Api, prefixes: &[String]) -> Result<Vec<KeyRange>> {
+    prefixes.iter().map(|prefix| KeyRange::of(&api.config().keys.root, prefix)).collect()
 }
 
 /// In v3 it is a role like any other until auth is enabled.
-async fn refuse_root(caller: &Caller, role: &str) -> Result<()> {
+async fn refuse_root(api: &Api, role: &str) -> Result<()> {
     if role != ROOT {
         return Ok(());
     }
-    let endpoint = look_at_all(caller).await?.endpoint;
+    let endpoint = look_at_all(api).await?.endpoint;
     let message = "auth: Cannot modify role root: is root role.".to_owned();
     let advice = "the role root may do everything and cannot be changed or removed";
     Err(About { user: "", role }.refuse(&endpoint, 403, message, advice))
@@ -143,10 +143,10 @@ async fn refuse_root(caller: &Caller, role: &str) -> Result<()> {
 struct Granted(Vec<(KeyRange, Permission)>);
 
 impl Granted {
-    async fn look(caller: &Caller, role: &str) -> Result<Answered<Granted>> {
+    async fn look(api: &Api, role: &str) -> Result<Answered<Granted>> {
         let request = AuthRoleRequest { role: role.to_owned() };
         let looked: Answered<AuthRoleGetResponse> =
-            About { user: "", role }.look(caller, v3::method::ROLE_GET, &request).await?;
+            About { user: "", role }.look(api, v3::method::ROLE_GET, &request).await?;
         let Answered { answer, endpoint, outcome, errors } = looked;
         let permissions = answer.perm.into_iter().map(|permission| {
             let may = of_v2(permission.perm_type());

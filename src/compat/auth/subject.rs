@@ -3,11 +3,12 @@
 use prost::Message;
 
 use crate::cluster::call::Answered;
-use crate::cluster::caller::Caller;
 use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::status::Status;
+use crate::compat::unary;
 use crate::compat::unary::{AsV2, Refusals};
 use crate::net::grpc::status::Refusal;
+use crate::v3::Api;
 use crate::v3::decode::Answer;
 use crate::v3::messages::AuthDoneResponse;
 
@@ -19,29 +20,24 @@ pub struct About<'a> {
 }
 
 impl About<'_> {
-    pub async fn look<A: Answer>(
-        self,
-        caller: &Caller,
-        method: &'static str,
-        request: &impl Message,
-    ) -> Result<Answered<A>> {
-        self.ask(caller, method, request, Effect::Read).await
+    pub async fn look<A: Answer>(self, api: &Api, method: &'static str, request: &impl Message) -> Result<Answered<A>> {
+        self.ask(api, method, request, Effect::Read).await
     }
 
-    pub async fn change(self, caller: &Caller, method: &'static str, request: &impl Message) -> Result<()> {
-        self.ask(caller, method, request, Effect::OneShotWrite).await.map(|_: Answered<AuthDoneResponse>| ())
+    pub async fn change(self, api: &Api, method: &'static str, request: &impl Message) -> Result<()> {
+        self.ask(api, method, request, Effect::OneShotWrite).await.map(|_: Answered<AuthDoneResponse>| ())
     }
 
     async fn ask<A: Answer>(
         self,
-        caller: &Caller,
+        api: &Api,
         method: &'static str,
         request: &impl Message,
         effect: Effect,
     ) -> Result<Answered<A>> {
         let explain = |refusal: &Refusal| self.explain(refusal);
         let refusals = Refusals { status: Status::Auth, explain: &explain };
-        caller.ask_v3_at(&caller.everywhere(), method, request, effect, refusals).await
+        unary::run_at(api, &api.caller.everywhere(), method, request, effect, refusals).await
     }
 
     /// A refusal of what v3 would do, and v2 would not.

@@ -3,50 +3,50 @@
 use super::roles;
 use super::subject::{About, in_part};
 use crate::cluster::call::Answered;
-use crate::cluster::caller::Caller;
 use crate::common::error::Result;
 use crate::v3;
+use crate::v3::Api;
 use crate::v3::messages::{
     AuthEmptyRequest, AuthNameRequest, AuthNamesResponse, AuthUserGrantRoleRequest, AuthUserPasswordRequest,
     AuthUserRevokeRoleRequest,
 };
 
 /// One request, which the server refuses when there is such a user.
-pub async fn add(caller: Caller, user: String, password: String) -> Result<()> {
+pub async fn add(api: Api, user: String, password: String) -> Result<()> {
     let request = AuthUserPasswordRequest { name: user, password };
-    About { user: &request.name, role: "" }.change(&caller, v3::method::USER_ADD, &request).await
+    About { user: &request.name, role: "" }.change(&api, v3::method::USER_ADD, &request).await
 }
 
-pub async fn change_password(caller: Caller, user: String, password: String) -> Result<()> {
+pub async fn change_password(api: Api, user: String, password: String) -> Result<()> {
     let request = AuthUserPasswordRequest { name: user, password };
-    About { user: &request.name, role: "" }.change(&caller, v3::method::USER_CHANGE_PASSWORD, &request).await
+    About { user: &request.name, role: "" }.change(&api, v3::method::USER_CHANGE_PASSWORD, &request).await
 }
 
-pub async fn remove(caller: Caller, user: String) -> Result<()> {
+pub async fn remove(api: Api, user: String) -> Result<()> {
     let request = AuthNameRequest { name: user };
-    About { user: &request.name, role: "" }.change(&caller, v3::method::USER_DELETE, &request).await
+    About { user: &request.name, role: "" }.change(&api, v3::method::USER_DELETE, &request).await
 }
 
 /// The names of the user's roles.
-pub async fn get(caller: Caller, user: String) -> Result<Vec<String>> {
-    Ok(look(&caller, &user).await?.answer.names)
+pub async fn get(api: Api, user: String) -> Result<Vec<String>> {
+    Ok(look(&api, &user).await?.answer.names)
 }
 
-async fn look(caller: &Caller, user: &str) -> Result<Answered<AuthNamesResponse>> {
+async fn look(api: &Api, user: &str) -> Result<Answered<AuthNamesResponse>> {
     let request = AuthNameRequest { name: user.to_owned() };
-    About { user, role: "" }.look(caller, v3::method::USER_GET, &request).await
+    About { user, role: "" }.look(api, v3::method::USER_GET, &request).await
 }
 
-pub async fn list(caller: Caller) -> Result<Vec<String>> {
-    let looked = About::default().look::<AuthNamesResponse>(&caller, v3::method::USER_LIST, &AuthEmptyRequest {});
+pub async fn list(api: Api) -> Result<Vec<String>> {
+    let looked = About::default().look::<AuthNamesResponse>(&api, v3::method::USER_LIST, &AuthEmptyRequest {});
     Ok(looked.await?.answer.names)
 }
 
 /// v3 grants one role at a time, and one that the user has already without a word: both are looked for first.
-pub async fn grant(caller: Caller, user: String, roles: Vec<String>) -> Result<()> {
-    let caller = caller.for_several();
-    let Answered { answer, endpoint, .. } = look(&caller, &user).await?;
-    let (mut granted, known) = (answer.names, roles::list(caller.clone()).await?);
+pub async fn grant(api: Api, user: String, roles: Vec<String>) -> Result<()> {
+    let api = api.for_several();
+    let Answered { answer, endpoint, .. } = look(&api, &user).await?;
+    let (mut granted, known) = (answer.names, roles::list(api.clone()).await?);
     for role in &roles {
         let about = About { user: &user, role };
         if !known.contains(role) {
@@ -61,21 +61,21 @@ pub async fn grant(caller: Caller, user: String, roles: Vec<String>) -> Result<(
     }
     for (done, role) in roles.iter().enumerate() {
         let request = AuthUserGrantRoleRequest { user: user.clone(), role: role.clone() };
-        let granting = About { user: &user, role }.change(&caller, v3::method::USER_GRANT_ROLE, &request);
+        let granting = About { user: &user, role }.change(&api, v3::method::USER_GRANT_ROLE, &request);
         granting.await.map_err(|error| in_part(error, roles.get(..done)))?;
     }
     Ok(())
 }
 
 /// v3 revokes one role at a time, so that those which were not granted are looked for first.
-pub async fn revoke(caller: Caller, user: String, roles: Vec<String>) -> Result<()> {
-    let caller = caller.for_several();
-    let Answered { answer, endpoint, .. } = look(&caller, &user).await?;
+pub async fn revoke(api: Api, user: String, roles: Vec<String>) -> Result<()> {
+    let api = api.for_several();
+    let Answered { answer, endpoint, .. } = look(&api, &user).await?;
     let mut granted = answer.names;
     for role in &roles {
         let Some(position) = granted.iter().position(|granted| granted == role) else {
             // Users may look at themselves, and change nothing.
-            roles::list(caller.clone()).await?;
+            roles::list(api.clone()).await?;
             let message = format!("auth: Revoking ungranted role {role} for user {user}");
             return Err(About { user: &user, role }.refuse(&endpoint, 409, message, ""));
         };
@@ -83,7 +83,7 @@ pub async fn revoke(caller: Caller, user: String, roles: Vec<String>) -> Result<
     }
     for (done, role) in roles.iter().enumerate() {
         let request = AuthUserRevokeRoleRequest { name: user.clone(), role: role.clone() };
-        let revoking = About { user: &user, role }.change(&caller, v3::method::USER_REVOKE_ROLE, &request);
+        let revoking = About { user: &user, role }.change(&api, v3::method::USER_REVOKE_ROLE, &request);
         revoking.await.map_err(|error| in_part(error, roles.get(..done)))?;
     }
     Ok(())

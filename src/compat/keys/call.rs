@@ -9,6 +9,7 @@ use super::refused::Refused;
 use super::tree_key::Place;
 use crate::common::error::{Effect, Outcome};
 use crate::common::faults;
+use crate::compat::State;
 use crate::rt::clock;
 use crate::types::response::Builder;
 use crate::types::value::Value;
@@ -23,6 +24,7 @@ const LONGEST_AFTERMATH: Duration = Duration::from_millis(500);
 #[derive(Clone, Copy)]
 pub struct Call<'a> {
     pub with: Conversation<'a>,
+    pub state: &'a State,
     pub place: &'a Place,
     pub root: &'a str,
     pub effect: Effect,
@@ -98,7 +100,7 @@ impl Call<'_> {
         let action = builder.add_text(action.as_bytes())?;
         builder.set_action(action);
         let response = builder.finish(index(header.revision), format!("{:x}", header.cluster_id).as_bytes())?;
-        Ok(Value::Response(Box::new(response), self.effect))
+        Ok(Value::Response(Box::new(response)))
     }
 
     /// When that would have ended which was there before a write. The write has been carried out, so nothing that fails now may
@@ -108,7 +110,7 @@ impl Call<'_> {
         self.with.progress.carried_out();
         let left = self.with.budget.deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()) / 2);
         let patience = left.map_or(LONGEST_AFTERMATH, |left| left.min(LONGEST_AFTERMATH));
-        let asking = Lifetimes::ask_of_left(self.with, previous, was_removed);
+        let asking = Lifetimes::ask_of_left(self.with, &self.state.spare_leases, previous, was_removed);
         clock::timeout(patience, asking).await.ok().and_then(Result::ok).unwrap_or_default()
     }
 }

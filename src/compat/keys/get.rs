@@ -130,7 +130,7 @@ async fn tell_directory(
     }
     let found = listing.finish(call.root);
     let lifetimes = Lifetimes::ask(call.with, found.keys()).await?;
-    let mut builder = Builder::with_text_capacity_and_more(found.text_length(), call.with.client.config.max_body)?;
+    let mut builder = Builder::with_text_capacity_and_more(found.text_length(), call.with.api.config().max_body)?;
     let node = found.add(&mut builder, Nodes { root: call.root, lifetimes: &lifetimes }, call.place)?;
     builder.set_node(node);
     call.finish(builder, "get", header)

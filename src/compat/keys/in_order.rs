@@ -33,14 +33,14 @@ struct Seen {
 
 pub async fn create(call: Call<'_>, value: &Bytes, options: &CreateInOrderOptions) -> Result<Value> {
     let lease = match options.ttl {
-        Some(ttl) => Some(lease::grant(call.with, ttl, Reason::Value).await?),
+        Some(ttl) => Some(lease::grant(call.with, &call.state.spare_leases, ttl, Reason::Value).await?),
         None => None,
     };
     let created = create_with(call, value, lease).await;
     if let (Err(stop), Some(lease)) = (&created, lease)
         && stop.excludes_the_write()
     {
-        lease::give_back_unused(call.with, lease);
+        lease::give_back_unused(call.with, &call.state.spare_leases, lease);
     }
     let (header, node) = created?;
     let change = Change { action: "create", node: Some(node), was_removed: false, previous: None };

@@ -1,16 +1,15 @@
 //! A key with a time to live has a lease of its own.
 
-use std::sync::Arc;
 use std::time::Duration;
 
-use crate::cluster::Shared;
+use super::spare_leases::SpareLeases;
+use crate::cluster::endpoint::Endpoint;
 use crate::net::deadline::Budget;
-use crate::net::pool::Pool;
 use crate::net::progress::Progress;
-use crate::net::url::Endpoint;
 use crate::rt::{clock, spawn};
 use crate::types::keys::Ttl;
 use crate::v3;
+use crate::v3::Api;
 use crate::v3::endpoint_session::{Conversation, Result, Stop};
 use crate::v3::messages::{
     LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseRevokeRequest,
@@ -57,9 +56,9 @@ fn new_id(reason: Reason) -> i64 {
     TAG << BITS_BELOW | random | if reason == Reason::Refresh { OF_A_REFRESH } else { 0 }
 }
 
-pub async fn grant(with: Conversation<'_>, ttl: Ttl, reason: Reason) -> Result<Lease> {
+pub async fn grant(with: Conversation<'_>, spares: &SpareLeases, ttl: Ttl, reason: Reason) -> Result<Lease> {
     if reason == Reason::Value
-        && let Some(spare) = with.client.spare_leases.take(ttl)
+        && let Some(spare) = spares.take(ttl)
     {
         match renew(with, spare.id, ttl).await {
             Ok(Some(lease)) => return Ok(Lease { is_spare: true, ..lease }),
@@ -89,7 +88,7 @@ pub async fn renew(with: Conversation<'_>, id: i64, ttl: Ttl) -> Result<Option<L
 
 /// What becomes of a lease that a key has left. The question with its keys has shown whether other programs have given it to some of
 /// theirs: then it is left to them.
-pub fn leave(with: Conversation<'_>, told: &LeaseTimeToLiveResponse, was_deleted: bool) {
+pub fn leave(with: Conversation<'_>, spares: &SpareLeases, told: &LeaseTimeToLiveResponse, was_deleted: bool) {
     let Ok(left @ 1..) = u64::try_from(told.ttl) else { return };
     if !is_ours(told.id) || !told.keys.is_empty() {
         return;
@@ -99,7 +98,7 @@ pub fn leave(with: Conversation<'_>, told: &LeaseTimeToLiveResponse, was_deleted
         true if told.id & OF_A_REFRESH != 0 => {}
         true => {
             let lease = Lease { id: told.id, ttl: told.granted_ttl, is_spare: true };
-            with.client.spare_leases.keep(lease, Duration::from_secs(left));
+            spares.keep(lease, Duration::from_secs(left));
         }
     }
 }
@@ -107,28 +106,28 @@ pub fn leave(with: Conversation<'_>, told: &LeaseTimeToLiveResponse, was_deleted
 /// Ends a lease of ours that holds nothing any more. The call does not wait for it.
 fn give_back(with: Conversation<'_>, id: i64) {
     if is_ours(id) {
-        let revoking = revoke(with.client.clone(), with.pool.clone(), with.endpoint.clone(), id);
-        spawn::spawn(with.client.trust.guard(revoking));
+        let revoking = revoke(with.api.with_context(None), with.endpoint.clone(), id);
+        spawn::spawn(with.api.cluster().trust.guard(revoking));
     }
 }
 
 /// The same for a lease whose request has been refused. Where an earlier copy of that got no answer, the key may have it.
-pub fn give_back_unused(with: Conversation<'_>, lease: Lease) {
+pub fn give_back_unused(with: Conversation<'_>, spares: &SpareLeases, lease: Lease) {
     match with.progress.was_sent_before() {
         true => {}
         false if lease.is_spare => {
-            with.client.spare_leases.keep(lease, Duration::from_secs(u64::try_from(lease.ttl).unwrap_or(0)));
+            spares.keep(lease, Duration::from_secs(u64::try_from(lease.ttl).unwrap_or(0)));
         }
         false => give_back(with, lease.id),
     }
 }
 
-async fn revoke(client: Arc<Shared>, pool: Arc<Pool>, endpoint: Endpoint, id: i64) {
+async fn revoke(api: Api, endpoint: Endpoint, id: i64) {
     let budget = Budget { deadline: None, share: None, header_timeout: None, connect_timeout: None, may_resend: false };
     let progress = Progress::default();
-    let credentials = client.config.credentials_at(&endpoint);
-    let (client, pool, endpoint) = (&client, &pool, &endpoint);
-    let with = Conversation { client, pool, endpoint, credentials, budget: &budget, progress: &progress };
+    let credentials = api.config().credentials_at(&endpoint);
+    let (api, endpoint) = (&api, &endpoint);
+    let with = Conversation { api, endpoint, credentials, budget: &budget, progress: &progress };
     let request = LeaseRevokeRequest { id };
     // Who may stand still on the way does not log in: others would wait for it.
     let revoking = with.ask_with_token::<LeaseRevokeResponse>(v3::method::LEASE_REVOKE, &request, with.last_token());

@@ -4,6 +4,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use super::lease;
 use super::lease::Lease;
+use super::spare_leases::SpareLeases;
 use crate::common::{error, memory};
 use crate::rt::join;
 use crate::types::response::{Builder, Expiration, Lifetime};
@@ -60,10 +61,15 @@ impl Lifetimes {
     }
 
     /// The same for a key that has left its lease just now.
-    pub async fn ask_of_left(with: Conversation<'_>, key: &KeyValue, was_deleted: bool) -> Result<Lifetimes> {
+    pub async fn ask_of_left(
+        with: Conversation<'_>,
+        spares: &SpareLeases,
+        key: &KeyValue,
+        was_deleted: bool,
+    ) -> Result<Lifetimes> {
         let request = LeaseTimeToLiveRequest { id: key.lease, keys: true };
         let answer = with.ask(v3::method::LEASE_TIME_TO_LIVE, &request).await?;
-        lease::leave(with, &answer, was_deleted);
+        lease::leave(with, spares, &answer, was_deleted);
         Ok(Lifetimes(vec![Known::told(key.lease, &answer)]))
     }
 

@@ -24,14 +24,29 @@ use std::sync::Arc;
 
 use self::call::Call;
 use self::tree_key::Place;
+use super::State;
+use crate::cluster::call::unless_interrupted;
 use crate::common::error::{Effect, Outcome, Result};
 use crate::common::status::Status;
 use crate::types::keys::{KeysSettings, Operation, OwnedOperation};
 use crate::types::value::Value;
+use crate::v3::Api;
 use crate::v3::endpoint_session::{Conversation, Result as Spoken, Stop};
 use crate::v3::procedure::{Procedure, Told};
 
-pub struct KeysProcedure {
+/// Runs a keys call on v3.
+pub async fn run(api: Api, state: &State, operation: Arc<OwnedOperation>) -> Result<Value> {
+    let procedure = KeysProcedure::new(state, &api.config().keys, operation)?;
+    let Some(directory) = procedure.queue() else { return api.run(&procedure).await };
+    // The wait for the lock counts against the time of the call.
+    let api = api.for_several();
+    let locking = state.directory_locks.take(directory);
+    let _lock = unless_interrupted(api.caller.context.as_ref(), &api.cluster().closed, locking).await?;
+    api.run(&procedure).await
+}
+
+struct KeysProcedure<'s> {
+    state: &'s State,
     operation: Arc<OwnedOperation>,
     place: Place,
     /// What the flat keys begin with.
@@ -41,14 +56,15 @@ pub struct KeysProcedure {
     is_quorum_read: bool,
 }
 
-impl KeysProcedure {
-    pub fn new(settings: &KeysSettings, operation: Arc<OwnedOperation>) -> Result<KeysProcedure> {
+impl<'s> KeysProcedure<'s> {
+    fn new(state: &'s State, settings: &KeysSettings, operation: Arc<OwnedOperation>) -> Result<KeysProcedure<'s>> {
         let argument = if matches!(*operation, OwnedOperation::CreateInOrder { .. }) { "dir" } else { "key" };
         let is_quorum_read = match &*operation {
             OwnedOperation::Get { options, .. } => options.quorum.unwrap_or(settings.quorum_reads),
             _ => false,
         };
         Ok(KeysProcedure {
+            state,
             place: Place::new(argument, settings, operation.key())?,
             root: settings.root.clone(),
             effect: operation.borrowed().effect(settings),
@@ -58,7 +74,7 @@ impl KeysProcedure {
     }
 
     /// Where it creates in order.
-    pub fn queue(&self) -> Option<&Place> {
+    fn queue(&self) -> Option<&Place> {
         matches!(*self.operation, OwnedOperation::CreateInOrder { .. }).then_some(&self.place)
     }
 
@@ -68,7 +84,7 @@ impl KeysProcedure {
                 let wanted = get::Wanted {
                     recursive: options.recursive,
                     // Who wants no answer of a member that is cut off gets one on which the majority has agreed.
-                    serializable: !self.is_quorum_read && !call.with.client.config.refuse_isolated,
+                    serializable: !self.is_quorum_read && !call.with.api.config().refuse_isolated,
                     is_directory: key.ends_with('/'),
                 };
                 get::get(call, &wanted).await
@@ -80,7 +96,7 @@ impl KeysProcedure {
     }
 }
 
-impl Procedure for KeysProcedure {
+impl Procedure for KeysProcedure<'_> {
     fn effect(&self) -> Effect {
         self.effect
     }
@@ -99,7 +115,7 @@ impl Procedure for KeysProcedure {
 
     fn run<'a>(&'a self, with: Conversation<'a>) -> Told<'a> {
         Box::pin(async move {
-            let call = Call { with, place: &self.place, root: &self.root, effect: self.effect };
+            let call = Call { with, state: self.state, place: &self.place, root: &self.root, effect: self.effect };
             match self.run_operation(call).await {
                 Err(Stop::Refused(refusal)) => Err(Stop::Answered(match refused::lacks_rights(&refusal) {
                     // As v2 says it, without an index.

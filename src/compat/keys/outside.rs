@@ -19,7 +19,7 @@ const LONGEST: usize = 256;
 pub fn requests(call: Call<'_>) -> Vec<RequestOp> {
     let key = call.place.without_slash().filter(|key| key.len() <= LONGEST && key.matches('/').count() < 16);
     match key {
-        Some(key) if !call.with.client.is_kept_inside.load(Ordering::Relaxed) => {
+        Some(key) if !call.state.is_kept_inside.load(Ordering::Relaxed) => {
             let itself =
                 RangeRequest { key: Bytes::copy_from_slice(key.as_bytes()), keys_only: true, ..Default::default() };
             vec![read(itself), read_first(format!("{key}/").into(), format!("{key}0").into())]
@@ -32,7 +32,7 @@ pub fn requests(call: Call<'_>) -> Vec<RequestOp> {
 pub fn is_forbidden(call: Call<'_>, refusal: &Refusal) -> bool {
     let is_forbidden = refusal.code == Code::PERMISSION_DENIED;
     if is_forbidden {
-        call.with.client.is_kept_inside.store(true, Ordering::Relaxed);
+        call.state.is_kept_inside.store(true, Ordering::Relaxed);
     }
     is_forbidden
 }

@@ -20,7 +20,7 @@ pub async fn refresh(call: Call<'_>, kind: Kind, ttl: Ttl, options: &SetOptions)
         let kept = if lease::is_ours(file.lease) { lease::renew(call.with, file.lease, ttl).await? } else { None };
         let lease = match kept {
             Some(lease) => lease,
-            None => lease::grant(call.with, ttl, Reason::Refresh).await?,
+            None => lease::grant(call.with, &call.state.spare_leases, ttl, Reason::Refresh).await?,
         };
         // Otherwise the key has changed since it was looked at.
         if let Some((header, node)) = change(call, &file, lease).await? {
@@ -73,7 +73,7 @@ async fn change(call: Call<'_>, file: &KeyValue, lease: Lease) -> Result<Option<
         Err(stop) => stop.excludes_the_write(),
     };
     if is_in_vain && lease.id != file.lease {
-        lease::give_back_unused(call.with, lease);
+        lease::give_back_unused(call.with, &call.state.spare_leases, lease);
     }
     let (header, answer) = decided?;
     let node = KeyValue { mod_revision: header.revision, lease: lease.id, ..file.clone() };

@@ -4,13 +4,12 @@ use std::borrow::Cow;
 
 use super::depth::is_too_deep;
 use super::tree_key::Place;
+use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Error, ServerError};
 use crate::common::status::Status;
 use crate::net::grpc::status::Refusal;
-use crate::net::url::Endpoint;
 use crate::types::api_code;
 use crate::v3;
-use crate::v3::refusal;
 use crate::v3::refusal::is_for_rights;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -76,9 +75,13 @@ impl Refused {
 
     /// What whoever called gets. `index` is that of the store.
     pub fn at(self, endpoint: &Endpoint, index: u64) -> Error {
+        self.at_url(endpoint.url(), index)
+    }
+
+    fn at_url(self, url: &str, index: u64) -> Error {
         let Refused { code, cause } = self;
         let server = ServerError { code, message: api_code::message(code).to_owned(), cause, index };
-        api_code::refused_by_the_store(server, endpoint.url()).with_http_status(api_code::http_status(code))
+        api_code::refused_by_the_store(server, url).with_http_status(api_code::http_status(code))
     }
 }
 
@@ -122,11 +125,8 @@ pub fn lacks_rights(refusal: &Refusal) -> Option<Refused> {
     is_for_rights(refusal).then(|| Refused::with(110, "Insufficient credentials"))
 }
 
-/// What the reader of the watch is told then.
-pub fn refused_by(refusal: Refusal, endpoint: &Endpoint) -> Error {
-    match lacks_rights(&refusal) {
-        // As v2 says it, without an index.
-        Some(lacking) => with_a_hint(lacking.at(endpoint, 0), &refusal),
-        None => refusal::refused(refusal, endpoint, Status::Api),
-    }
+/// The error of a refused watch. Missing rights are reported as v2 reports them, without an index.
+pub fn of_watch(refusal: &Refusal, error: &Error) -> Error {
+    let Some(refused) = lacks_rights(refusal) else { return error.clone() };
+    with_a_hint(refused.at_url(error.endpoint().unwrap_or_default(), 0), refusal).with_list(error.list().to_vec())
 }

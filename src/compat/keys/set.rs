@@ -102,7 +102,7 @@ struct Write<'a> {
 impl Write<'_> {
     async fn run(self) -> Result<Value> {
         let lease = match self.options.ttl {
-            Some(ttl) => Some(lease::grant(self.call.with, ttl, Reason::Value).await?),
+            Some(ttl) => Some(lease::grant(self.call.with, &self.call.state.spare_leases, ttl, Reason::Value).await?),
             None => None,
         };
         let decided = self.decide(lease).await;
@@ -111,7 +111,7 @@ impl Write<'_> {
             Err(stop) => stop.excludes_the_write(),
         };
         if let Some(lease) = lease.filter(|_| was_refused) {
-            lease::give_back_unused(self.call.with, lease);
+            lease::give_back_unused(self.call.with, &self.call.state.spare_leases, lease);
         }
         let (header, answer) = decided?;
         let succeeded = answer.succeeded;
@@ -129,7 +129,7 @@ impl Write<'_> {
             return self.call.decide(&self.in_the_tree(lease)).await;
         }
         let is_small = self.value.len() <= LARGEST_SENT_TWICE;
-        let expects_the_key = is_small && self.call.with.client.overwriting.is_likely();
+        let expects_the_key = is_small && self.call.state.overwrite_hint.is_likely();
         if expects_the_key && let Some(decided) = self.overwrite(lease).await? {
             return Ok(decided);
         }
@@ -148,7 +148,7 @@ impl Write<'_> {
     /// had its way: so etcd has to look at nothing else.
     async fn overwrite(&self, lease: Option<Lease>) -> Result<Option<Decided>> {
         let (header, answer) = self.call.decide(&self.put_if_there(lease, None)).await?;
-        self.call.with.client.overwriting.note(answer.succeeded);
+        self.call.state.overwrite_hint.note(answer.succeeded);
         Ok(answer.succeeded.then_some((header, answer)))
     }
 
@@ -159,7 +159,7 @@ impl Write<'_> {
             return self.call.decide(&request).await;
         }
         let (header, answer) = self.call.decide(&self.put_if_there(lease, Some(request))).await?;
-        self.call.with.client.overwriting.note(answer.succeeded);
+        self.call.state.overwrite_hint.note(answer.succeeded);
         let answer = if answer.succeeded { answer } else { Answers::of(answer).nested()? };
         Ok((header, answer))
     }

@@ -8,24 +8,27 @@ use bytes::Bytes;
 
 use super::changes::of_revision;
 use super::lifetimes;
+use crate::cluster::endpoint::Endpoint;
+use crate::cluster::member_check;
 use crate::cluster::watch::Events;
 use crate::cluster::watch::position::Position;
 use crate::cluster::watch::report::{PAUSES, tell};
-use crate::cluster::{Shared, member_check};
 use crate::common::backoff::Backoff;
 use crate::common::error::{Error, Result};
 use crate::common::memory::over_the_limit;
 use crate::common::status::Status;
 use crate::common::{faults, memory};
+use crate::compat::State;
 use crate::compat::keys::nodes::Nodes;
+use crate::compat::keys::refused;
 use crate::compat::keys::refused::Refused;
 use crate::compat::keys::tree_key::Place;
-use crate::net::pool::Pool;
-use crate::net::url::Endpoint;
-use crate::types::api_code;
 use crate::types::watch::WatchOptions;
+use crate::v3;
+use crate::v3::Api;
 use crate::v3::decode::index;
 use crate::v3::messages::{Event, ResponseHeader, WatchResponse};
+use crate::v3::refusal::is_for_rights;
 use crate::v3::watch::keeper::register;
 use crate::v3::watch::serving::patience;
 use crate::v3::watch::slot::{Ending, News, Registration};
@@ -34,8 +37,8 @@ use crate::v3::watch::slot::{Ending, News, Registration};
 const EVENTS: &str = "the events of a watch";
 
 pub struct Follower {
-    pub(super) client: Arc<Shared>,
-    pub(super) pool: Arc<Pool>,
+    pub(super) api: Api,
+    pub(super) state: Arc<State>,
     /// As the application names it.
     pub(super) key: String,
     pub(super) place: Place,
@@ -50,8 +53,8 @@ pub struct Follower {
 }
 
 /// A place on the stream, which is given up with it.
-struct Registered<'a> {
-    client: &'a Shared,
+struct Registered {
+    v3: Arc<v3::State>,
     registration: Arc<Registration>,
     /// Where the watch is, and the revision of the store when it began there.
     begun: Option<(Arc<Endpoint>, u64)>,
@@ -59,9 +62,9 @@ struct Registered<'a> {
     unfinished: Vec<Event>,
 }
 
-impl Drop for Registered<'_> {
+impl Drop for Registered {
     fn drop(&mut self) {
-        self.client.watches.leave(self.registration.clone());
+        self.v3.watches.leave(self.registration.clone());
     }
 }
 
@@ -82,16 +85,16 @@ impl From<Error> for Stopped {
 
 impl Follower {
     pub fn new(
-        client: Arc<Shared>,
-        pool: Arc<Pool>,
+        api: Api,
+        state: Arc<State>,
         key: String,
         options: WatchOptions,
         events: Arc<Events>,
     ) -> Result<Follower> {
-        let place = Place::new("key", &client.config.keys, &key)?;
+        let place = Place::new("key", &api.config().keys, &key)?;
         let position = Position::after(options.after_index);
         let (has_few_rights, cluster_id, pauses) = (false, None, PAUSES);
-        Ok(Follower { client, pool, key, place, options, events, position, has_few_rights, cluster_id, pauses })
+        Ok(Follower { api, state, key, place, options, events, position, has_few_rights, cluster_id, pauses })
     }
 
     /// Ends only where nobody opens a stream any more. What is rare is in a box: a watch is quiet for most of its life.
@@ -113,8 +116,7 @@ impl Follower {
     /// From its registration to the end of that.
     async fn follow_once(&mut self) -> std::result::Result<(), Stopped> {
         faults::here(faults::Place::Follower, self.place.key().as_bytes());
-        let client = self.client.clone();
-        let mut registered = self.register(&client);
+        let mut registered = self.register();
         loop {
             match registered.registration.next().await {
                 News::Begun(header, endpoint) => {
@@ -127,11 +129,11 @@ impl Follower {
         }
     }
 
-    fn register<'a>(&self, client: &'a Arc<Shared>) -> Registered<'a> {
+    fn register(&self) -> Registered {
         let registration = Registration::new(self.keys(), self.position.wait_index(), self.options.idle_timeout);
         let registration = Arc::new(registration);
-        register(client, &self.pool, registration.clone());
-        Registered { client, registration, begun: None, unfinished: Vec::new() }
+        register(&self.api, registration.clone());
+        Registered { v3: self.api.state.clone(), registration, begun: None, unfinished: Vec::new() }
     }
 
     /// What changes below a directory tells whether it was changed itself: so a watch of the key alone hears of it too, where the
@@ -158,7 +160,7 @@ impl Follower {
         // A member that lags behind, which a read through the quorum tells, or a cluster that was set up anew with the same name.
         if self.position.is_ahead_of_all(revision) {
             let patience = patience(self.options.idle_timeout);
-            let check = member_check::check(&self.client, &self.pool, endpoint, Duration::ZERO, patience).await;
+            let check = member_check::check(&self.api.caller, endpoint, Duration::ZERO, patience).await;
             let revision = check.result?;
             if self.position.is_ahead_of_all(revision) {
                 let text = format!("a store at index {revision}, which is less than it had");
@@ -169,7 +171,7 @@ impl Follower {
         Ok(())
     }
 
-    async fn take(&mut self, answer: WatchResponse, registered: &mut Registered<'_>) -> Result<()> {
+    async fn take(&mut self, answer: WatchResponse, registered: &mut Registered) -> Result<()> {
         let mut events = std::mem::take(&mut registered.unfinished);
         memory::grow(&mut events, answer.events.len(), EVENTS)?;
         events.extend(answer.events);
@@ -179,9 +181,9 @@ impl Follower {
             let begin = events.partition_point(|event| revision(event) < last);
             registered.unfinished = memory::collected(events.drain(begin..), EVENTS)?;
         }
-        let lifetimes = lifetimes::of(&self.client, &self.pool, &events).await;
-        let client = self.client.clone();
-        let nodes = Nodes { root: &client.config.keys.root, lifetimes: &lifetimes };
+        let lifetimes = lifetimes::of(&self.api, &events).await;
+        let cluster = self.api.caller.cluster.clone();
+        let nodes = Nodes { root: &cluster.config.keys.root, lifetimes: &lifetimes };
         let cluster_id = answer.header.map_or(0, |header| header.cluster_id);
         for events in events.chunk_by(|left, right| revision(left) == revision(right)) {
             let delivered = self.deliver(events, &nodes, cluster_id).await;
@@ -204,7 +206,7 @@ impl Follower {
         changes.retain(|change| change.is_meant_for(&self.place, self.options.recursive));
         let count = changes.len();
         for (number, change) in (1..).zip(changes) {
-            let most = self.client.config.max_body;
+            let most = self.api.config().max_body;
             if change.size() > most {
                 let text = format!("an event of {} is {}", self.place.key(), over_the_limit(most));
                 return Err(Error::new(Status::TooLarge, text));
@@ -219,7 +221,7 @@ impl Follower {
         Ok(())
     }
 
-    async fn ended(&mut self, ending: Ending, registered: &Registered<'_>) -> std::result::Result<(), Stopped> {
+    async fn ended(&mut self, ending: Ending, registered: &Registered) -> std::result::Result<(), Stopped> {
         let complete_until = registered.registration.complete_until();
         if complete_until > 0 {
             self.position.nothing_before(complete_until.saturating_add(1));
@@ -236,9 +238,13 @@ impl Follower {
                 let Some((endpoint, revision)) = &registered.begun else { return Ok(()) };
                 Err(Stopped::Lost(refused.at(endpoint, *revision)))
             }
-            Ending::Failed(error) if lacks_rights(&error) && !self.has_few_rights => {
+            Ending::Refused(refused) if is_for_rights(&refused.0) && !self.has_few_rights => {
                 self.has_few_rights = true;
                 Ok(())
+            }
+            Ending::Refused(refused) => {
+                self.has_few_rights = false;
+                Err(Stopped::Failed(refused::of_watch(&refused.0, &refused.1)))
             }
             Ending::Failed(error) => {
                 self.has_few_rights = false;
@@ -247,10 +253,6 @@ impl Follower {
             Ending::Over => Err(Stopped::Over),
         }
     }
-}
-
-fn lacks_rights(error: &Error) -> bool {
-    error.server().is_some_and(|server| server.code == api_code::UNAUTHORIZED)
 }
 
 fn revision(event: &Event) -> u64 {

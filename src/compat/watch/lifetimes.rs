@@ -1,14 +1,12 @@
 //! Whether the leases of keys that were removed have ended: then the keys have expired, which events do not tell.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use crate::cluster::Shared;
-use crate::cluster::caller::Caller;
 use crate::compat::keys::lifetimes::Lifetimes;
-use crate::net::pool::Pool;
 use crate::rt::context::Context;
 use crate::types::value::Value;
+use crate::v3::Api;
 use crate::v3::endpoint_session::Conversation;
 use crate::v3::messages::event::EventType;
 use crate::v3::messages::{Event, KeyValue};
@@ -24,14 +22,13 @@ struct Question<'a> {
 
 /// Asks for the leases that keys had when they were removed. When those will end that were put is no part of an event: it would
 /// cost a question for each heartbeat of a service.
-pub async fn of(client: &Arc<Shared>, pool: &Arc<Pool>, events: &[Event]) -> Lifetimes {
+pub async fn of(api: &Api, events: &[Event]) -> Lifetimes {
     if removed(events).all(|kv| kv.lease == 0) {
         return Lifetimes::default();
     }
     let question = Question { events, answer: Mutex::default() };
     let context = Context::with_timeout_ms(None, i64::try_from(PATIENCE.as_millis()).unwrap_or(i64::MAX));
-    let caller = Caller { shared: client.clone(), pool: pool.clone(), context: Some(context) };
-    drop(caller.v3(&question).await);
+    drop(api.with_context(Some(context)).run(&question).await);
     question.answer.into_inner().unwrap_or_else(PoisonError::into_inner)
 }
 

@@ -4,7 +4,7 @@ use std::io;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, Waker};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use bytes::Bytes;
 use h2::client::{Connection, ResponseFuture, SendRequest};
@@ -18,7 +18,7 @@ use crate::common::error::Error;
 use crate::common::percent;
 use crate::net::cluster_id::ClusterId;
 use crate::net::slots::Place;
-use crate::net::socket::{Resting, Socket, Stream, Wire};
+use crate::net::socket::{REST_WITHOUT_A_LOOK, Resting, Socket, Stream, Wire};
 
 /// What the server may send before it hears that we have read it: enough for a listing to come without pauses.
 const WINDOW: u32 = 4 << 20;
@@ -28,9 +28,6 @@ const MOST_HEADER_BYTES: u32 = 64 << 10;
 
 /// All that may come before the head of an answer, where nothing but a few words of HTTP/2 are expected.
 const MOST_BEFORE_HEAD: u64 = 1 << 20;
-
-/// Whether a connection is looked at before its next call: as for HTTP/1.1.
-const REST_WITHOUT_A_LOOK: Duration = Duration::from_millis(1);
 
 /// What may have come while it rested: settings, pings, and the word that the server closes.
 const MOST_IN_REST: u64 = 64 << 10;

@@ -5,6 +5,7 @@ use prost::Message;
 
 use crate::common::error::Result;
 use crate::common::memory;
+use crate::common::memory::LARGEST_GUESS;
 
 pub const PREFIX: usize = 5;
 
@@ -115,15 +116,7 @@ impl Incoming {
         let mut message = self.whole.split_to(end);
         Ok(Some(message.split_off(PREFIX)))
     }
-
-    /// The body is over: exactly one message.
-    pub fn only(&mut self, largest: usize) -> std::result::Result<Bytes, Senseless> {
-        let message = self.take(largest)?.ok_or(Senseless::Unfinished)?;
-        if self.is_empty() { Ok(message) } else { Err(Senseless::MoreThanOne) }
-    }
 }
-
-const LARGEST_GUESS: usize = 16 << 20;
 
 fn length(begun: &[u8]) -> Option<usize> {
     let length: [u8; 4] = begun.get(1..PREFIX)?.try_into().ok()?;
@@ -210,12 +203,12 @@ mod tests {
         let only = |pieces: &[&[u8]], largest| {
             let mut incoming = Incoming::default();
             pieces.iter().for_each(|piece| incoming.add(Bytes::copy_from_slice(piece)).expect("memory"));
-            incoming.only(largest)
+            incoming.take(largest).map(|message| (message.is_some(), incoming.is_empty()))
         };
-        assert!(only(&[&wire], 100).is_ok());
-        assert_eq!(only(&[&wire[..7]], 100), Err(Senseless::Unfinished));
-        assert_eq!(only(&[], 100), Err(Senseless::Unfinished));
-        assert_eq!(only(&[&wire, &wire], 100), Err(Senseless::MoreThanOne));
+        assert_eq!(only(&[&wire], 100), Ok((true, true)));
+        assert_eq!(only(&[&wire[..7]], 100), Ok((false, false)));
+        assert_eq!(only(&[], 100), Ok((false, true)));
+        assert_eq!(only(&[&wire, &wire], 100), Ok((true, false)));
         assert_eq!(only(&[&wire], 3), Err(Senseless::TooLarge));
         assert_eq!(only(&[&[1, 0, 0, 0, 0]], 100), Err(Senseless::Compressed));
     }

@@ -8,7 +8,6 @@ pub struct Code(pub u32);
 
 impl Code {
     pub const OK: Code = Code(0);
-    pub const CANCELLED: Code = Code(1);
     pub const UNKNOWN: Code = Code(2);
     pub const INVALID_ARGUMENT: Code = Code(3);
     pub const DEADLINE_EXCEEDED: Code = Code(4);
@@ -18,9 +17,7 @@ impl Code {
     pub const FAILED_PRECONDITION: Code = Code(9);
     pub const OUT_OF_RANGE: Code = Code(11);
     pub const UNIMPLEMENTED: Code = Code(12);
-    pub const INTERNAL: Code = Code(13);
     pub const UNAVAILABLE: Code = Code(14);
-    pub const DATA_LOSS: Code = Code(15);
     pub const UNAUTHENTICATED: Code = Code(16);
 }
 

@@ -6,7 +6,7 @@ use std::mem::MaybeUninit;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, ready};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use bytes::{Buf, Bytes, BytesMut};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
@@ -20,14 +20,9 @@ use crate::net::cluster_id::ClusterId;
 use crate::net::message::{Hop, Request};
 use crate::net::proxy::Via;
 use crate::net::slots::Place;
-use crate::net::socket::{Socket, Stream, Wire};
+use crate::net::socket::{REST_WITHOUT_A_LOOK, Socket, Stream, Wire};
 use crate::net::url::Origin;
 use crate::rt::clock;
-
-/// A connection that rested for longer is looked at before its next use: an unread FIN means that the server has
-/// closed it. After shorter rests, in back-to-back calls, the look costs a system call and is left to the requests
-/// that could not be sent again if the connection turned out to be dead.
-const REST_WITHOUT_A_LOOK: Duration = Duration::from_millis(1);
 
 /// All interim heads (1xx) together, and what a single read brings behind the head.
 const MOST_BEFORE_HEAD: u64 = 1 << 20;

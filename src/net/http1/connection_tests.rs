@@ -18,7 +18,8 @@ use crate::common::status::Status;
 use crate::net::body::OpenAnswer;
 use crate::net::explain::broken_head;
 use crate::net::pool::Pool;
-use crate::net::url::Endpoint;
+use crate::net::url::Url;
+use crate::rt::resources::Resources;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Reader {
@@ -32,8 +33,8 @@ enum Reader {
 type Outcome = (std::result::Result<(u16, Vec<u8>), Status>, bool);
 
 fn hop() -> Hop {
-    let endpoint = Endpoint::parse("http://h:1").expect("valid");
-    let (origin, host_header) = (endpoint.origin().clone(), endpoint.shared_host_header().clone());
+    let endpoint = Url::parse("http://h:1").expect("valid");
+    let (origin, host_header) = (endpoint.origin().clone(), endpoint.host_header().clone());
     Hop { origin, host_header, target: "/".into(), credentials: None, cluster: None }
 }
 
@@ -84,7 +85,7 @@ async fn read_by_us(ours: UnixStream, lasts: bool) -> Outcome {
         Ok(head) => head,
         Err(broken) => return (Err(broken_head(&hop(), &broken).status()), false),
     };
-    let pool = Pool::default();
+    let pool = Pool::for_lane();
     let mut open = OpenAnswer::new(head, connection, None, lasts);
     let http_status = open.http_status;
     let mut body = Vec::new();
@@ -253,7 +254,7 @@ fn a_connection_whose_body_was_not_read_to_its_end_carries_nothing_more() {
             let head = connection.send(true).await.expect("a head");
             let mut open = OpenAnswer::new(head, connection, None, true);
             assert!(open.next_piece(&hop()).await.expect("a piece").is_some());
-            let pool = Pool::default();
+            let pool = Pool::for_lane();
             // A second look finds the end, if there is one.
             let _ = tokio::time::timeout(std::time::Duration::from_millis(50), open.next_piece(&hop())).await;
             open.give_back(&pool, &hop());
@@ -392,7 +393,7 @@ fn an_answer_that_is_kept_takes_no_more_memory_than_it_needs() {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
     let answer = runtime.block_on(async {
         let (ours, mut theirs) = UnixStream::pair().expect("a pair of sockets");
-        let (pool, hop) = (Pool::default(), hop());
+        let (pool, hop) = (Pool::for_lane(), hop());
         let mut connection = Box::new(Connection::new(Stream::Plain(ours.into())));
         let mut kept = None;
         for length in [60_000, 10_000] {

@@ -16,40 +16,39 @@ use tokio_util::sync::CancellationToken;
 use self::inbox::Inbox;
 use super::future::{First, first};
 use super::poison::Poison;
+use super::resources::Resources;
 use super::thread::OwnThread;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::ffi::panics;
-use crate::net::pool::Pool;
 
 /// Between two looks at the sockets the runtime does 61 steps: a crowd that comes leaves some of them to those that are under way.
 const BEGUN_AT_ONCE: usize = 48;
 
-#[derive(Default)]
-pub struct Internal {
-    state: Mutex<State>,
+pub struct Background<R> {
+    state: Mutex<State<R>>,
     has_started: AtomicBool,
     /// What a task that panics takes from the client.
     trust: Arc<Poison>,
 }
 
-#[derive(Default)]
-struct State {
-    running: Option<Running>,
+struct State<R> {
+    running: Option<Started<R>>,
     /// For good: whoever comes beside a close starts no thread that nobody would end.
     is_stopped: bool,
 }
 
-struct Running {
+struct Started<R> {
     inbox: Arc<Inbox>,
-    pool: Arc<Pool>,
+    resources: Arc<R>,
     stop: CancellationToken,
     thread: Arc<OwnThread>,
 }
 
-impl Internal {
-    pub fn new(trust: Arc<Poison>) -> Internal {
-        Internal { state: Mutex::default(), has_started: AtomicBool::new(false), trust }
+impl<R: Resources> Background<R> {
+    pub fn new(trust: Arc<Poison>) -> Background<R> {
+        let state = Mutex::new(State { running: None, is_stopped: false });
+        Background { state, has_started: AtomicBool::new(false), trust }
     }
 
     /// Starts a task only where the thread runs anyway; `task` is not called otherwise.
@@ -70,14 +69,14 @@ impl Internal {
     #[inline(never)]
     pub fn run<T: Send + 'static, F: Future<Output = T> + Send + 'static>(
         &self,
-        call: impl FnOnce(Arc<Pool>) -> F,
+        call: impl FnOnce(Arc<R>) -> F,
     ) -> Result<T> {
-        let (inbox, pool) = self.started()?;
+        let (inbox, resources) = self.started()?;
         // The result goes beside the channel, so that there are not as many kinds of channels as of results.
         let (sender, receiver) = sync_channel(1);
         let result = Arc::new(Mutex::new(None));
         let place = result.clone();
-        inbox.put(Box::pin(panics::then(call(pool), move |result| {
+        inbox.put(Box::pin(panics::then(call(resources), move |result| {
             *place.lock().unwrap_or_else(PoisonError::into_inner) = Some(result);
             let _ = sender.send(());
         })));
@@ -87,13 +86,13 @@ impl Internal {
     }
 
     /// Starts a task that goes on without a caller, until it ends or the runtime does.
-    pub fn spawn<F: Future<Output = ()> + Send + 'static>(&self, task: impl FnOnce(Arc<Pool>) -> F) -> Result<()> {
-        let (inbox, pool) = self.started()?;
-        inbox.put(Box::pin(self.trust.guard(task(pool))));
+    pub fn spawn<F: Future<Output = ()> + Send + 'static>(&self, task: impl FnOnce(Arc<R>) -> F) -> Result<()> {
+        let (inbox, resources) = self.started()?;
+        inbox.put(Box::pin(self.trust.guard(task(resources))));
         Ok(())
     }
 
-    fn started(&self) -> Result<(Arc<Inbox>, Arc<Pool>)> {
+    fn started(&self) -> Result<(Arc<Inbox>, Arc<R>)> {
         let mut state = self.state();
         if state.is_stopped {
             return Err(Error::new(Status::Closed, "the client was closed"));
@@ -104,7 +103,7 @@ impl Internal {
         };
         self.has_started.store(true, Ordering::Relaxed);
         let running = state.running.insert(running);
-        Ok((running.inbox.clone(), running.pool.clone()))
+        Ok((running.inbox.clone(), running.resources.clone()))
     }
 
     /// Ends the thread for good; gives whether it has ended in time. Any number of threads may wait for it.
@@ -123,22 +122,22 @@ impl Internal {
         has_ended
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
+    fn state(&self) -> MutexGuard<'_, State<R>> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Drop for Internal {
+impl<R> Drop for Background<R> {
     /// Tells the thread to end and does not wait for it.
     fn drop(&mut self) {
-        if let Some(running) = self.state().running.take() {
+        if let Some(running) = self.state.get_mut().unwrap_or_else(PoisonError::into_inner).running.take() {
             running.stop.cancel();
         }
     }
 }
 
 #[expect(clippy::disallowed_methods, reason = "this is what the others use")]
-fn start(trust: &Arc<Poison>) -> Result<Running> {
+fn start<R: Resources>(trust: &Arc<Poison>) -> Result<Started<R>> {
     let failed = |what: &str, error: std::io::Error| {
         Error::new(Status::Internal, format!("cannot start the internal {what}: {error}"))
     };
@@ -173,7 +172,7 @@ fn start(trust: &Arc<Poison>) -> Result<Running> {
         Ok(built) => built.map_err(|error| failed("runtime", error))?,
         Err(_) => return Err(Error::new(Status::Internal, "the internal thread has ended at its start")),
     }
-    Ok(Running { inbox, pool: Arc::new(Pool::of_a_runtime(trust.clone())), stop, thread })
+    Ok(Started { inbox, resources: Arc::new(R::for_background(trust.clone())), stop, thread })
 }
 
 /// Whatever ends the thread, no task is left waiting for it.
@@ -193,7 +192,7 @@ mod tests {
 
     #[test]
     fn it_starts_when_needed_runs_calls_and_stops() {
-        let internal = Internal::default();
+        let internal = Background::<()>::new(Arc::default());
         let name = internal.run(|_| async { std::thread::current().name().map(str::to_owned) }).expect("a result");
         assert_eq!(name.as_deref(), Some("etcd-client"));
         assert!(internal.stop(None));
@@ -202,7 +201,7 @@ mod tests {
 
     #[test]
     fn a_call_that_panics_there_gives_the_error_with_its_place_and_the_next_one_runs() {
-        let internal = Internal::default();
+        let internal = Background::<()>::new(Arc::default());
         let error = internal.run::<(), _>(|_| async { panic!("the sky falls") }).expect_err("a panic");
         assert_eq!(error.status(), Status::Panic);
         assert!(error.message().contains("the sky falls") && error.message().contains("internal.rs:"), "{error}");
@@ -213,7 +212,7 @@ mod tests {
     #[test]
     fn a_task_that_panics_there_takes_the_trust() {
         let trust = Arc::new(Poison::default());
-        let internal = Internal::new(trust.clone());
+        let internal = Background::<()>::new(trust.clone());
         internal.spawn(|_| async { panic!("the sky falls") }).expect("started");
         internal.run(|_| async {}).expect("behind the task");
         let error = trust.refuse_when_lost().expect_err("not to be trusted");
@@ -223,7 +222,7 @@ mod tests {
 
     #[test]
     fn a_crowd_that_comes_does_not_keep_a_task_waiting_that_is_under_way() {
-        let internal = Internal::default();
+        let internal = Background::<()>::new(Arc::default());
         let begun = Arc::new(AtomicUsize::new(0));
         let (sender, receiver) = std::sync::mpsc::channel::<()>();
         // The crowd has come as a whole before the first of it begins.
@@ -249,7 +248,7 @@ mod tests {
 
     #[test]
     fn a_second_stop_waits_as_well() {
-        let internal = Internal::default();
+        let internal = Background::<()>::new(Arc::default());
         let (sender, receiver) = std::sync::mpsc::channel::<()>();
         internal.spawn(|_| async move { receiver.recv().unwrap_or_default() }).expect("started");
         let soon = || Some(Instant::now() + std::time::Duration::from_millis(100));

@@ -1,13 +1,12 @@
 //! Where a callback of the application runs: in its own loop, or on the client's thread for callbacks.
 
-use crate::rt::callback::queue::Signal;
 #[cfg(windows)]
 use std::os::windows::io::RawHandle;
 use std::sync::Arc;
 
 use tokio_util::sync::CancellationToken;
 
-use super::queue::{CallbackQueue, Job, Patience};
+use super::queue::{CallbackQueue, Job, Patience, Signal};
 use super::task::Place;
 use super::thread::{CallbackThread, Reserved};
 use crate::common::error::Result;

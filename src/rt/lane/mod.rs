@@ -27,7 +27,7 @@ use self::driver_tokio::Driver;
 #[cfg(not(unix))]
 pub use self::driver_tokio::can_run_here;
 use super::clock;
-use crate::net::pool::Pool;
+use super::resources::Resources;
 
 /// Each lane holds a descriptor and a socket: 64 of them leave room in a process limited to 1024.
 const MOST_LANES: usize = 64;
@@ -39,31 +39,46 @@ const MAX_REST: Duration = Duration::from_secs(60);
 /// A lane in use looks so often for connections and other lanes that nobody has needed for long.
 const BETWEEN_CLEANINGS: Duration = Duration::from_secs(1);
 
-pub struct Lane {
-    pool: Arc<Pool>,
+struct Lane<R> {
+    resources: Arc<R>,
     driver: Driver,
     resting_since: Instant,
     cleaned_at: Instant,
 }
 
-impl Lane {
-    fn new() -> Option<Box<Lane>> {
+impl<R: Resources> Lane<R> {
+    fn new() -> Option<Box<Lane<R>>> {
         let now = Instant::now();
-        Some(Box::new(Lane { pool: Arc::default(), driver: Driver::new()?, resting_since: now, cleaned_at: now }))
+        Some(Box::new(Lane {
+            resources: Arc::new(R::for_lane()),
+            driver: Driver::new()?,
+            resting_since: now,
+            cleaned_at: now,
+        }))
     }
 
     fn close(self) {
-        drop(self.pool);
+        drop(self.resources);
         self.driver.close();
     }
 }
 
-#[derive(Default)]
-pub struct Lanes(Mutex<State>);
+pub struct Lanes<R: Resources>(Mutex<State<R>>);
 
-#[derive(Default)]
-struct State {
-    idle: Vec<Box<Lane>>,
+impl<R: Resources> Default for Lanes<R> {
+    fn default() -> Lanes<R> {
+        Lanes(Mutex::new(State {
+            idle: Vec::new(),
+            wakers: Vec::new(),
+            open: 0,
+            is_looked_after: false,
+            gates: Gates::default(),
+        }))
+    }
+}
+
+struct State<R> {
+    idle: Vec<Box<Lane<R>>>,
     /// Of all lanes that are open.
     wakers: Vec<Waker>,
     /// Idle and in use together.
@@ -75,9 +90,9 @@ struct State {
 /// So many callers need no gate, and it need not be known how many processors there are.
 const FEW_LANES: usize = 2;
 
-impl State {
+impl<R> State<R> {
     /// Those that have rested for too long: the first ones, since the lane that came last is the one taken next.
-    fn take_old(&mut self, now: Instant) -> Vec<Box<Lane>> {
+    fn take_old(&mut self, now: Instant) -> Vec<Box<Lane<R>>> {
         let is_fresh = |since: Instant| now.saturating_duration_since(since) < MAX_REST;
         let old = self.idle.iter().position(|lane| is_fresh(lane.resting_since)).unwrap_or(self.idle.len());
         let old: Vec<_> = self.idle.drain(..old).collect();
@@ -86,7 +101,7 @@ impl State {
     }
 
     /// These lanes are closed.
-    fn forget(&mut self, lanes: &[Box<Lane>]) {
+    fn forget(&mut self, lanes: &[Box<Lane<R>>]) {
         self.open = self.open.saturating_sub(lanes.len());
         for waker in lanes.iter().filter_map(|lane| lane.driver.waker()) {
             self.wakers.retain(|other| !other.will_wake(waker));
@@ -94,10 +109,10 @@ impl State {
     }
 }
 
-impl Lanes {
+impl<R: Resources> Lanes<R> {
     /// Runs a call on the calling thread; gives the call back when no lane is left, or none can be made. It begins by its
     /// deadline, however many are before it.
-    pub fn run<F: Future, C: FnOnce(Arc<Pool>) -> F>(
+    pub fn run<F: Future, C: FnOnce(Arc<R>) -> F>(
         &self,
         answering: Answering,
         deadline: Deadline<'_>,
@@ -107,8 +122,8 @@ impl Lanes {
             self.leave_gate(answering, Instant::now());
             return Err(call);
         };
-        let (pool, mut is_quick) = (lane.pool.clone(), true);
-        let output = lane.driver.block_on(|| call(pool), &mut |now| {
+        let (resources, mut is_quick) = (lane.resources.clone(), true);
+        let output = lane.driver.block_on(|| call(resources), &mut |now| {
             self.leave_gate(answering, now);
             is_quick = false;
         });
@@ -117,7 +132,7 @@ impl Lanes {
     }
 
     /// Through the gate, to a lane. Under one lock where nobody has to wait: threads that meet at locks lose their turns there.
-    fn enter(&self, answering: Answering, deadline: Deadline<'_>) -> Option<Box<Lane>> {
+    fn enter(&self, answering: Answering, deadline: Deadline<'_>) -> Option<Box<Lane<R>>> {
         let mut state = self.state();
         if let Some(waiter) = state.gates.of(answering).enter(deadline) {
             drop(state);
@@ -138,7 +153,7 @@ impl Lanes {
     }
 
     /// The lane used last has the warmest connection.
-    fn take(&self, mut state: MutexGuard<'_, State>) -> Option<Box<Lane>> {
+    fn take(&self, mut state: MutexGuard<'_, State<R>>) -> Option<Box<Lane<R>>> {
         if let Some(lane) = state.idle.pop() {
             return Some(lane);
         }
@@ -160,13 +175,13 @@ impl Lanes {
     }
 
     /// `is_quick`: whether the call has not left the gate yet.
-    fn put(&self, mut lane: Box<Lane>, answering: Answering, is_quick: bool) {
+    fn put(&self, mut lane: Box<Lane<R>>, answering: Answering, is_quick: bool) {
         let now = lane.driver.now();
         lane.resting_since = now;
         let is_time_to_clean = now.saturating_duration_since(lane.cleaned_at) > BETWEEN_CLEANINGS;
         if is_time_to_clean {
             lane.cleaned_at = now;
-            lane.pool.close_old(now);
+            lane.resources.close_idle(now);
         }
         let mut state = self.state();
         let gate = state.gates.of(answering);
@@ -203,7 +218,7 @@ impl Lanes {
         next
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
+    fn state(&self) -> MutexGuard<'_, State<R>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -218,13 +233,13 @@ impl Lanes {
 }
 
 /// Lasts as long as there are idle lanes.
-pub async fn look_after(lanes: Weak<Lanes>) {
+pub async fn look_after<R: Resources>(lanes: Weak<Lanes<R>>) {
     while let Some(next) = lanes.upgrade().and_then(|lanes| lanes.close_old(Instant::now())) {
         clock::sleep_until(next).await;
     }
 }
 
-impl Drop for Lanes {
+impl<R: Resources> Drop for Lanes<R> {
     fn drop(&mut self) {
         self.clear();
     }
@@ -236,17 +251,17 @@ mod tests {
 
     #[test]
     fn the_lane_used_last_is_used_next_and_lanes_are_capped() {
-        let lanes = Lanes::default();
+        let lanes = Lanes::<()>::default();
         let taken: Vec<_> = std::iter::from_fn(|| lanes.take(lanes.state())).collect();
         assert_eq!(taken.len(), MOST_LANES);
-        let last = taken.last().map(|lane| Arc::as_ptr(&lane.pool));
+        let last = taken.last().map(|lane| Arc::as_ptr(&lane.resources));
         taken.into_iter().for_each(|lane| lanes.put(lane, Answering::Member, false));
-        assert_eq!(lanes.take(lanes.state()).map(|lane| Arc::as_ptr(&lane.pool)), last);
+        assert_eq!(lanes.take(lanes.state()).map(|lane| Arc::as_ptr(&lane.resources)), last);
     }
 
     #[test]
     fn lanes_that_rest_for_too_long_are_closed_and_looked_after_by_one_task() {
-        let lanes = Lanes::default();
+        let lanes = Lanes::<()>::default();
         assert!(!lanes.need_a_task(), "there is none");
         let taken: Vec<_> = (0..3).filter_map(|_| lanes.take(lanes.state())).collect();
         taken.into_iter().for_each(|lane| lanes.put(lane, Answering::Member, false));
@@ -262,7 +277,7 @@ mod tests {
     #[cfg(unix)]
     #[test]
     fn a_call_that_ends_before_it_waits_says_nothing_about_answers() {
-        let lanes = Lanes::default();
+        let lanes = Lanes::<()>::default();
         let before = format!("{:?}", lanes.state().gates);
         let called = lanes.run(Answering::Member, &|| None, |_| async { clock::look() });
         assert!(called.is_ok());
@@ -271,7 +286,7 @@ mod tests {
 
     #[test]
     fn lanes_can_be_dropped_inside_another_runtime() {
-        let lanes = Lanes::default();
+        let lanes = Lanes::<()>::default();
         let lane = lanes.take(lanes.state()).expect("a lane");
         lanes.put(lane, Answering::Member, false);
         let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");

@@ -5,8 +5,7 @@ use std::sync::Arc;
 use std::task::Wake;
 
 use crate::ffi::readiness::Readiness;
-use crate::rt::sync::AtomicU8;
-use crate::rt::sync::Ordering;
+use crate::rt::sync::{AtomicU8, Ordering};
 
 const IDLE: u8 = 0;
 const WOKEN: u8 = 1;

@@ -2,10 +2,10 @@
 
 use http::Method;
 
+use crate::cluster::endpoint::Endpoint;
 use crate::common::error::Error;
 use crate::common::status::Status;
 use crate::net::message::{Answer, Request};
-use crate::net::url::Endpoint;
 use crate::v2::not_served::major_and_minor;
 use crate::v2::version;
 

@@ -6,6 +6,7 @@ use bytes::Bytes;
 use http::Method;
 
 use super::general_parser::DEEPEST;
+use crate::cluster::Cluster;
 use crate::cluster::ring::Endpoints;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::percent;
@@ -163,8 +164,16 @@ fn refuse_beyond(longest_target: Option<usize>, length: usize) -> Result<()> {
     }
 }
 
+/// The request for an operation, in a form that every endpoint of the cluster accepts.
+pub fn for_cluster(cluster: &Cluster, operation: &Operation<'_>) -> Result<Request> {
+    // Only a delete carries a value in its target.
+    let is_delete = matches!(operation, Operation::Delete { .. });
+    let longest_target = if is_delete { longest_target(&cluster.ring.current()) } else { None };
+    keys_request(&cluster.config.keys, operation, longest_target)
+}
+
 /// `DELETE TARGET HTTP/1.1\r\n` has to fit into the 4096 bytes in which a plain etcd sniffs the protocol.
-pub fn longest_target(endpoints: &Endpoints) -> Option<usize> {
+fn longest_target(endpoints: &Endpoints) -> Option<usize> {
     const LONGEST: usize = 4096 - "DELETE ".len() - " HTTP/1.1\r\n".len();
     let plain = endpoints.list().iter().filter(|endpoint| !endpoint.origin().scheme.is_encrypted());
     let paths = plain.map(|endpoint| endpoint.target("", "").trim_end_matches('/').len());

@@ -23,7 +23,7 @@ pub fn decode(answer: &Answer, endpoint: &str, effect: Effect) -> Result<Respons
         return Err(failure::refusal(answer, endpoint, effect));
     }
     // A success that cannot be read: whether it came from etcd, and from its store, nobody can say.
-    let unknown = if effect.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
+    let unknown = effect.outcome_if_unanswered();
     let senseless = |status: Status, why: &dyn fmt::Display| {
         let text =
             format!("{endpoint} answered HTTP {}, but {why}; the endpoint is probably not etcd", answer.http_status);

@@ -11,7 +11,8 @@ use tokio::task::JoinSet;
 use super::event;
 use super::follower::Follower;
 use super::silence::AMPLE;
-use crate::cluster::Shared;
+use crate::cluster::caller::Caller;
+use crate::cluster::endpoint::Endpoint;
 use crate::cluster::member_check::check;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::faults;
@@ -19,9 +20,7 @@ use crate::common::status::Status;
 use crate::ffi::panics;
 use crate::net::body::OpenAnswer;
 use crate::net::message::Hop;
-use crate::net::pool::Pool;
 use crate::net::slots::Place;
-use crate::net::url::Endpoint;
 use crate::rt::clock;
 use crate::types::response::Response;
 use crate::types::watch::DEFAULT_IDLE_TIMEOUT;
@@ -109,18 +108,18 @@ impl Follower {
     fn ask(&self, width: usize, endpoint: &Arc<Endpoint>) -> JoinSet<(u64, Result<Told>)> {
         let mut asked = JoinSet::new();
         // Until the last answer is there: whoever waits for its own reader afterwards takes nothing from others.
-        let reader = Arc::new(self.pool.reader(endpoint.origin()));
+        let reader = Arc::new(self.caller.pool.reader(endpoint.origin()));
         for index in self.position.history_to_read(width.min(reader.share()) as u64) {
-            let (client, pool, endpoint) = (self.client.clone(), self.pool.clone(), endpoint.clone());
+            let (caller, endpoint) = (self.caller.clone(), endpoint.clone());
             let request = self.watched.request(index, false);
             let reader = reader.clone();
             let asking = async move {
                 let _reader = reader;
                 faults::here(faults::Place::CatchUp, request.path.as_bytes());
-                let _place = turn(&client, &pool, &endpoint).await?;
+                let _place = turn(&caller, &endpoint).await?;
                 // In a box of its own, since thousands of watches may wait for their turn at the same time.
                 let patience = DEFAULT_IDLE_TIMEOUT;
-                Box::pin(one_member::ask_history(&client, &pool, &endpoint, &request, patience, SOON)).await
+                Box::pin(one_member::ask_history(&caller, &endpoint, &request, patience, SOON)).await
             };
             asked.spawn(panics::then(asking, move |asked| (index, asked.and_then(|answer| answer))));
         }
@@ -130,13 +129,13 @@ impl Follower {
 
 /// Waits for a place among the requests of all watches to this member, as long as the member is alive: those before it
 /// may be waiting for one that has stopped, each with all its patience.
-async fn turn(client: &Shared, pool: &Pool, endpoint: &Endpoint) -> Result<Option<Place>> {
-    let places = pool.bounded();
+async fn turn(caller: &Caller, endpoint: &Endpoint) -> Result<Option<Place>> {
+    let places = caller.pool.bounded();
     let mut place = pin!(places.place(endpoint.origin()));
     loop {
         match clock::timeout(AMPLE, place.as_mut()).await {
             Ok(place) => return Ok(place),
-            Err(_) => Box::pin(check(client, pool, endpoint, AMPLE, DEFAULT_IDLE_TIMEOUT)).await.result?,
+            Err(_) => Box::pin(check(caller, endpoint, AMPLE, DEFAULT_IDLE_TIMEOUT)).await.result?,
         };
     }
 }

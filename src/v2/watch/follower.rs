@@ -9,11 +9,12 @@ use super::event;
 use super::opening::{WatchAttempt, Watching};
 use super::request::Watched;
 use super::silence::{AMPLE, Missed, Silence, Waited};
+use super::state::WatchState;
 use super::streaming::Streaming;
-use crate::cluster::Shared;
 use crate::cluster::attempts::walk;
 use crate::cluster::call_log::History;
 use crate::cluster::caller::Caller;
+use crate::cluster::endpoint::Endpoint;
 use crate::cluster::failover::Limits;
 use crate::cluster::protocol::Protocol;
 use crate::cluster::watch::Events;
@@ -29,8 +30,6 @@ use crate::common::status::Status;
 use crate::net::body::OpenAnswer;
 use crate::net::http1::headers::Name;
 use crate::net::message::{Answer, Hop};
-use crate::net::pool::Pool;
-use crate::net::url::Endpoint;
 use crate::rt::clock;
 use crate::types::response::Response;
 use crate::types::watch::WatchOptions;
@@ -38,8 +37,8 @@ use crate::v2::attempt::HttpAttempt;
 use crate::v2::{failure, keys};
 
 pub struct Follower {
-    pub(super) client: Arc<Shared>,
-    pub(super) pool: Arc<Pool>,
+    pub(super) caller: Caller,
+    state: Arc<WatchState>,
     pub(super) key: String,
     pub(super) watched: Watched,
     pub(super) options: WatchOptions,
@@ -89,8 +88,8 @@ enum Ended {
 
 impl Follower {
     pub fn new(
-        client: Arc<Shared>,
-        pool: Arc<Pool>,
+        caller: Caller,
+        state: Arc<WatchState>,
         key: &str,
         watched: Watched,
         options: WatchOptions,
@@ -98,8 +97,8 @@ impl Follower {
     ) -> Follower {
         let position = Position::after(options.after_index);
         Follower {
-            client,
-            pool,
+            caller,
+            state,
             key: key.to_owned(),
             watched,
             options,
@@ -114,40 +113,25 @@ impl Follower {
         }
     }
 
-    /// Ends only where the cluster turns out to serve v3 alone. A watch is quiet for most of its life, and its task is as large
-    /// as the largest of its states: so whatever it does seldom is in a box of its own.
-    pub async fn run(&mut self) {
-        while self.client.protocol.now() != Protocol::V3 {
-            let error = match self.follow_once().await {
+    /// Follows the key until an error occurs. Returns None once the client speaks v3.
+    ///
+    /// A task is as large as its largest state, and a watch is quiet most of the time, so all rare steps are boxed.
+    pub async fn run_until_error(&mut self) -> Option<Error> {
+        while self.caller.cluster.protocol.now() != Protocol::V3 {
+            match self.follow_once().await {
                 Ok(true) => continue,
-                Ok(false) => {
-                    clock::sleep(self.backoff.next_pause()).await;
-                    continue;
-                }
-                Err(error) => Box::pin(self.learn(error)).await,
-            };
-            if let Some(error) = error
-                && tell(&self.events, &mut self.backoff, error).await
-            {
-                self.failures.clear();
+                Ok(false) => {}
+                Err(error) => return Some(error),
             }
+            clock::sleep(self.backoff.next_pause()).await;
         }
+        None
     }
 
-    /// What an error says about the API that the cluster serves. Gives what the reader has to know of it.
-    async fn learn(&self, error: Error) -> Option<Error> {
-        match self.client.protocol.now() {
-            Protocol::Auto => {}
-            // Another call or watch has found it meanwhile.
-            Protocol::V3 if error.status() == Status::ApiNotServed => return None,
-            Protocol::V2 | Protocol::V3 => return Some(error),
-        }
-        let (shared, pool) = (self.client.clone(), self.pool.bounded());
-        let caller = Caller { shared, pool, context: None }.for_several();
-        match caller.learn(Some(&error), Effect::Read).await {
-            Ok(Protocol::V3) => None,
-            Ok(_) => Some(error),
-            Err(error) => Some(error),
+    /// Reports an error to the reader, and waits until the watch may continue.
+    pub async fn report(&mut self, error: Error) {
+        if tell(&self.events, &mut self.backoff, error).await {
+            self.failures.clear();
         }
     }
 
@@ -184,7 +168,7 @@ impl Follower {
                 }
             }
         };
-        if self.client.protocol.settle(Protocol::V2) != Protocol::V2 {
+        if self.caller.cluster.protocol.settle(Protocol::V2) != Protocol::V2 {
             return Ok(true);
         }
         let head = open.take_head();
@@ -234,7 +218,7 @@ impl Follower {
             self.backoff.reset();
         }
         match ended {
-            Ended::Cleanly => registered.open.give_back(&self.pool, &registered.hop),
+            Ended::Cleanly => registered.open.give_back(&self.caller.pool, &registered.hop),
             Ended::Broken(_) if progressed => {}
             Ended::Broken(error) | Ended::Distrusted(error) => self.go_elsewhere(error, &registered.endpoint)?,
         }
@@ -243,7 +227,7 @@ impl Follower {
 
     /// Opens the watch when it has a place among those that open theirs, which it leaves to others when it takes long.
     async fn open_in_turn(&self, way: Way) -> Result<(Watching, Arc<Endpoint>, Vec<Error>)> {
-        let place = self.client.opening_watches.acquire().await;
+        let place = self.state.opening_watches.acquire().await;
         let mut opening = Box::pin(self.open(way));
         match clock::timeout(AMPLE, opening.as_mut()).await {
             Ok(opened) => opened,
@@ -256,12 +240,12 @@ impl Follower {
 
     /// Gives also why endpoints on the way to this one failed.
     async fn open(&self, way: Way) -> Result<(Watching, Arc<Endpoint>, Vec<Error>)> {
-        let config = &self.client.config;
+        let config = self.caller.config();
         let wait_index = if way == Way::Behind { 0 } else { self.position.wait_index() };
         let request = self.watched.request(wait_index, way != Way::Single);
-        let endpoints = self.client.ring.current();
+        let endpoints = self.caller.cluster.ring.current();
         let attempt = WatchAttempt {
-            http: HttpAttempt::new(&self.client, &self.pool, &request, &endpoints).whose_body_lasts(),
+            http: HttpAttempt::new(&self.caller, &request, &endpoints).whose_body_lasts(),
             silence: self.silence(),
             position: &self.position,
             is_stream: way != Way::Single,
@@ -318,8 +302,8 @@ impl Follower {
                 None if is_deaf => return Ok(Ended::Cleanly),
                 None => {
                     let silence = Silence {
-                        client: &self.client,
-                        pool: &self.pool,
+                        caller: &self.caller,
+                        state: &self.state,
                         watched: &self.watched,
                         limit: self.options.idle_timeout,
                     };
@@ -369,7 +353,7 @@ impl Follower {
     /// Delivers what the watch should have brought, and leaves its connection.
     async fn take_missed(&mut self, missed: Missed, way: Way, endpoint: &Endpoint) -> Result<()> {
         let Missed { event, index, head } = missed;
-        let log = &self.client.config.log;
+        let log = &self.caller.config().log;
         log.write(
             Level::Warn,
             &format!(
@@ -406,12 +390,12 @@ impl Follower {
 
     pub(super) fn silence(&self) -> Silence<'_> {
         let limit = self.options.idle_timeout;
-        Silence { client: &self.client, pool: &self.pool, watched: &self.watched, limit }
+        Silence { caller: &self.caller, state: &self.state, watched: &self.watched, limit }
     }
 
     fn go_elsewhere(&mut self, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
-        self.client.config.log.write(Level::Warn, &format!("watch of {}: {}", self.key, error.message()));
-        self.failures.go_elsewhere(&self.client, error, endpoint)
+        self.caller.config().log.write(Level::Warn, &format!("watch of {}: {}", self.key, error.message()));
+        self.failures.go_elsewhere(&self.caller.cluster, error, endpoint)
     }
 }
 

@@ -9,5 +9,6 @@ pub mod opening;
 pub mod request;
 pub mod resync;
 pub mod silence;
+pub mod state;
 pub mod store_index;
 pub mod streaming;

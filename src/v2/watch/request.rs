@@ -1,9 +1,6 @@
 //! Watch requests: Go's three parameters, and `stream` where one request is to bring many events.
 
-use bytes::Bytes;
-use http::Method;
-
-use crate::common::error::{Effect, Result};
+use crate::common::error::Result;
 use crate::common::percent;
 use crate::net::message::Request;
 use crate::types::key_path;
@@ -24,14 +21,7 @@ impl Watched {
     pub fn request(&self, wait_index: u64, stream: bool) -> Request {
         let stream = if stream { "&stream=true" } else { "" };
         let query = format!("recursive={}{stream}&wait=true&waitIndex={wait_index}", self.recursive);
-        Request {
-            method: Method::GET,
-            path: self.path.clone(),
-            query: query.into(),
-            content_type: None,
-            body: Bytes::new(),
-            effect: Effect::Read,
-        }
+        Request { query: query.into(), ..Request::get(self.path.clone()) }
     }
 
     /// The watched key as the server names it; None where the prefix in front of the keys is not etcd's own.

@@ -26,15 +26,15 @@ impl Follower {
     pub(super) async fn resync(&mut self, why: &Error) -> Result<()> {
         // In front, because what happens behind it must still be in the history when the watch goes on.
         clock::sleep(self.backoff.next_pause()).await;
-        let log = &self.client.config.log;
+        let log = &self.caller.config().log;
         log.write(
             Level::Info,
             &format!("watch of {}: reading the whole state, because of: {}", self.key, why.message()),
         );
         let options = GetOptions { recursive: self.options.recursive, sort: true, quorum: Some(true) };
         let operation = Operation::Get { key: &self.key, options: &options };
-        let request = keys::request::keys_request(&self.client.config.keys, &operation, None)?;
-        let answered = call::http(self.client.clone(), self.pool.bounded(), request, None).await?;
+        let request = keys::request::keys_request(&self.caller.config().keys, &operation, None)?;
+        let answered = call::run(&self.caller.bounded(), request).await?;
         let state = match keys::response::decode(&answered.answer, &answered.endpoint, Effect::Read) {
             Ok(state) => state.into_resync(),
             Err(error) if error.is_key_not_found() => {

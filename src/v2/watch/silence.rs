@@ -2,7 +2,6 @@
 //! have brought.
 
 use std::pin::pin;
-use std::sync::Arc;
 use std::time::Duration;
 
 use super::check_schedule::Pace;
@@ -10,21 +9,20 @@ use super::documents::Documents;
 use super::event;
 use super::request::Watched;
 use super::resync::is_history_cleared;
-use super::store_index::StoreIndex;
-use crate::cluster::member_check::Check;
+use super::state::WatchState;
+use crate::cluster::caller::Caller;
+use crate::cluster::endpoint::{Check, Endpoint};
+use crate::cluster::member_check;
 use crate::cluster::watch::position::Position;
-use crate::cluster::{Shared, member_check};
+use crate::cluster::watch::silence::check_timeout;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::memory::over_the_limit;
 use crate::common::status::Status;
 use crate::net::body::OpenAnswer;
 use crate::net::message::{Answer, Hop};
-use crate::net::pool::Pool;
-use crate::net::url::Endpoint;
 use crate::rt::clock;
 use crate::rt::future::{First, first};
 use crate::types::response::Response;
-use crate::types::watch::DEFAULT_IDLE_TIMEOUT;
 use crate::v2::one_member::Told;
 use crate::v2::{failure, keys, one_member};
 
@@ -38,9 +36,6 @@ const AMPLE_IN_A_HURRY: Duration = Duration::from_millis(200);
 /// Of the time within which a bad member is noticed, so much is silence; in the rest it can answer the question, and the history
 /// can be looked into.
 pub const SILENT_PART: f64 = 0.65;
-
-/// A question that takes a round trip to a far place, and through the quorum there, must have the time for it.
-const LEAST_PATIENCE: Duration = Duration::from_millis(500);
 
 /// After so many events that a stream may be deaf, so short a silence is reason to ask. Once in 100 events that costs nothing; and
 /// a store in a burst has forgotten the next event before long.
@@ -75,8 +70,8 @@ pub struct Missed {
 
 /// How quiet a member may be before it is asked whether it is alive.
 pub struct Silence<'a> {
-    pub client: &'a Arc<Shared>,
-    pub pool: &'a Arc<Pool>,
+    pub caller: &'a Caller,
+    pub state: &'a WatchState,
     pub watched: &'a Watched,
     /// None trusts every silence.
     pub limit: Option<Duration>,
@@ -94,7 +89,7 @@ impl Silence<'_> {
         position: &mut Position,
         pace: &mut Pace,
     ) -> Waited {
-        let mut document = pin!(read_document(open, hop, documents, self.client.config.max_body));
+        let mut document = pin!(read_document(open, hop, documents, self.caller.config().max_body));
         loop {
             if pace.may_be_deaf() {
                 return match clock::timeout(SUSPICIOUS_SILENCE, document.as_mut()).await {
@@ -139,7 +134,7 @@ impl Silence<'_> {
         let index = check.result?;
         pace.seen(check.asked_at, index);
         if pace.wants_to_listen() {
-            pace.listens(StoreIndex::listen(self.client, self.pool, index));
+            pace.listens(self.state.store_index.listen(self.caller, index));
         }
         if !position.needs_a_look(index, pace.is_unproven(limit)) {
             return Ok(None);
@@ -158,7 +153,7 @@ impl Silence<'_> {
         ample: Duration,
     ) -> Option<Box<Missed>> {
         // Who gets no place in this time must look after the member again, and tries later.
-        let _place = clock::timeout(AMPLE, self.client.looks_into_history.acquire()).await.ok()?.ok()?;
+        let _place = clock::timeout(AMPLE, self.state.looks_into_history.acquire()).await.ok()?.ok()?;
         let missed = Box::pin(self.look_into_history(endpoint, position, index, ample)).await;
         if missed.is_some() && position.has_gap() {
             // Nobody can bring again what the gap had, so the connection gets all the time to show that it was only slow.
@@ -182,7 +177,7 @@ impl Silence<'_> {
         while silent < MOST_SILENT && of_no_concern < MOST_OF_NO_CONCERN {
             let from = position.look_from();
             let request = self.watched.request(from, false);
-            let asked = one_member::ask_history(self.client, self.pool, endpoint, &request, AMPLE, ample).await;
+            let asked = one_member::ask_history(self.caller, endpoint, &request, AMPLE, ample).await;
             let answer = match asked {
                 Ok(Told::Answer(answer)) => answer,
                 Ok(Told::Nothing(mut waiting)) => {
@@ -223,9 +218,8 @@ impl Silence<'_> {
 
     /// Whether the member can be trusted, and the store's index. The answer is not older than `fresh`.
     pub async fn check(&self, endpoint: &Endpoint, fresh: Duration) -> Check {
-        let rest = self.limit.unwrap_or(DEFAULT_IDLE_TIMEOUT).mul_f64(1.0 - SILENT_PART);
-        let patience = rest.max(LEAST_PATIENCE);
-        let mut check = member_check::check(self.client, self.pool, endpoint, fresh, patience).await;
+        let patience = check_timeout(self.limit, SILENT_PART);
+        let mut check = member_check::check(self.caller, endpoint, fresh, patience).await;
         check.result = check.result.map_err(|error| {
             let text =
                 format!("{} has been silent and cannot speak for its cluster: {}", endpoint.url(), error.message());

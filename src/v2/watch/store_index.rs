@@ -11,11 +11,10 @@ use tokio::sync::watch::{Receiver, Sender, channel};
 use super::event;
 use super::request::Watched;
 use super::resync::is_history_cleared;
-use crate::cluster::Shared;
+use crate::cluster::caller::Caller;
 use crate::cluster::watch::report::PAUSES;
 use crate::common::error::Effect;
 use crate::common::status::Status;
-use crate::net::pool::Pool;
 use crate::rt::clock;
 use crate::rt::future::{First, first};
 use crate::types::watch::DEFAULT_IDLE_TIMEOUT;
@@ -41,8 +40,8 @@ enum Untold {
 
 impl StoreIndex {
     /// Asks as long as somebody listens; `index` is where the store is now.
-    pub fn listen(client: &Arc<Shared>, pool: &Arc<Pool>, index: u64) -> Option<Receiver<u64>> {
-        let mut asking = client.store_index.lock();
+    pub fn listen(self: &Arc<Self>, caller: &Caller, index: u64) -> Option<Receiver<u64>> {
+        let mut asking = self.lock();
         if let Some(sender) = asking.upgrade() {
             return Some(sender.subscribe());
         }
@@ -50,7 +49,7 @@ impl StoreIndex {
         let (sender, receiver) = channel(index);
         let sender = Arc::new(sender);
         *asking = Arc::downgrade(&sender);
-        drop(runtime.spawn(client.trust.guard(ask_on(client.clone(), pool.clone(), sender))));
+        drop(runtime.spawn(caller.cluster.trust.guard(ask_on(self.clone(), caller.clone(), sender))));
         Some(receiver)
     }
 
@@ -59,12 +58,12 @@ impl StoreIndex {
     }
 }
 
-async fn ask_on(client: Arc<Shared>, pool: Arc<Pool>, sender: Arc<Sender<u64>>) {
+async fn ask_on(store_index: Arc<StoreIndex>, caller: Caller, sender: Arc<Sender<u64>>) {
     let mut pauses = PAUSES;
     loop {
         let asked = {
             let from = sender.borrow().saturating_add(STEP);
-            let (mut asking, mut nobody_listens) = (pin!(ask(&client, &pool, from)), pin!(sender.closed()));
+            let (mut asking, mut nobody_listens) = (pin!(ask(&caller, from)), pin!(sender.closed()));
             first(asking.as_mut(), nobody_listens.as_mut()).await
         };
         match asked {
@@ -77,7 +76,7 @@ async fn ask_on(client: Arc<Shared>, pool: Arc<Pool>, sender: Arc<Sender<u64>>) 
             First::Right(()) => {}
         }
         // With the lock, so that nobody begins to listen to one who leaves.
-        let mut asking = client.store_index.lock();
+        let mut asking = store_index.lock();
         if sender.receiver_count() == 0 {
             *asking = Weak::new();
             return;
@@ -86,12 +85,12 @@ async fn ask_on(client: Arc<Shared>, pool: Arc<Pool>, sender: Arc<Sender<u64>>) 
 }
 
 /// The index of the store once it has reached `from`, or 0 when it takes long.
-async fn ask(client: &Shared, pool: &Pool, from: u64) -> Result<u64, Untold> {
-    let endpoints = client.ring.current();
+async fn ask(caller: &Caller, from: u64) -> Result<u64, Untold> {
+    let endpoints = caller.cluster.ring.current();
     let endpoint = endpoints.pinned().or(endpoints.list().first()).ok_or(Untold::Failed)?;
-    let watched = Watched::new(&client.config.keys.prefix, "/", true).map_err(|_| Untold::Refused)?;
+    let watched = Watched::new(&caller.config().keys.prefix, "/", true).map_err(|_| Untold::Refused)?;
     let request = watched.request(from, false);
-    let asked = one_member::ask_history(client, pool, endpoint, &request, DEFAULT_IDLE_TIMEOUT, LONGEST_WAIT).await;
+    let asked = one_member::ask_history(caller, endpoint, &request, DEFAULT_IDLE_TIMEOUT, LONGEST_WAIT).await;
     let answer = match asked {
         Ok(Told::Answer(answer)) => answer,
         Ok(Told::Nothing(_)) => return Ok(0),

@@ -1,58 +1,38 @@
 //! Opens the watch stream at one endpoint.
 
 use std::pin::pin;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::task::Poll;
-use std::time::Duration;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use h2::SendStream;
 use http::HeaderValue;
 
 use super::requests;
-use super::serving::AMPLE;
-use super::serving::patience;
-use super::unanswered::FIRST_ID;
-use super::unanswered::NOBODY;
-use crate::cluster::Shared;
-use crate::cluster::attempt::Attempt;
-use crate::cluster::attempt::Failed;
-use crate::common::error::Effect;
-use crate::common::error::Error;
+use super::serving::{AMPLE, patience};
+use super::unanswered::{FIRST_ID, NOBODY};
+use crate::cluster::attempt::{Attempt, Failed};
+use crate::cluster::endpoint::Endpoint;
+use crate::common::error::{Effect, Error};
 use crate::common::log::Level;
 use crate::common::status::Status;
-use crate::compat::keys::refused::refused_by;
 use crate::net::carrier::Carrier;
 use crate::net::deadline::Budget;
-use crate::net::exchange::Session;
 use crate::net::exchange::within;
 use crate::net::explain::timeout;
-use crate::net::grpc::connection::Answer;
-use crate::net::grpc::connection::Broken;
-use crate::net::grpc::connection::Channel;
-use crate::net::grpc::connection::Next;
+use crate::net::grpc::connection::{Answer, Broken, Channel, Next};
 use crate::net::grpc::exchange;
 use crate::net::grpc::exchange::Call;
 use crate::net::grpc::message::encode;
-use crate::net::grpc::status::Code;
-use crate::net::grpc::status::Refusal;
+use crate::net::grpc::status::{Code, Refusal};
 use crate::net::message::Hop;
-use crate::net::pool::Pool;
 use crate::net::progress::Progress;
-use crate::net::url::Endpoint;
 use crate::rt::clock;
-use crate::v3::cluster_id;
-use crate::v3::decode;
-use crate::v3::endpoint_session::Conversation;
-use crate::v3::endpoint_session::Stop;
-use crate::v3::endpoint_session::hop;
+use crate::v3::endpoint_session::{Conversation, Stop, hop};
 use crate::v3::login::Login;
-use crate::v3::messages::WatchRequest;
-use crate::v3::messages::WatchResponse;
-use crate::v3::method;
-use crate::v3::one_member;
-use crate::v3::refusal;
+use crate::v3::messages::{WatchRequest, WatchResponse};
+use crate::v3::{Api, cluster_id, decode, method, one_member, refusal};
 
 /// Events that come together may be a megabyte and a half or more, however small each of them is.
 pub const LEAST_LIMIT: usize = 8 << 20;
@@ -82,33 +62,33 @@ impl Open {
 }
 
 pub struct Opening<'a> {
-    pub client: &'a Arc<Shared>,
-    pub pool: &'a Arc<Pool>,
+    pub api: &'a Api,
     /// The shortest of those who wait for the stream.
     pub idle_timeout: Option<Duration>,
     /// One that somebody waits to watch.
     pub key: &'a Bytes,
     /// The login with which a member has just refused a watch, if that is why.
     pub outdated: Option<&'a Arc<Login>>,
+    /// Set if etcd refuses the login.
+    pub login_refusal: &'a OnceLock<Refusal>,
 }
 
 impl Attempt for Opening<'_> {
     type Answer = Open;
 
     async fn on(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<Open, Failed> {
-        let credentials = self.client.config.credentials_at(endpoint);
+        let credentials = self.api.config().credentials_at(endpoint);
         let aside = Progress::default();
-        let with =
-            Conversation { client: self.client, pool: self.pool, endpoint, credentials, budget, progress: &aside };
+        let with = Conversation { api: self.api, endpoint, credentials, budget, progress: &aside };
         let mut outdated = self.outdated.cloned();
         loop {
             let logging_in = clock::timeout(LOGIN, with.login(outdated.as_ref())).await;
             let login = logging_in.unwrap_or_else(|_| Err(Stop::Failed(self.silent(endpoint, LOGIN))));
-            let login = login.map_err(|stop| not_logged_in(stop, endpoint))?;
+            let login = login.map_err(|stop| self.login_failed(stop, endpoint))?;
             // A connection of its own, for as long as it lasts.
             let hop = hop(endpoint, method::WATCH);
-            if self.client.config.log.is_enabled(Level::Debug) {
-                self.client.config.log.write(Level::Debug, &format!("gRPC {}", hop.url()));
+            if self.api.config().log.is_enabled(Level::Debug) {
+                self.api.config().log.write(Level::Debug, &format!("gRPC {}", hop.url()));
             }
             let channel = self.connect(&hop, budget).await.map_err(Failed::NotSent)?;
             progress.sending(channel.wire());
@@ -132,11 +112,24 @@ impl Opening<'_> {
     async fn patience(&self) -> Duration {
         let started = Instant::now();
         loop {
-            let shortest = [self.idle_timeout, self.client.watches.shortest_idle_timeout()].into_iter().flatten().min();
+            let shortest =
+                [self.idle_timeout, self.api.state.watches.shortest_idle_timeout()].into_iter().flatten().min();
             let patience = patience(shortest).saturating_add(AMPLE);
             let left = patience.saturating_sub(clock::answerable_since(started).elapsed());
-            if clock::timeout(left, self.client.watches.changed()).await.is_err() {
+            if clock::timeout(left, self.api.state.watches.changed()).await.is_err() {
                 return patience;
+            }
+        }
+    }
+
+    /// A login that one endpoint refuses is not tried at another.
+    fn login_failed(&self, stop: Stop, endpoint: &Endpoint) -> Failed {
+        match stop {
+            Stop::Failed(failed) => failed,
+            Stop::Answered(error) => Failed::Final(error),
+            Stop::Refused(refused) | Stop::LeftOpen(refused) => {
+                let refused = self.login_refusal.get_or_init(|| refused).clone();
+                Failed::Final(refusal::refused(refused, endpoint, Status::Api))
             }
         }
     }
@@ -149,7 +142,8 @@ impl Opening<'_> {
     async fn connect(&self, hop: &Hop, budget: &Budget) -> Result<Box<Channel>, Error> {
         let started = Instant::now();
         let limit = budget.connect_limit(started, started);
-        let connecting = Box::pin(Channel::connect(&self.client.connector, &hop.origin, limit.map(|limit| limit.at)));
+        let connecting =
+            Box::pin(Channel::connect(&self.api.cluster().connector, &hop.origin, limit.map(|limit| limit.at)));
         within(limit, connecting).await.unwrap_or_else(|limit| Err(timeout(hop, limit, started, "connecting")))
     }
 
@@ -162,7 +156,7 @@ impl Opening<'_> {
         login: Option<Arc<Login>>,
         endpoint: &Endpoint,
     ) -> Result<Option<Open>, Failed> {
-        let broken = |broken: Broken| Failed::Unknown(explain(self.client, self.pool, broken, &hop));
+        let broken = |broken: Broken| Failed::Unknown(explain(self.api, broken, &hop));
         let token = login.as_ref().and_then(|login| login.token()).cloned();
         let call = Call { method: method::WATCH, message: Bytes::new(), effect: Effect::Read, token, goes_on: true };
         let mut head = exchange::head(&call, &hop).map_err(Failed::Final)?;
@@ -173,7 +167,7 @@ impl Opening<'_> {
         channel.say(&mut request, question).map_err(broken)?;
         let mut answer = answering.head(&mut channel).await.map_err(broken)?;
         let message =
-            match answer.next(&mut channel, self.client.config.max_body.max(LEAST_LIMIT)).await.map_err(broken)? {
+            match answer.next(&mut channel, self.api.config().max_body.max(LEAST_LIMIT)).await.map_err(broken)? {
                 Next::Message(message) => message,
                 Next::End(Err(refused)) => return Err(Failed::NotSent(refusal::failure(refused, endpoint))),
                 Next::End(Ok(())) => return Err(broken(Broken::Senseless("a watch that ends at once".to_owned()))),
@@ -200,7 +194,7 @@ impl Opening<'_> {
             return false;
         }
         let patience = patience(self.idle_timeout);
-        !is_vague(refused.watch_id, login) || is_known(self.client, self.pool, endpoint, login, patience).await
+        !is_vague(refused.watch_id, login) || is_known(self.api, endpoint, login, patience).await
     }
 }
 
@@ -210,17 +204,8 @@ pub fn is_vague(watch_id: i64, login: &Login) -> bool {
 }
 
 /// Whether the member still knows the login with which it has refused a watch. Where it does not tell, it is taken at its word.
-pub async fn is_known(client: &Shared, pool: &Pool, endpoint: &Endpoint, login: &Login, patience: Duration) -> bool {
-    Box::pin(one_member::knows(client, pool, endpoint, login, patience)).await.unwrap_or(true)
-}
-
-/// Whoever may not log in at one endpoint may not at another.
-fn not_logged_in(stop: Stop, endpoint: &Endpoint) -> Failed {
-    match stop {
-        Stop::Failed(failed) => failed,
-        Stop::Answered(error) => Failed::Final(error),
-        Stop::Refused(refused) | Stop::LeftOpen(refused) => Failed::Final(refused_by(refused, endpoint)),
-    }
+pub async fn is_known(api: &Api, endpoint: &Endpoint, login: &Login, patience: Duration) -> bool {
+    Box::pin(one_member::knows(api, endpoint, login, patience)).await.unwrap_or(true)
 }
 
 /// etcd refuses a watch in words alone.
@@ -236,7 +221,7 @@ pub fn refused_for(reason: &str) -> Refusal {
 }
 
 /// Why a stream has broken.
-pub fn explain(client: &Shared, pool: &Pool, broken: Broken, hop: &Hop) -> Error {
-    let session = Session { connector: &client.connector, pool, max_body: client.config.max_body, body_lasts: true };
+pub fn explain(api: &Api, broken: Broken, hop: &Hop) -> Error {
+    let session = api.caller.session();
     session.explain_call(broken, hop, "in the middle of a watch")
 }

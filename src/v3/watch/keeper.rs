@@ -1,24 +1,24 @@
 //! The task that keeps the watch stream of a client open somewhere in the cluster, for as long as there are watchers.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use super::connect::{Open, Opening};
 use super::serving::{Ended, Serving, shortest};
 use super::slot::{Ending, Registration};
 use super::stream::Stream;
-use crate::cluster::Shared;
 use crate::cluster::attempts::walk;
 use crate::cluster::call_log::History;
+use crate::cluster::endpoint::Endpoint;
 use crate::cluster::failover::Limits;
 use crate::cluster::watch::failures::Failures;
 use crate::common::backoff::Backoff;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::log::Level;
 use crate::common::status::Status;
-use crate::net::pool::Pool;
-use crate::net::url::Endpoint;
+use crate::net::grpc::status::Refusal;
 use crate::rt::{clock, spawn};
+use crate::v3::Api;
 use crate::v3::login::Login;
 
 /// Between streams that lead nowhere. Watchers whose reader waits come back at once.
@@ -28,8 +28,7 @@ const PAUSES: Backoff = Backoff::between(Duration::from_millis(50), Duration::fr
 const MOST_RENEWALS: u32 = 3;
 
 pub struct Keeper {
-    client: Arc<Shared>,
-    pool: Arc<Pool>,
+    api: Api,
     /// Those that have no place on a stream.
     waiting: Vec<Arc<Registration>>,
     failures: Failures,
@@ -37,17 +36,16 @@ pub struct Keeper {
     /// The login that a member did not know any more, and how often that happened in a row.
     outdated: Option<Arc<Login>>,
     renewals: u32,
+    /// Set if the last stream could not be opened because etcd refused the login.
+    login_refusal: OnceLock<Refusal>,
     /// Another one may have taken its place.
     has_ended: bool,
 }
 
 /// Gives a watcher its place on the stream, and opens one where there is none.
-pub fn register(client: &Arc<Shared>, pool: &Arc<Pool>, registration: Arc<Registration>) {
-    if client.watches.add(registration) {
-        let (client, pool) = (client.clone(), pool.clone());
-        let trust = client.trust.clone();
-        let keeper = Keeper::new(client, pool);
-        spawn::spawn(trust.guard(keeper.keep()));
+pub fn register(api: &Api, registration: Arc<Registration>) {
+    if api.state.watches.add(registration) {
+        spawn::spawn(api.cluster().trust.guard(Keeper::new(api.clone()).keep()));
     }
 }
 
@@ -55,32 +53,32 @@ pub fn register(client: &Arc<Shared>, pool: &Arc<Pool>, registration: Arc<Regist
 impl Drop for Keeper {
     fn drop(&mut self) {
         if !self.has_ended {
-            self.waiting.extend(self.client.watches.abandon().come);
+            self.waiting.extend(self.api.state.watches.abandon().come);
             self.waiting.iter().for_each(|registration| registration.end(Ending::Over));
         }
     }
 }
 
 impl Keeper {
-    fn new(client: Arc<Shared>, pool: Arc<Pool>) -> Keeper {
+    fn new(api: Api) -> Keeper {
         Keeper {
-            client,
-            pool,
+            api,
             waiting: Vec::new(),
             failures: Failures::default(),
             pauses: PAUSES,
             outdated: None,
             renewals: 0,
+            login_refusal: OnceLock::new(),
             has_ended: false,
         }
     }
 
     async fn keep(mut self) {
         loop {
-            self.waiting.extend(self.client.watches.take().come);
+            self.waiting.extend(self.api.state.watches.take().come);
             self.waiting.retain(|registration| !registration.is_left());
             if self.waiting.is_empty() {
-                self.has_ended = self.client.watches.end_where_nobody_comes();
+                self.has_ended = self.api.state.watches.end_where_nobody_comes();
                 if self.has_ended {
                     return;
                 }
@@ -89,11 +87,14 @@ impl Keeper {
             let told = match self.stream_once().await {
                 Ok(true) => continue,
                 Ok(false) => None,
-                Err(error) => Some(Arc::new(error)),
+                Err(error) => Some(match self.login_refusal.take() {
+                    Some(refusal) => Ending::Refused(Arc::new((refusal, error))),
+                    None => Ending::Failed(Arc::new(error)),
+                }),
             };
-            if let Some(error) = told {
+            if let Some(ending) = told {
                 self.failures.clear();
-                self.waiting.drain(..).for_each(|waiting| waiting.end(Ending::Failed(error.clone())));
+                self.waiting.drain(..).for_each(|waiting| waiting.end(ending.clone()));
             }
             clock::sleep(self.pauses.next_pause()).await;
         }
@@ -103,10 +104,10 @@ impl Keeper {
     async fn stream_once(&mut self) -> Result<bool> {
         let (open, endpoint) = Box::pin(self.open()).await?;
         // The opening has heard of them, and nobody else would.
-        self.waiting.extend(self.client.watches.take().come);
+        self.waiting.extend(self.api.state.watches.take().come);
         let mut stream = Stream::new(open, endpoint, self.renewals < MOST_RENEWALS);
         let (ended, progressed, was_trusted) = {
-            let mut serving = Serving::new(&self.client, &self.pool, &mut stream);
+            let mut serving = Serving::new(&self.api, &mut stream);
             let ended = serving.serve(std::mem::take(&mut self.waiting)).await;
             (ended, serving.has_progressed(), serving.was_trusted())
         };
@@ -130,7 +131,7 @@ impl Keeper {
                 Ok(())
             }
             // One endpoint may lead to several members, and the next connection to another one.
-            Ended::Distrusted(error) if was_trusted && self.client.ring.current().list().len() == 1 => {
+            Ended::Distrusted(error) if was_trusted && self.api.cluster().ring.current().list().len() == 1 => {
                 self.log(&error);
                 Ok(())
             }
@@ -144,15 +145,15 @@ impl Keeper {
     }
 
     async fn open(&mut self) -> Result<(Open, Arc<Endpoint>)> {
-        let config = &self.client.config;
+        let config = self.api.config();
         let idle_timeout = shortest(self.waiting.iter());
         let outdated = self.outdated.take();
         let key = self.waiting.first().map(|waiting| waiting.keys.start.clone()).unwrap_or_default();
-        let (client, pool) = (&self.client, &self.pool);
-        let attempt = Opening { client, pool, idle_timeout, key: &key, outdated: outdated.as_ref() };
+        let (api, login_refusal) = (&self.api, &self.login_refusal);
+        let attempt = Opening { api, idle_timeout, key: &key, outdated: outdated.as_ref(), login_refusal };
         let connect_timeout = [config.connect_timeout, idle_timeout].into_iter().flatten().min();
         let limits = Limits { deadline: None, header_timeout: None, connect_timeout, may_overtake: false };
-        let endpoints = self.client.ring.current();
+        let endpoints = self.api.cluster().ring.current();
         let mut history = History::new(Effect::Read);
         let opened = walk(&attempt, &mut endpoints.round(), &limits, &mut history, &config.log).await?;
         history.take_errors(Status::Timeout, "").into_iter().for_each(|error| self.failures.note(error));
@@ -160,11 +161,11 @@ impl Keeper {
     }
 
     fn log(&self, error: &Error) {
-        self.client.config.log.write(Level::Warn, &format!("watch stream: {}", error.message()));
+        self.api.config().log.write(Level::Warn, &format!("watch stream: {}", error.message()));
     }
 
     fn go_elsewhere(&mut self, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
         self.log(&error);
-        self.failures.go_elsewhere(&self.client, error, endpoint)
+        self.failures.go_elsewhere(self.api.cluster(), error, endpoint)
     }
 }

@@ -12,24 +12,21 @@ use super::connect::{LEAST_LIMIT, explain, is_known};
 use super::slot::Registration;
 use super::slots::Changes;
 use super::stream::{Shows, Stream};
-use crate::cluster::{Shared, member_check};
+use crate::cluster::member_check;
+use crate::cluster::watch::silence::{MIN_CHECK_TIMEOUT, check_timeout};
 use crate::common::error::Error;
 use crate::common::status::Status;
 use crate::net::grpc::connection::{Broken, Next};
 use crate::net::grpc::exchange;
 use crate::net::grpc::side_call::Beside;
 use crate::net::grpc::status::Refusal;
-use crate::net::pool::Pool;
 use crate::rt::clock;
 use crate::types::watch::DEFAULT_IDLE_TIMEOUT;
 use crate::v3::refusal::Judged;
-use crate::v3::{endpoint_session, method, one_member, refusal};
+use crate::v3::{Api, endpoint_session, method, one_member, refusal};
 
 /// Of the time within which a bad member is noticed, so much is silence; in the rest it can answer.
 const SILENT_PART: f64 = 0.7;
-
-/// A question that takes a round trip to a far place, and through the quorum there, must have the time for it.
-const LEAST_PATIENCE: Duration = Duration::from_millis(500);
 
 /// A question that a dying leader had in hand is never answered: after this part of the patience it is asked again.
 const LOST_PART: f64 = 0.5;
@@ -57,8 +54,7 @@ pub enum Ended {
 }
 
 pub struct Serving<'a> {
-    client: &'a Arc<Shared>,
-    pool: &'a Arc<Pool>,
+    api: &'a Api,
     stream: &'a mut Stream,
     opened_at: Instant,
     /// When something has last shown that the member follows its cluster.
@@ -100,11 +96,10 @@ enum Event {
 }
 
 impl<'a> Serving<'a> {
-    pub fn new(client: &'a Arc<Shared>, pool: &'a Arc<Pool>, stream: &'a mut Stream) -> Serving<'a> {
+    pub fn new(api: &'a Api, stream: &'a mut Stream) -> Serving<'a> {
         let now = Instant::now();
         Serving {
-            client,
-            pool,
+            api,
             stream,
             opened_at: now,
             proved_at: now,
@@ -151,7 +146,7 @@ impl<'a> Serving<'a> {
                 self.came_in_turn = 0;
                 tokio::task::yield_now().await;
             }
-            changes = self.client.watches.take();
+            changes = self.api.state.watches.take();
         }
     }
 
@@ -173,13 +168,13 @@ impl<'a> Serving<'a> {
     async fn is_known(&self) -> bool {
         let (stream, patience) = (&*self.stream, patience(self.idle_timeout));
         let Some(login) = &stream.open.login else { return true };
-        is_known(self.client, self.pool, &stream.endpoint, login, patience).await
+        is_known(self.api, &stream.endpoint, login, patience).await
     }
 
     async fn next(&mut self) -> Event {
-        let largest = self.client.config.max_body.max(LEAST_LIMIT);
+        let largest = self.api.config().max_body.max(LEAST_LIMIT);
         let mut alarm = pin!(clock::sleep_until(self.alarm()));
-        let mut changed = pin!(self.client.watches.changed());
+        let mut changed = pin!(self.api.state.watches.changed());
         let (stream, look) = (&mut *self.stream, &mut self.look);
         std::future::poll_fn(|context| {
             loop {
@@ -209,7 +204,7 @@ impl<'a> Serving<'a> {
         match event {
             Event::Came(Ok(Next::Message(message))) => {
                 self.came_in_turn = self.came_in_turn.saturating_add(message.len().max(LEAST_OF_AN_ANSWER));
-                match self.stream.take(message, self.client.config.max_body.max(LEAST_LIMIT)) {
+                match self.stream.take(message, self.api.config().max_body.max(LEAST_LIMIT)) {
                     Ok(Shows::Life) => Ok(()),
                     Ok(Shows::OldLogin) => Err(Ended::Outdated),
                     Ok(Shows::Events) => {
@@ -311,7 +306,7 @@ impl<'a> Serving<'a> {
 
     /// The rest is for the next connection: the watches go on within the limit.
     fn patience_of_look(&self) -> Duration {
-        patience(self.idle_timeout).mul_f64(0.8).max(LEAST_PATIENCE)
+        patience(self.idle_timeout).mul_f64(0.8).max(MIN_CHECK_TIMEOUT)
     }
 
     fn question(&self) -> std::result::Result<Beside, Ended> {
@@ -345,7 +340,7 @@ impl<'a> Serving<'a> {
     }
 
     fn broken(&self, broken: Broken) -> Ended {
-        Ended::Broken(explain(self.client, self.pool, broken, &self.stream.open.hop))
+        Ended::Broken(explain(self.api, broken, &self.stream.open.hop))
     }
 
     /// A member that has lost its leader says so, and one that shuts down too.
@@ -363,7 +358,7 @@ fn silence(idle_timeout: Duration) -> Duration {
 
 /// How long a member may take to answer.
 pub fn patience(idle_timeout: Option<Duration>) -> Duration {
-    idle_timeout.unwrap_or(DEFAULT_IDLE_TIMEOUT).mul_f64(1.0 - SILENT_PART).max(LEAST_PATIENCE)
+    check_timeout(idle_timeout, SILENT_PART)
 }
 
 /// Of those who still watch.

@@ -8,9 +8,10 @@ use std::time::Duration;
 use bytes::Bytes;
 use tokio::sync::Notify;
 
+use crate::cluster::endpoint::Endpoint;
 use crate::common::error::Error;
 use crate::common::memory;
-use crate::net::url::Endpoint;
+use crate::net::grpc::status::Refusal;
 use crate::v3::messages::{ResponseHeader, WatchResponse};
 
 /// What may wait for a watcher. A slow one loses its place on the stream then, so that the others need not wait for it; etcd sends
@@ -75,6 +76,8 @@ pub enum Ending {
     Compacted(u64),
     /// The reader has to know why. Shared, because thousands may hear of it.
     Failed(Arc<Error>),
+    /// etcd has refused the watch, or the login for it. The watcher may word the error for its own API.
+    Refused(Arc<(Refusal, Error)>),
     /// There is nobody any more who could register it.
     Over,
 }
@@ -223,6 +226,7 @@ mod tests {
     use std::time::Instant;
 
     use super::*;
+    use crate::net::url::Url;
     use crate::rt::park::wait_until;
     use crate::v3::messages::{Event, KeyValue};
 
@@ -259,7 +263,7 @@ mod tests {
 
     fn begun(start_revision: u64, now: i64) -> Registration {
         let registration = Registration::new(Bytes::new()..Bytes::new(), start_revision, None);
-        let endpoint = Arc::new(Endpoint::parse("http://127.0.0.1:1").expect("an endpoint"));
+        let endpoint = Arc::new(Url::parse("http://127.0.0.1:1").map(Endpoint::new).expect("an endpoint"));
         registration.begun(7, ResponseHeader { revision: now, ..Default::default() }, &endpoint);
         registration
     }

@@ -11,16 +11,15 @@ use super::requests;
 use super::slot::{Ending, Registration};
 use super::slots::Changes;
 use super::unanswered::Unanswered;
+use crate::cluster::endpoint::Endpoint;
 use crate::common::error::Error;
 use crate::common::memory::over_the_limit;
 use crate::common::status::Status;
-use crate::compat::keys::refused::refused_by;
 use crate::net::grpc::connection::{Broken, Next};
 use crate::net::grpc::status::Refusal;
-use crate::net::url::Endpoint;
-use crate::v3::decode;
 use crate::v3::decode::{Unreadable, index};
 use crate::v3::messages::WatchResponse;
+use crate::v3::{decode, refusal};
 
 /// What etcd says about all watches of a stream together has this in place of an id.
 const ALL: i64 = -1;
@@ -225,8 +224,13 @@ impl Stream {
                 return Shows::Life;
             }
         }
-        registration.end(Ending::Failed(Arc::new(refused_by(refusal, &self.endpoint))));
+        registration.end(self.refused_ending(refusal));
         Shows::Life
+    }
+
+    fn refused_ending(&self, refusal: Refusal) -> Ending {
+        let error = refusal::refused(refusal.clone(), &self.endpoint, Status::Api);
+        Ending::Refused(Arc::new((refusal, error)))
     }
 
     /// Whether somebody has to find out if the login is an old one, before anything else is taken.
@@ -237,7 +241,7 @@ impl Stream {
     /// The refusal was meant as it was said.
     pub fn dispel_doubt(&mut self) {
         if let Some((registration, refusal)) = self.doubtful.take() {
-            registration.end(Ending::Failed(Arc::new(refused_by(refusal, &self.endpoint))));
+            registration.end(self.refused_ending(refusal));
         }
     }
 

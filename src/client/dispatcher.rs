@@ -1,0 +1,51 @@
+//! `Dispatcher`: one call of a client, before the protocol is chosen.
+//!
+//! Its methods are the operations of the C API. They are in `keys.rs`, `members.rs`, `member_list.rs`, `auth.rs`,
+//! `monitoring.rs` and `sync.rs`; `protocol.rs` chooses between v2 and v3 for them.
+
+use std::sync::Arc;
+
+use super::admission::Admission;
+use crate::cluster::Cluster;
+use crate::cluster::caller::Caller;
+use crate::rt::context::Context;
+use crate::v2::watch::state::WatchState;
+use crate::{compat, v3};
+
+/// What the calls of a client share besides the cluster.
+#[derive(Default)]
+pub struct CallState {
+    pub admission: Admission,
+    pub v2_watches: Arc<WatchState>,
+    pub v3: Arc<v3::State>,
+    pub compat: Arc<compat::State>,
+}
+
+#[derive(Clone)]
+pub struct Dispatcher {
+    pub(super) caller: Caller,
+    pub(super) state: Arc<CallState>,
+}
+
+impl Dispatcher {
+    pub(super) fn cluster(&self) -> &Cluster {
+        &self.caller.cluster
+    }
+
+    /// See `Caller::for_several`.
+    pub(super) fn for_several(self) -> Dispatcher {
+        Dispatcher { caller: self.caller.for_several(), ..self }
+    }
+
+    pub(super) fn with_context(&self, context: Option<Context>) -> Dispatcher {
+        Dispatcher { caller: Caller { context, ..self.caller.clone() }, state: self.state.clone() }
+    }
+
+    pub(super) fn into_v3(self) -> v3::Api {
+        v3::Api { state: self.state.v3.clone(), caller: self.caller }
+    }
+
+    pub(super) fn v3(&self) -> v3::Api {
+        self.clone().into_v3()
+    }
+}

@@ -1,0 +1,74 @@
+//! An endpoint: a URL, and what this client has learned about the server there.
+
+use std::ops::Deref;
+use std::sync::Arc;
+use std::time::Instant;
+
+use super::health::Condition;
+use crate::common::error::Error;
+use crate::net::cluster_id::ClusterId;
+use crate::net::message::Hop;
+use crate::net::url::Url;
+
+/// Clones share their health and their last check.
+#[derive(Debug, Clone)]
+pub struct Endpoint {
+    url: Url,
+    cluster: Option<ClusterId>,
+    condition: Arc<Condition>,
+    last_check: Arc<LastCheck>,
+}
+
+impl Endpoint {
+    /// An endpoint about which nothing is known yet.
+    pub fn new(url: Url) -> Endpoint {
+        Endpoint { url, cluster: None, condition: Arc::default(), last_check: Arc::default() }
+    }
+
+    /// Marks an endpoint that a member has advertised: requests go there only if the server belongs to `cluster`.
+    pub fn of_cluster(self, cluster: Option<ClusterId>) -> Endpoint {
+        Endpoint { cluster, ..self }
+    }
+
+    pub fn cluster(&self) -> Option<ClusterId> {
+        self.cluster
+    }
+
+    pub fn condition(&self) -> &Condition {
+        &self.condition
+    }
+
+    pub fn last_check(&self) -> &LastCheck {
+        &self.last_check
+    }
+
+    /// The target of a request to this endpoint, without credentials.
+    pub fn request_target(&self, target: String) -> Hop {
+        Hop {
+            origin: self.origin().clone(),
+            host_header: self.host_header().clone(),
+            target,
+            credentials: None,
+            cluster: self.cluster,
+        }
+    }
+}
+
+impl Deref for Endpoint {
+    type Target = Url;
+
+    fn deref(&self) -> &Url {
+        &self.url
+    }
+}
+
+/// When the member was asked, and the index of the store that it has reached (0 when it does not tell), or why it is not to
+/// be trusted.
+#[derive(Debug, Clone)]
+pub struct Check {
+    pub asked_at: Instant,
+    pub result: Result<u64, Error>,
+}
+
+/// Held while the member is asked: whoever comes meanwhile waits for the same answer.
+pub type LastCheck = tokio::sync::Mutex<Option<Check>>;

@@ -1,0 +1,16 @@
+//! What a client keeps between keys calls on v3.
+
+use std::sync::atomic::AtomicBool;
+
+use super::keys::directory_locks::Turns;
+use super::keys::overwrite_hint::Overwriting;
+use super::keys::spare_leases::SpareLeases;
+
+#[derive(Default)]
+pub struct State {
+    pub directory_locks: Turns,
+    pub overwrite_hint: Overwriting,
+    pub spare_leases: SpareLeases,
+    /// Set once etcd has refused to show this user keys without a leading slash.
+    pub is_kept_inside: AtomicBool,
+}

@@ -1,0 +1,74 @@
+//! The entry to the v3 API: every call over gRPC starts at `Api`.
+
+use std::sync::Arc;
+
+use super::login::Logins;
+use super::procedure::{GrpcAttempt, Procedure};
+use super::watch::slots::Registrations;
+use crate::cluster::call::{Answered, Destination, Subject};
+use crate::cluster::caller::Caller;
+use crate::cluster::config::Config;
+use crate::cluster::{Cluster, call};
+use crate::common::error::{Outcome, Result};
+use crate::rt::context::Context;
+use crate::types::value::Value;
+
+/// What a client keeps for v3. It has no pointer to the cluster, which would form a cycle through the cluster's probe.
+#[derive(Default)]
+pub struct State {
+    pub logins: Logins,
+    /// The watchers that share the client's watch stream.
+    pub watches: Registrations,
+}
+
+/// A caller together with the client's v3 state.
+#[derive(Clone)]
+pub struct Api {
+    pub caller: Caller,
+    pub state: Arc<State>,
+}
+
+impl Api {
+    pub fn cluster(&self) -> &Cluster {
+        &self.caller.cluster
+    }
+
+    pub fn config(&self) -> &Config {
+        self.caller.config()
+    }
+
+    /// See `Caller::for_several`.
+    pub fn for_several(self) -> Api {
+        Api { caller: self.caller.for_several(), ..self }
+    }
+
+    /// The same connections under another context, for work that is not part of this call.
+    pub fn with_context(&self, context: Option<Context>) -> Api {
+        let caller = Caller { cluster: self.caller.cluster.clone(), pool: self.caller.pool.clone(), context };
+        Api { caller, state: self.state.clone() }
+    }
+
+    /// Carries a procedure out at one of the endpoints.
+    pub async fn run(&self, procedure: &dyn Procedure) -> Result<Value> {
+        let answered = self.run_at(&self.caller.everywhere(), procedure).await?;
+        let was_resent = answered.outcome != Outcome::NotApplied;
+        Ok(match answered.answer {
+            Value::Response(response) => Value::Response(Box::new(response.resent(was_resent))),
+            value => value,
+        })
+    }
+
+    /// As `run` at any endpoints, with the one that has answered.
+    pub async fn run_at(&self, destination: &Destination, procedure: &dyn Procedure) -> Result<Answered<Value>> {
+        let Destination { endpoints, with_credentials } = destination;
+        let with_credentials = *with_credentials;
+        let attempt = GrpcAttempt { api: self, procedure, with_credentials };
+        let subject = Subject { effect: procedure.effect(), text: procedure.subject() };
+        let asking = call::run(&self.caller, &attempt, subject, endpoints);
+        let Answered { answer, endpoint, outcome, errors } = Box::pin(asking).await?;
+        match answer {
+            Ok(answer) => Ok(Answered { answer, endpoint, outcome, errors }),
+            Err(error) => Err(error.with_outcome(outcome).with_list(errors)),
+        }
+    }
+}
