@@ -73,7 +73,7 @@ impl ClientHandle {
     /// Runs a call, unless the client was inherited through fork or poisoned by a panic.
     pub(super) fn call(&self, body: impl FnOnce(&Arc<Client>) -> Result<()>) -> Result<()> {
         self.call_even_if_poisoned(|client| {
-            client.trust().refuse_when_lost()?;
+            client.poison().check()?;
             body(client)
         })
     }
@@ -88,7 +88,7 @@ impl ClientHandle {
 
     /// Runs library code outside a C call. A panic poisons the client.
     pub(super) fn catch_panic<T>(&self, body: impl FnOnce() -> T) -> Result<T> {
-        panics::catch(body).inspect_err(|panic| self.client.trust().lost(panic))
+        panics::catch(body).inspect_err(|panic| self.client.poison().set(panic))
     }
 
     /// Runs `body`, and poisons the client if it panics or returns a panic error.
@@ -97,14 +97,14 @@ impl ClientHandle {
         if let Err(error) = &result
             && error.status() == Status::Panic
         {
-            self.client.trust().lost(error);
+            self.client.poison().set(error);
         }
         result.map_err(|error| self.redact(error))
     }
 
     /// Removes secrets from an error before the application sees it.
     pub(super) fn redact(&self, error: Error) -> Error {
-        self.client.told(error)
+        self.client.redact(error)
     }
 }
 

@@ -13,7 +13,7 @@ use crate::common::call_once::CallOnce;
 use crate::common::credentials::Credentials;
 use crate::common::error::{Error, Result};
 use crate::common::faults;
-use crate::common::faults::Place;
+use crate::common::faults::Site;
 use crate::common::log::{Level, Log, Sink};
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, strings};
@@ -311,7 +311,7 @@ type LogFunction = unsafe extern "C" fn(user_data: *mut c_void, level: etcd_log_
 
 fn sink(function: LogFunction, user_data: UserData) -> Sink {
     Arc::new(move |level, message| {
-        faults::here(Place::Log, message.as_bytes());
+        faults::here(Site::Log, message.as_bytes());
         let message = strings::c_string(message);
         // SAFETY: the application registered the function with this user data, which this closure keeps alive.
         callback::inside(|| unsafe { function(user_data.pointer(), level as i32, message.as_ptr()) });

@@ -13,7 +13,7 @@ use super::user_data::UserData;
 use super::{guard, queue};
 use crate::client::Client;
 use crate::client::dispatcher::Dispatcher;
-use crate::client::futures::Completed;
+use crate::client::futures::PendingResult;
 use crate::common::call_once::CallOnce;
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::status::Status;
@@ -22,8 +22,8 @@ use crate::ffi::handle::Handle;
 use crate::ffi::{counted, handle, process};
 use crate::rt::callback;
 use crate::rt::callback::queue::Patience;
-use crate::rt::callback::target::CallbackPlace;
-use crate::rt::callback::task::Place;
+use crate::rt::callback::target::CallbackTarget;
+use crate::rt::callback::task::Executor;
 use crate::rt::callback::thread::CallbackThread;
 use crate::rt::completion::{HasOne, Taken};
 use crate::rt::context::Context;
@@ -59,7 +59,7 @@ fn take_function(kind: Kind) -> &'static str {
 
 pub struct FutureHandle {
     kind: Kind,
-    completed: Arc<Completed>,
+    completed: Arc<PendingResult>,
     cancel: Context,
     /// `None` if the call failed to start.
     client: Option<Arc<ClientHandle>>,
@@ -78,7 +78,7 @@ impl Handle for etcd_future {
 impl FutureHandle {
     /// A completed future for a call that failed to start.
     fn failed(kind: Kind, error: Error) -> FutureHandle {
-        let completed = Arc::<Completed>::default();
+        let completed = Arc::<PendingResult>::default();
         completed.complete(Err(error));
         let (cancel, callbacks) = (Context::new(None), CallbackThread::passing());
         let outcome = Outcome::NotApplied;
@@ -179,14 +179,14 @@ pub(super) unsafe fn start(
     kind: Kind,
     client: *mut etcd_client,
     context: *const etcd_context,
-    body: impl FnOnce(&Arc<Client>, &Context, &Arc<Completed>) -> Result<Outcome>,
+    body: impl FnOnce(&Arc<Client>, &Context, &Arc<PendingResult>) -> Result<Outcome>,
 ) -> *mut etcd_future {
     let mut body = CallOnce::new(body);
     start_dyn(kind, client, context, &mut |client, cancel, completed| body.take()?(client, cancel, completed))
 }
 
 /// The type-erased body of an `_async` function.
-type Body<'a> = &'a mut dyn FnMut(&Arc<Client>, &Context, &Arc<Completed>) -> Result<Outcome>;
+type Body<'a> = &'a mut dyn FnMut(&Arc<Client>, &Context, &Arc<PendingResult>) -> Result<Outcome>;
 
 /// Not generic, so that all exported functions share one copy.
 #[inline(never)]
@@ -201,7 +201,7 @@ unsafe fn start_dyn(
         let context = guard::optional("context", context)?;
         let mut started = None;
         handle.call(|client| {
-            let (cancel, completed) = (client.cancellation(context), Arc::<Completed>::default());
+            let (cancel, completed) = (client.cancellation(context), Arc::<PendingResult>::default());
             let outcome = body(client, &cancel, &completed)?;
             started = Some((cancel, completed, outcome, client.callbacks().clone()));
             Ok(())
@@ -283,7 +283,7 @@ pub unsafe extern "C" fn etcd_future_on_ready(
         let (future, queue) = (shared(future)?, queue::optional(queue));
         future.reject_if_inherited()?;
         let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
-        let place = CallbackPlace::new(queue?, future.callbacks.clone());
+        let place = CallbackTarget::new(queue?, future.callbacks.clone());
         let reserved = place.reserve()?;
         let argument = future.clone();
         let job = Box::new(move || {

@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 
 use super::guard;
 use crate::common::error::{Error, Result};
-use crate::common::faults::Place;
+use crate::common::faults::Site;
 use crate::common::{faults, memory};
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::{handle, out};
@@ -84,7 +84,7 @@ impl Handle for etcd_node {
 impl ResponseObject {
     /// When out of memory, returns the response with the error, so that a watch can deliver it later.
     pub(super) fn new(response: Response) -> std::result::Result<Arc<ResponseObject>, (Error, Response)> {
-        faults::here(Place::Give, response.node().map(|node| response.text(node.key)).unwrap_or_default());
+        faults::here(Site::Give, response.node().map(|node| response.text(node.key)).unwrap_or_default());
         let count = response.nodes().len();
         let children = match memory::list(count, "the nodes of a response") {
             Ok(children) => children,

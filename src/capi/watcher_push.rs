@@ -17,7 +17,7 @@ use crate::common::error::{Error, Result};
 use crate::ffi::handle;
 use crate::ffi::handle::Object;
 use crate::rt::callback;
-use crate::rt::callback::target::CallbackPlace;
+use crate::rt::callback::target::CallbackTarget;
 use crate::types::response::Response;
 
 /// Receives an event or an error, as etcd_watcher_next would return it. Exactly one of the two is not NULL. Both are
@@ -68,7 +68,7 @@ pub unsafe extern "C" fn etcd_watcher_start(
         let queue = queue::optional(queue);
         let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
         handle.client.call(|client| {
-            let place = CallbackPlace::new(queue?, client.callbacks().clone());
+            let place = CallbackTarget::new(queue?, client.callbacks().clone());
             let owner = Arc::clone(&handle.client);
             handle.watcher.start(place, move |event| call(&owner, function, &user_data, event))
         })

@@ -4,14 +4,14 @@
 
 use tokio::sync::{Semaphore, SemaphorePermit};
 
-use crate::net::slots::PLACES;
-use crate::rt::lane::admission::Answering;
+use crate::net::slots::SLOTS;
+use crate::rt::lane::admission::AnsweredBy;
 
 /// Calls on which the cluster has to agree leave some places to the others: where it cannot agree on anything, each member
 /// still answers from its memory.
-const AGREED: usize = PLACES - PLACES / 8;
+const AGREED: usize = SLOTS - SLOTS / 8;
 
-pub struct Admission {
+pub struct AsyncAdmission {
     calls: Semaphore,
     agreed: Semaphore,
 }
@@ -22,28 +22,28 @@ pub struct Admitted<'a> {
     _agreed: Option<SemaphorePermit<'a>>,
 }
 
-impl Default for Admission {
-    fn default() -> Admission {
-        Admission { calls: Semaphore::new(PLACES), agreed: Semaphore::new(AGREED) }
+impl Default for AsyncAdmission {
+    fn default() -> AsyncAdmission {
+        AsyncAdmission { calls: Semaphore::new(SLOTS), agreed: Semaphore::new(AGREED) }
     }
 }
 
-impl Admission {
+impl AsyncAdmission {
     /// None where the call has to wait.
-    pub fn at_once(&self, answering: Answering) -> Option<Admitted<'_>> {
+    pub fn try_admit(&self, answering: AnsweredBy) -> Option<Admitted<'_>> {
         let agreed = match answering {
-            Answering::Member => None,
-            Answering::Cluster => Some(self.agreed.try_acquire().ok()?),
+            AnsweredBy::Member => None,
+            AnsweredBy::Cluster => Some(self.agreed.try_acquire().ok()?),
         };
         Some(Admitted { _call: Some(self.calls.try_acquire().ok()?), _agreed: agreed })
     }
 
     /// First come, first served.
-    pub async fn in_turn(&self, answering: Answering) -> Admitted<'_> {
+    pub async fn admit(&self, answering: AnsweredBy) -> Admitted<'_> {
         // That there is no permit never happens: nobody closes these semaphores.
         let agreed = match answering {
-            Answering::Member => None,
-            Answering::Cluster => self.agreed.acquire().await.ok(),
+            AnsweredBy::Member => None,
+            AnsweredBy::Cluster => self.agreed.acquire().await.ok(),
         };
         Admitted { _call: self.calls.acquire().await.ok(), _agreed: agreed }
     }
@@ -55,12 +55,12 @@ mod tests {
 
     #[test]
     fn calls_on_which_the_cluster_agrees_leave_places_to_the_others() {
-        let admission = Admission::default();
-        let all = |answering| std::iter::from_fn(|| admission.at_once(answering)).collect::<Vec<_>>();
-        let agreed = all(Answering::Cluster);
-        let others = all(Answering::Member);
-        assert_eq!((agreed.len(), others.len()), (AGREED, PLACES - AGREED));
+        let admission = AsyncAdmission::default();
+        let all = |answering| std::iter::from_fn(|| admission.try_admit(answering)).collect::<Vec<_>>();
+        let agreed = all(AnsweredBy::Cluster);
+        let others = all(AnsweredBy::Member);
+        assert_eq!((agreed.len(), others.len()), (AGREED, SLOTS - AGREED));
         drop(agreed);
-        assert_eq!(all(Answering::Member).len(), AGREED, "the others may have all places");
+        assert_eq!(all(AnsweredBy::Member).len(), AGREED, "the others may have all places");
     }
 }

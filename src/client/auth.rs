@@ -11,24 +11,24 @@ use crate::v2::{auth_request as request, auth_response as answer, user_add};
 impl Dispatcher {
     pub async fn auth_enable(self) -> Result<()> {
         let v2 = |caller| run_and_decode(caller, request::enable(), answer::done);
-        self.by_protocol(v2, |api| Box::pin(compat::auth::enable(api))).await
+        self.dispatch(v2, |api| Box::pin(compat::auth::enable(api))).await
     }
 
     pub async fn auth_disable(self) -> Result<()> {
         let v2 = |caller| run_and_decode(caller, request::disable(), answer::done);
-        self.by_protocol(v2, |api| Box::pin(compat::auth::disable(api))).await
+        self.dispatch(v2, |api| Box::pin(compat::auth::disable(api))).await
     }
 
     pub async fn auth_status(self) -> Result<bool> {
         let v2 = |caller| run_and_decode(caller, request::status(), answer::is_enabled);
-        self.by_protocol(v2, |api| Box::pin(async move { compat::auth::is_enabled(&api).await })).await
+        self.dispatch(v2, |api| Box::pin(async move { compat::auth::is_enabled(&api).await })).await
     }
 
     pub async fn auth_user_add(self, user: String, password: String) -> Result<()> {
         self.cluster().secrets.note(&password);
         let (look, put) = (request::user_get(&user)?, request::user_put(&user, &password)?);
         let name = user.clone();
-        self.by_protocol(
+        self.dispatch(
             |caller| Box::pin(user_add::run(caller, name, look, put)),
             |api| Box::pin(compat::auth::users::add(api, user, password)),
         )
@@ -41,75 +41,75 @@ impl Dispatcher {
         let (request, name) = (request::user_change_password(&user, &password)?, user.clone());
         let v2 =
             |caller| run_and_decode(caller, request, move |answer, asked| answer::user_changed(answer, asked, &name));
-        self.by_protocol(v2, |api| Box::pin(compat::auth::users::change_password(api, user, password))).await
+        self.dispatch(v2, |api| Box::pin(compat::auth::users::change_password(api, user, password))).await
     }
 
     pub async fn auth_user_remove(self, user: String) -> Result<()> {
         let request = request::user_remove(&user)?;
         let v2 = |caller| run_and_decode(caller, request, answer::done);
-        self.by_protocol(v2, |api| Box::pin(compat::auth::users::remove(api, user))).await
+        self.dispatch(v2, |api| Box::pin(compat::auth::users::remove(api, user))).await
     }
 
     /// The names of the user's roles.
     pub async fn auth_user_get(self, user: String) -> Result<Vec<String>> {
         let request = request::user_get(&user)?;
         let v2 = |caller| run_and_decode(caller, request, answer::roles_of_user);
-        self.by_protocol(v2, |api| Box::pin(compat::auth::users::get(api, user))).await
+        self.dispatch(v2, |api| Box::pin(compat::auth::users::get(api, user))).await
     }
 
     pub async fn auth_user_list(self) -> Result<Vec<String>> {
         let v2 = |caller| run_and_decode(caller, request::user_list(), answer::users);
-        self.by_protocol(v2, |api| Box::pin(compat::auth::users::list(api))).await
+        self.dispatch(v2, |api| Box::pin(compat::auth::users::list(api))).await
     }
 
     pub async fn auth_user_grant(self, user: String, roles: Vec<String>) -> Result<()> {
         let (request, name) = (request::user_grant(&user, &roles)?, user.clone());
         let v2 =
             |caller| run_and_decode(caller, request, move |answer, asked| answer::user_changed(answer, asked, &name));
-        self.by_protocol(v2, |api| Box::pin(compat::auth::users::grant(api, user, roles))).await
+        self.dispatch(v2, |api| Box::pin(compat::auth::users::grant(api, user, roles))).await
     }
 
     pub async fn auth_user_revoke(self, user: String, roles: Vec<String>) -> Result<()> {
         let (request, name) = (request::user_revoke(&user, &roles)?, user.clone());
         let v2 =
             |caller| run_and_decode(caller, request, move |answer, asked| answer::user_changed(answer, asked, &name));
-        self.by_protocol(v2, |api| Box::pin(compat::auth::users::revoke(api, user, roles))).await
+        self.dispatch(v2, |api| Box::pin(compat::auth::users::revoke(api, user, roles))).await
     }
 
     pub async fn auth_role_add(self, role: String) -> Result<()> {
         let (request, name) = (request::role_add(&role)?, role.clone());
         let v2 = |caller| run_and_decode(caller, request, move |answer, asked| answer::role_made(answer, asked, &name));
-        self.by_protocol(v2, |api| Box::pin(compat::auth::roles::add(api, role))).await
+        self.dispatch(v2, |api| Box::pin(compat::auth::roles::add(api, role))).await
     }
 
     pub async fn auth_role_remove(self, role: String) -> Result<()> {
         let request = request::role_remove(&role)?;
         let v2 = |caller| run_and_decode(caller, request, answer::done);
-        self.by_protocol(v2, |api| Box::pin(compat::auth::roles::remove(api, role))).await
+        self.dispatch(v2, |api| Box::pin(compat::auth::roles::remove(api, role))).await
     }
 
     pub async fn auth_role_get(self, role: String) -> Result<RolePrefixes> {
         let request = request::role_get(&role)?;
         let v2 = |caller| run_and_decode(caller, request, answer::prefixes_of_role);
-        self.by_protocol(v2, |api| Box::pin(compat::auth::roles::get(api, role))).await
+        self.dispatch(v2, |api| Box::pin(compat::auth::roles::get(api, role))).await
     }
 
     pub async fn auth_role_list(self) -> Result<Vec<String>> {
         let v2 = |caller| run_and_decode(caller, request::role_list(), answer::roles);
-        self.by_protocol(v2, |api| Box::pin(compat::auth::roles::list(api))).await
+        self.dispatch(v2, |api| Box::pin(compat::auth::roles::list(api))).await
     }
 
     pub async fn auth_role_grant(self, role: String, prefixes: Vec<String>, permission: Permission) -> Result<()> {
         let (request, name) = (request::role_grant(&role, &prefixes, permission)?, role.clone());
         let v2 =
             |caller| run_and_decode(caller, request, move |answer, asked| answer::role_changed(answer, asked, &name));
-        self.by_protocol(v2, |api| Box::pin(compat::auth::roles::grant(api, role, prefixes, permission))).await
+        self.dispatch(v2, |api| Box::pin(compat::auth::roles::grant(api, role, prefixes, permission))).await
     }
 
     pub async fn auth_role_revoke(self, role: String, prefixes: Vec<String>, permission: Permission) -> Result<()> {
         let (request, name) = (request::role_revoke(&role, &prefixes, permission)?, role.clone());
         let v2 =
             |caller| run_and_decode(caller, request, move |answer, asked| answer::role_changed(answer, asked, &name));
-        self.by_protocol(v2, |api| Box::pin(compat::auth::roles::revoke(api, role, prefixes, permission))).await
+        self.dispatch(v2, |api| Box::pin(compat::auth::roles::revoke(api, role, prefixes, permission))).await
     }
 }

@@ -12,7 +12,7 @@ use super::dispatcher::Dispatcher;
 use crate::common::backoff::Backoff;
 use crate::common::error::{Error, Result};
 use crate::common::faults;
-use crate::common::faults::Place;
+use crate::common::faults::Site;
 use crate::common::log::Level;
 use crate::common::status::Status;
 use crate::rt::context::{Context, within};
@@ -112,10 +112,7 @@ async fn sync_for_ever(dispatcher: Dispatcher, interval: Duration) {
     // The retries are spread, so that many clients do not come back at the same moment.
     let mut retries = Backoff::between(FIRST_RETRY, interval);
     while !cluster.closed.is_closed() {
-        faults::here(
-            Place::AutoSync,
-            cluster.ring.current().list().first().map_or(&[], |first| first.url().as_bytes()),
-        );
+        faults::here(Site::AutoSync, cluster.ring.current().list().first().map_or(&[], |first| first.url().as_bytes()));
         // Boxed, so that the task is small while it waits.
         let limited = within(None, Some(cluster.config.request_timeout.unwrap_or(LONGEST_IN_BACKGROUND)));
 

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use super::admission::Admission;
+use super::admission::AsyncAdmission;
 use crate::cluster::Cluster;
 use crate::cluster::caller::Caller;
 use crate::rt::context::Context;
@@ -15,7 +15,7 @@ use crate::{compat, v3};
 /// What the calls of a client share besides the cluster.
 #[derive(Default)]
 pub struct CallState {
-    pub admission: Admission,
+    pub admission: AsyncAdmission,
     pub v2_watches: Arc<WatchState>,
     pub v3: Arc<v3::State>,
     pub compat: Arc<compat::State>,
@@ -33,8 +33,8 @@ impl Dispatcher {
     }
 
     /// See `Caller::for_several`.
-    pub(super) fn for_several(self) -> Dispatcher {
-        Dispatcher { caller: self.caller.for_several(), ..self }
+    pub(super) fn with_shared_deadline(self) -> Dispatcher {
+        Dispatcher { caller: self.caller.with_shared_deadline(), ..self }
     }
 
     pub(super) fn with_context(&self, context: Option<Context>) -> Dispatcher {

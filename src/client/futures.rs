@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::Client;
-use super::admission::{Admission, Admitted};
+use super::admission::{Admitted, AsyncAdmission};
 use super::dispatcher::Dispatcher;
 use crate::cluster::call::Answered;
 use crate::cluster::caller::{Boxed, Caller};
@@ -14,13 +14,13 @@ use crate::common::status::Status;
 use crate::ffi::panics;
 use crate::rt::completion::Completion;
 use crate::rt::context::Context;
-use crate::rt::future::rare;
-use crate::rt::lane::admission::Answering;
+use crate::rt::future::boxed_cold;
+use crate::rt::lane::admission::AnsweredBy;
 use crate::types::keys::{KeysSettings, Operation};
 use crate::types::value::Value;
 use crate::v2;
 
-pub type Completed = Completion<Result<Value>>;
+pub type PendingResult = Completion<Result<Value>>;
 
 impl Client {
     /// Begins a keys call. It ends by `cancel`, whose deadline counts from now, also while it waits for its turn.
@@ -28,7 +28,7 @@ impl Client {
         self: &Arc<Client>,
         operation: &Operation<'_>,
         cancel: &Context,
-        to: &Arc<Completed>,
+        to: &Arc<PendingResult>,
     ) -> Result<Outcome> {
         let answering = answering(operation, &self.cluster().config.keys);
         let outcome = if operation.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
@@ -42,28 +42,28 @@ impl Client {
             let answered = v2::call::run(&dispatcher.caller, request).await?;
             let answer = answered.answer.detached();
             let answered = Answered { answer, ..answered };
-            Ok(Value::Unread(Box::new(move || v2::keys::response::response(answered, effect))))
+            Ok(Value::Unread(Box::new(move || v2::keys::response::from_answered(answered, effect))))
         })
     }
 
-    /// Begins a call of another API. `lost`, which it gives back, is the outcome of a call that has
+    /// Begins a call of another API. `set`, which it gives back, is the outcome of a call that has
     /// not told yet.
     pub fn start<T: Into<Value>, F: Future<Output = Result<T>> + Send + 'static>(
         self: &Arc<Client>,
         cancel: &Context,
         lost: Outcome,
-        to: &Arc<Completed>,
+        to: &Arc<PendingResult>,
         body: impl FnOnce(Dispatcher) -> F + Send + 'static,
     ) -> Result<Outcome> {
-        self.begin(Answering::Cluster, cancel, lost, to, body)
+        self.begin(AnsweredBy::Cluster, cancel, lost, to, body)
     }
 
     fn begin<T: Into<Value>, F: Future<Output = Result<T>> + Send + 'static>(
         self: &Arc<Client>,
-        answering: Answering,
+        answering: AnsweredBy,
         cancel: &Context,
         lost: Outcome,
-        to: &Arc<Completed>,
+        to: &Arc<PendingResult>,
         body: impl FnOnce(Dispatcher) -> F + Send + 'static,
     ) -> Result<Outcome> {
         let body = Box::new(|dispatcher| -> Boxed<Value> {
@@ -77,10 +77,10 @@ impl Client {
     #[inline(never)]
     fn begin_boxed(
         self: &Arc<Client>,
-        answering: Answering,
+        answering: AnsweredBy,
         cancel: &Context,
         lost: Outcome,
-        to: &Arc<Completed>,
+        to: &Arc<PendingResult>,
         body: Body,
     ) -> Result<()> {
         let running = self.enter_for_long()?;
@@ -89,16 +89,16 @@ impl Client {
         let ending = CompleteAtEnd { to: to.clone(), lost };
         self.spawn(|pool| {
             let call = async move {
-                let _admitted = match state.admission.at_once(answering) {
+                let _admitted = match state.admission.try_admit(answering) {
                     Some(admitted) => admitted,
-                    None => rare(|| in_turn(&cluster, &state.admission, &context, answering)).await?,
+                    None => boxed_cold(|| in_turn(&cluster, &state.admission, &context, answering)).await?,
                 };
                 body(Dispatcher { caller: Caller { cluster, pool, context: Some(context) }, state: state.clone() })
                     .await
             };
             panics::then(call, move |ended| {
                 let result = ended.unwrap_or_else(|panic| {
-                    client.trust().lost(&panic);
+                    client.poison().set(&panic);
                     Err(panic.with_outcome(lost))
                 });
                 ending.to.complete(result);
@@ -124,27 +124,27 @@ type Body = Box<dyn FnOnce(Dispatcher) -> Boxed<Value> + Send>;
 /// Waits for calls to end that came before. What ends the call itself ends that too.
 async fn in_turn<'a>(
     cluster: &Cluster,
-    admission: &'a Admission,
+    admission: &'a AsyncAdmission,
     context: &Context,
-    answering: Answering,
+    answering: AnsweredBy,
 ) -> Result<Admitted<'a>> {
-    let waiting = call::unless_interrupted(Some(context), &cluster.closed, admission.in_turn(answering));
+    let waiting = call::unless_interrupted(Some(context), &cluster.closed, admission.admit(answering));
     waiting.await.map_err(|error| {
         let why = error.message();
         error.with_message(format!("{why}, while the call waited for its turn behind others; nothing was sent"))
     })
 }
 
-fn answering(operation: &Operation<'_>, settings: &KeysSettings) -> Answering {
+fn answering(operation: &Operation<'_>, settings: &KeysSettings) -> AnsweredBy {
     match operation {
-        Operation::Get { options, .. } if !options.quorum.unwrap_or(settings.quorum_reads) => Answering::Member,
-        _ => Answering::Cluster,
+        Operation::Get { options, .. } if !options.quorum.unwrap_or(settings.quorum_reads) => AnsweredBy::Member,
+        _ => AnsweredBy::Cluster,
     }
 }
 
 /// A call always comes back, also when its task is dropped before its end.
 struct CompleteAtEnd {
-    to: Arc<Completed>,
+    to: Arc<PendingResult>,
     lost: Outcome,
 }
 

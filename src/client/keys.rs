@@ -29,7 +29,7 @@ impl Dispatcher {
             let argument = if matches!(operation, OwnedOperation::CreateInOrder { .. }) { "dir" } else { "key" };
             key_path::encoded(argument, &self.cluster().config.keys.prefix, operation.key())?;
             // The first question must not be one that v2 cannot take, nor one that is long and goes out in vain. Both together have the time of one call.
-            let dispatcher = self.for_several();
+            let dispatcher = self.with_shared_deadline();
             let question = OwnedOperation::Get { key: ABSENT_KEY.to_owned(), options: GetOptions::default() };
             return match Box::pin(dispatcher.clone().over_any(question)).await {
                 // Nobody has said anything, and nothing else would be heard now.
@@ -45,7 +45,7 @@ impl Dispatcher {
         let operation = Arc::new(operation);
         let (state, of_v3) = (self.state.clone(), operation.clone());
         let v3 = |api| -> Boxed<Value> { Box::pin(async move { compat::keys::run(api, &state.compat, of_v3).await }) };
-        let asking = self.by_protocol_again(effect, |caller| over_v2(caller, operation), v3);
+        let asking = self.dispatch_with_effect(effect, |caller| over_v2(caller, operation), v3);
         match asking.await? {
             (Value::Response(response), Outcome::MaybeApplied) => Ok(Value::Response(Box::new(response.resent(true)))),
             (value, _) => Ok(value),
@@ -59,6 +59,6 @@ fn over_v2(caller: Caller, operation: Arc<OwnedOperation>) -> Boxed<Value> {
         let effect = request.effect;
         let answered = v2::call::run(&caller, request).await?;
         // Read at once, because it decides what this client speaks.
-        Ok(Value::Response(Box::new(v2::keys::response::response(answered, effect)?)))
+        Ok(Value::Response(Box::new(v2::keys::response::from_answered(answered, effect)?)))
     })
 }

@@ -8,7 +8,7 @@ use crate::cluster::protocol::Protocol;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
 use crate::net::cluster_id::ClusterId;
-use crate::v2::failure::Asked;
+use crate::v2::failure::RequestInfo;
 use crate::{compat, v2};
 
 /// What one member says.
@@ -69,8 +69,8 @@ fn client_urls(members: impl Iterator<Item = Vec<String>>, endpoint: &str) -> Re
     Err(Error::new(Status::TooLarge, text).at(endpoint))
 }
 
-fn asked(answered: &Answered) -> Asked<'_> {
-    Asked { endpoint: &answered.endpoint, effect: Effect::Read }
+fn asked(answered: &Answered) -> RequestInfo<'_> {
+    RequestInfo { endpoint: &answered.endpoint, effect: Effect::Read }
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ use crate::v2::{members_request as request, members_response as answer};
 
 impl Dispatcher {
     pub async fn members_list(self) -> Result<Vec<Member>> {
-        self.by_protocol(
+        self.dispatch(
             |caller| run_and_decode(caller, request::list(), answer::list),
             |api| Box::pin(compat::members::list(api)),
         )
@@ -20,7 +20,7 @@ impl Dispatcher {
     pub async fn members_add(self, peer_url: String) -> Result<Member> {
         // The arguments are checked alike, whatever the protocol.
         let (request, peer_urls) = (request::add(&peer_url)?, peer_url::canonical("peer_url", [&*peer_url])?);
-        self.by_protocol(
+        self.dispatch(
             |caller| run_and_decode(caller, request, answer::added),
             |api| Box::pin(compat::members::add(api, peer_urls)),
         )
@@ -29,7 +29,7 @@ impl Dispatcher {
 
     pub async fn members_remove(self, id: String) -> Result<()> {
         let request = request::remove(&id)?;
-        self.by_protocol(
+        self.dispatch(
             |caller| run_and_decode(caller, request, answer::removed),
             |api| Box::pin(compat::members::remove(api, id)),
         )
@@ -39,7 +39,7 @@ impl Dispatcher {
     pub async fn members_update(self, id: String, peer_urls: Vec<String>) -> Result<()> {
         let request = request::update(&id, &peer_urls)?;
         let peer_urls = peer_url::canonical("peer_urls", peer_urls.iter().map(String::as_str))?;
-        self.by_protocol(
+        self.dispatch(
             |caller| run_and_decode(caller, request, answer::updated),
             |api| Box::pin(compat::members::update(api, id, peer_urls)),
         )
@@ -47,9 +47,9 @@ impl Dispatcher {
     }
 
     pub async fn members_leader(self) -> Result<Member> {
-        self.by_protocol(
+        self.dispatch(
             |caller| run_and_decode(caller, request::leader(), answer::leader),
-            |api| Box::pin(async move { compat::members::leader(&api, &api.caller.everywhere()).await }),
+            |api| Box::pin(async move { compat::members::leader(&api, &api.caller.all_endpoints()).await }),
         )
         .await
     }

@@ -1,19 +1,19 @@
 //! The client: a configuration, a ring, lanes to run calls on, and the calls themselves.
 #![forbid(unsafe_code)]
 
-pub mod admission;
-pub mod auth;
-pub mod auto_sync;
+mod admission;
+mod auth;
+mod auto_sync;
 pub mod discovery;
 pub mod dispatcher;
 pub mod futures;
-pub mod keys;
-pub mod member_list;
-pub mod members;
-pub mod monitoring;
-pub mod probe;
-pub mod protocol;
-pub mod sync;
+mod keys;
+mod member_list;
+mod members;
+mod monitoring;
+mod probe;
+mod protocol;
+mod sync;
 pub mod watcher;
 
 use std::sync::{Arc, Mutex, PoisonError};
@@ -36,9 +36,9 @@ use crate::rt::background::Background;
 use crate::rt::callback::thread::CallbackThread;
 use crate::rt::context::Context;
 use crate::rt::lane::Lanes;
-use crate::rt::lane::admission::Answering;
+use crate::rt::lane::admission::AnsweredBy;
 use crate::rt::poison::Poison;
-use crate::rt::wait_group::{Entered, EnteredForLong, Running};
+use crate::rt::wait_group::{Entered, EnteredForLong, WaitGroup};
 use crate::rt::{callback, lane};
 use crate::types::keys::Operation;
 use crate::types::response::Response;
@@ -49,7 +49,7 @@ pub struct Client {
     state: Arc<CallState>,
     lanes: Arc<Lanes<Pool>>,
     background: Background<Pool>,
-    running: Arc<Running>,
+    running: Arc<WaitGroup>,
     callbacks: Arc<CallbackThread>,
     pub auto_sync: AutoSync,
 }
@@ -59,7 +59,7 @@ impl Client {
     pub fn new(config: Config) -> Result<Client> {
         let state = Arc::new(CallState::default());
         let cluster = Cluster::new(config, Box::new(MemberProbe { v3: state.v3.clone() }), &ClusterIdProbe)?;
-        let background = Background::new(cluster.trust.clone());
+        let background = Background::new(cluster.poison.clone());
         Ok(Client {
             cluster: Arc::new(cluster),
             state,
@@ -88,7 +88,7 @@ impl Client {
         self.background.spawn_if_running(task);
     }
 
-    pub fn running(&self) -> &Running {
+    pub fn running(&self) -> &WaitGroup {
         &self.running
     }
 
@@ -98,18 +98,18 @@ impl Client {
     }
 
     /// Whether a panic has struck it; shared with every task of it.
-    pub fn trust(&self) -> &Poison {
-        &self.cluster.trust
+    pub fn poison(&self) -> &Poison {
+        &self.cluster.poison
     }
 
     /// As it leaves the client.
-    pub fn told(&self, error: Error) -> Error {
+    pub fn redact(&self, error: Error) -> Error {
         error.without(&self.cluster.secrets)
     }
 
     /// For tasks, which must not hold the client.
-    pub fn trust_of_tasks(&self) -> Arc<Poison> {
-        self.cluster.trust.clone()
+    pub fn shared_poison(&self) -> Arc<Poison> {
+        self.cluster.poison.clone()
     }
 
     pub fn cluster(&self) -> &Arc<Cluster> {
@@ -151,13 +151,13 @@ impl Client {
         let effect = request.effect;
         let (cluster, context) = (self.cluster.clone(), context.cloned());
         let deadline = context.as_ref().and_then(Context::deadline);
-        let answering = if request.is_plain_read() { Answering::Member } else { Answering::Cluster };
+        let answering = if request.is_plain_read() { AnsweredBy::Member } else { AnsweredBy::Cluster };
         let answered = self.block_on(answering, deadline, |pool| {
             let caller = Caller { cluster, pool, context };
-            let destination = caller.everywhere();
+            let destination = caller.all_endpoints();
             v2::call::run_unboxed(caller, destination, request)
         })??;
-        v2::keys::response::response(answered, effect)
+        v2::keys::response::from_answered(answered, effect)
     }
 
     /// Carries a call of another API out, on the calling thread where it can.
@@ -194,7 +194,7 @@ impl Client {
         let deadline = context.and_then(Context::deadline);
 
         let mut call = |pool| body(self.dispatcher(pool, context.cloned()));
-        self.block_on(Answering::Cluster, deadline, |pool| {
+        self.block_on(AnsweredBy::Cluster, deadline, |pool| {
             let call = call(pool);
             async move { call?.await }
         })?
@@ -204,7 +204,7 @@ impl Client {
     /// (no lane left, or it cannot drive one) the internal runtime does it.
     pub fn block_on<T: Send + 'static, F: Future<Output = T> + Send + 'static>(
         &self,
-        answering: Answering,
+        answering: AnsweredBy,
         deadline: Option<Instant>,
         call: impl FnOnce(Arc<Pool>) -> F,
     ) -> Result<T> {

@@ -29,13 +29,13 @@ impl Dispatcher {
             },
             Err(error) => error,
         };
-        self.without_http(error, &self.caller.everywhere(), &v3::maintenance::Version).await?.try_into()
+        self.without_http(error, &self.caller.all_endpoints(), &v3::maintenance::Version).await?.try_into()
     }
 
     /// The health of one endpoint; without one, of the first that answers.
     pub async fn health(self, endpoint: Option<String>) -> Result<bool> {
         let is_one = endpoint.is_some();
-        let destination = endpoint.map_or_else(|| Ok(self.caller.everywhere()), |url| self.only(&url))?;
+        let destination = endpoint.map_or_else(|| Ok(self.caller.all_endpoints()), |url| self.only(&url))?;
         let error = match v2::call::run_at(&self.caller, destination.clone(), v2::health::request()).await {
             Ok(answered) => return v2::health::decode(&answered),
             Err(error) => error,
@@ -79,11 +79,11 @@ impl Dispatcher {
         })?;
         let state = self.state.clone();
         let v2 = |caller| -> Boxed<String> { Box::pin(Dispatcher { caller, state }.stats_over_v2(kind)) };
-        self.by_protocol(v2, |_| Box::pin(async { Err(no_stats()) })).await
+        self.dispatch(v2, |_| Box::pin(async { Err(no_stats()) })).await
     }
 
     async fn stats_over_v2(self, kind: Kind) -> Result<String> {
-        let dispatcher = self.for_several();
+        let dispatcher = self.with_shared_deadline();
         let mut answered = v2::call::run(&dispatcher.caller, v2::stats::request(kind)).await?;
         if v2::stats::is_not_leader(kind, &answered) {
             let destination = dispatcher.leader().await?;
@@ -98,7 +98,7 @@ impl Dispatcher {
 
     /// Those of the client's endpoints that belong to the leader.
     async fn leader(&self) -> Result<Destination> {
-        let urls = self.leader_at(Protocol::V2, self.caller.everywhere()).await.map_err(no_leader)?;
+        let urls = self.leader_at(Protocol::V2, self.caller.all_endpoints()).await.map_err(no_leader)?;
         let places: Vec<Url> = urls.iter().filter_map(|url| Url::parse(url).ok()).collect();
         let current = self.cluster().ring.current();
         let is_leaders = |endpoint: &&Arc<Endpoint>| places.iter().any(|place| place.is_same_place(endpoint));

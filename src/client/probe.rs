@@ -10,8 +10,8 @@ use crate::cluster::protocol::Protocol;
 use crate::common::error::Result;
 use crate::common::status::Status;
 use crate::net::cluster_id::{ClusterId, ClusterIdQuery};
-use crate::net::grpc::connection::{Broken, Channel};
-use crate::net::message::{Hop, Request};
+use crate::net::grpc::connection::{Channel, ConnectionError};
+use crate::net::message::{Request, Target};
 use crate::rt::future::BoxFuture;
 use crate::{v2, v3};
 
@@ -80,8 +80,8 @@ impl ClusterIdQuery for ClusterIdProbe {
     fn send_grpc<'a>(
         &self,
         channel: &'a mut Channel,
-        hop: &'a Hop,
-    ) -> BoxFuture<'a, std::result::Result<Option<ClusterId>, Broken>> {
-        Box::pin(v3::cluster_id::ask(channel, hop))
+        hop: &'a Target,
+    ) -> BoxFuture<'a, std::result::Result<Option<ClusterId>, ConnectionError>> {
+        Box::pin(v3::cluster_id::fetch(channel, hop))
     }
 }

@@ -9,7 +9,7 @@ use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::log::Level;
 use crate::common::status::Status;
 use crate::v3::Api;
-use crate::v3::maintenance::Probe;
+use crate::v3::maintenance::ServesV3;
 
 impl Dispatcher {
     /// Carries a call out over the API that the cluster serves. Where both are served it is v2: whoever runs such a cluster
@@ -17,17 +17,13 @@ impl Dispatcher {
     ///
     /// The first call goes to v2, as if nothing else existed, so that it costs nothing to find v2. A server that does not
     /// serve it says so without having done anything.
-    pub async fn by_protocol<T>(
-        self,
-        v2: impl FnOnce(Caller) -> Boxed<T>,
-        v3: impl FnOnce(Api) -> Boxed<T>,
-    ) -> Result<T> {
-        self.by_protocol_again(Effect::OneShotWrite, v2, v3).await.map(|(answer, _)| answer)
+    pub async fn dispatch<T>(self, v2: impl FnOnce(Caller) -> Boxed<T>, v3: impl FnOnce(Api) -> Boxed<T>) -> Result<T> {
+        self.dispatch_with_effect(Effect::OneShotWrite, v2, v3).await.map(|(answer, _)| answer)
     }
 
-    /// As `by_protocol`, for a call of which is known what a second sending does. Gives also what may have become of a copy that a
+    /// As `dispatch`, for a call of which is known what a second sending does. Gives also what may have become of a copy that a
     /// silent member has got over v2.
-    pub async fn by_protocol_again<T>(
+    pub async fn dispatch_with_effect<T>(
         self,
         effect: Effect,
         v2: impl FnOnce(Caller) -> Boxed<T>,
@@ -39,10 +35,10 @@ impl Dispatcher {
             Protocol::V3 => v3(self.into_v3()).await.map(once),
             Protocol::Auto => {
                 // Both together have the time of one call.
-                let dispatcher = self.for_several();
+                let dispatcher = self.with_shared_deadline();
                 let asked = v2(dispatcher.caller.clone()).await;
                 let before = asked.as_ref().err().map_or(Outcome::NotApplied, Error::outcome);
-                match dispatcher.learn(asked.as_ref().err(), effect).await? {
+                match dispatcher.detect_protocol(asked.as_ref().err(), effect).await? {
                     Protocol::V3 if asked.is_ok() => Err(found_both()),
                     Protocol::V3 => match v3(dispatcher.into_v3()).await {
                         Ok(answer) => Ok((answer, before)),
@@ -55,7 +51,7 @@ impl Dispatcher {
     }
 
     /// What a first call to v2 has shown, and a look at v3 where v2 is not served. AUTO where the call's own error says more.
-    pub async fn learn(&self, error: Option<&Error>, effect: Effect) -> Result<Protocol> {
+    pub async fn detect_protocol(&self, error: Option<&Error>, effect: Effect) -> Result<Protocol> {
         let protocol = &self.cluster().protocol;
         // What another member may have carried out over v2 goes out over v3 only where it may be sent twice.
         let may_go_on = |error: &Error| effect.may_resend() || error.outcome() == Outcome::NotApplied;
@@ -67,7 +63,7 @@ impl Dispatcher {
         if protocol.now() != Protocol::Auto {
             return Ok(protocol.now());
         }
-        match self.v3().run(&Probe).await {
+        match self.v3().run(&ServesV3).await {
             Err(error) if !is_of_v3(&error) => return Err(neither(not_served, error)),
             _ => {}
         }
@@ -85,7 +81,7 @@ impl Dispatcher {
         let origins: Vec<&str> = refused.filter_map(Error::endpoint).collect();
         for endpoint in self.cluster().ring.current().list() {
             if origins.contains(&&*endpoint.origin().to_string()) {
-                endpoint.condition().answered(Proof::Alive);
+                endpoint.health().answered(Proof::Alive);
             }
         }
     }

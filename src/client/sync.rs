@@ -27,15 +27,15 @@ impl Dispatcher {
     pub async fn sync(self) -> Result<()> {
         let state = self.state.clone();
         let sync = |caller, protocol| -> Boxed<()> {
-            Box::pin(Dispatcher { caller, state: state.clone() }.for_several().sync_over(protocol))
+            Box::pin(Dispatcher { caller, state: state.clone() }.with_shared_deadline().sync_over(protocol))
         };
-        self.by_protocol(|caller| sync(caller, Protocol::V2), |api| sync(api.caller, Protocol::V3)).await
+        self.dispatch(|caller| sync(caller, Protocol::V2), |api| sync(api.caller, Protocol::V3)).await
     }
 
     async fn sync_over(self, protocol: Protocol) -> Result<()> {
         let (cluster, context) = (self.cluster(), self.caller.context.as_ref());
         let started = cluster.ring.start_sync();
-        let list = self.member_list_at(protocol, self.caller.everywhere()).await?;
+        let list = self.member_list_at(protocol, self.caller.all_endpoints()).await?;
         let current = cluster.ring.current();
         let advertised = Advertised::new(&list, &started.configured, current.list(), &cluster.config.log)?;
         let unchanged = advertised.is_the_same_as(current.preferred());

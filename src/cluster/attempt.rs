@@ -50,7 +50,7 @@ pub trait Attempt: Sync {
     /// What the endpoint answered; it may still be a refusal.
     type Answer: Send;
 
-    fn on<'a>(
+    fn run<'a>(
         &'a self,
         endpoint: &'a Endpoint,
         budget: &'a Budget,

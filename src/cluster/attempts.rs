@@ -7,46 +7,46 @@ use std::task::{Context, Poll};
 use std::time::{Duration, Instant};
 
 use super::attempt::Attempt;
-use super::call_log::{History, VisitNumber};
+use super::call_log::{CallLog, VisitNumber};
 use super::endpoint::Endpoint;
-use super::failover::{Ended, Late, Limits, Next, Question, Trusted, Walk};
+use super::failover::{Alive, AttemptResult, Failover, Limits, NextAttempt, OnResult, OnTimeout};
 use super::ring::Round;
 use crate::common::error::Result;
 use crate::common::log::Log;
 use crate::net::deadline::Budget;
 use crate::rt::clock;
 use crate::rt::clock::Patience;
-use crate::rt::future::rare;
+use crate::rt::future::boxed_cold;
 
 /// Asks endpoint after endpoint until one answers; gives the answer and who gave it.
-pub async fn walk<'r, A: Attempt>(
+pub async fn run_attempts<'r, A: Attempt>(
     attempt: &A,
     round: &mut Round<'r>,
     limits: &Limits,
-    history: &mut History<'r>,
+    history: &mut CallLog<'r>,
     log: &Log,
 ) -> Result<(A::Answer, Arc<Endpoint>)> {
-    let ask = |(number, endpoint, progress): Question<'r>, budget: Budget| async move {
-        let result = attempt.on(endpoint, &budget, &progress).await;
-        Ended { number, progress, result }
+    let ask = |(number, endpoint, progress): NextAttempt<'r>, budget: Budget| async move {
+        let result = attempt.run(endpoint, &budget, &progress).await;
+        AttemptResult { number, progress, result }
     };
     let first = pin!(None);
-    let mut asked = Asked::new(first);
+    let mut asked = Attempts::new(first);
     let mut alarm: Option<(Instant, Patience)> = None;
     let judge = |number: VisitNumber, endpoint: &'r Arc<Endpoint>, patience: Duration| {
-        rare(move || async move {
-            let trust = attempt.is_alive(endpoint, patience).await;
-            (number, trust)
+        boxed_cold(move || async move {
+            let alive = attempt.is_alive(endpoint, patience).await;
+            (number, alive)
         })
     };
     let mut judging: Option<(VisitNumber, _)> = None;
-    let mut walk = Walk::new(attempt, round, limits, history, log);
-    let mut question = walk.next_question();
+    let mut failover = Failover::new(attempt, round, limits, history, log);
+    let mut question = failover.next_attempt();
     loop {
         if let Some(question) = question.take() {
-            asked.begin(question.0, ask(question, walk.budget()));
+            asked.begin(question.0, ask(question, failover.budget()));
         }
-        let at = walk.alarm();
+        let at = failover.alarm();
         if alarm.as_ref().map(|(at, _)| *at) != at {
             alarm = at.map(|at| (at, clock::patience(at.saturating_duration_since(clock::now()))));
         }
@@ -66,30 +66,30 @@ pub async fn walk<'r, A: Attempt>(
             Event::Ended(ended) => {
                 // Whoever has answered or failed need not be judged any more.
                 judging.take_if(|(judged, _)| *judged == ended.number);
-                match walk.ended(ended)? {
-                    Next::Answered(answer, endpoint) => return Ok((answer, endpoint.clone())),
-                    Next::Ask(next) => question = Some(next),
-                    Next::Wait => {}
+                match failover.on_result(ended)? {
+                    OnResult::Answered(answer, endpoint) => return Ok((answer, endpoint.clone())),
+                    OnResult::Ask(next) => question = Some(next),
+                    OnResult::Wait => {}
                 }
             }
-            Event::Alarm => match walk.alarmed() {
-                Late::Ask(next) => question = Some(next),
-                Late::GiveUp(late, next) => {
-                    asked.drop_those_of(late);
+            Event::Alarm => match failover.on_timeout() {
+                OnTimeout::Ask(next) => question = Some(next),
+                OnTimeout::GiveUp(late, next) => {
+                    asked.cancel(late);
                     question = next;
                 }
-                Late::Judge(number, endpoint, patience) => {
+                OnTimeout::CheckAlive(number, endpoint, patience) => {
                     judging = Some((number, judge(number, endpoint, patience)));
                 }
-                Late::Wait => {}
+                OnTimeout::Wait => {}
             },
-            Event::Judged((number, trust)) => {
+            Event::Judged((number, alive)) => {
                 judging = None;
-                if walk.judged(number, trust)? == Trusted::No {
-                    asked.drop_those_of(number);
+                if failover.on_alive_check(number, alive)? == Alive::No {
+                    asked.cancel(number);
                 }
             }
-            Event::AllFailed => return Err(walk.all_failed()),
+            Event::AllFailed => return Err(failover.all_failed()),
         }
     }
 }
@@ -102,22 +102,22 @@ fn poll_if_any<F: Future>(
 }
 
 enum Event<T> {
-    Ended(Ended<T>),
+    Ended(AttemptResult<T>),
     Alarm,
     Judged((VisitNumber, Result<()>)),
     AllFailed,
 }
 
 /// Nearly always there is one, which needs no allocation.
-pub struct Asked<'a, F> {
+pub struct Attempts<'a, F> {
     first: (VisitNumber, Pin<&'a mut Option<F>>),
     more: Vec<(VisitNumber, Pin<Box<F>>)>,
 }
 
-impl<'a, F: Future> Asked<'a, F> {
+impl<'a, F: Future> Attempts<'a, F> {
     /// `first` is where the first attempt lives.
-    pub fn new(first: Pin<&'a mut Option<F>>) -> Asked<'a, F> {
-        Asked { first: (VisitNumber::default(), first), more: Vec::new() }
+    pub fn new(first: Pin<&'a mut Option<F>>) -> Attempts<'a, F> {
+        Attempts { first: (VisitNumber::default(), first), more: Vec::new() }
     }
 
     pub fn begin(&mut self, number: VisitNumber, attempt: F) {
@@ -150,7 +150,7 @@ impl<'a, F: Future> Asked<'a, F> {
         Poll::Pending
     }
 
-    pub fn drop_those_of(&mut self, number: VisitNumber) {
+    pub fn cancel(&mut self, number: VisitNumber) {
         if self.first.0 == number {
             self.first.1.set(None);
         }

@@ -6,24 +6,24 @@ use std::task::Poll;
 use std::time::Instant;
 
 use super::attempt::Attempt;
-use super::attempts::walk;
-use super::call_log::History;
+use super::attempts::run_attempts;
+use super::call_log::CallLog;
 use super::caller::Caller;
 use super::failover::Limits;
-use super::lookout::look_where_due;
+use super::recheck::start_due_checks;
 use super::ring::{Endpoints, Round};
 use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::faults;
-use crate::common::faults::Place;
+use crate::common::faults::Site;
 use crate::common::status::Status;
-use crate::net::message::Answer;
+use crate::net::message::HttpResponse;
 use crate::rt::clock;
 use crate::rt::closing::Closing;
 use crate::rt::context::Context;
 
 /// An answer with what a later error about it has to know.
 #[derive(Debug)]
-pub struct Answered<T = Answer> {
+pub struct Answered<T = HttpResponse> {
     pub answer: T,
     pub endpoint: Arc<str>,
     /// What attempts before this one may have done.
@@ -47,7 +47,7 @@ pub struct Destination {
 }
 
 /// What a call is about.
-pub struct Subject<'a> {
+pub struct CallInfo<'a> {
     pub effect: Effect,
     /// For the tests of panics.
     pub text: &'a [u8],
@@ -57,7 +57,7 @@ pub struct Subject<'a> {
 pub async fn run<A: Attempt>(
     caller: &Caller,
     attempt: &A,
-    subject: Subject<'_>,
+    subject: CallInfo<'_>,
     endpoints: &Endpoints,
 ) -> Result<Answered<A::Answer>> {
     let (config, context) = (caller.config(), caller.context.as_ref());
@@ -74,16 +74,16 @@ pub async fn run<A: Attempt>(
         may_overtake: true,
     };
     let mut round = endpoints.round();
-    let mut history = History::new(subject.effect);
+    let mut history = CallLog::new(subject.effect);
     let mut interruption = pin!(interruption(context, &caller.cluster.closed, deadline));
     // Asked before anything is sent: a call whose context is over sends nothing.
     if let Poll::Ready(status) = poll_once(interruption.as_mut()).await {
         return Err(interrupted(status, why(status, started, context), &round, history, false));
     }
-    faults::here(Place::Call, subject.text);
-    look_where_due(caller, endpoints);
+    faults::here(Site::Call, subject.text);
+    start_due_checks(caller, endpoints);
     let ended = {
-        let mut walking = pin!(walk(attempt, &mut round, &limits, &mut history, &config.log));
+        let mut walking = pin!(run_attempts(attempt, &mut round, &limits, &mut history, &config.log));
         std::future::poll_fn(|waker| {
             // The walk first: an answer that is there counts, even when the deadline has just passed.
             if let Poll::Ready(result) = walking.as_mut().poll(waker) {
@@ -182,7 +182,7 @@ fn why(status: Status, started: Instant, context: Option<&Context>) -> String {
 }
 
 /// `blames`: whether a deadline that has passed says something about who was asked.
-fn interrupted(status: Status, why: String, round: &Round<'_>, mut history: History<'_>, blames: bool) -> Error {
+fn interrupted(status: Status, why: String, round: &Round<'_>, mut history: CallLog<'_>, blames: bool) -> Error {
     let outcome = history.outcome();
     let newest = history.newest_running();
     if status == Status::DeadlineExceeded && blames {

@@ -14,7 +14,7 @@ use crate::net::progress::Progress;
 use crate::rt::clock;
 
 #[derive(Debug)]
-pub struct History<'a> {
+pub struct CallLog<'a> {
     effect: Effect,
     /// Nearly always there is one.
     visits: SmallVec<[Visit<'a>; 1]>,
@@ -36,9 +36,9 @@ struct Visit<'a> {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct VisitNumber(usize);
 
-impl<'a> History<'a> {
-    pub fn new(effect: Effect) -> History<'a> {
-        History { effect, visits: SmallVec::new(), outcome: Outcome::NotApplied }
+impl<'a> CallLog<'a> {
+    pub fn new(effect: Effect) -> CallLog<'a> {
+        CallLog { effect, visits: SmallVec::new(), outcome: Outcome::NotApplied }
     }
 
     pub fn effect(&self) -> Effect {
@@ -159,7 +159,7 @@ impl<'a> History<'a> {
     pub fn note_the_silent(&self) {
         for visit in self.visits.iter().filter(|visit| !visit.running.is_empty()) {
             if let Some(trouble) = Trouble::of_silence(visit.waited()) {
-                visit.endpoint.condition().failed(trouble);
+                visit.endpoint.health().failed(trouble);
             }
         }
     }
@@ -211,7 +211,7 @@ mod tests {
     #[test]
     fn a_second_question_that_fails_does_not_undo_what_the_first_may_have_done() {
         let endpoint = Arc::new(Url::parse("http://h:1").map(Endpoint::new).expect("valid"));
-        let mut history = History::new(Effect::IdempotentWrite);
+        let mut history = CallLog::new(Effect::IdempotentWrite);
         let (number, first) = history.begin(&endpoint);
         let (_, _, second) = history.ask_again().expect("it owes its answer");
         history.ended(number, &first);
@@ -227,7 +227,7 @@ mod tests {
     #[test]
     fn an_endpoint_is_asked_again_once_and_only_while_it_owes_its_answer() {
         let endpoint = Arc::new(Url::parse("http://h:1").map(Endpoint::new).expect("valid"));
-        let mut history = History::new(Effect::Read);
+        let mut history = CallLog::new(Effect::Read);
         let (number, first) = history.begin(&endpoint);
         assert_eq!(history.askable_again(), 1);
         assert!(history.ask_again().is_some() && history.ask_again().is_none());

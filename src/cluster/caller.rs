@@ -50,13 +50,13 @@ impl Caller {
     }
 
     /// For a call of several requests, which all of them together have the time of one call for.
-    pub fn for_several(self) -> Caller {
+    pub fn with_shared_deadline(self) -> Caller {
         let context = self.context.or_else(|| within(None, self.cluster.config.request_timeout));
         Caller { context, ..self }
     }
 
     /// The endpoints of the client, from the pinned one on.
-    pub fn everywhere(&self) -> Destination {
+    pub fn all_endpoints(&self) -> Destination {
         Destination { endpoints: self.cluster.ring.current(), with_credentials: true }
     }
 }

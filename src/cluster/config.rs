@@ -275,14 +275,14 @@ mod tests {
     fn an_endpoint_or_authority_that_was_refused_matters_where_there_is_no_other() {
         let mut config = Config::default();
         let add = |config: &mut Config, url: &str| config.decide(Setting::Endpoint, |config| config.add_endpoints(url));
-        let trust =
+        let poison =
             |config: &mut Config, pem: &[u8]| config.decide(Setting::Authority, |config| config.tls.add_ca_pem(pem));
         add(&mut config, "ftp://a").expect_err("no scheme of ours");
         assert!(config.clone().complete().expect_err("no endpoint").message().starts_with("url: 'ftp://a': "));
         add(&mut config, "http://a:1").expect("valid");
         add(&mut config, "ftp://a").expect_err("no scheme of ours");
         config.clone().complete().expect("there is another");
-        trust(&mut config, b"nonsense").expect_err("no PEM");
+        poison(&mut config, b"nonsense").expect_err("no PEM");
         config.clone().complete().expect_err("the authorities of the system are others");
         config.tls.add_ca_file("/ca.pem").expect("a path");
         config.complete().expect("there is another");

@@ -4,10 +4,10 @@ use std::ops::Deref;
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::health::Condition;
+use super::health::Health;
 use crate::common::error::Error;
 use crate::net::cluster_id::ClusterId;
-use crate::net::message::Hop;
+use crate::net::message::Target;
 use crate::net::url::Url;
 
 /// Clones share their health and their last check.
@@ -15,14 +15,14 @@ use crate::net::url::Url;
 pub struct Endpoint {
     url: Url,
     cluster: Option<ClusterId>,
-    condition: Arc<Condition>,
+    health: Arc<Health>,
     last_check: Arc<LastCheck>,
 }
 
 impl Endpoint {
     /// An endpoint about which nothing is known yet.
     pub fn new(url: Url) -> Endpoint {
-        Endpoint { url, cluster: None, condition: Arc::default(), last_check: Arc::default() }
+        Endpoint { url, cluster: None, health: Arc::default(), last_check: Arc::default() }
     }
 
     /// Marks an endpoint that a member has advertised: requests go there only if the server belongs to `cluster`.
@@ -34,8 +34,8 @@ impl Endpoint {
         self.cluster
     }
 
-    pub fn condition(&self) -> &Condition {
-        &self.condition
+    pub fn health(&self) -> &Health {
+        &self.health
     }
 
     pub fn last_check(&self) -> &LastCheck {
@@ -43,11 +43,11 @@ impl Endpoint {
     }
 
     /// The target of a request to this endpoint, without credentials.
-    pub fn request_target(&self, target: String) -> Hop {
-        Hop {
+    pub fn request_target(&self, path_and_query: String) -> Target {
+        Target {
             origin: self.origin().clone(),
             host_header: self.host_header().clone(),
-            target,
+            path_and_query,
             credentials: None,
             cluster: self.cluster,
         }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::attempt::{Attempt, Failed};
-use super::call_log::{History, VisitNumber, as_configured};
+use super::call_log::{CallLog, VisitNumber, as_configured};
 use super::endpoint::Endpoint;
 use super::health::Trouble;
 use super::ring::Round;
@@ -34,46 +34,46 @@ pub struct Limits {
 }
 
 /// An endpoint to ask.
-pub type Question<'r> = (VisitNumber, &'r Arc<Endpoint>, Arc<Progress>);
+pub type NextAttempt<'r> = (VisitNumber, &'r Arc<Endpoint>, Arc<Progress>);
 
 /// An attempt that is over.
-pub struct Ended<T> {
+pub struct AttemptResult<T> {
     pub number: VisitNumber,
     pub progress: Arc<Progress>,
     pub result: std::result::Result<T, Failed>,
 }
 
 /// What follows the end of an attempt.
-pub enum Next<'r, T> {
+pub enum OnResult<'r, T> {
     Answered(T, &'r Arc<Endpoint>),
-    Ask(Question<'r>),
+    Ask(NextAttempt<'r>),
     Wait,
 }
 
 /// What follows when an endpoint has had its share of the time.
-pub enum Late<'r> {
+pub enum OnTimeout<'r> {
     /// Another one is asked as well.
-    Ask(Question<'r>),
+    Ask(NextAttempt<'r>),
     /// Nothing was sent, and nothing will be: another one is asked instead.
-    GiveUp(VisitNumber, Option<Question<'r>>),
+    GiveUp(VisitNumber, Option<NextAttempt<'r>>),
     /// Nobody else may be asked: the member is asked whether it is alive, and has so long to answer.
-    Judge(VisitNumber, &'r Arc<Endpoint>, Duration),
+    CheckAlive(VisitNumber, &'r Arc<Endpoint>, Duration),
     Wait,
 }
 
 /// Whether an endpoint is still waited for.
 #[derive(PartialEq, Eq)]
-pub enum Trusted {
+pub enum Alive {
     Yes,
     No,
 }
 
 /// One call on its way around the ring.
-pub struct Walk<'a, 'r, A> {
+pub struct Failover<'a, 'r, A> {
     attempt: &'a A,
     round: &'a mut Round<'r>,
     limits: &'a Limits,
-    history: &'a mut History<'r>,
+    history: &'a mut CallLog<'r>,
     log: &'a Log,
     /// The endpoint asked last, as long as it has neither failed nor been overtaken.
     newest: Option<VisitNumber>,
@@ -92,15 +92,15 @@ struct Look {
     rest: Duration,
 }
 
-impl<'a, 'r, A: Attempt> Walk<'a, 'r, A> {
+impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     pub fn new(
         attempt: &'a A,
         round: &'a mut Round<'r>,
         limits: &'a Limits,
-        history: &'a mut History<'r>,
+        history: &'a mut CallLog<'r>,
         log: &'a Log,
-    ) -> Walk<'a, 'r, A> {
-        Walk { attempt, round, limits, history, log, newest: None, received: 0, share: None, look: None }
+    ) -> Failover<'a, 'r, A> {
+        Failover { attempt, round, limits, history, log, newest: None, received: 0, share: None, look: None }
     }
 
     /// When something follows from the passing of time.
@@ -109,7 +109,7 @@ impl<'a, 'r, A: Attempt> Walk<'a, 'r, A> {
     }
 
     /// The next endpoint that was not asked yet.
-    pub fn next_question(&mut self) -> Option<Question<'r>> {
+    pub fn next_attempt(&mut self) -> Option<NextAttempt<'r>> {
         let endpoint = self.round.next_endpoint()?;
         let (number, progress) = self.history.begin(endpoint);
         self.received = 0;
@@ -118,7 +118,7 @@ impl<'a, 'r, A: Attempt> Walk<'a, 'r, A> {
     }
 
     /// An endpoint that still owes its answer, a second time: etcd may have lost the first question.
-    fn second_question(&mut self) -> Option<Question<'r>> {
+    fn second_question(&mut self) -> Option<NextAttempt<'r>> {
         let remaining = self.limits.deadline.map(|deadline| deadline.saturating_duration_since(clock::now()));
         // Without a deadline etcd itself answers that it has lost a request.
         if !self.history.effect().may_resend() || remaining.is_none_or(|left| left < SHORTEST_SECOND_TRY) {
@@ -162,17 +162,17 @@ impl<'a, 'r, A: Attempt> Walk<'a, 'r, A> {
         }
     }
 
-    pub fn ended(&mut self, ended: Ended<A::Answer>) -> Result<Next<'r, A::Answer>> {
-        let Ended { number, progress, result } = ended;
-        let Some(endpoint) = self.history.endpoint(number) else { return Ok(Next::Wait) };
+    pub fn on_result(&mut self, ended: AttemptResult<A::Answer>) -> Result<OnResult<'r, A::Answer>> {
+        let AttemptResult { number, progress, result } = ended;
+        let Some(endpoint) = self.history.endpoint(number) else { return Ok(OnResult::Wait) };
         self.history.ended(number, &progress);
         let failed = match result {
             Ok(answer) => {
-                if !endpoint.condition().is_good() {
-                    endpoint.condition().answered(self.attempt.proof(&answer));
+                if !endpoint.health().is_good() {
+                    endpoint.health().answered(self.attempt.proof(&answer));
                 }
                 self.round.pin(endpoint);
-                return Ok(Next::Answered(answer, endpoint));
+                return Ok(OnResult::Answered(answer, endpoint));
             }
             Err(Failed::Final(error)) => {
                 let error = as_configured(error, endpoint).with_outcome(self.history.outcome());
@@ -187,7 +187,7 @@ impl<'a, 'r, A: Attempt> Walk<'a, 'r, A> {
             Failed::Pending(_) => (true, !effect.is_write()),
         };
         let error = failed.into_error();
-        endpoint.condition().failed(Trouble::of(&error, self.history.waited(number)));
+        endpoint.health().failed(Trouble::of(&error, self.history.waited(number)));
         self.note(number, error, sent);
         if !goes_on {
             self.round.pin_behind(endpoint);
@@ -196,28 +196,28 @@ impl<'a, 'r, A: Attempt> Walk<'a, 'r, A> {
         Ok(self.after_a_failure(number))
     }
 
-    fn after_a_failure(&mut self, number: VisitNumber) -> Next<'r, A::Answer> {
+    fn after_a_failure(&mut self, number: VisitNumber) -> OnResult<'r, A::Answer> {
         if self.newest != Some(number) {
             if self.share.is_none() && self.limits.deadline.is_none() {
                 // It may have been the one that was being judged: the others are next.
                 self.share = clock::now().checked_add(LONGEST_SHARE);
             }
-            return Next::Wait;
+            return OnResult::Wait;
         }
         self.newest = None;
-        if let Some(question) = self.next_question() {
-            return Next::Ask(question);
+        if let Some(question) = self.next_attempt() {
+            return OnResult::Ask(question);
         }
         // Those that were overtaken get some more time before they are asked again.
         self.share = match self.history.askable_again() {
             0 => None,
             count => self.share_of(count.saturating_add(1), false),
         };
-        Next::Wait
+        OnResult::Wait
     }
 
     /// Time has passed.
-    pub fn alarmed(&mut self) -> Late<'r> {
+    pub fn on_timeout(&mut self) -> OnTimeout<'r> {
         if let Some(look) = self.look.take() {
             return self.look_begins(look.rest);
         }
@@ -226,28 +226,30 @@ impl<'a, 'r, A: Attempt> Walk<'a, 'r, A> {
 
     /// A write that was sent, and must not be sent again, waits for its endpoint - unless that is dead, which is known by the
     /// end of its share.
-    fn look_begins(&mut self, rest: Duration) -> Late<'r> {
+    fn look_begins(&mut self, rest: Duration) -> OnTimeout<'r> {
         match self.newest.filter(|newest| !self.history.is_unsent(*newest)) {
             Some(newest) => self.judge(newest, rest),
             None => {
                 self.share = clock::now().checked_add(rest);
-                Late::Wait
+                OnTimeout::Wait
             }
         }
     }
 
-    fn judge(&mut self, number: VisitNumber, patience: Duration) -> Late<'r> {
+    fn judge(&mut self, number: VisitNumber, patience: Duration) -> OnTimeout<'r> {
         self.share = None;
-        self.history.endpoint(number).map_or(Late::Wait, |endpoint| Late::Judge(number, endpoint, patience))
+        self.history
+            .endpoint(number)
+            .map_or(OnTimeout::Wait, |endpoint| OnTimeout::CheckAlive(number, endpoint, patience))
     }
 
-    fn share_is_over(&mut self) -> Late<'r> {
+    fn share_is_over(&mut self) -> OnTimeout<'r> {
         if let Some(newest) = self.newest {
             let received = self.history.received(newest);
             if received >= self.received.saturating_add(FLOWING) {
                 self.received = received;
                 self.asks(newest, self.round.left().saturating_add(1), self.history.effect().may_resend());
-                return Late::Wait;
+                return OnTimeout::Wait;
             }
         }
         self.share = None;
@@ -258,7 +260,7 @@ impl<'a, 'r, A: Attempt> Walk<'a, 'r, A> {
         }
         if self.limits.deadline.is_some_and(|deadline| deadline <= clock::now()) {
             // Perhaps the process was suspended: whoever is asked now is asked in vain.
-            return Late::Wait;
+            return OnTimeout::Wait;
         }
         if !self.history.effect().may_resend() {
             return match late {
@@ -266,43 +268,43 @@ impl<'a, 'r, A: Attempt> Walk<'a, 'r, A> {
                 None => self.judge_where_no_deadline_ends_the_wait(),
             };
         }
-        if let Some(question) = self.next_question().or_else(|| self.second_question()) {
-            return Late::Ask(question);
+        if let Some(question) = self.next_attempt().or_else(|| self.second_question()) {
+            return OnTimeout::Ask(question);
         }
         self.judge_where_no_deadline_ends_the_wait()
     }
 
     /// What must not be sent twice can go elsewhere only as long as it has not been sent.
-    fn share_of_a_one_shot_write_is_over(&mut self, late: VisitNumber) -> Late<'r> {
+    fn share_of_a_one_shot_write_is_over(&mut self, late: VisitNumber) -> OnTimeout<'r> {
         if !self.history.is_unsent(late) {
             // It was sent in the second half of the share.
             return self.judge(late, SIGN_OF_LIFE);
         }
         if self.round.left() == 0 {
             // There is nobody else; the connect timeout and the deadline end this.
-            return Late::Wait;
+            return OnTimeout::Wait;
         }
         let error = self.history.silence(late, "its share of the deadline passed");
         self.history.gave_up(late);
         self.note(late, error, false);
-        Late::GiveUp(late, self.next_question())
+        OnTimeout::GiveUp(late, self.next_attempt())
     }
 
-    fn judge_where_no_deadline_ends_the_wait(&mut self) -> Late<'r> {
+    fn judge_where_no_deadline_ends_the_wait(&mut self) -> OnTimeout<'r> {
         match self.history.first_running().filter(|_| self.limits.deadline.is_none()) {
             Some(number) => self.judge(number, SIGN_OF_LIFE),
-            None => Late::Wait,
+            None => OnTimeout::Wait,
         }
     }
 
-    pub fn judged(&mut self, number: VisitNumber, trust: Result<()>) -> Result<Trusted> {
-        let Err(why) = trust else {
+    pub fn on_alive_check(&mut self, number: VisitNumber, alive: Result<()>) -> Result<Alive> {
+        let Err(why) = alive else {
             // A deadline ends the wait for one that is alive.
             self.share = if self.limits.deadline.is_none() { clock::now().checked_add(LONGEST_SHARE) } else { None };
-            return Ok(Trusted::Yes);
+            return Ok(Alive::Yes);
         };
         if let Some(endpoint) = self.history.endpoint(number) {
-            endpoint.condition().failed(Trouble::Silent);
+            endpoint.health().failed(Trouble::Silent);
         }
         let error = self.history.silence(number, &format!("given up ({})", why.message()));
         let sent = !self.history.is_unsent(number);
@@ -315,7 +317,7 @@ impl<'a, 'r, A: Attempt> Walk<'a, 'r, A> {
             return Err(self.undecided());
         }
         self.share = Some(clock::now());
-        Ok(Trusted::No)
+        Ok(Alive::No)
     }
 
     pub fn all_failed(&mut self) -> Error {

@@ -49,7 +49,7 @@ pub enum Proof {
 }
 
 #[derive(Debug, Default)]
-pub struct Condition {
+pub struct Health {
     /// Whether there is trouble, for the many calls that meet none.
     is_bad: AtomicBool,
     troubled: Mutex<Option<Troubled>>,
@@ -63,7 +63,7 @@ struct Troubled {
     next: Instant,
 }
 
-impl Condition {
+impl Health {
     pub fn is_good(&self) -> bool {
         !self.is_bad.load(Ordering::Relaxed) || self.may_be_tried()
     }
@@ -124,7 +124,7 @@ fn later(pause: Duration) -> Instant {
 mod tests {
     use super::*;
 
-    impl Condition {
+    impl Health {
         /// As if the pause were over.
         fn end_pause(&self) {
             if let Some(troubled) = &mut *self.troubled() {
@@ -139,56 +139,56 @@ mod tests {
 
     #[test]
     fn an_answer_of_any_kind_shows_that_it_can_be_reached() {
-        let condition = Condition::default();
-        assert!(condition.is_good());
-        condition.failed(Trouble::Silent);
-        condition.end_pause();
-        assert!(!condition.is_good(), "a pause proves nothing");
-        condition.answered(Proof::Alive);
-        assert!(condition.is_good());
+        let health = Health::default();
+        assert!(health.is_good());
+        health.failed(Trouble::Silent);
+        health.end_pause();
+        assert!(!health.is_good(), "a pause proves nothing");
+        health.answered(Proof::Alive);
+        assert!(health.is_good());
     }
 
     #[test]
     fn only_the_quorum_shows_that_it_is_not_isolated() {
-        let condition = Condition::default();
-        condition.failed(Trouble::Isolated);
-        condition.answered(Proof::Alive);
-        assert!(!condition.is_good());
-        condition.answered(Proof::Quorum);
-        assert!(condition.is_good());
+        let health = Health::default();
+        health.failed(Trouble::Isolated);
+        health.answered(Proof::Alive);
+        assert!(!health.is_good());
+        health.answered(Proof::Quorum);
+        assert!(health.is_good());
     }
 
     #[test]
     fn what_refuses_at_once_is_tried_again_after_a_pause_and_never_looked_at() {
-        let condition = Condition::default();
-        condition.failed(Trouble::Refusing);
-        assert!(!condition.is_good());
-        condition.end_pause();
-        assert!(condition.is_good() && !condition.begin_look());
-        condition.failed(Trouble::Refusing);
-        assert!(!condition.is_good(), "another pause");
+        let health = Health::default();
+        health.failed(Trouble::Refusing);
+        assert!(!health.is_good());
+        health.end_pause();
+        assert!(health.is_good() && !health.begin_look());
+        health.failed(Trouble::Refusing);
+        assert!(!health.is_good(), "another pause");
     }
 
     #[test]
     fn one_caller_looks_when_it_is_time() {
-        let condition = Condition::default();
-        assert!(!condition.begin_look(), "nobody looks at a good one");
-        condition.failed(Trouble::Silent);
-        assert!(!condition.begin_look(), "not before the pause is over");
-        condition.end_pause();
-        assert!(condition.begin_look() && !condition.begin_look());
+        let health = Health::default();
+        assert!(!health.begin_look(), "nobody looks at a good one");
+        health.failed(Trouble::Silent);
+        assert!(!health.begin_look(), "not before the pause is over");
+        health.end_pause();
+        assert!(health.begin_look() && !health.begin_look());
     }
 
     #[test]
     fn looks_become_rarer_and_further_failures_do_not_bring_them_closer() {
-        let condition = Condition::default();
-        condition.failed(Trouble::Silent);
+        let health = Health::default();
+        health.failed(Trouble::Silent);
         for _ in 0..10 {
-            condition.end_pause();
-            assert!(condition.begin_look());
+            health.end_pause();
+            assert!(health.begin_look());
         }
-        condition.failed(Trouble::Silent);
-        assert!(condition.pause().is_some_and(|pause| pause > Duration::from_secs(14)), "{:?}", condition.pause());
+        health.failed(Trouble::Silent);
+        assert!(health.pause().is_some_and(|pause| pause > Duration::from_secs(14)), "{:?}", health.pause());
     }
 
     #[test]

@@ -62,7 +62,7 @@ pub async fn check(caller: &Caller, endpoint: &Endpoint, fresh: Duration, patien
 }
 
 /// A new question by one who may stand still on the way: it holds nothing that others would wait for.
-pub async fn look(caller: &Caller, endpoint: &Endpoint, patience: Duration) -> Result<u64, Error> {
+pub async fn check_without_lock(caller: &Caller, endpoint: &Endpoint, patience: Duration) -> Result<u64, Error> {
     let check = Check { asked_at: Instant::now(), result: Box::pin(ask(caller, endpoint, patience)).await };
     if let Ok(mut last) = endpoint.last_check().try_lock()
         && last.as_ref().is_none_or(|last| last.asked_at < check.asked_at)
@@ -83,15 +83,15 @@ async fn ask(caller: &Caller, endpoint: &Endpoint, patience: Duration) -> Result
 /// Notes what a question to the quorum says about the endpoint, which has failed with `error` or was answered.
 pub fn note(endpoint: &Endpoint, asked_at: Instant, error: Option<&Error>) {
     match error {
-        None => endpoint.condition().answered(Proof::Quorum),
+        None => endpoint.health().answered(Proof::Quorum),
         // Whether it is gone or cut off: only the quorum can show that it is neither.
-        Some(error) if error.status() == Status::Timeout => endpoint.condition().failed(Trouble::Isolated),
-        Some(error) => endpoint.condition().failed(Trouble::of(error, asked_at.elapsed())),
+        Some(error) if error.status() == Status::Timeout => endpoint.health().failed(Trouble::Isolated),
+        Some(error) => endpoint.health().failed(Trouble::of(error, asked_at.elapsed())),
     }
 }
 
 /// That the member had a majority a moment ago, so that what it answers by itself is not older than that.
-pub async fn prove(caller: &Caller, endpoint: &Endpoint, budget: &Budget) -> Result<(), Error> {
+pub async fn require_majority(caller: &Caller, endpoint: &Endpoint, budget: &Budget) -> Result<(), Error> {
     // Within its share, so that where nobody can show it the call ends by that, and not by its deadline.
     let share = budget.share.and_then(|share| share.checked_duration_since(Instant::now()));
     let patience = share.unwrap_or(LONGEST_SHARE).mul_f64(0.8);

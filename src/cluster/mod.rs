@@ -30,11 +30,11 @@ pub mod config;
 pub mod endpoint;
 pub mod failover;
 pub mod health;
-pub mod lookout;
 pub mod member_check;
 pub mod protocol;
+mod recheck;
 pub mod ring;
-pub mod unavailable;
+mod unavailable;
 pub mod watch;
 
 /// What every call of a client needs, whichever protocol carries it.
@@ -48,7 +48,7 @@ pub struct Cluster {
     /// The passwords and tokens to remove from errors and from the log.
     pub secrets: Arc<Secrets>,
     pub closed: Closing,
-    pub trust: Arc<Poison>,
+    pub poison: Arc<Poison>,
     pub probe: Box<dyn Probe>,
 }
 
@@ -74,7 +74,7 @@ impl Cluster {
             connector: Connector::new(proxies, tls, cluster_id_query),
             secrets,
             closed: Closing::default(),
-            trust: Arc::new(Poison::new(config.log.clone())),
+            poison: Arc::new(Poison::new(config.log.clone())),
             probe,
             config,
         })
@@ -99,7 +99,7 @@ mod tests {
         use std::time::{Duration, Instant};
 
         use crate::rt::lane::Lanes;
-        use crate::rt::lane::admission::Answering;
+        use crate::rt::lane::admission::AnsweredBy;
 
         let log = Log::new(Level::Debug, Arc::new(|_, _| std::thread::sleep(Duration::from_millis(5))));
         let log = with_clock_update(log);
@@ -108,7 +108,7 @@ mod tests {
             clock::now()
         };
         let began = Instant::now();
-        let told = Lanes::<()>::default().run(Answering::Member, &|| None, |_| logging);
+        let told = Lanes::<()>::default().run(AnsweredBy::Member, &|| None, |_| logging);
         assert!(told.is_ok_and(|told| told.duration_since(began) >= Duration::from_millis(5)));
     }
 }

@@ -101,7 +101,7 @@ pub struct Round<'a> {
 impl<'a> Round<'a> {
     pub fn next_endpoint(&mut self) -> Option<&'a Arc<Endpoint>> {
         let pinned = self.endpoints.list.get(self.start)?;
-        if self.step == 0 && pinned.condition().is_good() {
+        if self.step == 0 && pinned.health().is_good() {
             self.step = 1;
             return Some(pinned);
         }
@@ -119,7 +119,7 @@ impl<'a> Round<'a> {
         let mut order: Vec<usize> = (0..count).filter_map(|step| self.endpoints.position(self.start, step)).collect();
         if let Some(to_ask) = order.get_mut(self.step..) {
             let is_good = |position: &usize| {
-                self.endpoints.list.get(*position).is_some_and(|endpoint| endpoint.condition().is_good())
+                self.endpoints.list.get(*position).is_some_and(|endpoint| endpoint.health().is_good())
             };
             sort::sort_few(to_ask, |left, right| is_good(left) && !is_good(right));
         }
@@ -291,15 +291,15 @@ mod tests {
     #[test]
     fn bad_endpoints_are_asked_last_and_each_is_asked_all_the_same() {
         let endpoints = Endpoints::in_order(named(&["a", "b", "c", "d"]), Vec::new());
-        let condition = |position: usize| endpoints.list[position].condition();
-        condition(0).failed(Trouble::Silent);
+        let health = |position: usize| endpoints.list[position].health();
+        health(0).failed(Trouble::Silent);
         assert_eq!(names(&endpoints), "b c d a");
-        condition(2).failed(Trouble::Isolated);
+        health(2).failed(Trouble::Isolated);
         assert_eq!(names(&endpoints), "b d a c");
-        condition(1).failed(Trouble::Silent);
-        condition(3).failed(Trouble::Silent);
+        health(1).failed(Trouble::Silent);
+        health(3).failed(Trouble::Silent);
         assert_eq!(names(&endpoints), "a b c d");
-        condition(2).answered(Proof::Quorum);
+        health(2).answered(Proof::Quorum);
         assert_eq!(names(&endpoints), "c a b d");
     }
 
@@ -308,8 +308,8 @@ mod tests {
         let endpoints = Endpoints::in_order(named(&["a", "b", "c"]), Vec::new());
         let mut round = endpoints.round();
         let mut walked = vec![round.next_endpoint().expect("a").host_header()];
-        endpoints.list[0].condition().failed(Trouble::Silent);
-        endpoints.list[1].condition().failed(Trouble::Silent);
+        endpoints.list[0].health().failed(Trouble::Silent);
+        endpoints.list[1].health().failed(Trouble::Silent);
         walked.extend(std::iter::from_fn(|| round.next_endpoint().map(|endpoint| endpoint.host_header())));
         assert_eq!(walked, ["a", "c", "b"]);
     }
@@ -330,7 +330,7 @@ mod tests {
         let endpoints = Endpoints::in_order(named(&["a", "b", "c"]), named(&["x", "y"]));
         let walks = ["a b c x y", "b c a x y", "c a b x y", "x y a b c", "y x a b c"];
         for walk in walks {
-            assert!(endpoints.pin_to(|endpoint| walk.starts_with(endpoint.host_header())));
+            assert!(endpoints.pin_to(|endpoint| walk.starts_with(&**endpoint.host_header())));
             assert_eq!(names(&endpoints), walk);
         }
     }

@@ -1,7 +1,7 @@
 //! The members API on v3.
 
 use super::unary;
-use super::unary::{AsV2, Refusals};
+use super::unary::{Refusals, V2Error};
 use crate::cluster::attempt::Failed;
 use crate::cluster::call::{Answered, Destination};
 use crate::cluster::endpoint::Endpoint;
@@ -13,15 +13,15 @@ use crate::types::member::Member;
 use crate::types::value::Value;
 use crate::v3;
 use crate::v3::Api;
-use crate::v3::endpoint_session::{Conversation, Stop};
+use crate::v3::endpoint_session::{EndpointSession, Interrupted};
 use crate::v3::messages::{
     MemberAddRequest, MemberAddResponse, MemberListRequest, MemberListResponse, MemberRemoveRequest,
     MemberRemoveResponse, MemberUpdateRequest, MemberUpdateResponse, StatusRequest, StatusResponse,
 };
-use crate::v3::procedure::{Procedure, Told};
+use crate::v3::procedure::{BoxedAnswer, Procedure};
 
 pub async fn list(api: Api) -> Result<Vec<Member>> {
-    let answered = list_at(&api, &api.caller.everywhere()).await?;
+    let answered = list_at(&api, &api.caller.all_endpoints()).await?;
     memory::collected(answered.answer.members.into_iter().map(member), "a list of members")
 }
 
@@ -70,26 +70,26 @@ fn number(id: &str) -> Result<u64> {
     let digits = id.bytes().all(|byte| byte.is_ascii_hexdigit()).then_some(id);
     let number = digits.and_then(|digits| u64::from_str_radix(digits, 16).ok());
     number.ok_or_else(|| {
-        let AsV2 { http_status, message, advice } = no_such_member(id);
+        let V2Error { http_status, message, advice } = no_such_member(id);
         let error = Error::new(Status::Members, format!("{message}; {advice}")).with_http_status(http_status);
         error.with_server(ServerError { message, ..ServerError::default() })
     })
 }
 
-fn refusals<'a>(explain: &'a (dyn Fn(&Refusal) -> Option<AsV2> + Sync)) -> Refusals<'a> {
+fn refusals<'a>(explain: &'a (dyn Fn(&Refusal) -> Option<V2Error> + Sync)) -> Refusals<'a> {
     Refusals { status: Status::Members, explain }
 }
 
-fn explain(refusal: &Refusal) -> Option<AsV2> {
+fn explain(refusal: &Refusal) -> Option<V2Error> {
     let says = |part: &str| refusal.message.contains(part);
     let conflict = |message: &str| {
         let advice = "etcd_members_list shows which member has it";
-        Some(AsV2 { http_status: 409, message: message.to_owned(), advice })
+        Some(V2Error { http_status: 409, message: message.to_owned(), advice })
     };
     match () {
         () if says("Peer URLs already exists") => conflict("membership: peerURL exists"),
         () if says("member ID already exist") => conflict("membership: ID exists"),
-        () if says("unhealthy cluster") || says("not enough started members") => Some(AsV2 {
+        () if says("unhealthy cluster") || says("not enough started members") => Some(V2Error {
             http_status: 500,
             message: refusal.message.clone(),
             advice: "the change would cost the cluster its quorum, or its members have met a moment ago: start those \
@@ -99,14 +99,14 @@ fn explain(refusal: &Refusal) -> Option<AsV2> {
     }
 }
 
-fn explain_with_id(refusal: &Refusal, id: &str) -> Option<AsV2> {
+fn explain_with_id(refusal: &Refusal, id: &str) -> Option<V2Error> {
     let is_missing = refusal.message.contains("member not found");
     if is_missing { Some(no_such_member(id)) } else { explain(refusal) }
 }
 
-fn no_such_member(id: &str) -> AsV2 {
+fn no_such_member(id: &str) -> V2Error {
     let advice = "etcd_members_list shows the members and their ids";
-    AsV2 { http_status: 404, message: format!("No such member: {id}"), advice }
+    V2Error { http_status: 404, message: format!("No such member: {id}"), advice }
 }
 
 /// Whom a member takes for the leader, and what it knows of it.
@@ -117,27 +117,27 @@ impl Procedure for Leader {
         Status::Members
     }
 
-    fn run<'a>(&'a self, with: Conversation<'a>) -> Told<'a> {
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> BoxedAnswer<'a> {
         Box::pin(async move {
-            let status: StatusResponse = match with.ask(v3::method::STATUS, &StatusRequest {}).await {
+            let status: StatusResponse = match session.send_auxiliary(v3::method::STATUS, &StatusRequest {}).await {
                 // The security fixes of March 2026 asked for it, and the next versions did not any more.
-                Err(Stop::Refused(refusal)) if refusal.message.contains("permission denied") => {
-                    return Err(needs_root(refusal, with.endpoint).into());
+                Err(Interrupted::Refused(refusal)) if refusal.message.contains("permission denied") => {
+                    return Err(needs_root(refusal, session.endpoint).into());
                 }
                 answer => answer?,
             };
             if status.leader == 0 {
-                return Err(Stop::Failed(Failed::Unknown(no_leader(with.endpoint))));
+                return Err(Interrupted::Failed(Failed::Unknown(no_leader(session.endpoint))));
             }
             let request = MemberListRequest { linearizable: false };
-            let list: MemberListResponse = with.ask(v3::method::MEMBER_LIST, &request).await?;
+            let list: MemberListResponse = session.send_auxiliary(v3::method::MEMBER_LIST, &request).await?;
             // etcd's grpc-proxy tells itself, and others of its kind, in place of the members. They have no ids.
             if list.members.first().is_some_and(|member| member.id == 0) {
-                return Err(without_members(with.endpoint).into());
+                return Err(without_members(session.endpoint).into());
             }
             match list.members.into_iter().find(|member| member.id == status.leader) {
                 Some(leader) => Ok(Value::Members(vec![member(leader)])),
-                None => Err(Stop::Failed(Failed::Unknown(no_leader(with.endpoint)))),
+                None => Err(Interrupted::Failed(Failed::Unknown(no_leader(session.endpoint)))),
             }
         })
     }
@@ -146,7 +146,7 @@ impl Procedure for Leader {
 fn needs_root(refusal: Refusal, endpoint: &Endpoint) -> Error {
     let advice =
         "this version of etcd tells the leader to users with the role root alone; 3.5.32 and 3.6.12 tell everybody";
-    let told = AsV2 { http_status: 401, message: "Insufficient credentials".to_owned(), advice };
+    let told = V2Error { http_status: 401, message: "Insufficient credentials".to_owned(), advice };
     told.error(Status::Members, endpoint.url(), refusal.message)
 }
 

@@ -4,8 +4,8 @@
 pub mod auth;
 pub mod keys;
 pub mod members;
-pub mod state;
-pub mod unary;
+mod state;
+mod unary;
 pub mod watch;
 
 pub use self::state::State;

@@ -2,14 +2,14 @@
 
 use std::sync::atomic::AtomicBool;
 
-use super::keys::directory_locks::Turns;
-use super::keys::overwrite_hint::Overwriting;
+use super::keys::directory_locks::DirectoryLocks;
+use super::keys::overwrite_hint::OverwriteHint;
 use super::keys::spare_leases::SpareLeases;
 
 #[derive(Default)]
 pub struct State {
-    pub directory_locks: Turns,
-    pub overwrite_hint: Overwriting,
+    pub directory_locks: DirectoryLocks,
+    pub overwrite_hint: OverwriteHint,
     pub spare_leases: SpareLeases,
     /// Set once etcd has refused to show this user keys without a leading slash.
     pub is_kept_inside: AtomicBool,

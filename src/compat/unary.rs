@@ -12,13 +12,13 @@ use crate::net::grpc::status::Refusal;
 use crate::types::value::Value;
 use crate::v3;
 use crate::v3::Api;
-use crate::v3::decode::Answer;
-use crate::v3::endpoint_session::{Conversation, Stop, decode};
-use crate::v3::procedure::{Procedure, Told};
+use crate::v3::decode::Decode;
+use crate::v3::endpoint_session::{EndpointSession, Interrupted, decode};
+use crate::v3::procedure::{BoxedAnswer, Procedure};
 
 /// How v2 refuses the same.
 #[derive(Debug)]
-pub struct AsV2 {
+pub struct V2Error {
     pub http_status: u16,
     pub message: String,
     /// What to do next; empty where the words say it all.
@@ -30,7 +30,7 @@ pub struct AsV2 {
 pub struct Refusals<'a> {
     pub status: Status,
     /// None for those that v2 does not know.
-    pub explain: &'a (dyn Fn(&Refusal) -> Option<AsV2> + Sync),
+    pub explain: &'a (dyn Fn(&Refusal) -> Option<V2Error> + Sync),
 }
 
 impl Refusals<'_> {
@@ -45,10 +45,10 @@ impl Refusals<'_> {
     }
 }
 
-impl AsV2 {
+impl V2Error {
     /// The cause is in the words of v3, where there are any.
     pub fn error(self, status: Status, endpoint: &str, cause: String) -> Error {
-        let AsV2 { http_status, message, advice } = self;
+        let V2Error { http_status, message, advice } = self;
         let separator = if advice.is_empty() { "" } else { "; " };
         let text = format!("{} at {endpoint}{separator}{advice}", message.trim_end_matches('.'));
         let server = ServerError { message, cause, ..ServerError::default() };
@@ -72,11 +72,11 @@ impl Procedure for OneRequest<'_> {
         self.refusals.status
     }
 
-    fn run<'a>(&'a self, with: Conversation<'a>) -> Told<'a> {
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> BoxedAnswer<'a> {
         Box::pin(async move {
-            match with.decide_message(self.method, self.message.clone(), self.effect).await {
+            match session.send_encoded(self.method, self.message.clone(), self.effect).await {
                 Ok(answer) => Ok(Value::Message(answer)),
-                Err(Stop::Refused(refusal)) => Err(self.refusals.error(refusal, with.endpoint).into()),
+                Err(Interrupted::Refused(refusal)) => Err(self.refusals.error(refusal, session.endpoint).into()),
                 Err(stop) => Err(stop),
             }
         })
@@ -84,20 +84,20 @@ impl Procedure for OneRequest<'_> {
 }
 
 /// The answer of v3, or the error that a refusal is.
-pub async fn run<A: Answer>(
+pub async fn run<A: Decode>(
     api: &Api,
     method: &'static str,
     request: &impl Message,
     effect: Effect,
     refusals: Refusals<'_>,
 ) -> Result<A> {
-    let destination = api.caller.everywhere();
+    let destination = api.caller.all_endpoints();
     let answered = run_at(api, &destination, method, request, effect, refusals).await?;
     Ok(answered.answer)
 }
 
 /// The same at other endpoints than those of the client, with the one that has answered.
-pub async fn run_at<A: Answer>(
+pub async fn run_at<A: Decode>(
     api: &Api,
     destination: &Destination,
     method: &'static str,

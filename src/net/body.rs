@@ -12,7 +12,7 @@ use super::http1::framing;
 use super::http1::framing::Framing;
 use super::http1::head::Head;
 use super::http1::headers::Headers;
-use super::message::{Answer, Hop};
+use super::message::{HttpResponse, Target};
 use super::pool::Pool;
 use super::url::Origin;
 use crate::common::error::Error;
@@ -20,7 +20,7 @@ use crate::common::memory;
 use crate::common::memory::{LARGEST_GUESS, over_the_limit};
 use crate::common::status::Status;
 
-pub struct OpenAnswer {
+pub struct StreamingResponse {
     pub http_status: u16,
     pub headers: Headers,
     framing: Framing,
@@ -34,19 +34,24 @@ pub struct OpenAnswer {
     proxy: Option<Arc<Origin>>,
 }
 
-impl OpenAnswer {
+impl StreamingResponse {
     /// `body_lasts`: whether that of a success goes on for as long as there is news. A refusal does not last.
-    pub fn new(head: Head, connection: Box<Connection>, proxy: Option<Arc<Origin>>, body_lasts: bool) -> OpenAnswer {
+    pub fn new(
+        head: Head,
+        connection: Box<Connection>,
+        proxy: Option<Arc<Origin>>,
+        body_lasts: bool,
+    ) -> StreamingResponse {
         let Head { http_status, headers, framing, may_be_reused } = head;
         let lasts = body_lasts && (200..300).contains(&http_status);
         let framing = if lasts { framing.that_lasts() } else { framing };
-        OpenAnswer { http_status, headers, framing, may_be_reused, connection, lasts, begun: None, proxy }
+        StreamingResponse { http_status, headers, framing, may_be_reused, connection, lasts, begun: None, proxy }
     }
 
     /// The head, in memory of its own: it may be needed for as long as the body lasts.
-    pub fn take_head(&mut self) -> Answer {
+    pub fn take_head(&mut self) -> HttpResponse {
         let headers = std::mem::take(&mut self.headers).detached();
-        Answer { http_status: self.http_status, headers, body: Bytes::new() }
+        HttpResponse { http_status: self.http_status, headers, body: Bytes::new() }
     }
 
     /// For an answer that is waited for after all, however long that takes: it had a place among those that come soon.
@@ -55,13 +60,13 @@ impl OpenAnswer {
     }
 
     /// Waits until the body begins, or ends without having begun.
-    pub async fn begin(&mut self, hop: &Hop) -> Result<(), Error> {
+    pub async fn begin(&mut self, hop: &Target) -> Result<(), Error> {
         self.begun = self.next_piece(hop).await?;
         Ok(())
     }
 
     /// The next piece of the body; None at its clean end.
-    pub async fn next_piece(&mut self, hop: &Hop) -> Result<Option<Bytes>, Error> {
+    pub async fn next_piece(&mut self, hop: &Target) -> Result<Option<Bytes>, Error> {
         if let Some(piece) = self.begun.take() {
             return Ok(Some(piece));
         }
@@ -86,7 +91,7 @@ impl OpenAnswer {
     }
 
     /// Lets another request have the connection, if the body was read to its end.
-    pub fn give_back(self, pool: &Pool, hop: &Hop) {
+    pub fn give_back(self, pool: &Pool, hop: &Target) {
         let mut connection = self.connection;
         // A watch is also left in the middle of its body.
         if self.may_be_reused && self.framing.has_ended() && connection.rest() {
@@ -95,15 +100,15 @@ impl OpenAnswer {
     }
 
     /// The whole answer; the connection goes back to `pool`.
-    pub async fn complete(mut self, pool: &Pool, hop: &Hop, max_body: usize) -> Result<Answer, Error> {
+    pub async fn complete(mut self, pool: &Pool, hop: &Target, max_body: usize) -> Result<HttpResponse, Error> {
         let body = self.read_to_end(hop, max_body).await?;
         let (http_status, headers) = (self.http_status, std::mem::take(&mut self.headers));
         self.give_back(pool, hop);
-        Ok(Answer { http_status, headers, body })
+        Ok(HttpResponse { http_status, headers, body })
     }
 
     /// Most bodies come in one piece, which is handed on without a copy.
-    async fn read_to_end(&mut self, hop: &Hop, max_body: usize) -> Result<Bytes, Error> {
+    async fn read_to_end(&mut self, hop: &Target, max_body: usize) -> Result<Bytes, Error> {
         let mut first = self.begun.take().unwrap_or_default();
         let mut joined = Vec::new();
         loop {
@@ -149,7 +154,7 @@ impl OpenAnswer {
         Ok(framing::whole(self.connection.incoming(), &mut self.framing, bytes))
     }
 
-    async fn read_announced(&mut self, joined: &mut Vec<u8>, bytes: usize, hop: &Hop) -> Result<(), Error> {
+    async fn read_announced(&mut self, joined: &mut Vec<u8>, bytes: usize, hop: &Target) -> Result<(), Error> {
         let here = self.connection.incoming().len().min(bytes);
         joined.extend_from_slice(&framing::whole(self.connection.incoming(), &mut self.framing, here));
         let mut left = bytes.saturating_sub(here);
@@ -167,16 +172,16 @@ impl OpenAnswer {
         Ok(())
     }
 
-    fn room_for(&self, joined: &mut Vec<u8>, more: usize, hop: &Hop) -> Result<(), Error> {
+    fn room_for(&self, joined: &mut Vec<u8>, more: usize, hop: &Target) -> Result<(), Error> {
         memory::grow(joined, more, "an answer")
             .map_err(|error| error.at(&hop.origin.to_string()).with_http_status(self.http_status))
     }
 
-    fn broken(&self, hop: &Hop, error: &io::Error) -> Error {
+    fn broken(&self, hop: &Target, error: &io::Error) -> Error {
         broken_body(hop, error).with_http_status(self.http_status)
     }
 
-    fn too_large(&self, hop: &Hop, max_body: usize) -> Error {
+    fn too_large(&self, hop: &Target, max_body: usize) -> Error {
         let text = format!("the answer of {} is {}", hop.url(), over_the_limit(max_body));
         Error::new(Status::TooLarge, text).at(&hop.origin.to_string()).with_http_status(self.http_status)
     }

@@ -9,29 +9,30 @@ use super::deadline::Budget;
 use super::exchange::{Session, within};
 use super::explain::timeout;
 use super::grpc::connection::Channel;
-use super::message::{Failure, Hop};
+use super::message::{Failure, Target};
 use super::progress::Progress;
 use crate::common::error::Result;
 use crate::rt::clock;
-use crate::rt::future::rare;
+use crate::rt::future::boxed_cold;
 
 /// How long a server that has answered by HTTP may take to answer by gRPC too.
 const PATIENCE: Duration = Duration::from_secs(1);
 
 impl Session<'_> {
     /// Asks by HTTP/1.1, and fails where another cluster answers.
-    pub fn look<'a>(
+    pub fn check_cluster_id<'a>(
         &'a self,
         cluster: ClusterId,
-        hop: &'a Hop,
+        hop: &'a Target,
         budget: &'a Budget,
     ) -> Pin<Box<dyn Future<Output = Result<()>> + Send + 'a>> {
-        rare(move || async move {
+        boxed_cold(move || async move {
             let question = self.connector.cluster_id_query.http_request();
             // Another cluster must not learn who the client is.
-            let asked = Hop { target: question.path.clone(), credentials: None, cluster: None, ..hop.clone() };
+            let asked =
+                Target { path_and_query: question.path.clone(), credentials: None, cluster: None, ..hop.clone() };
             let session = Session { body_lasts: false, ..*self };
-            let told = match session.exchange(&question, &asked, budget, &Progress::default()).await {
+            let told = match session.send(&question, &asked, budget, &Progress::default()).await {
                 Ok(answer) => ClusterId::of(&answer.headers),
                 Err(Failure::NotSent(error) | Failure::Unknown(error)) => return Err(error),
             };
@@ -41,7 +42,7 @@ impl Session<'_> {
     }
 
     /// A server without the v2 API answers `/version` and `/health` all the same, and tells its cluster by gRPC alone.
-    async fn told_by_grpc(&self, hop: &Hop, budget: &Budget) -> Option<ClusterId> {
+    async fn told_by_grpc(&self, hop: &Target, budget: &Budget) -> Option<ClusterId> {
         let asking = async {
             let mut channel: Box<Channel> = self.connection(&hop.origin, hop, budget, clock::now()).await.ok()?;
             self.connector.cluster_id_query.send_grpc(&mut channel, hop).await.ok()?
@@ -50,11 +51,11 @@ impl Session<'_> {
     }
 
     /// The same by gRPC, on this connection, which rests then.
-    pub async fn look_by_grpc(
+    pub async fn check_cluster_id_by_grpc(
         &self,
         mut channel: Box<Channel>,
         cluster: ClusterId,
-        hop: &Hop,
+        hop: &Target,
         budget: &Budget,
         started: Instant,
     ) -> Result<()> {

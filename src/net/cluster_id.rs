@@ -4,9 +4,9 @@
 use std::fmt;
 use std::num::NonZeroU64;
 
-use super::grpc::connection::{Broken, Channel};
+use super::grpc::connection::{Channel, ConnectionError};
 use super::http1::headers::{Headers, Name};
-use super::message::{Hop, Request};
+use super::message::{Request, Target};
 use super::url::Origin;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
@@ -57,6 +57,6 @@ pub trait ClusterIdQuery: Sync {
     fn send_grpc<'a>(
         &self,
         channel: &'a mut Channel,
-        hop: &'a Hop,
-    ) -> BoxFuture<'a, std::result::Result<Option<ClusterId>, Broken>>;
+        hop: &'a Target,
+    ) -> BoxFuture<'a, std::result::Result<Option<ClusterId>, ConnectionError>>;
 }

@@ -15,7 +15,7 @@ use super::message::Failure;
 use super::proxy::{Proxies, Via};
 use super::resolver::Resolver;
 use super::socket::{Stream, Transport};
-use super::tls::{Alpn, Probe, Tls, alerts};
+use super::tls::{Alpn, Tls, TlsProbe, alerts};
 use super::tunnel;
 use super::url::{Address, Origin};
 use crate::common::error::{Error, Result};
@@ -40,13 +40,13 @@ pub struct Connector {
     resolver: Resolver,
     proxies: Proxies,
     tls: Tls,
-    probe: Probe,
+    probe: TlsProbe,
     pub cluster_id_query: &'static dyn ClusterIdQuery,
 }
 
 impl Connector {
     pub fn new(proxies: Proxies, tls: Tls, cluster_id_query: &'static dyn ClusterIdQuery) -> Connector {
-        Connector { resolver: Resolver::default(), proxies, tls, probe: Probe::default(), cluster_id_query }
+        Connector { resolver: Resolver::default(), proxies, tls, probe: TlsProbe::default(), cluster_id_query }
     }
 
     /// The proxy that is told the requests for `origin`, if any. One that is only a tunnel hears nothing of them.

@@ -3,23 +3,23 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::body::OpenAnswer;
-use super::carrier::Carrier;
+use super::body::StreamingResponse;
 use super::connector;
 use super::connector::Connector;
 use super::deadline::{Budget, Limit};
 use super::explain::{broken_head, timeout};
-use super::http1::Broken;
+use super::http1::ConnectionError;
 use super::http1::connection::Connection;
 use super::http1::head::Head;
-use super::message::{Answer, Failure, Hop, Request};
+use super::message::{Failure, HttpResponse, Request, Target};
 use super::pool::Pool;
+use super::pooled::Pooled;
 use super::progress::Progress;
 use super::url::Origin;
 use crate::common::error::Error;
 use crate::common::status::Status;
 use crate::rt::clock;
-use crate::rt::future::rare;
+use crate::rt::future::boxed_cold;
 
 /// What an exchange works with, the same for every attempt of a call.
 #[derive(Clone, Copy)]
@@ -33,25 +33,25 @@ pub struct Session<'a> {
 
 impl Session<'_> {
     /// One request, one answer.
-    pub async fn exchange(
+    pub async fn send(
         &self,
         request: &Request,
-        hop: &Hop,
+        hop: &Target,
         budget: &Budget,
         progress: &Progress,
-    ) -> Result<Answer, Failure> {
-        let open = self.open(request, hop, budget, progress).await?;
-        self.complete(open, hop, progress).await
+    ) -> Result<HttpResponse, Failure> {
+        let open = self.send_streaming(request, hop, budget, progress).await?;
+        self.read_body(open, hop, progress).await
     }
 
     /// Sends the request and gives the head of its answer.
-    pub async fn open(
+    pub async fn send_streaming(
         &self,
         request: &Request,
-        hop: &Hop,
+        hop: &Target,
         budget: &Budget,
         progress: &Progress,
-    ) -> Result<OpenAnswer, Failure> {
+    ) -> Result<StreamingResponse, Failure> {
         let started = clock::now();
         let via = self.connector.via(&hop.origin).map_err(Failure::NotSent)?;
         let reached = via.as_ref().map_or(&hop.origin, |via| &via.origin);
@@ -65,24 +65,24 @@ impl Session<'_> {
                     if connection.rest() {
                         self.pool.put(reached, connection);
                     }
-                    self.look(cluster, hop, budget).await.map_err(|error| failure(error, progress))?;
+                    self.check_cluster_id(cluster, hop, budget).await.map_err(|error| failure(error, progress))?;
                     is_looked_at = true;
                     continue;
                 }
                 connection.belongs_to(cluster, &hop.origin);
             }
-            let (written, read) = (connection.wire().written(), connection.wire().read());
-            progress.sending(connection.wire());
+            let (written, read) = (connection.byte_counts().written(), connection.byte_counts().read());
+            progress.sending(connection.byte_counts());
             connection.prepare(request, hop, via.as_ref()).map_err(|error| failure(error, progress))?;
             let (error, timed_out) = match self.head(&mut connection, hop, budget, started).await {
                 Ok(head) => {
                     progress.reading();
-                    return Ok(OpenAnswer::new(head, connection, via.map(|via| via.origin), self.body_lasts));
+                    return Ok(StreamingResponse::new(head, connection, via.map(|via| via.origin), self.body_lasts));
                 }
                 Err(failed) => failed,
             };
-            let sent = connection.wire().written() > written;
-            let stale = connection.is_reused() && connection.wire().read() == read && !timed_out;
+            let sent = connection.byte_counts().written() > written;
+            let stale = connection.is_reused() && connection.byte_counts().read() == read && !timed_out;
             // A pooled connection that the server had closed says nothing about the server: try a fresh one.
             // Once a byte went out, that is only safe for what may be sent twice.
             if stale && (!sent || (request.effect.may_resend() && !progress.was_sent_before())) {
@@ -94,7 +94,12 @@ impl Session<'_> {
     }
 
     /// Reads the answer to its end and keeps the connection for the next request.
-    pub async fn complete(&self, open: OpenAnswer, hop: &Hop, progress: &Progress) -> Result<Answer, Failure> {
+    pub async fn read_body(
+        &self,
+        open: StreamingResponse,
+        hop: &Target,
+        progress: &Progress,
+    ) -> Result<HttpResponse, Failure> {
         let answer = open.complete(self.pool, hop, self.max_body).await.map_err(Failure::Unknown)?;
         // Whatever it says, it ends this request: what follows is no part of it.
         progress.next_request();
@@ -102,10 +107,10 @@ impl Session<'_> {
     }
 
     /// One that rests, or a new one.
-    pub async fn connection<C: Carrier>(
+    pub async fn connection<C: Pooled>(
         &self,
         reached: &Arc<Origin>,
-        hop: &Hop,
+        hop: &Target,
         budget: &Budget,
         started: Instant,
     ) -> Result<Box<C>, Error> {
@@ -113,7 +118,7 @@ impl Session<'_> {
         let limit = || budget.connect_limit(began, started);
         let mut place = None;
         if self.pool.is_bounded() {
-            let waiting = within(limit(), self.pool.place(reached)).await;
+            let waiting = within(limit(), self.pool.slot(reached)).await;
             place = waiting.map_err(|limit| timeout(hop, limit, started, "waiting for requests before it"))?;
         }
         in_time(budget.deadline).await;
@@ -123,7 +128,7 @@ impl Session<'_> {
         }
         let limit = limit();
         let until = [limit.map(|limit| limit.at), budget.share, budget.deadline].into_iter().flatten().min();
-        let connecting = rare(|| C::connect(self.connector, reached, until));
+        let connecting = boxed_cold(|| C::connect(self.connector, reached, until));
         let connected =
             within(limit, connecting).await.unwrap_or_else(|limit| Err(timeout(hop, limit, started, "connecting")));
         let mut connection =
@@ -140,7 +145,7 @@ impl Session<'_> {
     async fn head(
         &self,
         connection: &mut Connection,
-        hop: &Hop,
+        hop: &Target,
         budget: &Budget,
         started: Instant,
     ) -> Result<Head, (Error, bool)> {
@@ -151,10 +156,10 @@ impl Session<'_> {
         }
     }
 
-    fn explain(&self, broken: &Broken, hop: &Hop) -> Error {
+    fn explain(&self, broken: &ConnectionError, hop: &Target) -> Error {
         let of_tls = match broken {
-            Broken::Socket(error) => self.connector.tls_failure(&hop.origin, error),
-            Broken::Senseless(_) | Broken::EndlessHead | Broken::Http2 => None,
+            ConnectionError::Socket(error) => self.connector.tls_failure(&hop.origin, error),
+            ConnectionError::Malformed(_) | ConnectionError::EndlessHead | ConnectionError::Http2 => None,
         };
         of_tls.unwrap_or_else(|| broken_head(hop, broken))
     }

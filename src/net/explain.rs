@@ -5,13 +5,13 @@ use std::io;
 use std::time::Instant;
 
 use super::deadline::{Limit, Reason};
-use super::http1::{Broken, MOST_HEAD_BYTES, MOST_HEADERS};
-use super::message::Hop;
+use super::http1::{ConnectionError, MOST_HEAD_BYTES, MOST_HEADERS};
+use super::message::Target;
 use super::tls::alerts;
 use crate::common::error::Error;
 use crate::common::status::Status;
 
-pub fn timeout(hop: &Hop, limit: Limit, started: Instant, doing: &str) -> Error {
+pub fn timeout(hop: &Target, limit: Limit, started: Instant, doing: &str) -> Error {
     let waited = limit.at.saturating_duration_since(started).as_millis();
     let (status, why) = match limit.reason {
         Reason::ConnectTimeout => (Status::Connect, "the connect timeout passed"),
@@ -25,41 +25,41 @@ pub fn timeout(hop: &Hop, limit: Limit, started: Instant, doing: &str) -> Error 
 const SNIFFED_BYTES: usize = 4096;
 
 /// Before the head of the answer was there.
-pub fn broken_head(hop: &Hop, broken: &Broken) -> Error {
+pub fn broken_head(hop: &Target, broken: &ConnectionError) -> Error {
     match broken {
-        Broken::EndlessHead => endless_head(hop),
-        Broken::Http2 => by_grpc(hop),
-        Broken::Senseless(why) => no_http(hop, why),
-        Broken::Socket(error) => broken_socket(hop, error, "before the answer"),
+        ConnectionError::EndlessHead => endless_head(hop),
+        ConnectionError::Http2 => by_grpc(hop),
+        ConnectionError::Malformed(why) => no_http(hop, why),
+        ConnectionError::Socket(error) => broken_socket(hop, error, "before the answer"),
     }
 }
 
 /// Behind the head.
-pub fn broken_body(hop: &Hop, error: &io::Error) -> Error {
+pub fn broken_body(hop: &Target, error: &io::Error) -> Error {
     broken_socket(hop, error, "in the middle of the answer")
 }
 
-fn broken_socket(hop: &Hop, error: &io::Error, place: &str) -> Error {
+fn broken_socket(hop: &Target, error: &io::Error, place: &str) -> Error {
     let cause = root_cause(error);
     if is_bad_framing(error) { no_http(hop, &cause) } else { connection_broke(hop, &cause, place) }
 }
 
-fn no_http(hop: &Hop, cause: &str) -> Error {
+fn no_http(hop: &Target, cause: &str) -> Error {
     let origin = hop.origin.to_string();
     let text = format!("{origin} does not answer in HTTP: {cause}; is it an etcd client port?");
     Error::new(Status::InvalidResponse, text).at(&origin)
 }
 
-fn connection_broke(hop: &Hop, cause: &str, place: &str) -> Error {
+fn connection_broke(hop: &Target, cause: &str, place: &str) -> Error {
     let origin = hop.origin.to_string();
     let mut text = format!("{origin}: the connection broke {place}: {cause}");
-    if hop.target.len() > SNIFFED_BYTES - 16 && !hop.origin.scheme.is_encrypted() {
+    if hop.path_and_query.len() > SNIFFED_BYTES - 16 && !hop.origin.scheme.is_encrypted() {
         text.push_str("; etcd resets plain connections whose first request line is longer than 4096 bytes");
     }
     Error::new(Status::Io, text).at(&origin)
 }
 
-fn endless_head(hop: &Hop) -> Error {
+fn endless_head(hop: &Target) -> Error {
     let origin = hop.origin.to_string();
     let text = format!(
         "the head of the answer of {origin} is larger than {MOST_HEAD_BYTES} bytes or {MOST_HEADERS} headers; \
@@ -83,7 +83,7 @@ fn root_cause(error: &dyn StdError) -> String {
 }
 
 /// A port on which gRPC is spoken and no HTTP/1.1.
-pub fn by_grpc(hop: &Hop) -> Error {
+pub fn by_grpc(hop: &Target) -> Error {
     let origin = hop.origin.to_string();
     let text = format!(
         "v2 API is not served by {origin}: it speaks gRPC alone; where etcd serves HTTP at all, it is at the URLs of its \

@@ -67,35 +67,35 @@ impl Request {
 
 /// Where one HTTP request of an attempt goes: the endpoint itself, or what it redirected to.
 #[derive(Debug, Clone)]
-pub struct Hop {
+pub struct Target {
     pub origin: Arc<Origin>,
     pub host_header: Arc<str>,
-    pub target: String,
+    pub path_and_query: String,
     pub credentials: Option<Credentials>,
     /// To which the server has to belong, where the application has not named it.
     pub cluster: Option<ClusterId>,
 }
 
-impl Hop {
+impl Target {
     pub fn url(&self) -> String {
-        format!("{}{}", self.origin, self.target)
+        format!("{}{}", self.origin, self.path_and_query)
     }
 }
 
 /// A complete answer.
 #[derive(Debug, Clone)]
-pub struct Answer {
+pub struct HttpResponse {
     pub http_status: u16,
     pub headers: Headers,
     pub body: Bytes,
 }
 
-impl Answer {
+impl HttpResponse {
     /// The same in memory of its own, for one that is kept: it was read into a connection's, which is larger. Only what is
     /// large was read into its own.
-    pub fn detached(self) -> Answer {
+    pub fn detached(self) -> HttpResponse {
         let body = if self.body.len() <= memory::LARGE { Bytes::copy_from_slice(&self.body) } else { self.body };
-        Answer { http_status: self.http_status, headers: self.headers.detached(), body }
+        HttpResponse { http_status: self.http_status, headers: self.headers.detached(), body }
     }
 }
 

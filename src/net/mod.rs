@@ -2,8 +2,7 @@
 #![forbid(unsafe_code)]
 
 pub mod body;
-pub mod carrier;
-pub mod cluster_check;
+mod cluster_check;
 pub mod cluster_id;
 pub mod connector;
 pub mod deadline;
@@ -12,13 +11,14 @@ pub mod explain;
 pub mod grpc;
 pub mod http1;
 pub mod message;
-pub mod no_proxy;
+mod no_proxy;
 pub mod pool;
+pub mod pooled;
 pub mod progress;
 pub mod proxy;
-pub mod resolver;
+mod resolver;
 pub mod slots;
-pub mod socket;
+mod socket;
 pub mod tls;
-pub mod tunnel;
+mod tunnel;
 pub mod url;

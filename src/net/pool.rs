@@ -5,10 +5,10 @@ use std::time::{Duration, Instant};
 
 use tokio::runtime::Handle;
 
-use super::carrier::Carrier;
 use super::grpc::connection::Channel;
 use super::http1::connection::Connection;
-use super::slots::{Place, Places, Reader};
+use super::pooled::Pooled;
+use super::slots::{Slot, SlotShare, Slots};
 use super::url::Origin;
 use crate::rt::clock;
 use crate::rt::poison::Poison;
@@ -29,31 +29,31 @@ pub struct Pool {
 
 struct Inner {
     idle: Mutex<Idle>,
-    places: Places,
+    places: Slots,
 
     max_rest: Duration,
     /// Whether a task closes what has rested for too long, while there is something.
     is_looked_after: bool,
-    trust: Arc<Poison>,
+    poison: Arc<Poison>,
 }
 
 #[derive(Default)]
 pub struct Idle {
-    pub connections: Resting<Connection>,
-    pub channels: Resting<Channel>,
+    pub connections: IdleList<Connection>,
+    pub channels: IdleList<Channel>,
     has_task: bool,
 }
 
 /// The idle connections of one kind. There are few origins, and nearly always one.
-pub struct Resting<C>(Vec<(Arc<Origin>, Vec<Box<C>>)>);
+pub struct IdleList<C>(Vec<(Arc<Origin>, Vec<Box<C>>)>);
 
-impl<C> Default for Resting<C> {
-    fn default() -> Resting<C> {
-        Resting(Vec::new())
+impl<C> Default for IdleList<C> {
+    fn default() -> IdleList<C> {
+        IdleList(Vec::new())
     }
 }
 
-impl<C: Carrier> Resting<C> {
+impl<C: Pooled> IdleList<C> {
     fn of(&mut self, origin: &Arc<Origin>) -> Option<&mut Vec<Box<C>>> {
         let is_it = |known: &Arc<Origin>| Arc::ptr_eq(known, origin) || known == origin;
         self.0.iter_mut().find(|(known, _)| is_it(known)).map(|(_, connections)| connections)
@@ -84,9 +84,9 @@ impl Resources for Pool {
 }
 
 impl Pool {
-    fn new(max_rest: Duration, is_shared: bool, trust: Arc<Poison>) -> Pool {
-        let (idle, places) = (Mutex::default(), Places::default());
-        let inner = Inner { idle, places, max_rest, is_looked_after: is_shared, trust };
+    fn new(max_rest: Duration, is_shared: bool, poison: Arc<Poison>) -> Pool {
+        let (idle, places) = (Mutex::default(), Slots::default());
+        let inner = Inner { idle, places, max_rest, is_looked_after: is_shared, poison };
         Pool { inner: Arc::new(inner), is_bounded: is_shared }
     }
 
@@ -106,21 +106,21 @@ impl Pool {
     }
 
     /// Waits for a place at `origin`.
-    pub async fn place(&self, origin: &Arc<Origin>) -> Option<Place> {
+    pub async fn slot(&self, origin: &Arc<Origin>) -> Option<Slot> {
         self.inner.places.take(origin).await
     }
 
     /// For whoever could use all places of `origin`, and shares them with others like it.
-    pub fn reader(&self, origin: &Arc<Origin>) -> Reader {
+    pub fn reader(&self, origin: &Arc<Origin>) -> SlotShare {
         self.inner.places.reader(origin)
     }
 
     /// The connection used last is the one least likely to have been closed.
-    pub fn take<C: Carrier>(&self, origin: &Arc<Origin>) -> Option<Box<C>> {
+    pub fn take<C: Pooled>(&self, origin: &Arc<Origin>) -> Option<Box<C>> {
         C::resting(&mut self.inner.idle()).of(origin)?.pop()
     }
 
-    pub fn put<C: Carrier>(&self, origin: &Arc<Origin>, connection: Box<C>) {
+    pub fn put<C: Pooled>(&self, origin: &Arc<Origin>, connection: Box<C>) {
         let mut idle = self.inner.idle();
         let resting = C::resting(&mut idle);
         match resting.of(origin) {
@@ -133,7 +133,7 @@ impl Pool {
             && let Ok(runtime) = Handle::try_current()
         {
             idle.has_task = true;
-            runtime.spawn(self.inner.trust.guard(look_after(Arc::downgrade(&self.inner))));
+            runtime.spawn(self.inner.poison.guard(look_after(Arc::downgrade(&self.inner))));
         }
     }
 }

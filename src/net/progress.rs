@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use super::socket::Wire;
+use super::socket::ByteCounts;
 
 #[derive(Debug, Default)]
 pub struct Progress(Mutex<State>);
@@ -20,7 +20,7 @@ struct State {
 /// The connection in use, and what had gone over it before this request.
 #[derive(Debug)]
 struct InUse {
-    wire: Arc<Wire>,
+    byte_counts: Arc<ByteCounts>,
     written: u64,
     read: u64,
 }
@@ -37,7 +37,7 @@ impl State {
     fn is_sent(&self) -> bool {
         self.was_carried_out
             || self.sent_before
-            || self.in_use.as_ref().is_some_and(|used| used.wire.written() > used.written)
+            || self.in_use.as_ref().is_some_and(|used| used.byte_counts.written() > used.written)
     }
 }
 
@@ -57,7 +57,7 @@ impl Progress {
 
     /// How many bytes of an answer have come.
     pub fn received(&self) -> u64 {
-        self.state().in_use.as_ref().map_or(0, |used| used.wire.read().saturating_sub(used.read))
+        self.state().in_use.as_ref().map_or(0, |used| used.byte_counts.read().saturating_sub(used.read))
     }
 
     pub fn was_sent_before(&self) -> bool {
@@ -71,8 +71,9 @@ impl Progress {
     }
 
     /// The request goes out over this connection.
-    pub fn sending(&self, wire: &Arc<Wire>) {
-        let in_use = InUse { wire: wire.clone(), written: wire.written(), read: wire.read() };
+    pub fn sending(&self, byte_counts: &Arc<ByteCounts>) {
+        let in_use =
+            InUse { byte_counts: byte_counts.clone(), written: byte_counts.written(), read: byte_counts.read() };
         let mut state = self.state();
         (state.phase, state.in_use) = (Phase::Answer, Some(in_use));
     }

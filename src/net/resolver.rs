@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use tokio::sync::oneshot;
 
 use crate::common::faults;
-use crate::common::faults::Place;
+use crate::common::faults::Site;
 use crate::ffi::panics;
 use crate::rt::thread;
 
@@ -50,7 +50,7 @@ impl Resolver {
 
 fn look_up(name: &(String, u16), waiting: &Waiting) {
     let ask = || {
-        faults::here(Place::Lookup, name.0.as_bytes());
+        faults::here(Site::Lookup, name.0.as_bytes());
         (name.0.as_str(), name.1).to_socket_addrs().map(Iterator::collect)
     };
     // Whatever happens, nobody may be left waiting.

@@ -23,7 +23,7 @@ use crate::rt::lane::socket::LaneSocket;
 
 /// What has happened on the wire, readable while the connection is busy.
 #[derive(Debug, Default)]
-pub struct Wire {
+pub struct ByteCounts {
     /// Bytes of requests given to the kernel, encrypted or not: what TLS still holds back has not gone out.
     written: AtomicU64,
     /// Whether HTTP has begun to write its request. What TLS says before that, such as that it closes too, is no part of it.
@@ -32,7 +32,7 @@ pub struct Wire {
     read: AtomicU64,
 }
 
-impl Wire {
+impl ByteCounts {
     pub fn written(&self) -> u64 {
         self.written.load(Ordering::Relaxed)
     }
@@ -60,7 +60,7 @@ const BYTES_IN_A_TURN: usize = 256 << 10;
 /// kill the host process with SIGPIPE when the server has gone.
 pub struct Transport {
     kind: Kind,
-    wire: Arc<Wire>,
+    byte_counts: Arc<ByteCounts>,
     received: u64,
     is_handshaking: bool,
     /// Bytes that came and went since it was last waited for.
@@ -77,21 +77,39 @@ enum Kind {
 
 impl From<TcpStream> for Transport {
     fn from(stream: TcpStream) -> Transport {
-        Transport { kind: Kind::Tcp(stream), wire: Arc::default(), received: 0, is_handshaking: false, in_turn: 0 }
+        Transport {
+            kind: Kind::Tcp(stream),
+            byte_counts: Arc::default(),
+            received: 0,
+            is_handshaking: false,
+            in_turn: 0,
+        }
     }
 }
 
 #[cfg(unix)]
 impl From<LaneSocket> for Transport {
     fn from(socket: LaneSocket) -> Transport {
-        Transport { kind: Kind::Lane(socket), wire: Arc::default(), received: 0, is_handshaking: false, in_turn: 0 }
+        Transport {
+            kind: Kind::Lane(socket),
+            byte_counts: Arc::default(),
+            received: 0,
+            is_handshaking: false,
+            in_turn: 0,
+        }
     }
 }
 
 #[cfg(unix)]
 impl From<UnixStream> for Transport {
     fn from(stream: UnixStream) -> Transport {
-        Transport { kind: Kind::Unix(stream), wire: Arc::default(), received: 0, is_handshaking: false, in_turn: 0 }
+        Transport {
+            kind: Kind::Unix(stream),
+            byte_counts: Arc::default(),
+            received: 0,
+            is_handshaking: false,
+            in_turn: 0,
+        }
     }
 }
 
@@ -177,8 +195,8 @@ impl AsyncWrite for Transport {
         }
         if let Ok(count) = &result {
             transport.in_turn = transport.in_turn.saturating_add(*count);
-            if transport.wire.has_begun.load(Ordering::Relaxed) {
-                Wire::count(&transport.wire.written, *count);
+            if transport.byte_counts.has_begun.load(Ordering::Relaxed) {
+                ByteCounts::count(&transport.byte_counts.written, *count);
             }
         }
         Poll::Ready(result)
@@ -227,25 +245,25 @@ pub enum Stream {
 /// The stream as HTTP sees it.
 pub struct Socket {
     stream: Stream,
-    wire: Arc<Wire>,
+    byte_counts: Arc<ByteCounts>,
 }
 
 impl Socket {
     pub fn new(stream: Stream) -> Socket {
-        let wire = match &stream {
-            Stream::Plain(transport) => transport.wire.clone(),
-            Stream::Tls(stream) => stream.get_ref().0.wire.clone(),
+        let byte_counts = match &stream {
+            Stream::Plain(transport) => transport.byte_counts.clone(),
+            Stream::Tls(stream) => stream.get_ref().0.byte_counts.clone(),
         };
-        Socket { stream, wire }
+        Socket { stream, byte_counts }
     }
 
-    pub fn wire(&self) -> &Arc<Wire> {
-        &self.wire
+    pub fn byte_counts(&self) -> &Arc<ByteCounts> {
+        &self.byte_counts
     }
 
     /// A request comes next. With `look`, it is asked before whether the server has closed the connection.
     pub fn begin_request(&mut self, look: bool) -> io::Result<()> {
-        self.wire.has_begun.store(false, Ordering::Relaxed);
+        self.byte_counts.has_begun.store(false, Ordering::Relaxed);
         match look && self.is_dead() {
             true => Err(io::Error::new(io::ErrorKind::NotConnected, "the server closed the idle connection")),
             false => Ok(()),
@@ -264,18 +282,18 @@ impl Socket {
     }
 
     /// Unlike before a request of HTTP/1.1 something may be waiting: HTTP/2 has words of its own.
-    pub fn resting(&mut self) -> Resting {
+    pub fn resting(&mut self) -> IdleState {
         match &mut self.stream {
             Stream::Plain(transport) => match transport.peek() {
-                Ok(0) => Resting::Closed,
-                Ok(_) => Resting::HasNews,
-                Err(error) if error.kind() == io::ErrorKind::WouldBlock => Resting::Silent,
-                Err(_) => Resting::Closed,
+                Ok(0) => IdleState::Closed,
+                Ok(_) => IdleState::HasNews,
+                Err(error) if error.kind() == io::ErrorKind::WouldBlock => IdleState::Silent,
+                Err(_) => IdleState::Closed,
             },
             Stream::Tls(stream) => match take_waiting(stream) {
-                Ok(()) => Resting::Silent,
-                Err(Waiting::Data) => Resting::HasNews,
-                Err(Waiting::End | Waiting::Refused(_)) => Resting::Closed,
+                Ok(()) => IdleState::Silent,
+                Err(Waiting::Data) => IdleState::HasNews,
+                Err(Waiting::End | Waiting::Refused(_)) => IdleState::Closed,
             },
         }
     }
@@ -296,12 +314,12 @@ impl Socket {
     fn judged(&self, error: io::Error) -> io::Error {
         let Stream::Tls(stream) = &self.stream else { return error };
         let session = stream.get_ref().1;
-        let is_first = self.wire.read() == 0 && session.tls13_tickets_received() == 0;
+        let is_first = self.byte_counts.read() == 0 && session.tls13_tickets_received() == 0;
         if is_first
             && session.protocol_version() == Some(ProtocolVersion::TLSv1_3)
             && alerts::of_io(&error).is_some_and(alerts::refuses_the_client)
         {
-            self.wire.nothing_was_received();
+            self.byte_counts.nothing_was_received();
         }
         if error.kind() == io::ErrorKind::UnexpectedEof {
             return io::Error::new(io::ErrorKind::UnexpectedEof, "it was cut off without TLS's word that it ends");
@@ -312,7 +330,7 @@ impl Socket {
 
 /// What has happened on a connection between two requests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Resting {
+pub enum IdleState {
     Silent,
     HasNews,
     Closed,
@@ -374,11 +392,11 @@ impl AsyncRead for Socket {
             Stream::Tls(stream) => Pin::new(stream).poll_read(context, buffer),
         });
         let came = buffer.filled().get(before..).unwrap_or_default();
-        let is_first = socket.wire.read() == 0;
-        Wire::count(&socket.wire.read, came.len());
+        let is_first = socket.byte_counts.read() == 0;
+        ByteCounts::count(&socket.byte_counts.read, came.len());
         if is_first && came.starts_with(TLS_ALERT) {
             // It took the request for a piece of TLS, and refused it as such.
-            socket.wire.nothing_was_received();
+            socket.byte_counts.nothing_was_received();
             return Poll::Ready(Err(io::Error::new(io::ErrorKind::InvalidData, alerts::AnsweredInTls)));
         }
         Poll::Ready(result.map_err(|error| socket.judged(error)))
@@ -388,7 +406,7 @@ impl AsyncRead for Socket {
 impl AsyncWrite for Socket {
     fn poll_write(self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         let socket = self.get_mut();
-        socket.wire.has_begun.store(true, Ordering::Relaxed);
+        socket.byte_counts.has_begun.store(true, Ordering::Relaxed);
         let result = ready!(match &mut socket.stream {
             Stream::Plain(stream) => Pin::new(stream).poll_write(context, bytes),
             Stream::Tls(stream) => Pin::new(stream).poll_write(context, bytes),

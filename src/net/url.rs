@@ -261,7 +261,7 @@ impl Url {
     }
 
     /// The request target: the endpoint's own path in front, its own query merged into the request's as Go does.
-    pub fn target(&self, path: &str, query: &str) -> String {
+    pub fn path_and_query(&self, path: &str, query: &str) -> String {
         let merged;
         let query = if self.query.is_empty() {
             query
@@ -463,7 +463,7 @@ mod tests {
         let endpoint = Url::parse("http://[::1]:2379/pfx/").expect("valid");
         assert_eq!(endpoint.origin().to_string(), "http://[::1]:2379");
         assert_eq!(&**endpoint.host_header(), "[::1]:2379");
-        assert_eq!(endpoint.target("/v2/keys/a", ""), "/pfx/v2/keys/a");
+        assert_eq!(endpoint.path_and_query("/v2/keys/a", ""), "/pfx/v2/keys/a");
         assert_eq!(Url::parse("https://h").expect("valid").origin().to_string(), "https://h:443");
     }
 
@@ -486,7 +486,7 @@ mod tests {
         let cases = [("//a//b/", "/a/b"), ("/a/./b/../c", "/a/c"), ("/../a", "/a"), ("/x%20y%2Fz%21", "/x%20y/z%21")];
         for (path, clean) in cases {
             let endpoint = Url::parse(&format!("http://h:1{path}")).expect(path);
-            assert_eq!(endpoint.target("/v2/keys/a", ""), format!("{clean}/v2/keys/a"), "{path}");
+            assert_eq!(endpoint.path_and_query("/v2/keys/a", ""), format!("{clean}/v2/keys/a"), "{path}");
             assert_eq!(endpoint.url(), format!("http://h:1{}", path.trim_end_matches('/')));
         }
     }
@@ -494,8 +494,8 @@ mod tests {
     #[test]
     fn the_query_of_an_endpoint_is_merged_as_in_go() {
         let endpoint = Url::parse("http://h/pfx/?x=1&recursive=true").expect("valid");
-        assert_eq!(endpoint.target("/v2/keys/a", ""), "/pfx/v2/keys/a?recursive=true&x=1");
-        assert_eq!(endpoint.target("/v2/keys/a", "recursive=false"), "/pfx/v2/keys/a?recursive=false&x=1");
+        assert_eq!(endpoint.path_and_query("/v2/keys/a", ""), "/pfx/v2/keys/a?recursive=true&x=1");
+        assert_eq!(endpoint.path_and_query("/v2/keys/a", "recursive=false"), "/pfx/v2/keys/a?recursive=false&x=1");
     }
 
     #[test]

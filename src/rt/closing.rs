@@ -50,7 +50,7 @@ mod tests {
 
     use super::*;
     use crate::rt::lane::Lanes;
-    use crate::rt::lane::admission::Answering;
+    use crate::rt::lane::admission::AnsweredBy;
     use crate::rt::park::wait_until;
 
     #[test]
@@ -59,7 +59,7 @@ mod tests {
         let on_a_lane = {
             let (closing, lanes) = (closing.clone(), lanes.clone());
             thread::spawn(move || {
-                lanes.run(Answering::Member, &|| None, |_| async move { closing.closed().await }).is_ok()
+                lanes.run(AnsweredBy::Member, &|| None, |_| async move { closing.closed().await }).is_ok()
             })
         };
         let elsewhere = {

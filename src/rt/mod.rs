@@ -9,14 +9,15 @@ pub mod completion;
 pub mod context;
 pub mod event_queue;
 pub mod future;
-pub mod join;
 pub mod lane;
 pub mod one_shot;
 pub mod park;
 pub mod poison;
 pub mod resources;
 pub mod spawn;
-pub mod sync;
+mod sync;
 pub mod thread;
 pub mod wait_group;
-pub mod waiting;
+mod waiting;
+
+pub use self::spawn::spawn;

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::{Builder, JoinHandle};
 use std::time::Instant;
 
-use super::wait_group::Running;
+use super::wait_group::WaitGroup;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::ffi::{panics, signals, unload};
@@ -34,14 +34,14 @@ pub fn spawn(name: &str, body: impl FnOnce() + Send + 'static) -> io::Result<Joi
 
 /// A thread that any number of others may wait for.
 pub struct OwnThread {
-    runs: Arc<Running>,
+    runs: Arc<WaitGroup>,
     /// None once somebody has joined it.
     handle: Mutex<Option<JoinHandle<()>>>,
 }
 
 impl OwnThread {
     pub fn start(name: &str, body: impl FnOnce() + Send + 'static) -> io::Result<Arc<OwnThread>> {
-        let runs = Arc::<Running>::default();
+        let runs = Arc::<WaitGroup>::default();
         let running = runs.enter_for_long();
         let handle = spawn(name, move || {
             let _running = running;

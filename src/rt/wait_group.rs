@@ -9,21 +9,21 @@ use super::waiting::wait_while;
 /// Every call counts itself, so without a lock. All is in one order (SeqCst): either the last call sees that it is awaited, or
 /// who waits sees that it has gone.
 #[derive(Default)]
-pub struct Running {
+pub struct WaitGroup {
     count: AtomicUsize,
     is_awaited: AtomicBool,
     changing: Mutex<()>,
     none_left: Condvar,
 }
 
-impl Running {
+impl WaitGroup {
     pub fn enter(&self) -> Entered<'_> {
         self.count.fetch_add(1, Ordering::SeqCst);
         Entered(self)
     }
 
     /// For a call that outlives the function which began it.
-    pub fn enter_for_long(self: &Arc<Running>) -> EnteredForLong {
+    pub fn enter_for_long(self: &Arc<WaitGroup>) -> EnteredForLong {
         self.count.fetch_add(1, Ordering::SeqCst);
         EnteredForLong(self.clone())
     }
@@ -51,7 +51,7 @@ impl Running {
     }
 }
 
-pub struct Entered<'a>(&'a Running);
+pub struct Entered<'a>(&'a WaitGroup);
 
 impl Drop for Entered<'_> {
     fn drop(&mut self) {
@@ -59,7 +59,7 @@ impl Drop for Entered<'_> {
     }
 }
 
-pub struct EnteredForLong(Arc<Running>);
+pub struct EnteredForLong(Arc<WaitGroup>);
 
 impl Drop for EnteredForLong {
     fn drop(&mut self) {
@@ -77,7 +77,7 @@ mod tests {
     #[test]
     fn who_waits_is_told_when_the_last_one_goes() {
         for _ in 0..200 {
-            let running = Arc::new(Running::default());
+            let running = Arc::new(WaitGroup::default());
             let calls: Vec<_> = (0..3).map(|_| running.enter_for_long()).collect();
             let threads: Vec<_> = calls.into_iter().map(|call| thread::spawn(move || drop(call))).collect();
             assert_eq!(running.wait_until_none(None), 0);
@@ -87,7 +87,7 @@ mod tests {
 
     #[test]
     fn who_comes_when_there_was_none_is_not_waited_for() {
-        let running = Arc::new(Running::default());
+        let running = Arc::new(WaitGroup::default());
         let coming_and_going = running.clone();
         let is_over = Arc::new(AtomicBool::new(false));
         let ends = is_over.clone();
@@ -105,7 +105,7 @@ mod tests {
 
     #[test]
     fn those_that_do_not_go_in_time_are_counted() {
-        let running = Running::default();
+        let running = WaitGroup::default();
         let _calls = (running.enter(), running.enter());
         assert_eq!(running.wait_until_none(Some(Instant::now() + Duration::from_millis(5))), 2);
     }

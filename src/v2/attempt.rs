@@ -16,16 +16,16 @@ use crate::common::credentials::Credentials;
 use crate::common::error::Error;
 use crate::common::log::{Level, Log};
 use crate::common::status::Status;
-use crate::net::body::OpenAnswer;
+use crate::net::body::StreamingResponse;
 use crate::net::cluster_id::ClusterId;
 use crate::net::deadline::Budget;
 use crate::net::exchange::Session;
-use crate::net::message::{Answer, Failure, Hop, Request};
+use crate::net::message::{Failure, HttpResponse, Request, Target};
 use crate::net::progress::Progress;
 use crate::net::url::Origin;
 use crate::net::{explain, tls};
 use crate::rt::clock;
-use crate::rt::future::rare;
+use crate::rt::future::boxed_cold;
 
 /// How long the version for an error's message is waited for; the error itself is known already.
 const ASIDE: Duration = Duration::from_secs(1);
@@ -42,21 +42,23 @@ pub struct HttpAttempt<'a> {
 }
 
 impl Attempt for HttpAttempt<'_> {
-    type Answer = Answer;
+    type Answer = HttpResponse;
 
-    async fn on(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<Answer, Failed> {
+    async fn run(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<HttpResponse, Failed> {
         if self.caller.config().refuse_isolated && self.request.is_plain_read() {
-            rare(|| member_check::prove(self.caller, endpoint, budget)).await.map_err(Failed::NotSent)?;
+            boxed_cold(|| member_check::require_majority(self.caller, endpoint, budget))
+                .await
+                .map_err(Failed::NotSent)?;
         }
         if keys::refresh::is_one(self.request) && !self.caller.cluster.knows_refreshes.load(Ordering::Relaxed) {
-            rare(|| self.refuse_a_server_without_refreshes(endpoint, budget)).await?;
+            boxed_cold(|| self.refuse_a_server_without_refreshes(endpoint, budget)).await?;
         }
-        let (open, hop) = self.open(endpoint, budget, progress).await?;
-        self.complete(open, &hop, endpoint, budget, progress).await
+        let (open, hop) = self.send_streaming(endpoint, budget, progress).await?;
+        self.read_body(open, &hop, endpoint, budget, progress).await
     }
 
     /// The quorum had to agree on a write and on a read that asks for it, when the answer has the store's index.
-    fn proof(&self, answer: &Answer) -> Proof {
+    fn proof(&self, answer: &HttpResponse) -> Proof {
         let asks_the_quorum = self.request.effect.is_write() || self.request.is_quorum_read();
         let has_index = keys::response::index_of(answer).is_ok_and(|index| index > 0);
         if asks_the_quorum && has_index { Proof::Quorum } else { Proof::Alive }
@@ -91,51 +93,51 @@ impl<'a> HttpAttempt<'a> {
     }
 
     /// Follows redirects to an answer that is none, and stops at its head.
-    pub async fn open(
+    pub async fn send_streaming(
         &self,
         endpoint: &Endpoint,
         budget: &Budget,
         progress: &Progress,
-    ) -> Result<(OpenAnswer, Hop), Failed> {
+    ) -> Result<(StreamingResponse, Target), Failed> {
         let mut hop = self.first_hop(endpoint);
         let mut followed = 0;
         loop {
             if self.log.is_enabled(Level::Debug) {
                 self.log.write(Level::Debug, &curl(self.request, &hop, self.session.connector));
             }
-            let opened = self.session.open(self.request, &hop, budget, progress).await;
+            let opened = self.session.send_streaming(self.request, &hop, budget, progress).await;
             let open = match opened {
                 Ok(open) => open,
                 Err(failure) => {
-                    let explained = rare(|| self.session.connector.explained(failure, &hop.origin)).await;
-                    return Err(rare(|| self.failed_before_an_answer(explained, &hop, endpoint, budget)).await);
+                    let explained = boxed_cold(|| self.session.connector.explained(failure, &hop.origin)).await;
+                    return Err(boxed_cold(|| self.failed_before_an_answer(explained, &hop, endpoint, budget)).await);
                 }
             };
             if !redirect::is_redirect(open.http_status) {
                 return Ok((open, hop));
             }
-            let completed = self.session.complete(open, &hop, progress).await;
+            let completed = self.session.read_body(open, &hop, progress).await;
             let answer = completed.map_err(|failure| Failed::of(failure, self.request.effect))?;
             // A redirect is an answer which says that this server did not act on the request.
             let next = redirect::next_hop(&hop, &answer, followed, self.caller.config().max_redirects, |origin| {
                 self.credentials_for(origin)
             });
             let next = next.map_err(Failed::NotSent)?;
-            hop = Hop { cluster: self.cluster_at(&next.origin, &hop, &answer), ..next };
+            hop = Target { cluster: self.cluster_at(&next.origin, &hop, &answer), ..next };
             followed += 1;
         }
     }
 
     /// Reads the answer to its end and judges the member by it.
-    pub async fn complete(
+    pub async fn read_body(
         &self,
-        open: OpenAnswer,
-        hop: &Hop,
+        open: StreamingResponse,
+        hop: &Target,
         endpoint: &Endpoint,
         budget: &Budget,
         progress: &Progress,
-    ) -> Result<Answer, Failed> {
-        let completed = self.session.complete(open, hop, progress).await;
+    ) -> Result<HttpResponse, Failed> {
+        let completed = self.session.read_body(open, hop, progress).await;
         let answer = completed.map_err(|failure| Failed::of(failure, self.request.effect))?;
         if answer.http_status < 400 {
             return Ok(answer);
@@ -143,9 +145,9 @@ impl<'a> HttpAttempt<'a> {
         self.judge(answer, endpoint, hop, budget).await
     }
 
-    fn first_hop(&self, endpoint: &Endpoint) -> Hop {
-        let hop = endpoint.request_target(endpoint.target(&self.request.path, &self.request.query));
-        Hop { credentials: self.credentials_of(endpoint), ..hop }
+    fn first_hop(&self, endpoint: &Endpoint) -> Target {
+        let hop = endpoint.request_target(endpoint.path_and_query(&self.request.path, &self.request.query));
+        Target { credentials: self.credentials_of(endpoint), ..hop }
     }
 
     fn credentials_of(&self, endpoint: &Endpoint) -> Option<Credentials> {
@@ -158,7 +160,7 @@ impl<'a> HttpAttempt<'a> {
     }
 
     /// The cluster to which the server has to belong that is reached by this redirect: that of whoever redirects.
-    fn cluster_at(&self, origin: &Origin, from: &Hop, redirect: &Answer) -> Option<ClusterId> {
+    fn cluster_at(&self, origin: &Origin, from: &Target, redirect: &HttpResponse) -> Option<ClusterId> {
         match self.endpoints.list().iter().find(|endpoint| **endpoint.origin() == *origin) {
             Some(known) => known.cluster(),
             None => from.cluster.or_else(|| ClusterId::of(&redirect.headers)),
@@ -166,7 +168,7 @@ impl<'a> HttpAttempt<'a> {
     }
 
     /// What kind of server does not serve the API, for the message that says so.
-    async fn without_v2(&self, endpoint: &Endpoint, hop: &Hop, budget: &Budget) -> Failed {
+    async fn without_v2(&self, endpoint: &Endpoint, hop: &Target, budget: &Budget) -> Failed {
         let members = self.ask_aside(peer_port::request(), endpoint, hop, budget).await;
         if let Some(error) = members.and_then(|answer| peer_port::error(hop, &answer)) {
             return Failed::NotSent(error);
@@ -179,14 +181,14 @@ impl<'a> HttpAttempt<'a> {
     /// Asked before the first refresh of a client, and again only where nobody has told a version.
     async fn refuse_a_server_without_refreshes(&self, endpoint: &Endpoint, budget: &Budget) -> Result<(), Failed> {
         let hop = self.first_hop(endpoint);
-        let hop = Hop { target: endpoint.target(version::PATH, ""), ..hop };
+        let hop = Target { path_and_query: endpoint.path_and_query(version::PATH, ""), ..hop };
         let question = version::request();
         if self.log.is_enabled(Level::Debug) {
             self.log.write(Level::Debug, &curl(&question, &hop, self.session.connector));
         }
         // Nothing of the refresh itself has gone out, whatever becomes of this.
         let progress = Progress::default();
-        match self.session.exchange(&question, &hop, budget, &progress).await {
+        match self.session.send(&question, &hop, budget, &progress).await {
             Ok(answer) => match keys::refresh::refusal(&answer, endpoint) {
                 Some(error) => Err(Failed::Final(error)),
                 None => {
@@ -202,21 +204,33 @@ impl<'a> HttpAttempt<'a> {
         }
     }
 
-    async fn ask_aside(&self, request: Request, endpoint: &Endpoint, hop: &Hop, budget: &Budget) -> Option<Answer> {
+    async fn ask_aside(
+        &self,
+        request: Request,
+        endpoint: &Endpoint,
+        hop: &Target,
+        budget: &Budget,
+    ) -> Option<HttpResponse> {
         let is_endpoint = hop.origin == *endpoint.origin();
-        let target = if is_endpoint { endpoint.target(&request.path, "") } else { request.path.to_string() };
-        let hop = Hop { target, ..hop.clone() };
+        let target = if is_endpoint { endpoint.path_and_query(&request.path, "") } else { request.path.to_string() };
+        let hop = Target { path_and_query: target, ..hop.clone() };
         if self.log.is_enabled(Level::Debug) {
             self.log.write(Level::Debug, &curl(&request, &hop, self.session.connector));
         }
         // Its progress is not the call's: when it is cut off, the call's own request was answered all the same.
         let progress = Progress::default();
-        let asking = self.session.exchange(&request, &hop, budget, &progress);
+        let asking = self.session.send(&request, &hop, budget, &progress);
         clock::timeout(ASIDE, asking).await.ok()?.ok()
     }
 
     /// Tells a failing member from a member that refuses.
-    async fn judge(&self, answer: Answer, endpoint: &Endpoint, hop: &Hop, budget: &Budget) -> Result<Answer, Failed> {
+    async fn judge(
+        &self,
+        answer: HttpResponse,
+        endpoint: &Endpoint,
+        hop: &Target,
+        budget: &Budget,
+    ) -> Result<HttpResponse, Failed> {
         if health::is_report(&self.request.path, &answer) {
             return Ok(answer);
         }
@@ -229,7 +243,7 @@ impl<'a> HttpAttempt<'a> {
             return Err(Failed::NotSent(tls::alerts::wants_tls(&hop.origin).with_http_status(answer.http_status)));
         }
         if self.request.path != version::PATH && not_served::is_not_served(&answer) {
-            return Err(rare(|| self.without_v2(endpoint, hop, budget)).await);
+            return Err(boxed_cold(|| self.without_v2(endpoint, hop, budget)).await);
         }
         Ok(answer)
     }
@@ -237,7 +251,7 @@ impl<'a> HttpAttempt<'a> {
     async fn failed_before_an_answer(
         &self,
         failure: Failure,
-        hop: &Hop,
+        hop: &Target,
         endpoint: &Endpoint,
         budget: &Budget,
     ) -> Failed {

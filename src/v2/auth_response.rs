@@ -1,16 +1,16 @@
 //! What the auth API answers.
 
-use super::failure::Asked;
+use super::failure::RequestInfo;
 use super::json_reader::{Read, Unread, Value};
 use super::{failure, json_reader};
 use crate::common::error::{Result, ServerError};
 use crate::common::status::Status;
-use crate::net::message::Answer;
+use crate::net::message::HttpResponse;
 use crate::types::api_code;
 use crate::types::role::RolePrefixes;
 
 /// A success that has no body; whoever sends one that is no JSON is not etcd.
-pub fn done(answer: &Answer, asked: Asked<'_>) -> Result<()> {
+pub fn done(answer: &HttpResponse, asked: RequestInfo<'_>) -> Result<()> {
     accept(answer, asked, &[200, 201])?;
     if answer.body.trim_ascii().is_empty() {
         return Ok(());
@@ -18,7 +18,7 @@ pub fn done(answer: &Answer, asked: Asked<'_>) -> Result<()> {
     failure::read(answer, asked, &"", |_| Ok(()))
 }
 
-pub fn is_enabled(answer: &Answer, asked: Asked<'_>) -> Result<bool> {
+pub fn is_enabled(answer: &HttpResponse, asked: RequestInfo<'_>) -> Result<bool> {
     accept(answer, asked, &[200])?;
     failure::read(answer, asked, &"it does not say whether auth is enabled", |body| {
         body.get("enabled").and_then(Value::flag).ok_or(Unread::Missing)
@@ -26,7 +26,7 @@ pub fn is_enabled(answer: &Answer, asked: Asked<'_>) -> Result<bool> {
 }
 
 /// The endpoint that knows the user; None when there is no such user.
-pub fn user_exists(answer: &Answer, asked: Asked<'_>) -> Result<Option<String>> {
+pub fn user_exists(answer: &HttpResponse, asked: RequestInfo<'_>) -> Result<Option<String>> {
     let exists = || Some(asked.endpoint.to_owned());
     match roles_of_user(answer, asked) {
         Ok(_) => Ok(exists()),
@@ -38,28 +38,28 @@ pub fn user_exists(answer: &Answer, asked: Asked<'_>) -> Result<Option<String>> 
 }
 
 /// Whether the user was made: 201. A 200 says that there was one already.
-pub fn user_made(answer: &Answer, asked: Asked<'_>, user: &str) -> Result<bool> {
+pub fn user_made(answer: &HttpResponse, asked: RequestInfo<'_>, user: &str) -> Result<bool> {
     accept(answer, asked, &[200, 201])?;
     names(answer, asked, "user", user)?;
     Ok(answer.http_status == 201)
 }
 
-pub fn user_changed(answer: &Answer, asked: Asked<'_>, user: &str) -> Result<()> {
+pub fn user_changed(answer: &HttpResponse, asked: RequestInfo<'_>, user: &str) -> Result<()> {
     accept(answer, asked, &[200])?;
     names(answer, asked, "user", user)
 }
 
-pub fn role_made(answer: &Answer, asked: Asked<'_>, role: &str) -> Result<()> {
+pub fn role_made(answer: &HttpResponse, asked: RequestInfo<'_>, role: &str) -> Result<()> {
     accept(answer, asked, &[200, 201])?;
     names(answer, asked, "role", role)
 }
 
-pub fn role_changed(answer: &Answer, asked: Asked<'_>, role: &str) -> Result<()> {
+pub fn role_changed(answer: &HttpResponse, asked: RequestInfo<'_>, role: &str) -> Result<()> {
     accept(answer, asked, &[200])?;
     names(answer, asked, "role", role)
 }
 
-pub fn roles_of_user(answer: &Answer, asked: Asked<'_>) -> Result<Vec<String>> {
+pub fn roles_of_user(answer: &HttpResponse, asked: RequestInfo<'_>) -> Result<Vec<String>> {
     accept(answer, asked, &[200])?;
     failure::read(answer, asked, &"it is no user with roles", |body| {
         body.get("user").filter(|user| user.is_string()).ok_or(Unread::Missing)?;
@@ -67,15 +67,15 @@ pub fn roles_of_user(answer: &Answer, asked: Asked<'_>) -> Result<Vec<String>> {
     })
 }
 
-pub fn users(answer: &Answer, asked: Asked<'_>) -> Result<Vec<String>> {
+pub fn users(answer: &HttpResponse, asked: RequestInfo<'_>) -> Result<Vec<String>> {
     collection(answer, asked, "users", "user")
 }
 
-pub fn roles(answer: &Answer, asked: Asked<'_>) -> Result<Vec<String>> {
+pub fn roles(answer: &HttpResponse, asked: RequestInfo<'_>) -> Result<Vec<String>> {
     collection(answer, asked, "roles", "role")
 }
 
-pub fn prefixes_of_role(answer: &Answer, asked: Asked<'_>) -> Result<RolePrefixes> {
+pub fn prefixes_of_role(answer: &HttpResponse, asked: RequestInfo<'_>) -> Result<RolePrefixes> {
     accept(answer, asked, &[200])?;
     failure::read(answer, asked, &"it is no role with permissions", |body| {
         let permissions = body.get("permissions").and_then(|permissions| permissions.get("kv"));
@@ -84,7 +84,7 @@ pub fn prefixes_of_role(answer: &Answer, asked: Asked<'_>) -> Result<RolePrefixe
     })
 }
 
-fn collection(answer: &Answer, asked: Asked<'_>, plural: &str, singular: &str) -> Result<Vec<String>> {
+fn collection(answer: &HttpResponse, asked: RequestInfo<'_>, plural: &str, singular: &str) -> Result<Vec<String>> {
     accept(answer, asked, &[200])?;
     failure::read(answer, asked, &format_args!("it is no list of {plural}"), |body| {
         names_in(body.get(plural), singular)
@@ -97,13 +97,13 @@ fn names_in(list: Option<Value<'_>>, field: &str) -> Read<Vec<String>> {
 }
 
 /// A success names what was changed; another body is not etcd's.
-fn names(answer: &Answer, asked: Asked<'_>, field: &str, name: &str) -> Result<()> {
+fn names(answer: &HttpResponse, asked: RequestInfo<'_>, field: &str, name: &str) -> Result<()> {
     failure::read(answer, asked, &format_args!("it does not name the {field}"), |body| {
         body.get(field).filter(|named| named.is_text(name)).map(drop).ok_or(Unread::Missing)
     })
 }
 
-fn accept(answer: &Answer, asked: Asked<'_>, success: &[u16]) -> Result<()> {
+fn accept(answer: &HttpResponse, asked: RequestInfo<'_>, success: &[u16]) -> Result<()> {
     match success.contains(&answer.http_status) {
         true => Ok(()),
         false => Err(failure::refusal_in_words(answer, asked, Status::Auth, advice)),

@@ -1,16 +1,16 @@
 //! Runs a call over the v2 API: one HTTP request, with failover.
 
 use super::attempt::HttpAttempt;
-use super::failure::Asked;
+use super::failure::RequestInfo;
 use crate::cluster::call;
-use crate::cluster::call::{Answered, Destination, Subject};
+use crate::cluster::call::{Answered, CallInfo, Destination};
 use crate::cluster::caller::{Boxed, Caller};
 use crate::common::error::Result;
-use crate::net::message::{Answer, Request};
+use crate::net::message::{HttpResponse, Request};
 
 /// Runs the call at the client's endpoints.
 pub fn run(caller: &Caller, request: Request) -> Boxed<Answered> {
-    run_at(caller, caller.everywhere(), request)
+    run_at(caller, caller.all_endpoints(), request)
 }
 
 /// Runs the call at the given endpoints.
@@ -23,7 +23,7 @@ pub async fn run_unboxed(caller: Caller, destination: Destination, request: Requ
     let Destination { endpoints, with_credentials } = destination;
     let attempt = HttpAttempt::new(&caller, &request, &endpoints);
     let attempt = if with_credentials { attempt } else { attempt.without_credentials() };
-    let subject = Subject { effect: request.effect, text: request.path.as_bytes() };
+    let subject = CallInfo { effect: request.effect, text: request.path.as_bytes() };
     call::run(&caller, &attempt, subject, &endpoints).await
 }
 
@@ -31,12 +31,12 @@ pub async fn run_unboxed(caller: Caller, destination: Destination, request: Requ
 pub fn run_and_decode<T: Send + 'static>(
     caller: Caller,
     request: Request,
-    decode: impl FnOnce(&Answer, Asked<'_>) -> Result<T> + Send + 'static,
+    decode: impl FnOnce(&HttpResponse, RequestInfo<'_>) -> Result<T> + Send + 'static,
 ) -> Boxed<T> {
     Box::pin(async move {
         let effect = request.effect;
         let answered = run(&caller, request).await?;
-        let result = decode(&answered.answer, Asked { endpoint: &answered.endpoint, effect });
+        let result = decode(&answered.answer, RequestInfo { endpoint: &answered.endpoint, effect });
         result.map_err(|error| answered.explain(error))
     })
 }

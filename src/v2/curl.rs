@@ -1,12 +1,12 @@
 //! Formats a request as a cURL command for the debug log.
 
 use crate::net::connector::Connector;
-use crate::net::message::{Hop, Request};
+use crate::net::message::{Request, Target};
 use crate::net::url::Address;
 use crate::v2;
 
 /// The request as a cURL command that can be pasted into a shell. Credentials are left out: add `-u`.
-pub fn curl(request: &Request, hop: &Hop, connector: &Connector) -> String {
+pub fn curl(request: &Request, hop: &Target, connector: &Connector) -> String {
     let mut line = format!("curl -X {}", request.method);
     match &hop.origin.address {
         Address::Tcp { .. } => line.push_str(&format!(" {}", quoted(&hop.url()))),
@@ -15,7 +15,7 @@ pub fn curl(request: &Request, hop: &Hop, connector: &Connector) -> String {
             line.push_str(&format!(
                 " --unix-socket {} {}",
                 quoted(path),
-                quoted(&format!("{scheme}://localhost{}", hop.target))
+                quoted(&format!("{scheme}://localhost{}", hop.path_and_query))
             ));
         }
     }

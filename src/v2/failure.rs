@@ -6,13 +6,13 @@ use super::json_reader;
 use super::json_reader::{Read, Unread, Value};
 use crate::common::error::{Effect, Error, Outcome, Result, ServerError, one_line};
 use crate::common::status::Status;
-use crate::net::message::{Answer, Hop};
+use crate::net::message::{HttpResponse, Target};
 use crate::types::api_code;
 pub use crate::types::api_code::RAFT_INTERNAL;
 use crate::types::api_code::{refused_by_the_store, words};
 
 /// An answer below 500 that is no success.
-pub fn refusal(answer: &Answer, endpoint: &str, effect: Effect) -> Error {
+pub fn refusal(answer: &HttpResponse, endpoint: &str, effect: Effect) -> Error {
     // Where whoever answered was not etcd's store, or cannot be understood.
     let unknown = effect.outcome_if_unanswered();
     let error = match server_error(answer) {
@@ -37,15 +37,15 @@ pub fn refusal(answer: &Answer, endpoint: &str, effect: Effect) -> Error {
 
 /// What a refusal or a senseless answer is told with.
 #[derive(Debug, Clone, Copy)]
-pub struct Asked<'a> {
+pub struct RequestInfo<'a> {
     pub endpoint: &'a str,
     pub effect: Effect,
 }
 
 /// A refusal of the auth or members API, which gives its reason in words and without a code.
 pub fn refusal_in_words(
-    answer: &Answer,
-    asked: Asked<'_>,
+    answer: &HttpResponse,
+    asked: RequestInfo<'_>,
     status: Status,
     advice: impl FnOnce(u16, &ServerError) -> &'static str,
 ) -> Error {
@@ -62,17 +62,17 @@ pub fn refusal_in_words(
 
 /// What `read` finds in the body of a success, which is a JSON object; `otherwise` says what it is where that is not there.
 pub fn read<T>(
-    answer: &Answer,
-    asked: Asked<'_>,
+    answer: &HttpResponse,
+    asked: RequestInfo<'_>,
     otherwise: &dyn fmt::Display,
     read: impl FnOnce(Value<'_>) -> Read<T>,
 ) -> Result<T> {
-    let body = json_reader::parse(&answer.body).ok_or_else(|| senseless(answer, asked, &"it is no JSON"))?;
+    let body = json_reader::parse(&answer.body).ok_or_else(|| malformed(answer, asked, &"it is no JSON"))?;
     if !body.is_object() {
-        return Err(senseless(answer, asked, &"it is no object"));
+        return Err(malformed(answer, asked, &"it is no object"));
     }
     read(body).map_err(|why| match why {
-        Unread::Missing => senseless(answer, asked, otherwise),
+        Unread::Missing => malformed(answer, asked, otherwise),
         Unread::Failed(error) => {
             let outcome = asked.effect.outcome_if_unanswered();
             error.at(asked.endpoint).with_http_status(answer.http_status).with_outcome(outcome)
@@ -81,7 +81,7 @@ pub fn read<T>(
 }
 
 /// A success whose body makes no sense: whether it came from etcd, nobody can say.
-pub fn senseless(answer: &Answer, asked: Asked<'_>, why: &dyn fmt::Display) -> Error {
+pub fn malformed(answer: &HttpResponse, asked: RequestInfo<'_>, why: &dyn fmt::Display) -> Error {
     let outcome = asked.effect.outcome_if_unanswered();
     let status = if answer.body.is_empty() { Status::EmptyBody } else { Status::InvalidResponse };
     let text = format!(
@@ -94,7 +94,7 @@ pub fn senseless(answer: &Answer, asked: Asked<'_>, why: &dyn fmt::Display) -> E
 }
 
 /// A member that fails. Go calls every 500 and 503 "has no leader" and throws the body away.
-pub fn server_failure(answer: &Answer, hop: &Hop) -> Error {
+pub fn server_failure(answer: &HttpResponse, hop: &Target) -> Error {
     let endpoint = hop.origin.to_string();
     let reason =
         http::StatusCode::from_u16(answer.http_status).ok().and_then(|status| status.canonical_reason()).unwrap_or("");
@@ -136,7 +136,7 @@ fn is_no_leader(http_status: u16, server: Option<&ServerError>) -> bool {
 }
 
 /// The body as etcd's error object. Names are matched without regard to case, as Go does it for errors.
-fn server_error(answer: &Answer) -> Result<Option<ServerError>> {
+fn server_error(answer: &HttpResponse) -> Result<Option<ServerError>> {
     let Some(body) = json_reader::parse(&answer.body).filter(|body| body.is_object()) else { return Ok(None) };
     let text = |name| match body.get_in_any_case(name).map(Value::text) {
         Some(Ok(text)) => Ok(text),
@@ -171,16 +171,16 @@ mod tests {
     use crate::net::http1::headers::Headers;
     use crate::net::url::Url;
 
-    fn answer(http_status: u16, body: &str) -> Answer {
-        Answer { http_status, headers: Headers::default(), body: bytes::Bytes::copy_from_slice(body.as_bytes()) }
+    fn answer(http_status: u16, body: &str) -> HttpResponse {
+        HttpResponse { http_status, headers: Headers::default(), body: bytes::Bytes::copy_from_slice(body.as_bytes()) }
     }
 
-    fn hop() -> Hop {
+    fn hop() -> Target {
         let endpoint = Url::parse("http://h:1").map(Endpoint::new).expect("valid");
-        Hop {
+        Target {
             origin: endpoint.origin().clone(),
             host_header: "h:1".into(),
-            target: "/".into(),
+            path_and_query: "/".into(),
             credentials: None,
             cluster: None,
         }

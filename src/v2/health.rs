@@ -4,7 +4,7 @@ use super::{failure, json_reader};
 use crate::cluster::call::Answered;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
-use crate::net::message::{Answer, Request};
+use crate::net::message::{HttpResponse, Request};
 
 const PATH: &str = "/health";
 
@@ -14,17 +14,17 @@ pub fn request() -> Request {
 
 /// Whether this is what the request asked for, and no failure of the member that ends in another endpoint's answer: a
 /// member that is not healthy says so with 503, and one without `/health` says 404.
-pub fn is_report(path: &str, answer: &Answer) -> bool {
+pub fn is_report(path: &str, answer: &HttpResponse) -> bool {
     path == PATH && (answer.http_status == 404 || healthy(answer).is_some())
 }
 
 /// Whether the member says that it has no leader, or no majority.
-pub fn is_unhealthy(answer: &Answer) -> bool {
+pub fn is_unhealthy(answer: &HttpResponse) -> bool {
     healthy(answer) == Some(false)
 }
 
 /// A string in etcd 2.3 and newer, a boolean before.
-fn healthy(answer: &Answer) -> Option<bool> {
+fn healthy(answer: &HttpResponse) -> Option<bool> {
     let health = json_reader::parse(&answer.body)?.get("health")?;
     let says = |text: &str| health.is_text(text);
     health.flag().or_else(|| says("true").then_some(true)).or_else(|| says("false").then_some(false))

@@ -1,39 +1,39 @@
 //! What the members API answers.
 
-use super::failure::Asked;
+use super::failure::RequestInfo;
 use super::json_reader::{Read, Unread, Value};
 use super::{failure, json_reader};
 use crate::common::error::{Result, ServerError};
 use crate::common::status::Status;
-use crate::net::message::Answer;
+use crate::net::message::HttpResponse;
 use crate::types::api_code;
 use crate::types::member::Member;
 
-pub fn list(answer: &Answer, asked: Asked<'_>) -> Result<Vec<Member>> {
+pub fn list(answer: &HttpResponse, asked: RequestInfo<'_>) -> Result<Vec<Member>> {
     accept(answer, asked, &[200])?;
     failure::read(answer, asked, &"it is no list of members", |body| json_reader::list(body.get("members"), member))
 }
 
-pub fn added(answer: &Answer, asked: Asked<'_>) -> Result<Member> {
+pub fn added(answer: &HttpResponse, asked: RequestInfo<'_>) -> Result<Member> {
     accept(answer, asked, &[201])?;
     one(answer, asked)
 }
 
 /// 410 says that the member was removed before: that it is gone is what was asked for.
-pub fn removed(answer: &Answer, asked: Asked<'_>) -> Result<()> {
+pub fn removed(answer: &HttpResponse, asked: RequestInfo<'_>) -> Result<()> {
     accept(answer, asked, &[204, 410])
 }
 
-pub fn updated(answer: &Answer, asked: Asked<'_>) -> Result<()> {
+pub fn updated(answer: &HttpResponse, asked: RequestInfo<'_>) -> Result<()> {
     accept(answer, asked, &[204])
 }
 
-pub fn leader(answer: &Answer, asked: Asked<'_>) -> Result<Member> {
+pub fn leader(answer: &HttpResponse, asked: RequestInfo<'_>) -> Result<Member> {
     accept(answer, asked, &[200])?;
     one(answer, asked)
 }
 
-fn one(answer: &Answer, asked: Asked<'_>) -> Result<Member> {
+fn one(answer: &HttpResponse, asked: RequestInfo<'_>) -> Result<Member> {
     failure::read(answer, asked, &"it is no member", member)
 }
 
@@ -47,7 +47,7 @@ fn member(value: Value<'_>) -> Read<Member> {
     })
 }
 
-fn accept(answer: &Answer, asked: Asked<'_>, success: &[u16]) -> Result<()> {
+fn accept(answer: &HttpResponse, asked: RequestInfo<'_>, success: &[u16]) -> Result<()> {
     match success.contains(&answer.http_status) {
         true => Ok(()),
         false => Err(failure::refusal_in_words(answer, asked, Status::Members, advice)),

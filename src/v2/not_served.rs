@@ -3,16 +3,16 @@
 use crate::common::error::Error;
 use crate::common::status::Status;
 use crate::net::http1::headers::Name;
-use crate::net::message::{Answer, Hop};
+use crate::net::message::{HttpResponse, Target};
 
 /// Go's HTTP server answers unknown paths with exactly this; etcd's own answers are JSON.
-pub fn is_not_served(answer: &Answer) -> bool {
+pub fn is_not_served(answer: &HttpResponse) -> bool {
     answer.http_status == 404
         && answer.headers.text(Name::ContentType).is_some_and(|text| text.starts_with("text/plain"))
         && answer.body.starts_with(b"404 page not found")
 }
 
-pub fn error(hop: &Hop, version: Option<&str>) -> Error {
+pub fn error(hop: &Target, version: Option<&str>) -> Error {
     let origin = hop.origin.to_string();
     let shown = version.map(|version| format!(" (etcd {version})")).unwrap_or_default();
     let advice = match version.and_then(major_and_minor) {

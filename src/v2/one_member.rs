@@ -9,27 +9,27 @@ use crate::cluster::caller::Caller;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
-use crate::net::body::OpenAnswer;
+use crate::net::body::StreamingResponse;
 use crate::net::deadline::Budget;
-use crate::net::message::{Answer, Hop, Request};
+use crate::net::message::{HttpResponse, Request, Target};
 use crate::net::progress::Progress;
 use crate::rt::clock;
 use crate::types::key_path::ABSENT_KEY;
 use crate::types::keys::{GetOptions, Operation};
 
 /// What a member said to a request that waits where it finds nothing.
-pub enum Told {
-    Answer(Answer),
+pub enum WatchReply {
+    Answer(HttpResponse),
     /// The head of its answer has come, and after ample time nothing behind it.
-    Nothing(Box<(OpenAnswer, Hop)>),
+    Nothing(Box<(StreamingResponse, Target)>),
 }
 
-pub async fn send(caller: &Caller, endpoint: &Endpoint, request: &Request, patience: Duration) -> Result<Answer> {
+pub async fn send(caller: &Caller, endpoint: &Endpoint, request: &Request, patience: Duration) -> Result<HttpResponse> {
     let endpoints = caller.cluster.ring.current();
     let attempt = HttpAttempt::new(caller, request, &endpoints);
     match wait(&attempt, endpoint, patience, patience).await? {
-        Told::Answer(answer) => Ok(answer),
-        Told::Nothing(_) => {
+        WatchReply::Answer(answer) => Ok(answer),
+        WatchReply::Nothing(_) => {
             let text = format!("{} sent a head and nothing behind it for {} ms", endpoint.url(), patience.as_millis());
             Err(Error::new(Status::Timeout, text).at(endpoint.url()))
         }
@@ -37,33 +37,38 @@ pub async fn send(caller: &Caller, endpoint: &Endpoint, request: &Request, patie
 }
 
 /// The same for a watch. Without a head nothing is known: the request may be on its way still.
-pub async fn ask_history(
+pub async fn send_watch(
     caller: &Caller,
     endpoint: &Endpoint,
     request: &Request,
     patience: Duration,
     ample: Duration,
-) -> Result<Told> {
+) -> Result<WatchReply> {
     let endpoints = caller.cluster.ring.current();
     let attempt = HttpAttempt::new(caller, request, &endpoints).whose_body_lasts();
     wait(&attempt, endpoint, patience, ample).await
 }
 
-async fn wait(attempt: &HttpAttempt<'_>, endpoint: &Endpoint, patience: Duration, ample: Duration) -> Result<Told> {
+async fn wait(
+    attempt: &HttpAttempt<'_>,
+    endpoint: &Endpoint,
+    patience: Duration,
+    ample: Duration,
+) -> Result<WatchReply> {
     let budget = Budget::for_one_member(patience);
     let late = |_| {
         let text = format!("{} did not answer within {} ms", endpoint.url(), patience.as_millis());
         Error::new(Status::Timeout, text).at(endpoint.url())
     };
     let progress = Progress::default();
-    let opening = clock::timeout(patience, attempt.open(endpoint, &budget, &progress));
+    let opening = clock::timeout(patience, attempt.send_streaming(endpoint, &budget, &progress));
     let (mut open, hop) = opening.await.map_err(late)?.map_err(Failed::into_error)?;
     match clock::timeout(ample, open.begin(&hop)).await {
         Ok(begun) => begun?,
-        Err(_) => return Ok(Told::Nothing(Box::new((open, hop)))),
+        Err(_) => return Ok(WatchReply::Nothing(Box::new((open, hop)))),
     }
-    let completing = attempt.complete(open, &hop, endpoint, &budget, &progress);
-    clock::timeout(patience, completing).await.map_err(late)?.map(Told::Answer).map_err(Failed::into_error)
+    let completing = attempt.read_body(open, &hop, endpoint, &budget, &progress);
+    clock::timeout(patience, completing).await.map_err(late)?.map(WatchReply::Answer).map_err(Failed::into_error)
 }
 
 /// Returns the store's index that the quorum has agreed on, or 0 if the member reports none.

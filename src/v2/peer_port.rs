@@ -6,7 +6,7 @@ use super::json_reader::Value;
 use crate::common::error::Error;
 use crate::common::redacted_url;
 use crate::common::status::Status;
-use crate::net::message::{Answer, Hop, Request};
+use crate::net::message::{HttpResponse, Request, Target};
 
 pub const PATH: &str = "/members";
 
@@ -19,7 +19,7 @@ pub fn request() -> Request {
 const MOST_TOLD: usize = 10;
 
 /// None where it is another port.
-pub fn error(hop: &Hop, answer: &Answer) -> Option<Error> {
+pub fn error(hop: &Target, answer: &HttpResponse) -> Option<Error> {
     let members = json_reader::parse(&answer.body).filter(|_| answer.http_status == 200)?;
     let mut urls = Vec::new();
     for member in members.entries()? {

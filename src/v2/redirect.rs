@@ -7,7 +7,7 @@ use crate::common::error::{Error, Result};
 use crate::common::redacted_url::without_userinfo;
 use crate::common::status::Status;
 use crate::net::http1::headers::Name;
-use crate::net::message::{Answer, Hop};
+use crate::net::message::{HttpResponse, Target};
 use crate::net::url::{Origin, Scheme, Url};
 
 /// Go stops here whatever the policy says: 100 requests in all.
@@ -19,12 +19,12 @@ pub fn is_redirect(http_status: u16) -> bool {
 
 /// Where to go next, after `followed` redirects. `credentials_for` knows which origins may see the credentials.
 pub fn next_hop(
-    hop: &Hop,
-    answer: &Answer,
+    hop: &Target,
+    answer: &HttpResponse,
     followed: u32,
     max: u32,
     credentials_for: impl FnOnce(&Origin) -> Option<Credentials>,
-) -> Result<Hop> {
+) -> Result<Target> {
     let refused = |status: Status, why: String| {
         let text = format!("{}: redirect (HTTP {}) {why}", hop.origin, answer.http_status);
         Err(Error::new(status, text).at(&hop.origin.to_string()).with_http_status(answer.http_status))
@@ -46,11 +46,11 @@ pub fn next_hop(
         return refused(Status::BadRedirect, format!("from {} to plain {} refused", hop.origin, target.origin));
     }
     let credentials = credentials_for(&target.origin);
-    Ok(Hop { credentials, ..target })
+    Ok(Target { credentials, ..target })
 }
 
 /// RFC 3986, section 5: a Location may be a whole URL or any part of one. The result carries no credentials.
-fn resolve(hop: &Hop, location: &str) -> Option<Hop> {
+fn resolve(hop: &Target, location: &str) -> Option<Target> {
     let location = location.split_once('#').map_or(location, |(before, _)| before);
     if let Some((scheme, _)) = location.split_once("://")
         && !scheme.contains(['/', '?'])
@@ -63,7 +63,7 @@ fn resolve(hop: &Hop, location: &str) -> Option<Hop> {
     let target = if location.starts_with('/') {
         normalized(location)
     } else {
-        let (path, _) = hop.target.split_once('?').unwrap_or((&hop.target, ""));
+        let (path, _) = hop.path_and_query.split_once('?').unwrap_or((&hop.path_and_query, ""));
         let directory = path.rsplit_once('/').map_or("", |(directory, _)| directory);
         match location {
             "" => return None,
@@ -73,10 +73,10 @@ fn resolve(hop: &Hop, location: &str) -> Option<Hop> {
         }
     };
     target.parse::<http::Uri>().ok()?;
-    Some(Hop { target, credentials: None, ..hop.clone() })
+    Some(Target { path_and_query: target, credentials: None, ..hop.clone() })
 }
 
-fn absolute(url: &str) -> Option<Hop> {
+fn absolute(url: &str) -> Option<Target> {
     let endpoint = Url::parse(url).ok()?;
     if !matches!(endpoint.origin().scheme, Scheme::Http | Scheme::Https) {
         return None;
@@ -85,7 +85,13 @@ fn absolute(url: &str) -> Option<Hop> {
     let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
     let target = format!("{}{query}", uri.path());
     let origin = Arc::clone(endpoint.origin());
-    Some(Hop { origin, host_header: endpoint.host_header().clone(), target, credentials: None, cluster: None })
+    Some(Target {
+        origin,
+        host_header: endpoint.host_header().clone(),
+        path_and_query: target,
+        credentials: None,
+        cluster: None,
+    })
 }
 
 /// Takes `.` and `..` out of a path; what follows `?` stays.
@@ -120,20 +126,20 @@ fn normalized(target: &str) -> String {
 mod tests {
     use super::*;
 
-    fn hop(origin: &str, target: &str) -> Hop {
+    fn hop(origin: &str, target: &str) -> Target {
         let endpoint = Url::parse(origin).expect("valid");
-        Hop {
+        Target {
             origin: endpoint.origin().clone(),
             host_header: endpoint.host_header().clone(),
-            target: target.into(),
+            path_and_query: target.into(),
             credentials: Some(Credentials::new("u", "p")),
             cluster: None,
         }
     }
 
-    fn follow(origin: &str, location: &str) -> Result<Hop> {
+    fn follow(origin: &str, location: &str) -> Result<Target> {
         let headers = [(Name::Location, location)].into_iter().collect();
-        let answer = Answer { http_status: 307, headers, body: bytes::Bytes::new() };
+        let answer = HttpResponse { http_status: 307, headers, body: bytes::Bytes::new() };
         next_hop(&hop(origin, "/v2/keys/a/b?x=1"), &answer, 0, 10, |_| None)
     }
 

@@ -39,13 +39,13 @@ pub async fn is_served(session: Session<'_>, others: Vec<Arc<Endpoint>>, deadlin
 
 async fn is_served_by(session: Session<'_>, endpoint: &Endpoint, patience: Duration) -> bool {
     let request = members_request::list();
-    let hop = endpoint.request_target(endpoint.target(&request.path, &request.query));
+    let hop = endpoint.request_target(endpoint.path_and_query(&request.path, &request.query));
     let limit = Some(patience);
     let budget =
         Budget { deadline: None, share: None, header_timeout: limit, connect_timeout: limit, may_resend: true };
     // No part of the call: what becomes of it says nothing about that.
     let progress = Progress::default();
     let session = Session { body_lasts: false, ..session };
-    let answer = session.exchange(&request, &hop, &budget, &progress).await;
+    let answer = session.send(&request, &hop, &budget, &progress).await;
     answer.is_ok_and(|answer| !not_served::is_not_served(&answer))
 }

@@ -4,7 +4,7 @@ use super::json_reader::{Read, Unread, Value};
 use super::{failure, json_reader};
 use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
-use crate::net::message::{Answer, Request};
+use crate::net::message::{HttpResponse, Request};
 use crate::types::version::ServerVersion;
 
 pub const PATH: &str = "/version";
@@ -14,7 +14,7 @@ pub fn request() -> Request {
     Request { query: "quorum=false&recursive=false&sorted=false".into(), ..Request::get(PATH) }
 }
 
-pub fn decode(answer: &Answer, endpoint: &str) -> Result<ServerVersion> {
+pub fn decode(answer: &HttpResponse, endpoint: &str) -> Result<ServerVersion> {
     if answer.http_status != 200 {
         return Err(failure::refusal(answer, endpoint, Effect::Read));
     }

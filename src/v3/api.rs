@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use super::login::Logins;
 use super::procedure::{GrpcAttempt, Procedure};
-use super::watch::slots::Registrations;
-use crate::cluster::call::{Answered, Destination, Subject};
+use super::watch::slots::WatchSlots;
+use crate::cluster::call::{Answered, CallInfo, Destination};
 use crate::cluster::caller::Caller;
 use crate::cluster::config::Config;
 use crate::cluster::{Cluster, call};
@@ -18,7 +18,7 @@ use crate::types::value::Value;
 pub struct State {
     pub logins: Logins,
     /// The watchers that share the client's watch stream.
-    pub watches: Registrations,
+    pub watches: WatchSlots,
 }
 
 /// A caller together with the client's v3 state.
@@ -38,8 +38,8 @@ impl Api {
     }
 
     /// See `Caller::for_several`.
-    pub fn for_several(self) -> Api {
-        Api { caller: self.caller.for_several(), ..self }
+    pub fn with_shared_deadline(self) -> Api {
+        Api { caller: self.caller.with_shared_deadline(), ..self }
     }
 
     /// The same connections under another context, for work that is not part of this call.
@@ -50,7 +50,7 @@ impl Api {
 
     /// Carries a procedure out at one of the endpoints.
     pub async fn run(&self, procedure: &dyn Procedure) -> Result<Value> {
-        let answered = self.run_at(&self.caller.everywhere(), procedure).await?;
+        let answered = self.run_at(&self.caller.all_endpoints(), procedure).await?;
         let was_resent = answered.outcome != Outcome::NotApplied;
         Ok(match answered.answer {
             Value::Response(response) => Value::Response(Box::new(response.resent(was_resent))),
@@ -63,7 +63,7 @@ impl Api {
         let Destination { endpoints, with_credentials } = destination;
         let with_credentials = *with_credentials;
         let attempt = GrpcAttempt { api: self, procedure, with_credentials };
-        let subject = Subject { effect: procedure.effect(), text: procedure.subject() };
+        let subject = CallInfo { effect: procedure.effect(), text: procedure.subject() };
         let asking = call::run(&self.caller, &attempt, subject, endpoints);
         let Answered { answer, endpoint, outcome, errors } = Box::pin(asking).await?;
         match answer {

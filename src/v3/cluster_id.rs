@@ -12,16 +12,17 @@ use super::watch::requests::question;
 use super::watch::unanswered::FIRST_ID;
 use crate::common::error::Effect;
 use crate::net::cluster_id::ClusterId;
-use crate::net::grpc::connection::{Broken, Channel, Next};
-use crate::net::grpc::exchange::{Call, head};
+use crate::net::grpc::connection::{Channel, ConnectionError, Next};
+use crate::net::grpc::exchange::{GrpcRequest, head};
 use crate::net::grpc::message::encode;
-use crate::net::message::Hop;
+use crate::net::message::Target;
 
 /// None where the server does not tell.
-pub async fn ask(channel: &mut Channel, hop: &Hop) -> Result<Option<ClusterId>, Broken> {
-    let call = Call { method: method::WATCH, message: Bytes::new(), effect: Effect::Read, token: None, goes_on: true };
-    let (mut request, mut answering) = channel.send(head(&call, hop)?).await?;
-    channel.say(&mut request, encode(&question(FIRST_ID, ABSENT.into()))?)?;
+pub async fn fetch(channel: &mut Channel, hop: &Target) -> Result<Option<ClusterId>, ConnectionError> {
+    let call =
+        GrpcRequest { method: method::WATCH, message: Bytes::new(), effect: Effect::Read, token: None, goes_on: true };
+    let (mut request, mut answering) = channel.send_head(head(&call, hop)?).await?;
+    channel.send_message(&mut request, encode(&question(FIRST_ID, ABSENT.into()))?)?;
     let mut answer = answering.head(channel).await?;
     // Dropped behind that, the stream ends.
     match answer.next(channel, LEAST_LIMIT).await? {

@@ -27,7 +27,7 @@ const ANSWER: &str = "an answer";
 #[derive(Debug)]
 pub enum Unreadable {
     /// The bytes are to blame.
-    Senseless(String),
+    Malformed(String),
     /// Its lists would take more memory than an answer may.
     TooLarge,
     /// It could not be read here.
@@ -37,7 +37,7 @@ pub enum Unreadable {
 type Taken = Result<bool, Unreadable>;
 
 /// A message that is an answer, or a part of one.
-pub trait Answer: Message + Default {
+pub trait Decode: Message + Default {
     /// Takes a field that can be large, and gives whether it was one.
     fn take(&mut self, _number: u64, _field: Bytes, _room: &mut Room) -> Taken {
         Ok(false)
@@ -45,13 +45,13 @@ pub trait Answer: Message + Default {
 }
 
 /// Reads an answer whose lists may take so many bytes.
-pub fn read<A: Answer>(message: Bytes, most: usize) -> Result<A, Unreadable> {
+pub fn read<A: Decode>(message: Bytes, most: usize) -> Result<A, Unreadable> {
     if message.len() <= SMALL { whole(message) } else { Room { left: most, ..Room::default() }.read(message) }
 }
 
 /// By prost alone.
 fn whole<M: Message + Default>(message: Bytes) -> Result<M, Unreadable> {
-    M::decode(message).map_err(|why| Unreadable::Senseless(why.to_string()))
+    M::decode(message).map_err(|why| Unreadable::Malformed(why.to_string()))
 }
 
 /// What the lists of an answer may still take.
@@ -63,18 +63,18 @@ pub struct Room {
 }
 
 impl Room {
-    fn read<A: Answer>(&mut self, mut rest: Bytes) -> Result<A, Unreadable> {
+    fn read<A: Decode>(&mut self, mut rest: Bytes) -> Result<A, Unreadable> {
         self.depth += 1;
         if self.depth > DEEPEST {
-            return Err(Unreadable::Senseless(format!("more than {DEEPEST} messages in each other")));
+            return Err(Unreadable::Malformed(format!("more than {DEEPEST} messages in each other")));
         }
         let mut answer = A::default();
         while !rest.is_empty() {
-            let field = Field::first(&rest).ok_or_else(|| Unreadable::Senseless("a field that is none".to_owned()))?;
-            let wire = rest.split_to(field.end);
-            let is_taken = field.is_delimited && answer.take(field.number, wire.slice(field.begin..), self)?;
+            let field = Field::first(&rest).ok_or_else(|| Unreadable::Malformed("a field that is none".to_owned()))?;
+            let byte_counts = rest.split_to(field.end);
+            let is_taken = field.is_delimited && answer.take(field.number, byte_counts.slice(field.begin..), self)?;
             if !is_taken {
-                answer.merge(wire).map_err(|why| Unreadable::Senseless(why.to_string()))?;
+                answer.merge(byte_counts).map_err(|why| Unreadable::Malformed(why.to_string()))?;
             }
         }
         self.depth -= 1;
@@ -94,12 +94,12 @@ impl Room {
     }
 
     /// One that may have them.
-    fn answers<A: Answer>(&mut self, list: &mut Vec<A>, field: Bytes) -> Taken {
+    fn answers<A: Decode>(&mut self, list: &mut Vec<A>, field: Bytes) -> Taken {
         let entry = self.read(field)?;
         self.push(list, entry)
     }
 
-    fn answer<A: Answer>(&mut self, into: &mut Option<A>, field: Bytes) -> Taken {
+    fn answer<A: Decode>(&mut self, into: &mut Option<A>, field: Bytes) -> Taken {
         *into = Some(self.read(field)?);
         Ok(true)
     }
@@ -113,7 +113,7 @@ impl Room {
     fn text(&mut self, into: &mut String, field: Bytes) -> Taken {
         let text = std::str::from_utf8(&field);
         self.texts.add(field.len(), ANSWER).map_err(Unreadable::Failed)?;
-        let text = text.map_err(|why| Unreadable::Senseless(format!("a text that is none: {why}")))?;
+        let text = text.map_err(|why| Unreadable::Malformed(format!("a text that is none: {why}")))?;
         *into = memory::copy(text, ANSWER).map_err(Unreadable::Failed)?;
         Ok(true)
     }
@@ -131,9 +131,9 @@ struct Field {
 
 impl Field {
     /// None where it is cut off, or of a kind that etcd does not use.
-    fn first(wire: &[u8]) -> Option<Field> {
-        let (key, mut begin) = number(wire)?;
-        let behind = wire.get(begin..)?;
+    fn first(byte_counts: &[u8]) -> Option<Field> {
+        let (key, mut begin) = number(byte_counts)?;
+        let behind = byte_counts.get(begin..)?;
         let length = match key & 7 {
             0 => number(behind)?.1,
             1 => 8,
@@ -145,23 +145,23 @@ impl Field {
             5 => 4,
             _ => return None,
         };
-        let end = begin.checked_add(length).filter(|end| *end <= wire.len())?;
+        let end = begin.checked_add(length).filter(|end| *end <= byte_counts.len())?;
         Some(Field { number: key >> 3, is_delimited: key & 7 == 2, begin, end })
     }
 }
 
 /// A number of variable length, and how many bytes it has.
-fn number(wire: &[u8]) -> Option<(u64, usize)> {
+fn number(byte_counts: &[u8]) -> Option<(u64, usize)> {
     const LONGEST: usize = 10;
-    let length = wire.iter().take(LONGEST).position(|byte| *byte < 0x80)? + 1;
-    let bytes = wire.get(..length)?;
+    let length = byte_counts.iter().take(LONGEST).position(|byte| *byte < 0x80)? + 1;
+    let bytes = byte_counts.get(..length)?;
     Some((bytes.iter().rev().fold(0, |number, byte| number << 7 | u64::from(byte & 0x7f)), length))
 }
 
 /// The fields that can be large, by their numbers in etcd.proto, and how they are taken.
 macro_rules! answers {
     ($($answer:ident { $($number:literal => $take:ident($field:ident)),* })*) => {$(
-        impl Answer for $answer {
+        impl Decode for $answer {
             fn take(&mut self, number: u64, field: Bytes, room: &mut Room) -> Taken {
                 match number {
                     $($number => room.$take(&mut self.$field, field),)*
@@ -190,12 +190,12 @@ answers! {
     AuthRoleGetResponse { 2 => plain(perm) }
 }
 
-impl Answer for LeaseRevokeResponse {}
-impl Answer for LeaseKeepAliveResponse {}
-impl Answer for AuthDoneResponse {}
-impl Answer for AuthStatusResponse {}
+impl Decode for LeaseRevokeResponse {}
+impl Decode for LeaseKeepAliveResponse {}
+impl Decode for AuthDoneResponse {}
+impl Decode for AuthStatusResponse {}
 
-impl Answer for ResponseOp {
+impl Decode for ResponseOp {
     fn take(&mut self, number: u64, field: Bytes, room: &mut Room) -> Taken {
         self.response = Some(match number {
             1 => Response::ResponseRange(room.read(field)?),

@@ -20,13 +20,17 @@ fn texts() -> Vec<String> {
 }
 
 /// Read here as by prost; and `has_lists` says whether its lists are counted.
-fn check<A: Answer + PartialEq>(answer: &A, has_lists: bool) {
-    let (wire, kind) = (Bytes::from(answer.encode_to_vec()), type_name::<A>());
-    assert!(wire.len() > SMALL, "{kind}");
-    assert!(read::<A>(wire.clone(), MUCH).is_ok_and(|read| read == *answer), "{kind}");
-    assert_eq!(matches!(read::<A>(wire.clone(), 0), Err(Unreadable::TooLarge)), has_lists, "{kind}");
-    for length in (1..wire.len()).step_by(97) {
-        assert_eq!(read::<A>(wire.slice(..length), MUCH).is_ok(), A::decode(wire.slice(..length)).is_ok(), "{length}");
+fn check<A: Decode + PartialEq>(answer: &A, has_lists: bool) {
+    let (byte_counts, kind) = (Bytes::from(answer.encode_to_vec()), type_name::<A>());
+    assert!(byte_counts.len() > SMALL, "{kind}");
+    assert!(read::<A>(byte_counts.clone(), MUCH).is_ok_and(|read| read == *answer), "{kind}");
+    assert_eq!(matches!(read::<A>(byte_counts.clone(), 0), Err(Unreadable::TooLarge)), has_lists, "{kind}");
+    for length in (1..byte_counts.len()).step_by(97) {
+        assert_eq!(
+            read::<A>(byte_counts.slice(..length), MUCH).is_ok(),
+            A::decode(byte_counts.slice(..length)).is_ok(),
+            "{length}"
+        );
     }
 }
 
@@ -80,15 +84,15 @@ fn empty_entries_are_counted_by_what_they_take() {
 
 #[test]
 fn messages_in_each_other_have_an_end() {
-    let mut wire = Vec::new();
+    let mut byte_counts = Vec::new();
     for _ in 0..10_000 {
         for number in [4, 3] {
             let mut outer = vec![number << 3 | 2];
-            prost::encode_length_delimiter(wire.len(), &mut outer).expect("room");
-            outer.append(&mut wire);
-            wire = outer;
+            prost::encode_length_delimiter(byte_counts.len(), &mut outer).expect("room");
+            outer.append(&mut byte_counts);
+            byte_counts = outer;
         }
     }
-    let why = read::<TxnResponse>(wire.into(), MUCH).expect_err("too deep");
-    assert!(matches!(&why, Unreadable::Senseless(why) if why.contains("in each other")), "{why:?}");
+    let why = read::<TxnResponse>(byte_counts.into(), MUCH).expect_err("too deep");
+    assert!(matches!(&why, Unreadable::Malformed(why) if why.contains("in each other")), "{why:?}");
 }

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use http::HeaderValue;
 use prost::Message;
 
-use super::decode::{Answer, Unreadable};
+use super::decode::{Decode, Unreadable};
 use super::refusal::Judged;
 use super::{Api, decode, login, method, refusal};
 use crate::cluster::attempt::Failed;
@@ -15,10 +15,10 @@ use crate::common::log::Level;
 use crate::common::memory::over_the_limit;
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
-use crate::net::grpc::exchange::Call;
+use crate::net::grpc::exchange::GrpcRequest;
 use crate::net::grpc::message::encode;
 use crate::net::grpc::status::Refusal;
-use crate::net::message::Hop;
+use crate::net::message::Target;
 use crate::net::progress::Progress;
 
 /// One follows another only where the cluster is in trouble.
@@ -32,7 +32,7 @@ const MOST_RENEWALS: u32 = 2;
 
 /// Why a call goes no further at this endpoint.
 #[derive(Debug)]
-pub enum Stop {
+pub enum Interrupted {
     /// The server refuses the request: an answer, which says that nothing was done.
     Refused(Refusal),
     /// The server refuses a write, and may have carried it out all the same.
@@ -43,29 +43,29 @@ pub enum Stop {
     Failed(Failed),
 }
 
-impl Stop {
+impl Interrupted {
     /// Whether a write that has ended so is certainly not in the store, and will not be.
     pub fn excludes_the_write(&self) -> bool {
         match self {
-            Stop::Refused(_) => true,
-            Stop::Answered(error) => {
+            Interrupted::Refused(_) => true,
+            Interrupted::Answered(error) => {
                 error.outcome() == Outcome::NotApplied && error.status() != Status::InvalidResponse
             }
-            Stop::LeftOpen(_) | Stop::Failed(_) => false,
+            Interrupted::LeftOpen(_) | Interrupted::Failed(_) => false,
         }
     }
 }
 
-impl From<Error> for Stop {
-    fn from(error: Error) -> Stop {
-        Stop::Answered(error)
+impl From<Error> for Interrupted {
+    fn from(error: Error) -> Interrupted {
+        Interrupted::Answered(error)
     }
 }
 
-pub type Result<T> = std::result::Result<T, Stop>;
+pub type Result<T> = std::result::Result<T, Interrupted>;
 
 #[derive(Clone, Copy)]
-pub struct Conversation<'a> {
+pub struct EndpointSession<'a> {
     pub api: &'a Api,
     pub endpoint: &'a Endpoint,
     /// Who the client is there, if anybody.
@@ -75,42 +75,42 @@ pub struct Conversation<'a> {
     pub progress: &'a Progress,
 }
 
-impl Conversation<'_> {
+impl EndpointSession<'_> {
     /// The request that the call is about. When it breaks off, what it may have done decides whether another endpoint is asked.
-    pub async fn decide<A: Answer>(&self, method: &'static str, request: &impl Message, effect: Effect) -> Result<A> {
-        let answer = self.decide_message(method, encode(request)?, effect).await?;
+    pub async fn send<A: Decode>(&self, method: &'static str, request: &impl Message, effect: Effect) -> Result<A> {
+        let answer = self.send_encoded(method, encode(request)?, effect).await?;
         self.decode(method, answer, effect)
     }
 
     /// The same for a message that is encoded already, and an answer that is not decoded yet.
-    pub async fn decide_message(&self, method: &'static str, message: Bytes, effect: Effect) -> Result<Bytes> {
-        self.ask_with(method, message, effect, self.progress).await
+    pub async fn send_encoded(&self, method: &'static str, message: Bytes, effect: Effect) -> Result<Bytes> {
+        self.send_logged_in(method, message, effect, self.progress).await
     }
 
     /// A request on the way to that one, or behind it. Whatever becomes of it, the call has not been carried out by it.
-    pub async fn ask<A: Answer>(&self, method: &'static str, request: &impl Message) -> Result<A> {
-        let answer = self.ask_with(method, encode(request)?, Effect::Read, &Progress::default()).await;
+    pub async fn send_auxiliary<A: Decode>(&self, method: &'static str, request: &impl Message) -> Result<A> {
+        let answer = self.send_logged_in(method, encode(request)?, Effect::Read, &Progress::default()).await;
         self.decode(method, answer.map_err(not_decided)?, Effect::Read)
     }
 
     /// The same with this token or without one, for which nobody logs in.
-    pub async fn ask_with_token<A: Answer>(
+    pub async fn send_with_token<A: Decode>(
         &self,
         method: &'static str,
         request: &impl Message,
         token: Option<HeaderValue>,
     ) -> Result<A> {
-        let call = Call { method, message: encode(request)?, effect: Effect::Read, token, goes_on: false };
-        let answer = self.send(&call, &Progress::default()).await.map_err(not_decided)?;
+        let call = GrpcRequest { method, message: encode(request)?, effect: Effect::Read, token, goes_on: false };
+        let answer = self.send_request(&call, &Progress::default()).await.map_err(not_decided)?;
         self.decode(method, answer, Effect::Read)
     }
 
-    fn decode<A: Answer>(&self, method: &str, answer: Bytes, effect: Effect) -> Result<A> {
+    fn decode<A: Decode>(&self, method: &str, answer: Bytes, effect: Effect) -> Result<A> {
         Ok(decode(self.endpoint.url(), method, answer, effect, self.api.config().max_body)?)
     }
 
     /// Compiled once, and not for each kind of message. What is refused for an old login has done nothing, and goes out again.
-    async fn ask_with(
+    async fn send_logged_in(
         &self,
         method: &'static str,
         message: Bytes,
@@ -120,19 +120,21 @@ impl Conversation<'_> {
         let log = &self.api.config().log;
         if log.is_enabled(Level::Debug) {
             let bytes = message.len();
-            log.write(Level::Debug, &format!("gRPC {} with {bytes} bytes", hop(self.endpoint, method).url()));
+            log.write(Level::Debug, &format!("gRPC {} with {bytes} bytes", grpc_target(self.endpoint, method).url()));
         }
         let mut login = self.login(None).await?;
         let (mut races, mut renewals) = (0, 0);
         loop {
             let token = login.as_ref().and_then(|login| login.token()).cloned();
             let goes_on = method == method::LEASE_KEEP_ALIVE;
-            let call = Call { method, message: message.clone(), effect, token, goes_on };
-            match (self.send(&call, progress).await, &login) {
-                (Err(Stop::Refused(refusal)), Some(_)) if races < MOST_RACES && login::has_lost_a_race(&refusal) => {
+            let call = GrpcRequest { method, message: message.clone(), effect, token, goes_on };
+            match (self.send_request(&call, progress).await, &login) {
+                (Err(Interrupted::Refused(refusal)), Some(_))
+                    if races < MOST_RACES && login::has_lost_a_race(&refusal) =>
+                {
                     races += 1;
                 }
-                (Err(Stop::Refused(refusal)), Some(outdated))
+                (Err(Interrupted::Refused(refusal)), Some(outdated))
                     if renewals < MOST_RENEWALS && outdated.is_outdated(&refusal) =>
                 {
                     renewals += 1;
@@ -143,11 +145,11 @@ impl Conversation<'_> {
         }
     }
 
-    async fn send(&self, call: &Call, progress: &Progress) -> Result<Bytes> {
+    async fn send_request(&self, call: &GrpcRequest, progress: &Progress) -> Result<Bytes> {
         let session = self.api.caller.session();
-        let (hop, mut elections) = (hop(self.endpoint, call.method), 0);
+        let (hop, mut elections) = (grpc_target(self.endpoint, call.method), 0);
         let answer = loop {
-            match session.call(call, &hop, self.budget, progress).await {
+            match session.send_grpc(call, &hop, self.budget, progress).await {
                 Ok(Err(refusal)) if elections < MOST_ELECTIONS && refusal::has_elected(&refusal) => elections += 1,
                 answer => break answer,
             }
@@ -157,28 +159,28 @@ impl Conversation<'_> {
             Ok(Err(refusal)) => {
                 let refusal = refusal::with_its_code(refusal);
                 Err(match refusal::judge(&refusal) {
-                    Judged::LeftOpen if call.effect.is_write() => Stop::LeftOpen(refusal),
-                    Judged::Refused | Judged::LeftOpen => Stop::Refused(refusal),
-                    Judged::NotTaken => Stop::Failed(Failed::NotSent(refusal::failure(refusal, self.endpoint))),
-                    Judged::Undecided => Stop::Failed(Failed::Pending(refusal::failure(refusal, self.endpoint))),
-                    Judged::Unknown => Stop::Failed(Failed::Unknown(refusal::failure(refusal, self.endpoint))),
+                    Judged::LeftOpen if call.effect.is_write() => Interrupted::LeftOpen(refusal),
+                    Judged::Refused | Judged::LeftOpen => Interrupted::Refused(refusal),
+                    Judged::NotTaken => Interrupted::Failed(Failed::NotSent(refusal::failure(refusal, self.endpoint))),
+                    Judged::Undecided => Interrupted::Failed(Failed::Pending(refusal::failure(refusal, self.endpoint))),
+                    Judged::Unknown => Interrupted::Failed(Failed::Unknown(refusal::failure(refusal, self.endpoint))),
                 })
             }
             Err(failure) => {
                 let explained = Box::pin(session.connector.explained(failure, self.endpoint.origin())).await;
-                Err(Stop::Failed(Failed::of(explained, call.effect)))
+                Err(Interrupted::Failed(Failed::of(explained, call.effect)))
             }
         }
     }
 }
 
 /// Where a request to an endpoint goes.
-pub fn hop(endpoint: &Endpoint, method: &'static str) -> Hop {
+pub fn grpc_target(endpoint: &Endpoint, method: &'static str) -> Target {
     endpoint.request_target(method.to_owned())
 }
 
 /// `most` is what an answer may take.
-pub fn decode<A: Answer>(
+pub fn decode<A: Decode>(
     endpoint: &str,
     method: &str,
     answer: Bytes,
@@ -191,7 +193,7 @@ pub fn decode<A: Answer>(
 #[cold]
 fn unreadable(endpoint: &str, method: &str, why: Unreadable, effect: Effect, most: usize) -> Error {
     let error = match why {
-        Unreadable::Senseless(why) => {
+        Unreadable::Malformed(why) => {
             let text =
                 format!("the answer of {endpoint} to {method} makes no sense ({why}); is it an etcd client port?");
             Error::new(Status::InvalidResponse, text)
@@ -206,9 +208,11 @@ fn unreadable(endpoint: &str, method: &str, why: Unreadable, effect: Effect, mos
 }
 
 /// Of a request by which the call has not been carried out, whatever became of it.
-fn not_decided(stop: Stop) -> Stop {
+fn not_decided(stop: Interrupted) -> Interrupted {
     match stop {
-        Stop::Failed(Failed::Unknown(error) | Failed::Pending(error)) => Stop::Failed(Failed::NotSent(error)),
+        Interrupted::Failed(Failed::Unknown(error) | Failed::Pending(error)) => {
+            Interrupted::Failed(Failed::NotSent(error))
+        }
         other => other,
     }
 }

@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use http::HeaderValue;
 
-use super::endpoint_session::{Conversation, Result, Stop};
+use super::endpoint_session::{EndpointSession, Interrupted, Result};
 use super::messages::{AuthenticateRequest, AuthenticateResponse};
 use super::method;
 use crate::common::credentials::Credentials;
@@ -98,7 +98,7 @@ struct FailedLogin {
     refusal: Refusal,
 }
 
-impl Conversation<'_> {
+impl EndpointSession<'_> {
     /// How requests and streams of the client's user are authorised at this endpoint; None for a client without a user. `outdated` is
     /// the login with which the server has just refused one, if that is why.
     pub async fn login(&self, outdated: Option<&Arc<Login>>) -> Result<Option<Arc<Login>>> {
@@ -130,15 +130,15 @@ impl Conversation<'_> {
         if let Some(refused) = &*last_failure
             && refused.began >= waiting_since
         {
-            return Err(Stop::Refused(refused.refusal.clone()));
+            return Err(Interrupted::Refused(refused.refusal.clone()));
         }
         let began = Instant::now();
         let login = match self.authenticate(credentials).await {
             Ok(login) => Arc::new(login),
-            Err(Stop::Refused(refusal)) => {
+            Err(Interrupted::Refused(refusal)) => {
                 let refusal = self.of_this_user(refusal, credentials);
                 *last_failure = Some(FailedLogin { began, refusal: refusal.clone() });
-                return Err(Stop::Refused(refusal));
+                return Err(Interrupted::Refused(refusal));
             }
             Err(stop) => return Err(stop),
         };
@@ -165,8 +165,8 @@ impl Conversation<'_> {
             name: credentials.username().to_owned(),
             password: credentials.password().to_owned(),
         };
-        let answer: AuthenticateResponse = match self.ask_with_token(method::AUTHENTICATE, &request, None).await {
-            Err(Stop::Refused(refusal)) if refusal.message.contains("authentication is not enabled") => {
+        let answer: AuthenticateResponse = match self.send_with_token(method::AUTHENTICATE, &request, None).await {
+            Err(Interrupted::Refused(refusal)) if refusal.message.contains("authentication is not enabled") => {
                 return Ok(Login { token: None });
             }
             answer => answer?,

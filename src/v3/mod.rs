@@ -1,8 +1,8 @@
 //! The etcd v3 API over gRPC: how the calls of the library are carried out where there is no v2 any more.
 #![forbid(unsafe_code)]
 
-pub mod api;
-pub mod login;
+mod api;
+mod login;
 pub mod method;
 pub mod one_member;
 pub mod refusal;

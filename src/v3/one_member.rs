@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::endpoint_session::{decode, hop};
+use super::endpoint_session::{decode, grpc_target};
 use super::login::Login;
 use super::maintenance::ABSENT;
 use super::messages::{RangeRequest, RangeResponse};
@@ -14,7 +14,7 @@ use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
-use crate::net::grpc::exchange::Call;
+use crate::net::grpc::exchange::GrpcRequest;
 use crate::net::grpc::message::encode;
 use crate::net::grpc::status::Refusal;
 use crate::net::message::Failure;
@@ -46,10 +46,10 @@ pub async fn knows(api: &Api, endpoint: &Endpoint, login: &Login, patience: Dura
 }
 
 /// A read of nothing, to which the quorum has to agree unless it is `serializable`.
-pub fn question(serializable: bool, login: Option<&Login>) -> Result<Call> {
+pub fn question(serializable: bool, login: Option<&Login>) -> Result<GrpcRequest> {
     let request = RangeRequest { key: ABSENT.into(), serializable, keys_only: true, ..Default::default() };
     let token = login.and_then(|login| login.token().cloned());
-    Ok(Call { method: method::RANGE, message: encode(&request)?, effect: Effect::Read, token, goes_on: false })
+    Ok(GrpcRequest { method: method::RANGE, message: encode(&request)?, effect: Effect::Read, token, goes_on: false })
 }
 
 fn last_login(api: &Api, endpoint: &Endpoint) -> Option<Arc<Login>> {
@@ -59,13 +59,13 @@ fn last_login(api: &Api, endpoint: &Endpoint) -> Option<Arc<Login>> {
 async fn read(
     api: &Api,
     endpoint: &Endpoint,
-    call: Call,
+    call: GrpcRequest,
     patience: Duration,
 ) -> Result<std::result::Result<RangeResponse, Refusal>> {
     let budget = Budget::for_one_member(patience);
     let session = api.caller.session();
-    let (hop, progress, url) = (hop(endpoint, method::RANGE), Progress::default(), endpoint.url());
-    let asked = clock::timeout(patience, session.call(&call, &hop, &budget, &progress)).await.map_err(|_| {
+    let (hop, progress, url) = (grpc_target(endpoint, method::RANGE), Progress::default(), endpoint.url());
+    let asked = clock::timeout(patience, session.send_grpc(&call, &hop, &budget, &progress)).await.map_err(|_| {
         let text = format!("{url} did not answer within {} ms", patience.as_millis());
         Error::new(Status::Timeout, text).at(url)
     })?;

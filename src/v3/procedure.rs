@@ -3,7 +3,7 @@
 use std::pin::Pin;
 use std::time::Duration;
 
-use super::endpoint_session::{Conversation, Result, Stop};
+use super::endpoint_session::{EndpointSession, Interrupted, Result};
 use super::{Api, refusal};
 use crate::cluster::attempt::{Attempt, Failed};
 use crate::cluster::endpoint::Endpoint;
@@ -16,7 +16,7 @@ use crate::net::progress::Progress;
 use crate::types::value::Value;
 
 /// In a box, so that the engine is compiled once, and not for each call.
-pub type Told<'a> = Pin<Box<dyn Future<Output = Result<Value>> + Send + 'a>>;
+pub type BoxedAnswer<'a> = Pin<Box<dyn Future<Output = Result<Value>> + Send + 'a>>;
 
 /// How a call is carried out at one endpoint, whichever it is. One that says nothing else about itself only reads.
 pub trait Procedure: Send + Sync {
@@ -44,7 +44,7 @@ pub trait Procedure: Send + Sync {
         Status::Api
     }
 
-    fn run<'a>(&'a self, with: Conversation<'a>) -> Told<'a>;
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> BoxedAnswer<'a>;
 }
 
 pub struct GrpcAttempt<'a> {
@@ -58,26 +58,30 @@ impl Attempt for GrpcAttempt<'_> {
     /// An error is an answer too: that of a server which has decided.
     type Answer = std::result::Result<Value, Error>;
 
-    async fn on(
+    async fn run(
         &self,
         endpoint: &Endpoint,
         budget: &Budget,
         progress: &Progress,
     ) -> std::result::Result<Self::Answer, Failed> {
         if self.api.config().refuse_isolated && self.procedure.is_plain_read() {
-            Box::pin(member_check::prove(&self.api.caller, endpoint, budget)).await.map_err(Failed::NotSent)?;
+            Box::pin(member_check::require_majority(&self.api.caller, endpoint, budget))
+                .await
+                .map_err(Failed::NotSent)?;
         }
         let credentials = self.api.config().credentials_at(endpoint).filter(|_| self.with_credentials);
-        let with = Conversation { api: self.api, endpoint, credentials, budget, progress };
-        match self.procedure.run(with).await {
+        let session = EndpointSession { api: self.api, endpoint, credentials, budget, progress };
+        match self.procedure.run(session).await {
             Ok(value) => Ok(Ok(value)),
-            Err(Stop::Answered(error)) => Ok(Err(error)),
-            Err(Stop::Refused(refusal)) => Ok(Err(refusal::refused(refusal, endpoint, self.procedure.refused_as()))),
-            Err(Stop::LeftOpen(refusal)) => {
+            Err(Interrupted::Answered(error)) => Ok(Err(error)),
+            Err(Interrupted::Refused(refusal)) => {
+                Ok(Err(refusal::refused(refusal, endpoint, self.procedure.refused_as())))
+            }
+            Err(Interrupted::LeftOpen(refusal)) => {
                 let error = refusal::refused(refusal, endpoint, self.procedure.refused_as());
                 Ok(Err(error.with_outcome(Outcome::MaybeApplied)))
             }
-            Err(Stop::Failed(failed)) => Err(failed),
+            Err(Interrupted::Failed(failed)) => Err(failed),
         }
     }
 

@@ -1,11 +1,11 @@
 //! Discovery: the endpoints of a cluster from the SRV records of a domain.
 
-pub mod lookup;
-pub mod message;
-pub mod name_servers;
+mod lookup;
+mod message;
+mod name_servers;
 #[cfg(windows)]
-pub mod network_adapters;
-pub mod order;
+mod network_adapters;
+mod order;
 
 use std::pin::pin;
 use std::sync::Arc;

@@ -5,15 +5,15 @@ use std::sync::Arc;
 use crate::client::dispatcher::Dispatcher;
 use crate::cluster::protocol::Protocol;
 use crate::cluster::watch::Events;
-use crate::cluster::watch::report::{PAUSES, tell};
+use crate::cluster::watch::report::{PAUSES, report};
 use crate::common::error::{Effect, Error};
 use crate::common::status::Status;
 use crate::compat;
 use crate::types::watch::WatchOptions;
-use crate::v2::watch::follower::Follower;
+use crate::v2::watch::follower::V2Follower;
 use crate::v2::watch::request::Watched;
 
-pub struct Following {
+pub struct WatchTask {
     pub dispatcher: Dispatcher,
     pub key: String,
     pub watched: Watched,
@@ -21,14 +21,14 @@ pub struct Following {
     pub events: Arc<Events>,
 }
 
-impl Following {
+impl WatchTask {
     /// Never ends by itself, but where nobody can follow any more. Each API has a box of its own, so that a watch is as large as
     /// what it needs.
     pub async fn run(self) {
-        let Following { dispatcher, key, watched, options, events } = self;
+        let WatchTask { dispatcher, key, watched, options, events } = self;
         if dispatcher.cluster().protocol.now() != Protocol::V3 {
             let (caller, state) = (dispatcher.caller.clone(), dispatcher.state.v2_watches.clone());
-            let mut follower = Follower::new(caller, state, &key, watched, options.clone(), events.clone());
+            let mut follower = V2Follower::new(caller, state, &key, watched, options.clone(), events.clone());
             let dispatcher = &dispatcher;
             Box::pin(async move {
                 while let Some(error) = follower.run_until_error().await {
@@ -40,13 +40,13 @@ impl Following {
             .await;
         }
         let state = dispatcher.state.compat.clone();
-        match compat::watch::follower::Follower::new(dispatcher.into_v3(), state, key, options, events.clone()) {
+        match compat::watch::follower::V3Follower::new(dispatcher.into_v3(), state, key, options, events.clone()) {
             Ok(mut follower) => Box::pin(async move { follower.run().await }).await,
             // A prefix that only v2 can have.
             Err(error) => {
                 let mut pauses = PAUSES;
                 loop {
-                    tell(&events, &mut pauses, error.clone()).await;
+                    report(&events, &mut pauses, error.clone()).await;
                 }
             }
         }
@@ -61,8 +61,9 @@ async fn detect_protocol(dispatcher: &Dispatcher, error: Error) -> Option<Error>
         Protocol::V3 if error.status() == Status::ApiNotServed => return None,
         Protocol::V2 | Protocol::V3 => return Some(error),
     }
-    let dispatcher = Dispatcher { caller: dispatcher.caller.bounded().for_several(), state: dispatcher.state.clone() };
-    match dispatcher.learn(Some(&error), Effect::Read).await {
+    let dispatcher =
+        Dispatcher { caller: dispatcher.caller.bounded().with_shared_deadline(), state: dispatcher.state.clone() };
+    match dispatcher.detect_protocol(Some(&error), Effect::Read).await {
         Ok(Protocol::V3) => None,
         Ok(_) => Some(error),
         Err(error) => Some(error),

@@ -1,7 +1,7 @@
 //! Watchers. A task on the internal runtime follows the key through the cluster; a reader takes what it found.
 
-pub mod follow;
-pub mod push;
+mod follow;
+mod push;
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -9,14 +9,14 @@ use std::time::{Duration, Instant};
 
 use tokio_util::sync::CancellationToken;
 
-use self::follow::Following;
+use self::follow::WatchTask;
 use super::Client;
 use crate::cluster::watch::Events;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::rt::context::Context;
 use crate::rt::future::{First, first};
-use crate::rt::wait_group::Running;
+use crate::rt::wait_group::WaitGroup;
 use crate::rt::{callback, park};
 use crate::types::response::Response;
 use crate::types::watch::WatchOptions;
@@ -35,7 +35,7 @@ pub struct Watcher {
     is_ended: AtomicBool,
     is_being_read: AtomicBool,
     /// Calls and callbacks that stop has to wait for.
-    reading: Running,
+    reading: WaitGroup,
     /// The thread that is inside a callback of this watcher.
     calling: Mutex<Option<usize>>,
 }
@@ -66,7 +66,7 @@ impl Watcher {
             has_started: Mutex::default(),
             is_ended: AtomicBool::new(false),
             is_being_read: AtomicBool::new(false),
-            reading: Running::default(),
+            reading: WaitGroup::default(),
             calling: Mutex::default(),
         })
     }
@@ -85,7 +85,7 @@ impl Watcher {
             Some(Some(event)) => event,
             None | Some(None) => {
                 self.refuse_when_over(context, started)?;
-                self.client.trust().refuse_when_lost()?;
+                self.client.poison().check()?;
                 Err(Error::new(Status::Internal, format!("the watch of {} has ended by itself", self.key)))
             }
         }
@@ -145,15 +145,15 @@ impl Watcher {
         let stopped = self.stopped.clone();
         self.client.spawn(move |pool| {
             let closing = CloseAtEnd(events.clone());
-            let trust = self.client.trust_of_tasks();
+            let poison = self.client.shared_poison();
             let dispatcher = self.client.dispatcher(pool.unbounded(), None);
-            let following = Following { dispatcher, key, watched, options, events };
+            let following = WatchTask { dispatcher, key, watched, options, events };
             async move {
                 // Inside the closing, so that a reader whom it wakes finds the panic.
                 let _closing = closing;
                 // Each where it stays: a future that is handed on takes its place twice.
                 let mut stopped = std::pin::pin!(stopped.cancelled());
-                first(stopped.as_mut(), std::pin::pin!(trust.guard(following.run()))).await;
+                first(stopped.as_mut(), std::pin::pin!(poison.guard(following.run()))).await;
             }
         })?;
         *has_started = true;

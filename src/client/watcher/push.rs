@@ -13,8 +13,8 @@ use tokio::sync::oneshot;
 use super::{Reader, Watcher};
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
-use crate::rt::callback::target::CallbackPlace;
-use crate::rt::callback::task::{Steps, next_step};
+use crate::rt::callback::target::CallbackTarget;
+use crate::rt::callback::task::{CallbackTask, next_step};
 use crate::rt::callback::thread::Reserved;
 use crate::rt::clock;
 use crate::types::response::Response;
@@ -26,7 +26,7 @@ impl<F: FnMut(Result<Response>) -> Option<Response> + Send> Callback for F {}
 
 impl Watcher {
     /// Delivers from now on; a watcher delivers or is read, for good.
-    pub fn start(self: &Arc<Watcher>, place: CallbackPlace, callback: impl Callback + 'static) -> Result<()> {
+    pub fn start(self: &Arc<Watcher>, place: CallbackTarget, callback: impl Callback + 'static) -> Result<()> {
         // Close either waits for this or is seen by it.
         let _running = self.client.enter()?;
         self.refuse_when_over(None, Instant::now())?;
@@ -36,7 +36,7 @@ impl Watcher {
         reader.stay();
         let delivery = deliver(self.clone(), place.clone(), reserved, callback);
         // Not awaited in another future, which would take its place twice.
-        Steps::begin(place, self.client.trust_of_tasks().guard(delivery));
+        CallbackTask::begin(place, self.client.shared_poison().guard(delivery));
         Ok(())
     }
 
@@ -46,7 +46,7 @@ impl Watcher {
             return None;
         }
         let by_itself = || Error::new(Status::Internal, format!("the watch of {} has ended by itself", self.key));
-        let reason = self.client.refuse_when_closed().and_then(|()| self.client.trust().refuse_when_lost());
+        let reason = self.client.refuse_when_closed().and_then(|()| self.client.poison().check());
         Some(Err(reason.err().unwrap_or_else(by_itself)))
     }
 
@@ -96,7 +96,7 @@ const PAUSE_FOR_MEMORY: Duration = Duration::from_secs(1);
 
 async fn deliver(
     watcher: Arc<Watcher>,
-    place: CallbackPlace,
+    place: CallbackTarget,
     _reserved: Option<Reserved>,
     mut callback: impl Callback,
 ) {

@@ -28,8 +28,8 @@ impl Failures {
     pub fn go_elsewhere(&mut self, cluster: &Cluster, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
         let endpoints = cluster.ring.current();
         // A look at the member, if there was one, has noted what is wrong with it.
-        if endpoint.condition().is_good() {
-            endpoint.condition().failed(Trouble::of(&error, Duration::ZERO));
+        if endpoint.health().is_good() {
+            endpoint.health().failed(Trouble::of(&error, Duration::ZERO));
         }
         endpoints.pin_behind(endpoint);
         self.note(error.at(endpoint.url()));

@@ -25,7 +25,7 @@ pub struct Position {
 
 /// Where the server found an event.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Origin {
+pub enum EventSource {
     /// In its history: a stream delivers no more after it.
     History,
     /// It happened while the request waited.
@@ -80,7 +80,7 @@ impl Position {
     }
 
     /// An event has come; its index is the position from now on.
-    pub fn event(&mut self, index: u64) -> Result<Origin, Past> {
+    pub fn event(&mut self, index: u64) -> Result<EventSource, Past> {
         if self.is_past(index) {
             return Err(Past { wanted: self.lowest });
         }
@@ -89,7 +89,7 @@ impl Position {
         self.highest = self.highest.max(index);
         // Whatever happened before it would have come before it.
         self.behind_the_gap = None;
-        Ok(if index <= self.registered { Origin::History } else { Origin::Live })
+        Ok(if index <= self.registered { EventSource::History } else { EventSource::Live })
     }
 
     /// The index of the last event that the present request, or the stream beside it, does not bring.
@@ -174,11 +174,11 @@ mod tests {
     fn an_event_from_the_history_is_told_from_a_live_one() {
         let mut position = Position::after(10);
         position.registered(20);
-        assert_eq!(position.event(15), Ok(Origin::History));
+        assert_eq!(position.event(15), Ok(EventSource::History));
         assert!(position.has_history_to_read());
-        assert_eq!(position.event(20), Ok(Origin::History));
+        assert_eq!(position.event(20), Ok(EventSource::History));
         assert!(!position.has_history_to_read());
-        assert_eq!(position.event(21), Ok(Origin::Live));
+        assert_eq!(position.event(21), Ok(EventSource::Live));
         assert_eq!(position.wait_index(), 22);
     }
 
@@ -231,7 +231,7 @@ mod tests {
         position.registered(20);
         position.nothing_until(20);
         assert_eq!(position.wait_index(), 21);
-        assert_eq!(position.event(12), Ok(Origin::History));
+        assert_eq!(position.event(12), Ok(EventSource::History));
         assert_eq!((position.wait_index(), position.is_past(12), position.is_past(13)), (13, true, false));
     }
 

@@ -17,7 +17,7 @@ pub const PAUSES: Backoff = Backoff::between(Duration::from_millis(50), Duration
 const SHORTENED_PAUSE: Duration = Duration::from_millis(200);
 
 /// Tells the reader, if he has to know, and waits until the watch may go on. Gives whether he was told.
-pub async fn tell(events: &Events, pauses: &mut Backoff, error: Error) -> bool {
+pub async fn report(events: &Events, pauses: &mut Backoff, error: Error) -> bool {
     // Nobody needs to know of a cluster that was down while nobody waited: it may be back when somebody does.
     if error.status() == Status::Cluster && !events.is_awaited() {
         let pause = pauses.next_pause();

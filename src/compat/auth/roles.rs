@@ -2,7 +2,7 @@
 
 use super::ROOT;
 use super::key_range::KeyRange;
-use super::subject::{About, in_part};
+use super::subject::{Subject, in_part};
 use crate::cluster::call::Answered;
 use crate::common::error::Result;
 use crate::common::memory;
@@ -20,13 +20,13 @@ const PERMISSIONS: &str = "the permissions of a role";
 pub async fn add(api: Api, role: String) -> Result<()> {
     refuse_root(&api, &role).await?;
     let request = AuthNameRequest { name: role };
-    About { user: "", role: &request.name }.change(&api, v3::method::ROLE_ADD, &request).await
+    Subject { user: "", role: &request.name }.write(&api, v3::method::ROLE_ADD, &request).await
 }
 
 pub async fn remove(api: Api, role: String) -> Result<()> {
     refuse_root(&api, &role).await?;
     let request = AuthRoleRequest { role };
-    About { user: "", role: &request.role }.change(&api, v3::method::ROLE_DELETE, &request).await
+    Subject { user: "", role: &request.role }.write(&api, v3::method::ROLE_DELETE, &request).await
 }
 
 /// With the role root, which v3 does not list before somebody has added it.
@@ -36,7 +36,7 @@ pub async fn list(api: Api) -> Result<Vec<String>> {
 
 async fn look_at_all(api: &Api) -> Result<Answered<AuthNamesResponse>> {
     let mut looked: Answered<AuthNamesResponse> =
-        About::default().look(api, v3::method::ROLE_LIST, &AuthEmptyRequest {}).await?;
+        Subject::default().read(api, v3::method::ROLE_LIST, &AuthEmptyRequest {}).await?;
     let names = &mut looked.answer.names;
     if !names.iter().any(|name| name == ROOT) {
         names.push(ROOT.to_owned());
@@ -61,7 +61,7 @@ pub async fn get(api: Api, role: String) -> Result<RolePrefixes> {
 }
 
 pub async fn grant(api: Api, role: String, prefixes: Vec<String>, permission: Permission) -> Result<()> {
-    let api = api.for_several();
+    let api = api.with_shared_deadline();
     refuse_root(&api, &role).await?;
     let ranges = ranges(&api, &prefixes)?;
     let Answered { answer: mut granted, endpoint, .. } = Granted::look(&api, &role).await?;
@@ -71,7 +71,7 @@ pub async fn grant(api: Api, role: String, prefixes: Vec<String>, permission: Pe
             // Users may look at their roles, and change nothing.
             look_at_all(&api).await?;
             let message = format!("auth: Granting duplicate {what} permission {prefix}");
-            return Err(About { user: "", role: &role }.refuse(&endpoint, 409, message, ""));
+            return Err(Subject { user: "", role: &role }.refuse(&endpoint, 409, message, ""));
         }
         granted.set(range, had.map_or(permission, |_| Permission::ReadWrite));
     }
@@ -79,7 +79,7 @@ pub async fn grant(api: Api, role: String, prefixes: Vec<String>, permission: Pe
 }
 
 pub async fn revoke(api: Api, role: String, prefixes: Vec<String>, permission: Permission) -> Result<()> {
-    let api = api.for_several();
+    let api = api.with_shared_deadline();
     refuse_root(&api, &role).await?;
     let ranges = ranges(&api, &prefixes)?;
     let Answered { answer: mut granted, endpoint, .. } = Granted::look(&api, &role).await?;
@@ -94,7 +94,7 @@ pub async fn revoke(api: Api, role: String, prefixes: Vec<String>, permission: P
         look_at_all(&api).await?;
         let message = "auth: Role not updated. Use grant/revoke to update the role.".to_owned();
         let advice = "none of the prefixes was granted with that permission";
-        return Err(About { user: "", role: &role }.refuse(&endpoint, 400, message, advice));
+        return Err(Subject { user: "", role: &role }.refuse(&endpoint, 400, message, advice));
     }
     let changed =
         ranges.iter().zip(&prefixes).filter(|(range, _)| granted.permission(range) != before.permission(range));
@@ -104,18 +104,18 @@ pub async fn revoke(api: Api, role: String, prefixes: Vec<String>, permission: P
 
 /// Makes the server's permissions for these ranges those of `granted`.
 async fn set(api: &Api, role: &str, granted: &Granted, ranges: &[KeyRange], prefixes: &[String]) -> Result<()> {
-    let about = About { user: "", role };
+    let about = Subject { user: "", role };
     for (done, range) in ranges.iter().enumerate() {
         let KeyRange { key, end } = range.clone();
         let changed = match granted.permission(range) {
             Some(permission) => {
                 let perm = v3::messages::Permission { perm_type: of_v3(permission).into(), key, range_end: end };
                 let request = AuthRoleGrantPermissionRequest { name: role.to_owned(), perm: Some(perm) };
-                about.change(api, v3::method::ROLE_GRANT_PERMISSION, &request).await
+                about.write(api, v3::method::ROLE_GRANT_PERMISSION, &request).await
             }
             None => {
                 let request = AuthRoleRevokePermissionRequest { role: role.to_owned(), key, range_end: end };
-                about.change(api, v3::method::ROLE_REVOKE_PERMISSION, &request).await
+                about.write(api, v3::method::ROLE_REVOKE_PERMISSION, &request).await
             }
         };
         changed.map_err(|error| in_part(error, prefixes.get(..done)))?;
@@ -135,7 +135,7 @@ async fn refuse_root(api: &Api, role: &str) -> Result<()> {
     let endpoint = look_at_all(api).await?.endpoint;
     let message = "auth: Cannot modify role root: is root role.".to_owned();
     let advice = "the role root may do everything and cannot be changed or removed";
-    Err(About { user: "", role }.refuse(&endpoint, 403, message, advice))
+    Err(Subject { user: "", role }.refuse(&endpoint, 403, message, advice))
 }
 
 /// What a role may do, in the server's order.
@@ -146,7 +146,7 @@ impl Granted {
     async fn look(api: &Api, role: &str) -> Result<Answered<Granted>> {
         let request = AuthRoleRequest { role: role.to_owned() };
         let looked: Answered<AuthRoleGetResponse> =
-            About { user: "", role }.look(api, v3::method::ROLE_GET, &request).await?;
+            Subject { user: "", role }.read(api, v3::method::ROLE_GET, &request).await?;
         let Answered { answer, endpoint, outcome, errors } = looked;
         let permissions = answer.perm.into_iter().map(|permission| {
             let may = of_v2(permission.perm_type());

@@ -6,29 +6,29 @@ use crate::cluster::call::Answered;
 use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::compat::unary;
-use crate::compat::unary::{AsV2, Refusals};
+use crate::compat::unary::{Refusals, V2Error};
 use crate::net::grpc::status::Refusal;
 use crate::v3::Api;
-use crate::v3::decode::Answer;
+use crate::v3::decode::Decode;
 use crate::v3::messages::AuthDoneResponse;
 
 /// Of whom a request speaks.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct About<'a> {
+pub struct Subject<'a> {
     pub user: &'a str,
     pub role: &'a str,
 }
 
-impl About<'_> {
-    pub async fn look<A: Answer>(self, api: &Api, method: &'static str, request: &impl Message) -> Result<Answered<A>> {
+impl Subject<'_> {
+    pub async fn read<A: Decode>(self, api: &Api, method: &'static str, request: &impl Message) -> Result<Answered<A>> {
         self.ask(api, method, request, Effect::Read).await
     }
 
-    pub async fn change(self, api: &Api, method: &'static str, request: &impl Message) -> Result<()> {
+    pub async fn write(self, api: &Api, method: &'static str, request: &impl Message) -> Result<()> {
         self.ask(api, method, request, Effect::OneShotWrite).await.map(|_: Answered<AuthDoneResponse>| ())
     }
 
-    async fn ask<A: Answer>(
+    async fn ask<A: Decode>(
         self,
         api: &Api,
         method: &'static str,
@@ -37,18 +37,18 @@ impl About<'_> {
     ) -> Result<Answered<A>> {
         let explain = |refusal: &Refusal| self.explain(refusal);
         let refusals = Refusals { status: Status::Auth, explain: &explain };
-        unary::run_at(api, &api.caller.everywhere(), method, request, effect, refusals).await
+        unary::run_at(api, &api.caller.all_endpoints(), method, request, effect, refusals).await
     }
 
     /// A refusal of what v3 would do, and v2 would not.
     pub fn refuse(self, endpoint: &str, http_status: u16, message: String, advice: &'static str) -> Error {
-        AsV2 { http_status, message, advice }.error(Status::Auth, endpoint, String::new())
+        V2Error { http_status, message, advice }.error(Status::Auth, endpoint, String::new())
     }
 
-    fn explain(self, refusal: &Refusal) -> Option<AsV2> {
-        let About { user, role } = self;
+    fn explain(self, refusal: &Refusal) -> Option<V2Error> {
+        let Subject { user, role } = self;
         let says = |part: &str| refusal.message.contains(part);
-        let told = |http_status, message: String, advice| Some(AsV2 { http_status, message, advice });
+        let told = |http_status, message: String, advice| Some(V2Error { http_status, message, advice });
         match () {
             () if says("user name already exists") => told(
                 409,

@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 use super::lifetimes::Lifetimes;
 use super::nodes;
 use super::nodes::Nodes;
-use super::refused::Refused;
-use super::tree_key::Place;
+use super::refused::StoreError;
+use super::tree_key::TreeKey;
 use crate::common::error::{Effect, Outcome};
 use crate::common::faults;
 use crate::compat::State;
@@ -15,17 +15,17 @@ use crate::types::response::Builder;
 use crate::types::value::Value;
 use crate::v3;
 use crate::v3::decode::index;
-use crate::v3::endpoint_session::{Conversation, Result, Stop};
+use crate::v3::endpoint_session::{EndpointSession, Interrupted, Result};
 use crate::v3::messages::{KeyValue, RangeRequest, RangeResponse, ResponseHeader, TxnRequest, TxnResponse};
 
 /// So long a write that has been carried out may wait for what its answer tells besides.
 const LONGEST_AFTERMATH: Duration = Duration::from_millis(500);
 
 #[derive(Clone, Copy)]
-pub struct Call<'a> {
-    pub with: Conversation<'a>,
+pub struct KeysCall<'a> {
+    pub session: EndpointSession<'a>,
     pub state: &'a State,
-    pub place: &'a Place,
+    pub place: &'a TreeKey,
     pub root: &'a str,
     pub effect: Effect,
 }
@@ -40,31 +40,31 @@ pub struct Change {
     pub previous: Option<KeyValue>,
 }
 
-impl Call<'_> {
+impl KeysCall<'_> {
     /// The transaction that the call is about.
-    pub async fn decide(&self, request: &TxnRequest) -> Result<(ResponseHeader, TxnResponse)> {
-        let mut answer: TxnResponse = self.with.decide(v3::method::TXN, request, self.effect).await?;
+    pub async fn send_txn(&self, request: &TxnRequest) -> Result<(ResponseHeader, TxnResponse)> {
+        let mut answer: TxnResponse = self.session.send(v3::method::TXN, request, self.effect).await?;
         Ok((answer.header.take().unwrap_or_default(), answer))
     }
 
-    pub fn refuse(&self, refused: Refused, header: &ResponseHeader) -> Stop {
-        Stop::Answered(refused.at(self.with.endpoint, index(header.revision)))
+    pub fn refuse(&self, refused: StoreError, header: &ResponseHeader) -> Interrupted {
+        Interrupted::Answered(refused.at(self.session.endpoint, index(header.revision)))
     }
 
     /// The root can be neither written nor deleted. Only the store's index has to be asked for.
-    pub async fn refuse_at_the_root(&self, refused: Refused) -> Stop {
+    pub async fn refuse_at_the_root(&self, refused: StoreError) -> Interrupted {
         let request = RangeRequest { key: self.place.directory(), keys_only: true, ..Default::default() };
-        match self.with.ask::<RangeResponse>(v3::method::RANGE, &request).await {
+        match self.session.send_auxiliary::<RangeResponse>(v3::method::RANGE, &request).await {
             Ok(answer) => self.refuse(refused, &answer.header.unwrap_or_default()),
             Err(stop) => stop,
         }
     }
 
     /// The answer to a write that has been carried out. `new` is the lifetime of the node.
-    pub async fn tell(&self, header: &ResponseHeader, change: Change, new: Lifetimes) -> Result<Value> {
+    pub async fn report(&self, header: &ResponseHeader, change: Change, new: Lifetimes) -> Result<Value> {
         // Whatever keeps the answer from the caller, the write is in the store.
         self.tell_all(header, change, new).await.map_err(|stop| match stop {
-            Stop::Answered(error) => Stop::Answered(error.with_outcome(Outcome::Applied)),
+            Interrupted::Answered(error) => Interrupted::Answered(error.with_outcome(Outcome::Applied)),
             other => other,
         })
     }
@@ -96,7 +96,7 @@ impl Call<'_> {
     }
 
     pub fn finish(&self, mut builder: Builder, action: &str, header: &ResponseHeader) -> Result<Value> {
-        faults::here(faults::Place::Decode, self.place.key().as_bytes());
+        faults::here(faults::Site::Decode, self.place.key().as_bytes());
         let action = builder.add_text(action.as_bytes())?;
         builder.set_action(action);
         let response = builder.finish(index(header.revision), format!("{:x}", header.cluster_id).as_bytes())?;
@@ -107,10 +107,10 @@ impl Call<'_> {
     /// keep its answer from the caller.
     async fn lifetimes_before(&self, previous: Option<&KeyValue>, was_removed: bool) -> Lifetimes {
         let Some(previous) = previous.filter(|previous| previous.lease != 0) else { return Lifetimes::default() };
-        self.with.progress.carried_out();
-        let left = self.with.budget.deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()) / 2);
+        self.session.progress.carried_out();
+        let left = self.session.budget.deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()) / 2);
         let patience = left.map_or(LONGEST_AFTERMATH, |left| left.min(LONGEST_AFTERMATH));
-        let asking = Lifetimes::ask_of_left(self.with, &self.state.spare_leases, previous, was_removed);
+        let asking = Lifetimes::ask_of_left(self.session, &self.state.spare_leases, previous, was_removed);
         clock::timeout(patience, asking).await.ok().and_then(Result::ok).unwrap_or_default()
     }
 }

@@ -1,14 +1,14 @@
 //! How deep a key may lie. A transaction looks at each directory above it, with its whole name, and etcd takes a limited number of
 //! operations in one.
 
-use super::call::Call;
-use super::tree_key::Place;
+use super::call::KeysCall;
+use super::tree_key::TreeKey;
 use crate::common::memory;
 use crate::v3;
-use crate::v3::endpoint_session::{Result, Stop};
+use crate::v3::endpoint_session::{Interrupted, Result};
 use crate::v3::messages::{Compare, TxnRequest, TxnResponse};
 
-impl Call<'_> {
+impl KeysCall<'_> {
     /// Refuses a key that lies too deep before the request is made, which would be as long as all names above it together. The server
     /// says so of a transaction with as many operations that are empty; where it takes their number, it refuses them for that.
     pub async fn refuse_too_deep(&self) -> Result<()> {
@@ -17,8 +17,12 @@ impl Call<'_> {
         }
         // A lookup has two for each directory.
         let compare = memory::collected((0..2 * self.place.depth()).map(|_| Compare::default()), "a request")?;
-        match self.with.ask::<TxnResponse>(v3::method::TXN, &TxnRequest { compare, ..Default::default() }).await {
-            Err(Stop::Refused(refusal)) if !is_too_deep(&refusal.message) => Ok(()),
+        match self
+            .session
+            .send_auxiliary::<TxnResponse>(v3::method::TXN, &TxnRequest { compare, ..Default::default() })
+            .await
+        {
+            Err(Interrupted::Refused(refusal)) if !is_too_deep(&refusal.message) => Ok(()),
             answer => answer.map(drop),
         }
     }
@@ -30,6 +34,6 @@ pub fn is_too_deep(refusal: &str) -> bool {
 }
 
 /// How long the names of all directories above the key are together.
-fn names_above(place: &Place) -> usize {
+fn names_above(place: &TreeKey) -> usize {
     place.key().match_indices('/').map(|(slash, _)| slash).sum()
 }

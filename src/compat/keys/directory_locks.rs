@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use tokio::sync::{Mutex as Turn, OwnedMutexGuard};
 
-use super::tree_key::Place;
+use super::tree_key::TreeKey;
 use crate::rt::clock;
 
 /// When nobody had a turn for so long, the one who has it waits for a member that is silent. Nothing depends on a turn but time.
@@ -19,7 +19,7 @@ const LONGEST_TURN: Duration = Duration::from_secs(2);
 const MOST_UNUSED: usize = 64;
 
 #[derive(Default)]
-pub struct Turns(Mutex<HashMap<String, Arc<Queue>>>);
+pub struct DirectoryLocks(Mutex<HashMap<String, Arc<Queue>>>);
 
 #[derive(Default)]
 struct Queue {
@@ -28,9 +28,9 @@ struct Queue {
     count: AtomicU64,
 }
 
-impl Turns {
+impl DirectoryLocks {
     /// The turn lasts as long as what this gives.
-    pub async fn take(&self, directory: &Place) -> Option<OwnedMutexGuard<()>> {
+    pub async fn lock(&self, directory: &TreeKey) -> Option<OwnedMutexGuard<()>> {
         let queue = self.of(directory);
         let mut turn = pin!(queue.turn.clone().lock_owned());
         loop {
@@ -46,7 +46,7 @@ impl Turns {
         }
     }
 
-    fn of(&self, directory: &Place) -> Arc<Queue> {
+    fn of(&self, directory: &TreeKey) -> Arc<Queue> {
         let mut queues = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if queues.len() > MOST_UNUSED {
             queues.retain(|_, queue| Arc::strong_count(queue) > 1 || Arc::strong_count(&queue.turn) > 1);
@@ -62,17 +62,17 @@ mod tests {
 
     #[test]
     fn one_at_a_time_has_the_turn_in_a_directory_and_others_go_on_elsewhere() {
-        let place = |key: &str| Place::new("dir", &KeysSettings::default(), key).expect("a place");
+        let place = |key: &str| TreeKey::new("dir", &KeysSettings::default(), key).expect("a place");
         let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().expect("a runtime");
         runtime.block_on(async {
-            let turns = Turns::default();
+            let turns = DirectoryLocks::default();
             let queue = place("/a");
-            let first = turns.take(&queue).await.expect("the first one");
+            let first = turns.lock(&queue).await.expect("the first one");
             for number in 0..200 {
                 let other = place(&format!("/{number}"));
-                assert!(turns.take(&other).await.is_some());
+                assert!(turns.lock(&other).await.is_some());
             }
-            let mut second = pin!(turns.take(&queue));
+            let mut second = pin!(turns.lock(&queue));
             assert!(clock::timeout(Duration::from_millis(10), second.as_mut()).await.is_err(), "it has to wait");
             drop(first);
             assert!(second.await.is_some());

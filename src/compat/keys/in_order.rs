@@ -4,13 +4,13 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-use super::call::{Call, Change};
+use super::call::{Change, KeysCall};
 use super::lease::{Lease, Reason};
 use super::lifetimes::Lifetimes;
 use super::lookup::Found;
-use super::refused::Refused;
+use super::refused::StoreError;
 use super::set::{make_directories, marker, no_directory, no_files_above};
-use super::tree_key::Place;
+use super::tree_key::TreeKey;
 use super::{lease, lookup};
 use crate::rt::clock;
 use crate::types::keys::CreateInOrderOptions;
@@ -31,23 +31,23 @@ struct Seen {
     marker_changed_at: i64,
 }
 
-pub async fn create(call: Call<'_>, value: &Bytes, options: &CreateInOrderOptions) -> Result<Value> {
+pub async fn create(call: KeysCall<'_>, value: &Bytes, options: &CreateInOrderOptions) -> Result<Value> {
     let lease = match options.ttl {
-        Some(ttl) => Some(lease::grant(call.with, &call.state.spare_leases, ttl, Reason::Value).await?),
+        Some(ttl) => Some(lease::grant(call.session, &call.state.spare_leases, ttl, Reason::Value).await?),
         None => None,
     };
     let created = create_with(call, value, lease).await;
     if let (Err(stop), Some(lease)) = (&created, lease)
         && stop.excludes_the_write()
     {
-        lease::give_back_unused(call.with, &call.state.spare_leases, lease);
+        lease::give_back_unused(call.session, &call.state.spare_leases, lease);
     }
     let (header, node) = created?;
     let change = Change { action: "create", node: Some(node), was_removed: false, previous: None };
-    call.tell(&header, change, lease.map(Lifetimes::of_new).unwrap_or_default()).await
+    call.report(&header, change, lease.map(Lifetimes::of_new).unwrap_or_default()).await
 }
 
-async fn create_with(call: Call<'_>, value: &Bytes, lease: Option<Lease>) -> Result<(ResponseHeader, KeyValue)> {
+async fn create_with(call: KeysCall<'_>, value: &Bytes, lease: Option<Lease>) -> Result<(ResponseHeader, KeyValue)> {
     call.refuse_too_deep().await?;
     let mut seen = look(call).await?;
     for tries in 1_u32.. {
@@ -59,7 +59,7 @@ async fn create_with(call: Call<'_>, value: &Bytes, lease: Option<Lease>) -> Res
             lease: lease.map_or(0, |lease| lease.id),
             ..Default::default()
         };
-        let (header, answer) = call.decide(&creation(call.place, &child, node.clone(), seen)).await?;
+        let (header, answer) = call.send_txn(&creation(call.place, &child, node.clone(), seen)).await?;
         if answer.succeeded {
             let PutRequest { key, value, lease, .. } = node;
             let (create_revision, mod_revision) = (header.revision, header.revision);
@@ -67,7 +67,7 @@ async fn create_with(call: Call<'_>, value: &Bytes, lease: Option<Lease>) -> Res
         }
         let marker_changed_at = match lookup::found(call.place, &mut Answers::of(answer))? {
             Found::Directory(inside) => changed_at(call.place, &inside),
-            Found::File(_) => return Err(call.refuse(Refused::not_a_directory(call.place), &header)),
+            Found::File(_) => return Err(call.refuse(StoreError::not_a_directory(call.place), &header)),
             Found::Nothing(refused) if refused.is_not_found() => 0,
             Found::Nothing(refused) => return Err(call.refuse(refused, &header)),
         };
@@ -76,22 +76,22 @@ async fn create_with(call: Call<'_>, value: &Bytes, lease: Option<Lease>) -> Res
             clock::sleep(Duration::from_millis(fastrand::u64(..LONGEST_PAUSE_MS))).await;
         }
     }
-    Err(call.refuse(Refused::exists(call.place), &ResponseHeader::default()))
+    Err(call.refuse(StoreError::exists(call.place), &ResponseHeader::default()))
 }
 
-async fn look(call: Call<'_>) -> Result<Seen> {
+async fn look(call: KeysCall<'_>) -> Result<Seen> {
     let request = RangeRequest { key: call.place.directory(), keys_only: true, ..Default::default() };
-    let answer: RangeResponse = call.with.ask(v3::method::RANGE, &request).await?;
+    let answer: RangeResponse = call.session.send_auxiliary(v3::method::RANGE, &request).await?;
     let marker_changed_at = changed_at(call.place, &answer);
     Ok(Seen { revision: answer.header.unwrap_or_default().revision, marker_changed_at })
 }
 
 /// 0 where the directory has no marker, or is not there.
-fn changed_at(place: &Place, inside: &RangeResponse) -> i64 {
+fn changed_at(place: &TreeKey, inside: &RangeResponse) -> i64 {
     inside.kvs.first().filter(|first| first.key == place.directory()).map_or(0, |marker| marker.mod_revision)
 }
 
-fn creation(directory: &Place, child: &Place, node: PutRequest, seen: Seen) -> TxnRequest {
+fn creation(directory: &TreeKey, child: &TreeKey, node: PutRequest, seen: Seen) -> TxnRequest {
     let mut compare = no_files_above(child);
     compare.push(was_changed_at(directory.directory(), seen.marker_changed_at));
     compare.push(is_missing(child.file()));

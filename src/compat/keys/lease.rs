@@ -6,15 +6,15 @@ use super::spare_leases::SpareLeases;
 use crate::cluster::endpoint::Endpoint;
 use crate::net::deadline::Budget;
 use crate::net::progress::Progress;
-use crate::rt::{clock, spawn};
+use crate::rt::clock;
 use crate::types::keys::Ttl;
-use crate::v3;
 use crate::v3::Api;
-use crate::v3::endpoint_session::{Conversation, Result, Stop};
+use crate::v3::endpoint_session::{EndpointSession, Interrupted, Result};
 use crate::v3::messages::{
     LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseRevokeRequest,
     LeaseRevokeResponse, LeaseTimeToLiveResponse,
 };
+use crate::{rt, v3};
 
 /// The first bytes of the ids of our leases: "v2k". Of others nobody here knows what else they hold.
 const TAG: i64 = 0x0076_326b;
@@ -56,31 +56,32 @@ fn new_id(reason: Reason) -> i64 {
     TAG << BITS_BELOW | random | if reason == Reason::Refresh { OF_A_REFRESH } else { 0 }
 }
 
-pub async fn grant(with: Conversation<'_>, spares: &SpareLeases, ttl: Ttl, reason: Reason) -> Result<Lease> {
+pub async fn grant(session: EndpointSession<'_>, spares: &SpareLeases, ttl: Ttl, reason: Reason) -> Result<Lease> {
     if reason == Reason::Value
         && let Some(spare) = spares.take(ttl)
     {
-        match renew(with, spare.id, ttl).await {
+        match renew(session, spare.id, ttl).await {
             Ok(Some(lease)) => return Ok(Lease { is_spare: true, ..lease }),
-            Ok(None) | Err(Stop::Refused(_)) => {}
+            Ok(None) | Err(Interrupted::Refused(_)) => {}
             Err(stop) => return Err(stop),
         }
     }
     let ttl = i64::try_from(ttl.seconds()).unwrap_or(i64::MAX);
     loop {
         let request = LeaseGrantRequest { ttl, id: new_id(reason) };
-        match with.ask::<LeaseGrantResponse>(v3::method::LEASE_GRANT, &request).await {
+        match session.send_auxiliary::<LeaseGrantResponse>(v3::method::LEASE_GRANT, &request).await {
             Ok(granted) => return Ok(Lease { id: granted.id, ttl: granted.ttl, is_spare: false }),
             // One in a million millions.
-            Err(Stop::Refused(refusal)) if refusal.message.contains("lease already exists") => {}
+            Err(Interrupted::Refused(refusal)) if refusal.message.contains("lease already exists") => {}
             Err(stop) => return Err(stop),
         }
     }
 }
 
 /// Lets a lease begin again. None where it has ended, or has another TTL.
-pub async fn renew(with: Conversation<'_>, id: i64, ttl: Ttl) -> Result<Option<Lease>> {
-    let kept: LeaseKeepAliveResponse = with.ask(v3::method::LEASE_KEEP_ALIVE, &LeaseKeepAliveRequest { id }).await?;
+pub async fn renew(session: EndpointSession<'_>, id: i64, ttl: Ttl) -> Result<Option<Lease>> {
+    let kept: LeaseKeepAliveResponse =
+        session.send_auxiliary(v3::method::LEASE_KEEP_ALIVE, &LeaseKeepAliveRequest { id }).await?;
     // The TTL that it was granted, which counts from now on; 0 where it has ended.
     let is_as_wanted = u64::try_from(kept.ttl).ok() == Some(ttl.seconds());
     Ok(is_as_wanted.then_some(Lease { id, ttl: kept.ttl, is_spare: false }))
@@ -88,13 +89,13 @@ pub async fn renew(with: Conversation<'_>, id: i64, ttl: Ttl) -> Result<Option<L
 
 /// What becomes of a lease that a key has left. The question with its keys has shown whether other programs have given it to some of
 /// theirs: then it is left to them.
-pub fn leave(with: Conversation<'_>, spares: &SpareLeases, told: &LeaseTimeToLiveResponse, was_deleted: bool) {
+pub fn leave(session: EndpointSession<'_>, spares: &SpareLeases, told: &LeaseTimeToLiveResponse, was_deleted: bool) {
     let Ok(left @ 1..) = u64::try_from(told.ttl) else { return };
     if !is_ours(told.id) || !told.keys.is_empty() {
         return;
     }
     match was_deleted {
-        false => give_back(with, told.id),
+        false => give_back(session, told.id),
         true if told.id & OF_A_REFRESH != 0 => {}
         true => {
             let lease = Lease { id: told.id, ttl: told.granted_ttl, is_spare: true };
@@ -104,21 +105,21 @@ pub fn leave(with: Conversation<'_>, spares: &SpareLeases, told: &LeaseTimeToLiv
 }
 
 /// Ends a lease of ours that holds nothing any more. The call does not wait for it.
-fn give_back(with: Conversation<'_>, id: i64) {
+fn give_back(session: EndpointSession<'_>, id: i64) {
     if is_ours(id) {
-        let revoking = revoke(with.api.with_context(None), with.endpoint.clone(), id);
-        spawn::spawn(with.api.cluster().trust.guard(revoking));
+        let revoking = revoke(session.api.with_context(None), session.endpoint.clone(), id);
+        rt::spawn(session.api.cluster().poison.guard(revoking));
     }
 }
 
 /// The same for a lease whose request has been refused. Where an earlier copy of that got no answer, the key may have it.
-pub fn give_back_unused(with: Conversation<'_>, spares: &SpareLeases, lease: Lease) {
-    match with.progress.was_sent_before() {
+pub fn give_back_unused(session: EndpointSession<'_>, spares: &SpareLeases, lease: Lease) {
+    match session.progress.was_sent_before() {
         true => {}
         false if lease.is_spare => {
             spares.keep(lease, Duration::from_secs(u64::try_from(lease.ttl).unwrap_or(0)));
         }
-        false => give_back(with, lease.id),
+        false => give_back(session, lease.id),
     }
 }
 
@@ -127,10 +128,11 @@ async fn revoke(api: Api, endpoint: Endpoint, id: i64) {
     let progress = Progress::default();
     let credentials = api.config().credentials_at(&endpoint);
     let (api, endpoint) = (&api, &endpoint);
-    let with = Conversation { api, endpoint, credentials, budget: &budget, progress: &progress };
+    let session = EndpointSession { api, endpoint, credentials, budget: &budget, progress: &progress };
     let request = LeaseRevokeRequest { id };
     // Who may stand still on the way does not log in: others would wait for it.
-    let revoking = with.ask_with_token::<LeaseRevokeResponse>(v3::method::LEASE_REVOKE, &request, with.last_token());
+    let revoking =
+        session.send_with_token::<LeaseRevokeResponse>(v3::method::LEASE_REVOKE, &request, session.last_token());
     // Where it fails, the lease ends when its time is over.
     drop(clock::timeout(PATIENCE, revoking).await);
 }

@@ -6,10 +6,10 @@ use super::lease;
 use super::lease::Lease;
 use super::spare_leases::SpareLeases;
 use crate::common::{error, memory};
-use crate::rt::join;
+use crate::rt::future;
 use crate::types::response::{Builder, Expiration, Lifetime};
 use crate::v3;
-use crate::v3::endpoint_session::{Conversation, Result};
+use crate::v3::endpoint_session::{EndpointSession, Result};
 use crate::v3::messages::{KeyValue, LeaseTimeToLiveRequest, LeaseTimeToLiveResponse};
 
 /// etcd tells the end of one lease at a time. So many questions are on their way together.
@@ -44,16 +44,16 @@ impl Lifetimes {
     }
 
     /// Asks for the leases of these keys.
-    pub async fn ask(with: Conversation<'_>, keys: impl Iterator<Item = &KeyValue>) -> Result<Lifetimes> {
+    pub async fn ask(session: EndpointSession<'_>, keys: impl Iterator<Item = &KeyValue>) -> Result<Lifetimes> {
         let mut leases = memory::collected(keys.map(|key| key.lease).filter(|lease| *lease != 0), LEASES)?;
         leases.sort_unstable();
         leases.dedup();
         let mut known = match leases.as_slice() {
             [] => Vec::new(),
-            [lease] => vec![look(with, *lease).await?],
+            [lease] => vec![look(session, *lease).await?],
             _ => {
                 let known = memory::list(leases.len(), LEASES)?;
-                join::all(leases.into_iter().map(|lease| look(with, lease)), AT_ONCE, known).await?
+                future::join_bounded(leases.into_iter().map(|lease| look(session, lease)), AT_ONCE, known).await?
             }
         };
         known.sort_unstable_by_key(|known| known.lease);
@@ -62,14 +62,14 @@ impl Lifetimes {
 
     /// The same for a key that has left its lease just now.
     pub async fn ask_of_left(
-        with: Conversation<'_>,
+        session: EndpointSession<'_>,
         spares: &SpareLeases,
         key: &KeyValue,
         was_deleted: bool,
     ) -> Result<Lifetimes> {
         let request = LeaseTimeToLiveRequest { id: key.lease, keys: true };
-        let answer = with.ask(v3::method::LEASE_TIME_TO_LIVE, &request).await?;
-        lease::leave(with, spares, &answer, was_deleted);
+        let answer = session.send_auxiliary(v3::method::LEASE_TIME_TO_LIVE, &request).await?;
+        lease::leave(session, spares, &answer, was_deleted);
         Ok(Lifetimes(vec![Known::told(key.lease, &answer)]))
     }
 
@@ -109,7 +109,7 @@ impl Known {
     }
 }
 
-async fn look(with: Conversation<'_>, lease: i64) -> Result<Known> {
+async fn look(session: EndpointSession<'_>, lease: i64) -> Result<Known> {
     let request = LeaseTimeToLiveRequest { id: lease, keys: false };
-    Ok(Known::told(lease, &with.ask(v3::method::LEASE_TIME_TO_LIVE, &request).await?))
+    Ok(Known::told(lease, &session.send_auxiliary(v3::method::LEASE_TIME_TO_LIVE, &request).await?))
 }

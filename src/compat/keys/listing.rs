@@ -4,7 +4,7 @@
 use bytes::Bytes;
 
 use super::tree::Tree;
-use super::tree_key::{Place, shown};
+use super::tree_key::{TreeKey, shown};
 use crate::common::error::Result;
 use crate::common::memory;
 use crate::v3::messages::{KeyValue, RangeRequest, RangeResponse};
@@ -32,7 +32,7 @@ pub struct Listing {
 }
 
 impl Listing {
-    pub fn new(place: &Place, is_recursive: bool) -> Listing {
+    pub fn new(place: &TreeKey, is_recursive: bool) -> Listing {
         let (directory, end) = (place.directory(), place.end());
         let next = directory.clone();
         Listing { directory, end, next, is_recursive, page: FIRST_PAGE, itself: None, kept: Vec::new() }

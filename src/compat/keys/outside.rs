@@ -4,11 +4,11 @@ use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
 
-use super::call::Call;
-use super::refused::Refused;
-use super::tree_key::Place;
+use super::call::KeysCall;
+use super::refused::StoreError;
+use super::tree_key::TreeKey;
 use crate::net::grpc::status::{Code, Refusal};
-use crate::v3::endpoint_session::Stop;
+use crate::v3::endpoint_session::Interrupted;
 use crate::v3::messages::{RangeRequest, RequestOp, ResponseHeader};
 use crate::v3::txn::{Answers, read, read_first};
 
@@ -16,7 +16,7 @@ use crate::v3::txn::{Answers, read, read_first};
 const LONGEST: usize = 256;
 
 /// They go along with the question what there is at the key, after all others.
-pub fn requests(call: Call<'_>) -> Vec<RequestOp> {
+pub fn requests(call: KeysCall<'_>) -> Vec<RequestOp> {
     let key = call.place.without_slash().filter(|key| key.len() <= LONGEST && key.matches('/').count() < 16);
     match key {
         Some(key) if !call.state.is_kept_inside.load(Ordering::Relaxed) => {
@@ -29,7 +29,7 @@ pub fn requests(call: Call<'_>) -> Vec<RequestOp> {
 }
 
 /// Whether the transaction was refused for a user who may see a part of the tree alone: it goes without them from then on.
-pub fn is_forbidden(call: Call<'_>, refusal: &Refusal) -> bool {
+pub fn is_forbidden(call: KeysCall<'_>, refusal: &Refusal) -> bool {
     let is_forbidden = refusal.code == Code::PERMISSION_DENIED;
     if is_forbidden {
         call.state.is_kept_inside.store(true, Ordering::Relaxed);
@@ -38,17 +38,17 @@ pub fn is_forbidden(call: Call<'_>, refusal: &Refusal) -> bool {
 }
 
 /// What whoever finds nothing in the tree is told, with a hint where there is something without the slash.
-pub fn refuse(call: Call<'_>, refused: Refused, header: &ResponseHeader, answers: &mut Answers) -> Stop {
+pub fn refuse(call: KeysCall<'_>, refused: StoreError, header: &ResponseHeader, answers: &mut Answers) -> Interrupted {
     let hint = if refused.is_not_found() { hint(call.place, answers) } else { None };
     match (call.refuse(refused, header), hint) {
-        (Stop::Answered(error), Some(hint)) => {
-            Stop::Answered(error.with_message(format!("{}; {hint}", error.message())))
+        (Interrupted::Answered(error), Some(hint)) => {
+            Interrupted::Answered(error.with_message(format!("{}; {hint}", error.message())))
         }
         (stop, _) => stop,
     }
 }
 
-fn hint(place: &Place, answers: &mut Answers) -> Option<String> {
+fn hint(place: &TreeKey, answers: &mut Answers) -> Option<String> {
     let key = place.without_slash()?;
     let (itself, below) = (answers.read_one().ok()?, answers.read_one().ok()?);
     let (what, command) = match (itself, below) {

@@ -8,9 +8,9 @@ const ENOUGH: u32 = 8;
 
 /// How many in a row have found their key there, up to about that.
 #[derive(Debug, Default)]
-pub struct Overwriting(AtomicU32);
+pub struct OverwriteHint(AtomicU32);
 
-impl Overwriting {
+impl OverwriteHint {
     /// Whether the key is probably there.
     pub fn is_likely(&self) -> bool {
         self.0.load(Ordering::Relaxed) >= ENOUGH
@@ -32,7 +32,7 @@ mod tests {
 
     #[test]
     fn a_key_is_expected_after_several_that_were_there_and_not_after_one_that_was_not() {
-        let overwriting = Overwriting::default();
+        let overwriting = OverwriteHint::default();
         (1..ENOUGH).for_each(|_| overwriting.note(true));
         assert!(!overwriting.is_likely());
         (0..2).for_each(|_| overwriting.note(true));

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use super::depth::is_too_deep;
-use super::tree_key::Place;
+use super::tree_key::TreeKey;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Error, ServerError};
 use crate::common::status::Status;
@@ -13,64 +13,64 @@ use crate::v3;
 use crate::v3::refusal::is_for_rights;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Refused {
+pub struct StoreError {
     code: i32,
     cause: String,
 }
 
-impl Refused {
-    pub fn not_found(place: &Place) -> Refused {
-        Refused::with(100, place.key())
+impl StoreError {
+    pub fn not_found(place: &TreeKey) -> StoreError {
+        StoreError::with(100, place.key())
     }
 
-    pub fn not_as_compared(cause: String) -> Refused {
-        Refused { code: 101, cause }
+    pub fn not_as_compared(cause: String) -> StoreError {
+        StoreError { code: 101, cause }
     }
 
-    pub fn not_a_file(place: &Place) -> Refused {
-        Refused::with(102, place.key())
+    pub fn not_a_file(place: &TreeKey) -> StoreError {
+        StoreError::with(102, place.key())
     }
 
-    pub fn not_a_directory(place: &Place) -> Refused {
-        Refused::with(104, place.key())
+    pub fn not_a_directory(place: &TreeKey) -> StoreError {
+        StoreError::with(104, place.key())
     }
 
-    pub fn exists(place: &Place) -> Refused {
-        Refused::with(105, place.key())
+    pub fn exists(place: &TreeKey) -> StoreError {
+        StoreError::with(105, place.key())
     }
 
-    pub fn is_the_root() -> Refused {
-        Refused::with(107, "/")
+    pub fn is_the_root() -> StoreError {
+        StoreError::with(107, "/")
     }
 
-    pub fn not_empty(place: &Place) -> Refused {
-        Refused::with(108, place.key())
+    pub fn not_empty(place: &TreeKey) -> StoreError {
+        StoreError::with(108, place.key())
     }
 
     /// v2 names no cause then.
-    pub fn root_is_no_file() -> Refused {
-        Refused::with(102, "")
+    pub fn root_is_no_file() -> StoreError {
+        StoreError::with(102, "")
     }
 
-    pub fn refresh_with_a_value() -> Refused {
-        Refused::with(211, "A value was provided on a refresh")
+    pub fn refresh_with_a_value() -> StoreError {
+        StoreError::with(211, "A value was provided on a refresh")
     }
 
-    pub fn refresh_without_ttl() -> Refused {
-        Refused::with(212, "No TTL value set")
+    pub fn refresh_without_ttl() -> StoreError {
+        StoreError::with(212, "No TTL value set")
     }
 
     /// History that a watch wanted, which begins at `first`.
-    pub fn cleared(first: u64, wanted: u64) -> Refused {
-        Refused { code: 401, cause: format!("the requested history has been cleared [{first}/{wanted}]") }
+    pub fn cleared(first: u64, wanted: u64) -> StoreError {
+        StoreError { code: 401, cause: format!("the requested history has been cleared [{first}/{wanted}]") }
     }
 
     pub fn is_not_found(&self) -> bool {
         self.code == 100
     }
 
-    fn with(code: i32, cause: &str) -> Refused {
-        Refused { code, cause: cause.to_owned() }
+    fn with(code: i32, cause: &str) -> StoreError {
+        StoreError { code, cause: cause.to_owned() }
     }
 
     /// What whoever called gets. `index` is that of the store.
@@ -79,14 +79,14 @@ impl Refused {
     }
 
     fn at_url(self, url: &str, index: u64) -> Error {
-        let Refused { code, cause } = self;
+        let StoreError { code, cause } = self;
         let server = ServerError { code, message: api_code::message(code).to_owned(), cause, index };
         api_code::refused_by_the_store(server, url).with_http_status(api_code::http_status(code))
     }
 }
 
 /// What v3 refuses and v2 would not have: the server's words, and what to do.
-pub fn limited(refusal: Refusal, endpoint: &Endpoint, place: &Place) -> Error {
+pub fn limited(refusal: Refusal, endpoint: &Endpoint, place: &TreeKey) -> Error {
     let says = |part: &str| refusal.message.contains(part);
     let advice: Cow<'_, str> = if is_too_deep(&refusal.message) {
         let depth = place.depth();
@@ -121,8 +121,8 @@ pub fn with_a_hint(refused: Error, refusal: &Refusal) -> Error {
 }
 
 /// A user without the right to do it: v2 says it in one way, whether the user is missing, unknown or weak.
-pub fn lacks_rights(refusal: &Refusal) -> Option<Refused> {
-    is_for_rights(refusal).then(|| Refused::with(110, "Insufficient credentials"))
+pub fn lacks_rights(refusal: &Refusal) -> Option<StoreError> {
+    is_for_rights(refusal).then(|| StoreError::with(110, "Insufficient credentials"))
 }
 
 /// The error of a refused watch. Missing rights are reported as v2 reports them, without an index.

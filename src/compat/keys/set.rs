@@ -2,12 +2,12 @@
 
 use bytes::Bytes;
 
-use super::call::{Call, Change};
+use super::call::{Change, KeysCall};
 use super::lease::{Lease, Reason};
 use super::lifetimes::Lifetimes;
 use super::lookup::Found;
-use super::refused::Refused;
-use super::tree_key::Place;
+use super::refused::StoreError;
+use super::tree_key::TreeKey;
 use super::{lease, lookup, refresh};
 use crate::common::error::Error;
 use crate::common::status::Status;
@@ -16,7 +16,7 @@ use crate::net::grpc::status::Code;
 use crate::types::keys::{COMPARED, PrevExist, SetOptions};
 use crate::types::value::Value;
 use crate::v3;
-use crate::v3::endpoint_session::{Result, Stop};
+use crate::v3::endpoint_session::{Interrupted, Result};
 use crate::v3::messages::{Compare, KeyValue, PutRequest, RequestOp, ResponseHeader, TxnRequest, TxnResponse};
 use crate::v3::txn::{Answers, delete, exists, holds, is_empty, is_missing, nested, put, was_changed_at};
 
@@ -54,13 +54,13 @@ impl Kind {
     }
 }
 
-pub async fn set(call: Call<'_>, value: Bytes, options: &SetOptions) -> Result<Value> {
+pub async fn set(call: KeysCall<'_>, value: Bytes, options: &SetOptions) -> Result<Value> {
     let value = if options.dir { Bytes::new() } else { value };
     let kind = Kind::of(options);
     if options.refresh {
         let refused = match options.ttl {
-            _ if !value.is_empty() => Some(Refused::refresh_with_a_value()),
-            None => Some(Refused::refresh_without_ttl()),
+            _ if !value.is_empty() => Some(StoreError::refresh_with_a_value()),
+            None => Some(StoreError::refresh_without_ttl()),
             Some(_) => None,
         };
         if let Some(refused) = refused {
@@ -68,7 +68,7 @@ pub async fn set(call: Call<'_>, value: Bytes, options: &SetOptions) -> Result<V
         }
     }
     if call.place.is_root() {
-        return Err(call.refuse_at_the_root(Refused::is_the_root()).await);
+        return Err(call.refuse_at_the_root(StoreError::is_the_root()).await);
     }
     match options.ttl {
         Some(_) if options.dir && matches!(kind, Kind::Set | Kind::Create) => Err(no_ttl_of_directories(call.place)),
@@ -80,18 +80,18 @@ pub async fn set(call: Call<'_>, value: Bytes, options: &SetOptions) -> Result<V
     }
 }
 
-pub fn no_ttl_of_directories(place: &Place) -> Stop {
+pub fn no_ttl_of_directories(place: &TreeKey) -> Interrupted {
     let text = format!(
         "directories have no TTL on etcd v3, and {} is one; give the TTL to the keys in it, which a directory outlives",
         place.key()
     );
-    Stop::Answered(Error::new(Status::Unsupported, text))
+    Interrupted::Answered(Error::new(Status::Unsupported, text))
 }
 
 type Decided = (ResponseHeader, TxnResponse);
 
 struct Write<'a> {
-    call: Call<'a>,
+    call: KeysCall<'a>,
     kind: Kind,
     options: &'a SetOptions,
     value: Bytes,
@@ -102,7 +102,9 @@ struct Write<'a> {
 impl Write<'_> {
     async fn run(self) -> Result<Value> {
         let lease = match self.options.ttl {
-            Some(ttl) => Some(lease::grant(self.call.with, &self.call.state.spare_leases, ttl, Reason::Value).await?),
+            Some(ttl) => {
+                Some(lease::grant(self.call.session, &self.call.state.spare_leases, ttl, Reason::Value).await?)
+            }
             None => None,
         };
         let decided = self.decide(lease).await;
@@ -111,7 +113,7 @@ impl Write<'_> {
             Err(stop) => stop.excludes_the_write(),
         };
         if let Some(lease) = lease.filter(|_| was_refused) {
-            lease::give_back_unused(self.call.with, &self.call.state.spare_leases, lease);
+            lease::give_back_unused(self.call.session, &self.call.state.spare_leases, lease);
         }
         let (header, answer) = decided?;
         let succeeded = answer.succeeded;
@@ -126,7 +128,7 @@ impl Write<'_> {
     async fn decide(&self, lease: Option<Lease>) -> Result<Decided> {
         if self.kind != Kind::Set || self.options.dir {
             self.call.refuse_too_deep().await?;
-            return self.call.decide(&self.in_the_tree(lease)).await;
+            return self.call.send_txn(&self.in_the_tree(lease)).await;
         }
         let is_small = self.value.len() <= LARGEST_SENT_TWICE;
         let expects_the_key = is_small && self.call.state.overwrite_hint.is_likely();
@@ -134,11 +136,11 @@ impl Write<'_> {
             return Ok(decided);
         }
         // Where an earlier copy of the request got no answer, nothing more is sent.
-        let may_overwrite = || !expects_the_key && !self.call.with.progress.was_sent_before();
+        let may_overwrite = || !expects_the_key && !self.call.session.progress.was_sent_before();
         match self.set_in_any_case(lease).await {
             // Who has no rights above the key may write it all the same where it is there, whatever was expected.
-            Err(Stop::Refused(refusal)) if refusal.code == Code::PERMISSION_DENIED && may_overwrite() => {
-                self.overwrite(lease).await?.ok_or(Stop::Refused(refusal))
+            Err(Interrupted::Refused(refusal)) if refusal.code == Code::PERMISSION_DENIED && may_overwrite() => {
+                self.overwrite(lease).await?.ok_or(Interrupted::Refused(refusal))
             }
             decided => decided,
         }
@@ -147,7 +149,7 @@ impl Write<'_> {
     /// None where the key is not there. The directories above a file are there with it, unless another program made it, which then
     /// had its way: so etcd has to look at nothing else.
     async fn overwrite(&self, lease: Option<Lease>) -> Result<Option<Decided>> {
-        let (header, answer) = self.call.decide(&self.put_if_there(lease, None)).await?;
+        let (header, answer) = self.call.send_txn(&self.put_if_there(lease, None)).await?;
         self.call.state.overwrite_hint.note(answer.succeeded);
         Ok(answer.succeeded.then_some((header, answer)))
     }
@@ -156,9 +158,9 @@ impl Write<'_> {
         self.call.refuse_too_deep().await?;
         let request = self.in_the_tree(lease);
         if self.value.len() > LARGEST_SENT_TWICE {
-            return self.call.decide(&request).await;
+            return self.call.send_txn(&request).await;
         }
-        let (header, answer) = self.call.decide(&self.put_if_there(lease, Some(request))).await?;
+        let (header, answer) = self.call.send_txn(&self.put_if_there(lease, Some(request))).await?;
         self.call.state.overwrite_hint.note(answer.succeeded);
         let answer = if answer.succeeded { answer } else { Answers::of(answer).nested()? };
         Ok((header, answer))
@@ -246,23 +248,23 @@ impl Write<'_> {
             was_removed: false,
             previous: previous.filter(|_| wants_nodes),
         };
-        call.tell(header, change, lease.map(Lifetimes::of_new).unwrap_or_default()).await
+        call.report(header, change, lease.map(Lifetimes::of_new).unwrap_or_default()).await
     }
 
     async fn refused(self, header: &ResponseHeader, answers: &mut Answers) -> Result<Value> {
         let place = self.call.place;
         let refused = match (self.kind, lookup::found(place, answers)?) {
             (_, Found::Nothing(refused)) => refused,
-            (Kind::Create, _) => Refused::exists(place),
+            (Kind::Create, _) => StoreError::exists(place),
             (Kind::CompareAndSwap, Found::File(file)) => {
                 let value = self.options.prev_value.as_deref().filter(|_| !self.options.dir);
                 differs(&file, value, self.options.prev_index)?
-                    .unwrap_or_else(|| Refused::not_as_compared(String::new()))
+                    .unwrap_or_else(|| StoreError::not_as_compared(String::new()))
             }
             (Kind::Update, Found::Directory(inside)) if self.value.is_empty() => {
                 return self.update_directory(inside.kvs.into_iter().next()).await;
             }
-            (Kind::Set | Kind::Update | Kind::CompareAndSwap, _) => Refused::not_a_file(place),
+            (Kind::Set | Kind::Update | Kind::CompareAndSwap, _) => StoreError::not_a_file(place),
         };
         Err(self.call.refuse(refused, header))
     }
@@ -279,13 +281,13 @@ impl Write<'_> {
             success: vec![put(marker(place))],
             failure: lookup::requests_of_existence(place),
         };
-        let (header, answer) = self.call.decide(&request).await?;
+        let (header, answer) = self.call.send_txn(&request).await?;
         if !answer.succeeded {
             // It was deleted or replaced between the two transactions: then that is what the update has met.
             let found = lookup::found(place, &mut Answers::of(answer))?;
             let refused = match found {
                 Found::Nothing(refused) => refused,
-                Found::File(_) | Found::Directory(_) => Refused::not_found(place),
+                Found::File(_) | Found::Directory(_) => StoreError::not_found(place),
             };
             return Err(self.call.refuse(refused, &header));
         }
@@ -298,20 +300,20 @@ impl Write<'_> {
             was_removed: false,
             previous: wants_nodes.then_some(before),
         };
-        self.call.tell(&header, change, Lifetimes::default()).await
+        self.call.report(&header, change, Lifetimes::default()).await
     }
 }
 
-pub fn marker(place: &Place) -> PutRequest {
+pub fn marker(place: &TreeKey) -> PutRequest {
     PutRequest { key: place.directory(), ..Default::default() }
 }
 
-pub fn no_files_above(place: &Place) -> Vec<Compare> {
+pub fn no_files_above(place: &TreeKey) -> Vec<Compare> {
     place.ancestors().map(|above| is_missing(above.file())).collect()
 }
 
 /// The marker first: the server need not look at what is in a directory that has one.
-pub fn no_directory(place: &Place) -> [Compare; 2] {
+pub fn no_directory(place: &TreeKey) -> [Compare; 2] {
     [is_missing(place.directory()), is_empty(place.directory(), place.end())]
 }
 
@@ -320,7 +322,7 @@ pub fn compared(value: Option<&[u8]>) -> error::Result<Option<Bytes>> {
     value.map(|value| memory::copy_bytes(value, COMPARED).map(Bytes::from)).transpose()
 }
 
-pub fn comparisons(place: &Place, value: Option<Bytes>, index: u64) -> Vec<Compare> {
+pub fn comparisons(place: &TreeKey, value: Option<Bytes>, index: u64) -> Vec<Compare> {
     let value = value.map(|value| holds(place.file(), value));
     // No key was ever changed at an index that v3 cannot count.
     let revision = (index != 0).then(|| i64::try_from(index).unwrap_or(i64::MAX));
@@ -328,9 +330,9 @@ pub fn comparisons(place: &Place, value: Option<Bytes>, index: u64) -> Vec<Compa
 }
 
 /// Makes those of the directories that are missing. Where the lowest is there, nobody looks at the others.
-pub fn make_directories(directories: Vec<Place>) -> Option<RequestOp> {
+pub fn make_directories(directories: Vec<TreeKey>) -> Option<RequestOp> {
     let lowest = directories.last()?.directory();
-    let make = |directory: &Place| {
+    let make = |directory: &TreeKey| {
         let compare = vec![is_missing(directory.directory())];
         nested(TxnRequest { compare, success: vec![put(marker(directory))], failure: Vec::new() })
     };
@@ -339,7 +341,7 @@ pub fn make_directories(directories: Vec<Place>) -> Option<RequestOp> {
 }
 
 /// Why a comparison fails, in v2's words; None where it does not.
-pub fn differs(file: &KeyValue, value: Option<&[u8]>, index: u64) -> error::Result<Option<Refused>> {
+pub fn differs(file: &KeyValue, value: Option<&[u8]>, index: u64) -> error::Result<Option<StoreError>> {
     const CAUSE: &str = "the two values that differ";
     let modified = crate::v3::decode::index(file.mod_revision);
     let of_value = value.filter(|value| *value != file.value);
@@ -353,5 +355,5 @@ pub fn differs(file: &KeyValue, value: Option<&[u8]>, index: u64) -> error::Resu
             memory::joined(&["[", &wanted, " != ", &found, "]", separator, &of_index.unwrap_or_default()], CAUSE)?
         }
     };
-    Ok(Some(Refused::not_as_compared(cause)))
+    Ok(Some(StoreError::not_as_compared(cause)))
 }

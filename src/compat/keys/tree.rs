@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 
 use super::nodes::Nodes;
-use super::tree_key::{Place, shown};
+use super::tree_key::{TreeKey, shown};
 use crate::common::error::Result;
 use crate::common::memory;
 use crate::types::response::{Builder, Node};
@@ -40,7 +40,7 @@ impl Tree {
     }
 
     /// The directory, with all that is in the tree.
-    pub fn add(&self, builder: &mut Builder, nodes: Nodes<'_>, place: &Place) -> Result<Node> {
+    pub fn add(&self, builder: &mut Builder, nodes: Nodes<'_>, place: &TreeKey) -> Result<Node> {
         let node = match place.is_root() {
             // v2's root has neither a name nor indexes.
             true => Node { is_dir: true, ..Node::default() },
@@ -118,7 +118,7 @@ mod tests {
 
     fn tree(flat: &[&str]) -> Response {
         let keys = flat.iter().map(|key| KeyValue { key: key.to_string().into(), ..KeyValue::default() }).collect();
-        let place = Place::new("key", &KeysSettings::default(), "/").expect("the root");
+        let place = TreeKey::new("key", &KeysSettings::default(), "/").expect("the root");
         let mut builder = Builder::with_text_capacity(0).expect("room");
         let nodes = Nodes { root: "", lifetimes: &Lifetimes::default() };
         let node = Tree::new(KeyValue::default(), keys).add(&mut builder, nodes, &place).expect("room");
@@ -153,7 +153,7 @@ mod tests {
     #[test]
     fn the_names_of_directories_do_not_fill_the_memory() {
         let key = KeyValue { key: "/a".repeat(100_000).into(), ..KeyValue::default() };
-        let place = Place::new("key", &KeysSettings::default(), "/").expect("the root");
+        let place = TreeKey::new("key", &KeysSettings::default(), "/").expect("the root");
         let mut builder = Builder::with_text_capacity_and_more(200_000, 1 << 20).expect("room");
         let nodes = Nodes { root: "", lifetimes: &Lifetimes::default() };
         let told = Tree::new(KeyValue::default(), vec![key]).add(&mut builder, nodes, &place);

@@ -14,16 +14,16 @@ const OF_V2: &str = "/v2/keys";
 
 /// A key as v2 sees it, below the root that the client was given.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Place {
+pub struct TreeKey {
     /// With the root in front, and without a slash at its end.
     path: String,
     /// How much of it is the root.
     root: usize,
 }
 
-impl Place {
+impl TreeKey {
     /// Resolves empty segments, `.` and `..` as v2 does; refuses keys that climb out.
-    pub fn new(argument: &str, settings: &KeysSettings, key: &str) -> Result<Place> {
+    pub fn new(argument: &str, settings: &KeysSettings, key: &str) -> Result<TreeKey> {
         let encoded = key_path::encoded(argument, &settings.prefix, key)?;
         let Some(below) = encoded.strip_prefix(OF_V2).filter(|below| below.is_empty() || below.starts_with('/')) else {
             let why = format!(
@@ -34,7 +34,7 @@ impl Place {
         };
         let key = percent::decode(below.trim_end_matches('/'));
         let root = settings.root.len();
-        Ok(Place { path: format!("{}{key}", settings.root), root })
+        Ok(TreeKey { path: format!("{}{key}", settings.root), root })
     }
 
     /// The root of the tree, which can be listed but neither written nor deleted.
@@ -68,11 +68,14 @@ impl Place {
     }
 
     /// The directories above it, from the top; the root is none of them, since it is always there.
-    pub fn ancestors(&self) -> impl DoubleEndedIterator<Item = Place> + '_ {
+    pub fn ancestors(&self) -> impl DoubleEndedIterator<Item = TreeKey> + '_ {
         let below = self.path.get(self.root..).unwrap_or_default();
         let slashes = below.match_indices('/').map(|(slash, _)| slash).filter(|slash| *slash > 0);
         let ends = slashes.collect::<Vec<_>>().into_iter();
-        ends.map(|end| Place { path: self.path.get(..self.root + end).unwrap_or_default().to_owned(), root: self.root })
+        ends.map(|end| TreeKey {
+            path: self.path.get(..self.root + end).unwrap_or_default().to_owned(),
+            root: self.root,
+        })
     }
 
     /// How many directories are above it.
@@ -80,8 +83,8 @@ impl Place {
         self.key().matches('/').count().saturating_sub(1)
     }
 
-    pub fn child(&self, name: &str) -> Place {
-        Place { path: format!("{}/{name}", self.path), root: self.root }
+    pub fn child(&self, name: &str) -> TreeKey {
+        TreeKey { path: format!("{}/{name}", self.path), root: self.root }
     }
 }
 
@@ -108,10 +111,11 @@ pub fn shown<'a>(root: &str, flat: &'a [u8]) -> Option<Shown<'a>> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::rt::lane::poll_set::with;
 
-    fn place(root: &str, key: &str) -> Place {
+    fn place(root: &str, key: &str) -> TreeKey {
         let settings = KeysSettings { root: root.into(), ..KeysSettings::default() };
-        Place::new("key", &settings, key).expect(key)
+        TreeKey::new("key", &settings, key).expect(key)
     }
 
     #[test]
@@ -148,10 +152,10 @@ mod tests {
 
     #[test]
     fn a_prefix_of_v2_is_a_directory_and_another_one_is_refused() {
-        let with = |prefix: &str| KeysSettings { prefix: prefix.into(), ..KeysSettings::default() };
-        assert_eq!(Place::new("key", &with("/v2/keys/app%20one"), "/a").expect("a place").file(), "/app one/a");
+        let session = |prefix: &str| KeysSettings { prefix: prefix.into(), ..KeysSettings::default() };
+        assert_eq!(TreeKey::new("key", &with("/v2/keys/app%20one"), "/a").expect("a place").file(), "/app one/a");
         for prefix in ["/v2/keysx", "/other", ""] {
-            let error = Place::new("key", &with(prefix), "/a").expect_err(prefix);
+            let error = TreeKey::new("key", &with(prefix), "/a").expect_err(prefix);
             assert_eq!(error.status(), Status::Unsupported);
         }
     }

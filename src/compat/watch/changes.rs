@@ -7,7 +7,7 @@ use crate::common::memory;
 use crate::compat::keys::lease::is_refreshed;
 use crate::compat::keys::nodes;
 use crate::compat::keys::nodes::Nodes;
-use crate::compat::keys::tree_key::{Place, Shown, shown};
+use crate::compat::keys::tree_key::{Shown, TreeKey, shown};
 use crate::types::response::{Builder, Node, Response};
 use crate::v3::decode::index;
 use crate::v3::messages::event::EventType;
@@ -99,7 +99,7 @@ impl<'a> Changed<'a> {
 
 impl Change<'_> {
     /// Whether a watch of `place` sees it: its own key, and everything below in a recursive one but what is hidden.
-    pub fn is_meant_for(&self, place: &Place, recursive: bool) -> bool {
+    pub fn is_meant_for(&self, place: &TreeKey, recursive: bool) -> bool {
         let Some(below) = self.key.strip_prefix(place.key().trim_end_matches('/')) else { return false };
         below.is_empty() || (recursive && below.starts_with('/') && !below.contains("/_"))
     }
@@ -205,7 +205,7 @@ mod tests {
     #[test]
     fn a_watch_sees_its_key_and_a_recursive_one_what_is_below_and_not_hidden() {
         let sees = |watched: &str, recursive: bool, changed: &str| {
-            let place = Place::new("key", &Default::default(), watched).expect("a place");
+            let place = TreeKey::new("key", &Default::default(), watched).expect("a place");
             let events = events(&[changed]);
             of_revision("", &events).expect("room")[0].is_meant_for(&place, recursive)
         };

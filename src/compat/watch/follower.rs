@@ -12,7 +12,7 @@ use crate::cluster::endpoint::Endpoint;
 use crate::cluster::member_check;
 use crate::cluster::watch::Events;
 use crate::cluster::watch::position::Position;
-use crate::cluster::watch::report::{PAUSES, tell};
+use crate::cluster::watch::report::{PAUSES, report};
 use crate::common::backoff::Backoff;
 use crate::common::error::{Error, Result};
 use crate::common::memory::over_the_limit;
@@ -21,8 +21,8 @@ use crate::common::{faults, memory};
 use crate::compat::State;
 use crate::compat::keys::nodes::Nodes;
 use crate::compat::keys::refused;
-use crate::compat::keys::refused::Refused;
-use crate::compat::keys::tree_key::Place;
+use crate::compat::keys::refused::StoreError;
+use crate::compat::keys::tree_key::TreeKey;
 use crate::types::watch::WatchOptions;
 use crate::v3;
 use crate::v3::Api;
@@ -31,17 +31,17 @@ use crate::v3::messages::{Event, ResponseHeader, WatchResponse};
 use crate::v3::refusal::is_for_rights;
 use crate::v3::watch::keeper::register;
 use crate::v3::watch::serving::patience;
-use crate::v3::watch::slot::{Ending, News, Registration};
+use crate::v3::watch::slot::{News, SlotEnd, WatchSlot};
 
 /// Of one answer, or of one revision.
 const EVENTS: &str = "the events of a watch";
 
-pub struct Follower {
+pub struct V3Follower {
     pub(super) api: Api,
     pub(super) state: Arc<State>,
     /// As the application names it.
     pub(super) key: String,
-    pub(super) place: Place,
+    pub(super) place: TreeKey,
     pub(super) options: WatchOptions,
     pub(super) events: Arc<Events>,
     pub(super) position: Position,
@@ -55,7 +55,7 @@ pub struct Follower {
 /// A place on the stream, which is given up with it.
 struct Registered {
     v3: Arc<v3::State>,
-    registration: Arc<Registration>,
+    registration: Arc<WatchSlot>,
     /// Where the watch is, and the revision of the store when it began there.
     begun: Option<(Arc<Endpoint>, u64)>,
     /// Events of a revision of which more may come.
@@ -83,18 +83,18 @@ impl From<Error> for Stopped {
     }
 }
 
-impl Follower {
+impl V3Follower {
     pub fn new(
         api: Api,
         state: Arc<State>,
         key: String,
         options: WatchOptions,
         events: Arc<Events>,
-    ) -> Result<Follower> {
-        let place = Place::new("key", &api.config().keys, &key)?;
+    ) -> Result<V3Follower> {
+        let place = TreeKey::new("key", &api.config().keys, &key)?;
         let position = Position::after(options.after_index);
         let (has_few_rights, cluster_id, pauses) = (false, None, PAUSES);
-        Ok(Follower { api, state, key, place, options, events, position, has_few_rights, cluster_id, pauses })
+        Ok(V3Follower { api, state, key, place, options, events, position, has_few_rights, cluster_id, pauses })
     }
 
     /// Ends only where nobody opens a stream any more. What is rare is in a box: a watch is quiet for most of its life.
@@ -109,13 +109,13 @@ impl Follower {
                 },
                 Err(Stopped::Lost(error) | Stopped::Failed(error)) => error,
             };
-            Box::pin(tell(&self.events, &mut self.pauses, error)).await;
+            Box::pin(report(&self.events, &mut self.pauses, error)).await;
         }
     }
 
     /// From its registration to the end of that.
     async fn follow_once(&mut self) -> std::result::Result<(), Stopped> {
-        faults::here(faults::Place::Follower, self.place.key().as_bytes());
+        faults::here(faults::Site::Follower, self.place.key().as_bytes());
         let mut registered = self.register();
         loop {
             match registered.registration.next().await {
@@ -130,7 +130,7 @@ impl Follower {
     }
 
     fn register(&self) -> Registered {
-        let registration = Registration::new(self.keys(), self.position.wait_index(), self.options.idle_timeout);
+        let registration = WatchSlot::new(self.keys(), self.position.wait_index(), self.options.idle_timeout);
         let registration = Arc::new(registration);
         register(&self.api, registration.clone());
         Registered { v3: self.api.state.clone(), registration, begun: None, unfinished: Vec::new() }
@@ -154,7 +154,7 @@ impl Follower {
             let began_on = *self.cluster_id.get_or_insert(id);
             if began_on != id {
                 let text = format!("a watch of cluster {id:x}, but it began on cluster {began_on:x}");
-                return Err(Stopped::Lost(senseless(endpoint, &text)));
+                return Err(Stopped::Lost(malformed(endpoint, &text)));
             }
         }
         // A member that lags behind, which a read through the quorum tells, or a cluster that was set up anew with the same name.
@@ -164,7 +164,7 @@ impl Follower {
             let revision = check.result?;
             if self.position.is_ahead_of_all(revision) {
                 let text = format!("a store at index {revision}, which is less than it had");
-                return Err(Stopped::Lost(senseless(endpoint, &text)));
+                return Err(Stopped::Lost(malformed(endpoint, &text)));
             }
         }
         self.position.registered(revision);
@@ -221,36 +221,36 @@ impl Follower {
         Ok(())
     }
 
-    async fn ended(&mut self, ending: Ending, registered: &Registered) -> std::result::Result<(), Stopped> {
+    async fn ended(&mut self, ending: SlotEnd, registered: &Registered) -> std::result::Result<(), Stopped> {
         let complete_until = registered.registration.complete_until();
         if complete_until > 0 {
             self.position.nothing_before(complete_until.saturating_add(1));
         }
         match ending {
-            Ending::Interrupted => Ok(()),
-            Ending::TooSlow => {
+            SlotEnd::Interrupted => Ok(()),
+            SlotEnd::TooSlow => {
                 // Or it would lose its place again at once.
                 self.events.emptied().await;
                 Ok(())
             }
-            Ending::Compacted(first) => {
-                let refused = Refused::cleared(first, self.position.wait_index());
+            SlotEnd::Compacted(first) => {
+                let refused = StoreError::cleared(first, self.position.wait_index());
                 let Some((endpoint, revision)) = &registered.begun else { return Ok(()) };
                 Err(Stopped::Lost(refused.at(endpoint, *revision)))
             }
-            Ending::Refused(refused) if is_for_rights(&refused.0) && !self.has_few_rights => {
+            SlotEnd::Refused(refused) if is_for_rights(&refused.0) && !self.has_few_rights => {
                 self.has_few_rights = true;
                 Ok(())
             }
-            Ending::Refused(refused) => {
+            SlotEnd::Refused(refused) => {
                 self.has_few_rights = false;
                 Err(Stopped::Failed(refused::of_watch(&refused.0, &refused.1)))
             }
-            Ending::Failed(error) => {
+            SlotEnd::Failed(error) => {
                 self.has_few_rights = false;
                 Err(Stopped::Failed((*error).clone()))
             }
-            Ending::Over => Err(Stopped::Over),
+            SlotEnd::Over => Err(Stopped::Over),
         }
     }
 }
@@ -259,7 +259,7 @@ fn revision(event: &Event) -> u64 {
     event.kv.as_ref().map_or(0, |kv| index(kv.mod_revision))
 }
 
-fn senseless(endpoint: &Endpoint, what: &str) -> Error {
+fn malformed(endpoint: &Endpoint, what: &str) -> Error {
     let url = endpoint.url();
     let text = format!("{url} answered with {what}; read the state and watch anew");
     Error::new(Status::InvalidResponse, text).at(url)

@@ -7,10 +7,10 @@ use crate::compat::keys::lifetimes::Lifetimes;
 use crate::rt::context::Context;
 use crate::types::value::Value;
 use crate::v3::Api;
-use crate::v3::endpoint_session::Conversation;
+use crate::v3::endpoint_session::EndpointSession;
 use crate::v3::messages::event::EventType;
 use crate::v3::messages::{Event, KeyValue};
-use crate::v3::procedure::{Procedure, Told};
+use crate::v3::procedure::{BoxedAnswer, Procedure};
 
 /// Events do not wait for longer: they are told without what nobody knows.
 const PATIENCE: Duration = Duration::from_secs(2);
@@ -38,9 +38,9 @@ fn removed(events: &[Event]) -> impl Iterator<Item = &KeyValue> {
 }
 
 impl Procedure for Question<'_> {
-    fn run<'a>(&'a self, with: Conversation<'a>) -> Told<'a> {
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> BoxedAnswer<'a> {
         Box::pin(async move {
-            let lifetimes = Lifetimes::ask(with, removed(self.events)).await?;
+            let lifetimes = Lifetimes::ask(session, removed(self.events)).await?;
             *self.answer.lock().unwrap_or_else(PoisonError::into_inner) = lifetimes;
             Ok(Value::Nothing)
         })

@@ -1,6 +1,6 @@
 //! TODO
 
-pub mod changes;
+mod changes;
 pub mod follower;
-pub mod lifetimes;
-pub mod resync;
+mod lifetimes;
+mod resync;

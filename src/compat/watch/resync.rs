@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::follower::Follower;
+use super::follower::V3Follower;
 use crate::common::error::{Error, Result};
 use crate::common::log::Level;
 use crate::compat::keys;
@@ -11,7 +11,7 @@ use crate::types::keys::{GetOptions, OwnedOperation};
 use crate::types::response::Response;
 use crate::v3::Api;
 
-impl Follower {
+impl V3Follower {
     pub(super) async fn resync(&mut self, why: &Error) -> Result<()> {
         // In front, because what happens behind it must still be in the history when the watch goes on.
         clock::sleep(self.pauses.next_pause()).await;

@@ -8,7 +8,7 @@ use std::task::{Context, Poll, ready};
 
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
-use crate::net::socket::{Resting, Socket};
+use crate::net::socket::{IdleState, Socket};
 
 /// So much is collected before it goes out.
 const SENT_AT_ONCE: usize = 64 << 10;
@@ -24,7 +24,7 @@ const WORDLESS: &str = "the server closed it without a word of HTTP/2; if this p
 
 /// One side uses it at a time, so that the lock is never waited for.
 #[derive(Clone)]
-pub struct SharedSocket(Arc<Mutex<State>>);
+pub struct BufferedSocket(Arc<Mutex<State>>);
 
 struct State {
     socket: Socket,
@@ -49,15 +49,15 @@ impl std::fmt::Display for AnsweredInHttp1 {
 
 impl std::error::Error for AnsweredInHttp1 {}
 
-impl SharedSocket {
-    pub fn new(socket: Socket) -> SharedSocket {
+impl BufferedSocket {
+    pub fn new(socket: Socket) -> BufferedSocket {
         let (outgoing, failure) = (Vec::new(), None);
         let state = State { socket, outgoing, gone: 0, failure, reads_on: true };
-        SharedSocket(Arc::new(Mutex::new(state)))
+        BufferedSocket(Arc::new(Mutex::new(state)))
     }
 
     /// What has happened on it since the last answer.
-    pub fn resting(&self) -> Resting {
+    pub fn resting(&self) -> IdleState {
         self.state().socket.resting()
     }
 
@@ -121,14 +121,14 @@ impl State {
     }
 
     fn poll_read(&mut self, context: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
-        let (before, is_first) = (buffer.filled().len(), self.socket.wire().read() == 0);
+        let (before, is_first) = (buffer.filled().len(), self.socket.byte_counts().read() == 0);
         ready!(Pin::new(&mut self.socket).poll_read(context, buffer))?;
         let came = buffer.filled().get(before..).unwrap_or_default();
         if came.is_empty() {
             self.fail(io::Error::new(io::ErrorKind::UnexpectedEof, if is_first { WORDLESS } else { CLOSED }), true);
         }
         if is_first && came.starts_with(b"HTTP/1.") {
-            self.socket.wire().nothing_was_received();
+            self.socket.byte_counts().nothing_was_received();
             return Poll::Ready(Err(io::Error::new(io::ErrorKind::InvalidData, AnsweredInHttp1)));
         }
         Poll::Ready(Ok(()))
@@ -140,7 +140,7 @@ fn copy_of(error: &io::Error) -> io::Error {
     io::Error::new(error.kind(), error.to_string())
 }
 
-impl AsyncRead for SharedSocket {
+impl AsyncRead for BufferedSocket {
     fn poll_read(self: Pin<&mut Self>, context: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         let mut state = self.state();
         if let Some(failure) = state.failure.as_ref().filter(|_| !state.reads_on) {
@@ -155,7 +155,7 @@ impl AsyncRead for SharedSocket {
     }
 }
 
-impl AsyncWrite for SharedSocket {
+impl AsyncWrite for BufferedSocket {
     fn poll_write(self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         let mut state = self.state();
         if state.outgoing.len() >= SENT_AT_ONCE {

@@ -11,14 +11,14 @@ use h2::client::{Connection, ResponseFuture, SendRequest};
 use h2::{Reason, RecvStream, SendStream};
 use http::HeaderMap;
 
-use super::buffered_socket::{AnsweredInHttp1, SharedSocket};
-use super::message::{Incoming, PREFIX, Senseless};
+use super::buffered_socket::{AnsweredInHttp1, BufferedSocket};
+use super::message::{Incoming, Malformed, PREFIX};
 use super::status::{Code, Refusal};
 use crate::common::error::Error;
 use crate::common::percent;
 use crate::net::cluster_id::ClusterId;
-use crate::net::slots::Place;
-use crate::net::socket::{REST_WITHOUT_A_LOOK, Resting, Socket, Stream, Wire};
+use crate::net::slots::Slot;
+use crate::net::socket::{ByteCounts, IdleState, REST_WITHOUT_A_LOOK, Socket, Stream};
 
 /// What the server may send before it hears that we have read it: enough for a listing to come without pauses.
 const WINDOW: u32 = 4 << 20;
@@ -35,17 +35,17 @@ const MOST_IN_REST: u64 = 64 << 10;
 pub struct Channel {
     sender: SendRequest<Bytes>,
     link: Link,
-    wire: Arc<Wire>,
+    byte_counts: Arc<ByteCounts>,
     resting_since: Instant,
     calls: u64,
-    place: Option<Place>,
+    place: Option<Slot>,
     /// To which the server has shown that it belongs.
     pub cluster: Option<ClusterId>,
 }
 
 /// Why a call has no answer.
 #[derive(Debug)]
-pub enum Broken {
+pub enum ConnectionError {
     /// The server has said that it did not take the request.
     NotTaken(String),
     /// The connection ended.
@@ -55,7 +55,7 @@ pub enum Broken {
     /// It speaks HTTP and no gRPC, and has understood nothing.
     HttpAlone,
     /// It speaks HTTP/2 in a way that makes no sense, or no gRPC.
-    Senseless(String),
+    Malformed(String),
     /// Somebody on the way has answered, or a server that is not etcd.
     HttpStatus(u16),
     TooLarge,
@@ -63,21 +63,21 @@ pub enum Broken {
     Failed(Error),
 }
 
-impl From<Senseless> for Broken {
-    fn from(senseless: Senseless) -> Broken {
-        let what = match senseless {
-            Senseless::TooLarge => return Broken::TooLarge,
-            Senseless::Compressed => "a compressed message, which nobody asked for",
-            Senseless::Unfinished => "an answer without a whole message",
-            Senseless::MoreThanOne => "more than one message",
+impl From<Malformed> for ConnectionError {
+    fn from(malformed: Malformed) -> ConnectionError {
+        let what = match malformed {
+            Malformed::TooLarge => return ConnectionError::TooLarge,
+            Malformed::Compressed => "a compressed message, which nobody asked for",
+            Malformed::Unfinished => "an answer without a whole message",
+            Malformed::MoreThanOne => "more than one message",
         };
-        Broken::Senseless(what.to_owned())
+        ConnectionError::Malformed(what.to_owned())
     }
 }
 
-impl From<Error> for Broken {
-    fn from(error: Error) -> Broken {
-        Broken::Failed(error)
+impl From<Error> for ConnectionError {
+    fn from(error: Error) -> ConnectionError {
+        ConnectionError::Failed(error)
     }
 }
 
@@ -85,8 +85,8 @@ impl Channel {
     /// Begins HTTP/2 on a connection. Nothing goes out before the first request.
     pub async fn open(stream: Stream) -> Result<Channel, h2::Error> {
         let socket = Socket::new(stream);
-        let wire = socket.wire().clone();
-        let socket = SharedSocket::new(socket);
+        let byte_counts = socket.byte_counts().clone();
+        let socket = BufferedSocket::new(socket);
         let mut builder = h2::client::Builder::new();
         builder
             .enable_push(false)
@@ -95,16 +95,16 @@ impl Channel {
             .max_header_list_size(MOST_HEADER_BYTES);
         let (sender, connection) = builder.handshake(socket.clone()).await?;
         let link = Link { connection, socket, has_ended: false };
-        Ok(Channel { sender, link, wire, resting_since: Instant::now(), calls: 0, place: None, cluster: None })
+        Ok(Channel { sender, link, byte_counts, resting_since: Instant::now(), calls: 0, place: None, cluster: None })
     }
 
     /// Until it rests, its call has this place.
-    pub fn hold(&mut self, place: Option<Place>) {
+    pub fn hold(&mut self, place: Option<Slot>) {
         self.place = place;
     }
 
-    pub fn wire(&self) -> &Arc<Wire> {
-        &self.wire
+    pub fn byte_counts(&self) -> &Arc<ByteCounts> {
+        &self.byte_counts
     }
 
     /// Whether an earlier call went over it; only then can it have been closed behind our back.
@@ -122,12 +122,12 @@ impl Channel {
         if self.calls == 0 || (may_resend && self.resting_since.elapsed() <= REST_WITHOUT_A_LOOK) {
             return !self.link.has_ended;
         }
-        let before = self.wire.read();
-        while !self.link.has_ended && self.wire.read().saturating_sub(before) <= MOST_IN_REST {
+        let before = self.byte_counts.read();
+        while !self.link.has_ended && self.byte_counts.read().saturating_sub(before) <= MOST_IN_REST {
             match self.link.socket.resting() {
-                Resting::Silent => return true,
-                Resting::Closed => return false,
-                Resting::HasNews => self.link.take_news(&self.wire).await,
+                IdleState::Silent => return true,
+                IdleState::Closed => return false,
+                IdleState::HasNews => self.link.take_news(&self.byte_counts).await,
             }
         }
         false
@@ -135,31 +135,43 @@ impl Channel {
 
     /// Sends a request whose only message is `message`, and gives the head of the answer. Of one that goes on the end is said when
     /// the answer is there: etcd's `grpc-proxy` gives it up otherwise.
-    pub async fn begin(&mut self, head: http::Request<()>, message: Bytes, goes_on: bool) -> Result<Answer, Broken> {
-        let (mut request, mut answering) = self.send(head).await?;
+    pub async fn send(
+        &mut self,
+        head: http::Request<()>,
+        message: Bytes,
+        goes_on: bool,
+    ) -> Result<GrpcResponse, ConnectionError> {
+        let (mut request, mut answering) = self.send_head(head).await?;
         request.send_data(message, !goes_on).map_err(|error| self.link.broken(error))?;
         let answer = answering.head(self).await?;
-        Ok(Answer { request: goes_on.then_some(request), ..answer })
+        Ok(GrpcResponse { request: goes_on.then_some(request), ..answer })
     }
 
     /// Sends a request whose only message is `message`. It ends with that.
-    pub async fn ask(&mut self, head: http::Request<()>, message: Bytes) -> Result<Answering, Broken> {
-        let (mut request, answering) = self.send(head).await?;
+    pub async fn send_without_waiting(
+        &mut self,
+        head: http::Request<()>,
+        message: Bytes,
+    ) -> Result<PendingResponse, ConnectionError> {
+        let (mut request, answering) = self.send_head(head).await?;
         request.send_data(message, true).map_err(|error| self.link.broken(error))?;
         Ok(answering)
     }
 
     /// Sends the head of a request; its messages follow.
-    pub async fn send(&mut self, head: http::Request<()>) -> Result<(SendStream<Bytes>, Answering), Broken> {
+    pub async fn send_head(
+        &mut self,
+        head: http::Request<()>,
+    ) -> Result<(SendStream<Bytes>, PendingResponse), ConnectionError> {
         self.calls += 1;
         let Channel { sender, link, .. } = self;
         link.drive(|context| sender.poll_ready(context)).await?;
         let (response, request) = sender.send_request(head, false).map_err(|error| link.broken(error))?;
-        Ok((request, Answering(response)))
+        Ok((request, PendingResponse(response)))
     }
 
     /// One more message of a request that goes on. It goes out when the next answer is waited for.
-    pub fn say(&self, request: &mut SendStream<Bytes>, message: Bytes) -> Result<(), Broken> {
+    pub fn send_message(&self, request: &mut SendStream<Bytes>, message: Bytes) -> Result<(), ConnectionError> {
         request.send_data(message, false).map_err(|error| self.link.broken(error))
     }
 
@@ -173,8 +185,8 @@ impl Channel {
 
 /// What moves on a connection when it is waited for.
 struct Link {
-    connection: Connection<SharedSocket, Bytes>,
-    socket: SharedSocket,
+    connection: Connection<BufferedSocket, Bytes>,
+    socket: BufferedSocket,
     has_ended: bool,
 }
 
@@ -183,7 +195,7 @@ impl Link {
     async fn drive<T>(
         &mut self,
         mut awaited: impl FnMut(&mut Context<'_>) -> Poll<Result<T, h2::Error>>,
-    ) -> Result<T, Broken> {
+    ) -> Result<T, ConnectionError> {
         std::future::poll_fn(|context| {
             // It changes only while the connection works, which it does here alone: nobody has to be woken for it.
             let silent = &mut Context::from_waker(Waker::noop());
@@ -223,52 +235,54 @@ impl Link {
     }
 
     /// Something is there to be read, and is waited for only until the runtime knows it too.
-    async fn take_news(&mut self, wire: &Wire) {
-        let before = wire.read();
+    async fn take_news(&mut self, byte_counts: &ByteCounts) {
+        let before = byte_counts.read();
         std::future::poll_fn(|context| {
             self.work(context);
-            if self.has_ended || wire.read() > before { Poll::Ready(()) } else { Poll::Pending }
+            if self.has_ended || byte_counts.read() > before { Poll::Ready(()) } else { Poll::Pending }
         })
         .await;
     }
 
-    fn broken(&self, error: h2::Error) -> Broken {
+    fn broken(&self, error: h2::Error) -> ConnectionError {
         // After a GOAWAY only the streams that the server will not look at end with it.
         if error.is_remote() && (error.is_go_away() || error.reason() == Some(Reason::REFUSED_STREAM)) {
-            return Broken::NotTaken(format!("it did not take the request ({error})"));
+            return ConnectionError::NotTaken(format!("it did not take the request ({error})"));
         }
         if error.is_io() {
             return self.ended();
         }
         match error.is_remote() {
-            true => Broken::Reset(error.to_string()),
-            false => Broken::Senseless(error.to_string()),
+            true => ConnectionError::Reset(error.to_string()),
+            false => ConnectionError::Malformed(error.to_string()),
         }
     }
 
-    fn ended(&self) -> Broken {
+    fn ended(&self) -> ConnectionError {
         match self.socket.take_failure() {
-            Some(error) if error.get_ref().is_some_and(|inner| inner.is::<AnsweredInHttp1>()) => Broken::HttpAlone,
-            Some(error) => Broken::Socket(error),
-            None => Broken::Socket(io::ErrorKind::UnexpectedEof.into()),
+            Some(error) if error.get_ref().is_some_and(|inner| inner.is::<AnsweredInHttp1>()) => {
+                ConnectionError::HttpAlone
+            }
+            Some(error) => ConnectionError::Socket(error),
+            None => ConnectionError::Socket(io::ErrorKind::UnexpectedEof.into()),
         }
     }
 }
 
 /// The answer to a request that was sent.
-pub struct Answering(ResponseFuture);
+pub struct PendingResponse(ResponseFuture);
 
-impl Answering {
+impl PendingResponse {
     /// Nothing is lost when the wait is broken off and begun again.
-    pub async fn head(&mut self, channel: &mut Channel) -> Result<Answer, Broken> {
-        let Channel { link, wire, .. } = channel;
-        let before = wire.read();
+    pub async fn head(&mut self, channel: &mut Channel) -> Result<GrpcResponse, ConnectionError> {
+        let Channel { link, byte_counts, .. } = channel;
+        let before = byte_counts.read();
         let waiting = link.drive(|context| match Pin::new(&mut self.0).poll(context) {
-            Poll::Pending if wire.read().saturating_sub(before) > MOST_BEFORE_HEAD => Poll::Ready(Ok(None)),
+            Poll::Pending if byte_counts.read().saturating_sub(before) > MOST_BEFORE_HEAD => Poll::Ready(Ok(None)),
             came => came.map_ok(Some),
         });
         let Some(response) = waiting.await? else {
-            return Err(Broken::Senseless(format!("{MOST_BEFORE_HEAD} bytes and no answer among them")));
+            return Err(ConnectionError::Malformed(format!("{MOST_BEFORE_HEAD} bytes and no answer among them")));
         };
         let (head, body) = response.into_parts();
         // A refusal has no body: what stands behind one otherwise is in the head.
@@ -276,14 +290,18 @@ impl Answering {
         if head.status != http::StatusCode::OK && !matches!(refused, Some(Err(_))) {
             // A server of HTTP that knows no such path.
             let is_unknown = head.status == http::StatusCode::NOT_FOUND;
-            return Err(if is_unknown { Broken::HttpAlone } else { Broken::HttpStatus(head.status.as_u16()) });
+            return Err(if is_unknown {
+                ConnectionError::HttpAlone
+            } else {
+                ConnectionError::HttpStatus(head.status.as_u16())
+            });
         }
-        Ok(Answer { body, incoming: Incoming::default(), refused, request: None })
+        Ok(GrpcResponse { body, incoming: Incoming::default(), refused, request: None })
     }
 }
 
 /// An answer of which the head is here. Its messages may come for as long as there is news.
-pub struct Answer {
+pub struct GrpcResponse {
     body: RecvStream,
     incoming: Incoming,
     /// How the call has ended, when that is known already.
@@ -292,9 +310,9 @@ pub struct Answer {
     request: Option<SendStream<Bytes>>,
 }
 
-impl Answer {
+impl GrpcResponse {
     /// The next message, or how the call has ended.
-    pub async fn next(&mut self, channel: &mut Channel, largest: usize) -> Result<Next, Broken> {
+    pub async fn next(&mut self, channel: &mut Channel, largest: usize) -> Result<Next, ConnectionError> {
         loop {
             if let Some(message) = self.incoming.take(largest)? {
                 return Ok(Next::Message(message));
@@ -309,11 +327,11 @@ impl Answer {
                     released.map_err(|error| channel.link.broken(error))?;
                     self.incoming.add(piece)?;
                 }
-                None if !self.incoming.is_empty() => return Err(Senseless::Unfinished.into()),
+                None if !self.incoming.is_empty() => return Err(Malformed::Unfinished.into()),
                 None => {
                     let trailers = channel.link.drive(|context| self.body.poll_trailers(context)).await?;
                     let ended = trailers.as_ref().map(refusal).transpose()?.flatten();
-                    let without = || Broken::Senseless("an answer without the status of gRPC".to_owned());
+                    let without = || ConnectionError::Malformed("an answer without the status of gRPC".to_owned());
                     return ended.map(Next::End).ok_or_else(without);
                 }
             }
@@ -331,11 +349,15 @@ impl Answer {
     }
 
     /// The only message of a call that brings one.
-    pub async fn only(&mut self, channel: &mut Channel, largest: usize) -> Result<Result<Bytes, Refusal>, Broken> {
+    pub async fn only(
+        &mut self,
+        channel: &mut Channel,
+        largest: usize,
+    ) -> Result<Result<Bytes, Refusal>, ConnectionError> {
         let message = match self.next(channel, largest).await? {
             Next::Message(message) => message,
             Next::End(Err(refusal)) => return Ok(Err(refusal)),
-            Next::End(Ok(())) => return Err(Senseless::Unfinished.into()),
+            Next::End(Ok(())) => return Err(Malformed::Unfinished.into()),
         };
         if let Some(mut request) = self.request.take() {
             // However the call ends now, this is its answer. Whoever has ended it already need not be told.
@@ -344,7 +366,7 @@ impl Answer {
             return Ok(Ok(message));
         }
         match self.next(channel, largest).await? {
-            Next::Message(_) => Err(Senseless::MoreThanOne.into()),
+            Next::Message(_) => Err(Malformed::MoreThanOne.into()),
             Next::End(ended) => Ok(ended.map(|()| message)),
         }
     }
@@ -356,10 +378,10 @@ pub enum Next {
 }
 
 /// What the headers say about the end of a call, if anything.
-fn refusal(headers: &HeaderMap) -> Result<Option<Result<(), Refusal>>, Broken> {
+fn refusal(headers: &HeaderMap) -> Result<Option<Result<(), Refusal>>, ConnectionError> {
     let Some(status) = headers.get("grpc-status") else { return Ok(None) };
     let code = status.to_str().ok().and_then(|code| code.parse().ok());
-    let code = Code(code.ok_or_else(|| Broken::Senseless(format!("the gRPC status {status:?}")))?);
+    let code = Code(code.ok_or_else(|| ConnectionError::Malformed(format!("the gRPC status {status:?}")))?);
     if code == Code::OK {
         return Ok(Some(Ok(())));
     }

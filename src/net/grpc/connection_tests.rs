@@ -12,7 +12,7 @@ use super::*;
 
 const LARGEST: usize = 1 << 20;
 
-type Told = Result<Result<Bytes, Refusal>, Broken>;
+type Told = Result<Result<Bytes, Refusal>, ConnectionError>;
 
 fn run<T>(future: impl Future<Output = T>) -> T {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
@@ -27,7 +27,7 @@ async fn open(server: &ScriptedGrpc) -> Channel {
 
 async fn call(channel: &mut Channel, message: Vec<u8>) -> Told {
     let head = http::Request::builder().method("POST").uri("http://h/etcdserverpb.KV/Txn").body(()).expect("a head");
-    let mut answer = channel.begin(head, message.into(), false).await?;
+    let mut answer = channel.send(head, message.into(), false).await?;
     answer.only(channel, LARGEST).await
 }
 
@@ -76,7 +76,7 @@ fn what_the_server_says_that_it_did_not_take_is_known() {
     const REFUSED: u32 = 7;
     for reply in [GrpcReply::go_away_without_it(), GrpcReply::reset_stream(REFUSED)] {
         let told = told(reply.clone()).0;
-        assert!(matches!(&told, Err(Broken::NotTaken(_))), "{reply:?}: {told:?}");
+        assert!(matches!(&told, Err(ConnectionError::NotTaken(_))), "{reply:?}: {told:?}");
     }
     // The GOAWAY comes before the end of the answer, so the client has read it when the call returns.
     let (told, stays_open) = told(GrpcReply::head().go_away_after_it().data(b"yes").status(0, ""));
@@ -97,7 +97,7 @@ fn of_everything_else_nobody_knows_what_it_has_done() {
         GrpcReply::head().data(b"a whole message").close(),
     ] {
         let told = told(reply.clone()).0;
-        assert!(matches!(&told, Err(Broken::Socket(_) | Broken::Reset(_))), "{reply:?}: {told:?}");
+        assert!(matches!(&told, Err(ConnectionError::Socket(_) | ConnectionError::Reset(_))), "{reply:?}: {told:?}");
     }
 }
 
@@ -117,11 +117,11 @@ fn nonsense_is_told_from_silence() {
         GrpcReply::raw(pings),
     ] {
         let told = told(reply).0;
-        assert!(matches!(&told, Err(Broken::Senseless(_))), "{told:?}");
+        assert!(matches!(&told, Err(ConnectionError::Malformed(_))), "{told:?}");
     }
-    assert!(matches!(told(GrpcReply::http_status(503)).0, Err(Broken::HttpStatus(503))));
-    assert!(matches!(told(GrpcReply::http_status(404)).0, Err(Broken::HttpAlone)));
-    assert!(matches!(told(GrpcReply::message(&[0; LARGEST + 1])).0, Err(Broken::TooLarge)));
+    assert!(matches!(told(GrpcReply::http_status(503)).0, Err(ConnectionError::HttpStatus(503))));
+    assert!(matches!(told(GrpcReply::http_status(404)).0, Err(ConnectionError::HttpAlone)));
+    assert!(matches!(told(GrpcReply::message(&[0; LARGEST + 1])).0, Err(ConnectionError::TooLarge)));
 }
 
 #[test]
@@ -139,7 +139,7 @@ fn a_server_that_speaks_http_1_has_understood_nothing() {
         let stream = TcpStream::connect(address).await.expect("connected");
         let mut channel = Channel::open(Stream::Plain(stream.into())).await.expect("begun");
         let told = call(&mut channel, b"question".to_vec()).await;
-        assert!(matches!(&told, Err(Broken::HttpAlone)) && channel.wire().written() == 0, "{told:?}");
+        assert!(matches!(&told, Err(ConnectionError::HttpAlone)) && channel.byte_counts().written() == 0, "{told:?}");
     });
     serving.join().expect("no panic");
 }
@@ -168,7 +168,7 @@ fn a_refusal_is_heard_though_the_request_has_not_gone_out() {
         let server = ScriptedGrpc::hasty(move |_| Some(ending.clone()), |_| GrpcReply::silence());
         let told = run(async { call(&mut open(&server).await, vec![b'x'; 16 << 20]).await });
         // A reset may overtake what was said before it.
-        let is_lost = is_reset && matches!(told, Err(Broken::Socket(_)));
+        let is_lost = is_reset && matches!(told, Err(ConnectionError::Socket(_)));
         assert!(is_lost || told.as_ref().is_ok_and(|told| *told == refused(8, "too large")), "{told:?}");
     }
 }
@@ -184,13 +184,13 @@ fn what_happened_in_a_rest_is_known_before_the_next_call() {
             call(&mut channel, b"question".to_vec()).await.expect("an answer").expect("taken");
             assert!(channel.rest());
             happen(&server);
-            let written = channel.wire().written();
+            let written = channel.byte_counts().written();
             let is_open = channel.is_open(false).await;
             assert_eq!(server.calls().len(), 1, "nothing was sent");
             if is_open {
                 assert!(call(&mut channel, b"question".to_vec()).await.is_ok_and(|told| told.is_ok()));
             }
-            (is_open, channel.wire().written() > written, server.pongs())
+            (is_open, channel.byte_counts().written() > written, server.pongs())
         })
     };
     assert_eq!(rested(&|_| {}), (true, true, 0));
@@ -233,7 +233,7 @@ fn a_channel_that_rests_holds_nothing_of_its_last_request() {
     run(async {
         let mut channel = open(&server).await;
         let head = http::Request::builder().method("POST").uri("http://h/m").body(()).expect("a head");
-        let mut answer = channel.begin(head, Bytes::from_owner(Owned(value.clone())), false).await.expect("a head");
+        let mut answer = channel.send(head, Bytes::from_owner(Owned(value.clone())), false).await.expect("a head");
         answer.only(&mut channel, LARGEST).await.expect("an answer").expect("taken");
         drop(answer);
         assert!(channel.rest());

@@ -22,7 +22,7 @@ pub fn encode(message: &impl Message) -> Result<Bytes> {
 
 /// Why bytes are no message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Senseless {
+pub enum Malformed {
     /// Nobody asked for compressed messages.
     Compressed,
     Unfinished,
@@ -96,14 +96,14 @@ impl Incoming {
     }
 
     /// The next message that is here as a whole, without its prefix.
-    pub fn take(&mut self, largest: usize) -> std::result::Result<Option<Bytes>, Senseless> {
+    pub fn take(&mut self, largest: usize) -> std::result::Result<Option<Bytes>, Malformed> {
         let begun = self.begun();
         let Some(length) = length(begun) else { return Ok(None) };
         if begun.first().is_some_and(|flag| *flag != 0) {
-            return Err(Senseless::Compressed);
+            return Err(Malformed::Compressed);
         }
         if length > largest {
-            return Err(Senseless::TooLarge);
+            return Err(Malformed::TooLarge);
         }
         let end = length.saturating_add(PREFIX);
         if begun.len() < end {
@@ -161,11 +161,11 @@ mod tests {
                     match incoming.take(12) {
                         Ok(Some(message)) => found.push(PutResponse::decode(message).expect("of this kind")),
                         Ok(None) => break,
-                        Err(Senseless::TooLarge) => {
+                        Err(Malformed::TooLarge) => {
                             incoming.skip();
                             left_out += 1;
                         }
-                        Err(senseless) => panic!("{senseless:?}"),
+                        Err(malformed) => panic!("{senseless:?}"),
                     }
                 }
             }
@@ -209,7 +209,7 @@ mod tests {
         assert_eq!(only(&[&wire[..7]], 100), Ok((false, false)));
         assert_eq!(only(&[], 100), Ok((false, true)));
         assert_eq!(only(&[&wire, &wire], 100), Ok((true, false)));
-        assert_eq!(only(&[&wire], 3), Err(Senseless::TooLarge));
-        assert_eq!(only(&[&[1, 0, 0, 0, 0]], 100), Err(Senseless::Compressed));
+        assert_eq!(only(&[&wire], 3), Err(Malformed::TooLarge));
+        assert_eq!(only(&[&[1, 0, 0, 0, 0]], 100), Err(Malformed::Compressed));
     }
 }

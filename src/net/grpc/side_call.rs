@@ -3,11 +3,11 @@
 
 use bytes::Bytes;
 
-use super::connection::{Answer, Answering, Broken, Channel, Next};
-use super::message::Senseless;
+use super::connection::{Channel, ConnectionError, GrpcResponse, Next, PendingResponse};
+use super::message::Malformed;
 use super::status::Refusal;
 
-pub struct Beside {
+pub struct SideCall {
     state: State,
     message: Option<Bytes>,
 }
@@ -15,21 +15,27 @@ pub struct Beside {
 enum State {
     /// With its only message.
     Unsent(http::Request<()>, Bytes),
-    Sent(Answering),
-    Answered(Answer),
+    Sent(PendingResponse),
+    Answered(GrpcResponse),
 }
 
-impl Beside {
+impl SideCall {
     /// It goes out when the answer is waited for.
-    pub fn new(head: http::Request<()>, message: Bytes) -> Beside {
-        Beside { state: State::Unsent(head, message), message: None }
+    pub fn new(head: http::Request<()>, message: Bytes) -> SideCall {
+        SideCall { state: State::Unsent(head, message), message: None }
     }
 
     /// Nothing is lost when the wait is broken off and begun again.
-    pub async fn answer(&mut self, channel: &mut Channel, largest: usize) -> Result<Result<Bytes, Refusal>, Broken> {
+    pub async fn answer(
+        &mut self,
+        channel: &mut Channel,
+        largest: usize,
+    ) -> Result<Result<Bytes, Refusal>, ConnectionError> {
         loop {
             self.state = match &mut self.state {
-                State::Unsent(head, message) => State::Sent(channel.ask(head.clone(), message.clone()).await?),
+                State::Unsent(head, message) => {
+                    State::Sent(channel.send_without_waiting(head.clone(), message.clone()).await?)
+                }
                 State::Sent(answering) => State::Answered(answering.head(channel).await?),
                 State::Answered(answer) => match answer.next(channel, largest).await? {
                     Next::Message(message) => {
@@ -37,7 +43,7 @@ impl Beside {
                         continue;
                     }
                     Next::End(Err(refusal)) => return Ok(Err(refusal)),
-                    Next::End(Ok(())) => return self.message.take().map(Ok).ok_or(Senseless::Unfinished.into()),
+                    Next::End(Ok(())) => return self.message.take().map(Ok).ok_or(Malformed::Unfinished.into()),
                 },
             }
         }

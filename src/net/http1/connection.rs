@@ -14,13 +14,13 @@ use tokio_util::io::poll_read_buf;
 
 use super::head::Head;
 use super::last_head::LastHead;
-use super::{Broken, head, request};
+use super::{ConnectionError, head, request};
 use crate::common::error::Result;
 use crate::net::cluster_id::ClusterId;
-use crate::net::message::{Hop, Request};
+use crate::net::message::{Request, Target};
 use crate::net::proxy::Via;
-use crate::net::slots::Place;
-use crate::net::socket::{REST_WITHOUT_A_LOOK, Socket, Stream, Wire};
+use crate::net::slots::Slot;
+use crate::net::socket::{ByteCounts, REST_WITHOUT_A_LOOK, Socket, Stream};
 use crate::net::url::Origin;
 use crate::rt::clock;
 
@@ -44,7 +44,7 @@ pub struct Connection {
     outgoing: Outgoing,
     resting_since: Instant,
     requests: u64,
-    place: Option<Place>,
+    place: Option<Slot>,
     /// What a server behind it has shown.
     cluster: Option<(ClusterId, Arc<Origin>)>,
     /// Whether the last answer was read to its end and no further, so that what stands behind it is still to be seen.
@@ -79,12 +79,12 @@ impl Connection {
     }
 
     /// Until it rests, its request has this place.
-    pub fn hold(&mut self, place: Option<Place>) {
+    pub fn hold(&mut self, place: Option<Slot>) {
         self.place = place;
     }
 
-    pub fn wire(&self) -> &Arc<Wire> {
-        self.socket.wire()
+    pub fn byte_counts(&self) -> &Arc<ByteCounts> {
+        self.socket.byte_counts()
     }
 
     /// Whether an earlier request went over it; only then can it have been closed behind our back.
@@ -97,7 +97,7 @@ impl Connection {
     }
 
     /// Lays the request out; nothing goes out before `send`.
-    pub fn prepare(&mut self, request: &Request, hop: &Hop, via: Option<&Via>) -> Result<()> {
+    pub fn prepare(&mut self, request: &Request, hop: &Target, via: Option<&Via>) -> Result<()> {
         let outgoing = &mut self.outgoing;
         outgoing.beginning.clear();
         request::write_head(&mut outgoing.beginning, request, hop, via)?;
@@ -111,14 +111,14 @@ impl Connection {
     }
 
     /// Sends what was prepared and gives the answer's head.
-    pub async fn send(&mut self, may_resend: bool) -> std::result::Result<Head, Broken> {
+    pub async fn send(&mut self, may_resend: bool) -> std::result::Result<Head, ConnectionError> {
         let ends_unseen = std::mem::take(&mut self.ends_unseen);
         let has_rested = || clock::now().saturating_duration_since(self.resting_since) > REST_WITHOUT_A_LOOK;
         let may_be_dead = || !may_resend || ends_unseen || has_rested();
         let look = self.requests > 0 && may_be_dead();
         self.requests += 1;
         self.socket.begin_request(look)?;
-        let read_before = self.wire().read();
+        let read_before = self.byte_counts().read();
         let mut unwritten = None;
         std::future::poll_fn(|context| {
             if unwritten.is_none()
@@ -159,21 +159,25 @@ impl Connection {
         Poll::Ready(Ok(()))
     }
 
-    fn poll_head(&mut self, context: &mut Context<'_>, read_before: u64) -> Poll<std::result::Result<Head, Broken>> {
+    fn poll_head(
+        &mut self,
+        context: &mut Context<'_>,
+        read_before: u64,
+    ) -> Poll<std::result::Result<Head, ConnectionError>> {
         loop {
             match head::take(&mut self.incoming, &mut self.last_head) {
                 Ok(Some(head)) => return Poll::Ready(Ok(head)),
                 Ok(None) => {}
                 Err(broken) => {
-                    if matches!(broken, Broken::Http2) {
-                        self.wire().nothing_was_received();
+                    if matches!(broken, ConnectionError::Http2) {
+                        self.byte_counts().nothing_was_received();
                     }
                     return Poll::Ready(Err(broken));
                 }
             }
             // One interim head (1xx) after the other is as endless as one head without an end.
-            if self.wire().read().saturating_sub(read_before) > MOST_BEFORE_HEAD {
-                return Poll::Ready(Err(Broken::EndlessHead));
+            if self.byte_counts().read().saturating_sub(read_before) > MOST_BEFORE_HEAD {
+                return Poll::Ready(Err(ConnectionError::EndlessHead));
             }
             if ready!(self.poll_more(context))? == 0 {
                 let closed = "connection closed before message completed";

@@ -15,7 +15,7 @@ use tokio::net::UnixStream;
 use super::*;
 use crate::common::error::Effect;
 use crate::common::status::Status;
-use crate::net::body::OpenAnswer;
+use crate::net::body::StreamingResponse;
 use crate::net::explain::broken_head;
 use crate::net::pool::Pool;
 use crate::net::url::Url;
@@ -32,10 +32,10 @@ enum Reader {
 /// The status and the body, or which error it was; and whether the connection carries another request.
 type Outcome = (std::result::Result<(u16, Vec<u8>), Status>, bool);
 
-fn hop() -> Hop {
+fn hop() -> Target {
     let endpoint = Url::parse("http://h:1").expect("valid");
     let (origin, host_header) = (endpoint.origin().clone(), endpoint.host_header().clone());
-    Hop { origin, host_header, target: "/".into(), credentials: None, cluster: None }
+    Target { origin, host_header, path_and_query: "/".into(), credentials: None, cluster: None }
 }
 
 fn get() -> Request {
@@ -86,7 +86,7 @@ async fn read_by_us(ours: UnixStream, lasts: bool) -> Outcome {
         Err(broken) => return (Err(broken_head(&hop(), &broken).status()), false),
     };
     let pool = Pool::for_lane();
-    let mut open = OpenAnswer::new(head, connection, None, lasts);
+    let mut open = StreamingResponse::new(head, connection, None, lasts);
     let http_status = open.http_status;
     let mut body = Vec::new();
     if lasts {
@@ -252,7 +252,7 @@ fn a_connection_whose_body_was_not_read_to_its_end_carries_nothing_more() {
             let mut connection = Box::new(Connection::new(Stream::Plain(ours.into())));
             connection.prepare(&get(), &hop(), None).expect("a request");
             let head = connection.send(true).await.expect("a head");
-            let mut open = OpenAnswer::new(head, connection, None, true);
+            let mut open = StreamingResponse::new(head, connection, None, true);
             assert!(open.next_piece(&hop()).await.expect("a piece").is_some());
             let pool = Pool::for_lane();
             // A second look finds the end, if there is one.
@@ -402,7 +402,7 @@ fn an_answer_that_is_kept_takes_no_more_memory_than_it_needs() {
             theirs.write_all(answer.as_bytes()).await.expect("written");
             connection.prepare(&get(), &hop, None).expect("a request");
             let head = connection.send(true).await.expect("a head");
-            let open = OpenAnswer::new(head, connection, None, false);
+            let open = StreamingResponse::new(head, connection, None, false);
             let answer = open.complete(&pool, &hop, 1 << 20).await.expect("an answer").detached();
             kept = (length == 10_000).then_some(answer);
             connection = pool.take(&hop.origin).expect("it rests");

@@ -7,7 +7,7 @@ use bytes::BytesMut;
 use super::framing::{Announcement, Framing};
 use super::headers::{Headers, Places};
 use super::last_head::LastHead;
-use super::{Broken, MOST_HEAD_BYTES, MOST_HEADERS};
+use super::{ConnectionError, MOST_HEAD_BYTES, MOST_HEADERS};
 
 #[derive(Debug)]
 pub struct Head {
@@ -37,7 +37,7 @@ pub struct Meaning {
 }
 
 /// Takes the head from the front of what has come; None where it is not there yet. `last` is that of the connection.
-pub fn take(incoming: &mut BytesMut, last: &mut LastHead) -> Result<Option<Head>, Broken> {
+pub fn take(incoming: &mut BytesMut, last: &mut LastHead) -> Result<Option<Head>, ConnectionError> {
     let (length, meaning) = loop {
         if incoming.is_empty() {
             return Ok(None);
@@ -46,7 +46,7 @@ pub fn take(incoming: &mut BytesMut, last: &mut LastHead) -> Result<Option<Head>
             break known;
         }
         match parse(incoming) {
-            Err(Broken::Senseless(_)) if unfold(incoming) => {}
+            Err(ConnectionError::Malformed(_)) if unfold(incoming) => {}
             Err(broken) => return Err(broken),
             Ok(Parsed::Incomplete) => return Ok(None),
             Ok(Parsed::Interim(bytes)) => drop(incoming.split_to(bytes)),
@@ -60,7 +60,7 @@ pub fn take(incoming: &mut BytesMut, last: &mut LastHead) -> Result<Option<Head>
     let framing = match http_status {
         // 101 as well: nobody asked for another protocol.
         101 | 204 | 304 => Framing::Length(0),
-        _ => announcement.framing().ok_or(Broken::Senseless("invalid content-length parsed"))?,
+        _ => announcement.framing().ok_or(ConnectionError::Malformed("invalid content-length parsed"))?,
     };
     let headers = Headers::new(incoming.split_to(length).freeze(), places);
     Ok(Some(Head { http_status, headers, framing, may_be_reused }))
@@ -68,19 +68,19 @@ pub fn take(incoming: &mut BytesMut, last: &mut LastHead) -> Result<Option<Head>
 
 /// Apart, since the lines take much of the stack.
 #[inline(never)]
-fn parse(bytes: &[u8]) -> Result<Parsed, Broken> {
+fn parse(bytes: &[u8]) -> Result<Parsed, ConnectionError> {
     let mut space = [const { MaybeUninit::uninit() }; MOST_HEADERS];
     let mut response = httparse::Response::new(&mut []);
     let config = httparse::ParserConfig::default();
     let length = match config.parse_response_with_uninit_headers(&mut response, bytes, &mut space) {
         Ok(httparse::Status::Complete(length)) => length,
-        Ok(httparse::Status::Partial) if bytes.len() > MOST_HEAD_BYTES => return Err(Broken::EndlessHead),
+        Ok(httparse::Status::Partial) if bytes.len() > MOST_HEAD_BYTES => return Err(ConnectionError::EndlessHead),
         Ok(httparse::Status::Partial) => return Ok(Parsed::Incomplete),
-        Err(_) if begins_http2(bytes) => return Err(Broken::Http2),
+        Err(_) if begins_http2(bytes) => return Err(ConnectionError::Http2),
         Err(error) => return Err(no_head(error)),
     };
     if length > MOST_HEAD_BYTES {
-        return Err(Broken::EndlessHead);
+        return Err(ConnectionError::EndlessHead);
     }
     let (http_status, is_http_11) = (response.code.unwrap_or_default(), response.version == Some(1));
     if matches!(http_status, 100 | 102..=199) {
@@ -101,7 +101,7 @@ fn parse(bytes: &[u8]) -> Result<Parsed, Broken> {
         }
     }
     if announcement.is_coded() && !is_http_11 {
-        return Err(Broken::Senseless("unexpected transfer-encoding parsed"));
+        return Err(ConnectionError::Malformed("unexpected transfer-encoding parsed"));
     }
     let may_be_reused = http_status != 101 && !connection.closes && (is_http_11 || connection.is_kept);
     Ok(Parsed::Head(length, Meaning { http_status, places, announcement, may_be_reused }))
@@ -133,9 +133,9 @@ fn begins_http2(bytes: &[u8]) -> bool {
     matches!(bytes, [0, _, _, 4, ..])
 }
 
-fn no_head(error: httparse::Error) -> Broken {
-    Broken::Senseless(match error {
-        httparse::Error::TooManyHeaders => return Broken::EndlessHead,
+fn no_head(error: httparse::Error) -> ConnectionError {
+    ConnectionError::Malformed(match error {
+        httparse::Error::TooManyHeaders => return ConnectionError::EndlessHead,
         httparse::Error::Version => "invalid HTTP version parsed",
         httparse::Error::Status => "invalid HTTP status-code parsed",
         _ => "invalid HTTP header parsed",
@@ -163,7 +163,7 @@ mod tests {
     use super::*;
     use crate::net::http1::headers::Name;
 
-    fn taken(bytes: &str) -> Result<Option<Head>, Broken> {
+    fn taken(bytes: &str) -> Result<Option<Head>, ConnectionError> {
         take(&mut BytesMut::from(bytes), &mut LastHead::default())
     }
 
@@ -184,10 +184,10 @@ mod tests {
     fn a_head_that_is_not_there_yet_is_waited_for_but_not_for_ever() {
         assert!(taken("HTTP/1.1 200 OK\r\nA: b\r\n").expect("sensible so far").is_none());
         let endless = format!("HTTP/1.1 200 OK\r\nA: {}", "x".repeat(MOST_HEAD_BYTES));
-        assert!(matches!(taken(&endless), Err(Broken::EndlessHead)));
-        assert!(matches!(taken(&format!("{endless}\r\n\r\n")), Err(Broken::EndlessHead)));
+        assert!(matches!(taken(&endless), Err(ConnectionError::EndlessHead)));
+        assert!(matches!(taken(&format!("{endless}\r\n\r\n")), Err(ConnectionError::EndlessHead)));
         let many = format!("HTTP/1.1 200 OK\r\n{}\r\n", "A: b\r\n".repeat(MOST_HEADERS + 1));
-        assert!(matches!(taken(&many), Err(Broken::EndlessHead)));
+        assert!(matches!(taken(&many), Err(ConnectionError::EndlessHead)));
     }
 
     #[test]
@@ -203,7 +203,10 @@ mod tests {
             ("HTTP/1.0 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n", "transfer-encoding"),
         ] {
             let refused = taken(bytes);
-            assert!(matches!(&refused, Err(Broken::Senseless(said)) if said.contains(why)), "{bytes}: {refused:?}");
+            assert!(
+                matches!(&refused, Err(ConnectionError::Malformed(said)) if said.contains(why)),
+                "{bytes}: {refused:?}"
+            );
         }
     }
 
@@ -222,7 +225,7 @@ mod tests {
     fn a_server_that_speaks_http_2_alone_is_recognised() {
         let settings = [0, 0, 6, 4, 0, 0, 0, 0, 0, 0, 5, 0, 0, 0x40, 0];
         let taken = take(&mut BytesMut::from(&settings[..]), &mut LastHead::default());
-        assert!(matches!(taken, Err(Broken::Http2)));
+        assert!(matches!(taken, Err(ConnectionError::Http2)));
     }
 
     #[test]

@@ -6,8 +6,8 @@ pub mod connection;
 pub mod framing;
 pub mod head;
 pub mod headers;
-pub mod last_head;
-pub mod request;
+mod last_head;
+mod request;
 
 use std::io;
 
@@ -18,9 +18,9 @@ pub const MOST_HEADERS: usize = 100;
 
 /// Why no answer came.
 #[derive(Debug)]
-pub enum Broken {
+pub enum ConnectionError {
     /// What came is no HTTP.
-    Senseless(&'static str),
+    Malformed(&'static str),
     /// The server speaks HTTP/2, and has understood nothing.
     Http2,
     /// Its head has no end, or none that is near.
@@ -28,8 +28,8 @@ pub enum Broken {
     Socket(io::Error),
 }
 
-impl From<io::Error> for Broken {
-    fn from(error: io::Error) -> Broken {
-        Broken::Socket(error)
+impl From<io::Error> for ConnectionError {
+    fn from(error: io::Error) -> ConnectionError {
+        ConnectionError::Socket(error)
     }
 }

@@ -1,7 +1,7 @@
 //! A request as it goes over the wire.
 
 use crate::common::error::{Error, Result};
-use crate::net::message::{Hop, Request};
+use crate::net::message::{Request, Target};
 use crate::net::proxy::Via;
 
 /// What HTTP libraries and proxies take at most; etcd itself takes less.
@@ -10,9 +10,10 @@ const LONGEST_TARGET: usize = (u16::MAX - 1) as usize;
 const USER_AGENT: &str = concat!("\r\nUser-Agent: libetcd_client/", env!("CARGO_PKG_VERSION"));
 
 /// Writes the head of the request to `outgoing`. `via` is the proxy that it is told, which wants the whole URL.
-pub fn write_head(outgoing: &mut Vec<u8>, request: &Request, hop: &Hop, via: Option<&Via>) -> Result<()> {
-    if hop.target.len() > LONGEST_TARGET {
-        let why = format_args!("gives a request that HTTP cannot carry: its target has {} bytes", hop.target.len());
+pub fn write_head(outgoing: &mut Vec<u8>, request: &Request, hop: &Target, via: Option<&Via>) -> Result<()> {
+    if hop.path_and_query.len() > LONGEST_TARGET {
+        let why =
+            format_args!("gives a request that HTTP cannot carry: its target has {} bytes", hop.path_and_query.len());
         return Err(Error::invalid_argument("key", why));
     }
     let mut push = |parts: &[&str]| parts.iter().for_each(|part| outgoing.extend_from_slice(part.as_bytes()));
@@ -20,7 +21,7 @@ pub fn write_head(outgoing: &mut Vec<u8>, request: &Request, hop: &Hop, via: Opt
     if via.is_some() {
         push(&["http://", &hop.host_header]);
     }
-    push(&[&hop.target, " HTTP/1.1\r\nHost: ", &hop.host_header, USER_AGENT]);
+    push(&[&hop.path_and_query, " HTTP/1.1\r\nHost: ", &hop.host_header, USER_AGENT]);
     if let Some(content_type) = request.content_type {
         push(&["\r\nContent-Type: ", content_type]);
     }

@@ -10,7 +10,7 @@ use super::settings::{Identity, TlsSettings};
 use super::signatures::USABLE_KEYS;
 use crate::common::error::Error;
 use crate::common::status::Status;
-use crate::net::message::Answer;
+use crate::net::message::HttpResponse;
 use crate::net::url::{Origin, Scheme};
 
 /// The TLS error inside an error of a socket.
@@ -50,7 +50,7 @@ impl std::fmt::Display for AnsweredInTls {
 impl StdError for AnsweredInTls {}
 
 /// Go's HTTP server answers a plain request to its TLS port with this.
-pub fn is_refusal_of_plain_text(answer: &Answer) -> bool {
+pub fn is_refusal_of_plain_text(answer: &HttpResponse) -> bool {
     answer.http_status == 400 && answer.body.starts_with(b"Client sent an HTTP request to an HTTPS server")
 }
 

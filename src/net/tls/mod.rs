@@ -1,21 +1,21 @@
 //! TLS: what is trusted, what is shown to the server, and what went wrong, in words.
 
 pub mod alerts;
-pub mod certificate_failure;
-pub mod client_certificate;
-pub mod der;
-pub mod elliptic_key;
-pub mod files;
-pub mod handshake;
-pub mod pem;
-pub mod probe;
-pub mod public_key;
-pub mod settings;
-pub mod signatures;
-pub mod system_roots;
-pub mod unreadable;
-pub mod verify;
+mod certificate_failure;
+mod client_certificate;
+mod der;
+mod elliptic_key;
+mod files;
+mod handshake;
+mod pem;
+mod probe;
+mod public_key;
+mod settings;
+mod signatures;
+mod system_roots;
+mod unreadable;
+mod verify;
 
 pub use self::handshake::{Alpn, Tls};
-pub use self::probe::Probe;
+pub use self::probe::TlsProbe;
 pub use self::settings::TlsSettings;

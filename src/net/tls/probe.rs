@@ -20,9 +20,9 @@ const PATIENCE: Duration = Duration::from_millis(300);
 
 /// Whom this client has asked already: once is enough.
 #[derive(Default)]
-pub struct Probe(Mutex<HashSet<Origin>>);
+pub struct TlsProbe(Mutex<HashSet<Origin>>);
 
-impl Probe {
+impl TlsProbe {
     /// Begins a handshake that goes nowhere. False when it was asked before, and when the answer is not TLS.
     pub async fn speaks_tls<E>(&self, origin: &Origin, connect: impl Future<Output = Result<Transport, E>>) -> bool {
         if !self.0.lock().unwrap_or_else(PoisonError::into_inner).insert(origin.clone()) {

@@ -1,7 +1,7 @@
 //! The internal runtime: one thread, started when first needed, for what has to go on without a caller
 //! and for blocking calls that no lane can carry.
 
-pub mod inbox;
+mod inbox;
 
 use std::convert::Infallible;
 use std::pin::pin;
@@ -29,7 +29,7 @@ pub struct Background<R> {
     state: Mutex<State<R>>,
     has_started: AtomicBool,
     /// What a task that panics takes from the client.
-    trust: Arc<Poison>,
+    poison: Arc<Poison>,
 }
 
 struct State<R> {
@@ -46,9 +46,9 @@ struct Started<R> {
 }
 
 impl<R: Resources> Background<R> {
-    pub fn new(trust: Arc<Poison>) -> Background<R> {
+    pub fn new(poison: Arc<Poison>) -> Background<R> {
         let state = Mutex::new(State { running: None, is_stopped: false });
-        Background { state, has_started: AtomicBool::new(false), trust }
+        Background { state, has_started: AtomicBool::new(false), poison }
     }
 
     /// Starts a task only where the thread runs anyway; `task` is not called otherwise.
@@ -60,7 +60,7 @@ impl<R: Resources> Background<R> {
         if let Some(running) = &self.state().running
             && let Some(task) = task()
         {
-            running.inbox.put(Box::pin(self.trust.guard(task)));
+            running.inbox.put(Box::pin(self.poison.guard(task)));
         }
     }
 
@@ -88,7 +88,7 @@ impl<R: Resources> Background<R> {
     /// Starts a task that goes on without a caller, until it ends or the runtime does.
     pub fn spawn<F: Future<Output = ()> + Send + 'static>(&self, task: impl FnOnce(Arc<R>) -> F) -> Result<()> {
         let (inbox, resources) = self.started()?;
-        inbox.put(Box::pin(self.trust.guard(task(resources))));
+        inbox.put(Box::pin(self.poison.guard(task(resources))));
         Ok(())
     }
 
@@ -99,7 +99,7 @@ impl<R: Resources> Background<R> {
         }
         let running = match state.running.take() {
             Some(running) => running,
-            None => start(&self.trust)?,
+            None => start(&self.poison)?,
         };
         self.has_started.store(true, Ordering::Relaxed);
         let running = state.running.insert(running);
@@ -137,7 +137,7 @@ impl<R> Drop for Background<R> {
 }
 
 #[expect(clippy::disallowed_methods, reason = "this is what the others use")]
-fn start<R: Resources>(trust: &Arc<Poison>) -> Result<Started<R>> {
+fn start<R: Resources>(poison: &Arc<Poison>) -> Result<Started<R>> {
     let failed = |what: &str, error: std::io::Error| {
         Error::new(Status::Internal, format!("cannot start the internal {what}: {error}"))
     };
@@ -172,7 +172,7 @@ fn start<R: Resources>(trust: &Arc<Poison>) -> Result<Started<R>> {
         Ok(built) => built.map_err(|error| failed("runtime", error))?,
         Err(_) => return Err(Error::new(Status::Internal, "the internal thread has ended at its start")),
     }
-    Ok(Started { inbox, resources: Arc::new(R::for_background(trust.clone())), stop, thread })
+    Ok(Started { inbox, resources: Arc::new(R::for_background(poison.clone())), stop, thread })
 }
 
 /// Whatever ends the thread, no task is left waiting for it.
@@ -211,11 +211,11 @@ mod tests {
 
     #[test]
     fn a_task_that_panics_there_takes_the_trust() {
-        let trust = Arc::new(Poison::default());
-        let internal = Background::<()>::new(trust.clone());
+        let poison = Arc::new(Poison::default());
+        let internal = Background::<()>::new(poison.clone());
         internal.spawn(|_| async { panic!("the sky falls") }).expect("started");
         internal.run(|_| async {}).expect("behind the task");
-        let error = trust.refuse_when_lost().expect_err("not to be trusted");
+        let error = poison.check().expect_err("not to be trusted");
         assert!(error.message().contains("internal.rs:"), "{error}");
         assert!(internal.stop(None));
     }

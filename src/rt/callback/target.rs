@@ -7,7 +7,7 @@ use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 
 use super::queue::{CallbackQueue, Job, Patience, Signal};
-use super::task::Place;
+use super::task::Executor;
 use super::thread::{CallbackThread, Reserved};
 use crate::common::error::Result;
 use crate::ffi::readiness::Readiness;
@@ -54,15 +54,15 @@ impl HostQueue {
 }
 
 #[derive(Clone)]
-pub struct CallbackPlace {
+pub struct CallbackTarget {
     queue: Option<Arc<HostQueue>>,
     thread: Arc<CallbackThread>,
 }
 
-impl CallbackPlace {
+impl CallbackTarget {
     /// Without a queue, on the thread.
-    pub fn new(queue: Option<Arc<HostQueue>>, thread: Arc<CallbackThread>) -> CallbackPlace {
-        CallbackPlace { queue, thread }
+    pub fn new(queue: Option<Arc<HostQueue>>, thread: Arc<CallbackThread>) -> CallbackTarget {
+        CallbackTarget { queue, thread }
     }
 
     /// Before anything is registered, so that nothing can fail afterwards: to be held until the last job is pushed.
@@ -79,7 +79,7 @@ impl CallbackPlace {
     }
 }
 
-impl Place for CallbackPlace {
+impl Executor for CallbackTarget {
     fn push(&self, job: Job) {
         let Some(queue) = &self.queue else { return self.thread.push(job) };
         if let Err(undone) = queue.queue.push(job) {

@@ -10,11 +10,11 @@ use crate::rt::sync::{Mutex, MutexGuard};
 type Task = Pin<Box<dyn Future<Output = ()> + Send>>;
 
 /// Hands a step over to the thread that runs it. A job that is dropped undone ends the task.
-pub trait Place: Send + Sync + 'static {
+pub trait Executor: Send + Sync + 'static {
     fn push(&self, job: Job);
 }
 
-pub struct Steps<P> {
+pub struct CallbackTask<P> {
     place: P,
     state: Mutex<State>,
 }
@@ -35,18 +35,18 @@ enum Phase {
     Ended,
 }
 
-impl<P: Place> Steps<P> {
+impl<P: Executor> CallbackTask<P> {
     pub fn begin(place: P, task: impl Future<Output = ()> + Send + 'static) {
         let state = State { task: Some(Box::pin(task)), phase: Phase::Scheduled };
-        Arc::new(Steps { place, state: Mutex::new(state) }).schedule();
+        Arc::new(CallbackTask { place, state: Mutex::new(state) }).schedule();
     }
 
-    fn schedule(self: &Arc<Steps<P>>) {
+    fn schedule(self: &Arc<CallbackTask<P>>) {
         let step = Step(Some(self.clone()));
         self.place.push(Box::new(move || step.run()));
     }
 
-    fn run(self: &Arc<Steps<P>>) {
+    fn run(self: &Arc<CallbackTask<P>>) {
         let mut state = self.state();
         let Some(mut task) = state.task.take() else { return };
         state.phase = Phase::Running;
@@ -80,7 +80,7 @@ impl<P: Place> Steps<P> {
     }
 }
 
-impl<P: Place> Wake for Steps<P> {
+impl<P: Executor> Wake for CallbackTask<P> {
     fn wake(self: Arc<Self>) {
         let mut state = self.state();
         match state.phase {
@@ -97,9 +97,9 @@ impl<P: Place> Wake for Steps<P> {
 }
 
 /// One step that is to be run.
-struct Step<P: Place>(Option<Arc<Steps<P>>>);
+struct Step<P: Executor>(Option<Arc<CallbackTask<P>>>);
 
-impl<P: Place> Step<P> {
+impl<P: Executor> Step<P> {
     fn run(mut self) {
         if let Some(steps) = self.0.take() {
             steps.run();
@@ -107,7 +107,7 @@ impl<P: Place> Step<P> {
     }
 }
 
-impl<P: Place> Drop for Step<P> {
+impl<P: Executor> Drop for Step<P> {
     fn drop(&mut self) {
         if let Some(steps) = self.0.take() {
             steps.abandon();
@@ -137,7 +137,7 @@ mod tests {
     use super::*;
     use crate::rt::callback::queue::{CallbackQueue, Patience};
 
-    impl Place for Arc<CallbackQueue<()>> {
+    impl Executor for Arc<CallbackQueue<()>> {
         fn push(&self, job: Job) {
             drop(CallbackQueue::push(self, job));
         }
@@ -152,7 +152,7 @@ mod tests {
         let queue = Arc::new(CallbackQueue::default());
         let (news, ran) = (Arc::new(Notify::new()), Arc::new(AtomicU32::new(0)));
         let (waiting, running) = (news.clone(), ran.clone());
-        Steps::begin(queue.clone(), async move {
+        CallbackTask::begin(queue.clone(), async move {
             for _ in 0..2 {
                 waiting.notified().await;
                 running.fetch_add(1, Ordering::Relaxed);
@@ -172,7 +172,7 @@ mod tests {
         let queue = Arc::new(CallbackQueue::default());
         let (news, held) = (Arc::new(Notify::new()), Arc::new(()));
         let (waiting, holding) = (news.clone(), held.clone());
-        Steps::begin(queue.clone(), async move {
+        CallbackTask::begin(queue.clone(), async move {
             waiting.notified().await;
             drop(holding);
         });
@@ -182,7 +182,7 @@ mod tests {
         news.notify_one();
         assert_eq!(Arc::strong_count(&held), 1);
         let holding = held.clone();
-        Steps::begin(queue, async move { drop(holding) });
+        CallbackTask::begin(queue, async move { drop(holding) });
         assert_eq!(Arc::strong_count(&held), 1, "never begun");
     }
 }

@@ -44,7 +44,7 @@ fn is_hurried(deadline: Option<Instant>) -> bool {
 /// Who answers a call. How long that takes is another question for each: a few writes that wait for a disk would fill the gate
 /// of reads that wait for nothing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Answering {
+pub enum AnsweredBy {
     /// The member that is asked, from its memory.
     Member,
     /// The cluster agrees on it and stores it before.
@@ -53,12 +53,12 @@ pub enum Answering {
 
 /// A gate for each who answers.
 #[derive(Debug, Default)]
-pub struct Gates {
-    member: Gate,
-    cluster: Gate,
+pub struct Admissions {
+    member: Admission,
+    cluster: Admission,
 }
 
-impl Gates {
+impl Admissions {
     /// There are so many callers that it matters how many processors there are. Asked late, because that reads files.
     pub fn count_processors(&mut self) {
         if self.member.processors.is_none() {
@@ -67,16 +67,16 @@ impl Gates {
         }
     }
 
-    pub fn of(&mut self, answering: Answering) -> &mut Gate {
+    pub fn of(&mut self, answering: AnsweredBy) -> &mut Admission {
         match answering {
-            Answering::Member => &mut self.member,
-            Answering::Cluster => &mut self.cluster,
+            AnsweredBy::Member => &mut self.member,
+            AnsweredBy::Cluster => &mut self.cluster,
         }
     }
 }
 
 #[derive(Debug)]
-pub struct Gate {
+pub struct Admission {
     /// None lets everybody in.
     processors: Option<usize>,
     /// How many calls are on their way that may still be quick.
@@ -86,13 +86,13 @@ pub struct Gate {
     quickest: Duration,
 }
 
-impl Default for Gate {
-    fn default() -> Gate {
-        Gate { processors: None, quick: 0, waiting: VecDeque::new(), quickest: Duration::from_secs(1) }
+impl Default for Admission {
+    fn default() -> Admission {
+        Admission { processors: None, quick: 0, waiting: VecDeque::new(), quickest: Duration::from_secs(1) }
     }
 }
 
-impl Gate {
+impl Admission {
     fn width(&self) -> usize {
         let Some(processors) = self.processors else { return usize::MAX };
         let at_once = self.quickest.as_nanos() / COST_OF_A_CALL.as_nanos();
@@ -153,7 +153,7 @@ pub struct Waiter {
 }
 
 impl Waiter {
-    pub fn let_in(&self) {
+    pub fn admit(&self) {
         *self.is_let_in.lock().unwrap_or_else(PoisonError::into_inner) = true;
         self.called.notify_one();
     }
@@ -172,11 +172,11 @@ mod tests {
 
     const FAST: Duration = Duration::from_micros(40);
 
-    fn gate(quickest: Duration) -> Gate {
-        Gate { quickest, processors: Some(2), ..Gate::default() }
+    fn gate(quickest: Duration) -> Admission {
+        Admission { quickest, processors: Some(2), ..Admission::default() }
     }
 
-    fn fill(gate: &mut Gate) -> usize {
+    fn fill(gate: &mut Admission) -> usize {
         std::iter::from_fn(|| gate.enter(&|| None).is_none().then_some(())).count()
     }
 
@@ -210,9 +210,9 @@ mod tests {
 
     #[test]
     fn calls_that_the_cluster_answers_take_no_place_from_those_that_one_member_answers() {
-        let mut gates = Gates::default();
+        let mut gates = Admissions::default();
         gates.count_processors();
-        for answering in [Answering::Cluster, Answering::Member] {
+        for answering in [AnsweredBy::Cluster, AnsweredBy::Member] {
             let gate = gates.of(answering);
             gate.took(FAST);
             (0..10_000).for_each(|_| drop(gate.enter(&|| None)));
@@ -257,7 +257,7 @@ mod tests {
         gate.give_up(&waiter);
         assert_eq!((gate.quick, gate.waiting.len()), (7, 0));
         assert!(!waiter.wait(None));
-        waiter.let_in();
+        waiter.admit();
         assert!(waiter.wait(None));
     }
 

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use super::admission::QUICK;
 use super::poll_set;
-use super::poll_set::{Task, Turn};
+use super::poll_set::{PollSet, Task};
 use super::wakeup::Wakeup;
 use crate::ffi::poll;
 use crate::ffi::poll::{Interest, PollFd};
@@ -18,7 +18,7 @@ pub struct Driver {
     wakeup: Arc<Wakeup>,
     waker: Waker,
     /// Between two calls.
-    turn: Option<Box<Turn>>,
+    turn: Option<Box<PollSet>>,
     /// When the call began.
     began: Instant,
     has_waited: bool,
@@ -88,8 +88,8 @@ impl Driver {
 struct Running<'a> {
     wakeup: &'a Wakeup,
     /// Where the lane's turn is between two calls.
-    rest: &'a mut Option<Box<Turn>>,
-    before: Option<Box<Turn>>,
+    rest: &'a mut Option<Box<PollSet>>,
+    before: Option<Box<PollSet>>,
     /// Tasks that the present turn has polled.
     tasks: Vec<Task>,
     /// When the call is not quick any more; None when that was told.
@@ -99,7 +99,7 @@ struct Running<'a> {
 }
 
 impl<'a> Running<'a> {
-    fn begin(wakeup: &'a Wakeup, rest: &'a mut Option<Box<Turn>>, now: Instant) -> Running<'a> {
+    fn begin(wakeup: &'a Wakeup, rest: &'a mut Option<Box<PollSet>>, now: Instant) -> Running<'a> {
         wakeup.forget();
         let mut turn = rest.take().unwrap_or_default();
         let tasks_rest_since = (!turn.tasks.is_empty()).then_some(turn.now);
@@ -165,7 +165,7 @@ impl<'a> Running<'a> {
     /// nothing else to do soon.
     fn leaves_it_to_the_read(&mut self) -> bool {
         let (quick_until, wakeup) = (self.quick_until, self.wakeup);
-        let leave = |turn: &mut Turn| {
+        let leave = |turn: &mut PollSet| {
             turn.may_wait = None;
             let reader = turn.reader.take()?;
             let is_quick = quick_until.is_some_and(|until| turn.now < until);
@@ -219,7 +219,8 @@ mod tests {
     use std::thread;
 
     use super::*;
-    use crate::rt::{future, spawn};
+    use crate::rt;
+    use crate::rt::future;
 
     const PAUSE: Duration = Duration::from_millis(10);
 
@@ -329,7 +330,7 @@ mod tests {
         let mut driver = driver();
         let (sender, mut receiver) = tokio::sync::oneshot::channel();
         let beginning = async {
-            spawn::spawn(async move {
+            rt::spawn(async move {
                 clock::sleep(PAUSE).await;
                 let _ = sender.send(7);
             });
@@ -354,7 +355,7 @@ mod tests {
         let (mut driver, (sender, receiver)) = (driver(), tokio::sync::oneshot::channel());
         let beginning = async {
             let mut socket = LaneSocket::connect_tcp(address).await.expect("connected");
-            spawn::spawn(async move {
+            rt::spawn(async move {
                 let mut byte = [0];
                 let _ = sender.send(clock::timeout(PAUSE, socket.read(&mut byte)).await.is_ok());
             });

@@ -5,19 +5,19 @@ pub mod admission;
 #[cfg(unix)]
 pub mod driver;
 #[cfg(not(unix))]
-pub mod driver_tokio;
+mod driver_tokio;
 #[cfg(unix)]
 pub mod poll_set;
 #[cfg(unix)]
 pub mod socket;
 #[cfg(unix)]
-pub mod wakeup;
+mod wakeup;
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::task::Waker;
 use std::time::{Duration, Instant};
 
-use self::admission::{Answering, Deadline, Gates};
+use self::admission::{Admissions, AnsweredBy, Deadline};
 #[cfg(unix)]
 use self::driver::Driver;
 #[cfg(unix)]
@@ -72,7 +72,7 @@ impl<R: Resources> Default for Lanes<R> {
             wakers: Vec::new(),
             open: 0,
             is_looked_after: false,
-            gates: Gates::default(),
+            gates: Admissions::default(),
         }))
     }
 }
@@ -84,7 +84,7 @@ struct State<R> {
     /// Idle and in use together.
     open: usize,
     is_looked_after: bool,
-    gates: Gates,
+    gates: Admissions,
 }
 
 /// So many callers need no gate, and it need not be known how many processors there are.
@@ -114,7 +114,7 @@ impl<R: Resources> Lanes<R> {
     /// deadline, however many are before it.
     pub fn run<F: Future, C: FnOnce(Arc<R>) -> F>(
         &self,
-        answering: Answering,
+        answering: AnsweredBy,
         deadline: Deadline<'_>,
         call: C,
     ) -> Result<F::Output, C> {
@@ -132,7 +132,7 @@ impl<R: Resources> Lanes<R> {
     }
 
     /// Through the gate, to a lane. Under one lock where nobody has to wait: threads that meet at locks lose their turns there.
-    fn enter(&self, answering: Answering, deadline: Deadline<'_>) -> Option<Box<Lane<R>>> {
+    fn enter(&self, answering: AnsweredBy, deadline: Deadline<'_>) -> Option<Box<Lane<R>>> {
         let mut state = self.state();
         if let Some(waiter) = state.gates.of(answering).enter(deadline) {
             drop(state);
@@ -145,10 +145,10 @@ impl<R: Resources> Lanes<R> {
         self.take(state)
     }
 
-    fn leave_gate(&self, answering: Answering, now: Instant) {
+    fn leave_gate(&self, answering: AnsweredBy, now: Instant) {
         let next = self.state().gates.of(answering).leave(now);
         if let Some(next) = next {
-            next.let_in();
+            next.admit();
         }
     }
 
@@ -175,7 +175,7 @@ impl<R: Resources> Lanes<R> {
     }
 
     /// `is_quick`: whether the call has not left the gate yet.
-    fn put(&self, mut lane: Box<Lane<R>>, answering: Answering, is_quick: bool) {
+    fn put(&self, mut lane: Box<Lane<R>>, answering: AnsweredBy, is_quick: bool) {
         let now = lane.driver.now();
         lane.resting_since = now;
         let is_time_to_clean = now.saturating_duration_since(lane.cleaned_at) > BETWEEN_CLEANINGS;
@@ -191,7 +191,7 @@ impl<R: Resources> Lanes<R> {
         let closing = if is_time_to_clean { state.take_old(now) } else { Vec::new() };
         drop(state);
         if let Some(next) = next {
-            next.let_in();
+            next.admit();
         }
         closing.into_iter().for_each(|lane| lane.close());
     }
@@ -255,7 +255,7 @@ mod tests {
         let taken: Vec<_> = std::iter::from_fn(|| lanes.take(lanes.state())).collect();
         assert_eq!(taken.len(), MOST_LANES);
         let last = taken.last().map(|lane| Arc::as_ptr(&lane.resources));
-        taken.into_iter().for_each(|lane| lanes.put(lane, Answering::Member, false));
+        taken.into_iter().for_each(|lane| lanes.put(lane, AnsweredBy::Member, false));
         assert_eq!(lanes.take(lanes.state()).map(|lane| Arc::as_ptr(&lane.resources)), last);
     }
 
@@ -264,13 +264,13 @@ mod tests {
         let lanes = Lanes::<()>::default();
         assert!(!lanes.need_a_task(), "there is none");
         let taken: Vec<_> = (0..3).filter_map(|_| lanes.take(lanes.state())).collect();
-        taken.into_iter().for_each(|lane| lanes.put(lane, Answering::Member, false));
+        taken.into_iter().for_each(|lane| lanes.put(lane, AnsweredBy::Member, false));
         assert!(lanes.need_a_task() && !lanes.need_a_task(), "one task is enough");
         let now = Instant::now();
         assert!(lanes.close_old(now).is_some_and(|next| next > now));
         assert_eq!(lanes.close_old(now + MAX_REST), None);
         assert_eq!(lanes.0.lock().expect("unpoisoned").open, 0);
-        lanes.put(lanes.take(lanes.state()).expect("a lane"), Answering::Member, false);
+        lanes.put(lanes.take(lanes.state()).expect("a lane"), AnsweredBy::Member, false);
         assert!(lanes.need_a_task(), "the task before has ended");
     }
 
@@ -279,7 +279,7 @@ mod tests {
     fn a_call_that_ends_before_it_waits_says_nothing_about_answers() {
         let lanes = Lanes::<()>::default();
         let before = format!("{:?}", lanes.state().gates);
-        let called = lanes.run(Answering::Member, &|| None, |_| async { clock::look() });
+        let called = lanes.run(AnsweredBy::Member, &|| None, |_| async { clock::look() });
         assert!(called.is_ok());
         assert_eq!(format!("{:?}", lanes.state().gates), before);
     }
@@ -288,7 +288,7 @@ mod tests {
     fn lanes_can_be_dropped_inside_another_runtime() {
         let lanes = Lanes::<()>::default();
         let lane = lanes.take(lanes.state()).expect("a lane");
-        lanes.put(lane, Answering::Member, false);
+        lanes.put(lane, AnsweredBy::Member, false);
         let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
         runtime.block_on(async move { drop(lanes) });
     }

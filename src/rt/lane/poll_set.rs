@@ -12,7 +12,7 @@ use crate::ffi::poll::{Interest, PollFd};
 
 pub type Task = Pin<Box<dyn Future<Output = ()> + Send>>;
 
-pub struct Turn {
+pub struct PollSet {
     /// When it began.
     pub now: Instant,
     /// While tasks are polled that have stood still: since when.
@@ -30,10 +30,10 @@ pub struct Turn {
     pub tasks: Vec<Task>,
 }
 
-impl Default for Turn {
-    fn default() -> Turn {
+impl Default for PollSet {
+    fn default() -> PollSet {
         let (wanted, found, tasks) = (Vec::new(), Vec::new(), Vec::new());
-        Turn {
+        PollSet {
             now: Instant::now(),
             tasks_rest_since: None,
             wanted,
@@ -48,16 +48,16 @@ impl Default for Turn {
 
 thread_local! {
     /// Without a destructor, so that it is there to the very end of the thread; whoever puts a turn here takes it back.
-    static HERE: RefCell<ManuallyDrop<Option<Box<Turn>>>> = const { RefCell::new(ManuallyDrop::new(None)) };
+    static HERE: RefCell<ManuallyDrop<Option<Box<PollSet>>>> = const { RefCell::new(ManuallyDrop::new(None)) };
 }
 
 /// Puts a turn in place; gives what was there.
-pub fn replace(turn: Option<Box<Turn>>) -> Option<Box<Turn>> {
+pub fn replace(turn: Option<Box<PollSet>>) -> Option<Box<PollSet>> {
     HERE.with(|here| std::mem::replace(&mut **here.borrow_mut(), turn))
 }
 
 /// None where no lane runs.
-pub fn with<T>(change: impl FnOnce(&mut Turn) -> T) -> Option<T> {
+pub fn with<T>(change: impl FnOnce(&mut PollSet) -> T) -> Option<T> {
     HERE.with(|here| here.borrow_mut().as_deref_mut().map(change))
 }
 

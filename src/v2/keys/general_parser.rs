@@ -9,7 +9,7 @@ use serde::de::{DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess,
 
 use super::{expiration, fast_parser};
 use crate::common::error::{Error, Result};
-use crate::common::faults::Place;
+use crate::common::faults::Site;
 use crate::common::{faults, memory};
 use crate::rt::thread;
 use crate::types::response::{Builder, Children, Expiration, Node, Span};
@@ -23,7 +23,7 @@ const DEEP_STACK: usize = 64 << 20;
 /// Why there is no response.
 pub(super) enum Unreadable {
     /// The answer is to blame.
-    Senseless(String),
+    Malformed(String),
     /// It could not be read here.
     Failed(Error),
 }
@@ -40,13 +40,13 @@ pub(super) fn parse(body: &Bytes, builder: &mut Builder) -> std::result::Result<
 #[cold]
 pub(super) fn parse_any(body: &Bytes, builder: &mut Builder) -> std::result::Result<bool, Unreadable> {
     // Checked once for the whole body, and not string by string.
-    let text = std::str::from_utf8(body).map_err(|error| Unreadable::Senseless(format!("it is not UTF-8: {error}")))?;
+    let text = std::str::from_utf8(body).map_err(|error| Unreadable::Malformed(format!("it is not UTF-8: {error}")))?;
     let (parsed, has_action) = match parse_text(text, false) {
         // serde_json stops at 128 levels, which any stack carries. A deeper tree is read on a stack that is made for it.
-        Err(Unreadable::Senseless(why)) if why.starts_with("recursion limit exceeded") => {
+        Err(Unreadable::Malformed(why)) if why.starts_with("recursion limit exceeded") => {
             let body = body.clone();
             let deep = move || {
-                faults::here(Place::DeepDecode, &body);
+                faults::here(Site::DeepDecode, &body);
                 parse_text(std::str::from_utf8(&body).unwrap_or_default(), true)
             };
             thread::run_with_stack("etcd-parse", DEEP_STACK, deep).map_err(Unreadable::Failed)??
@@ -73,7 +73,7 @@ fn parse_text(text: &str, is_deep: bool) -> std::result::Result<(Builder, bool),
     match (has_action, reading.failed) {
         (Ok(has_action), _) => Ok((reading.builder, has_action)),
         (Err(_), Some(failed)) => Err(Unreadable::Failed(failed)),
-        (Err(error), None) => Err(Unreadable::Senseless(error.to_string())),
+        (Err(error), None) => Err(Unreadable::Malformed(error.to_string())),
     }
 }
 

@@ -1,8 +1,8 @@
 //! TODO
 
-pub mod expiration;
-pub mod fast_parser;
-pub mod general_parser;
+mod expiration;
+mod fast_parser;
+mod general_parser;
 pub mod refresh;
 pub mod request;
 pub mod response;

@@ -5,7 +5,7 @@ use http::Method;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::Error;
 use crate::common::status::Status;
-use crate::net::message::{Answer, Request};
+use crate::net::message::{HttpResponse, Request};
 use crate::v2::not_served::major_and_minor;
 use crate::v2::version;
 
@@ -26,7 +26,7 @@ pub fn is_one(request: &Request) -> bool {
 }
 
 /// Why no refresh may be sent there, by what the server says about its version. Who says none is no such old one.
-pub fn refusal(answer: &Answer, endpoint: &Endpoint) -> Option<Error> {
+pub fn refusal(answer: &HttpResponse, endpoint: &Endpoint) -> Option<Error> {
     let told = match version::decode(answer, "") {
         // What all members can do. It is not decided yet where a cluster starts.
         Ok(version) if major_and_minor(&version.cluster).is_some() => version.cluster,

@@ -176,7 +176,7 @@ pub fn for_cluster(cluster: &Cluster, operation: &Operation<'_>) -> Result<Reque
 fn longest_target(endpoints: &Endpoints) -> Option<usize> {
     const LONGEST: usize = 4096 - "DELETE ".len() - " HTTP/1.1\r\n".len();
     let plain = endpoints.list().iter().filter(|endpoint| !endpoint.origin().scheme.is_encrypted());
-    let paths = plain.map(|endpoint| endpoint.target("", "").trim_end_matches('/').len());
+    let paths = plain.map(|endpoint| endpoint.path_and_query("", "").trim_end_matches('/').len());
     paths.max().map(|longest_path| LONGEST.saturating_sub(longest_path))
 }
 

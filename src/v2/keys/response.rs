@@ -8,32 +8,32 @@ use super::general_parser::Unreadable;
 use crate::cluster::call::Answered;
 use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::faults;
-use crate::common::faults::Place;
+use crate::common::faults::Site;
 use crate::common::status::Status;
 use crate::net::http1::framing::number;
 use crate::net::http1::headers::Name;
-use crate::net::message::Answer;
+use crate::net::message::HttpResponse;
 use crate::types::response::{Builder, Response};
 use crate::v2::failure;
 
 /// 200 and 201 are success, everything else is a refusal; 5xx never gets here.
-pub fn decode(answer: &Answer, endpoint: &str, effect: Effect) -> Result<Response> {
-    faults::here(Place::Decode, &answer.body);
+pub fn decode(answer: &HttpResponse, endpoint: &str, effect: Effect) -> Result<Response> {
+    faults::here(Site::Decode, &answer.body);
     if !matches!(answer.http_status, 200 | 201) {
         return Err(failure::refusal(answer, endpoint, effect));
     }
     // A success that cannot be read: whether it came from etcd, and from its store, nobody can say.
     let unknown = effect.outcome_if_unanswered();
-    let senseless = |status: Status, why: &dyn fmt::Display| {
+    let malformed = |status: Status, why: &dyn fmt::Display| {
         let text =
             format!("{endpoint} answered HTTP {}, but {why}; the endpoint is probably not etcd", answer.http_status);
         Error::new(status, text).at(endpoint).with_http_status(answer.http_status).with_outcome(unknown)
     };
     let failed = |error: Error| error.at(endpoint).with_http_status(answer.http_status).with_outcome(unknown);
     if answer.body.is_empty() {
-        return Err(senseless(Status::EmptyBody, &"the body is empty"));
+        return Err(malformed(Status::EmptyBody, &"the body is empty"));
     }
-    let invalid = |why: &dyn fmt::Display| senseless(Status::InvalidResponse, why);
+    let invalid = |why: &dyn fmt::Display| malformed(Status::InvalidResponse, why);
     if let Some(encoding) = answer.headers.get(Name::ContentEncoding) {
         let encoding = String::from_utf8_lossy(encoding);
         return Err(invalid(&format_args!("it is encoded as {encoding:?}, which nobody asked for")));
@@ -42,7 +42,7 @@ pub fn decode(answer: &Answer, endpoint: &str, effect: Effect) -> Result<Respons
     let has_action = match general_parser::parse(&answer.body, &mut builder) {
         Ok(has_action) => has_action,
         Err(Unreadable::Failed(error)) => return Err(failed(error)),
-        Err(Unreadable::Senseless(why)) => {
+        Err(Unreadable::Malformed(why)) => {
             let excerpt = failure::excerpt(&answer.body);
             return Err(invalid(&format_args!("the body is not the JSON of etcd ({why}): {excerpt}")));
         }
@@ -60,7 +60,7 @@ pub fn decode(answer: &Answer, endpoint: &str, effect: Effect) -> Result<Respons
 }
 
 /// 0 when absent or empty; the header's text when it is not a number.
-pub fn index_of(answer: &Answer) -> std::result::Result<u64, String> {
+pub fn index_of(answer: &HttpResponse) -> std::result::Result<u64, String> {
     let Some(header) = answer.headers.get(Name::EtcdIndex) else { return Ok(0) };
     if header.is_empty() {
         return Ok(0);
@@ -80,7 +80,7 @@ fn without_nul(bytes: &[u8]) -> Cow<'_, [u8]> {
 mod tests;
 
 /// The response to a keys call.
-pub fn response(answered: Answered, effect: Effect) -> Result<Response> {
+pub fn from_answered(answered: Answered, effect: Effect) -> Result<Response> {
     match decode(&answered.answer, &answered.endpoint, effect) {
         // Only the plain set is sent on when it may have been carried out already.
         Ok(response) => Ok(response.resent(answered.outcome != Outcome::NotApplied)),

@@ -1,8 +1,8 @@
 use super::*;
 use crate::types::response::{Action, Expiration, Node, Span};
 
-fn answer(http_status: u16, headers: &[(Name, &str)], body: &str) -> Answer {
-    Answer {
+fn answer(http_status: u16, headers: &[(Name, &str)], body: &str) -> HttpResponse {
+    HttpResponse {
         http_status,
         headers: headers.iter().copied().collect(),
         body: bytes::Bytes::copy_from_slice(body.as_bytes()),

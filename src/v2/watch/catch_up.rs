@@ -9,7 +9,7 @@ use bytes::Bytes;
 use tokio::task::JoinSet;
 
 use super::event;
-use super::follower::Follower;
+use super::follower::V2Follower;
 use super::silence::AMPLE;
 use crate::cluster::caller::Caller;
 use crate::cluster::endpoint::Endpoint;
@@ -18,13 +18,13 @@ use crate::common::error::{Effect, Error, Result};
 use crate::common::faults;
 use crate::common::status::Status;
 use crate::ffi::panics;
-use crate::net::body::OpenAnswer;
-use crate::net::message::Hop;
-use crate::net::slots::Place;
+use crate::net::body::StreamingResponse;
+use crate::net::message::Target;
+use crate::net::slots::Slot;
 use crate::rt::clock;
 use crate::types::response::Response;
 use crate::types::watch::DEFAULT_IDLE_TIMEOUT;
-use crate::v2::one_member::Told;
+use crate::v2::one_member::WatchReply;
 use crate::v2::{failure, one_member};
 
 /// etcd writes an event that it finds in its history right behind the head of the answer. A request that has brought none after
@@ -46,7 +46,7 @@ enum What {
     /// The first event at or after it, with its index.
     Event(Response, u64),
     /// There is none so far: the request waits for it.
-    Waits(Box<(OpenAnswer, Hop)>),
+    Waits(Box<(StreamingResponse, Target)>),
     /// The answer has ended without one, as some proxies end what takes them too long.
     Nothing,
 }
@@ -56,14 +56,14 @@ enum Round {
     /// So many events came from so many indexes.
     Events(usize, usize),
     /// The history ends here, where a request waits for what comes next.
-    AtTheEnd(Box<(OpenAnswer, Hop)>),
+    AtTheEnd(Box<(StreamingResponse, Target)>),
 }
 
-impl Follower {
+impl V2Follower {
     /// Delivers what happened between the position and the index at which the live stream begins, which waits meanwhile:
     /// however fast the store moves on, this much and no more is to be read. Where the last event comes long before that index,
     /// this gives a request that waits behind that event, and brings all that the live stream would.
-    pub async fn catch_up(&mut self, endpoint: &Arc<Endpoint>) -> Result<Option<(OpenAnswer, Hop)>> {
+    pub async fn catch_up(&mut self, endpoint: &Arc<Endpoint>) -> Result<Option<(StreamingResponse, Target)>> {
         let mut width = 1;
         while self.position.has_history_to_read() {
             match self.read_at_once(width, endpoint).await? {
@@ -105,7 +105,7 @@ impl Follower {
     }
 
     /// Of the very member on which the live stream begins: another one may not have got that far.
-    fn ask(&self, width: usize, endpoint: &Arc<Endpoint>) -> JoinSet<(u64, Result<Told>)> {
+    fn ask(&self, width: usize, endpoint: &Arc<Endpoint>) -> JoinSet<(u64, Result<WatchReply>)> {
         let mut asked = JoinSet::new();
         // Until the last answer is there: whoever waits for its own reader afterwards takes nothing from others.
         let reader = Arc::new(self.caller.pool.reader(endpoint.origin()));
@@ -115,11 +115,11 @@ impl Follower {
             let reader = reader.clone();
             let asking = async move {
                 let _reader = reader;
-                faults::here(faults::Place::CatchUp, request.path.as_bytes());
+                faults::here(faults::Site::CatchUp, request.path.as_bytes());
                 let _place = turn(&caller, &endpoint).await?;
                 // In a box of its own, since thousands of watches may wait for their turn at the same time.
                 let patience = DEFAULT_IDLE_TIMEOUT;
-                Box::pin(one_member::ask_history(&caller, &endpoint, &request, patience, SOON)).await
+                Box::pin(one_member::send_watch(&caller, &endpoint, &request, patience, SOON)).await
             };
             asked.spawn(panics::then(asking, move |asked| (index, asked.and_then(|answer| answer))));
         }
@@ -129,9 +129,9 @@ impl Follower {
 
 /// Waits for a place among the requests of all watches to this member, as long as the member is alive: those before it
 /// may be waiting for one that has stopped, each with all its patience.
-async fn turn(caller: &Caller, endpoint: &Endpoint) -> Result<Option<Place>> {
+async fn turn(caller: &Caller, endpoint: &Endpoint) -> Result<Option<Slot>> {
     let places = caller.pool.bounded();
-    let mut place = pin!(places.place(endpoint.origin()));
+    let mut place = pin!(places.slot(endpoint.origin()));
     loop {
         match clock::timeout(AMPLE, place.as_mut()).await {
             Ok(place) => return Ok(place),
@@ -140,10 +140,10 @@ async fn turn(caller: &Caller, endpoint: &Endpoint) -> Result<Option<Place>> {
     }
 }
 
-fn read_one(asked: u64, told: Told, endpoint: &str) -> Result<Found> {
+fn read_one(asked: u64, told: WatchReply, endpoint: &str) -> Result<Found> {
     let mut answer = match told {
-        Told::Answer(answer) => answer,
-        Told::Nothing(waiting) => return Ok(Found { asked, what: What::Waits(waiting) }),
+        WatchReply::Answer(answer) => answer,
+        WatchReply::Nothing(waiting) => return Ok(Found { asked, what: What::Waits(waiting) }),
     };
     if answer.http_status != 200 {
         return Err(failure::refusal(&answer, endpoint, Effect::Read));

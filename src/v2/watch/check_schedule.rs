@@ -21,7 +21,7 @@ const LONG: Duration = Duration::from_secs(3);
 /// A stream that has brought as many may be such a one.
 const EVENTS_BEFORE_DEAFNESS: u32 = 100;
 
-pub struct Pace {
+pub struct CheckSchedule {
     opened_at: Instant,
     /// Since it was last known that none was missing.
     events: u32,
@@ -39,11 +39,11 @@ pub struct Pace {
     store: Option<Receiver<u64>>,
 }
 
-impl Pace {
+impl CheckSchedule {
     /// The store had `index` just now.
-    pub fn from(index: u64) -> Pace {
+    pub fn from(index: u64) -> CheckSchedule {
         let now = Instant::now();
-        Pace {
+        CheckSchedule {
             opened_at: now,
             events: 0,
             last: (now, index),
@@ -159,7 +159,8 @@ mod tests {
         let limit = Duration::from_secs(10);
         let since = Instant::now().checked_sub(limit).expect("a past");
         let after_ten_seconds_with = |events: u64| {
-            let mut pace = Pace { opened_at: since, last: (since, 1000), longest: limit, ..Pace::from(1000) };
+            let mut pace =
+                CheckSchedule { opened_at: since, last: (since, 1000), longest: limit, ..CheckSchedule::from(1000) };
             pace.seen(Instant::now(), 1000 + events);
             pace.silence(limit)
         };
@@ -172,7 +173,7 @@ mod tests {
 
     #[test]
     fn the_first_look_is_when_the_history_must_have_come() {
-        let pace = Pace::from(7);
+        let pace = CheckSchedule::from(7);
         let silence = pace.silence(Duration::from_secs(10));
         assert!(silence <= AMPLE && silence > AMPLE / 2, "{silence:?}");
         assert!(!pace.has_lasted());

@@ -5,13 +5,13 @@ use bytes::Bytes;
 use super::request::Watched;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
-use crate::net::message::Answer;
+use crate::net::message::HttpResponse;
 use crate::types::response::{Action, Node, Response};
 use crate::v2::keys;
 
 /// The event in `document`, which came with the headers of `head`.
-pub fn decode(document: Bytes, head: &Answer, endpoint: &str) -> Result<(Response, u64)> {
-    let answer = Answer { http_status: head.http_status, headers: head.headers.clone(), body: document };
+pub fn decode(document: Bytes, head: &HttpResponse, endpoint: &str) -> Result<(Response, u64)> {
+    let answer = HttpResponse { http_status: head.http_status, headers: head.headers.clone(), body: document };
     let mut event = keys::response::decode(&answer, endpoint, crate::common::error::Effect::Read)?;
     let index = event.node().map_or(0, |node| node.modified_index);
     if index == 0 {
@@ -52,7 +52,7 @@ mod tests {
     use crate::net::http1::headers::Headers;
 
     fn is_meant(watched: &str, recursive: bool, event: &str) -> bool {
-        let head = Answer { http_status: 200, headers: Headers::default(), body: Bytes::new() };
+        let head = HttpResponse { http_status: 200, headers: Headers::default(), body: Bytes::new() };
         let (event, _) = decode(Bytes::copy_from_slice(event.as_bytes()), &head, "http://h").expect("an event");
         is_meant_for(&Watched::new("/v2/keys", watched, recursive).expect("valid"), &event)
     }
@@ -94,7 +94,7 @@ mod tests {
 
     #[test]
     fn an_event_without_a_node_is_an_invalid_response() {
-        let head = Answer { http_status: 200, headers: Headers::default(), body: Bytes::new() };
+        let head = HttpResponse { http_status: 200, headers: Headers::default(), body: Bytes::new() };
         for body in [r#"{"action":"set"}"#, r#"{"action":"set","node":{"key":"/a"}}"#, "{}", "null", "[]"] {
             let error = decode(Bytes::from_static(body.as_bytes()), &head, "http://h").expect_err(body);
             assert_eq!(error.status(), Status::InvalidResponse, "{body}");

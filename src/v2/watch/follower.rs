@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::check_schedule::Pace;
+use super::check_schedule::CheckSchedule;
 use super::documents::Documents;
 use super::event;
 use super::opening::{WatchAttempt, Watching};
@@ -11,32 +11,32 @@ use super::request::Watched;
 use super::silence::{AMPLE, Missed, Silence, Waited};
 use super::state::WatchState;
 use super::streaming::Streaming;
-use crate::cluster::attempts::walk;
-use crate::cluster::call_log::History;
+use crate::cluster::attempts::run_attempts;
+use crate::cluster::call_log::CallLog;
 use crate::cluster::caller::Caller;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::failover::Limits;
 use crate::cluster::protocol::Protocol;
 use crate::cluster::watch::Events;
 use crate::cluster::watch::failures::Failures;
-use crate::cluster::watch::position::{Origin, Past, Position};
-use crate::cluster::watch::report::{PAUSES, tell};
+use crate::cluster::watch::position::{EventSource, Past, Position};
+use crate::cluster::watch::report::{PAUSES, report};
 use crate::common::backoff::Backoff;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::faults;
-use crate::common::faults::Place;
+use crate::common::faults::Site;
 use crate::common::log::Level;
 use crate::common::status::Status;
-use crate::net::body::OpenAnswer;
+use crate::net::body::StreamingResponse;
 use crate::net::http1::headers::Name;
-use crate::net::message::{Answer, Hop};
+use crate::net::message::{HttpResponse, Target};
 use crate::rt::clock;
 use crate::types::response::Response;
 use crate::types::watch::WatchOptions;
 use crate::v2::attempt::HttpAttempt;
 use crate::v2::{failure, keys};
 
-pub struct Follower {
+pub struct V2Follower {
     pub(super) caller: Caller,
     state: Arc<WatchState>,
     pub(super) key: String,
@@ -71,9 +71,9 @@ enum Way {
 /// One that etcd has registered.
 struct Registered {
     way: Way,
-    open: OpenAnswer,
-    hop: Hop,
-    head: Answer,
+    open: StreamingResponse,
+    hop: Target,
+    head: HttpResponse,
     endpoint: Arc<Endpoint>,
 }
 
@@ -86,7 +86,7 @@ enum Ended {
     Distrusted(Error),
 }
 
-impl Follower {
+impl V2Follower {
     pub fn new(
         caller: Caller,
         state: Arc<WatchState>,
@@ -94,9 +94,9 @@ impl Follower {
         watched: Watched,
         options: WatchOptions,
         events: Arc<Events>,
-    ) -> Follower {
+    ) -> V2Follower {
         let position = Position::after(options.after_index);
-        Follower {
+        V2Follower {
             caller,
             state,
             key: key.to_owned(),
@@ -130,7 +130,7 @@ impl Follower {
 
     /// Reports an error to the reader, and waits until the watch may continue.
     pub async fn report(&mut self, error: Error) {
-        if tell(&self.events, &mut self.backoff, error).await {
+        if report(&self.events, &mut self.backoff, error).await {
             self.failures.clear();
         }
     }
@@ -145,7 +145,7 @@ impl Follower {
 
     /// One request, from its opening to its end. Gives whether the next one may follow at once, or what the reader has to know.
     async fn follow_once(&mut self) -> Result<bool> {
-        faults::here(Place::Follower, self.key.as_bytes());
+        faults::here(Site::Follower, self.key.as_bytes());
         let way = self.way();
         let (mut open, hop, endpoint) = {
             let (watching, endpoint, failed_before) = self.open_in_turn(way).await?;
@@ -253,21 +253,21 @@ impl Follower {
         let connect_timeout = [config.connect_timeout, self.options.idle_timeout].into_iter().flatten().min();
         let limits = Limits { deadline: None, header_timeout: None, connect_timeout, may_overtake: false };
         let mut round = endpoints.round();
-        let mut history = History::new(Effect::Read);
-        let (watching, endpoint) = walk(&attempt, &mut round, &limits, &mut history, &config.log).await?;
+        let mut history = CallLog::new(Effect::Read);
+        let (watching, endpoint) = run_attempts(&attempt, &mut round, &limits, &mut history, &config.log).await?;
         Ok((watching, endpoint, history.take_errors(Status::Timeout, "")))
     }
 
-    fn register(&mut self, head: &Answer, endpoint: &Endpoint) -> Result<Pace> {
+    fn register(&mut self, head: &HttpResponse, endpoint: &Endpoint) -> Result<CheckSchedule> {
         let index = keys::response::index_of(head)
             .map_err(|header| invalid(endpoint, &format!("a watch with the X-Etcd-Index '{header}'")))?;
         self.position.registered(index);
-        Ok(Pace::from(index))
+        Ok(CheckSchedule::from(index))
     }
 
     /// An index says nothing about another cluster, such as one that was set up anew under the same address. Gives the
     /// reason where the watch cannot go on as it is.
-    fn other_cluster(&mut self, head: &Answer, endpoint: &Endpoint) -> Option<Error> {
+    fn other_cluster(&mut self, head: &HttpResponse, endpoint: &Endpoint) -> Option<Error> {
         let id = head.headers.get(Name::EtcdClusterId)?.to_vec();
         let before = self.cluster_id.get_or_insert_with(|| id.clone());
         if *before == id {
@@ -281,7 +281,7 @@ impl Follower {
 
     /// A store below an index that was seen before is a member that lags behind, which a read through the quorum tells, or a
     /// cluster that was set up anew with the same name: its id is the same then, and the place of the watch means nothing.
-    async fn gone_back(&self, head: &Answer, endpoint: &Endpoint) -> Result<Option<Error>> {
+    async fn gone_back(&self, head: &HttpResponse, endpoint: &Endpoint) -> Result<Option<Error>> {
         if !self.position.is_ahead_of(keys::response::index_of(head).unwrap_or(0)) {
             return Ok(None);
         }
@@ -292,7 +292,7 @@ impl Follower {
         }))
     }
 
-    async fn read(&mut self, registered: &mut Registered, pace: &mut Pace) -> Result<Ended> {
+    async fn read(&mut self, registered: &mut Registered, pace: &mut CheckSchedule) -> Result<Ended> {
         let Registered { way, open, hop, head, endpoint } = registered;
         let mut documents = Documents::default();
         let (mut is_deaf, mut removal) = (false, None);
@@ -346,7 +346,7 @@ impl Follower {
                 continue;
             }
             let origin = self.deliver(event, index).await.map_err(|error| error.at(endpoint.url()))?;
-            is_deaf |= *way != Way::Single && origin == Origin::History;
+            is_deaf |= *way != Way::Single && origin == EventSource::History;
         }
     }
 
@@ -373,18 +373,18 @@ impl Follower {
         self.deliver(event, index).await.map(|_| ()).map_err(|error| error.at(endpoint.url()))
     }
 
-    pub(super) async fn deliver(&mut self, event: Response, index: u64) -> Result<Origin> {
+    pub(super) async fn deliver(&mut self, event: Response, index: u64) -> Result<EventSource> {
         let origin = self.position.event(index).map_err(|Past { wanted }| {
             let text =
                 format!("an event of index {index} came to a watch from {wanted} on; the server is probably not etcd");
             Error::new(Status::InvalidResponse, text)
         })?;
-        if origin == Origin::Live || event::is_meant_for(&self.watched, &event) {
+        if origin == EventSource::Live || event::is_meant_for(&self.watched, &event) {
             let weight = event.weight();
             self.events.add(Ok(event), weight).await;
         }
         self.events_delivered += 1;
-        self.in_history = if origin == Origin::History { self.in_history.saturating_add(1) } else { 0 };
+        self.in_history = if origin == EventSource::History { self.in_history.saturating_add(1) } else { 0 };
         Ok(origin)
     }
 

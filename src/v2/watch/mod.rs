@@ -1,14 +1,14 @@
 //! TODO
 
-pub mod catch_up;
-pub mod check_schedule;
-pub mod documents;
-pub mod event;
+mod catch_up;
+mod check_schedule;
+mod documents;
+mod event;
 pub mod follower;
-pub mod opening;
+mod opening;
 pub mod request;
-pub mod resync;
-pub mod silence;
+mod resync;
+mod silence;
 pub mod state;
-pub mod store_index;
-pub mod streaming;
+mod store_index;
+mod streaming;

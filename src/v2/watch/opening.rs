@@ -3,14 +3,14 @@
 use std::pin::pin;
 use std::time::Duration;
 
-use super::check_schedule::Pace;
+use super::check_schedule::CheckSchedule;
 use super::silence::{Missed, Silence};
 use crate::cluster::attempt::{Attempt, Failed};
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::watch::position::Position;
-use crate::net::body::OpenAnswer;
+use crate::net::body::StreamingResponse;
 use crate::net::deadline::Budget;
-use crate::net::message::{Answer, Hop};
+use crate::net::message::{HttpResponse, Target};
 use crate::net::progress::Progress;
 use crate::rt::clock;
 use crate::rt::future::{First, first};
@@ -22,7 +22,7 @@ const PROMPT: Duration = Duration::from_millis(500);
 /// What an endpoint answered to a watch request.
 pub enum Watching {
     /// Events will come.
-    Open(OpenAnswer, Hop),
+    Open(StreamingResponse, Target),
     /// Not even the head of a stream comes, though the member is well: something on the way holds the answer back. With the
     /// position that the watch has now.
     HeldBack(Position),
@@ -31,7 +31,7 @@ pub enum Watching {
     /// A gateway does not wait as long as a watch does.
     TimedOut,
     /// Anything but success.
-    Refused(Answer),
+    Refused(HttpResponse),
 }
 
 /// An attempt that stops at the head of a successful answer.
@@ -46,7 +46,7 @@ impl Attempt for WatchAttempt<'_> {
     type Answer = Watching;
 
     /// No header timeout, as in Go: a proxy may hold the head back until the first event. The silence is judged instead.
-    async fn on(
+    async fn run(
         &self,
         endpoint: &Endpoint,
         budget: &Budget,
@@ -66,7 +66,7 @@ impl Attempt for WatchAttempt<'_> {
                 First::Right(check) => position.registered(check.result.unwrap_or(0)),
             }
         }
-        let mut pace = Pace::from(0);
+        let mut pace = CheckSchedule::from(0);
         loop {
             let silence = {
                 let mut silence = pin!(self.silence.lasts(endpoint, &mut position, &mut pace));
@@ -93,10 +93,10 @@ impl WatchAttempt<'_> {
         budget: &Budget,
         progress: &Progress,
     ) -> std::result::Result<Watching, Failed> {
-        let (open, hop) = self.http.open(endpoint, budget, progress).await?;
+        let (open, hop) = self.http.send_streaming(endpoint, budget, progress).await?;
         if matches!(open.http_status, 200 | 201) {
             return Ok(Watching::Open(open, hop));
         }
-        self.http.complete(open, &hop, endpoint, budget, progress).await.map(Watching::Refused)
+        self.http.read_body(open, &hop, endpoint, budget, progress).await.map(Watching::Refused)
     }
 }

@@ -1,6 +1,6 @@
 //! What a watch does where the history is gone: it says so, or hands over the whole state and goes on behind it.
 
-use super::follower::Follower;
+use super::follower::V2Follower;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::log::Level;
 use crate::common::status::Status;
@@ -17,7 +17,7 @@ pub fn is_history_cleared(refusal: &Error) -> bool {
     refusal.server().is_some_and(|server| server.code == EVENT_INDEX_CLEARED)
 }
 
-impl Follower {
+impl V2Follower {
     pub(super) async fn refused(&mut self, error: Error) -> Result<()> {
         if is_history_cleared(&error) && self.options.resync { self.resync(&error).await } else { Err(error) }
     }

@@ -4,7 +4,7 @@
 use std::pin::pin;
 use std::time::Duration;
 
-use super::check_schedule::Pace;
+use super::check_schedule::CheckSchedule;
 use super::documents::Documents;
 use super::event;
 use super::request::Watched;
@@ -18,12 +18,12 @@ use crate::cluster::watch::silence::check_timeout;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::memory::over_the_limit;
 use crate::common::status::Status;
-use crate::net::body::OpenAnswer;
-use crate::net::message::{Answer, Hop};
+use crate::net::body::StreamingResponse;
+use crate::net::message::{HttpResponse, Target};
 use crate::rt::clock;
 use crate::rt::future::{First, first};
 use crate::types::response::Response;
-use crate::v2::one_member::Told;
+use crate::v2::one_member::WatchReply;
 use crate::v2::{failure, keys, one_member};
 
 /// etcd writes an event that it finds in its history right behind the head of the answer. When none has come after this
@@ -65,7 +65,7 @@ pub struct Missed {
     pub event: Response,
     pub index: u64,
     /// The head of the answer that had it.
-    pub head: Answer,
+    pub head: HttpResponse,
 }
 
 /// How quiet a member may be before it is asked whether it is alive.
@@ -82,12 +82,12 @@ impl Silence<'_> {
     /// member that has stopped.
     pub async fn next_document(
         &self,
-        open: &mut OpenAnswer,
-        hop: &Hop,
+        open: &mut StreamingResponse,
+        hop: &Target,
         documents: &mut Documents,
         endpoint: &Endpoint,
         position: &mut Position,
-        pace: &mut Pace,
+        pace: &mut CheckSchedule,
     ) -> Waited {
         let mut document = pin!(read_document(open, hop, documents, self.caller.config().max_body));
         loop {
@@ -118,7 +118,7 @@ impl Silence<'_> {
         &self,
         endpoint: &Endpoint,
         position: &mut Position,
-        pace: &mut Pace,
+        pace: &mut CheckSchedule,
     ) -> Result<Option<Box<Missed>>> {
         let Some(limit) = self.limit else { return std::future::pending().await };
         let silence = pace.silence(limit);
@@ -148,7 +148,7 @@ impl Silence<'_> {
         &self,
         endpoint: &Endpoint,
         position: &mut Position,
-        pace: &mut Pace,
+        pace: &mut CheckSchedule,
         index: u64,
         ample: Duration,
     ) -> Option<Box<Missed>> {
@@ -177,10 +177,10 @@ impl Silence<'_> {
         while silent < MOST_SILENT && of_no_concern < MOST_OF_NO_CONCERN {
             let from = position.look_from();
             let request = self.watched.request(from, false);
-            let asked = one_member::ask_history(self.caller, endpoint, &request, AMPLE, ample).await;
+            let asked = one_member::send_watch(self.caller, endpoint, &request, AMPLE, ample).await;
             let answer = match asked {
-                Ok(Told::Answer(answer)) => answer,
-                Ok(Told::Nothing(mut waiting)) => {
+                Ok(WatchReply::Answer(answer)) => answer,
+                Ok(WatchReply::Nothing(mut waiting)) => {
                     position.nothing_until(keys::response::index_of(&waiting.0.take_head()).unwrap_or(0));
                     return None;
                 }
@@ -231,8 +231,8 @@ impl Silence<'_> {
 
 /// The next document; None at the clean end of the body.
 async fn read_document(
-    open: &mut OpenAnswer,
-    hop: &Hop,
+    open: &mut StreamingResponse,
+    hop: &Target,
     documents: &mut Documents,
     max_body: usize,
 ) -> Result<Option<bytes::Bytes>> {

@@ -18,7 +18,7 @@ use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::future::{First, first};
 use crate::types::watch::DEFAULT_IDLE_TIMEOUT;
-use crate::v2::one_member::Told;
+use crate::v2::one_member::WatchReply;
 use crate::v2::{failure, one_member};
 
 /// After so many events it is told. The history has 1000, of which the watches need some for themselves.
@@ -49,7 +49,7 @@ impl StoreIndex {
         let (sender, receiver) = channel(index);
         let sender = Arc::new(sender);
         *asking = Arc::downgrade(&sender);
-        drop(runtime.spawn(caller.cluster.trust.guard(ask_on(self.clone(), caller.clone(), sender))));
+        drop(runtime.spawn(caller.cluster.poison.guard(ask_on(self.clone(), caller.clone(), sender))));
         Some(receiver)
     }
 
@@ -90,10 +90,10 @@ async fn ask(caller: &Caller, from: u64) -> Result<u64, Untold> {
     let endpoint = endpoints.pinned().or(endpoints.list().first()).ok_or(Untold::Failed)?;
     let watched = Watched::new(&caller.config().keys.prefix, "/", true).map_err(|_| Untold::Refused)?;
     let request = watched.request(from, false);
-    let asked = one_member::ask_history(caller, endpoint, &request, DEFAULT_IDLE_TIMEOUT, LONGEST_WAIT).await;
+    let asked = one_member::send_watch(caller, endpoint, &request, DEFAULT_IDLE_TIMEOUT, LONGEST_WAIT).await;
     let answer = match asked {
-        Ok(Told::Answer(answer)) => answer,
-        Ok(Told::Nothing(_)) => return Ok(0),
+        Ok(WatchReply::Answer(answer)) => answer,
+        Ok(WatchReply::Nothing(_)) => return Ok(0),
         // A proxy may hold even the head back until there is an event.
         Err(error) if error.status() == Status::Timeout => return Ok(0),
         Err(_) => return Err(Untold::Failed),

@@ -17,19 +17,19 @@ use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Effect, Error};
 use crate::common::log::Level;
 use crate::common::status::Status;
-use crate::net::carrier::Carrier;
 use crate::net::deadline::Budget;
 use crate::net::exchange::within;
 use crate::net::explain::timeout;
-use crate::net::grpc::connection::{Answer, Broken, Channel, Next};
+use crate::net::grpc::connection::{Channel, ConnectionError, GrpcResponse, Next};
 use crate::net::grpc::exchange;
-use crate::net::grpc::exchange::Call;
+use crate::net::grpc::exchange::GrpcRequest;
 use crate::net::grpc::message::encode;
 use crate::net::grpc::status::{Code, Refusal};
-use crate::net::message::Hop;
+use crate::net::message::Target;
+use crate::net::pooled::Pooled;
 use crate::net::progress::Progress;
 use crate::rt::clock;
-use crate::v3::endpoint_session::{Conversation, Stop, hop};
+use crate::v3::endpoint_session::{EndpointSession, Interrupted, grpc_target};
 use crate::v3::login::Login;
 use crate::v3::messages::{WatchRequest, WatchResponse};
 use crate::v3::{Api, cluster_id, decode, method, one_member, refusal};
@@ -41,11 +41,11 @@ pub const LEAST_LIMIT: usize = 8 << 20;
 const LOGIN: Duration = Duration::from_secs(5);
 
 /// A stream that a member has answered on.
-pub struct Open {
+pub struct OpenStream {
     pub channel: Box<Channel>,
     pub request: SendStream<Bytes>,
-    pub answer: Answer,
-    pub hop: Hop,
+    pub answer: GrpcResponse,
+    pub hop: Target,
     /// Who the client is there, for as long as the stream lasts.
     pub login: Option<Arc<Login>>,
     /// One that the user may watch, unless he may watch nothing.
@@ -54,14 +54,14 @@ pub struct Open {
     pub gives_named_ids: bool,
 }
 
-impl Open {
-    pub fn say(&mut self, request: &WatchRequest) -> Result<(), Broken> {
-        let message = encode(request).map_err(Broken::Failed)?;
-        self.channel.say(&mut self.request, message)
+impl OpenStream {
+    pub fn send(&mut self, request: &WatchRequest) -> Result<(), ConnectionError> {
+        let message = encode(request).map_err(ConnectionError::Failed)?;
+        self.channel.send_message(&mut self.request, message)
     }
 }
 
-pub struct Opening<'a> {
+pub struct StreamAttempt<'a> {
     pub api: &'a Api,
     /// The shortest of those who wait for the stream.
     pub idle_timeout: Option<Duration>,
@@ -73,25 +73,25 @@ pub struct Opening<'a> {
     pub login_refusal: &'a OnceLock<Refusal>,
 }
 
-impl Attempt for Opening<'_> {
-    type Answer = Open;
+impl Attempt for StreamAttempt<'_> {
+    type Answer = OpenStream;
 
-    async fn on(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<Open, Failed> {
+    async fn run(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<OpenStream, Failed> {
         let credentials = self.api.config().credentials_at(endpoint);
         let aside = Progress::default();
-        let with = Conversation { api: self.api, endpoint, credentials, budget, progress: &aside };
+        let session = EndpointSession { api: self.api, endpoint, credentials, budget, progress: &aside };
         let mut outdated = self.outdated.cloned();
         loop {
-            let logging_in = clock::timeout(LOGIN, with.login(outdated.as_ref())).await;
-            let login = logging_in.unwrap_or_else(|_| Err(Stop::Failed(self.silent(endpoint, LOGIN))));
+            let logging_in = clock::timeout(LOGIN, session.login(outdated.as_ref())).await;
+            let login = logging_in.unwrap_or_else(|_| Err(Interrupted::Failed(self.silent(endpoint, LOGIN))));
             let login = login.map_err(|stop| self.login_failed(stop, endpoint))?;
             // A connection of its own, for as long as it lasts.
-            let hop = hop(endpoint, method::WATCH);
+            let hop = grpc_target(endpoint, method::WATCH);
             if self.api.config().log.is_enabled(Level::Debug) {
                 self.api.config().log.write(Level::Debug, &format!("gRPC {}", hop.url()));
             }
             let channel = self.connect(&hop, budget).await.map_err(Failed::NotSent)?;
-            progress.sending(channel.wire());
+            progress.sending(channel.byte_counts());
             let mut asking = pin!(self.ask(channel, hop, login.clone(), endpoint));
             let mut patience = pin!(self.patience());
             let asked = std::future::poll_fn(|context| match asking.as_mut().poll(context) {
@@ -106,7 +106,7 @@ impl Attempt for Opening<'_> {
     }
 }
 
-impl Opening<'_> {
+impl StreamAttempt<'_> {
     /// Ends when a member that can be reached has had its time to answer: as for a watch on v2, which looks at it when it has lasted
     /// for a while. Whoever comes meanwhile may be less patient.
     async fn patience(&self) -> Duration {
@@ -123,11 +123,11 @@ impl Opening<'_> {
     }
 
     /// A login that one endpoint refuses is not tried at another.
-    fn login_failed(&self, stop: Stop, endpoint: &Endpoint) -> Failed {
+    fn login_failed(&self, stop: Interrupted, endpoint: &Endpoint) -> Failed {
         match stop {
-            Stop::Failed(failed) => failed,
-            Stop::Answered(error) => Failed::Final(error),
-            Stop::Refused(refused) | Stop::LeftOpen(refused) => {
+            Interrupted::Failed(failed) => failed,
+            Interrupted::Answered(error) => Failed::Final(error),
+            Interrupted::Refused(refused) | Interrupted::LeftOpen(refused) => {
                 let refused = self.login_refusal.get_or_init(|| refused).clone();
                 Failed::Final(refusal::refused(refused, endpoint, Status::Api))
             }
@@ -139,7 +139,7 @@ impl Opening<'_> {
         Failed::Unknown(Error::new(Status::Timeout, text).at(endpoint.url()))
     }
 
-    async fn connect(&self, hop: &Hop, budget: &Budget) -> Result<Box<Channel>, Error> {
+    async fn connect(&self, hop: &Target, budget: &Budget) -> Result<Box<Channel>, Error> {
         let started = Instant::now();
         let limit = budget.connect_limit(started, started);
         let connecting =
@@ -152,41 +152,45 @@ impl Opening<'_> {
     async fn ask(
         &self,
         mut channel: Box<Channel>,
-        hop: Hop,
+        hop: Target,
         login: Option<Arc<Login>>,
         endpoint: &Endpoint,
-    ) -> Result<Option<Open>, Failed> {
-        let broken = |broken: Broken| Failed::Unknown(explain(self.api, broken, &hop));
+    ) -> Result<Option<OpenStream>, Failed> {
+        let broken = |broken: ConnectionError| Failed::Unknown(explain(self.api, broken, &hop));
         let token = login.as_ref().and_then(|login| login.token()).cloned();
-        let call = Call { method: method::WATCH, message: Bytes::new(), effect: Effect::Read, token, goes_on: true };
+        let call =
+            GrpcRequest { method: method::WATCH, message: Bytes::new(), effect: Effect::Read, token, goes_on: true };
         let mut head = exchange::head(&call, &hop).map_err(Failed::Final)?;
         // A member that loses its leader ends the stream then.
         head.headers_mut().insert("hasleader", HeaderValue::from_static("true"));
-        let (mut request, mut answering) = channel.send(head).await.map_err(broken)?;
+        let (mut request, mut answering) = channel.send_head(head).await.map_err(broken)?;
         let question = encode(&requests::question(FIRST_ID, self.key.clone())).map_err(Failed::Final)?;
-        channel.say(&mut request, question).map_err(broken)?;
+        channel.send_message(&mut request, question).map_err(broken)?;
         let mut answer = answering.head(&mut channel).await.map_err(broken)?;
         let message =
             match answer.next(&mut channel, self.api.config().max_body.max(LEAST_LIMIT)).await.map_err(broken)? {
                 Next::Message(message) => message,
                 Next::End(Err(refused)) => return Err(Failed::NotSent(refusal::failure(refused, endpoint))),
-                Next::End(Ok(())) => return Err(broken(Broken::Senseless("a watch that ends at once".to_owned()))),
+                Next::End(Ok(())) => {
+                    return Err(broken(ConnectionError::Malformed("a watch that ends at once".to_owned())));
+                }
             };
         let asked = decode::read::<WatchResponse>(message, LEAST_LIMIT).ok().filter(|answer| answer.created);
-        let asked = asked.ok_or_else(|| broken(Broken::Senseless("a watch that was not created".to_owned())))?;
+        let asked =
+            asked.ok_or_else(|| broken(ConnectionError::Malformed("a watch that was not created".to_owned())))?;
         if let Some(cluster) = hop.cluster {
             cluster.expect(cluster_id::of_watch(&asked), &hop.origin).map_err(Failed::NotSent)?;
         }
         if !asked.canceled {
             let cancel = encode(&requests::cancellation(asked.watch_id)).map_err(Failed::Final)?;
-            channel.say(&mut request, cancel).map_err(broken)?;
+            channel.send_message(&mut request, cancel).map_err(broken)?;
         } else if let Some(login) = &login
             && !self.is_known(login, &asked, endpoint).await
         {
             return Ok(None);
         }
         let (key, gives_named_ids) = (self.key.clone(), asked.watch_id == FIRST_ID);
-        Ok(Some(Open { channel, request, answer, hop, login, key, gives_named_ids }))
+        Ok(Some(OpenStream { channel, request, answer, hop, login, key, gives_named_ids }))
     }
 
     async fn is_known(&self, login: &Login, refused: &WatchResponse, endpoint: &Endpoint) -> bool {
@@ -221,7 +225,7 @@ pub fn refused_for(reason: &str) -> Refusal {
 }
 
 /// Why a stream has broken.
-pub fn explain(api: &Api, broken: Broken, hop: &Hop) -> Error {
+pub fn explain(api: &Api, broken: ConnectionError, hop: &Target) -> Error {
     let session = api.caller.session();
     session.explain_call(broken, hop, "in the middle of a watch")
 }

@@ -3,12 +3,12 @@
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use super::connect::{Open, Opening};
-use super::serving::{Ended, Serving, shortest};
-use super::slot::{Ending, Registration};
+use super::connect::{OpenStream, StreamAttempt};
+use super::serving::{Serving, StreamEnd, shortest};
+use super::slot::{SlotEnd, WatchSlot};
 use super::stream::Stream;
-use crate::cluster::attempts::walk;
-use crate::cluster::call_log::History;
+use crate::cluster::attempts::run_attempts;
+use crate::cluster::call_log::CallLog;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::failover::Limits;
 use crate::cluster::watch::failures::Failures;
@@ -17,7 +17,8 @@ use crate::common::error::{Effect, Error, Result};
 use crate::common::log::Level;
 use crate::common::status::Status;
 use crate::net::grpc::status::Refusal;
-use crate::rt::{clock, spawn};
+use crate::rt;
+use crate::rt::clock;
 use crate::v3::Api;
 use crate::v3::login::Login;
 
@@ -30,7 +31,7 @@ const MOST_RENEWALS: u32 = 3;
 pub struct Keeper {
     api: Api,
     /// Those that have no place on a stream.
-    waiting: Vec<Arc<Registration>>,
+    waiting: Vec<Arc<WatchSlot>>,
     failures: Failures,
     pauses: Backoff,
     /// The login that a member did not know any more, and how often that happened in a row.
@@ -43,9 +44,9 @@ pub struct Keeper {
 }
 
 /// Gives a watcher its place on the stream, and opens one where there is none.
-pub fn register(api: &Api, registration: Arc<Registration>) {
+pub fn register(api: &Api, registration: Arc<WatchSlot>) {
     if api.state.watches.add(registration) {
-        spawn::spawn(api.cluster().trust.guard(Keeper::new(api.clone()).keep()));
+        rt::spawn(api.cluster().poison.guard(Keeper::new(api.clone()).keep()));
     }
 }
 
@@ -54,7 +55,7 @@ impl Drop for Keeper {
     fn drop(&mut self) {
         if !self.has_ended {
             self.waiting.extend(self.api.state.watches.abandon().come);
-            self.waiting.iter().for_each(|registration| registration.end(Ending::Over));
+            self.waiting.iter().for_each(|registration| registration.end(SlotEnd::Over));
         }
     }
 }
@@ -88,8 +89,8 @@ impl Keeper {
                 Ok(true) => continue,
                 Ok(false) => None,
                 Err(error) => Some(match self.login_refusal.take() {
-                    Some(refusal) => Ending::Refused(Arc::new((refusal, error))),
-                    None => Ending::Failed(Arc::new(error)),
+                    Some(refusal) => SlotEnd::Refused(Arc::new((refusal, error))),
+                    None => SlotEnd::Failed(Arc::new(error)),
                 }),
             };
             if let Some(ending) = told {
@@ -120,42 +121,42 @@ impl Keeper {
         }
         let endpoint = stream.endpoint.clone();
         let failed = match ended {
-            Ended::Unneeded => return Ok(true),
-            Ended::Outdated => {
+            StreamEnd::Unneeded => return Ok(true),
+            StreamEnd::Outdated => {
                 self.outdated = stream.open.login.clone();
                 self.renewals += 1;
                 Ok(())
             }
-            Ended::Broken(error) if progressed => {
+            StreamEnd::Broken(error) if progressed => {
                 self.log(&error);
                 Ok(())
             }
             // One endpoint may lead to several members, and the next connection to another one.
-            Ended::Distrusted(error) if was_trusted && self.api.cluster().ring.current().list().len() == 1 => {
+            StreamEnd::Distrusted(error) if was_trusted && self.api.cluster().ring.current().list().len() == 1 => {
                 self.log(&error);
                 Ok(())
             }
-            Ended::Broken(error) | Ended::Distrusted(error) => self.go_elsewhere(error, &endpoint),
+            StreamEnd::Broken(error) | StreamEnd::Distrusted(error) => self.go_elsewhere(error, &endpoint),
         };
         stream.end(&match &failed {
-            Ok(()) => Ending::Interrupted,
-            Err(error) => Ending::Failed(Arc::new(error.clone())),
+            Ok(()) => SlotEnd::Interrupted,
+            Err(error) => SlotEnd::Failed(Arc::new(error.clone())),
         });
         failed.map(|()| progressed)
     }
 
-    async fn open(&mut self) -> Result<(Open, Arc<Endpoint>)> {
+    async fn open(&mut self) -> Result<(OpenStream, Arc<Endpoint>)> {
         let config = self.api.config();
         let idle_timeout = shortest(self.waiting.iter());
         let outdated = self.outdated.take();
         let key = self.waiting.first().map(|waiting| waiting.keys.start.clone()).unwrap_or_default();
         let (api, login_refusal) = (&self.api, &self.login_refusal);
-        let attempt = Opening { api, idle_timeout, key: &key, outdated: outdated.as_ref(), login_refusal };
+        let attempt = StreamAttempt { api, idle_timeout, key: &key, outdated: outdated.as_ref(), login_refusal };
         let connect_timeout = [config.connect_timeout, idle_timeout].into_iter().flatten().min();
         let limits = Limits { deadline: None, header_timeout: None, connect_timeout, may_overtake: false };
         let endpoints = self.api.cluster().ring.current();
-        let mut history = History::new(Effect::Read);
-        let opened = walk(&attempt, &mut endpoints.round(), &limits, &mut history, &config.log).await?;
+        let mut history = CallLog::new(Effect::Read);
+        let opened = run_attempts(&attempt, &mut endpoints.round(), &limits, &mut history, &config.log).await?;
         history.take_errors(Status::Timeout, "").into_iter().for_each(|error| self.failures.note(error));
         Ok(opened)
     }

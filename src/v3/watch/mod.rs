@@ -7,5 +7,5 @@ pub mod requests;
 pub mod serving;
 pub mod slot;
 pub mod slots;
-pub mod stream;
+mod stream;
 pub mod unanswered;

@@ -9,16 +9,16 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 
 use super::connect::{LEAST_LIMIT, explain, is_known};
-use super::slot::Registration;
+use super::slot::WatchSlot;
 use super::slots::Changes;
 use super::stream::{Shows, Stream};
 use crate::cluster::member_check;
 use crate::cluster::watch::silence::{MIN_CHECK_TIMEOUT, check_timeout};
 use crate::common::error::Error;
 use crate::common::status::Status;
-use crate::net::grpc::connection::{Broken, Next};
+use crate::net::grpc::connection::{ConnectionError, Next};
 use crate::net::grpc::exchange;
-use crate::net::grpc::side_call::Beside;
+use crate::net::grpc::side_call::SideCall;
 use crate::net::grpc::status::Refusal;
 use crate::rt::clock;
 use crate::types::watch::DEFAULT_IDLE_TIMEOUT;
@@ -43,7 +43,7 @@ const BYTES_IN_A_TURN: usize = 256 << 10;
 const LEAST_OF_AN_ANSWER: usize = 4 << 10;
 
 /// How a stream has ended.
-pub enum Ended {
+pub enum StreamEnd {
     /// Nobody watches any more.
     Unneeded,
     Broken(Error),
@@ -81,17 +81,17 @@ pub struct Serving<'a> {
 /// Whether the quorum is with the member. That is asked over the connection of the stream: where something stands between, such as a
 /// balancer, another one may lead to another member, and this one may lead nowhere.
 struct Look {
-    question: Beside,
+    question: SideCall,
     began_at: Instant,
     /// When it is asked again, or given up.
     next: Instant,
 }
 
 enum Event {
-    Came(std::result::Result<Next, Broken>),
+    Came(std::result::Result<Next, ConnectionError>),
     /// Watchers have come or gone.
     Changed,
-    Looked(std::result::Result<std::result::Result<Bytes, Refusal>, Broken>),
+    Looked(std::result::Result<std::result::Result<Bytes, Refusal>, ConnectionError>),
     Alarm,
 }
 
@@ -126,7 +126,7 @@ impl<'a> Serving<'a> {
     }
 
     /// `come` are the first watchers.
-    pub async fn serve(&mut self, come: Vec<Arc<Registration>>) -> Ended {
+    pub async fn serve(&mut self, come: Vec<Arc<WatchSlot>>) -> StreamEnd {
         let mut changes = Changes { come, left: Vec::new() };
         loop {
             let happened = match self.change(changes) {
@@ -138,7 +138,7 @@ impl<'a> Serving<'a> {
             }
             if self.stream.is_in_doubt() {
                 if !self.is_known().await {
-                    return Ended::Outdated;
+                    return StreamEnd::Outdated;
                 }
                 self.stream.dispel_doubt();
             }
@@ -150,7 +150,7 @@ impl<'a> Serving<'a> {
         }
     }
 
-    fn change(&mut self, changes: Changes) -> std::result::Result<(), Broken> {
+    fn change(&mut self, changes: Changes) -> std::result::Result<(), ConnectionError> {
         let idle_timeout = [self.idle_timeout, shortest(changes.come.iter())].into_iter().flatten().min();
         if idle_timeout != self.idle_timeout && self.look.is_some() {
             // Whoever is less patient does not wait for the answer as long as the others would: the member is asked anew.
@@ -183,12 +183,12 @@ impl<'a> Serving<'a> {
                 }
                 let Some(look) = look else { break };
                 let channel = &mut stream.open.channel;
-                let read = channel.wire().read();
+                let read = channel.byte_counts().read();
                 if let Poll::Ready(looked) = pin!(look.question.answer(channel, largest)).poll(context) {
                     return Poll::Ready(Event::Looked(looked));
                 }
                 // What has come meanwhile may be for the stream, which nobody would wake for it.
-                if channel.wire().read() == read {
+                if channel.byte_counts().read() == read {
                     break;
                 }
             }
@@ -200,13 +200,13 @@ impl<'a> Serving<'a> {
         .await
     }
 
-    fn happened(&mut self, event: Event) -> std::result::Result<(), Ended> {
+    fn happened(&mut self, event: Event) -> std::result::Result<(), StreamEnd> {
         match event {
             Event::Came(Ok(Next::Message(message))) => {
                 self.came_in_turn = self.came_in_turn.saturating_add(message.len().max(LEAST_OF_AN_ANSWER));
                 match self.stream.take(message, self.api.config().max_body.max(LEAST_LIMIT)) {
                     Ok(Shows::Life) => Ok(()),
-                    Ok(Shows::OldLogin) => Err(Ended::Outdated),
+                    Ok(Shows::OldLogin) => Err(StreamEnd::Outdated),
                     Ok(Shows::Events) => {
                         self.has_brought = true;
                         self.trusted_for = AMPLE;
@@ -225,7 +225,7 @@ impl<'a> Serving<'a> {
         }
     }
 
-    fn looked(&mut self, answer: std::result::Result<Bytes, Refusal>) -> std::result::Result<(), Ended> {
+    fn looked(&mut self, answer: std::result::Result<Bytes, Refusal>) -> std::result::Result<(), StreamEnd> {
         let endpoint = &self.stream.endpoint;
         // Missing rights are found out behind the read.
         let failure = answer.err().filter(|refusal| refusal::judge(refusal) != Judged::Refused);
@@ -270,10 +270,10 @@ impl<'a> Serving<'a> {
         silence(self.idle_timeout.unwrap_or(DEFAULT_IDLE_TIMEOUT))
     }
 
-    fn alarmed(&mut self) -> std::result::Result<(), Ended> {
+    fn alarmed(&mut self) -> std::result::Result<(), StreamEnd> {
         let now = Instant::now();
         if self.unneeded_since.is_some_and(|since| now >= since + LINGERS) {
-            return Err(Ended::Unneeded);
+            return Err(StreamEnd::Unneeded);
         }
         self.idle_timeout = shortest(self.stream.watchers());
         let is_silent = self.idle_timeout.is_some_and(|limit| now >= self.proved_at + self.silence(limit));
@@ -290,14 +290,14 @@ impl<'a> Serving<'a> {
     }
 
     /// The member is asked whether the quorum is with it, and on the stream for a sign of life.
-    fn look(&mut self) -> std::result::Result<(), Ended> {
+    fn look(&mut self) -> std::result::Result<(), StreamEnd> {
         let now = Instant::now();
         if !self.stream.owes_a_sign_of_life() {
             (self.asked_at, self.asked_for_life_at) = (now, now);
             self.stream.ask_for_life().map_err(|broken| self.broken(broken))?;
         } else if now >= clock::answerable_since(self.asked_for_life_at) + self.between_questions() {
             let text = format!("{} answers, but no longer on its watch stream", self.stream.endpoint.url());
-            return Err(Ended::Distrusted(Error::new(Status::Timeout, text)));
+            return Err(StreamEnd::Distrusted(Error::new(Status::Timeout, text)));
         }
         let (question, next) = (self.question()?, now + self.patience_of_look().mul_f64(LOST_PART));
         self.look = Some(Look { question, began_at: now, next });
@@ -309,14 +309,15 @@ impl<'a> Serving<'a> {
         patience(self.idle_timeout).mul_f64(0.8).max(MIN_CHECK_TIMEOUT)
     }
 
-    fn question(&self) -> std::result::Result<Beside, Ended> {
+    fn question(&self) -> std::result::Result<SideCall, StreamEnd> {
         let Stream { open, endpoint, .. } = &*self.stream;
-        let call = one_member::question(false, open.login.as_deref()).map_err(Ended::Broken)?;
-        let head = exchange::head(&call, &endpoint_session::hop(endpoint, method::RANGE)).map_err(Ended::Broken)?;
-        Ok(Beside::new(head, call.message))
+        let call = one_member::question(false, open.login.as_deref()).map_err(StreamEnd::Broken)?;
+        let head = exchange::head(&call, &endpoint_session::grpc_target(endpoint, method::RANGE))
+            .map_err(StreamEnd::Broken)?;
+        Ok(SideCall::new(head, call.message))
     }
 
-    fn look_again(&mut self, now: Instant) -> std::result::Result<(), Ended> {
+    fn look_again(&mut self, now: Instant) -> std::result::Result<(), StreamEnd> {
         let (question, patience) = (self.question()?, self.patience_of_look());
         if let Some(look) = &mut self.look {
             // A time in which this process stood still is no time to answer.
@@ -333,21 +334,21 @@ impl<'a> Serving<'a> {
         Err(self.silent(&error))
     }
 
-    fn silent(&self, error: &Error) -> Ended {
+    fn silent(&self, error: &Error) -> StreamEnd {
         let url = self.stream.endpoint.url();
         let text = format!("{url} has been silent and cannot speak for its cluster: {}", error.message());
-        Ended::Distrusted(Error::new(Status::Timeout, text).at(url).with_http_status(error.http_status()))
+        StreamEnd::Distrusted(Error::new(Status::Timeout, text).at(url).with_http_status(error.http_status()))
     }
 
-    fn broken(&self, broken: Broken) -> Ended {
-        Ended::Broken(explain(self.api, broken, &self.stream.open.hop))
+    fn broken(&self, broken: ConnectionError) -> StreamEnd {
+        StreamEnd::Broken(explain(self.api, broken, &self.stream.open.hop))
     }
 
     /// A member that has lost its leader says so, and one that shuts down too.
-    fn ended(&self, ended: std::result::Result<(), Refusal>) -> Ended {
+    fn ended(&self, ended: std::result::Result<(), Refusal>) -> StreamEnd {
         match ended {
-            Ok(()) => self.broken(Broken::Socket(std::io::ErrorKind::UnexpectedEof.into())),
-            Err(refused) => Ended::Distrusted(refusal::failure(refused, &self.stream.endpoint)),
+            Ok(()) => self.broken(ConnectionError::Socket(std::io::ErrorKind::UnexpectedEof.into())),
+            Err(refused) => StreamEnd::Distrusted(refusal::failure(refused, &self.stream.endpoint)),
         }
     }
 }
@@ -362,6 +363,6 @@ pub fn patience(idle_timeout: Option<Duration>) -> Duration {
 }
 
 /// Of those who still watch.
-pub fn shortest<'a>(watchers: impl Iterator<Item = &'a Arc<Registration>>) -> Option<Duration> {
+pub fn shortest<'a>(watchers: impl Iterator<Item = &'a Arc<WatchSlot>>) -> Option<Duration> {
     watchers.filter(|watcher| !watcher.is_left()).filter_map(|watcher| watcher.idle_timeout).min()
 }

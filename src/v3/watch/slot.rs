@@ -28,7 +28,7 @@ const MOST_OF_HISTORY: usize = 1000;
 const SHORT_HISTORY: u64 = 100_000;
 
 /// Lasts until the stream ends, or the watcher loses its place there: then it registers anew, from where it is.
-pub struct Registration {
+pub struct WatchSlot {
     /// Of the flat keys.
     pub keys: Range<Bytes>,
     /// 0 means from now on.
@@ -63,11 +63,11 @@ pub enum News {
     Begun(ResponseHeader, Arc<Endpoint>),
     Events(WatchResponse),
     /// Nothing more will come.
-    Ended(Ending),
+    Ended(SlotEnd),
 }
 
 #[derive(Clone)]
-pub enum Ending {
+pub enum SlotEnd {
     /// The stream is gone, or has lost its member.
     Interrupted,
     /// More has come than may wait.
@@ -86,10 +86,10 @@ pub enum Ending {
 #[derive(Debug, PartialEq, Eq)]
 pub struct TooSlow;
 
-impl Registration {
-    pub fn new(keys: Range<Bytes>, start_revision: u64, idle_timeout: Option<Duration>) -> Registration {
+impl WatchSlot {
+    pub fn new(keys: Range<Bytes>, start_revision: u64, idle_timeout: Option<Duration>) -> WatchSlot {
         let (state, came) = (Mutex::default(), Notify::new());
-        Registration { keys, start_revision, idle_timeout, state, came }
+        WatchSlot { keys, start_revision, idle_timeout, state, came }
     }
 
     /// What has come next. For the watcher alone.
@@ -146,11 +146,11 @@ impl Registration {
             self.put(news);
             return Ok(());
         }
-        self.end(Ending::TooSlow);
+        self.end(SlotEnd::TooSlow);
         Err(TooSlow)
     }
 
-    pub fn end(&self, ending: Ending) {
+    pub fn end(&self, ending: SlotEnd) {
         self.put(News::Ended(ending));
     }
 
@@ -230,8 +230,8 @@ mod tests {
     use crate::rt::park::wait_until;
     use crate::v3::messages::{Event, KeyValue};
 
-    fn registration() -> Registration {
-        Registration::new(Bytes::new()..Bytes::new(), 0, None)
+    fn registration() -> WatchSlot {
+        WatchSlot::new(Bytes::new()..Bytes::new(), 0, None)
     }
 
     fn events(bytes: usize) -> WatchResponse {
@@ -239,7 +239,7 @@ mod tests {
         WatchResponse { events: vec![Event { kv: Some(kv), ..Default::default() }], ..Default::default() }
     }
 
-    fn next(registration: &Registration) -> Option<News> {
+    fn next(registration: &WatchSlot) -> Option<News> {
         wait_until(registration.next(), Some(Instant::now()))
     }
 
@@ -256,20 +256,20 @@ mod tests {
                     ending => break ending,
                 }
             };
-            assert!(events == taken && matches!(ending, Some(News::Ended(Ending::TooSlow))));
+            assert!(events == taken && matches!(ending, Some(News::Ended(SlotEnd::TooSlow))));
             assert!(next(&registration).is_none());
         }
     }
 
-    fn begun(start_revision: u64, now: i64) -> Registration {
-        let registration = Registration::new(Bytes::new()..Bytes::new(), start_revision, None);
+    fn begun(start_revision: u64, now: i64) -> WatchSlot {
+        let registration = WatchSlot::new(Bytes::new()..Bytes::new(), start_revision, None);
         let endpoint = Arc::new(Url::parse("http://127.0.0.1:1").map(Endpoint::new).expect("an endpoint"));
         registration.begun(7, ResponseHeader { revision: now, ..Default::default() }, &endpoint);
         registration
     }
 
     /// How far a watch is that is told twice how far the store is.
-    fn complete_until(registration: &Registration) -> u64 {
+    fn complete_until(registration: &WatchSlot) -> u64 {
         [500_000, 600_000].into_iter().for_each(|revision| registration.store_is_at(revision));
         registration.complete_until()
     }

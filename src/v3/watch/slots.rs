@@ -6,10 +6,10 @@ use std::time::Duration;
 use tokio::sync::Notify;
 
 use super::serving::shortest;
-use super::slot::Registration;
+use super::slot::WatchSlot;
 
 #[derive(Default)]
-pub struct Registrations {
+pub struct WatchSlots {
     state: Mutex<State>,
     changed: Notify,
 }
@@ -24,14 +24,14 @@ struct State {
 /// Since they were last taken.
 #[derive(Default)]
 pub struct Changes {
-    pub come: Vec<Arc<Registration>>,
-    pub left: Vec<Arc<Registration>>,
+    pub come: Vec<Arc<WatchSlot>>,
+    pub left: Vec<Arc<WatchSlot>>,
 }
 
-impl Registrations {
+impl WatchSlots {
     /// Gives whether a task has to be started that looks after them.
     #[must_use]
-    pub fn add(&self, registration: Arc<Registration>) -> bool {
+    pub fn add(&self, registration: Arc<WatchSlot>) -> bool {
         let mut state = self.state();
         state.changes.come.push(registration);
         let is_first = !std::mem::replace(&mut state.are_kept, true);
@@ -40,7 +40,7 @@ impl Registrations {
         is_first
     }
 
-    pub fn leave(&self, registration: Arc<Registration>) {
+    pub fn leave(&self, registration: Arc<WatchSlot>) {
         registration.leave();
         let mut state = self.state();
         if state.are_kept {
@@ -87,14 +87,14 @@ impl Registrations {
 mod tests {
     use super::*;
 
-    fn registration() -> Arc<Registration> {
-        Arc::new(Registration::new(bytes::Bytes::new()..bytes::Bytes::new(), 0, None))
+    fn registration() -> Arc<WatchSlot> {
+        Arc::new(WatchSlot::new(bytes::Bytes::new()..bytes::Bytes::new(), 0, None))
     }
 
     #[test]
     fn whoever_has_left_already_hurries_nobody() {
-        let registrations = Registrations::default();
-        let of = |idle_timeout| Arc::new(Registration::new(bytes::Bytes::new()..bytes::Bytes::new(), 0, idle_timeout));
+        let registrations = WatchSlots::default();
+        let of = |idle_timeout| Arc::new(WatchSlot::new(bytes::Bytes::new()..bytes::Bytes::new(), 0, idle_timeout));
         let [hasty, patient] = [1, 2].map(|seconds| of(Some(Duration::from_secs(seconds))));
         assert!(registrations.add(hasty.clone()) && !registrations.add(patient));
         assert_eq!(registrations.shortest_idle_timeout(), Some(Duration::from_secs(1)));
@@ -104,7 +104,7 @@ mod tests {
 
     #[test]
     fn the_first_watcher_starts_a_task_and_the_last_one_ends_it() {
-        let registrations = Registrations::default();
+        let registrations = WatchSlots::default();
         let first = registration();
         assert!(registrations.add(first.clone()));
         assert!(!registrations.end_where_nobody_comes(), "one has come");

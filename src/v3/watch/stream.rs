@@ -6,16 +6,16 @@ use std::sync::Arc;
 use bytes::Bytes;
 use prost::Message;
 
-use super::connect::{Open, is_vague, refused_for};
+use super::connect::{OpenStream, is_vague, refused_for};
 use super::requests;
-use super::slot::{Ending, Registration};
+use super::slot::{SlotEnd, WatchSlot};
 use super::slots::Changes;
 use super::unanswered::Unanswered;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::Error;
 use crate::common::memory::over_the_limit;
 use crate::common::status::Status;
-use crate::net::grpc::connection::{Broken, Next};
+use crate::net::grpc::connection::{ConnectionError, Next};
 use crate::net::grpc::status::Refusal;
 use crate::v3::decode::{Unreadable, index};
 use crate::v3::messages::WatchResponse;
@@ -25,15 +25,15 @@ use crate::v3::{decode, refusal};
 const ALL: i64 = -1;
 
 pub struct Stream {
-    pub open: Open,
+    pub open: OpenStream,
     pub endpoint: Arc<Endpoint>,
     /// By the ids that they have here.
-    registered: HashMap<i64, Arc<Registration>>,
+    registered: HashMap<i64, Arc<WatchSlot>>,
     /// None stands for the question whether the stream is alive.
-    unanswered: Unanswered<Option<Arc<Registration>>>,
+    unanswered: Unanswered<Option<Arc<WatchSlot>>>,
     owes_a_sign_of_life: bool,
     /// A watch that was refused, perhaps for an old login alone.
-    doubtful: Option<(Arc<Registration>, Refusal)>,
+    doubtful: Option<(Arc<WatchSlot>, Refusal)>,
     may_log_in_again: bool,
 }
 
@@ -49,7 +49,7 @@ pub enum Shows {
 }
 
 impl Stream {
-    pub fn new(open: Open, endpoint: Arc<Endpoint>, may_log_in_again: bool) -> Stream {
+    pub fn new(open: OpenStream, endpoint: Arc<Endpoint>, may_log_in_again: bool) -> Stream {
         let (registered, unanswered) = (HashMap::new(), Unanswered::new(open.gives_named_ids));
         let (owes_a_sign_of_life, doubtful) = (false, None);
         Stream { open, endpoint, registered, unanswered, owes_a_sign_of_life, doubtful, may_log_in_again }
@@ -59,12 +59,12 @@ impl Stream {
         self.watchers().next().is_some()
     }
 
-    pub fn watchers(&self) -> impl Iterator<Item = &Arc<Registration>> {
+    pub fn watchers(&self) -> impl Iterator<Item = &Arc<WatchSlot>> {
         self.registered.values().chain(self.unanswered.iter().flatten())
     }
 
     /// Takes the watchers in that have come, and lets go of those that have left.
-    pub fn change(&mut self, changes: Changes) -> std::result::Result<(), Broken> {
+    pub fn change(&mut self, changes: Changes) -> std::result::Result<(), ConnectionError> {
         // Also where the stream has broken meanwhile: whoever is on it hears of that.
         for registration in changes.come.into_iter().filter(|registration| !registration.is_left()) {
             self.unanswered.add(Some(registration));
@@ -74,31 +74,31 @@ impl Stream {
             // One that is not answered yet is cancelled when it has its id.
             if let Some(id) = registration.id().filter(|id| self.has(*id, &registration)) {
                 self.registered.remove(&id);
-                said = said.and_then(|()| self.open.say(&requests::cancellation(id)));
+                said = said.and_then(|()| self.open.send(&requests::cancellation(id)));
             }
         }
         said
     }
 
     /// An id of an earlier stream may be that of another watch here.
-    fn has(&self, id: i64, registration: &Arc<Registration>) -> bool {
+    fn has(&self, id: i64, registration: &Arc<WatchSlot>) -> bool {
         self.registered.get(&id).is_some_and(|registered| Arc::ptr_eq(registered, registration))
     }
 
     /// Sends the requests for watches that may go out now.
-    fn ask(&mut self) -> std::result::Result<(), Broken> {
+    fn ask(&mut self) -> std::result::Result<(), ConnectionError> {
         while let Some((id, asked)) = self.unanswered.next_to_send() {
             let request = match asked {
                 Some(watch) => requests::creation(id, watch.keys.clone(), watch.start_revision),
                 None => requests::question(id, self.open.key.clone()),
             };
-            self.open.say(&request)?;
+            self.open.send(&request)?;
         }
         Ok(())
     }
 
     /// Asks how far the store is, and whether the stream is alive: every answer to a request for a watch shows that.
-    pub fn ask_for_life(&mut self) -> std::result::Result<(), Broken> {
+    pub fn ask_for_life(&mut self) -> std::result::Result<(), ConnectionError> {
         self.owes_a_sign_of_life = true;
         if self.unanswered.is_empty() {
             self.unanswered.add(None);
@@ -108,8 +108,8 @@ impl Stream {
     }
 
     /// A grpc-proxy does not know the question.
-    pub fn ask_for_progress(&mut self) -> std::result::Result<(), Broken> {
-        if self.unanswered.gives_named_ids() { self.open.say(&requests::progress()) } else { Ok(()) }
+    pub fn ask_for_progress(&mut self) -> std::result::Result<(), ConnectionError> {
+        if self.unanswered.gives_named_ids() { self.open.send(&requests::progress()) } else { Ok(()) }
     }
 
     pub fn owes_a_sign_of_life(&self) -> bool {
@@ -118,16 +118,16 @@ impl Stream {
 
     /// The next answer, or how the stream has ended. A message that is too large, for the limit or for the memory, is
     /// left out, and whose it is hears of it.
-    pub async fn next(&mut self, largest: usize) -> std::result::Result<Next, Broken> {
+    pub async fn next(&mut self, largest: usize) -> std::result::Result<Next, ConnectionError> {
         loop {
-            let Open { channel, answer, .. } = &mut self.open;
+            let OpenStream { channel, answer, .. } = &mut self.open;
             match answer.next(channel, largest).await {
-                Err(Broken::TooLarge) => {
+                Err(ConnectionError::TooLarge) => {
                     let id = whose(answer.begun());
                     answer.skip();
                     self.fail(id, self.too_large(largest))?;
                 }
-                Err(Broken::Failed(error)) if error.status() == Status::NoMemory => {
+                Err(ConnectionError::Failed(error)) if error.status() == Status::NoMemory => {
                     let id = whose(answer.begun());
                     answer.skip();
                     self.fail(id, error)?;
@@ -143,18 +143,18 @@ impl Stream {
     }
 
     /// Ends the watch with that id alone.
-    fn fail(&mut self, id: i64, error: Error) -> std::result::Result<(), Broken> {
+    fn fail(&mut self, id: i64, error: Error) -> std::result::Result<(), ConnectionError> {
         let Some(registration) = self.registered.remove(&id) else { return Ok(()) };
-        registration.end(Ending::Failed(Arc::new(error.at(self.endpoint.url()))));
-        self.open.say(&requests::cancellation(id))
+        registration.end(SlotEnd::Failed(Arc::new(error.at(self.endpoint.url()))));
+        self.open.send(&requests::cancellation(id))
     }
 
     /// What an answer lists may take `largest` bytes of memory.
-    pub fn take(&mut self, message: Bytes, largest: usize) -> std::result::Result<Shows, Broken> {
+    pub fn take(&mut self, message: Bytes, largest: usize) -> std::result::Result<Shows, ConnectionError> {
         let answer: WatchResponse = match decode::read(message.clone(), largest) {
             Ok(answer) => answer,
-            Err(Unreadable::Senseless(why)) => {
-                return Err(Broken::Senseless(format!("an answer to a watch that is none: {why}")));
+            Err(Unreadable::Malformed(why)) => {
+                return Err(ConnectionError::Malformed(format!("an answer to a watch that is none: {why}")));
             }
             Err(why) => {
                 let error = if let Unreadable::Failed(error) = why { error } else { self.too_large(largest) };
@@ -174,8 +174,8 @@ impl Stream {
         let Some(registration) = self.registered.get(&answer.watch_id) else { return Ok(Shows::Life) };
         if answer.canceled {
             registration.end(match answer.compact_revision {
-                0 => Ending::Interrupted,
-                first => Ending::Compacted(index(first)),
+                0 => SlotEnd::Interrupted,
+                first => SlotEnd::Compacted(index(first)),
             });
             self.registered.remove(&answer.watch_id);
             return Ok(Shows::Life);
@@ -187,17 +187,17 @@ impl Stream {
         let id = answer.watch_id;
         if registration.events(answer).is_err() {
             self.registered.remove(&id);
-            self.open.say(&requests::cancellation(id))?;
+            self.open.send(&requests::cancellation(id))?;
         }
         Ok(Shows::Events)
     }
 
     /// A request for a watch is answered.
-    fn answered(&mut self, answer: WatchResponse) -> std::result::Result<Shows, Broken> {
+    fn answered(&mut self, answer: WatchResponse) -> std::result::Result<Shows, ConnectionError> {
         self.owes_a_sign_of_life = false;
         let id = answer.watch_id;
         let asked = self.unanswered.answered(id);
-        let asked = asked.ok_or_else(|| Broken::Senseless("a watch that nobody has asked for".to_owned()))?;
+        let asked = asked.ok_or_else(|| ConnectionError::Malformed("a watch that nobody has asked for".to_owned()))?;
         self.ask()?;
         if answer.canceled {
             return Ok(asked.map_or(Shows::Life, |registration| self.refused(registration, id, &answer.cancel_reason)));
@@ -207,16 +207,16 @@ impl Stream {
                 registration.begun(id, answer.header.unwrap_or_default(), &self.endpoint);
                 self.registered.insert(id, registration);
             }
-            None => self.open.say(&requests::cancellation(id))?,
+            None => self.open.send(&requests::cancellation(id))?,
         }
         Ok(Shows::Life)
     }
 
-    fn refused(&mut self, registration: Arc<Registration>, id: i64, reason: &str) -> Shows {
+    fn refused(&mut self, registration: Arc<WatchSlot>, id: i64, reason: &str) -> Shows {
         let refusal = refused_for(reason);
         if let Some(login) = self.open.login.as_ref().filter(|_| self.may_log_in_again) {
             if login.is_outdated(&refusal) {
-                registration.end(Ending::Interrupted);
+                registration.end(SlotEnd::Interrupted);
                 return Shows::OldLogin;
             }
             if is_vague(id, login) {
@@ -228,9 +228,9 @@ impl Stream {
         Shows::Life
     }
 
-    fn refused_ending(&self, refusal: Refusal) -> Ending {
+    fn refused_ending(&self, refusal: Refusal) -> SlotEnd {
         let error = refusal::refused(refusal.clone(), &self.endpoint, Status::Api);
-        Ending::Refused(Arc::new((refusal, error)))
+        SlotEnd::Refused(Arc::new((refusal, error)))
     }
 
     /// Whether somebody has to find out if the login is an old one, before anything else is taken.
@@ -246,7 +246,7 @@ impl Stream {
     }
 
     /// Whoever was on the stream hears how it has ended.
-    pub fn end(&mut self, ending: &Ending) {
+    pub fn end(&mut self, ending: &SlotEnd) {
         let registered = self.registered.drain().map(|(_, registration)| registration);
         let doubtful = self.doubtful.take().map(|(registration, _)| registration);
         let others = self.unanswered.drain().flatten().chain(doubtful);
@@ -265,6 +265,6 @@ fn whose(answer: &[u8]) -> i64 {
 /// Whatever ends the task, no watcher is left waiting for it.
 impl Drop for Stream {
     fn drop(&mut self) {
-        self.end(&Ending::Over);
+        self.end(&SlotEnd::Over);
     }
 }

@@ -9,7 +9,7 @@ use std::time::Duration;
 use etcd_test_harness::capi::config::{ETCD_LOG_DEBUG, ETCD_LOG_ERROR, etcd_config_set_log};
 use etcd_test_harness::capi::keys::etcd_keys_get;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::faults::{Place, panic_once};
+use etcd_test_harness::faults::{Site, panic_once};
 use etcd_test_harness::{Client, Config, Failure, Watch};
 use etcd_test_support::{Reply, ScriptedServer, stage, wait_until};
 
@@ -53,7 +53,7 @@ fn is_struck(client: Client, server: &ScriptedServer, file: &str) {
 }
 
 /// `place` strikes a get and a set of a client, each called by `run`.
-fn strikes_calls(place: Place, file: &str, name: &str, run: impl Fn(&dyn Fn())) {
+fn strikes_calls(place: Site, file: &str, name: &str, run: impl Fn(&dyn Fn())) {
     let server = server();
     for outcome in [ETCD_NOT_APPLIED, ETCD_MAYBE_APPLIED] {
         let (client, key) = (Client::of(&server.endpoint()), format!("/{name}/{outcome}"));
@@ -80,23 +80,23 @@ fn in_a_foreign_runtime(call: &dyn Fn()) {
 
 #[test]
 fn in_a_call_on_the_callers_lane() {
-    strikes_calls(Place::Call, "src/cluster/call.rs", "lane", directly);
+    strikes_calls(Site::Call, "src/cluster/call.rs", "lane", directly);
 }
 
 #[test]
 fn in_a_call_on_the_internal_runtime() {
-    strikes_calls(Place::Call, "src/cluster/call.rs", "internal", in_a_foreign_runtime);
+    strikes_calls(Site::Call, "src/cluster/call.rs", "internal", in_a_foreign_runtime);
 }
 
 #[test]
 fn while_an_answer_is_read() {
-    strikes_calls(Place::Decode, "src/v2/keys/response.rs", "decode", directly);
-    strikes_calls(Place::Decode, "src/v2/keys/response.rs", "decode-inside", in_a_foreign_runtime);
+    strikes_calls(Site::Decode, "src/v2/keys/response.rs", "decode", directly);
+    strikes_calls(Site::Decode, "src/v2/keys/response.rs", "decode-inside", in_a_foreign_runtime);
 }
 
 #[test]
 fn while_the_response_is_made_for_c() {
-    strikes_calls(Place::Give, "src/capi/response.rs", "give", directly);
+    strikes_calls(Site::Give, "src/capi/response.rs", "give", directly);
 }
 
 #[test]
@@ -109,7 +109,7 @@ fn while_a_deep_tree_is_read_on_a_thread_of_its_own() {
     });
     let client = Client::of(&server.endpoint());
     client.get(key).expect("a deep tree");
-    panic_once(Place::DeepDecode, key);
+    panic_once(Site::DeepDecode, key);
     is_panic_at("src/v2/keys/general_parser.rs", &client.get(key).expect_err("a panic"));
     is_struck(client, &server, "src/v2/keys/general_parser.rs");
 }
@@ -142,7 +142,7 @@ unsafe extern "C" fn note(told: *mut c_void, level: i32, message: *const c_char)
 fn while_the_log_callback_is_prepared() {
     let (server, told) = (server(), Told::default());
     let client = told.config(&server, ETCD_LOG_DEBUG).build();
-    panic_once(Place::Log, "/logged-and-panics");
+    panic_once(Site::Log, "/logged-and-panics");
     let failure = client.create("/logged-and-panics", "x").expect_err("a panic");
     is_panic_at("src/capi/config.rs", &failure);
     assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED);
@@ -154,7 +154,7 @@ fn in_the_task_behind_a_watcher_its_reader_is_told() {
     let (server, told) = (server(), Told::default());
     let client = told.config(&server, ETCD_LOG_ERROR).build();
     let watcher = client.watch_key("/watched-and-panics");
-    panic_once(Place::Follower, "/watched-and-panics");
+    panic_once(Site::Follower, "/watched-and-panics");
     let failure = watcher.next_within(20_000).expect_err("a panic");
     is_panic_at("src/v2/watch/follower.rs", &failure);
     assert!(told.has(ETCD_LOG_ERROR, "src/v2/watch/follower.rs"), "{:?}", told.0);
@@ -168,7 +168,7 @@ fn in_an_event_of_a_watcher_its_reader_is_told() {
     let server = server();
     let client = Client::of(&server.endpoint());
     let watcher = client.watch_key("/event-that-panics");
-    panic_once(Place::Decode, "/event-that-panics");
+    panic_once(Site::Decode, "/event-that-panics");
     is_panic_at("src/v2/keys/response.rs", &watcher.next_within(20_000).expect_err("a panic"));
     is_struck(client, &server, "src/v2/keys/response.rs");
 }
@@ -177,14 +177,14 @@ fn in_an_event_of_a_watcher_its_reader_is_told() {
 fn while_a_watcher_reads_what_it_has_missed_its_reader_is_told() {
     let event = r#"{"action":"set","node":{"key":"/missed-and-panics","value":"one","modifiedIndex":31}}"#;
     // The first answer ends behind its event; meanwhile the store has gone on to index 40.
-    let live = Reply::etcd(200, 40, "").unfinished_chunks(["\n"]).stall_at(etcd_test_support::Place::Start);
+    let live = Reply::etcd(200, 40, "").unfinished_chunks(["\n"]).stall_at(etcd_test_support::Site::Start);
     let server = ScriptedServer::sequence(vec![Reply::etcd(200, 30, event), live, Reply::etcd(200, 40, event)]);
     let client = Client::of(&server.endpoint());
     let watcher =
         client.watch("/missed-and-panics", &Watch { after_index: 30, ..Watch::default() }).expect("a watcher");
     watcher.next_within(20_000).expect("the first event");
     // What it has missed is read behind the second answer, which waits until then.
-    panic_once(Place::CatchUp, "/missed-and-panics");
+    panic_once(Site::CatchUp, "/missed-and-panics");
     server.release();
     is_panic_at("src/v2/watch/catch_up.rs", &watcher.next_within(20_000).expect_err("a panic"));
     is_struck(client, &server, "src/v2/watch/catch_up.rs");
@@ -194,7 +194,7 @@ fn while_a_watcher_reads_what_it_has_missed_its_reader_is_told() {
 fn in_the_background_auto_sync_the_log_and_the_next_caller_are_told() {
     let (server, told) = (server(), Told::default());
     let client = told.config(&server, ETCD_LOG_ERROR).build();
-    panic_once(Place::AutoSync, &server.endpoint());
+    panic_once(Site::AutoSync, &server.endpoint());
     client.start_auto_sync(60_000).expect("started");
     wait_until("the log is told", || told.has(ETCD_LOG_ERROR, "src/client/auto_sync.rs"));
     is_struck(client, &server, "src/client/auto_sync.rs");
@@ -204,12 +204,12 @@ fn in_the_background_auto_sync_the_log_and_the_next_caller_are_told() {
 fn in_a_look_at_an_endpoint_the_log_and_the_next_caller_are_told() {
     let (server, told) = (ScriptedServer::always(Reply::new(503)), Told::default());
     let client = told.config(&server, ETCD_LOG_ERROR).request_timeout_ms(2_000).build();
-    panic_once(Place::Look, &server.endpoint());
+    panic_once(Site::Look, &server.endpoint());
     wait_until("the log is told", || {
         client.get("/a").expect_err("nobody is good");
-        told.has(ETCD_LOG_ERROR, "src/cluster/lookout.rs")
+        told.has(ETCD_LOG_ERROR, "src/cluster/recheck.rs")
     });
-    is_panic_at("src/cluster/lookout.rs", &client.get("/a").expect_err("refused"));
+    is_panic_at("src/cluster/recheck.rs", &client.get("/a").expect_err("refused"));
     client.close(5_000).expect("closed");
 }
 
@@ -217,7 +217,7 @@ fn in_a_look_at_an_endpoint_the_log_and_the_next_caller_are_told() {
 fn in_a_lookup_of_a_host_nobody_is_left_waiting() {
     let client =
         Config::new(&["http://name-whose-lookup-panics.invalid:1".to_owned()]).request_timeout_ms(60_000).build();
-    panic_once(Place::Lookup, "name-whose-lookup-panics");
+    panic_once(Site::Lookup, "name-whose-lookup-panics");
     let failure = client.get("/a").expect_err("no address");
     assert!(failure.detail.contains("src/net/resolver.rs:"), "{failure:?}");
 }
@@ -226,7 +226,7 @@ fn in_a_lookup_of_a_host_nobody_is_left_waiting() {
 fn a_caller_who_wants_no_error_object_gets_the_status() {
     let server = server();
     let client = raw::client(&[&server.endpoint()]);
-    panic_once(Place::Call, "/no-object-wanted");
+    panic_once(Site::Call, "/no-object-wanted");
     // SAFETY: the client is alive; every output may be NULL.
     let status =
         unsafe { etcd_keys_get(client.get(), null(), c"/no-object-wanted".as_ptr(), null(), null_mut(), null_mut()) };
@@ -246,7 +246,7 @@ fn a_struck_client_leaves_no_thread_behind_whether_it_is_closed_or_only_freed() 
             for close in [true, false] {
                 let client = Client::of(&server.endpoint());
                 let watcher = client.watch_key("/thread-of-the-struck");
-                panic_once(Place::Follower, "/thread-of-the-struck");
+                panic_once(Site::Follower, "/thread-of-the-struck");
                 is_panic_at("follower.rs", &watcher.next_within(20_000).expect_err("a panic"));
                 assert_eq!(ours(), 1);
                 if close {
@@ -264,7 +264,7 @@ fn a_struck_client_leaves_no_thread_behind_whether_it_is_closed_or_only_freed() 
 fn many_callers_of_a_client_that_is_struck_are_all_told_the_same() {
     let server = server();
     let client = Client::of(&server.endpoint());
-    panic_once(Place::Call, "/one-of-many/3");
+    panic_once(Site::Call, "/one-of-many/3");
     let messages: Vec<String> = thread::scope(|scope| {
         let calls: Vec<_> = (0..8)
             .map(|number| {

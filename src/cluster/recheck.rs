@@ -10,27 +10,27 @@ use super::endpoint::Endpoint;
 use super::member_check;
 use super::ring::Endpoints;
 use crate::common::faults;
-use crate::common::faults::Place;
+use crate::common::faults::Site;
 use crate::common::log::Level;
-use crate::rt::spawn;
+use crate::rt;
 
 /// A member that needs longer is not good yet.
-const PATIENCE: Duration = Duration::from_secs(3);
+const RECHECK_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Begins a look at each endpoint for which it is time.
-pub fn look_where_due(caller: &Caller, endpoints: &Endpoints) {
+pub fn start_due_checks(caller: &Caller, endpoints: &Endpoints) {
     for endpoint in endpoints.list() {
-        if endpoint.condition().begin_look() {
+        if endpoint.health().begin_look() {
             // A look must not wait behind the requests of which it asks whether they can be answered.
-            spawn::spawn(caller.cluster.trust.guard(look(caller.unbounded(), endpoint.clone())));
+            rt::spawn(caller.cluster.poison.guard(recheck(caller.unbounded(), endpoint.clone())));
         }
     }
 }
 
 /// What it finds is noted in the endpoint's condition.
-async fn look(caller: Caller, endpoint: Arc<Endpoint>) {
-    faults::here(Place::Look, endpoint.url().as_bytes());
-    if member_check::look(&caller, &endpoint, PATIENCE).await.is_ok() {
+async fn recheck(caller: Caller, endpoint: Arc<Endpoint>) {
+    faults::here(Site::Look, endpoint.url().as_bytes());
+    if member_check::check_without_lock(&caller, &endpoint, RECHECK_TIMEOUT).await.is_ok() {
         caller.config().log.write(Level::Info, &format!("endpoint {} is good again", endpoint.url()));
     }
 }

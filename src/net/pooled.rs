@@ -5,12 +5,12 @@ use std::time::Instant;
 use super::connector::Connector;
 use super::grpc::connection::Channel;
 use super::http1::connection::Connection;
-use super::pool::{Idle, Resting};
-use super::slots::Place;
+use super::pool::{Idle, IdleList};
+use super::slots::Slot;
 use super::url::Origin;
 use crate::common::error::Result;
 
-pub trait Carrier: Sized + Send {
+pub trait Pooled: Sized + Send {
     fn connect(
         connector: &Connector,
         origin: &Origin,
@@ -18,20 +18,20 @@ pub trait Carrier: Sized + Send {
     ) -> impl Future<Output = Result<Box<Self>>> + Send;
 
     /// Until it rests, its request has this place.
-    fn hold(&mut self, place: Option<Place>);
+    fn hold(&mut self, place: Option<Slot>);
 
     fn resting_since(&self) -> Instant;
 
     /// Where those of its kind rest.
-    fn resting(idle: &mut Idle) -> &mut Resting<Self>;
+    fn resting(idle: &mut Idle) -> &mut IdleList<Self>;
 }
 
-impl Carrier for Connection {
+impl Pooled for Connection {
     async fn connect(connector: &Connector, origin: &Origin, until: Option<Instant>) -> Result<Box<Connection>> {
         connector.connect(origin, until).await
     }
 
-    fn hold(&mut self, place: Option<Place>) {
+    fn hold(&mut self, place: Option<Slot>) {
         self.hold(place);
     }
 
@@ -39,17 +39,17 @@ impl Carrier for Connection {
         self.resting_since()
     }
 
-    fn resting(idle: &mut Idle) -> &mut Resting<Connection> {
+    fn resting(idle: &mut Idle) -> &mut IdleList<Connection> {
         &mut idle.connections
     }
 }
 
-impl Carrier for Channel {
+impl Pooled for Channel {
     async fn connect(connector: &Connector, origin: &Origin, until: Option<Instant>) -> Result<Box<Channel>> {
         connector.connect_grpc(origin, until).await
     }
 
-    fn hold(&mut self, place: Option<Place>) {
+    fn hold(&mut self, place: Option<Slot>) {
         self.hold(place);
     }
 
@@ -57,7 +57,7 @@ impl Carrier for Channel {
         self.resting_since()
     }
 
-    fn resting(idle: &mut Idle) -> &mut Resting<Channel> {
+    fn resting(idle: &mut Idle) -> &mut IdleList<Channel> {
         &mut idle.channels
     }
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::task::{Poll, Waker};
 
 use etcd_test_model::rt::callback::queue::{CallbackQueue, Job, Patience};
-use etcd_test_model::rt::callback::task::{Place, Steps, next_step};
+use etcd_test_model::rt::callback::task::{CallbackTask, Executor, next_step};
 use loom::sync::Mutex;
 use loom::sync::atomic::{AtomicUsize, Ordering};
 use loom::thread;
@@ -14,7 +14,7 @@ type Queue = Arc<CallbackQueue<()>>;
 /// A closed queue gives the job back, and it is dropped here.
 struct In(Queue);
 
-impl Place for In {
+impl Executor for In {
     fn push(&self, job: Job) {
         drop(self.0.push(job));
     }
@@ -84,7 +84,7 @@ fn no_wake_is_lost_while_a_step_runs() {
     model.preemption_bound = Some(3);
     model.check(|| {
         let (queue, news, seen, gone) = (Queue::default(), Arc::new(News::default()), number(), number());
-        Steps::begin(In(queue.clone()), counting(&news, &seen, &gone));
+        CallbackTask::begin(In(queue.clone()), counting(&news, &seen, &gone));
         let bringing = news.clone();
         let bringer = thread::spawn(move || bringing.bring());
         news.bring();
@@ -105,7 +105,7 @@ fn a_task_is_dropped_once_when_its_place_goes_while_it_is_woken() {
     model.preemption_bound = Some(3);
     model.check(|| {
         let (queue, news, seen, gone) = (Queue::default(), Arc::new(News::default()), number(), number());
-        Steps::begin(In(queue.clone()), counting(&news, &seen, &gone));
+        CallbackTask::begin(In(queue.clone()), counting(&news, &seen, &gone));
         let bringing = news.clone();
         let bringer = thread::spawn(move || bringing.bring());
         let polling = queue.clone();
