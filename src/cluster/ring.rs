@@ -307,10 +307,10 @@ mod tests {
     fn an_endpoint_that_turns_bad_during_a_walk_is_not_asked_twice() {
         let endpoints = Endpoints::in_order(named(&["a", "b", "c"]), Vec::new());
         let mut round = endpoints.round();
-        let mut walked = vec![round.next_endpoint().expect("a").host_header()];
+        let mut walked = vec![&**round.next_endpoint().expect("a").host_header()];
         endpoints.list[0].health().failed(Trouble::Silent);
         endpoints.list[1].health().failed(Trouble::Silent);
-        walked.extend(std::iter::from_fn(|| round.next_endpoint().map(|endpoint| endpoint.host_header())));
+        walked.extend(std::iter::from_fn(|| round.next_endpoint().map(|endpoint| &**endpoint.host_header())));
         assert_eq!(walked, ["a", "c", "b"]);
     }
 

@@ -111,7 +111,6 @@ pub fn shown<'a>(root: &str, flat: &'a [u8]) -> Option<Shown<'a>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::rt::lane::poll_set::with;
 
     fn place(root: &str, key: &str) -> TreeKey {
         let settings = KeysSettings { root: root.into(), ..KeysSettings::default() };
@@ -152,7 +151,7 @@ mod tests {
 
     #[test]
     fn a_prefix_of_v2_is_a_directory_and_another_one_is_refused() {
-        let session = |prefix: &str| KeysSettings { prefix: prefix.into(), ..KeysSettings::default() };
+        let with = |prefix: &str| KeysSettings { prefix: prefix.into(), ..KeysSettings::default() };
         assert_eq!(TreeKey::new("key", &with("/v2/keys/app%20one"), "/a").expect("a place").file(), "/app one/a");
         for prefix in ["/v2/keysx", "/other", ""] {
             let error = TreeKey::new("key", &with(prefix), "/a").expect_err(prefix);

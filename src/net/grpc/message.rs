@@ -165,7 +165,7 @@ mod tests {
                             incoming.skip();
                             left_out += 1;
                         }
-                        Err(malformed) => panic!("{senseless:?}"),
+                        Err(malformed) => panic!("{malformed:?}"),
                     }
                 }
             }
