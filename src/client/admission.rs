@@ -1,51 +1,49 @@
-//! How many asynchronous calls are carried out at once. The others wait in turn, and have no more than what they are to do: a
-//! call under way has timers, a connection and many times the memory, and one whose time is over before its turn has cost the
-//! server nothing.
+//! Limits how many asynchronous calls run at once. The rest wait in a queue and hold only their arguments. A running
+//! call needs timers, a connection and far more memory, and a call that expires in the queue costs the server nothing.
 
 use tokio::sync::{Semaphore, SemaphorePermit};
 
 use crate::net::slots::SLOTS;
 use crate::rt::lane::admission::AnsweredBy;
 
-/// Calls on which the cluster has to agree leave some places to the others: where it cannot agree on anything, each member
-/// still answers from its memory.
-const AGREED: usize = SLOTS - SLOTS / 8;
+/// Calls that need a quorum leave some slots free, because a member can still serve plain reads without one.
+const MAX_QUORUM_CALLS: usize = SLOTS - SLOTS / 8;
 
 pub struct AsyncAdmission {
     calls: Semaphore,
-    agreed: Semaphore,
+    quorum_calls: Semaphore,
 }
 
-/// Lets the next call in when it is dropped.
+/// Admits the next call when dropped.
 pub struct Admitted<'a> {
     _call: Option<SemaphorePermit<'a>>,
-    _agreed: Option<SemaphorePermit<'a>>,
+    _quorum_call: Option<SemaphorePermit<'a>>,
 }
 
 impl Default for AsyncAdmission {
     fn default() -> AsyncAdmission {
-        AsyncAdmission { calls: Semaphore::new(SLOTS), agreed: Semaphore::new(AGREED) }
+        AsyncAdmission { calls: Semaphore::new(SLOTS), quorum_calls: Semaphore::new(MAX_QUORUM_CALLS) }
     }
 }
 
 impl AsyncAdmission {
-    /// None where the call has to wait.
-    pub fn try_admit(&self, answering: AnsweredBy) -> Option<Admitted<'_>> {
-        let agreed = match answering {
+    /// Returns None if the call has to wait.
+    pub fn try_admit(&self, answered_by: AnsweredBy) -> Option<Admitted<'_>> {
+        let quorum_calls = match answered_by {
             AnsweredBy::Member => None,
-            AnsweredBy::Cluster => Some(self.agreed.try_acquire().ok()?),
+            AnsweredBy::Cluster => Some(self.quorum_calls.try_acquire().ok()?),
         };
-        Some(Admitted { _call: Some(self.calls.try_acquire().ok()?), _agreed: agreed })
+        Some(Admitted { _call: Some(self.calls.try_acquire().ok()?), _quorum_call: quorum_calls })
     }
 
-    /// First come, first served.
-    pub async fn admit(&self, answering: AnsweredBy) -> Admitted<'_> {
-        // That there is no permit never happens: nobody closes these semaphores.
-        let agreed = match answering {
+    /// Waits for a slot. Calls are admitted in order of arrival.
+    pub async fn admit(&self, answered_by: AnsweredBy) -> Admitted<'_> {
+        // `acquire` cannot fail, because these semaphores are never closed.
+        let quorum_calls = match answered_by {
             AnsweredBy::Member => None,
-            AnsweredBy::Cluster => self.agreed.acquire().await.ok(),
+            AnsweredBy::Cluster => self.quorum_calls.acquire().await.ok(),
         };
-        Admitted { _call: self.calls.acquire().await.ok(), _agreed: agreed }
+        Admitted { _call: self.calls.acquire().await.ok(), _quorum_call: quorum_calls }
     }
 }
 
@@ -56,11 +54,11 @@ mod tests {
     #[test]
     fn calls_on_which_the_cluster_agrees_leave_places_to_the_others() {
         let admission = AsyncAdmission::default();
-        let all = |answering| std::iter::from_fn(|| admission.try_admit(answering)).collect::<Vec<_>>();
-        let agreed = all(AnsweredBy::Cluster);
+        let all = |answered_by| std::iter::from_fn(|| admission.try_admit(answered_by)).collect::<Vec<_>>();
+        let quorum_calls = all(AnsweredBy::Cluster);
         let others = all(AnsweredBy::Member);
-        assert_eq!((agreed.len(), others.len()), (AGREED, SLOTS - AGREED));
-        drop(agreed);
-        assert_eq!(all(AnsweredBy::Member).len(), AGREED, "the others may have all places");
+        assert_eq!((quorum_calls.len(), others.len()), (MAX_QUORUM_CALLS, SLOTS - MAX_QUORUM_CALLS));
+        drop(quorum_calls);
+        assert_eq!(all(AnsweredBy::Member).len(), MAX_QUORUM_CALLS, "the others may have all places");
     }
 }

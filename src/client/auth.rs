@@ -1,115 +1,121 @@
-//! The auth API: whether etcd asks for users, and its users and roles.
+//! The auth API: enables and disables authentication, and manages users and roles.
 
 use super::dispatcher::Dispatcher;
 use crate::common::error::Result;
 use crate::compat;
 use crate::types::role::{Permission, RolePrefixes};
 use crate::v2::call::run_and_decode;
-use crate::v2::{auth_request as request, auth_response as answer, user_add};
+use crate::v2::{auth_request as request, auth_response as response, user_add};
 
-/// The arguments are checked as v2 needs it, whatever the protocol.
+/// Arguments are validated by v2's rules, whichever protocol is used.
 impl Dispatcher {
     pub async fn auth_enable(self) -> Result<()> {
-        let v2 = |caller| run_and_decode(caller, request::enable(), answer::done);
+        let v2 = |caller| run_and_decode(caller, request::enable(), response::done);
         self.dispatch(v2, |api| Box::pin(compat::auth::enable(api))).await
     }
 
     pub async fn auth_disable(self) -> Result<()> {
-        let v2 = |caller| run_and_decode(caller, request::disable(), answer::done);
+        let v2 = |caller| run_and_decode(caller, request::disable(), response::done);
         self.dispatch(v2, |api| Box::pin(compat::auth::disable(api))).await
     }
 
     pub async fn auth_status(self) -> Result<bool> {
-        let v2 = |caller| run_and_decode(caller, request::status(), answer::is_enabled);
+        let v2 = |caller| run_and_decode(caller, request::status(), response::is_enabled);
         self.dispatch(v2, |api| Box::pin(async move { compat::auth::is_enabled(&api).await })).await
     }
 
     pub async fn auth_user_add(self, user: String, password: String) -> Result<()> {
         self.cluster().secrets.note(&password);
-        let (look, put) = (request::user_get(&user)?, request::user_put(&user, &password)?);
+        let (get, put) = (request::user_get(&user)?, request::user_put(&user, &password)?);
         let name = user.clone();
         self.dispatch(
-            |caller| Box::pin(user_add::run(caller, name, look, put)),
+            |caller| Box::pin(user_add::run(caller, name, get, put)),
             |api| Box::pin(compat::auth::users::add(api, user, password)),
         )
         .await
     }
 
-    /// One request, which the server refuses when there is no such user.
+    /// Sends one request, which the server refuses if the user does not exist.
     pub async fn auth_user_change_password(self, user: String, password: String) -> Result<()> {
         self.cluster().secrets.note(&password);
         let (request, name) = (request::user_change_password(&user, &password)?, user.clone());
-        let v2 =
-            |caller| run_and_decode(caller, request, move |answer, asked| answer::user_changed(answer, asked, &name));
+        let v2 = |caller| {
+            run_and_decode(caller, request, move |response, info| response::user_changed(response, info, &name))
+        };
         self.dispatch(v2, |api| Box::pin(compat::auth::users::change_password(api, user, password))).await
     }
 
     pub async fn auth_user_remove(self, user: String) -> Result<()> {
         let request = request::user_remove(&user)?;
-        let v2 = |caller| run_and_decode(caller, request, answer::done);
+        let v2 = |caller| run_and_decode(caller, request, response::done);
         self.dispatch(v2, |api| Box::pin(compat::auth::users::remove(api, user))).await
     }
 
-    /// The names of the user's roles.
+    /// Returns the names of the user's roles.
     pub async fn auth_user_get(self, user: String) -> Result<Vec<String>> {
         let request = request::user_get(&user)?;
-        let v2 = |caller| run_and_decode(caller, request, answer::roles_of_user);
+        let v2 = |caller| run_and_decode(caller, request, response::roles_of_user);
         self.dispatch(v2, |api| Box::pin(compat::auth::users::get(api, user))).await
     }
 
     pub async fn auth_user_list(self) -> Result<Vec<String>> {
-        let v2 = |caller| run_and_decode(caller, request::user_list(), answer::users);
+        let v2 = |caller| run_and_decode(caller, request::user_list(), response::users);
         self.dispatch(v2, |api| Box::pin(compat::auth::users::list(api))).await
     }
 
     pub async fn auth_user_grant(self, user: String, roles: Vec<String>) -> Result<()> {
         let (request, name) = (request::user_grant(&user, &roles)?, user.clone());
-        let v2 =
-            |caller| run_and_decode(caller, request, move |answer, asked| answer::user_changed(answer, asked, &name));
+        let v2 = |caller| {
+            run_and_decode(caller, request, move |response, info| response::user_changed(response, info, &name))
+        };
         self.dispatch(v2, |api| Box::pin(compat::auth::users::grant(api, user, roles))).await
     }
 
     pub async fn auth_user_revoke(self, user: String, roles: Vec<String>) -> Result<()> {
         let (request, name) = (request::user_revoke(&user, &roles)?, user.clone());
-        let v2 =
-            |caller| run_and_decode(caller, request, move |answer, asked| answer::user_changed(answer, asked, &name));
+        let v2 = |caller| {
+            run_and_decode(caller, request, move |response, info| response::user_changed(response, info, &name))
+        };
         self.dispatch(v2, |api| Box::pin(compat::auth::users::revoke(api, user, roles))).await
     }
 
     pub async fn auth_role_add(self, role: String) -> Result<()> {
         let (request, name) = (request::role_add(&role)?, role.clone());
-        let v2 = |caller| run_and_decode(caller, request, move |answer, asked| answer::role_made(answer, asked, &name));
+        let v2 =
+            |caller| run_and_decode(caller, request, move |response, info| response::role_made(response, info, &name));
         self.dispatch(v2, |api| Box::pin(compat::auth::roles::add(api, role))).await
     }
 
     pub async fn auth_role_remove(self, role: String) -> Result<()> {
         let request = request::role_remove(&role)?;
-        let v2 = |caller| run_and_decode(caller, request, answer::done);
+        let v2 = |caller| run_and_decode(caller, request, response::done);
         self.dispatch(v2, |api| Box::pin(compat::auth::roles::remove(api, role))).await
     }
 
     pub async fn auth_role_get(self, role: String) -> Result<RolePrefixes> {
         let request = request::role_get(&role)?;
-        let v2 = |caller| run_and_decode(caller, request, answer::prefixes_of_role);
+        let v2 = |caller| run_and_decode(caller, request, response::prefixes_of_role);
         self.dispatch(v2, |api| Box::pin(compat::auth::roles::get(api, role))).await
     }
 
     pub async fn auth_role_list(self) -> Result<Vec<String>> {
-        let v2 = |caller| run_and_decode(caller, request::role_list(), answer::roles);
+        let v2 = |caller| run_and_decode(caller, request::role_list(), response::roles);
         self.dispatch(v2, |api| Box::pin(compat::auth::roles::list(api))).await
     }
 
     pub async fn auth_role_grant(self, role: String, prefixes: Vec<String>, permission: Permission) -> Result<()> {
         let (request, name) = (request::role_grant(&role, &prefixes, permission)?, role.clone());
-        let v2 =
-            |caller| run_and_decode(caller, request, move |answer, asked| answer::role_changed(answer, asked, &name));
+        let v2 = |caller| {
+            run_and_decode(caller, request, move |response, info| response::role_changed(response, info, &name))
+        };
         self.dispatch(v2, |api| Box::pin(compat::auth::roles::grant(api, role, prefixes, permission))).await
     }
 
     pub async fn auth_role_revoke(self, role: String, prefixes: Vec<String>, permission: Permission) -> Result<()> {
         let (request, name) = (request::role_revoke(&role, &prefixes, permission)?, role.clone());
-        let v2 =
-            |caller| run_and_decode(caller, request, move |answer, asked| answer::role_changed(answer, asked, &name));
+        let v2 = |caller| {
+            run_and_decode(caller, request, move |response, info| response::role_changed(response, info, &name))
+        };
         self.dispatch(v2, |api| Box::pin(compat::auth::roles::revoke(api, role, prefixes, permission))).await
     }
 }

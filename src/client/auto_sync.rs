@@ -1,5 +1,5 @@
-//! Auto-sync: one sync after another, on the caller's thread until the first failure, or in the background through all
-//! of them.
+//! Auto-sync repeats a sync at an interval. On the caller's thread it stops at the first failure; in the background it
+//! retries.
 
 use std::pin::pin;
 use std::sync::{Mutex, PoisonError};
@@ -19,18 +19,18 @@ use crate::rt::context::{Context, within};
 use crate::rt::resources::Resources;
 use crate::rt::{callback, clock, park};
 
-/// The first retry of a failed background sync, before jitter; it doubles up to the interval.
+/// The delay before the first retry of a failed background sync, without jitter. It doubles up to the interval.
 const FIRST_RETRY: Duration = Duration::from_millis(500);
 
-/// In the background nobody would notice a sync that waits for ever for a silent server.
-const LONGEST_IN_BACKGROUND: Duration = Duration::from_secs(30);
+/// Limits a background sync if the client has no request timeout. A sync that hangs there would go unnoticed.
+const FALLBACK_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The background auto-sync of a client, if one runs.
 #[derive(Debug, Default)]
 pub struct AutoSync(Mutex<Option<CancellationToken>>);
 
 impl AutoSync {
-    /// Ends the one that runs; gives the token of the next.
+    /// Cancels the running auto-sync and stores the token of the next one.
     fn replace(&self, next: Option<CancellationToken>) {
         let mut running = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(running) = std::mem::replace(&mut *running, next) {
@@ -48,12 +48,12 @@ impl Client {
         loop {
             let limited = within(context, self.cluster().config.request_timeout);
             self.run(limited.as_ref(), Dispatcher::sync)?;
-            self.rest(context, interval)?;
+            self.sleep(context, interval)?;
         }
     }
 
-    /// Waits without a lane: the connection is free for other calls meanwhile.
-    fn rest(&self, context: Option<&Context>, interval: Duration) -> Result<()> {
+    /// Waits without holding a lane, so that other calls can use the connection.
+    fn sleep(&self, context: Option<&Context>, interval: Duration) -> Result<()> {
         let next = Instant::now().checked_add(interval);
         let deadline = context.and_then(Context::deadline);
         let until = [next, deadline].into_iter().flatten().min();
@@ -70,27 +70,27 @@ impl Client {
         });
         park::wait_until(either, until);
         match context.map_or(Status::Ok, Context::status) {
-            Status::Ok => self.refuse_when_closed(),
+            Status::Ok => self.ensure_open(),
             status => Err(Error::new(status, "auto-sync ended: its context is over")),
         }
     }
 
-    /// In the background; one that runs already is replaced.
+    /// Starts auto-sync in the background, replacing any that is already running.
     pub fn start_auto_sync(&self, interval_ms: i64) -> Result<()> {
         let interval = positive_interval(interval_ms)?;
-        // Close must not end the internal runtime between the question and the start.
+        // Keeps `close` from stopping the background thread before the task is spawned.
         let _running = self.enter()?;
         let stop = CancellationToken::new();
         self.auto_sync.replace(Some(stop.clone()));
         self.spawn(|pool| {
             let dispatcher = self.dispatcher(pool, None);
             async move {
-                let _ = stop.run_until_cancelled(sync_for_ever(dispatcher, interval)).await;
+                let _ = stop.run_until_cancelled(sync_forever(dispatcher, interval)).await;
             }
         })
     }
 
-    /// No sync starts after this; one that runs is given up.
+    /// Stops the background auto-sync and cancels its current sync, if any.
     pub fn stop_auto_sync(&self) {
         self.auto_sync.replace(None);
     }
@@ -106,15 +106,15 @@ fn positive_interval(ms: i64) -> Result<Duration> {
     }
 }
 
-async fn sync_for_ever(dispatcher: Dispatcher, interval: Duration) {
+async fn sync_forever(dispatcher: Dispatcher, interval: Duration) {
     let cluster = dispatcher.cluster();
     let log = &cluster.config.log;
-    // The retries are spread, so that many clients do not come back at the same moment.
+    // Jitter keeps many clients from retrying at the same moment.
     let mut retries = Backoff::between(FIRST_RETRY, interval);
     while !cluster.closed.is_closed() {
         faults::here(Site::AutoSync, cluster.ring.current().list().first().map_or(&[], |first| first.url().as_bytes()));
         // Boxed, so that the task is small while it waits.
-        let limited = within(None, Some(cluster.config.request_timeout.unwrap_or(LONGEST_IN_BACKGROUND)));
+        let limited = within(None, Some(cluster.config.request_timeout.unwrap_or(FALLBACK_TIMEOUT)));
 
         let result = Box::pin(dispatcher.with_context(limited).sync()).await;
         dispatcher.caller.pool.close_idle(Instant::now());

@@ -32,7 +32,7 @@ impl Dispatcher {
         &self.caller.cluster
     }
 
-    /// See `Caller::for_several`.
+    /// See `Caller::with_shared_deadline`.
     pub(super) fn with_shared_deadline(self) -> Dispatcher {
         Dispatcher { caller: self.caller.with_shared_deadline(), ..self }
     }

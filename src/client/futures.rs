@@ -1,4 +1,4 @@
-//! Calls that go on without a caller, on the internal runtime, until they complete their completion.
+//! Asynchronous calls. They run on the background thread and complete a future.
 
 use std::sync::Arc;
 
@@ -23,22 +23,22 @@ use crate::v2;
 pub type PendingResult = Completion<Result<Value>>;
 
 impl Client {
-    /// Begins a keys call. It ends by `cancel`, whose deadline counts from now, also while it waits for its turn.
+    /// Starts a keys call. `cancel` can end it, and time spent waiting for admission counts toward the deadline.
     pub fn start_keys(
         self: &Arc<Client>,
         operation: &Operation<'_>,
         cancel: &Context,
-        to: &Arc<PendingResult>,
+        pending: &Arc<PendingResult>,
     ) -> Result<Outcome> {
-        let answering = answering(operation, &self.cluster().config.keys);
+        let answered_by = answered_by(operation, &self.cluster().config.keys);
         let outcome = if operation.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
         if self.cluster().protocol.now() != Protocol::V2 {
             let operation = operation.kept()?;
-            return self.begin(answering, cancel, outcome, to, |dispatcher| dispatcher.keys(operation));
+            return self.spawn_call(answered_by, cancel, outcome, pending, |dispatcher| dispatcher.keys(operation));
         }
         let request = v2::keys::request::for_cluster(self.cluster(), operation)?;
         let effect = request.effect;
-        self.begin(answering, cancel, outcome, to, move |dispatcher| async move {
+        self.spawn_call(answered_by, cancel, outcome, pending, move |dispatcher| async move {
             let answered = v2::call::run(&dispatcher.caller, request).await?;
             let answer = answered.answer.detached();
             let answered = Answered { answer, ..answered };
@@ -46,113 +46,116 @@ impl Client {
         })
     }
 
-    /// Begins a call of another API. `set`, which it gives back, is the outcome of a call that has
-    /// not told yet.
+    /// Starts a call of another API. Returns `outcome_if_lost`, the outcome to report if the call's result is not
+    /// available.
     pub fn start<T: Into<Value>, F: Future<Output = Result<T>> + Send + 'static>(
         self: &Arc<Client>,
         cancel: &Context,
-        lost: Outcome,
-        to: &Arc<PendingResult>,
-        body: impl FnOnce(Dispatcher) -> F + Send + 'static,
+        outcome_if_lost: Outcome,
+        pending: &Arc<PendingResult>,
+        make_call: impl FnOnce(Dispatcher) -> F + Send + 'static,
     ) -> Result<Outcome> {
-        self.begin(AnsweredBy::Cluster, cancel, lost, to, body)
+        self.spawn_call(AnsweredBy::Cluster, cancel, outcome_if_lost, pending, make_call)
     }
 
-    fn begin<T: Into<Value>, F: Future<Output = Result<T>> + Send + 'static>(
+    fn spawn_call<T: Into<Value>, F: Future<Output = Result<T>> + Send + 'static>(
         self: &Arc<Client>,
-        answering: AnsweredBy,
+        answered_by: AnsweredBy,
         cancel: &Context,
-        lost: Outcome,
-        to: &Arc<PendingResult>,
-        body: impl FnOnce(Dispatcher) -> F + Send + 'static,
+        outcome_if_lost: Outcome,
+        pending: &Arc<PendingResult>,
+        make_call: impl FnOnce(Dispatcher) -> F + Send + 'static,
     ) -> Result<Outcome> {
-        let body = Box::new(|dispatcher| -> Boxed<Value> {
-            let call = body(dispatcher);
+        let make_call = Box::new(|dispatcher| -> Boxed<Value> {
+            let call = make_call(dispatcher);
             Box::pin(async move { call.await.map(Into::into) })
         });
-        self.begin_boxed(answering, cancel, lost, to, body).map(|()| lost)
+        self.spawn_boxed_call(answered_by, cancel, outcome_if_lost, pending, make_call).map(|()| outcome_if_lost)
     }
 
-    /// Compiled once, and not for each call.
+    /// Not generic, so that it is compiled only once.
     #[inline(never)]
-    fn begin_boxed(
+    fn spawn_boxed_call(
         self: &Arc<Client>,
-        answering: AnsweredBy,
+        answered_by: AnsweredBy,
         cancel: &Context,
-        lost: Outcome,
-        to: &Arc<PendingResult>,
-        body: Body,
+        outcome_if_lost: Outcome,
+        pending: &Arc<PendingResult>,
+        make_call: MakeCall,
     ) -> Result<()> {
-        let running = self.enter_for_long()?;
+        let running = self.enter_async()?;
         let (cluster, state) = (self.cluster().clone(), self.state.clone());
         let (context, client) = (cancel.clone(), self.clone());
-        let ending = CompleteAtEnd { to: to.clone(), lost };
+        let guard = CompleteOnDrop { pending: pending.clone(), outcome_if_lost };
         self.spawn(|pool| {
             let call = async move {
-                let _admitted = match state.admission.try_admit(answering) {
+                let _admitted = match state.admission.try_admit(answered_by) {
                     Some(admitted) => admitted,
-                    None => boxed_cold(|| in_turn(&cluster, &state.admission, &context, answering)).await?,
+                    None => {
+                        boxed_cold(|| wait_for_admission(&cluster, &state.admission, &context, answered_by)).await?
+                    }
                 };
-                body(Dispatcher { caller: Caller { cluster, pool, context: Some(context) }, state: state.clone() })
+                make_call(Dispatcher { caller: Caller { cluster, pool, context: Some(context) }, state: state.clone() })
                     .await
             };
-            panics::then(call, move |ended| {
-                let result = ended.unwrap_or_else(|panic| {
+            panics::then(call, move |result| {
+                let result = result.unwrap_or_else(|panic| {
                     client.poison().set(&panic);
-                    Err(panic.with_outcome(lost))
+                    Err(panic.with_outcome(outcome_if_lost))
                 });
-                ending.to.complete(result);
-                drop(ending);
-                // Only then, so that close returns when nothing is left to be told.
+                guard.pending.complete(result);
+                drop(guard);
+                // Dropped after the completion, so that `close` returns only when every result has been reported.
                 drop(running);
                 drop(client);
             })
         })
     }
 
-    /// What ends a call that goes on by itself: its own cancellation, or what ends its parent. Without a parent it has the
-    /// client's request timeout.
+    /// Creates the context of an asynchronous call. It ends when it is cancelled or its parent ends. Without a parent
+    /// it uses the client's request timeout.
     pub fn cancellation(&self, parent: Option<&Context>) -> Context {
         let timeout = if parent.is_some() { None } else { self.cluster().config.request_timeout };
         Context::of_a_call(parent, timeout)
     }
 }
 
-/// Makes the call when it is its turn: until then it is a tenth of its size.
-type Body = Box<dyn FnOnce(Dispatcher) -> Boxed<Value> + Send>;
+/// Creates the call's future after admission. The closure is a tenth of the future's size.
+type MakeCall = Box<dyn FnOnce(Dispatcher) -> Boxed<Value> + Send>;
 
-/// Waits for calls to end that came before. What ends the call itself ends that too.
-async fn in_turn<'a>(
+/// Waits for a slot, unless the context ends or the client is closed first.
+async fn wait_for_admission<'a>(
     cluster: &Cluster,
     admission: &'a AsyncAdmission,
     context: &Context,
-    answering: AnsweredBy,
+    answered_by: AnsweredBy,
 ) -> Result<Admitted<'a>> {
-    let waiting = call::unless_interrupted(Some(context), &cluster.closed, admission.admit(answering));
+    let waiting = call::unless_interrupted(Some(context), &cluster.closed, admission.admit(answered_by));
     waiting.await.map_err(|error| {
         let why = error.message();
         error.with_message(format!("{why}, while the call waited for its turn behind others; nothing was sent"))
     })
 }
 
-fn answering(operation: &Operation<'_>, settings: &KeysSettings) -> AnsweredBy {
+fn answered_by(operation: &Operation<'_>, settings: &KeysSettings) -> AnsweredBy {
     match operation {
         Operation::Get { options, .. } if !options.quorum.unwrap_or(settings.quorum_reads) => AnsweredBy::Member,
         _ => AnsweredBy::Cluster,
     }
 }
 
-/// A call always comes back, also when its task is dropped before its end.
-struct CompleteAtEnd {
-    to: Arc<PendingResult>,
-    lost: Outcome,
+/// Completes the result with an error if the task is dropped early, so that every call completes.
+struct CompleteOnDrop {
+    pending: Arc<PendingResult>,
+    outcome_if_lost: Outcome,
 }
 
-impl Drop for CompleteAtEnd {
+impl Drop for CompleteOnDrop {
     fn drop(&mut self) {
-        if !self.to.is_ready() {
-            let error = Error::new(Status::Internal, "the call ended without a result").with_outcome(self.lost);
-            self.to.complete(Err(error));
+        if !self.pending.is_ready() {
+            let error =
+                Error::new(Status::Internal, "the call ended without a result").with_outcome(self.outcome_if_lost);
+            self.pending.complete(Err(error));
         }
     }
 }

@@ -1,4 +1,4 @@
-//! A keys call over whatever API the cluster serves.
+//! Runs a keys call over the API that the cluster serves.
 
 use std::sync::Arc;
 
@@ -12,53 +12,57 @@ use crate::types::keys::{GetOptions, OwnedOperation};
 use crate::types::value::Value;
 use crate::{compat, v2};
 
-/// A plain etcd resets requests whose first line has more than 4096 bytes, and a key may have three for each of its own.
-const SHORT: usize = 1024;
+/// The longest key in a call that detects the protocol. A plain etcd resets requests whose first line exceeds 4096
+/// bytes, and percent-encoding can triple a key's length.
+const MAX_DETECTION_KEY_LEN: usize = 1024;
 
-/// So much may go out in vain to a server that does not take it in this form. etcd v3 takes less, unless it is told otherwise.
-const SMALL: usize = 8 << 20;
+/// The most bytes to waste on a server that may not serve v2. The default request limit of etcd v3 is lower.
+const MAX_DETECTION_SIZE: usize = 8 << 20;
 
 fn is_small(operation: &OwnedOperation) -> bool {
-    operation.key().len() <= SHORT && operation.length() <= SMALL
+    operation.key().len() <= MAX_DETECTION_KEY_LEN && operation.length() <= MAX_DETECTION_SIZE
 }
 
 impl Dispatcher {
-    /// For a client that does not know yet that it speaks v2, or does not speak it.
+    /// Runs a keys call when the protocol is v3 or still unknown.
     pub async fn keys(self, operation: OwnedOperation) -> Result<Value> {
         if self.cluster().protocol.now() == Protocol::Auto && !(is_small(&operation) && operation.is_text()) {
             let argument = if matches!(operation, OwnedOperation::CreateInOrder { .. }) { "dir" } else { "key" };
             key_path::encoded(argument, &self.cluster().config.keys.prefix, operation.key())?;
-            // The first question must not be one that v2 cannot take, nor one that is long and goes out in vain. Both together have the time of one call.
+            // This operation is invalid on v2 or too large to waste, so a small read detects the protocol. Both share
+            // one deadline.
             let dispatcher = self.with_shared_deadline();
-            let question = OwnedOperation::Get { key: ABSENT_KEY.to_owned(), options: GetOptions::default() };
-            return match Box::pin(dispatcher.clone().over_any(question)).await {
-                // Nobody has said anything, and nothing else would be heard now.
+            let probe = OwnedOperation::Get { key: ABSENT_KEY.to_owned(), options: GetOptions::default() };
+            return match Box::pin(dispatcher.clone().dispatch_keys(probe)).await {
+                // Detection failed, and the operation would fail in the same way.
                 Err(error) if dispatcher.cluster().protocol.now() == Protocol::Auto => Err(error),
-                _ => dispatcher.over_any(operation).await,
+                _ => dispatcher.dispatch_keys(operation).await,
             };
         }
-        self.over_any(operation).await
+        self.dispatch_keys(operation).await
     }
 
-    async fn over_any(self, operation: OwnedOperation) -> Result<Value> {
+    async fn dispatch_keys(self, operation: OwnedOperation) -> Result<Value> {
         let effect = operation.borrowed().effect(&self.cluster().config.keys);
         let operation = Arc::new(operation);
-        let (state, of_v3) = (self.state.clone(), operation.clone());
-        let v3 = |api| -> Boxed<Value> { Box::pin(async move { compat::keys::run(api, &state.compat, of_v3).await }) };
-        let asking = self.dispatch_with_effect(effect, |caller| over_v2(caller, operation), v3);
-        match asking.await? {
+        let (state, v3_operation) = (self.state.clone(), operation.clone());
+        let v3 = |api| -> Boxed<Value> {
+            Box::pin(async move { compat::keys::run(api, &state.compat, v3_operation).await })
+        };
+        let call = self.dispatch_with_effect(effect, |caller| run_over_v2(caller, operation), v3);
+        match call.await? {
             (Value::Response(response), Outcome::MaybeApplied) => Ok(Value::Response(Box::new(response.resent(true)))),
             (value, _) => Ok(value),
         }
     }
 }
 
-fn over_v2(caller: Caller, operation: Arc<OwnedOperation>) -> Boxed<Value> {
+fn run_over_v2(caller: Caller, operation: Arc<OwnedOperation>) -> Boxed<Value> {
     Box::pin(async move {
         let request = v2::keys::request::for_cluster(&caller.cluster, &operation.borrowed())?;
         let effect = request.effect;
         let answered = v2::call::run(&caller, request).await?;
-        // Read at once, because it decides what this client speaks.
+        // Decoded immediately, because the response decides the client's protocol.
         Ok(Value::Response(Box::new(v2::keys::response::from_answered(answered, effect)?)))
     })
 }

@@ -1,4 +1,4 @@
-//! The members as sync and leader mode need them: where clients reach them, over either API.
+//! Fetches the client URLs of the members and of the leader, over either API. Sync and leader mode use them.
 
 use std::sync::Arc;
 
@@ -11,10 +11,10 @@ use crate::net::cluster_id::ClusterId;
 use crate::v2::failure::RequestInfo;
 use crate::{compat, v2};
 
-/// What one member says.
+/// The member list as one member reports it.
 #[derive(Debug)]
 pub struct MemberList {
-    /// Who has said it.
+    /// The endpoint that returned the list.
     pub endpoint: Arc<str>,
     /// In the server's order.
     pub client_urls: Vec<String>,
@@ -22,7 +22,7 @@ pub struct MemberList {
 }
 
 impl MemberList {
-    pub fn is_of_another_cluster(&self, other: &MemberList) -> bool {
+    pub fn is_from_other_cluster(&self, other: &MemberList) -> bool {
         self.cluster.is_some() && other.cluster.is_some() && self.cluster != other.cluster
     }
 }
@@ -31,14 +31,14 @@ impl Dispatcher {
     pub async fn member_list_at(&self, protocol: Protocol, destination: Destination) -> Result<MemberList> {
         if protocol == Protocol::V3 {
             let Answered { answer, endpoint, .. } = compat::members::list_at(&self.v3(), &destination).await?;
-            // One that only learns answers next to nothing.
+            // A learner refuses almost all requests.
             let members = answer.members.into_iter().filter(|member| !member.is_learner);
             let client_urls = client_urls(members.map(|member| member.client_urls), &endpoint)?;
             let cluster = answer.header.and_then(|header| ClusterId::new(header.cluster_id));
             return Ok(MemberList { endpoint, client_urls, cluster });
         }
         let answered = v2::call::run_at(&self.caller, destination, v2::members_request::list()).await?;
-        let members = match v2::members_response::list(&answered.answer, asked(&answered)) {
+        let members = match v2::members_response::list(&answered.answer, request_info(&answered)) {
             Ok(members) => members,
             Err(error) => return Err(answered.explain(error)),
         };
@@ -47,29 +47,29 @@ impl Dispatcher {
         Ok(MemberList { endpoint: answered.endpoint, client_urls, cluster })
     }
 
-    /// The client URLs of the leader.
+    /// Fetches the client URLs of the leader.
     pub async fn leader_at(&self, protocol: Protocol, destination: Destination) -> Result<Vec<String>> {
         if protocol == Protocol::V3 {
             return Ok(compat::members::leader(&self.v3(), &destination).await?.client_urls);
         }
         let answered = v2::call::run_at(&self.caller, destination, v2::members_request::leader()).await?;
-        let leader = v2::members_response::leader(&answered.answer, asked(&answered));
+        let leader = v2::members_response::leader(&answered.answer, request_info(&answered));
         leader.map(|leader| leader.client_urls).map_err(|error| answered.explain(error))
     }
 }
 
-/// Each of them becomes an endpoint.
+/// Collects the URLs. Their number is limited, because each becomes an endpoint.
 fn client_urls(members: impl Iterator<Item = Vec<String>>, endpoint: &str) -> Result<Vec<String>> {
-    const MOST: usize = 1000;
-    let urls: Vec<String> = members.flatten().take(MOST + 1).collect();
-    if urls.len() <= MOST {
+    const MAX_URLS: usize = 1000;
+    let urls: Vec<String> = members.flatten().take(MAX_URLS + 1).collect();
+    if urls.len() <= MAX_URLS {
         return Ok(urls);
     }
-    let text = format!("{endpoint} lists more than {MOST} URLs for clients, which no cluster has; is it etcd?");
+    let text = format!("{endpoint} lists more than {MAX_URLS} URLs for clients, which no cluster has; is it etcd?");
     Err(Error::new(Status::TooLarge, text).at(endpoint))
 }
 
-fn asked(answered: &Answered) -> RequestInfo<'_> {
+fn request_info(answered: &Answered) -> RequestInfo<'_> {
     RequestInfo { endpoint: &answered.endpoint, effect: Effect::Read }
 }
 

@@ -1,4 +1,4 @@
-//! The members API: who belongs to the cluster.
+//! The members API: lists, adds, removes and updates members, and finds the leader.
 
 use super::dispatcher::Dispatcher;
 use crate::common::error::Result;
@@ -6,22 +6,22 @@ use crate::compat;
 use crate::types::member::Member;
 use crate::types::peer_url;
 use crate::v2::call::run_and_decode;
-use crate::v2::{members_request as request, members_response as answer};
+use crate::v2::{members_request as request, members_response as response};
 
 impl Dispatcher {
     pub async fn members_list(self) -> Result<Vec<Member>> {
         self.dispatch(
-            |caller| run_and_decode(caller, request::list(), answer::list),
+            |caller| run_and_decode(caller, request::list(), response::list),
             |api| Box::pin(compat::members::list(api)),
         )
         .await
     }
 
     pub async fn members_add(self, peer_url: String) -> Result<Member> {
-        // The arguments are checked alike, whatever the protocol.
+        // Arguments are validated in the same way for both protocols.
         let (request, peer_urls) = (request::add(&peer_url)?, peer_url::canonical("peer_url", [&*peer_url])?);
         self.dispatch(
-            |caller| run_and_decode(caller, request, answer::added),
+            |caller| run_and_decode(caller, request, response::added),
             |api| Box::pin(compat::members::add(api, peer_urls)),
         )
         .await
@@ -30,7 +30,7 @@ impl Dispatcher {
     pub async fn members_remove(self, id: String) -> Result<()> {
         let request = request::remove(&id)?;
         self.dispatch(
-            |caller| run_and_decode(caller, request, answer::removed),
+            |caller| run_and_decode(caller, request, response::removed),
             |api| Box::pin(compat::members::remove(api, id)),
         )
         .await
@@ -40,7 +40,7 @@ impl Dispatcher {
         let request = request::update(&id, &peer_urls)?;
         let peer_urls = peer_url::canonical("peer_urls", peer_urls.iter().map(String::as_str))?;
         self.dispatch(
-            |caller| run_and_decode(caller, request, answer::updated),
+            |caller| run_and_decode(caller, request, response::updated),
             |api| Box::pin(compat::members::update(api, id, peer_urls)),
         )
         .await
@@ -48,7 +48,7 @@ impl Dispatcher {
 
     pub async fn members_leader(self) -> Result<Member> {
         self.dispatch(
-            |caller| run_and_decode(caller, request::leader(), answer::leader),
+            |caller| run_and_decode(caller, request::leader(), response::leader),
             |api| Box::pin(async move { compat::members::leader(&api, &api.caller.all_endpoints()).await }),
         )
         .await

@@ -1,4 +1,13 @@
-//! The client: a configuration, a ring, lanes to run calls on, and the calls themselves.
+//! The client's operations, as `capi` calls them. This folder chooses the protocol of a call (`v2`, or `compat` on v3)
+//! and the thread that runs it. It also owns the client's lifetime. Retries and deadlines are in `cluster`.
+//!
+//! Main types: `Client` (owns the cluster, the lanes and the threads), `Dispatcher` (one call before its protocol is
+//! chosen; its methods are the operations) and `Watcher` (a watch and its queue of events).
+//!
+//! Start reading at `mod.rs`: `Client::keys` is the path of a blocking get, and `Client::close` is the shutdown.
+//! `protocol.rs` chooses between v2 and v3. `futures.rs` starts asynchronous calls, and `admission.rs` limits how many
+//! run at once. `dispatcher.rs` lists the files that hold the operations. `sync.rs` and `auto_sync.rs` update the
+//! endpoints from the member list, and `discovery/mod.rs` finds them in DNS. Watches begin in `watcher/mod.rs`.
 #![forbid(unsafe_code)]
 
 mod admission;
@@ -51,11 +60,11 @@ pub struct Client {
     background: Background<Pool>,
     running: Arc<WaitGroup>,
     callbacks: Arc<CallbackThread>,
-    pub auto_sync: AutoSync,
+    auto_sync: AutoSync,
 }
 
 impl Client {
-    /// No network traffic, no thread.
+    /// Creates a client. Sends nothing and starts no thread.
     pub fn new(config: Config) -> Result<Client> {
         let state = Arc::new(CallState::default());
         let cluster = Cluster::new(config, Box::new(MemberProbe { v3: state.v3.clone() }), &ClusterIdProbe)?;
@@ -75,48 +84,48 @@ impl Client {
         Dispatcher { caller: Caller { cluster: self.cluster.clone(), pool, context }, state: self.state.clone() }
     }
 
-    /// Starts a task on the internal runtime; it must not hold the client.
-    pub fn spawn<F: Future<Output = ()> + Send + 'static>(&self, task: impl FnOnce(Arc<Pool>) -> F) -> Result<()> {
+    /// Starts a task on the background thread. A task that runs until the client is dropped must not hold the client.
+    fn spawn<F: Future<Output = ()> + Send + 'static>(&self, task: impl FnOnce(Arc<Pool>) -> F) -> Result<()> {
         self.background.spawn(task)?;
-        self.look_after_lanes();
+        self.start_lane_cleanup();
         Ok(())
     }
 
-    /// The internal thread, where it runs, closes the lanes that nobody needs any more.
-    fn look_after_lanes(&self) {
+    /// Has the background thread close unused lanes, if that thread is running.
+    fn start_lane_cleanup(&self) {
         let task = || self.lanes.need_a_task().then(|| lane::look_after(Arc::downgrade(&self.lanes)));
         self.background.spawn_if_running(task);
     }
 
-    pub fn running(&self) -> &WaitGroup {
+    fn running(&self) -> &WaitGroup {
         &self.running
     }
 
-    /// Runs the callbacks that the application wants on no queue of its own.
+    /// The thread that runs callbacks for which the application has given no queue.
     pub fn callbacks(&self) -> &Arc<CallbackThread> {
         &self.callbacks
     }
 
-    /// Whether a panic has struck it; shared with every task of it.
+    /// Records whether the client or one of its tasks has panicked.
     pub fn poison(&self) -> &Poison {
         &self.cluster.poison
     }
 
-    /// As it leaves the client.
+    /// Removes passwords and tokens from an error before the application sees it.
     pub fn redact(&self, error: Error) -> Error {
         error.without(&self.cluster.secrets)
     }
 
-    /// For tasks, which must not hold the client.
-    pub fn shared_poison(&self) -> Arc<Poison> {
+    /// Like `poison`, for tasks that must not hold the client.
+    fn shared_poison(&self) -> Arc<Poison> {
         self.cluster.poison.clone()
     }
 
-    pub fn cluster(&self) -> &Arc<Cluster> {
+    fn cluster(&self) -> &Arc<Cluster> {
         &self.cluster
     }
 
-    /// AUTO until it is known.
+    /// Returns `Auto` until the protocol is detected.
     pub fn protocol(&self) -> Protocol {
         self.cluster.protocol.now()
     }
@@ -126,9 +135,9 @@ impl Client {
         self.cluster.ring.current().list().iter().map(|endpoint| endpoint.url().to_owned()).collect()
     }
 
-    /// All or nothing; running calls keep the list they started with.
+    /// Replaces the endpoints, or changes nothing if a URL is invalid. Running calls keep their list.
     pub fn set_endpoints<'a>(&self, urls: impl Iterator<Item = &'a str>) -> Result<()> {
-        self.refuse_when_closed()?;
+        self.ensure_open()?;
         let mut list = Vec::new();
         for url in urls {
             list.extend(self.cluster.config.endpoints_from("endpoints", url)?);
@@ -142,6 +151,7 @@ impl Client {
         Ok(())
     }
 
+    /// Runs a blocking keys call. A client that is known to speak v2 bypasses the dispatcher.
     pub fn keys(&self, operation: &Operation<'_>, context: Option<&Context>) -> Result<Response> {
         if self.cluster.protocol.now() != Protocol::V2 {
             let operation = operation.kept()?;
@@ -151,8 +161,8 @@ impl Client {
         let effect = request.effect;
         let (cluster, context) = (self.cluster.clone(), context.cloned());
         let deadline = context.as_ref().and_then(Context::deadline);
-        let answering = if request.is_plain_read() { AnsweredBy::Member } else { AnsweredBy::Cluster };
-        let answered = self.block_on(answering, deadline, |pool| {
+        let answered_by = if request.is_plain_read() { AnsweredBy::Member } else { AnsweredBy::Cluster };
+        let answered = self.block_on(answered_by, deadline, |pool| {
             let caller = Caller { cluster, pool, context };
             let destination = caller.all_endpoints();
             v2::call::run_unboxed(caller, destination, request)
@@ -160,7 +170,7 @@ impl Client {
         v2::keys::response::from_answered(answered, effect)
     }
 
-    /// Carries a call of another API out, on the calling thread where it can.
+    /// Runs a blocking call through the dispatcher, on the calling thread if possible.
     pub fn run<T: Send + 'static, F: Future<Output = Result<T>> + Send + 'static>(
         &self,
         context: Option<&Context>,
@@ -170,7 +180,7 @@ impl Client {
         self.run_boxed(context, &mut |dispatcher| Ok(Box::pin(body.take()?(dispatcher))))
     }
 
-    /// Compiled once for each kind of result, and not for each call.
+    /// Compiled once per result type instead of once per operation.
     #[inline(never)]
     fn run_boxed<T: Send + 'static>(
         &self,
@@ -179,9 +189,9 @@ impl Client {
     ) -> Result<T> {
         let result = Arc::new(Mutex::new(None));
         self.run_task(context, &mut |dispatcher| {
-            let (call, place) = (body(dispatcher)?, result.clone());
+            let (call, result) = (body(dispatcher)?, result.clone());
             Ok(Box::pin(async move {
-                *place.lock().unwrap_or_else(PoisonError::into_inner) = Some(call.await?);
+                *result.lock().unwrap_or_else(PoisonError::into_inner) = Some(call.await?);
                 Ok(())
             }))
         })?;
@@ -189,7 +199,7 @@ impl Client {
         result.ok_or_else(|| Error::new(Status::Internal, "the call has no result"))
     }
 
-    /// Compiled once.
+    /// Not generic, so that it is compiled only once.
     fn run_task(&self, context: Option<&Context>, body: &mut dyn FnMut(Dispatcher) -> Result<Boxed<()>>) -> Result<()> {
         let deadline = context.and_then(Context::deadline);
 
@@ -200,11 +210,11 @@ impl Client {
         })?
     }
 
-    /// Runs a call to its end. The calling thread drives the sockets itself, on a lane; only where it cannot
-    /// (no lane left, or it cannot drive one) the internal runtime does it.
-    pub fn block_on<T: Send + 'static, F: Future<Output = T> + Send + 'static>(
+    /// Runs a call to completion. The calling thread drives the sockets itself, on a lane. If no lane is available or
+    /// this thread cannot drive one, the background thread runs the call.
+    fn block_on<T: Send + 'static, F: Future<Output = T> + Send + 'static>(
         &self,
-        answering: AnsweredBy,
+        answered_by: AnsweredBy,
         deadline: Option<Instant>,
         call: impl FnOnce(Arc<Pool>) -> F,
     ) -> Result<T> {
@@ -213,33 +223,33 @@ impl Client {
         if !lane::can_run_here() {
             return self.background.run(call);
         }
-        // The client's own request timeout counts from when the call begins, for which it must not wait longer than that.
+        // The request timeout starts only when the call runs, so the wait for a lane gets the same limit separately.
         let deadline = || deadline.or_else(|| Instant::now().checked_add(self.cluster.config.request_timeout?));
-        match self.lanes.run(answering, &deadline, call) {
+        match self.lanes.run(answered_by, &deadline, call) {
             Ok(result) => {
-                self.look_after_lanes();
+                self.start_lane_cleanup();
                 Ok(result)
             }
             Err(call) => self.background.run(call),
         }
     }
 
-    /// Begins a call; close waits until what this gives is dropped.
-    pub fn enter(&self) -> Result<Entered<'_>> {
-        // Entered before the question, so that close either waits for this call or is seen by it.
+    /// Registers a blocking call. `close` waits until the guard is dropped.
+    fn enter(&self) -> Result<Entered<'_>> {
+        // Entered before the check, so that either `close` waits for this call or the call sees the close.
         let entered = self.running.enter();
-        self.refuse_when_closed()?;
+        self.ensure_open()?;
         Ok(entered)
     }
 
-    /// Begins a call that goes on by itself.
-    pub fn enter_for_long(&self) -> Result<EnteredForLong> {
+    /// Like `enter`, for an asynchronous call.
+    fn enter_async(&self) -> Result<EnteredForLong> {
         let entered = self.running.enter_for_long();
-        self.refuse_when_closed()?;
+        self.ensure_open()?;
         Ok(entered)
     }
 
-    pub fn refuse_when_closed(&self) -> Result<()> {
+    fn ensure_open(&self) -> Result<()> {
         match self.cluster.closed.is_closed() {
             true => Err(Error::new(Status::Closed, "the client was closed")),
             false => Ok(()),
@@ -257,9 +267,9 @@ impl Client {
         self.lanes.wake_all();
         let left = self.running.wait_until_none(until);
         self.lanes.clear();
-        // The callbacks last: what has just ended is still told to them.
-        let is_over = left == 0 && self.background.stop(until) && self.callbacks.stop(until);
-        if is_over {
+        // The callback thread stops last, so that it still delivers the results of the calls that have just ended.
+        let has_stopped = left == 0 && self.background.stop(until) && self.callbacks.stop(until);
+        if has_stopped {
             return Ok(());
         }
         let what = match left {
@@ -273,7 +283,7 @@ impl Client {
 }
 
 impl Drop for Client {
-    /// Never waits: lanes and the internal runtime end by themselves.
+    /// Never blocks: the lanes and the background thread shut down on their own.
     fn drop(&mut self) {
         self.cluster.closed.close();
         self.callbacks.end();

@@ -1,4 +1,4 @@
-//! What members say about themselves: version, health and statistics.
+//! The version, health and statistics of members.
 
 use std::sync::Arc;
 
@@ -20,7 +20,7 @@ use crate::v3::procedure::Procedure;
 use crate::{v2, v3};
 
 impl Dispatcher {
-    /// The version of the server that answers, and of its cluster.
+    /// Fetches the versions of the responding server and of its cluster.
     pub async fn version(self) -> Result<ServerVersion> {
         let error = match v2::call::run(&self.caller, v2::version::request()).await {
             Ok(answered) => match v2::version::decode(&answered.answer, &answered.endpoint) {
@@ -29,38 +29,40 @@ impl Dispatcher {
             },
             Err(error) => error,
         };
-        self.without_http(error, &self.caller.all_endpoints(), &v3::maintenance::Version).await?.try_into()
+        self.fall_back_to_grpc(error, &self.caller.all_endpoints(), &v3::maintenance::Version).await?.try_into()
     }
 
-    /// The health of one endpoint; without one, of the first that answers.
+    /// Checks the health of `endpoint`, or of the first endpoint that responds if it is None.
     pub async fn health(self, endpoint: Option<String>) -> Result<bool> {
-        let is_one = endpoint.is_some();
-        let destination = endpoint.map_or_else(|| Ok(self.caller.all_endpoints()), |url| self.only(&url))?;
+        let is_single = endpoint.is_some();
+        let destination =
+            endpoint.map_or_else(|| Ok(self.caller.all_endpoints()), |url| self.single_destination(&url))?;
         let error = match v2::call::run_at(&self.caller, destination.clone(), v2::health::request()).await {
             Ok(answered) => return v2::health::decode(&answered),
             Err(error) => error,
         };
-        match self.without_http(error, &destination, &v3::maintenance::Health).await {
+        match self.fall_back_to_grpc(error, &destination, &v3::maintenance::Health).await {
             Ok(value) => value.try_into(),
-            Err(error) if is_one => Err(of_the_only_endpoint(error)),
+            Err(error) if is_single => Err(unwrap_single_error(error)),
             Err(error) => Err(error),
         }
     }
 
-    /// Asks by gRPC where HTTP has failed because somebody speaks something else, or has no such path: etcd's grpc-proxy answers
-    /// `/version` by gRPC alone.
-    async fn without_http(&self, error: Error, at: &Destination, procedure: &dyn Procedure) -> Result<Value> {
+    /// Retries over gRPC if the server speaks another protocol or lacks the HTTP path. For example, etcd's grpc-proxy
+    /// reports its version only over gRPC.
+    async fn fall_back_to_grpc(&self, error: Error, at: &Destination, procedure: &dyn Procedure) -> Result<Value> {
         let speaks_something_else = |status| matches!(status, Status::InvalidResponse | Status::ApiNotServed);
-        let may_know = |error: &Error| speaks_something_else(error.status()) && matches!(error.http_status(), 0 | 404);
+        let may_serve_grpc =
+            |error: &Error| speaks_something_else(error.status()) && matches!(error.http_status(), 0 | 404);
         let mut errors = std::iter::once(&error).chain(error.list());
-        if self.cluster().protocol.now() == Protocol::V2 || !errors.any(may_know) {
+        if self.cluster().protocol.now() == Protocol::V2 || !errors.any(may_serve_grpc) {
             return Err(error);
         }
         self.v3().run_at(at, procedure).await.map(|answered| answered.answer).map_err(|_| error)
     }
 
-    /// A place of its own: it may be none of the client's, and gets no credentials of the client then.
-    fn only(&self, url: &str) -> Result<Destination> {
+    /// A destination with just this URL. It gets the client's credentials only if it is one of the client's endpoints.
+    fn single_destination(&self, url: &str) -> Result<Destination> {
         let mut given = self.cluster().config.endpoints_from("endpoint", url)?;
         let (Some(parsed), true) = (given.pop(), given.is_empty()) else {
             return Err(Error::invalid_argument("endpoint", "names several; one is asked"));
@@ -72,21 +74,21 @@ impl Dispatcher {
         Ok(Destination { endpoints: Arc::new(endpoints), with_credentials })
     }
 
-    /// The JSON of `/v2/stats`.
+    /// Fetches the JSON of `/v2/stats`.
     pub async fn stats(self, kind: String) -> Result<String> {
         let kind = Kind::parse(&kind).ok_or_else(|| {
             Error::invalid_argument("kind", format_args!("'{kind}' is none of \"self\", \"store\" and \"leader\""))
         })?;
         let state = self.state.clone();
         let v2 = |caller| -> Boxed<String> { Box::pin(Dispatcher { caller, state }.stats_over_v2(kind)) };
-        self.dispatch(v2, |_| Box::pin(async { Err(no_stats()) })).await
+        self.dispatch(v2, |_| Box::pin(async { Err(stats_unsupported()) })).await
     }
 
     async fn stats_over_v2(self, kind: Kind) -> Result<String> {
         let dispatcher = self.with_shared_deadline();
         let mut answered = v2::call::run(&dispatcher.caller, v2::stats::request(kind)).await?;
         if v2::stats::is_not_leader(kind, &answered) {
-            let destination = dispatcher.leader().await?;
+            let destination = dispatcher.leader_destination().await?;
             answered = v2::call::run_at(&dispatcher.caller, destination, v2::stats::request(kind)).await?;
             if v2::stats::is_not_leader(kind, &answered) {
                 let text = format!("{} is not the leader any more; try again", answered.endpoint);
@@ -96,13 +98,13 @@ impl Dispatcher {
         v2::stats::decode(&answered).map_err(|error| answered.explain(error))
     }
 
-    /// Those of the client's endpoints that belong to the leader.
-    async fn leader(&self) -> Result<Destination> {
+    /// Finds the client's endpoints that belong to the leader.
+    async fn leader_destination(&self) -> Result<Destination> {
         let urls = self.leader_at(Protocol::V2, self.caller.all_endpoints()).await.map_err(no_leader)?;
-        let places: Vec<Url> = urls.iter().filter_map(|url| Url::parse(url).ok()).collect();
+        let leader_urls: Vec<Url> = urls.iter().filter_map(|url| Url::parse(url).ok()).collect();
         let current = self.cluster().ring.current();
-        let is_leaders = |endpoint: &&Arc<Endpoint>| places.iter().any(|place| place.is_same_place(endpoint));
-        let found: Vec<_> = current.list().iter().filter(is_leaders).cloned().collect();
+        let is_leader = |endpoint: &&Arc<Endpoint>| leader_urls.iter().any(|url| url.is_same_place(endpoint));
+        let found: Vec<_> = current.list().iter().filter(is_leader).cloned().collect();
         if found.is_empty() {
             let text = format!(
                 "only the leader has these statistics, and its client URLs ({}) are not among the endpoints; sync or add them",
@@ -114,16 +116,16 @@ impl Dispatcher {
     }
 }
 
-fn no_stats() -> Error {
+fn stats_unsupported() -> Error {
     let text =
         "etcd has these statistics with its v2 API alone, which this cluster does not serve; its /metrics have more";
     Error::new(Status::Unsupported, text)
 }
 
-/// A list of one says nothing more than its entry.
-fn of_the_only_endpoint(error: Error) -> Error {
+/// Replaces a cluster error that lists a single error with that error.
+fn unwrap_single_error(error: Error) -> Error {
     match (error.status(), error.list()) {
-        (Status::Cluster, [only]) => only.clone(),
+        (Status::Cluster, [single]) => single.clone(),
         _ => error,
     }
 }

@@ -35,20 +35,20 @@ impl Probe for MemberProbe {
         &'a self,
         caller: &'a Caller,
         endpoint: &'a Endpoint,
-        patience: Duration,
+        timeout: Duration,
     ) -> BoxFuture<'a, Result<u64>> {
         Box::pin(async move {
-            let mut left = patience;
+            let mut remaining = timeout;
             loop {
-                let share = left.min(RESEND_AFTER);
+                let share = remaining.min(RESEND_AFTER);
                 let read = match self.v3(caller) {
                     Some(api) => v3::one_member::read_with_quorum(&api, endpoint, share).await.map(Some),
                     None => v2::one_member::read_with_quorum(caller, endpoint, share).await,
                 };
                 match read {
                     Ok(Some(index)) => return Ok(index),
-                    Ok(None) => return v2::one_member::check_health(caller, endpoint, left).await.map(|()| 0),
-                    Err(error) if error.status() == Status::Timeout && left > share => left -= share,
+                    Ok(None) => return v2::one_member::check_health(caller, endpoint, remaining).await.map(|()| 0),
+                    Err(error) if error.status() == Status::Timeout && remaining > share => remaining -= share,
                     Err(error) => return Err(error),
                 }
             }
@@ -59,12 +59,12 @@ impl Probe for MemberProbe {
         &'a self,
         caller: &'a Caller,
         endpoint: &'a Endpoint,
-        patience: Duration,
+        timeout: Duration,
     ) -> BoxFuture<'a, Result<()>> {
         Box::pin(async move {
             match self.v3(caller) {
-                Some(api) => v3::one_member::is_alive(&api, endpoint, patience).await,
-                None => v2::one_member::send(caller, endpoint, &v2::version::request(), patience).await.map(drop),
+                Some(api) => v3::one_member::is_alive(&api, endpoint, timeout).await,
+                None => v2::one_member::send(caller, endpoint, &v2::version::request(), timeout).await.map(drop),
             }
         })
     }
@@ -80,8 +80,8 @@ impl ClusterIdQuery for ClusterIdProbe {
     fn send_grpc<'a>(
         &self,
         channel: &'a mut Channel,
-        hop: &'a Target,
+        target: &'a Target,
     ) -> BoxFuture<'a, std::result::Result<Option<ClusterId>, ConnectionError>> {
-        Box::pin(v3::cluster_id::fetch(channel, hop))
+        Box::pin(v3::cluster_id::fetch(channel, target))
     }
 }

@@ -1,5 +1,5 @@
-//! Which of etcd's APIs a client speaks. It finds out with its first call, once: the data of v2 and of v3 are two stores, and a
-//! client that went over from one to the other would lose what it knows without a word.
+//! Detects which of etcd's APIs the cluster serves and dispatches calls to it. The first call decides for the client's
+//! lifetime: v2 and v3 are separate stores, so a client that switched would silently lose sight of its data.
 
 use super::dispatcher::Dispatcher;
 use crate::cluster::caller::{Boxed, Caller};
@@ -12,96 +12,97 @@ use crate::v3::Api;
 use crate::v3::maintenance::ServesV3;
 
 impl Dispatcher {
-    /// Carries a call out over the API that the cluster serves. Where both are served it is v2: whoever runs such a cluster
-    /// has switched it on for what is stored there.
+    /// Runs a call over the API that the cluster serves. If it serves both, v2 is used, because an operator enables v2
+    /// for the data stored there.
     ///
-    /// The first call goes to v2, as if nothing else existed, so that it costs nothing to find v2. A server that does not
-    /// serve it says so without having done anything.
+    /// The first call goes straight to v2, so detecting v2 costs no extra request. A server without v2 refuses the
+    /// request and changes nothing.
     pub async fn dispatch<T>(self, v2: impl FnOnce(Caller) -> Boxed<T>, v3: impl FnOnce(Api) -> Boxed<T>) -> Result<T> {
-        self.dispatch_with_effect(Effect::OneShotWrite, v2, v3).await.map(|(answer, _)| answer)
+        self.dispatch_with_effect(Effect::OneShotWrite, v2, v3).await.map(|(value, _)| value)
     }
 
-    /// As `dispatch`, for a call of which is known what a second sending does. Gives also what may have become of a copy that a
-    /// silent member has got over v2.
+    /// Like `dispatch`, for a call whose effect is known. Also returns the outcome of any copy that was sent over v2 to
+    /// a member that did not respond.
     pub async fn dispatch_with_effect<T>(
         self,
         effect: Effect,
         v2: impl FnOnce(Caller) -> Boxed<T>,
         v3: impl FnOnce(Api) -> Boxed<T>,
     ) -> Result<(T, Outcome)> {
-        let once = |answer: T| (answer, Outcome::NotApplied);
+        let sent_once = |value: T| (value, Outcome::NotApplied);
         match self.cluster().protocol.now() {
-            Protocol::V2 => v2(self.caller).await.map(once),
-            Protocol::V3 => v3(self.into_v3()).await.map(once),
+            Protocol::V2 => v2(self.caller).await.map(sent_once),
+            Protocol::V3 => v3(self.into_v3()).await.map(sent_once),
             Protocol::Auto => {
-                // Both together have the time of one call.
+                // The v2 and v3 requests share one deadline.
                 let dispatcher = self.with_shared_deadline();
-                let asked = v2(dispatcher.caller.clone()).await;
-                let before = asked.as_ref().err().map_or(Outcome::NotApplied, Error::outcome);
-                match dispatcher.detect_protocol(asked.as_ref().err(), effect).await? {
-                    Protocol::V3 if asked.is_ok() => Err(found_both()),
+                let v2_result = v2(dispatcher.caller.clone()).await;
+                let v2_outcome = v2_result.as_ref().err().map_or(Outcome::NotApplied, Error::outcome);
+                match dispatcher.detect_protocol(v2_result.as_ref().err(), effect).await? {
+                    Protocol::V3 if v2_result.is_ok() => Err(protocol_conflict()),
                     Protocol::V3 => match v3(dispatcher.into_v3()).await {
-                        Ok(answer) => Ok((answer, before)),
-                        Err(error) => Err(error.with_outcome(before)),
+                        Ok(value) => Ok((value, v2_outcome)),
+                        Err(error) => Err(error.with_outcome(v2_outcome)),
                     },
-                    _ => asked.map(once),
+                    _ => v2_result.map(sent_once),
                 }
             }
         }
     }
 
-    /// What a first call to v2 has shown, and a look at v3 where v2 is not served. AUTO where the call's own error says more.
+    /// Decides the protocol from the result of a first v2 call, and probes v3 if v2 is not served. Returns `Auto` if
+    /// the error is inconclusive.
     pub async fn detect_protocol(&self, error: Option<&Error>, effect: Effect) -> Result<Protocol> {
         let protocol = &self.cluster().protocol;
-        // What another member may have carried out over v2 goes out over v3 only where it may be sent twice.
-        let may_go_on = |error: &Error| effect.may_resend() || error.outcome() == Outcome::NotApplied;
+        // A request that another member may have applied over v2 is retried over v3 only if it is safe to resend.
+        let may_retry = |error: &Error| effect.may_resend() || error.outcome() == Outcome::NotApplied;
         let not_served = match error {
-            Some(error) if error.status() == Status::ApiNotServed && may_go_on(error) => error,
-            Some(error) if !is_of_v2(error) => return Ok(Protocol::Auto),
+            Some(error) if error.status() == Status::ApiNotServed && may_retry(error) => error,
+            Some(error) if !is_v2_refusal(error) => return Ok(Protocol::Auto),
             _ => return Ok(protocol.settle(Protocol::V2)),
         };
         if protocol.now() != Protocol::Auto {
             return Ok(protocol.now());
         }
         match self.v3().run(&ServesV3).await {
-            Err(error) if !is_of_v3(&error) => return Err(neither(not_served, error)),
+            Err(error) if !is_v3_refusal(&error) => return Err(neither_api_served(not_served, error)),
             _ => {}
         }
         let settled = protocol.settle(Protocol::V3);
-        self.forgive_what_was_not_served(not_served);
+        self.restore_health(not_served);
         let text = format!("this client speaks etcd v3 from now on: {}", not_served.message());
         self.cluster().config.log.write(Level::Info, &text);
         Ok(settled)
     }
 
-    /// Endpoints that refused v2 alone are as good as any, and calls may begin at them at once.
-    fn forgive_what_was_not_served(&self, error: &Error) {
+    /// Marks the endpoints that only refused v2 as healthy, so that calls can start there immediately.
+    fn restore_health(&self, error: &Error) {
         let errors = if error.list().is_empty() { std::slice::from_ref(error) } else { error.list() };
         let refused = errors.iter().filter(|error| error.status() == Status::ApiNotServed);
         let origins: Vec<&str> = refused.filter_map(Error::endpoint).collect();
         for endpoint in self.cluster().ring.current().list() {
             if origins.contains(&&*endpoint.origin().to_string()) {
-                endpoint.health().answered(Proof::Alive);
+                endpoint.health().record_response(Proof::Alive);
             }
         }
     }
 }
 
-/// Whether etcd's v2 API itself has refused.
-fn is_of_v2(error: &Error) -> bool {
+/// Whether the error is a refusal by etcd's v2 API, which proves that the API is served.
+fn is_v2_refusal(error: &Error) -> bool {
     match error.status() {
         Status::Api | Status::Auth | Status::Members => error.server().is_some(),
         _ => false,
     }
 }
 
-/// Whether etcd's v3 API itself has refused, for example who asks.
-fn is_of_v3(error: &Error) -> bool {
+/// Whether the error is a refusal by etcd's v3 API, such as an authentication failure.
+fn is_v3_refusal(error: &Error) -> bool {
     matches!(error.status(), Status::Api | Status::Auth)
 }
 
-/// What ended the call ends it; otherwise the missing v2 is what the user has to know.
-fn neither(not_served: &Error, error: Error) -> Error {
+/// Passes an interruption through. Otherwise reports the missing v2 API first, as the more useful fact.
+fn neither_api_served(not_served: &Error, error: Error) -> Error {
     if matches!(error.status(), Status::Canceled | Status::DeadlineExceeded | Status::Closed) {
         return error;
     }
@@ -109,8 +110,8 @@ fn neither(not_served: &Error, error: Error) -> Error {
     not_served.with_message(text)
 }
 
-/// Two first calls at once, of which one has met the only member that serves v2, and the other one has not.
-fn found_both() -> Error {
+/// The error when two first calls race: this one reached a member that serves v2, but the other has chosen v3.
+fn protocol_conflict() -> Error {
     let text = "this call was carried out over v2, while another one found that the cluster speaks v3, which this client keeps to \
                 from now on: repeat it";
     Error::new(Status::ApiNotServed, text).with_outcome(Outcome::MaybeApplied)
@@ -123,10 +124,10 @@ mod tests {
 
     #[test]
     fn the_first_word_counts() {
-        let open = Decision::new(Protocol::Auto);
-        assert_eq!(open.now(), Protocol::Auto);
-        assert_eq!(open.settle(Protocol::V3), Protocol::V3);
-        assert_eq!(open.settle(Protocol::V2), Protocol::V3);
+        let undecided = Decision::new(Protocol::Auto);
+        assert_eq!(undecided.now(), Protocol::Auto);
+        assert_eq!(undecided.settle(Protocol::V3), Protocol::V3);
+        assert_eq!(undecided.settle(Protocol::V2), Protocol::V3);
         assert_eq!(Decision::new(Protocol::V2).settle(Protocol::V3), Protocol::V2, "as it was configured");
     }
 }

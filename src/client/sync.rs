@@ -1,4 +1,4 @@
-//! Sync: the endpoints become those that the cluster itself advertises, and the configured ones stay behind them.
+//! Sync replaces the endpoints with those that the cluster advertises. The configured ones remain as a last resort.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -19,8 +19,8 @@ use crate::common::{random, redacted_url};
 use crate::net::url::Url;
 use crate::rt::context::{Context, within};
 
-/// How long a sync tries to reach advertised endpoints before it leaves the pin at the one that has just answered.
-const PATIENCE_TO_REACH: Duration = Duration::from_secs(2);
+/// How long a sync tries to reach advertised endpoints before it pins the one that returned the member list.
+const MAX_REACH_TIMEOUT: Duration = Duration::from_secs(2);
 
 impl Dispatcher {
     /// Replaces the endpoints by those that the members advertise.
@@ -38,7 +38,7 @@ impl Dispatcher {
         let list = self.member_list_at(protocol, self.caller.all_endpoints()).await?;
         let current = cluster.ring.current();
         let advertised = Advertised::new(&list, &started.configured, current.list(), &cluster.config.log)?;
-        let unchanged = advertised.is_the_same_as(current.preferred());
+        let unchanged = advertised.is_same_as(current.preferred());
         let endpoints = match cluster.config.selection_mode {
             SelectionMode::Random if unchanged => return Ok(()),
             SelectionMode::Random => Arc::new(advertised.shuffled()),
@@ -48,8 +48,8 @@ impl Dispatcher {
                 endpoints
             }
         };
-        let starting = self.start_where_reachable(protocol, &endpoints, &list, patience(context));
-        call::unless_interrupted(context, &cluster.closed, starting).await?;
+        let pinning = self.pin_reachable(protocol, &endpoints, &list, reach_timeout(context));
+        call::unless_interrupted(context, &cluster.closed, pinning).await?;
         let same_pin =
             current.pinned().map(|endpoint| endpoint.url()) == endpoints.pinned().map(|endpoint| endpoint.url());
         if cluster.ring.finish_sync(&started, endpoints.clone()) && !(unchanged && same_pin) {
@@ -61,13 +61,13 @@ impl Dispatcher {
         Ok(())
     }
 
-    /// Pins the first client URL of the leader that is among the endpoints. Go looks at the very first only.
+    /// Pins the first of the leader's client URLs that is among the endpoints. The Go client tries only the first URL.
     async fn pin_leader(&self, protocol: Protocol, endpoints: &Arc<Endpoints>) -> Result<()> {
         let destination = Destination { endpoints: endpoints.clone(), with_credentials: true };
         let urls = self.leader_at(protocol, destination).await.map_err(no_leader)?;
-        let places = urls.iter().filter_map(|url| Url::parse(url).ok());
-        for place in places {
-            if endpoints.pin_to(|endpoint| endpoint.is_same_place(&place)) {
+        let leader_urls = urls.iter().filter_map(|url| Url::parse(url).ok());
+        for url in leader_urls {
+            if endpoints.pin_to(|endpoint| endpoint.is_same_place(&url)) {
                 return Ok(());
             }
         }
@@ -75,16 +75,10 @@ impl Dispatcher {
         Err(no_leader(Error::new(Status::NoEndpoints, why)))
     }
 
-    /// An advertised endpoint that cannot be reached from here (a container's localhost, an address behind NAT) must not cost
-    /// the next call anything: the pin goes to the first endpoint that can be reached, or to the one that has just answered.
-    async fn start_where_reachable(
-        &self,
-        protocol: Protocol,
-        endpoints: &Endpoints,
-        listed: &MemberList,
-        patience: Duration,
-    ) {
-        let until = Instant::now() + patience;
+    /// Pins the first reachable endpoint, or else the one that returned the member list. An advertised address may be
+    /// unreachable from here (a container's localhost, an address behind NAT) and must not delay the next call.
+    async fn pin_reachable(&self, protocol: Protocol, endpoints: &Endpoints, listed: &MemberList, timeout: Duration) {
+        let until = Instant::now() + timeout;
         let mut round = endpoints.round();
         for left in (1..=endpoints.preferred().len()).rev() {
             let Some(endpoint) = round.next_endpoint() else { break };
@@ -93,7 +87,7 @@ impl Dispatcher {
             if *endpoint.url() == *listed.endpoint {
                 return round.pin(endpoint);
             }
-            match self.reach(protocol, endpoint, listed, share).await {
+            match self.check_reachable(protocol, endpoint, listed, share).await {
                 Ok(()) => return round.pin(endpoint),
                 Err(error) => {
                     let text = format!("sync: {} is advertised, but: {}", endpoint.url(), error.message());
@@ -104,26 +98,26 @@ impl Dispatcher {
         endpoints.pin_to(|endpoint| *endpoint.url() == *listed.endpoint);
     }
 
-    /// A connection says little: localhost may be another machine's, a gateway may accept everything. So a member of the same
-    /// cluster has to answer.
-    async fn reach(
+    /// Requires a response from a member of the same cluster. A connection alone proves little: localhost may refer to
+    /// another machine, and a gateway may accept every connection.
+    async fn check_reachable(
         &self,
         protocol: Protocol,
         endpoint: &Arc<Endpoint>,
         listed: &MemberList,
-        patience: Duration,
+        timeout: Duration,
     ) -> Result<()> {
         let endpoints = Arc::new(Endpoints::in_order(vec![endpoint.clone()], Vec::new()));
         let destination = Destination { endpoints, with_credentials: true };
-        let dispatcher = self.with_context(within(None, Some(patience)));
-        match dispatcher.member_list_at(protocol, destination).await?.is_of_another_cluster(listed) {
+        let dispatcher = self.with_context(within(None, Some(timeout)));
+        match dispatcher.member_list_at(protocol, destination).await?.is_from_other_cluster(listed) {
             true => Err(Error::new(Status::InvalidResponse, format!("{} belongs to another cluster", endpoint.url()))),
             false => Ok(()),
         }
     }
 }
 
-/// What the members advertise, as far as this client may use it, and what it keeps as a last resort.
+/// The advertised endpoints that this client may use, and the configured ones that it keeps as a last resort.
 #[derive(Debug)]
 struct Advertised {
     usable: Vec<Arc<Endpoint>>,
@@ -131,30 +125,29 @@ struct Advertised {
 }
 
 impl Advertised {
-    /// URLs that cannot be used are left out with a warning; it is an error only when none is left.
-    /// What is known of `present` endpoints is kept.
+    /// Skips unusable URLs with a warning, and fails only if none remains. Endpoints in `current` keep their health.
     fn new(
         list: &MemberList,
         configured: &[Arc<Endpoint>],
-        present: &[Arc<Endpoint>],
+        current: &[Arc<Endpoint>],
         log: &Log,
     ) -> Result<Advertised> {
         let mut usable: Vec<Arc<Endpoint>> = Vec::new();
-        let mut refusals = Vec::new();
+        let mut rejections = Vec::new();
         for url in &list.client_urls {
-            match adopt(url, list, configured, present) {
+            match endpoint_for(url, list, configured, current) {
                 Ok(endpoint) if usable.iter().any(|known| known.is_same_place(&endpoint)) => {}
                 Ok(endpoint) => usable.push(endpoint),
-                Err(why) => refusals.push(why),
+                Err(why) => rejections.push(why),
             }
         }
-        for why in &refusals {
+        for why in &rejections {
             log.write(Level::Warn, &format!("sync: an advertised client URL is left out: {why}"));
         }
         if usable.is_empty() {
-            let why = match refusals.is_empty() {
+            let why = match rejections.is_empty() {
                 true => "no member advertises a client URL".to_owned(),
-                false => format!("no advertised client URL can be used: {}", refusals.join("; ")),
+                false => format!("no advertised client URL can be used: {}", rejections.join("; ")),
             };
             return Err(Error::new(Status::NoEndpoints, format!("no endpoints available: {why}; the endpoints stay")));
         }
@@ -163,8 +156,8 @@ impl Advertised {
         Ok(Advertised { usable, last_resort })
     }
 
-    /// As Go compares: the same endpoints in any order. A cluster that was made anew is another one in the same places.
-    fn is_the_same_as(&self, preferred: &[Arc<Endpoint>]) -> bool {
+    /// Compares without regard to order, as the Go client does. A cluster recreated at the same addresses is different.
+    fn is_same_as(&self, preferred: &[Arc<Endpoint>]) -> bool {
         let is_same = |one: &Endpoint, other: &Endpoint| one.is_same_place(other) && one.cluster() == other.cluster();
         let is_in = |list: &[Arc<Endpoint>], endpoint: &Endpoint| list.iter().any(|known| is_same(known, endpoint));
         self.usable.len() == preferred.len() && preferred.iter().all(|endpoint| is_in(&self.usable, endpoint))
@@ -181,39 +174,43 @@ impl Advertised {
     }
 }
 
-/// The endpoint behind an advertised URL, or why this client must not or cannot use it. etcd's grpc-proxy tells addresses without a
-/// scheme, which are reached as whoever has told them.
-fn adopt(
+/// Returns the endpoint for an advertised URL, or the reason why this client cannot use it. etcd's grpc-proxy
+/// advertises addresses without a scheme; they use TLS if the endpoint that listed them does.
+fn endpoint_for(
     url: &str,
     list: &MemberList,
     configured: &[Arc<Endpoint>],
-    present: &[Arc<Endpoint>],
+    current: &[Arc<Endpoint>],
 ) -> std::result::Result<Arc<Endpoint>, String> {
-    let is_told_by_tls = matches!(list.endpoint.split_once("://"), Some(("https" | "unixs", _)));
+    let is_source_encrypted = matches!(list.endpoint.split_once("://"), Some(("https" | "unixs", _)));
     let endpoint = Url::parse_given(url)?;
-    let endpoint = if is_told_by_tls { endpoint.encrypted_unless_said() } else { endpoint };
+    let endpoint = if is_source_encrypted { endpoint.encrypted_unless_said() } else { endpoint };
     let cluster = list.cluster;
-    let is_it = |known: &&Arc<Endpoint>| known.is_same_place(&endpoint);
-    if let Some(known) = configured.iter().find(is_it) {
+    let has_same_address = |known: &&Arc<Endpoint>| known.is_same_place(&endpoint);
+    if let Some(known) = configured.iter().find(has_same_address) {
         return Ok(known.clone());
     }
-    if let Some(known) = present.iter().find(is_it) {
-        let is_told_alike = known.cluster() == cluster;
-        return Ok(if is_told_alike { known.clone() } else { Arc::new(Endpoint::clone(known).of_cluster(cluster)) });
+    if let Some(known) = current.iter().find(has_same_address) {
+        let is_same_cluster = known.cluster() == cluster;
+        return Ok(if is_same_cluster {
+            known.clone()
+        } else {
+            Arc::new(Endpoint::clone(known).with_cluster(cluster))
+        });
     }
     let is_encrypted = |endpoint: &Url| endpoint.origin().scheme.is_encrypted();
     if !is_encrypted(&endpoint) && configured.iter().all(|known| is_encrypted(known)) {
         let why = "is plain text, and every configured endpoint is encrypted; configure one plain endpoint to allow it";
         return Err(format!("'{}': {why}", endpoint.url()));
     }
-    // Credentials that all configured URLs carry are the cluster's and not one endpoint's.
+    // Credentials that all configured URLs share apply to the whole cluster.
     let mut own = configured.iter().map(|known| known.own_credentials());
     let first = own.next().flatten();
     let shared = first.filter(|_| own.all(|other| other == first)).cloned();
-    Ok(Arc::new(Endpoint::new(endpoint.with_own_credentials(shared)).of_cluster(cluster)))
+    Ok(Arc::new(Endpoint::new(endpoint.with_own_credentials(shared)).with_cluster(cluster)))
 }
 
-/// What ended the whole call stays what it is; any other failure means that there is no leader to be found.
+/// Converts a failure to find the leader into NO_LEADER_ENDPOINT. Interruptions pass through unchanged.
 pub fn no_leader(error: Error) -> Error {
     if matches!(error.status(), Status::Canceled | Status::DeadlineExceeded | Status::Closed) {
         return error;
@@ -223,10 +220,10 @@ pub fn no_leader(error: Error) -> Error {
     Error::new(Status::NoLeaderEndpoint, text).with_list(list)
 }
 
-/// The sync itself must not fail for lack of time only because others cannot be reached.
-fn patience(context: Option<&Context>) -> Duration {
+/// Uses at most half of the remaining time, so that unreachable endpoints cannot make the sync miss its deadline.
+fn reach_timeout(context: Option<&Context>) -> Duration {
     let left = context.and_then(Context::deadline).map(|deadline| deadline.saturating_duration_since(Instant::now()));
-    left.map_or(PATIENCE_TO_REACH, |left| PATIENCE_TO_REACH.min(left / 2))
+    left.map_or(MAX_REACH_TIMEOUT, |left| MAX_REACH_TIMEOUT.min(left / 2))
 }
 
 #[cfg(test)]
@@ -271,12 +268,12 @@ mod tests {
 
     #[test]
     fn an_address_without_scheme_is_reached_as_whoever_has_told_it() {
-        for (teller, told) in
+        for (source, listed) in
             [("http://c:1", "http://a:1"), ("https://c:1", "https://a:1"), ("unix:///c", "http://a:1")]
         {
-            let list = MemberList { endpoint: teller.into(), ..list(&["a:1"], None) };
-            let advertised = Advertised::new(&list, &configured(&[teller]), &[], &Log::default()).expect("usable");
-            assert_eq!(urls(&advertised.usable), [told]);
+            let list = MemberList { endpoint: source.into(), ..list(&["a:1"], None) };
+            let advertised = Advertised::new(&list, &configured(&[source]), &[], &Log::default()).expect("usable");
+            assert_eq!(urls(&advertised.usable), [listed]);
         }
     }
 
@@ -301,23 +298,23 @@ mod tests {
     #[test]
     fn a_list_is_the_same_in_any_order() {
         let same = advertised(&["http://b:1", "http://a:1"], &["http://a:1"]).expect("usable");
-        assert!(same.is_the_same_as(&configured(&["http://a:1", "http://b:1"])));
-        assert!(!same.is_the_same_as(&configured(&["http://a:1"])));
-        assert!(!same.is_the_same_as(&configured(&["http://a:1", "http://c:1"])));
+        assert!(same.is_same_as(&configured(&["http://a:1", "http://b:1"])));
+        assert!(!same.is_same_as(&configured(&["http://a:1"])));
+        assert!(!same.is_same_as(&configured(&["http://a:1", "http://c:1"])));
     }
 
     #[test]
     fn an_endpoint_belongs_to_the_cluster_that_tells_it_unless_the_application_has_named_it() {
         let (known, log) = (configured(&["http://a:1"]), Log::default());
-        let told_by = |cluster: Option<ClusterId>, present: &[Arc<Endpoint>]| {
-            let told = Advertised::new(&list(&["http://a:1", "http://b:1"], cluster), &known, present, &log);
-            told.expect("usable").usable
+        let listed_by = |cluster: Option<ClusterId>, current: &[Arc<Endpoint>]| {
+            let listed = Advertised::new(&list(&["http://a:1", "http://b:1"], cluster), &known, current, &log);
+            listed.expect("usable").usable
         };
-        let clusters = |told: &[Arc<Endpoint>]| told.iter().map(|endpoint| endpoint.cluster()).collect::<Vec<_>>();
+        let clusters = |listed: &[Arc<Endpoint>]| listed.iter().map(|endpoint| endpoint.cluster()).collect::<Vec<_>>();
         let (old, new) = (ClusterId::new(7), ClusterId::new(8));
-        let first = told_by(old, &[]);
+        let first = listed_by(old, &[]);
         assert_eq!(clusters(&first), [None, old]);
-        assert!(Arc::ptr_eq(&told_by(old, &first)[1], &first[1]), "what is known of it is kept");
-        assert_eq!(clusters(&told_by(new, &first)), [None, new], "a cluster that was made anew in the same places");
+        assert!(Arc::ptr_eq(&listed_by(old, &first)[1], &first[1]), "what is known of it is kept");
+        assert_eq!(clusters(&listed_by(new, &first)), [None, new], "a cluster that was made anew in the same places");
     }
 }

@@ -10,16 +10,16 @@ use crate::net::deadline::Budget;
 use crate::net::message::Failure;
 use crate::net::progress::Progress;
 
-/// An attempt that brought no answer; it decides whether the next endpoint may be asked.
+/// How an attempt failed. This decides whether the call may be retried at the next endpoint.
 #[derive(Debug)]
 pub enum Failed {
-    /// The endpoint cannot have acted on the request: every operation may go on.
+    /// The endpoint cannot have acted on the request. Any operation may be retried.
     NotSent(Error),
-    /// The endpoint may have acted on the request: only what may be sent twice goes on.
+    /// The endpoint may have acted on the request. Only operations that are safe to resend are retried.
     Unknown(Error),
-    /// The server itself does not know, and may carry the request out later: no write goes on.
+    /// The server does not know the outcome and may still apply the request. Writes are not retried.
     Pending(Error),
-    /// Every endpoint would say the same: nothing goes on.
+    /// Every endpoint would fail in the same way. Nothing is retried.
     Final(Error),
 }
 
@@ -29,7 +29,7 @@ impl Failed {
         match failure {
             Failure::NotSent(error) if error.status() == Status::InvalidArgument => Failed::Final(error),
             Failure::NotSent(error) => Failed::NotSent(error),
-            // The next endpoint would send the same.
+            // The next endpoint would send an equally large response.
             Failure::Unknown(error) if matches!(error.status(), Status::TooLarge | Status::NoMemory) => {
                 let outcome = effect.outcome_if_unanswered();
                 Failed::Final(error.with_outcome(outcome))
@@ -45,9 +45,9 @@ impl Failed {
     }
 }
 
-/// Carries a call out on one endpoint. A server protocol is an implementation of this.
+/// Runs a call at one endpoint. Each protocol implements this.
 pub trait Attempt: Sync {
-    /// What the endpoint answered; it may still be a refusal.
+    /// The endpoint's response, which may be a refusal.
     type Answer: Send;
 
     fn run<'a>(
@@ -57,16 +57,16 @@ pub trait Attempt: Sync {
         progress: &'a Progress,
     ) -> impl Future<Output = Result<Self::Answer, Failed>> + Send + 'a;
 
-    /// What the answer proves about the endpoint.
+    /// What the response proves about the endpoint's health.
     fn proof(&self, _answer: &Self::Answer) -> Proof {
         Proof::Alive
     }
 
-    /// Whether an endpoint that has not answered for long shows that it is alive, for which it has `patience`.
+    /// Checks whether a slow endpoint is still alive, within the given timeout.
     fn is_alive<'a>(
         &'a self,
         _endpoint: &'a Endpoint,
-        _patience: Duration,
+        _timeout: Duration,
     ) -> impl Future<Output = Result<(), Error>> + Send + 'a {
         std::future::ready(Ok(()))
     }

@@ -1,5 +1,6 @@
-//! The engine: walks the ring with one call. An endpoint that fails is followed by the next one, where the request may be
-//! sent again; one that keeps the call waiting is overtaken: the next one is asked as well, and whoever answers first counts.
+//! Drives the attempts of one call. After a failure it tries the next endpoint, if the request may be resent. If an
+//! endpoint is slow it hedges: it also tries the next one, and the first response wins. `failover.rs` makes the
+//! decisions; this file polls the futures and the timer.
 
 use std::pin::{Pin, pin};
 use std::sync::Arc;
@@ -18,44 +19,44 @@ use crate::rt::clock;
 use crate::rt::clock::Patience;
 use crate::rt::future::boxed_cold;
 
-/// Asks endpoint after endpoint until one answers; gives the answer and who gave it.
+/// Tries endpoints until one responds. Returns the response and that endpoint.
 pub async fn run_attempts<'r, A: Attempt>(
     attempt: &A,
     round: &mut Round<'r>,
     limits: &Limits,
-    history: &mut CallLog<'r>,
+    call_log: &mut CallLog<'r>,
     log: &Log,
 ) -> Result<(A::Answer, Arc<Endpoint>)> {
-    let ask = |(number, endpoint, progress): NextAttempt<'r>, budget: Budget| async move {
+    let run_attempt = |(number, endpoint, progress): NextAttempt<'r>, budget: Budget| async move {
         let result = attempt.run(endpoint, &budget, &progress).await;
         AttemptResult { number, progress, result }
     };
     let first = pin!(None);
-    let mut asked = Attempts::new(first);
+    let mut attempts = Attempts::new(first);
     let mut alarm: Option<(Instant, Patience)> = None;
-    let judge = |number: VisitNumber, endpoint: &'r Arc<Endpoint>, patience: Duration| {
+    let check_alive = |number: VisitNumber, endpoint: &'r Arc<Endpoint>, timeout: Duration| {
         boxed_cold(move || async move {
-            let alive = attempt.is_alive(endpoint, patience).await;
+            let alive = attempt.is_alive(endpoint, timeout).await;
             (number, alive)
         })
     };
-    let mut judging: Option<(VisitNumber, _)> = None;
-    let mut failover = Failover::new(attempt, round, limits, history, log);
-    let mut question = failover.next_attempt();
+    let mut alive_check: Option<(VisitNumber, _)> = None;
+    let mut failover = Failover::new(attempt, round, limits, call_log, log);
+    let mut next_attempt = failover.next_attempt();
     loop {
-        if let Some(question) = question.take() {
-            asked.begin(question.0, ask(question, failover.budget()));
+        if let Some(next_attempt) = next_attempt.take() {
+            attempts.begin(next_attempt.0, run_attempt(next_attempt, failover.budget()));
         }
         let at = failover.alarm();
         if alarm.as_ref().map(|(at, _)| *at) != at {
             alarm = at.map(|at| (at, clock::patience(at.saturating_duration_since(clock::now()))));
         }
         let event = std::future::poll_fn(|context| {
-            if let Poll::Ready(ended) = asked.poll(context) {
-                return Poll::Ready(ended.map_or(Event::AllFailed, Event::Ended));
+            if let Poll::Ready(finished) = attempts.poll(context) {
+                return Poll::Ready(finished.map_or(Event::AllFailed, Event::Finished));
             }
-            if let Some(judged) = poll_if_any(&mut judging, context) {
-                return judged.map(Event::Judged);
+            if let Some(checked) = poll_if_any(&mut alive_check, context) {
+                return checked.map(Event::AliveChecked);
             }
             match &mut alarm {
                 Some((_, alarm)) => Pin::new(alarm).poll(context).map(|()| Event::Alarm),
@@ -63,30 +64,30 @@ pub async fn run_attempts<'r, A: Attempt>(
             }
         });
         match event.await {
-            Event::Ended(ended) => {
-                // Whoever has answered or failed need not be judged any more.
-                judging.take_if(|(judged, _)| *judged == ended.number);
-                match failover.on_result(ended)? {
-                    OnResult::Answered(answer, endpoint) => return Ok((answer, endpoint.clone())),
-                    OnResult::Ask(next) => question = Some(next),
+            Event::Finished(finished) => {
+                // An endpoint that has responded or failed needs no liveness check.
+                alive_check.take_if(|(checked, _)| *checked == finished.number);
+                match failover.on_result(finished)? {
+                    OnResult::Answered(response, endpoint) => return Ok((response, endpoint.clone())),
+                    OnResult::Start(next) => next_attempt = Some(next),
                     OnResult::Wait => {}
                 }
             }
             Event::Alarm => match failover.on_timeout() {
-                OnTimeout::Ask(next) => question = Some(next),
+                OnTimeout::Start(next) => next_attempt = Some(next),
                 OnTimeout::GiveUp(late, next) => {
-                    asked.cancel(late);
-                    question = next;
+                    attempts.cancel(late);
+                    next_attempt = next;
                 }
-                OnTimeout::CheckAlive(number, endpoint, patience) => {
-                    judging = Some((number, judge(number, endpoint, patience)));
+                OnTimeout::CheckAlive(number, endpoint, timeout) => {
+                    alive_check = Some((number, check_alive(number, endpoint, timeout)));
                 }
                 OnTimeout::Wait => {}
             },
-            Event::Judged((number, alive)) => {
-                judging = None;
+            Event::AliveChecked((number, alive)) => {
+                alive_check = None;
                 if failover.on_alive_check(number, alive)? == Alive::No {
-                    asked.cancel(number);
+                    attempts.cancel(number);
                 }
             }
             Event::AllFailed => return Err(failover.all_failed()),
@@ -95,27 +96,27 @@ pub async fn run_attempts<'r, A: Attempt>(
 }
 
 fn poll_if_any<F: Future>(
-    judging: &mut Option<(VisitNumber, Pin<Box<F>>)>,
+    alive_check: &mut Option<(VisitNumber, Pin<Box<F>>)>,
     context: &mut Context<'_>,
 ) -> Option<Poll<F::Output>> {
-    judging.as_mut().map(|(_, judge)| judge.as_mut().poll(context))
+    alive_check.as_mut().map(|(_, check_alive)| check_alive.as_mut().poll(context))
 }
 
 enum Event<T> {
-    Ended(AttemptResult<T>),
+    Finished(AttemptResult<T>),
     Alarm,
-    Judged((VisitNumber, Result<()>)),
+    AliveChecked((VisitNumber, Result<()>)),
     AllFailed,
 }
 
-/// Nearly always there is one, which needs no allocation.
+/// The running attempts. There is nearly always just one, which needs no allocation.
 pub struct Attempts<'a, F> {
     first: (VisitNumber, Pin<&'a mut Option<F>>),
     more: Vec<(VisitNumber, Pin<Box<F>>)>,
 }
 
 impl<'a, F: Future> Attempts<'a, F> {
-    /// `first` is where the first attempt lives.
+    /// `first` is the storage for the first attempt.
     pub fn new(first: Pin<&'a mut Option<F>>) -> Attempts<'a, F> {
         Attempts { first: (VisitNumber::default(), first), more: Vec::new() }
     }
@@ -129,7 +130,7 @@ impl<'a, F: Future> Attempts<'a, F> {
         }
     }
 
-    /// The first that ends; None when none is running.
+    /// Returns the result of the first attempt to finish, or None if none is running.
     pub fn poll(&mut self, context: &mut Context<'_>) -> Poll<Option<F::Output>> {
         if let Some(first) = self.first.1.as_mut().as_pin_mut() {
             if let Poll::Ready(output) = first.poll(context) {
@@ -154,6 +155,6 @@ impl<'a, F: Future> Attempts<'a, F> {
         if self.first.0 == number {
             self.first.1.set(None);
         }
-        self.more.retain(|(of, _)| *of != number);
+        self.more.retain(|(visit, _)| *visit != number);
     }
 }

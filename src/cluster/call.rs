@@ -1,4 +1,5 @@
-//! One call from its context to its answer: what ends it early, and what it reports then.
+//! Runs one call under its deadline and context. Handles cancellation, expiry and the closing of the client, and builds
+//! the errors for them.
 
 use std::pin::{Pin, pin};
 use std::sync::Arc;
@@ -21,24 +22,24 @@ use crate::rt::clock;
 use crate::rt::closing::Closing;
 use crate::rt::context::Context;
 
-/// An answer with what a later error about it has to know.
+/// A response, with the details that are needed to report an error about it.
 #[derive(Debug)]
 pub struct Answered<T = HttpResponse> {
     pub answer: T,
     pub endpoint: Arc<str>,
-    /// What attempts before this one may have done.
+    /// The outcome of the call's other attempts.
     pub outcome: Outcome,
     pub errors: Vec<Error>,
 }
 
 impl<T> Answered<T> {
-    /// Adds to the error that the answer turned out to be what came before it.
+    /// Adds the outcome and errors of the other attempts to an error decoded from this response.
     pub fn explain(self, error: Error) -> Error {
         error.with_outcome(self.outcome).with_list(self.errors)
     }
 }
 
-/// Where a call may go.
+/// The endpoints that a call may use.
 #[derive(Debug, Clone)]
 pub struct Destination {
     pub endpoints: Arc<Endpoints>,
@@ -46,22 +47,22 @@ pub struct Destination {
     pub with_credentials: bool,
 }
 
-/// What a call is about.
+/// The protocol-independent description of a call.
 pub struct CallInfo<'a> {
     pub effect: Effect,
-    /// For the tests of panics.
+    /// The text that tests match to inject a panic.
     pub text: &'a [u8],
 }
 
-/// Attempts a call at one of `endpoints` after the other, until one answers or the call's time is over.
+/// Tries `endpoints` in turn until one responds, the call fails or it is interrupted.
 pub async fn run<A: Attempt>(
     caller: &Caller,
     attempt: &A,
-    subject: CallInfo<'_>,
+    info: CallInfo<'_>,
     endpoints: &Endpoints,
 ) -> Result<Answered<A::Answer>> {
     let (config, context) = (caller.config(), caller.context.as_ref());
-    // A large request has taken its time.
+    // Refreshes the cached time, because building a large request can be slow.
     let started = clock::look();
     let deadline = match context {
         Some(context) => context.deadline(),
@@ -74,44 +75,46 @@ pub async fn run<A: Attempt>(
         may_overtake: true,
     };
     let mut round = endpoints.round();
-    let mut history = CallLog::new(subject.effect);
+    let mut call_log = CallLog::new(info.effect);
     let mut interruption = pin!(interruption(context, &caller.cluster.closed, deadline));
-    // Asked before anything is sent: a call whose context is over sends nothing.
+    // Checked first, so that a call whose context has already ended sends nothing.
     if let Poll::Ready(status) = poll_once(interruption.as_mut()).await {
-        return Err(interrupted(status, why(status, started, context), &round, history, false));
+        return Err(interrupted(status, describe_interruption(status, started, context), &round, call_log, false));
     }
-    faults::here(Site::Call, subject.text);
+    faults::here(Site::Call, info.text);
     start_due_checks(caller, endpoints);
-    let ended = {
-        let mut walking = pin!(run_attempts(attempt, &mut round, &limits, &mut history, &config.log));
+    let result = {
+        let mut attempts = pin!(run_attempts(attempt, &mut round, &limits, &mut call_log, &config.log));
         std::future::poll_fn(|waker| {
-            // The walk first: an answer that is there counts, even when the deadline has just passed.
-            if let Poll::Ready(result) = walking.as_mut().poll(waker) {
+            // Attempts are polled first, so that a ready response wins over a deadline that has just passed.
+            if let Poll::Ready(result) = attempts.as_mut().poll(waker) {
                 return Poll::Ready(Ok(result));
             }
             interruption.as_mut().poll(waker).map(Err)
         })
         .await
     };
-    match ended {
+    match result {
         Ok(Ok((answer, endpoint))) => {
-            let outcome = history.outcome();
-            let errors = history.take_errors(Status::Timeout, "overtaken by another endpoint");
+            let outcome = call_log.outcome();
+            let errors = call_log.take_errors(Status::Timeout, "overtaken by another endpoint");
             Ok(Answered { answer, endpoint: endpoint.shared_url().clone(), outcome, errors })
         }
-        // A context error beats everything that was collected.
+        // An interruption takes precedence over the errors of the attempts.
         Ok(Err(error)) => match poll_once(interruption.as_mut()).await {
-            Poll::Ready(status) => Err(overtaken(status, &why(status, started, context), error)),
+            Poll::Ready(status) => {
+                Err(interrupted_after_failure(status, &describe_interruption(status, started, context), error))
+            }
             Poll::Pending => Err(error),
         },
         Err(status) => {
-            let stood_still = deadline.is_some_and(clock::has_stood_still);
-            Err(interrupted(status, why(status, started, context), &round, history, !stood_still))
+            let stalled = deadline.is_some_and(clock::has_stood_still);
+            Err(interrupted(status, describe_interruption(status, started, context), &round, call_log, !stalled))
         }
     }
 }
 
-/// Runs what is no request of its own, until the context ends or the client is closed.
+/// Runs a future that is not itself a call, unless the context ends or the client is closed first.
 pub async fn unless_interrupted<T>(
     context: Option<&Context>,
     closed: &Closing,
@@ -119,23 +122,23 @@ pub async fn unless_interrupted<T>(
 ) -> Result<T> {
     let started = clock::look();
     let mut interruption = pin!(interruption(context, closed, context.and_then(Context::deadline)));
-    // As in a call: nothing begins when it is over already, and a result that is there counts.
+    // As in `run`: nothing starts after an interruption, and a ready result wins.
     if let Poll::Ready(status) = poll_once(interruption.as_mut()).await {
-        return Err(Error::new(status, why(status, started, context)));
+        return Err(Error::new(status, describe_interruption(status, started, context)));
     }
     let mut future = pin!(future);
-    let ended = std::future::poll_fn(|waker| match future.as_mut().poll(waker) {
+    let result = std::future::poll_fn(|waker| match future.as_mut().poll(waker) {
         Poll::Ready(result) => Poll::Ready(Ok(result)),
         Poll::Pending => interruption.as_mut().poll(waker).map(Err),
     });
-    ended.await.map_err(|status| Error::new(status, why(status, started, context)))
+    result.await.map_err(|status| Error::new(status, describe_interruption(status, started, context)))
 }
 
 async fn poll_once<F: Future>(mut future: Pin<&mut F>) -> Poll<F::Output> {
     std::future::poll_fn(|context| Poll::Ready(future.as_mut().poll(context))).await
 }
 
-/// Ends when the call has to: cancelled, past its deadline, or the client closed.
+/// Completes when the context is cancelled, the client is closed or the deadline passes.
 async fn interruption(context: Option<&Context>, closed: &Closing, deadline: Option<Instant>) -> Status {
     let mut cancelled = pin!(async {
         match context {
@@ -144,7 +147,7 @@ async fn interruption(context: Option<&Context>, closed: &Closing, deadline: Opt
         }
     });
     let mut closed = pin!(closed.closed());
-    let mut passed = pin!(async {
+    let mut expired = pin!(async {
         match deadline {
             Some(deadline) => clock::sleep_until(deadline).await,
             None => std::future::pending().await,
@@ -158,17 +161,17 @@ async fn interruption(context: Option<&Context>, closed: &Closing, deadline: Opt
         if closed.as_mut().poll(waker).is_ready() {
             return Poll::Ready(Status::Closed);
         }
-        // The clock is asked before the timer, which rounds up to the next millisecond.
+        // The clock is checked before the timer, which rounds up to the next millisecond.
         if deadline.is_some_and(|deadline| deadline <= clock::now()) {
             return Poll::Ready(Status::DeadlineExceeded);
         }
-        passed.as_mut().poll(waker).map(|()| Status::DeadlineExceeded)
+        expired.as_mut().poll(waker).map(|()| Status::DeadlineExceeded)
     })
     .await
 }
 
-fn why(status: Status, started: Instant, context: Option<&Context>) -> String {
-    // An asynchronous call has waited for its turn before.
+fn describe_interruption(status: Status, started: Instant, context: Option<&Context>) -> String {
+    // Includes the time that an asynchronous call waited for admission.
     let began = context.and_then(Context::call_began).unwrap_or(started);
     let after = began.elapsed().as_millis();
     match status {
@@ -181,39 +184,47 @@ fn why(status: Status, started: Instant, context: Option<&Context>) -> String {
     }
 }
 
-/// `blames`: whether a deadline that has passed says something about who was asked.
-fn interrupted(status: Status, why: String, round: &Round<'_>, mut history: CallLog<'_>, blames: bool) -> Error {
-    let outcome = history.outcome();
-    let newest = history.newest_running();
-    if status == Status::DeadlineExceeded && blames {
-        history.note_the_silent();
+/// Builds the error of an interrupted call. With `blame_endpoints`, an expired deadline counts against the endpoints
+/// that have not responded.
+fn interrupted(
+    status: Status,
+    why: String,
+    round: &Round<'_>,
+    mut call_log: CallLog<'_>,
+    blame_endpoints: bool,
+) -> Error {
+    let outcome = call_log.outcome();
+    let newest = call_log.newest_running();
+    if status == Status::DeadlineExceeded && blame_endpoints {
+        call_log.mark_silent_endpoints();
         if let Some((endpoint, _)) = &newest {
             // The endpoint used up the time of this call; the next call starts elsewhere.
-            round.pin_behind(endpoint);
+            round.pin_after(endpoint);
         }
     }
     let entry = if status == Status::DeadlineExceeded { Status::Timeout } else { status };
-    let list = history.take_errors(entry, &why);
-    let Some((endpoint, doing)) = newest else {
+    let list = call_log.take_errors(entry, &why);
+    let Some((endpoint, activity)) = newest else {
         return Error::new(status, format!("{why}; nothing was sent")).with_outcome(outcome).with_list(list);
     };
     let failed = match list.len() {
         0 | 1 => String::new(),
         count => format!(" (without success before: {})", count.saturating_sub(1)),
     };
-    Error::new(status, format!("{why}, while {doing} of {}{failed}", endpoint.url()))
+    Error::new(status, format!("{why}, while {activity} of {}{failed}", endpoint.url()))
         .at(endpoint.url())
         .with_outcome(outcome)
         .with_list(list)
 }
 
-/// The walk failed and the context is over too: the context's status, the walk's list and outcome.
-fn overtaken(status: Status, why: &str, error: Error) -> Error {
+/// Builds the error of a call that both failed and was interrupted. The status is the interruption's; the list and the
+/// outcome come from the attempts.
+fn interrupted_after_failure(status: Status, why: &str, error: Error) -> Error {
     let text = format!("{why}; until then: {}", error.message());
     let list = if error.list().is_empty() { vec![error.clone()] } else { error.list().to_vec() };
-    let overtaken = Error::new(status, text).with_outcome(error.outcome()).with_list(list);
+    let combined = Error::new(status, text).with_outcome(error.outcome()).with_list(list);
     match error.endpoint() {
-        Some(endpoint) => overtaken.at(endpoint),
-        None => overtaken,
+        Some(endpoint) => combined.at(endpoint),
+        None => combined,
     }
 }

@@ -1,5 +1,5 @@
-//! What a call has met so far: whom it asked, who has not answered yet, who failed and why. It survives the cancellation of
-//! the walk.
+//! Records the attempts of one call: which endpoints were tried, which are pending, and why the others failed. The log
+//! outlives the attempts, so that a cancelled call can still report its outcome.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use smallvec::SmallVec;
 
 use super::endpoint::Endpoint;
-use super::health::Trouble;
+use super::health::Symptom;
 use crate::common::error::{Effect, Error, Outcome};
 use crate::common::status::Status;
 use crate::net::progress::Progress;
@@ -16,23 +16,23 @@ use crate::rt::clock;
 #[derive(Debug)]
 pub struct CallLog<'a> {
     effect: Effect,
-    /// Nearly always there is one.
+    /// Nearly always holds one entry.
     visits: SmallVec<[Visit<'a>; 1]>,
     outcome: Outcome,
 }
 
-/// One endpoint of the call, asked once, or a second time while the first answer is still awaited.
+/// The call's attempts at one endpoint: one, or two if the request was resent while the first was pending.
 #[derive(Debug)]
 struct Visit<'a> {
     endpoint: &'a Arc<Endpoint>,
-    began: Instant,
+    started: Instant,
     /// The attempts that are running.
     running: SmallVec<[Arc<Progress>; 1]>,
-    was_asked_again: bool,
+    was_resent: bool,
     error: Option<Error>,
 }
 
-/// Which endpoint of the call an attempt is at.
+/// Identifies a visit within its `CallLog`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct VisitNumber(usize);
 
@@ -45,7 +45,7 @@ impl<'a> CallLog<'a> {
         self.effect
     }
 
-    /// What the attempts may have done, those that are still running too.
+    /// The combined outcome of all attempts, including the running ones.
     pub fn outcome(&self) -> Outcome {
         let is_sent = |visit: &Visit<'_>| visit.running.iter().any(|progress| progress.is_sent());
         match self.effect.is_write() && self.visits.iter().any(is_sent) {
@@ -58,31 +58,31 @@ impl<'a> CallLog<'a> {
         let progress = Arc::new(Progress::default());
         self.visits.push(Visit {
             endpoint,
-            began: clock::now(),
+            started: clock::now(),
             running: SmallVec::from_buf([progress.clone()]),
-            was_asked_again: false,
+            was_resent: false,
             error: None,
         });
         (VisitNumber(self.visits.len().saturating_sub(1)), progress)
     }
 
-    /// The first endpoint that still owes its answer and was asked only once; it is asked again.
-    pub fn ask_again(&mut self) -> Option<(VisitNumber, &'a Arc<Endpoint>, Arc<Progress>)> {
-        let number = self.visits.iter().position(Visit::can_be_asked_again)?;
+    /// Registers a second attempt at the first pending endpoint that has had only one.
+    pub fn begin_resend(&mut self) -> Option<(VisitNumber, &'a Arc<Endpoint>, Arc<Progress>)> {
+        let number = self.visits.iter().position(Visit::can_resend)?;
         let visit = self.visits.get_mut(number)?;
         let progress = Arc::new(Progress::default());
         visit.running.push(progress.clone());
-        visit.was_asked_again = true;
+        visit.was_resent = true;
         Some((VisitNumber(number), visit.endpoint, progress))
     }
 
-    /// How many endpoints could be asked again.
-    pub fn askable_again(&self) -> usize {
-        self.visits.iter().filter(|visit| visit.can_be_asked_again()).count()
+    /// How many endpoints qualify for `begin_resend`.
+    pub fn resendable_count(&self) -> usize {
+        self.visits.iter().filter(|visit| visit.can_resend()).count()
     }
 
-    /// An attempt has ended. With a write of which a copy went out before, its answer tells nothing of that copy.
-    pub fn ended(&mut self, number: VisitNumber, progress: &Arc<Progress>) {
+    /// Records the end of an attempt. If it sent a write more than once, the outcome of the earlier copy is unknown.
+    pub fn record_end(&mut self, number: VisitNumber, progress: &Arc<Progress>) {
         if self.effect.is_write() && progress.was_sent_before() {
             self.outcome = Outcome::MaybeApplied;
         }
@@ -96,21 +96,21 @@ impl<'a> CallLog<'a> {
         self.visits.get(number.0).map_or(Duration::ZERO, Visit::waited)
     }
 
-    /// Its attempts were cut off.
-    pub fn gave_up(&mut self, number: VisitNumber) {
+    /// Records that the attempts at this endpoint were cancelled.
+    pub fn record_cancel(&mut self, number: VisitNumber) {
         if let Some(visit) = self.visits.get_mut(number.0) {
             visit.running.clear();
         }
     }
 
     /// Records why the endpoint failed; `sent` says that it may have acted on the request.
-    pub fn failed(&mut self, number: VisitNumber, error: Error, sent: bool) {
+    pub fn record_failure(&mut self, number: VisitNumber, error: Error, sent: bool) {
         let outcome = if sent && self.effect.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
         self.outcome = self.outcome.max(outcome);
         if let Some(visit) = self.visits.get_mut(number.0) {
-            // What the first question may have done, the failure of the second does not undo.
+            // The first attempt may have been applied, however the second one failed.
             let before = visit.error.as_ref().map_or(Outcome::NotApplied, Error::outcome);
-            visit.error = Some(as_configured(error, visit.endpoint).with_outcome(outcome.max(before)));
+            visit.error = Some(with_configured_url(error, visit.endpoint).with_outcome(outcome.max(before)));
         }
     }
 
@@ -118,36 +118,36 @@ impl<'a> CallLog<'a> {
         self.visits.get(number.0).map(|visit| visit.endpoint)
     }
 
-    /// Whether nothing of the request has gone to the endpoint yet.
+    /// Whether no part of the request has been sent to the endpoint yet.
     pub fn is_unsent(&self, number: VisitNumber) -> bool {
         self.visits.get(number.0).is_some_and(|visit| visit.running.iter().all(|progress| !progress.is_sent()))
     }
 
-    /// How many bytes of its answer the endpoint has sent.
+    /// How many bytes of the response have arrived.
     pub fn received(&self, number: VisitNumber) -> u64 {
         let received = |visit: &Visit<'_>| visit.running.iter().map(|progress| progress.received()).sum();
         self.visits.get(number.0).map_or(0, received)
     }
 
-    /// The first endpoint that still owes its answer.
+    /// The first endpoint whose response is pending.
     pub fn first_running(&self) -> Option<VisitNumber> {
         self.visits.iter().position(|visit| !visit.running.is_empty()).map(VisitNumber)
     }
 
-    /// What to say of an endpoint that is not waited for any longer.
-    pub fn silence(&self, number: VisitNumber, why: &str) -> Error {
+    /// The timeout error for an endpoint that has not responded.
+    pub fn no_response_error(&self, number: VisitNumber, why: &str) -> Error {
         let Some(visit) = self.visits.get(number.0) else {
             return Error::new(Status::Internal, "an attempt without an endpoint");
         };
-        let waited = visit.began.elapsed().as_millis();
-        visit.silence(Status::Timeout, &format!("{why} after {waited} ms"))
+        let waited = visit.started.elapsed().as_millis();
+        visit.no_response_error(Status::Timeout, &format!("{why} after {waited} ms"))
     }
 
-    /// One error for each endpoint in the order in which they were asked. Those that still owe their answer are told by
-    /// `status`, and `why` they are not waited for any longer.
+    /// Returns one error per unsuccessful endpoint, in the order tried. Pending endpoints get an error made from
+    /// `status` and `why`.
     pub fn take_errors(&mut self, status: Status, why: &str) -> Vec<Error> {
         let effect = self.effect;
-        // Nearly always one was asked, and has answered.
+        // The common case: the only endpoint tried has responded.
         if self.visits.iter().all(|visit| visit.error.is_none() && visit.running.is_empty()) {
             return Vec::new();
         }
@@ -155,51 +155,51 @@ impl<'a> CallLog<'a> {
         visits.filter_map(|visit| visit.into_error(status, why, effect)).collect()
     }
 
-    /// The call's time is over, or the caller has had enough. Notes who did not use it well.
-    pub fn note_the_silent(&self) {
+    /// Marks the endpoints that have been pending for a significant time as silent.
+    pub fn mark_silent_endpoints(&self) {
         for visit in self.visits.iter().filter(|visit| !visit.running.is_empty()) {
-            if let Some(trouble) = Trouble::of_silence(visit.waited()) {
-                visit.endpoint.health().failed(trouble);
+            if let Some(trouble) = Symptom::from_silence(visit.waited()) {
+                visit.endpoint.health().record_failure(trouble);
             }
         }
     }
 
-    /// The endpoint asked last of those that still owe their answer, and what it is waited for.
+    /// The most recently tried endpoint that is still pending, and a description of what its attempt is doing.
     pub fn newest_running(&self) -> Option<(&'a Arc<Endpoint>, &'static str)> {
         let visit = self.visits.iter().rev().find(|visit| !visit.running.is_empty())?;
-        Some((visit.endpoint, visit.doing()))
+        Some((visit.endpoint, visit.activity()))
     }
 }
 
 impl Visit<'_> {
     fn waited(&self) -> Duration {
-        clock::now().saturating_duration_since(clock::answerable_since(self.began))
+        clock::now().saturating_duration_since(clock::answerable_since(self.started))
     }
 
-    fn can_be_asked_again(&self) -> bool {
-        !self.running.is_empty() && !self.was_asked_again
+    fn can_resend(&self) -> bool {
+        !self.running.is_empty() && !self.was_resent
     }
 
-    fn doing(&self) -> &'static str {
+    fn activity(&self) -> &'static str {
         self.running.first().map_or("waiting for the answer", |progress| progress.describe())
     }
 
-    fn silence(&self, status: Status, why: &str) -> Error {
+    fn no_response_error(&self, status: Status, why: &str) -> Error {
         let url = self.endpoint.url();
-        Error::new(status, format!("{url}: {why}, while {}", self.doing())).at(url)
+        Error::new(status, format!("{url}: {why}, while {}", self.activity())).at(url)
     }
 
     fn into_error(self, status: Status, why: &str, effect: Effect) -> Option<Error> {
         let is_sent = self.running.iter().any(|progress| progress.is_sent());
         let outcome = if is_sent && effect.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
-        let silence = (!self.running.is_empty()).then(|| self.silence(status, why));
-        self.error.or(silence).map(|error| error.with_outcome(outcome))
+        let no_response_error = (!self.running.is_empty()).then(|| self.no_response_error(status, why));
+        self.error.or(no_response_error).map(|error| error.with_outcome(outcome))
     }
 }
 
-/// Names the endpoint as it was configured, path and all; a place that a redirect led to keeps its own name.
-pub fn as_configured(error: Error, endpoint: &Endpoint) -> Error {
-    let is_elsewhere = error.endpoint().is_some_and(|place| place != endpoint.origin().to_string());
+/// Labels the error with the endpoint's configured URL, including its path. The target of a redirect keeps its own URL.
+pub fn with_configured_url(error: Error, endpoint: &Endpoint) -> Error {
+    let is_elsewhere = error.endpoint().is_some_and(|url| url != endpoint.origin().to_string());
     if is_elsewhere { error } else { error.at(endpoint.url()) }
 }
 
@@ -211,32 +211,32 @@ mod tests {
     #[test]
     fn a_second_question_that_fails_does_not_undo_what_the_first_may_have_done() {
         let endpoint = Arc::new(Url::parse("http://h:1").map(Endpoint::new).expect("valid"));
-        let mut history = CallLog::new(Effect::IdempotentWrite);
-        let (number, first) = history.begin(&endpoint);
-        let (_, _, second) = history.ask_again().expect("it owes its answer");
-        history.ended(number, &first);
-        history.failed(number, Error::new(Status::Io, "reset"), true);
-        history.ended(number, &second);
-        history.failed(number, Error::new(Status::Connect, "refused"), false);
-        assert_eq!(history.outcome(), Outcome::MaybeApplied);
-        let errors = history.take_errors(Status::Timeout, "");
-        let told: Vec<_> = errors.iter().map(|error| (error.status(), error.outcome())).collect();
-        assert_eq!(told, [(Status::Connect, Outcome::MaybeApplied)]);
+        let mut call_log = CallLog::new(Effect::IdempotentWrite);
+        let (number, first) = call_log.begin(&endpoint);
+        let (_, _, second) = call_log.begin_resend().expect("it owes its answer");
+        call_log.record_end(number, &first);
+        call_log.record_failure(number, Error::new(Status::Io, "reset"), true);
+        call_log.record_end(number, &second);
+        call_log.record_failure(number, Error::new(Status::Connect, "refused"), false);
+        assert_eq!(call_log.outcome(), Outcome::MaybeApplied);
+        let errors = call_log.take_errors(Status::Timeout, "");
+        let reported: Vec<_> = errors.iter().map(|error| (error.status(), error.outcome())).collect();
+        assert_eq!(reported, [(Status::Connect, Outcome::MaybeApplied)]);
     }
 
     #[test]
     fn an_endpoint_is_asked_again_once_and_only_while_it_owes_its_answer() {
         let endpoint = Arc::new(Url::parse("http://h:1").map(Endpoint::new).expect("valid"));
-        let mut history = CallLog::new(Effect::Read);
-        let (number, first) = history.begin(&endpoint);
-        assert_eq!(history.askable_again(), 1);
-        assert!(history.ask_again().is_some() && history.ask_again().is_none());
-        let (other, progress) = history.begin(&endpoint);
-        history.ended(other, &progress);
-        assert!(history.ask_again().is_none());
-        assert_eq!(history.first_running(), Some(number));
-        history.gave_up(number);
-        assert!(history.first_running().is_none() && history.newest_running().is_none());
+        let mut call_log = CallLog::new(Effect::Read);
+        let (number, first) = call_log.begin(&endpoint);
+        assert_eq!(call_log.resendable_count(), 1);
+        assert!(call_log.begin_resend().is_some() && call_log.begin_resend().is_none());
+        let (other, progress) = call_log.begin(&endpoint);
+        call_log.record_end(other, &progress);
+        assert!(call_log.begin_resend().is_none());
+        assert_eq!(call_log.first_running(), Some(number));
+        call_log.record_cancel(number);
+        assert!(call_log.first_running().is_none() && call_log.newest_running().is_none());
         drop(first);
     }
 }

@@ -1,5 +1,5 @@
-//! A call as the APIs other than keys see it: something to ask the cluster with. Whether it blocks or goes on by itself is
-//! the client's business.
+//! `Caller`: the cluster, connections and context that a call needs to send requests. It is the same for blocking and
+//! asynchronous calls.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -12,15 +12,15 @@ use crate::net::exchange::Session;
 use crate::net::pool::Pool;
 use crate::rt::context::{Context, within};
 
-/// In a box, so that the whole engine is compiled once, and not into each of the calls.
+/// A boxed call, so that the failover code is compiled once instead of into every operation.
 pub type Boxed<T> = Pin<Box<dyn Future<Output = Result<T>> + Send>>;
 
-/// Runs on the runtime to which the connections of `pool` belong.
+/// Must be used on the runtime that owns the connections of `pool`.
 #[derive(Clone)]
 pub struct Caller {
     pub cluster: Arc<Cluster>,
     pub pool: Arc<Pool>,
-    /// None means the client's request timeout, for each request.
+    /// If None, each request gets the client's request timeout.
     pub context: Option<Context>,
 }
 
@@ -49,13 +49,13 @@ impl Caller {
         }
     }
 
-    /// For a call of several requests, which all of them together have the time of one call for.
+    /// Makes all requests of a call share one request timeout, unless the call already has a context.
     pub fn with_shared_deadline(self) -> Caller {
         let context = self.context.or_else(|| within(None, self.cluster.config.request_timeout));
         Caller { context, ..self }
     }
 
-    /// The endpoints of the client, from the pinned one on.
+    /// All endpoints of the client, starting at the pinned one.
     pub fn all_endpoints(&self) -> Destination {
         Destination { endpoints: self.cluster.ring.current(), with_credentials: true }
     }

@@ -1,4 +1,4 @@
-//! What a client is made from.
+//! The configuration of a client: its defaults and its validation.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,7 +14,7 @@ use crate::net::url::Url;
 use crate::types::key_path;
 use crate::types::keys::KeysSettings;
 
-/// etcd's own answers are far smaller, and a broken server must not fill the memory.
+/// Keeps a broken server from exhausting memory. etcd's own responses are far smaller.
 const DEFAULT_MAX_BODY: usize = 256 << 20;
 
 const DEFAULT_ENDPOINT: &str = "http://127.0.0.1:2379";
@@ -26,7 +26,8 @@ pub enum SelectionMode {
     Leader,
 }
 
-/// What decides where a client goes, and as whom. For one that was refused the default is no help.
+/// A setting that decides where the client connects or how it authenticates. If its value is rejected, the client must
+/// not fall back to the default.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Setting {
     Endpoint,
@@ -40,8 +41,8 @@ pub enum Setting {
 }
 
 impl Setting {
-    /// How an error about it begins; that about a URL says enough.
-    fn name(self) -> &'static str {
+    /// The prefix of an error about this setting. An error about an endpoint's URL needs none.
+    fn error_prefix(self) -> &'static str {
         match self {
             Setting::Endpoint => "",
             Setting::Credentials => "user name and password: ",
@@ -58,10 +59,10 @@ impl Setting {
 #[derive(Clone)]
 pub struct Config {
     pub endpoints: Vec<Url>,
-    /// What was refused, and has not been set since.
-    refused: Vec<(Setting, Error)>,
+    /// The settings whose latest value was rejected.
+    rejected: Vec<(Setting, Error)>,
     pub credentials: Option<Credentials>,
-    /// For calls without a context; None waits for ever.
+    /// Applies to calls without a context. None means no limit.
     pub request_timeout: Option<Duration>,
     pub header_timeout: Option<Duration>,
     pub connect_timeout: Option<Duration>,
@@ -72,9 +73,9 @@ pub struct Config {
     pub tls: TlsSettings,
     pub protocol: Protocol,
     pub log: Log,
-    /// Whether a plain read takes no answer of a member that is known to be cut off from the others.
+    /// Whether plain reads avoid members that are cut off from the majority.
     pub refuse_isolated: bool,
-    /// The largest body of an answer that is read.
+    /// The maximum size of a response body, in bytes.
     pub max_body: usize,
 }
 
@@ -82,11 +83,11 @@ impl Default for Config {
     fn default() -> Config {
         Config {
             endpoints: Vec::new(),
-            refused: Vec::new(),
+            rejected: Vec::new(),
             credentials: None,
             request_timeout: Some(Duration::from_secs(5)),
             header_timeout: None,
-            // As Go's DefaultTransport.
+            // The same as in Go's DefaultTransport.
             connect_timeout: Some(Duration::from_secs(30)),
             selection_mode: SelectionMode::Random,
             max_redirects: 10,
@@ -102,40 +103,40 @@ impl Default for Config {
 }
 
 impl Config {
-    /// Changes such a setting, and remembers whether it was refused.
+    /// Changes a setting and records whether the value was rejected.
     pub fn decide(&mut self, setting: Setting, change: impl FnOnce(&mut Config) -> Result<()>) -> Result<()> {
         let changed = change(self);
-        self.refused.retain(|(refused, _)| *refused != setting);
+        self.rejected.retain(|(rejected, _)| *rejected != setting);
         if let Err(error) = &changed {
-            let text = format!("{}{}", setting.name(), error.message());
-            self.refused.push((setting, error.with_message(text)));
+            let text = format!("{}{}", setting.error_prefix(), error.message());
+            self.rejected.push((setting, error.with_message(text)));
         }
         changed
     }
 
-    /// Somebody sets it, rightly or not: who speaks of certificates wants TLS.
+    /// Notes an attempt to change a setting. Any TLS setting, even an invalid one, shows that TLS is intended.
     pub fn mention(&mut self, setting: Setting) {
         if matches!(setting, Setting::Authority | Setting::ClientCertificate | Setting::ServerName) {
             self.tls.mention();
         }
     }
 
-    /// One URL, or several with commas between; all or nothing.
+    /// Adds a comma-separated list of URLs. Adds none if one is invalid.
     pub fn add_endpoints(&mut self, urls: &str) -> Result<()> {
         self.endpoints.extend(parse_endpoints("url", urls)?);
         Ok(())
     }
 
-    /// Where there is no endpoint it is the default one. But whoever wanted another server, or to be somebody else, and did not look
-    /// whether that was accepted, must not get a client without it.
+    /// Validates the configuration and adds the default endpoint if there is none. Fails if a `Setting` was rejected,
+    /// so that an application that ignored the error does not get the wrong server or identity.
     pub fn complete(&mut self) -> Result<()> {
         let has_another = |setting: &Setting| match setting {
             Setting::Endpoint => !self.endpoints.is_empty(),
             Setting::Authority => self.tls.has_authorities(),
             _ => false,
         };
-        if let Some((_, refused)) = self.refused.iter().find(|(setting, _)| !has_another(setting)) {
-            return Err(refused.clone());
+        if let Some((_, rejected)) = self.rejected.iter().find(|(setting, _)| !has_another(setting)) {
+            return Err(rejected.clone());
         }
         if self.endpoints.is_empty() {
             self.add_endpoints(DEFAULT_ENDPOINT)?;
@@ -145,19 +146,19 @@ impl Config {
             self.tls.mention();
         }
         self.endpoints =
-            endpoints.into_iter().map(|endpoint| self.completed("url", endpoint)).collect::<Result<_>>()?;
+            endpoints.into_iter().map(|endpoint| self.resolve_url("url", endpoint)).collect::<Result<_>>()?;
         Ok(())
     }
 
-    /// Endpoints for a client that has these settings already.
+    /// Parses endpoints for an existing client with this configuration.
     pub fn endpoints_from(&self, argument: &str, urls: &str) -> Result<Vec<Arc<Endpoint>>> {
         let endpoints = parse_endpoints(argument, urls)?.into_iter();
-        endpoints.map(|url| self.completed(argument, url).map(Endpoint::new).map(Arc::new)).collect()
+        endpoints.map(|url| self.resolve_url(argument, url).map(Endpoint::new).map(Arc::new)).collect()
     }
 
-    /// An endpoint for which all other settings are known: TLS is meant where something was said of it, and the path of the API is added
-    /// to that of the endpoint.
-    fn completed(&self, argument: &str, endpoint: Url) -> Result<Url> {
+    /// Applies the other settings to a URL. Without a scheme it uses TLS if TLS is configured. Its path must not repeat
+    /// the API's path, which is appended to it.
+    fn resolve_url(&self, argument: &str, endpoint: Url) -> Result<Url> {
         match endpoint.repeats_the_api(&self.keys.prefix) {
             Some(why) => Err(Error::invalid_argument(argument, why)),
             None if self.tls.is_mentioned() => Ok(endpoint.encrypted_unless_said()),
@@ -165,22 +166,22 @@ impl Config {
         }
     }
 
-    /// None switches proxies off; the default is what the environment says.
+    /// None disables proxies. By default they come from the environment.
     pub fn set_proxy(&mut self, url: Option<&str>) -> Result<()> {
         self.proxy = ProxySetting::from_url(url)?;
         Ok(())
     }
 
-    /// Who the client is at one of its endpoints.
+    /// The credentials for an endpoint. The configured ones take precedence over those in its URL.
     pub fn credentials_at<'a>(&'a self, endpoint: &'a Endpoint) -> Option<&'a Credentials> {
         self.credentials.as_ref().or(endpoint.own_credentials())
     }
 
     pub fn set_max_body(&mut self, bytes: i64) -> Result<()> {
         let positive = usize::try_from(bytes).ok().filter(|bytes| *bytes > 0);
-        let refused =
+        let rejected =
             || Error::invalid_argument("bytes", format_args!("{bytes} is not a size that an answer can have"));
-        self.max_body = positive.ok_or_else(refused)?;
+        self.max_body = positive.ok_or_else(rejected)?;
         Ok(())
     }
 
@@ -199,7 +200,7 @@ fn parse_endpoints(argument: &str, urls: &str) -> Result<Vec<Url>> {
     Url::parse_list(urls).map_err(|why| Error::invalid_argument(argument, why))
 }
 
-/// 0 means none; negative times are refused.
+/// 0 means no timeout. Negative values are rejected.
 pub fn timeout_from_ms(argument: &str, ms: i64) -> Result<Option<Duration>> {
     let Ok(positive) = u64::try_from(ms) else {
         return Err(Error::invalid_argument(argument, format_args!("{ms} is negative; 0 means none")));
@@ -224,7 +225,7 @@ mod tests {
 
     #[test]
     fn an_endpoint_without_scheme_is_encrypted_where_tls_is_set_up_before_or_after_it() {
-        let completed = |settings: [fn(&mut Config) -> Result<()>; 2]| {
+        let urls_with = |settings: [fn(&mut Config) -> Result<()>; 2]| {
             let mut config = Config::default();
             settings.iter().try_for_each(|set| set(&mut config)).expect("valid");
             config.complete().expect("complete");
@@ -242,19 +243,19 @@ mod tests {
             config.tls.mention();
             Ok(())
         };
-        assert_eq!(completed([endpoints, mention]), encrypted);
-        assert_eq!(completed([mention, endpoints]), encrypted);
-        let beside_another = completed([endpoints, |config| config.add_endpoints("https://d:4")]);
+        assert_eq!(urls_with([endpoints, mention]), encrypted);
+        assert_eq!(urls_with([mention, endpoints]), encrypted);
+        let beside_another = urls_with([endpoints, |config| config.add_endpoints("https://d:4")]);
         assert_eq!(beside_another, ["https://a:1", "http://c:3", "https://d:4", "https://b:2"]);
-        assert_eq!(completed([endpoints, |_| Ok(())]), ["http://a:1", "http://c:3", "http://b:2"]);
+        assert_eq!(urls_with([endpoints, |_| Ok(())]), ["http://a:1", "http://c:3", "http://b:2"]);
     }
 
     #[test]
     fn the_path_of_the_api_is_refused_when_the_prefix_of_keys_is_known() {
         let mut config = Config::default();
         config.add_endpoints("http://a:1/v2/keys").expect("with another prefix it is right");
-        let refused = config.clone().complete().expect_err("twice /v2/keys");
-        assert!(refused.message().starts_with("url: 'http://a:1/v2/keys': "), "{refused}");
+        let rejected = config.clone().complete().expect_err("twice /v2/keys");
+        assert!(rejected.message().starts_with("url: 'http://a:1/v2/keys': "), "{rejected}");
         config.set_keys_prefix("").expect("none");
         config.complete().expect("once /v2/keys");
     }
@@ -265,8 +266,8 @@ mod tests {
         let mut set = |url: &str| config.decide(Setting::Proxy, |config| config.set_proxy(Some(url)));
         set("http://p:1").expect("valid");
         set("proxy").expect_err("no URL");
-        let refused = config.clone().complete().expect_err("past the proxy");
-        assert!(refused.message().starts_with("proxy: url: 'proxy': "), "{refused}");
+        let rejected = config.clone().complete().expect_err("past the proxy");
+        assert!(rejected.message().starts_with("proxy: url: 'proxy': "), "{rejected}");
         config.decide(Setting::Proxy, |config| config.set_proxy(None)).expect("none");
         config.complete().expect("without a proxy");
     }
@@ -275,14 +276,14 @@ mod tests {
     fn an_endpoint_or_authority_that_was_refused_matters_where_there_is_no_other() {
         let mut config = Config::default();
         let add = |config: &mut Config, url: &str| config.decide(Setting::Endpoint, |config| config.add_endpoints(url));
-        let poison =
+        let add_ca =
             |config: &mut Config, pem: &[u8]| config.decide(Setting::Authority, |config| config.tls.add_ca_pem(pem));
         add(&mut config, "ftp://a").expect_err("no scheme of ours");
         assert!(config.clone().complete().expect_err("no endpoint").message().starts_with("url: 'ftp://a': "));
         add(&mut config, "http://a:1").expect("valid");
         add(&mut config, "ftp://a").expect_err("no scheme of ours");
         config.clone().complete().expect("there is another");
-        poison(&mut config, b"nonsense").expect_err("no PEM");
+        add_ca(&mut config, b"nonsense").expect_err("no PEM");
         config.clone().complete().expect_err("the authorities of the system are others");
         config.tls.add_ca_file("/ca.pem").expect("a path");
         config.complete().expect("there is another");

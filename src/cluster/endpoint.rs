@@ -26,7 +26,7 @@ impl Endpoint {
     }
 
     /// Marks an endpoint that a member has advertised: requests go there only if the server belongs to `cluster`.
-    pub fn of_cluster(self, cluster: Option<ClusterId>) -> Endpoint {
+    pub fn with_cluster(self, cluster: Option<ClusterId>) -> Endpoint {
         Endpoint { cluster, ..self }
     }
 
@@ -62,13 +62,12 @@ impl Deref for Endpoint {
     }
 }
 
-/// When the member was asked, and the index of the store that it has reached (0 when it does not tell), or why it is not to
-/// be trusted.
+/// A member check: when it started, and either the member's store index (0 if not reported) or the error.
 #[derive(Debug, Clone)]
 pub struct Check {
     pub asked_at: Instant,
     pub result: Result<u64, Error>,
 }
 
-/// Held while the member is asked: whoever comes meanwhile waits for the same answer.
+/// Locked during a check, so that concurrent callers share its result.
 pub type LastCheck = tokio::sync::Mutex<Option<Check>>;

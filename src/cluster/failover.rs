@@ -1,14 +1,16 @@
-//! What follows from what happens to a call on its way: who is asked next, who is asked as well, and when it ends.
+//! The retry policy: decides when a call tries the next endpoint, hedges or gives up. Each attempt gets a share of the
+//! time until the deadline. `Failover::on_result` decides whether a failed request, such as a write, is sent again;
+//! `Failover::on_timeout` decides what happens when a share expires.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::attempt::{Attempt, Failed};
-use super::call_log::{CallLog, VisitNumber, as_configured};
+use super::call_log::{CallLog, VisitNumber, with_configured_url};
 use super::endpoint::Endpoint;
-use super::health::Trouble;
+use super::health::Symptom;
 use super::ring::Round;
-use super::unavailable::nobody_answered;
+use super::unavailable::cluster_unavailable;
 use crate::common::error::{Error, Result};
 use crate::common::log::{Level, Log};
 use crate::common::status::Status;
@@ -16,12 +18,11 @@ use crate::net::deadline::{Budget, LONGEST_SHARE, SHORTEST_SECOND_TRY, fair_shar
 use crate::net::progress::Progress;
 use crate::rt::clock;
 
-/// An endpoint from which so much has come during its share is sending a large answer, which another one could only send
-/// once more.
-const FLOWING: u64 = 64 << 10;
+/// An endpoint that delivers this much during its share is sending a large response. Hedging would only repeat it.
+const MIN_PROGRESS_BYTES: u64 = 64 << 10;
 
-/// How long a member that has not answered a call may take to answer that it is alive.
-const SIGN_OF_LIFE: Duration = Duration::from_secs(2);
+/// How long a slow member has to respond to a liveness check.
+const ALIVE_CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The time limits of a call.
 #[derive(Debug, Clone, Copy)]
@@ -29,67 +30,67 @@ pub struct Limits {
     pub deadline: Option<Instant>,
     pub header_timeout: Option<Duration>,
     pub connect_timeout: Option<Duration>,
-    /// Whether an endpoint that keeps the call waiting is overtaken. A watch waits by its nature.
+    /// Whether a slow endpoint is hedged. False for watches, which are expected to wait.
     pub may_overtake: bool,
 }
 
-/// An endpoint to ask.
+/// An attempt to start.
 pub type NextAttempt<'r> = (VisitNumber, &'r Arc<Endpoint>, Arc<Progress>);
 
-/// An attempt that is over.
+/// The result of a finished attempt.
 pub struct AttemptResult<T> {
     pub number: VisitNumber,
     pub progress: Arc<Progress>,
     pub result: std::result::Result<T, Failed>,
 }
 
-/// What follows the end of an attempt.
+/// What to do after an attempt has finished.
 pub enum OnResult<'r, T> {
     Answered(T, &'r Arc<Endpoint>),
-    Ask(NextAttempt<'r>),
+    Start(NextAttempt<'r>),
     Wait,
 }
 
-/// What follows when an endpoint has had its share of the time.
+/// What to do when the alarm fires.
 pub enum OnTimeout<'r> {
-    /// Another one is asked as well.
-    Ask(NextAttempt<'r>),
-    /// Nothing was sent, and nothing will be: another one is asked instead.
+    /// Hedge: start another attempt and keep the running ones.
+    Start(NextAttempt<'r>),
+    /// Cancel an attempt that has sent nothing, and start another instead.
     GiveUp(VisitNumber, Option<NextAttempt<'r>>),
-    /// Nobody else may be asked: the member is asked whether it is alive, and has so long to answer.
+    /// No other endpoint may be tried. Check within this timeout that the member is alive.
     CheckAlive(VisitNumber, &'r Arc<Endpoint>, Duration),
     Wait,
 }
 
-/// Whether an endpoint is still waited for.
+/// The result of a liveness check. The call keeps waiting only for a live endpoint.
 #[derive(PartialEq, Eq)]
 pub enum Alive {
     Yes,
     No,
 }
 
-/// One call on its way around the ring.
+/// The failover state of one call.
 pub struct Failover<'a, 'r, A> {
     attempt: &'a A,
     round: &'a mut Round<'r>,
     limits: &'a Limits,
-    history: &'a mut CallLog<'r>,
+    call_log: &'a mut CallLog<'r>,
     log: &'a Log,
-    /// The endpoint asked last, as long as it has neither failed nor been overtaken.
+    /// The endpoint tried last, until it fails or its share expires.
     newest: Option<VisitNumber>,
-    /// What had come from the newest when its share began.
+    /// The bytes received from `newest` when its share began.
     received: u64,
-    /// When the wait for the newest is over.
+    /// When the current share expires.
     share: Option<Instant>,
-    /// When a look at the newest begins, so that it can be judged at the end of its share.
-    look: Option<Look>,
+    /// The liveness check of `newest`, scheduled to finish by the end of its share.
+    alive_check: Option<ScheduledCheck>,
 }
 
 #[derive(Clone, Copy)]
-struct Look {
+struct ScheduledCheck {
     at: Instant,
-    /// The rest of the share: a length, because the process may stand still until long behind its end.
-    rest: Duration,
+    /// The rest of the share. A duration rather than an instant, because the process may stall past the share's end.
+    timeout: Duration,
 }
 
 impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
@@ -97,53 +98,53 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         attempt: &'a A,
         round: &'a mut Round<'r>,
         limits: &'a Limits,
-        history: &'a mut CallLog<'r>,
+        call_log: &'a mut CallLog<'r>,
         log: &'a Log,
     ) -> Failover<'a, 'r, A> {
-        Failover { attempt, round, limits, history, log, newest: None, received: 0, share: None, look: None }
+        Failover { attempt, round, limits, call_log, log, newest: None, received: 0, share: None, alive_check: None }
     }
 
-    /// When something follows from the passing of time.
+    /// When `on_timeout` is next due.
     pub fn alarm(&self) -> Option<Instant> {
-        self.look.map(|look| look.at).or(self.share)
+        self.alive_check.map(|alive_check| alive_check.at).or(self.share)
     }
 
-    /// The next endpoint that was not asked yet.
+    /// Registers an attempt at the next untried endpoint.
     pub fn next_attempt(&mut self) -> Option<NextAttempt<'r>> {
         let endpoint = self.round.next_endpoint()?;
-        let (number, progress) = self.history.begin(endpoint);
+        let (number, progress) = self.call_log.begin(endpoint);
         self.received = 0;
-        self.asks(number, self.round.left().saturating_add(1), self.history.effect().may_resend());
+        self.start_share(number, self.round.left().saturating_add(1), self.call_log.effect().may_resend());
         Some((number, endpoint, progress))
     }
 
-    /// An endpoint that still owes its answer, a second time: etcd may have lost the first question.
-    fn second_question(&mut self) -> Option<NextAttempt<'r>> {
+    /// Registers a second attempt at a pending endpoint, because etcd may have lost the first request.
+    fn resend(&mut self) -> Option<NextAttempt<'r>> {
         let remaining = self.limits.deadline.map(|deadline| deadline.saturating_duration_since(clock::now()));
-        // Without a deadline etcd itself answers that it has lost a request.
-        if !self.history.effect().may_resend() || remaining.is_none_or(|left| left < SHORTEST_SECOND_TRY) {
+        // Without a deadline, the call can wait for etcd to report the lost request.
+        if !self.call_log.effect().may_resend() || remaining.is_none_or(|left| left < SHORTEST_SECOND_TRY) {
             return None;
         }
-        let (number, endpoint, progress) = self.history.ask_again()?;
-        self.received = self.history.received(number);
-        self.asks(number, self.history.askable_again().saturating_add(1), false);
+        let (number, endpoint, progress) = self.call_log.begin_resend()?;
+        self.received = self.call_log.received(number);
+        self.start_share(number, self.call_log.resendable_count().saturating_add(1), false);
         Some((number, endpoint, progress))
     }
 
-    fn asks(&mut self, number: VisitNumber, left: usize, spare: bool) {
+    fn start_share(&mut self, number: VisitNumber, left: usize, spare: bool) {
         self.newest = Some(number);
-        self.share = self.share_of(left, spare);
-        // Where the share is all that is left, the deadline itself ends the wait.
+        self.share = self.share_end(left, spare);
+        // If the share lasts until the deadline, the deadline ends the wait and no check is needed.
         let ends_first = |share: &Instant| self.limits.deadline.is_none_or(|deadline| *share < deadline);
-        let judged = self.share.filter(|share| !self.history.effect().may_resend() && ends_first(share));
-        self.look = judged.and_then(|share| {
+        let check_by = self.share.filter(|share| !self.call_log.effect().may_resend() && ends_first(share));
+        self.alive_check = check_by.and_then(|share| {
             let now = clock::now();
-            let rest = share.saturating_duration_since(now) / 2;
-            now.checked_add(rest).map(|at| Look { at, rest })
+            let timeout = share.saturating_duration_since(now) / 2;
+            now.checked_add(timeout).map(|at| ScheduledCheck { at, timeout })
         });
     }
 
-    fn share_of(&self, left: usize, spare: bool) -> Option<Instant> {
+    fn share_end(&self, left: usize, spare: bool) -> Option<Instant> {
         if !self.limits.may_overtake {
             return None;
         }
@@ -158,200 +159,201 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
             share: self.share,
             header_timeout: self.limits.header_timeout,
             connect_timeout: self.limits.connect_timeout,
-            may_resend: self.history.effect().may_resend(),
+            may_resend: self.call_log.effect().may_resend(),
         }
     }
 
-    pub fn on_result(&mut self, ended: AttemptResult<A::Answer>) -> Result<OnResult<'r, A::Answer>> {
-        let AttemptResult { number, progress, result } = ended;
-        let Some(endpoint) = self.history.endpoint(number) else { return Ok(OnResult::Wait) };
-        self.history.ended(number, &progress);
+    /// Records an attempt's result and decides whether to retry. An error ends the call.
+    pub fn on_result(&mut self, finished: AttemptResult<A::Answer>) -> Result<OnResult<'r, A::Answer>> {
+        let AttemptResult { number, progress, result } = finished;
+        let Some(endpoint) = self.call_log.endpoint(number) else { return Ok(OnResult::Wait) };
+        self.call_log.record_end(number, &progress);
         let failed = match result {
-            Ok(answer) => {
-                if !endpoint.health().is_good() {
-                    endpoint.health().answered(self.attempt.proof(&answer));
+            Ok(response) => {
+                if !endpoint.health().is_healthy() {
+                    endpoint.health().record_response(self.attempt.proof(&response));
                 }
                 self.round.pin(endpoint);
-                return Ok(OnResult::Answered(answer, endpoint));
+                return Ok(OnResult::Answered(response, endpoint));
             }
             Err(Failed::Final(error)) => {
-                let error = as_configured(error, endpoint).with_outcome(self.history.outcome());
+                let error = with_configured_url(error, endpoint).with_outcome(self.call_log.outcome());
                 return Err(error.with_list(self.take_errors()));
             }
             Err(failed) => failed,
         };
-        let effect = self.history.effect();
-        let (sent, goes_on) = match &failed {
+        let effect = self.call_log.effect();
+        let (sent, may_retry) = match &failed {
             Failed::NotSent(_) => (progress.was_sent_before(), true),
             Failed::Unknown(_) | Failed::Final(_) => (true, effect.may_resend()),
             Failed::Pending(_) => (true, !effect.is_write()),
         };
         let error = failed.into_error();
-        endpoint.health().failed(Trouble::of(&error, self.history.waited(number)));
-        self.note(number, error, sent);
-        if !goes_on {
-            self.round.pin_behind(endpoint);
-            return Err(self.undecided());
+        endpoint.health().record_failure(Symptom::of(&error, self.call_log.waited(number)));
+        self.record_failure(number, error, sent);
+        if !may_retry {
+            self.round.pin_after(endpoint);
+            return Err(self.unknown_outcome_error());
         }
-        Ok(self.after_a_failure(number))
+        Ok(self.after_failure(number))
     }
 
-    fn after_a_failure(&mut self, number: VisitNumber) -> OnResult<'r, A::Answer> {
+    fn after_failure(&mut self, number: VisitNumber) -> OnResult<'r, A::Answer> {
         if self.newest != Some(number) {
             if self.share.is_none() && self.limits.deadline.is_none() {
-                // It may have been the one that was being judged: the others are next.
+                // The failed endpoint may have been under a liveness check. Rearm the alarm to check the others.
                 self.share = clock::now().checked_add(LONGEST_SHARE);
             }
             return OnResult::Wait;
         }
         self.newest = None;
-        if let Some(question) = self.next_attempt() {
-            return OnResult::Ask(question);
+        if let Some(next) = self.next_attempt() {
+            return OnResult::Start(next);
         }
-        // Those that were overtaken get some more time before they are asked again.
-        self.share = match self.history.askable_again() {
+        // The pending endpoints get more time before the request is resent to them.
+        self.share = match self.call_log.resendable_count() {
             0 => None,
-            count => self.share_of(count.saturating_add(1), false),
+            count => self.share_end(count.saturating_add(1), false),
         };
         OnResult::Wait
     }
 
-    /// Time has passed.
+    /// Decides what to do when the time given by `alarm` is reached.
     pub fn on_timeout(&mut self) -> OnTimeout<'r> {
-        if let Some(look) = self.look.take() {
-            return self.look_begins(look.rest);
+        if let Some(alive_check) = self.alive_check.take() {
+            return self.on_check_due(alive_check.timeout);
         }
-        self.share_is_over()
+        self.on_share_expired()
     }
 
-    /// A write that was sent, and must not be sent again, waits for its endpoint - unless that is dead, which is known by the
-    /// end of its share.
-    fn look_begins(&mut self, rest: Duration) -> OnTimeout<'r> {
-        match self.newest.filter(|newest| !self.history.is_unsent(*newest)) {
-            Some(newest) => self.judge(newest, rest),
+    /// A write that was sent and must not be resent keeps waiting unless its endpoint is dead. The check determines
+    /// that by the end of the share.
+    fn on_check_due(&mut self, timeout: Duration) -> OnTimeout<'r> {
+        match self.newest.filter(|newest| !self.call_log.is_unsent(*newest)) {
+            Some(newest) => self.check_alive(newest, timeout),
             None => {
-                self.share = clock::now().checked_add(rest);
+                self.share = clock::now().checked_add(timeout);
                 OnTimeout::Wait
             }
         }
     }
 
-    fn judge(&mut self, number: VisitNumber, patience: Duration) -> OnTimeout<'r> {
+    fn check_alive(&mut self, number: VisitNumber, timeout: Duration) -> OnTimeout<'r> {
         self.share = None;
-        self.history
+        self.call_log
             .endpoint(number)
-            .map_or(OnTimeout::Wait, |endpoint| OnTimeout::CheckAlive(number, endpoint, patience))
+            .map_or(OnTimeout::Wait, |endpoint| OnTimeout::CheckAlive(number, endpoint, timeout))
     }
 
-    fn share_is_over(&mut self) -> OnTimeout<'r> {
+    fn on_share_expired(&mut self) -> OnTimeout<'r> {
         if let Some(newest) = self.newest {
-            let received = self.history.received(newest);
-            if received >= self.received.saturating_add(FLOWING) {
+            let received = self.call_log.received(newest);
+            if received >= self.received.saturating_add(MIN_PROGRESS_BYTES) {
                 self.received = received;
-                self.asks(newest, self.round.left().saturating_add(1), self.history.effect().may_resend());
+                self.start_share(newest, self.round.left().saturating_add(1), self.call_log.effect().may_resend());
                 return OnTimeout::Wait;
             }
         }
         self.share = None;
-        let late = self.newest.take();
-        if let Some(late) = late {
-            self.log_late(late);
-            self.history.note_the_silent();
+        let slow = self.newest.take();
+        if let Some(slow) = slow {
+            self.log_slow(slow);
+            self.call_log.mark_silent_endpoints();
         }
         if self.limits.deadline.is_some_and(|deadline| deadline <= clock::now()) {
-            // Perhaps the process was suspended: whoever is asked now is asked in vain.
+            // The deadline has passed, perhaps during a stall, so another attempt would be useless.
             return OnTimeout::Wait;
         }
-        if !self.history.effect().may_resend() {
-            return match late {
-                Some(late) => self.share_of_a_one_shot_write_is_over(late),
-                None => self.judge_where_no_deadline_ends_the_wait(),
+        if !self.call_log.effect().may_resend() {
+            return match slow {
+                Some(slow) => self.on_one_shot_share_expired(slow),
+                None => self.check_alive_if_no_deadline(),
             };
         }
-        if let Some(question) = self.next_attempt().or_else(|| self.second_question()) {
-            return OnTimeout::Ask(question);
+        if let Some(next) = self.next_attempt().or_else(|| self.resend()) {
+            return OnTimeout::Start(next);
         }
-        self.judge_where_no_deadline_ends_the_wait()
+        self.check_alive_if_no_deadline()
     }
 
-    /// What must not be sent twice can go elsewhere only as long as it has not been sent.
-    fn share_of_a_one_shot_write_is_over(&mut self, late: VisitNumber) -> OnTimeout<'r> {
-        if !self.history.is_unsent(late) {
+    /// A write that must not be sent twice can move to another endpoint only while it is unsent.
+    fn on_one_shot_share_expired(&mut self, slow: VisitNumber) -> OnTimeout<'r> {
+        if !self.call_log.is_unsent(slow) {
             // It was sent in the second half of the share.
-            return self.judge(late, SIGN_OF_LIFE);
+            return self.check_alive(slow, ALIVE_CHECK_TIMEOUT);
         }
         if self.round.left() == 0 {
-            // There is nobody else; the connect timeout and the deadline end this.
+            // No other endpoint remains. The connect timeout or the deadline ends the wait.
             return OnTimeout::Wait;
         }
-        let error = self.history.silence(late, "its share of the deadline passed");
-        self.history.gave_up(late);
-        self.note(late, error, false);
-        OnTimeout::GiveUp(late, self.next_attempt())
+        let error = self.call_log.no_response_error(slow, "its share of the deadline passed");
+        self.call_log.record_cancel(slow);
+        self.record_failure(slow, error, false);
+        OnTimeout::GiveUp(slow, self.next_attempt())
     }
 
-    fn judge_where_no_deadline_ends_the_wait(&mut self) -> OnTimeout<'r> {
-        match self.history.first_running().filter(|_| self.limits.deadline.is_none()) {
-            Some(number) => self.judge(number, SIGN_OF_LIFE),
+    fn check_alive_if_no_deadline(&mut self) -> OnTimeout<'r> {
+        match self.call_log.first_running().filter(|_| self.limits.deadline.is_none()) {
+            Some(number) => self.check_alive(number, ALIVE_CHECK_TIMEOUT),
             None => OnTimeout::Wait,
         }
     }
 
     pub fn on_alive_check(&mut self, number: VisitNumber, alive: Result<()>) -> Result<Alive> {
         let Err(why) = alive else {
-            // A deadline ends the wait for one that is alive.
+            // Wait for a live endpoint until the deadline. Without a deadline, check it again later.
             self.share = if self.limits.deadline.is_none() { clock::now().checked_add(LONGEST_SHARE) } else { None };
             return Ok(Alive::Yes);
         };
-        if let Some(endpoint) = self.history.endpoint(number) {
-            endpoint.health().failed(Trouble::Silent);
+        if let Some(endpoint) = self.call_log.endpoint(number) {
+            endpoint.health().record_failure(Symptom::Silent);
         }
-        let error = self.history.silence(number, &format!("given up ({})", why.message()));
-        let sent = !self.history.is_unsent(number);
-        self.history.gave_up(number);
-        self.note(number, error, sent);
-        if !self.history.effect().may_resend() {
-            if let Some(endpoint) = self.history.endpoint(number) {
-                self.round.pin_behind(endpoint);
+        let error = self.call_log.no_response_error(number, &format!("given up ({})", why.message()));
+        let sent = !self.call_log.is_unsent(number);
+        self.call_log.record_cancel(number);
+        self.record_failure(number, error, sent);
+        if !self.call_log.effect().may_resend() {
+            if let Some(endpoint) = self.call_log.endpoint(number) {
+                self.round.pin_after(endpoint);
             }
-            return Err(self.undecided());
+            return Err(self.unknown_outcome_error());
         }
         self.share = Some(clock::now());
         Ok(Alive::No)
     }
 
     pub fn all_failed(&mut self) -> Error {
-        self.round.pin_behind_start();
-        let outcome = self.history.outcome();
-        nobody_answered(self.take_errors()).with_outcome(outcome)
+        self.round.pin_after_start();
+        let outcome = self.call_log.outcome();
+        cluster_unavailable(self.take_errors()).with_outcome(outcome)
     }
 
-    /// A write that must not be sent again: the last endpoint's own error, with all of them in the list.
-    fn undecided(&mut self) -> Error {
-        let outcome = self.history.outcome();
+    /// The error for a write that must not be resent: the last endpoint's error, with all errors in its list.
+    fn unknown_outcome_error(&mut self) -> Error {
+        let outcome = self.call_log.outcome();
         let list = self.take_errors();
         let Some(last) = list.last() else { return Error::new(Status::Internal, "an attempt left no error") };
         last.clone().with_outcome(outcome).with_list(list)
     }
 
     fn take_errors(&mut self) -> Vec<Error> {
-        self.history.take_errors(Status::Timeout, "no answer so far")
+        self.call_log.take_errors(Status::Timeout, "no answer so far")
     }
 
     /// Records the failure of an attempt.
-    fn note(&mut self, number: VisitNumber, error: Error, sent: bool) {
+    fn record_failure(&mut self, number: VisitNumber, error: Error, sent: bool) {
         if self.log.is_enabled(Level::Warn)
-            && let Some(endpoint) = self.history.endpoint(number)
+            && let Some(endpoint) = self.call_log.endpoint(number)
         {
             self.log.write(Level::Warn, &format!("endpoint {} failed: {}", endpoint.url(), error.message()));
         }
-        self.history.failed(number, error, sent);
+        self.call_log.record_failure(number, error, sent);
     }
 
-    fn log_late(&self, number: VisitNumber) {
+    fn log_slow(&self, number: VisitNumber) {
         if self.log.is_enabled(Level::Warn) {
-            let silence = self.history.silence(number, "its share of the deadline passed");
-            self.log.write(Level::Warn, &format!("endpoint is overtaken: {}", silence.message()));
+            let error = self.call_log.no_response_error(number, "its share of the deadline passed");
+            self.log.write(Level::Warn, &format!("endpoint is overtaken: {}", error.message()));
         }
     }
 }

@@ -1,4 +1,14 @@
-//! TODO
+//! Decides which endpoint a call goes to, when it is retried and when it ends. This folder knows endpoints, their
+//! health and deadlines, but no message format: `v2` and `v3` supply the requests.
+//!
+//! Main types: `Cluster` (the state that a client's calls share), `Caller` (the cluster, connections and context of one
+//! call) and `Attempt` (the trait that runs a call at one endpoint).
+//!
+//! Start reading at `call.rs`: it applies the deadline and wakes a call that is cancelled. `failover.rs` decides
+//! whether a failed write or read is sent again and when to hedge; `attempts.rs` runs those decisions. `call_log.rs`
+//! tracks whether a write may have been applied. `ring.rs` orders the endpoints, `health.rs` marks the failing ones,
+//! and `recheck.rs` detects their recovery. `config.rs` has the default timeouts and the size limit of a response.
+//! `watch/mod.rs` has the parts that v2 and v3 watches share.
 #![forbid(unsafe_code)]
 
 use std::sync::Arc;
@@ -37,11 +47,11 @@ pub mod ring;
 mod unavailable;
 pub mod watch;
 
-/// What every call of a client needs, whichever protocol carries it.
+/// The state that all calls of a client share, whichever protocol they use.
 pub struct Cluster {
     pub config: Config,
     pub protocol: Decision,
-    /// Set once a server has reported a version that knows refreshes. Before etcd 2.3 a refresh empties the key.
+    /// Set once a server has reported a version that supports TTL refresh. Before etcd 2.3 a refresh empties the key.
     pub knows_refreshes: AtomicBool,
     pub ring: Ring,
     pub connector: Connector,
@@ -108,7 +118,7 @@ mod tests {
             clock::now()
         };
         let began = Instant::now();
-        let told = Lanes::<()>::default().run(AnsweredBy::Member, &|| None, |_| logging);
-        assert!(told.is_ok_and(|told| told.duration_since(began) >= Duration::from_millis(5)));
+        let now = Lanes::<()>::default().run(AnsweredBy::Member, &|| None, |_| logging);
+        assert!(now.is_ok_and(|now| now.duration_since(began) >= Duration::from_millis(5)));
     }
 }

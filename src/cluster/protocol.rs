@@ -2,7 +2,7 @@
 
 use std::sync::atomic::{AtomicU8, Ordering};
 
-/// Numbered as in C.
+/// The values match the C API.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Protocol {
     #[default]
@@ -19,7 +19,7 @@ impl Decision {
         Decision(AtomicU8::new(configured as u8))
     }
 
-    /// AUTO until it is known.
+    /// Returns `Auto` until the protocol is decided.
     pub fn now(&self) -> Protocol {
         match self.0.load(Ordering::Relaxed) {
             2 => Protocol::V2,
@@ -28,10 +28,10 @@ impl Decision {
         }
     }
 
-    /// The first word counts, and is given.
+    /// Sets the protocol unless it is already decided. Returns the protocol in effect.
     pub fn settle(&self, protocol: Protocol) -> Protocol {
-        let open = Protocol::Auto as u8;
-        let _ = self.0.compare_exchange(open, protocol as u8, Ordering::Relaxed, Ordering::Relaxed);
+        let undecided = Protocol::Auto as u8;
+        let _ = self.0.compare_exchange(undecided, protocol as u8, Ordering::Relaxed, Ordering::Relaxed);
         self.now()
     }
 }

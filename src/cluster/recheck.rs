@@ -1,6 +1,6 @@
-//! Looks at endpoints that kept callers waiting or are cut off, so that calls need not find out with their own time that one
-//! is good again. A look goes on beside the calls, on whatever runtime they run, and needs no thread of its own: in a
-//! program that makes no calls nobody has to know.
+//! Rechecks silent and isolated endpoints, so that calls do not spend their own time to detect a recovery. A check runs
+//! alongside the calls on their runtime. It needs no thread, because the result matters only while the program makes
+//! calls.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,20 +14,20 @@ use crate::common::faults::Site;
 use crate::common::log::Level;
 use crate::rt;
 
-/// A member that needs longer is not good yet.
+/// A member that takes longer remains unhealthy.
 const RECHECK_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Begins a look at each endpoint for which it is time.
+/// Starts a check of every endpoint that is due for one.
 pub fn start_due_checks(caller: &Caller, endpoints: &Endpoints) {
     for endpoint in endpoints.list() {
-        if endpoint.health().begin_look() {
-            // A look must not wait behind the requests of which it asks whether they can be answered.
+        if endpoint.health().claim_check() {
+            // The check must not wait for a slot that the endpoint's unanswered requests may hold.
             rt::spawn(caller.cluster.poison.guard(recheck(caller.unbounded(), endpoint.clone())));
         }
     }
 }
 
-/// What it finds is noted in the endpoint's condition.
+/// Checks the endpoint and updates its health.
 async fn recheck(caller: Caller, endpoint: Arc<Endpoint>) {
     faults::here(Site::Look, endpoint.url().as_bytes());
     if member_check::check_without_lock(&caller, &endpoint, RECHECK_TIMEOUT).await.is_ok() {

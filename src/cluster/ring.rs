@@ -1,4 +1,4 @@
-//! The pinned ring: the endpoints in shuffled order, and the one at which the next call starts.
+//! The ring: the endpoints in shuffled order, with a pin that marks where the next call starts.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
@@ -8,13 +8,13 @@ use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::common::{random, sort};
 
-/// One list of endpoints with its pin. A call keeps the list it started with, even when another replaces it meanwhile.
+/// A list of endpoints and its pin. A call keeps the list it started with, even if the list is replaced meanwhile.
 ///
-/// After a sync it has two groups: what the cluster advertises is preferred, and configured endpoints that it does not
-/// advertise stay behind as a last resort.
+/// After a sync there are two groups. Advertised endpoints are preferred; configured endpoints that the cluster does
+/// not advertise follow as a last resort.
 #[derive(Debug)]
 pub struct Endpoints {
-    /// The preferred ones first.
+    /// The preferred endpoints come first.
     list: Vec<Arc<Endpoint>>,
     preferred: usize,
     pin: AtomicUsize,
@@ -29,7 +29,7 @@ impl Endpoints {
         Ok(Endpoints::in_order(list, Vec::new()))
     }
 
-    /// Pinned at the first.
+    /// Keeps the given order and pins the first endpoint.
     pub fn in_order(preferred: Vec<Arc<Endpoint>>, last_resort: Vec<Arc<Endpoint>>) -> Endpoints {
         let count = preferred.len();
         let mut list = preferred;
@@ -41,11 +41,11 @@ impl Endpoints {
         &self.list
     }
 
-    /// The endpoint is not to be trusted: if it is pinned, later calls start behind it.
-    pub fn pin_behind(&self, endpoint: &Arc<Endpoint>) {
+    /// Moves the pin to the next endpoint if this failed one is pinned.
+    pub fn pin_after(&self, endpoint: &Arc<Endpoint>) {
         let Some(position) = self.position_of(endpoint) else { return };
-        let Some(behind) = self.position(position, 1) else { return };
-        let _ = self.pin.compare_exchange(position, behind, Ordering::Relaxed, Ordering::Relaxed);
+        let Some(next) = self.position(position, 1) else { return };
+        let _ = self.pin.compare_exchange(position, next, Ordering::Relaxed, Ordering::Relaxed);
     }
 
     fn position_of(&self, endpoint: &Arc<Endpoint>) -> Option<usize> {
@@ -61,20 +61,19 @@ impl Endpoints {
         self.list.get(self.pin.load(Ordering::Relaxed))
     }
 
-    /// Pins the first endpoint of which `is_it` is true, if there is one.
-    pub fn pin_to(&self, is_it: impl Fn(&Endpoint) -> bool) -> bool {
-        let position = self.list.iter().position(|endpoint| is_it(endpoint));
+    /// Pins the first endpoint that matches. Returns false if none does.
+    pub fn pin_to(&self, predicate: impl Fn(&Endpoint) -> bool) -> bool {
+        let position = self.list.iter().position(|endpoint| predicate(endpoint));
         position.inspect(|position| self.pin.store(*position, Ordering::Relaxed)).is_some()
     }
 
-    /// One round: every endpoint once, from the pin on.
+    /// Starts a round at the pin.
     pub fn round(&self) -> Round<'_> {
         Round { endpoints: self, start: self.pin.load(Ordering::Relaxed), order: Vec::new(), step: 0 }
     }
 
-    /// Where a round that began at `start` is after `step` steps: around the group of the start, then through the other
-    /// one. So a last resort is asked after all that is preferred, and where only last resorts can be reached the pinned
-    /// one is followed by the others of its kind.
+    /// The position `step` steps after `start`. A round wraps around the group that contains `start`, then goes through
+    /// the other group. Last resorts therefore follow all preferred endpoints, unless one of them is pinned.
     fn position(&self, start: usize, step: usize) -> Option<usize> {
         let step = step.checked_rem(self.list.len())?;
         let (first, count, other) = match start < self.preferred {
@@ -88,12 +87,12 @@ impl Endpoints {
     }
 }
 
-/// A walk around the ring: the good endpoints from the pin on, then the bad ones. It moves the pin only from where it found
-/// it, so that a hundred threads that fail together move it by one and not by a hundred.
+/// One pass over the ring: the healthy endpoints starting at the pin, then the unhealthy ones. A round moves the pin
+/// only if it has not moved since the round began, so a hundred threads that fail together advance it by one.
 pub struct Round<'a> {
     endpoints: &'a Endpoints,
     start: usize,
-    /// The positions in the order in which they are asked; made only when the first endpoint is not the last one needed.
+    /// The positions in the order to try. Built only if the pinned endpoint does not suffice.
     order: Vec<usize>,
     step: usize,
 }
@@ -101,37 +100,37 @@ pub struct Round<'a> {
 impl<'a> Round<'a> {
     pub fn next_endpoint(&mut self) -> Option<&'a Arc<Endpoint>> {
         let pinned = self.endpoints.list.get(self.start)?;
-        if self.step == 0 && pinned.health().is_good() {
+        if self.step == 0 && pinned.health().is_healthy() {
             self.step = 1;
             return Some(pinned);
         }
         if self.order.is_empty() {
-            self.order = self.order_from_now_on();
+            self.order = self.order_by_health();
         }
         let position = *self.order.get(self.step)?;
         self.step += 1;
         self.endpoints.list.get(position)
     }
 
-    /// All positions in the order of the ring, the bad ones last; what was asked already stays in front.
-    fn order_from_now_on(&self) -> Vec<usize> {
+    /// All positions in ring order, with the unhealthy ones last. Those already tried stay in front.
+    fn order_by_health(&self) -> Vec<usize> {
         let count = self.endpoints.list.len();
         let mut order: Vec<usize> = (0..count).filter_map(|step| self.endpoints.position(self.start, step)).collect();
-        if let Some(to_ask) = order.get_mut(self.step..) {
-            let is_good = |position: &usize| {
-                self.endpoints.list.get(*position).is_some_and(|endpoint| endpoint.health().is_good())
+        if let Some(untried) = order.get_mut(self.step..) {
+            let is_healthy = |position: &usize| {
+                self.endpoints.list.get(*position).is_some_and(|endpoint| endpoint.health().is_healthy())
             };
-            sort::sort_few(to_ask, |left, right| is_good(left) && !is_good(right));
+            sort::sort_few(untried, |left, right| is_healthy(left) && !is_healthy(right));
         }
         order
     }
 
-    /// How many endpoints have not been asked.
+    /// How many endpoints have not been tried.
     pub fn left(&self) -> usize {
         self.endpoints.list.len().saturating_sub(self.step)
     }
 
-    /// This endpoint answered: later calls start there.
+    /// Makes later calls start at this endpoint, which has responded.
     pub fn pin(&self, endpoint: &Arc<Endpoint>) {
         if self.endpoints.list.get(self.start).is_some_and(|pinned| Arc::ptr_eq(pinned, endpoint)) {
             return;
@@ -141,18 +140,18 @@ impl<'a> Round<'a> {
         }
     }
 
-    /// This endpoint is not to be trusted: later calls start behind it.
-    pub fn pin_behind(&self, endpoint: &Arc<Endpoint>) {
+    /// Makes later calls start after this endpoint, which has failed.
+    pub fn pin_after(&self, endpoint: &Arc<Endpoint>) {
         let position = self.endpoints.position_of(endpoint);
-        if let Some(behind) = position.and_then(|position| self.endpoints.position(position, 1)) {
-            self.move_pin(behind);
+        if let Some(next) = position.and_then(|position| self.endpoints.position(position, 1)) {
+            self.move_pin(next);
         }
     }
 
-    /// Nobody answered. The pin moves too, or every later call would begin with the same bad endpoint.
-    pub fn pin_behind_start(&self) {
-        if let Some(behind) = self.endpoints.position(self.start, 1) {
-            self.move_pin(behind);
+    /// Advances the pin after all endpoints have failed, so that later calls do not all start at the same one.
+    pub fn pin_after_start(&self) {
+        if let Some(next) = self.endpoints.position(self.start, 1) {
+            self.move_pin(next);
         }
     }
 
@@ -163,19 +162,19 @@ impl<'a> Round<'a> {
 
 /// The current list, replaceable while calls are running.
 #[derive(Debug)]
-pub struct Ring(RwLock<State>);
+pub struct Ring(RwLock<RingState>);
 
 #[derive(Debug)]
-struct State {
+struct RingState {
     current: Arc<Endpoints>,
-    /// What the application gave last; a sync never forgets it.
+    /// The endpoints that the application set last. A sync never removes them.
     configured: Arc<Vec<Arc<Endpoint>>>,
     syncs_started: u64,
-    /// The number of the latest sync whose result is in place.
+    /// The number of the latest sync whose result was installed.
     sync_finished: u64,
 }
 
-/// What a sync began with.
+/// The state of the ring when a sync started.
 #[derive(Debug)]
 pub struct StartedSync {
     pub configured: Arc<Vec<Arc<Endpoint>>>,
@@ -186,14 +185,14 @@ impl Ring {
     pub fn new(list: Vec<Arc<Endpoint>>) -> Result<Ring> {
         let configured = Arc::new(list.clone());
         let current = Arc::new(Endpoints::shuffled(list)?);
-        Ok(Ring(RwLock::new(State { current, configured, syncs_started: 0, sync_finished: 0 })))
+        Ok(Ring(RwLock::new(RingState { current, configured, syncs_started: 0, sync_finished: 0 })))
     }
 
     pub fn current(&self) -> Arc<Endpoints> {
         self.0.read().unwrap_or_else(PoisonError::into_inner).current.clone()
     }
 
-    /// Shuffles and pins anew; on an error the old list stays.
+    /// Installs a new list in shuffled order. On an error the old list remains.
     pub fn replace(&self, list: Vec<Arc<Endpoint>>) -> Result<()> {
         let configured = Arc::new(list.clone());
         let replacement = Arc::new(Endpoints::shuffled(list)?);
@@ -208,8 +207,8 @@ impl Ring {
         StartedSync { configured: state.configured.clone(), number: state.syncs_started }
     }
 
-    /// Puts the result of a sync in place. Not done, and false, when the application has replaced the endpoints since the
-    /// sync began, or a sync that began later has finished already: both know better.
+    /// Installs the result of a sync. Returns false and changes nothing if the result is outdated: the application has
+    /// replaced the endpoints since the sync started, or a later sync has finished.
     pub fn finish_sync(&self, sync: &StartedSync, endpoints: Arc<Endpoints>) -> bool {
         let mut state = self.0.write().unwrap_or_else(PoisonError::into_inner);
         if !Arc::ptr_eq(&state.configured, &sync.configured) || sync.number < state.sync_finished {
@@ -223,7 +222,7 @@ impl Ring {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::health::{Proof, Trouble};
+    use crate::cluster::health::{Proof, Symptom};
     use crate::net::url::Url;
 
     fn ring(count: usize) -> Ring {
@@ -232,7 +231,7 @@ mod tests {
         Ring::new(list.collect()).expect("not empty")
     }
 
-    fn walk(endpoints: &Endpoints) -> Vec<String> {
+    fn round_order(endpoints: &Endpoints) -> Vec<String> {
         let mut round = endpoints.round();
         std::iter::from_fn(|| round.next_endpoint().map(|endpoint| endpoint.url().to_owned())).collect()
     }
@@ -240,22 +239,22 @@ mod tests {
     #[test]
     fn a_round_gives_every_endpoint_once_from_the_pin_on() {
         let endpoints = ring(3).current();
-        let first = walk(&endpoints);
+        let first = round_order(&endpoints);
         let mut round = endpoints.round();
         round.next_endpoint();
         let answered = round.next_endpoint().expect("a second one");
         round.pin(answered);
-        let second = walk(&endpoints);
+        let second = round_order(&endpoints);
         assert_eq!(second, [first[1].clone(), first[2].clone(), first[0].clone()]);
     }
 
     #[test]
     fn threads_that_fail_together_move_the_pin_by_one() {
         let endpoints = ring(3).current();
-        let order = walk(&endpoints);
+        let order = round_order(&endpoints);
         let rounds: Vec<_> = (0..10).map(|_| endpoints.round()).collect();
-        rounds.iter().for_each(Round::pin_behind_start);
-        assert_eq!(walk(&endpoints)[0], order[1]);
+        rounds.iter().for_each(Round::pin_after_start);
+        assert_eq!(round_order(&endpoints)[0], order[1]);
     }
 
     #[test]
@@ -270,7 +269,7 @@ mod tests {
         let mut first = [0_i32; 3];
         for _ in 0..6000 {
             let endpoints = ring(3).current();
-            let port: usize = walk(&endpoints)[0].trim_start_matches("http://h:").parse().expect("port");
+            let port: usize = round_order(&endpoints)[0].trim_start_matches("http://h:").parse().expect("port");
             first[port - 1] += 1;
         }
         // 2000 expected, standard deviation 37: 7 sigma.
@@ -292,14 +291,14 @@ mod tests {
     fn bad_endpoints_are_asked_last_and_each_is_asked_all_the_same() {
         let endpoints = Endpoints::in_order(named(&["a", "b", "c", "d"]), Vec::new());
         let health = |position: usize| endpoints.list[position].health();
-        health(0).failed(Trouble::Silent);
+        health(0).record_failure(Symptom::Silent);
         assert_eq!(names(&endpoints), "b c d a");
-        health(2).failed(Trouble::Isolated);
+        health(2).record_failure(Symptom::Isolated);
         assert_eq!(names(&endpoints), "b d a c");
-        health(1).failed(Trouble::Silent);
-        health(3).failed(Trouble::Silent);
+        health(1).record_failure(Symptom::Silent);
+        health(3).record_failure(Symptom::Silent);
         assert_eq!(names(&endpoints), "a b c d");
-        health(2).answered(Proof::Quorum);
+        health(2).record_response(Proof::Quorum);
         assert_eq!(names(&endpoints), "c a b d");
     }
 
@@ -307,11 +306,11 @@ mod tests {
     fn an_endpoint_that_turns_bad_during_a_walk_is_not_asked_twice() {
         let endpoints = Endpoints::in_order(named(&["a", "b", "c"]), Vec::new());
         let mut round = endpoints.round();
-        let mut walked = vec![&**round.next_endpoint().expect("a").host_header()];
-        endpoints.list[0].health().failed(Trouble::Silent);
-        endpoints.list[1].health().failed(Trouble::Silent);
-        walked.extend(std::iter::from_fn(|| round.next_endpoint().map(|endpoint| &**endpoint.host_header())));
-        assert_eq!(walked, ["a", "c", "b"]);
+        let mut tried = vec![&**round.next_endpoint().expect("a").host_header()];
+        endpoints.list[0].health().record_failure(Symptom::Silent);
+        endpoints.list[1].health().record_failure(Symptom::Silent);
+        tried.extend(std::iter::from_fn(|| round.next_endpoint().map(|endpoint| &**endpoint.host_header())));
+        assert_eq!(tried, ["a", "c", "b"]);
     }
 
     fn named(names: &[&str]) -> Vec<Arc<Endpoint>> {
@@ -322,16 +321,16 @@ mod tests {
     }
 
     fn names(endpoints: &Endpoints) -> String {
-        walk(endpoints).iter().map(|url| url.trim_start_matches("http://")).collect::<Vec<_>>().join(" ")
+        round_order(endpoints).iter().map(|url| url.trim_start_matches("http://")).collect::<Vec<_>>().join(" ")
     }
 
     #[test]
     fn a_last_resort_is_asked_after_all_that_is_preferred_wherever_the_pin_is() {
         let endpoints = Endpoints::in_order(named(&["a", "b", "c"]), named(&["x", "y"]));
-        let walks = ["a b c x y", "b c a x y", "c a b x y", "x y a b c", "y x a b c"];
-        for walk in walks {
-            assert!(endpoints.pin_to(|endpoint| walk.starts_with(&**endpoint.host_header())));
-            assert_eq!(names(&endpoints), walk);
+        let orders = ["a b c x y", "b c a x y", "c a b x y", "x y a b c", "y x a b c"];
+        for round_order in orders {
+            assert!(endpoints.pin_to(|endpoint| round_order.starts_with(&**endpoint.host_header())));
+            assert_eq!(names(&endpoints), round_order);
         }
     }
 
@@ -342,7 +341,7 @@ mod tests {
         let last = std::iter::from_fn(|| round.next_endpoint()).last().expect("x");
         round.pin(last);
         assert_eq!(names(&endpoints), "x a b");
-        endpoints.round().pin_behind(last);
+        endpoints.round().pin_after(last);
         assert_eq!(names(&endpoints), "a b x");
     }
 

@@ -1,34 +1,34 @@
-//! The error of a call that no endpoint has answered.
+//! Builds the error for a call that failed at every endpoint.
 
 use crate::common::error::Error;
 use crate::common::short_list;
 use crate::common::status::Status;
 
-/// The missing API is what the user has to know, also when other endpoints are down.
-fn not_served_by_all_that_answered(list: &[Error]) -> Option<&Error> {
+/// Returns API_NOT_SERVED if every responding endpoint reported it. That matters more than other endpoints being down.
+fn api_not_served(list: &[Error]) -> Option<&Error> {
     let answered = |error: &&Error| {
         error.http_status() != 0 || matches!(error.status(), Status::InvalidResponse | Status::ApiNotServed)
     };
-    let mut answers = list.iter().filter(answered);
-    let first = answers.next()?;
+    let mut responses = list.iter().filter(answered);
+    let first = responses.next()?;
     let not_served = |error: &Error| error.status() == Status::ApiNotServed;
-    (not_served(first) && answers.all(not_served)).then_some(first)
+    (not_served(first) && responses.all(not_served)).then_some(first)
 }
 
-/// Every endpoint has failed, each for the reason in the list.
-pub fn nobody_answered(list: Vec<Error>) -> Error {
-    if let Some(error) = not_served_by_all_that_answered(&list) {
+/// Combines the errors of all endpoints into one.
+pub fn cluster_unavailable(list: Vec<Error>) -> Error {
+    if let Some(error) = api_not_served(&list) {
         return error.clone().with_list(list);
     }
     let count = list.len();
     let endpoints = if count == 1 { "the only endpoint".into() } else { format!("none of {count} endpoints") };
     let verb = if count == 1 { "did not answer" } else { "answered" };
-    let text = format!("etcd cluster is unavailable or misconfigured: {endpoints} {verb}: {}", in_words(&list));
+    let text = format!("etcd cluster is unavailable or misconfigured: {endpoints} {verb}: {}", summarize(&list));
     Error::new(Status::Cluster, text).with_list(list)
 }
 
-/// Hundreds of endpoints mostly fail for the same reason, which is told once.
-fn in_words(list: &[Error]) -> String {
+/// Joins the messages. A long list is grouped by reason, because many endpoints usually fail in the same way.
+fn summarize(list: &[Error]) -> String {
     if list.len() <= short_list::MOST_TOLD {
         return short_list::in_words(&list.iter().map(Error::message).collect::<Vec<_>>(), "; ");
     }
@@ -40,14 +40,14 @@ fn in_words(list: &[Error]) -> String {
             None => reasons.push((reason, error.message(), Vec::new())),
         }
     }
-    let told = reasons.iter().map(|(_, message, others)| match others.is_empty() {
+    let summaries = reasons.iter().map(|(_, message, others)| match others.is_empty() {
         true => (*message).to_owned(),
         false => format!("{message} (the same from {})", short_list::in_words(others, ", ")),
     });
-    short_list::in_words(&told.collect::<Vec<_>>(), "; ")
+    short_list::in_words(&summaries.collect::<Vec<_>>(), "; ")
 }
 
-/// The message without what differs from endpoint to endpoint: its name, and how long something took.
+/// The message without the parts that vary by endpoint: its URL and numbers such as durations.
 fn reason(error: &Error) -> String {
     let message = error.message().replace(error.endpoint().unwrap_or_default(), "");
     message.chars().filter(|character| !character.is_ascii_digit()).collect()
@@ -67,7 +67,7 @@ mod tests {
             };
             error.at(&endpoint)
         };
-        let error = nobody_answered((1..=300).map(failed).collect());
+        let error = cluster_unavailable((1..=300).map(failed).collect());
         let message = error.message();
         assert!(message.len() < 400 && message.contains("none of 300 endpoints"), "{message}");
         assert!(message.contains("http://h:1: refused after 1 ms (the same from http://h:2, "), "{message}");

@@ -22,8 +22,7 @@ pub struct WatchTask {
 }
 
 impl WatchTask {
-    /// Never ends by itself, but where nobody can follow any more. Each API has a box of its own, so that a watch is as large as
-    /// what it needs.
+    /// Runs until it is dropped. Each API's future is boxed separately, so that a watch allocates only what it needs.
     pub async fn run(self) {
         let WatchTask { dispatcher, key, watched, options, events } = self;
         if dispatcher.cluster().protocol.now() != Protocol::V3 {
@@ -42,7 +41,7 @@ impl WatchTask {
         let state = dispatcher.state.compat.clone();
         match compat::watch::follower::V3Follower::new(dispatcher.into_v3(), state, key, options, events.clone()) {
             Ok(mut follower) => Box::pin(async move { follower.run().await }).await,
-            // A prefix that only v2 can have.
+            // The keys prefix is valid only on v2.
             Err(error) => {
                 let mut pauses = PAUSES;
                 loop {

@@ -1,4 +1,10 @@
-//! Watchers. A task on the internal runtime follows the key through the cluster; a reader takes what it found.
+//! The application's side of a watch. A task on the background thread follows the key and queues events. One reader
+//! takes them, either by calling `next` or through a callback.
+//!
+//! Main types: `Watcher` (the handle that reads and stops a watch) and `WatchTask` (the task that fills its queue).
+//!
+//! Start reading at `mod.rs`, with `Watcher::next` and `Watcher::stop`. `push.rs` delivers events to a callback, and
+//! `follow.rs` chooses the protocol. Reconnects are in `v2/watch/follower.rs` and `v3/watch/keeper.rs`.
 
 mod follow;
 mod push;
@@ -28,31 +34,31 @@ pub struct Watcher {
     watched: Watched,
     options: WatchOptions,
     events: Arc<Events>,
-    /// Cancelled by stop, by the last free, and by the close of the client.
+    /// Cancelled when the watcher is stopped or freed, or the client is closed.
     stopped: CancellationToken,
     has_started: Mutex<bool>,
-    /// By the application, and not with its client.
+    /// Set if the application ended this watcher itself, rather than by closing the client.
     is_ended: AtomicBool,
     is_being_read: AtomicBool,
-    /// Calls and callbacks that stop has to wait for.
+    /// The calls and callbacks that `stop` waits for.
     reading: WaitGroup,
     /// The thread that is inside a callback of this watcher.
-    calling: Mutex<Option<usize>>,
+    callback_thread: Mutex<Option<usize>>,
 }
 
-/// Tells the reader when the task ends, however it ends.
-struct CloseAtEnd(Arc<Events>);
+/// Closes the queue when the task ends for any reason, which wakes the reader.
+struct CloseOnDrop(Arc<Events>);
 
-impl Drop for CloseAtEnd {
+impl Drop for CloseOnDrop {
     fn drop(&mut self) {
         self.0.close();
     }
 }
 
 impl Watcher {
-    /// No network traffic: the watch begins with the first `next`.
+    /// Creates a watcher. Sends nothing until the first `next` or `start`.
     pub fn new(client: Arc<Client>, key: &str, options: WatchOptions) -> Result<Watcher> {
-        client.refuse_when_closed()?;
+        client.ensure_open()?;
         let cluster = client.cluster();
         let watched = Watched::new(&cluster.config.keys.prefix, key, options.recursive)?;
         let stopped = cluster.closed.token().child_token();
@@ -67,37 +73,37 @@ impl Watcher {
             is_ended: AtomicBool::new(false),
             is_being_read: AtomicBool::new(false),
             reading: WaitGroup::default(),
-            calling: Mutex::default(),
+            callback_thread: Mutex::default(),
         })
     }
 
-    /// The next event. An error ends this call and not the watch: the next call goes on where this one was.
+    /// Waits for the next event. An error ends only this call; the next call resumes at the same position.
     pub fn next(&self, context: Option<&Context>) -> Result<Response> {
         callback::refuse_to_block()?;
         let _reading = self.reading.enter();
         let _running = self.client.running().enter();
         let started = Instant::now();
-        self.refuse_when_over(context, started)?;
-        let _reader = Reader::enter(&self.is_being_read)?;
-        self.begin()?;
+        self.ensure_active(context, started)?;
+        let _reader = ReadGuard::enter(&self.is_being_read)?;
+        self.start_task()?;
         let deadline = context.and_then(Context::deadline);
         match park::wait_until(self.wait(context), deadline) {
             Some(Some(event)) => event,
             None | Some(None) => {
-                self.refuse_when_over(context, started)?;
+                self.ensure_active(context, started)?;
                 self.client.poison().check()?;
                 Err(Error::new(Status::Internal, format!("the watch of {} has ended by itself", self.key)))
             }
         }
     }
 
-    /// For one who could not hold the event that `next` gave: the next call gives it again.
+    /// Puts back an event that the caller had no memory for. The next call returns it again.
     pub fn put_back(&self, event: Response) {
         let weight = event.weight();
         self.events.put_back(Ok(event), weight);
     }
 
-    /// None when something else than an event ends the wait.
+    /// Returns None if the wait is interrupted or the queue is closed.
     async fn wait(&self, context: Option<&Context>) -> Option<Result<Response>> {
         let interrupted = async {
             let mut stopped = std::pin::pin!(self.stopped.cancelled());
@@ -117,8 +123,9 @@ impl Watcher {
         }
     }
 
-    /// A context error beats everything, also an event that is there: it stays for the next call.
-    fn refuse_when_over(&self, context: Option<&Context>, started: Instant) -> Result<()> {
+    /// Fails if the context, the client or the watcher has ended. A context error takes precedence, even over a queued
+    /// event, which remains for the next call.
+    fn ensure_active(&self, context: Option<&Context>, started: Instant) -> Result<()> {
         let waited = format!("after {} ms of waiting for an event of {}", started.elapsed().as_millis(), self.key);
         match context.map_or(Status::Ok, Context::status) {
             Status::Ok => {}
@@ -127,15 +134,15 @@ impl Watcher {
             }
             status => return Err(Error::new(status, format!("the context was cancelled {waited}"))),
         }
-        self.client.refuse_when_closed()?;
+        self.client.ensure_open()?;
         match self.stopped.is_cancelled() {
             true => Err(Error::new(Status::Closed, format!("the watcher of {} was stopped", self.key))),
             false => Ok(()),
         }
     }
 
-    /// The first reader starts the task. Where it cannot be started, the next one tries again.
-    fn begin(&self) -> Result<()> {
+    /// Starts the task on the first read. If that fails, the next read tries again.
+    fn start_task(&self) -> Result<()> {
         let mut has_started = self.has_started.lock().unwrap_or_else(PoisonError::into_inner);
         if *has_started {
             return Ok(());
@@ -144,16 +151,16 @@ impl Watcher {
         let (key, watched, options) = (self.key.clone(), self.watched.clone(), self.options.clone());
         let stopped = self.stopped.clone();
         self.client.spawn(move |pool| {
-            let closing = CloseAtEnd(events.clone());
+            let closing = CloseOnDrop(events.clone());
             let poison = self.client.shared_poison();
             let dispatcher = self.client.dispatcher(pool.unbounded(), None);
-            let following = WatchTask { dispatcher, key, watched, options, events };
+            let task = WatchTask { dispatcher, key, watched, options, events };
             async move {
-                // Inside the closing, so that a reader whom it wakes finds the panic.
+                // Dropped after a panic is recorded, so that the woken reader sees the panic.
                 let _closing = closing;
-                // Each where it stays: a future that is handed on takes its place twice.
+                // Pinned in place, because a future that is moved into another takes up its space twice.
                 let mut stopped = std::pin::pin!(stopped.cancelled());
-                first(stopped.as_mut(), std::pin::pin!(poison.guard(following.run()))).await;
+                first(stopped.as_mut(), std::pin::pin!(poison.guard(task.run()))).await;
             }
         })?;
         *has_started = true;
@@ -166,11 +173,11 @@ impl Watcher {
         self.stopped.cancel();
     }
 
-    /// Ends the watch; a `next` that waits returns at once. Waits until it has, or until a callback of this watcher has returned;
-    /// not for the one that it is called in.
+    /// Ends the watch and wakes a blocked `next`. Waits until that call or a running callback has returned, unless it
+    /// is called from that callback.
     pub fn stop(&self, timeout: Option<Duration>) -> Result<()> {
         self.end();
-        if self.calling() == Some(callback::this_thread()) {
+        if self.callback_thread() == Some(callback::this_thread()) {
             return Ok(());
         }
         let now = Instant::now();
@@ -186,26 +193,26 @@ impl Watcher {
         }
     }
 
-    fn calling(&self) -> Option<usize> {
-        *self.calling.lock().unwrap_or_else(PoisonError::into_inner)
+    fn callback_thread(&self) -> Option<usize> {
+        *self.callback_thread.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Until what this gives is dropped, this thread is inside a callback of this watcher.
-    fn calling_here(&self) -> Calling<'_> {
-        self.set_calling(Some(callback::this_thread()));
-        Calling(self)
+    /// Marks this thread as inside the watcher's callback until the guard is dropped.
+    fn enter_callback(&self) -> CallbackGuard<'_> {
+        self.set_callback_thread(Some(callback::this_thread()));
+        CallbackGuard(self)
     }
 
-    fn set_calling(&self, thread: Option<usize>) {
-        *self.calling.lock().unwrap_or_else(PoisonError::into_inner) = thread;
+    fn set_callback_thread(&self, thread: Option<usize>) {
+        *self.callback_thread.lock().unwrap_or_else(PoisonError::into_inner) = thread;
     }
 }
 
-struct Calling<'a>(&'a Watcher);
+struct CallbackGuard<'a>(&'a Watcher);
 
-impl Drop for Calling<'_> {
+impl Drop for CallbackGuard<'_> {
     fn drop(&mut self) {
-        self.0.set_calling(None);
+        self.0.set_callback_thread(None);
     }
 }
 
@@ -215,13 +222,13 @@ impl Drop for Watcher {
     }
 }
 
-/// One reader at a time.
-struct Reader<'a>(&'a AtomicBool);
+/// Allows one reader at a time.
+struct ReadGuard<'a>(&'a AtomicBool);
 
-impl Reader<'_> {
-    fn enter(is_being_read: &AtomicBool) -> Result<Reader<'_>> {
+impl ReadGuard<'_> {
+    fn enter(is_being_read: &AtomicBool) -> Result<ReadGuard<'_>> {
         match is_being_read.swap(true, Ordering::Acquire) {
-            false => Ok(Reader(is_being_read)),
+            false => Ok(ReadGuard(is_being_read)),
             true => Err(Error::new(
                 Status::Busy,
                 "another thread waits for the next event of this watcher, or a callback gets them",
@@ -229,13 +236,13 @@ impl Reader<'_> {
         }
     }
 
-    /// Nobody else reads from now on.
-    fn stay(self) {
+    /// Excludes other readers permanently.
+    fn hold_forever(self) {
         std::mem::forget(self);
     }
 }
 
-impl Drop for Reader<'_> {
+impl Drop for ReadGuard<'_> {
     fn drop(&mut self) {
         self.0.store(false, Ordering::Release);
     }

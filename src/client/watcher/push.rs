@@ -1,5 +1,5 @@
-//! A watcher that brings its events to a callback, one after another, where the application wants its callbacks.
-//! Nothing is taken from the queue of events before it is delivered: a slow callback slows the watch itself down.
+//! Delivers a watcher's events to a callback, one at a time, on the application's queue or the callback thread. An
+//! event stays queued until it is delivered, so a slow callback applies backpressure to the watch.
 
 use std::future::poll_fn;
 use std::pin::pin;
@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use tokio::sync::oneshot;
 
-use super::{Reader, Watcher};
+use super::{ReadGuard, Watcher};
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::rt::callback::target::CallbackTarget;
@@ -19,114 +19,114 @@ use crate::rt::callback::thread::Reserved;
 use crate::rt::clock;
 use crate::types::response::Response;
 
-/// Gives an event back that it could not hold, to get it once more.
+/// Returns the event if there was no memory for it. The event is then delivered again.
 pub trait Callback: FnMut(Result<Response>) -> Option<Response> + Send {}
 
 impl<F: FnMut(Result<Response>) -> Option<Response> + Send> Callback for F {}
 
 impl Watcher {
-    /// Delivers from now on; a watcher delivers or is read, for good.
-    pub fn start(self: &Arc<Watcher>, place: CallbackTarget, callback: impl Callback + 'static) -> Result<()> {
-        // Close either waits for this or is seen by it.
+    /// Starts delivering events to `callback`. `next` can no longer be used afterwards.
+    pub fn start(self: &Arc<Watcher>, target: CallbackTarget, callback: impl Callback + 'static) -> Result<()> {
+        // Either `close` waits for this call, or the call sees the close.
         let _running = self.client.enter()?;
-        self.refuse_when_over(None, Instant::now())?;
-        let reader = Reader::enter(&self.is_being_read)?;
-        let reserved = place.reserve()?;
-        self.begin()?;
-        reader.stay();
-        let delivery = deliver(self.clone(), place.clone(), reserved, callback);
-        // Not awaited in another future, which would take its place twice.
-        CallbackTask::begin(place, self.client.shared_poison().guard(delivery));
+        self.ensure_active(None, Instant::now())?;
+        let reader = ReadGuard::enter(&self.is_being_read)?;
+        let reserved = target.reserve()?;
+        self.start_task()?;
+        reader.hold_forever();
+        let delivery = deliver(self.clone(), target.clone(), reserved, callback);
+        // Not wrapped in an async block, which would store the future twice.
+        CallbackTask::begin(target, self.client.shared_poison().guard(delivery));
         Ok(())
     }
 
-    /// Why no event will come any more, where the application has not ended the watch itself.
-    fn last_word(&self) -> Option<Result<Response>> {
+    /// The error that explains why the watch has ended. None if the application ended it.
+    fn final_error(&self) -> Option<Result<Response>> {
         if self.is_ended.load(Ordering::Acquire) {
             return None;
         }
-        let by_itself = || Error::new(Status::Internal, format!("the watch of {} has ended by itself", self.key));
-        let reason = self.client.refuse_when_closed().and_then(|()| self.client.poison().check());
-        Some(Err(reason.err().unwrap_or_else(by_itself)))
+        let unexpected_end = || Error::new(Status::Internal, format!("the watch of {} has ended by itself", self.key));
+        let reason = self.client.ensure_open().and_then(|()| self.client.poison().check());
+        Some(Err(reason.err().unwrap_or_else(unexpected_end)))
     }
 
-    fn call(&self, event: Option<Result<Response>>, callback: &mut impl Callback) -> Called {
-        // Entered before the question, so that `stop` either waits for this callback or is seen by it.
+    fn run_callback(&self, event: Option<Result<Response>>, callback: &mut impl Callback) -> AfterCallback {
+        // Entered before the check, so that `stop` either waits for this callback or prevents it.
         let _reading = self.reading.enter();
         let is_last = event.is_none() || self.stopped.is_cancelled();
-        let event = if is_last { self.last_word() } else { event };
-        let mut kept = None;
+        let event = if is_last { self.final_error() } else { event };
+        let mut returned = None;
         if let Some(event) = event {
-            let _calling = self.calling_here();
-            kept = callback(event);
+            let _calling = self.enter_callback();
+            returned = callback(event);
         }
-        match kept {
-            _ if is_last => Called::Last,
-            None => Called::Next,
+        match returned {
+            _ if is_last => AfterCallback::Stop,
+            None => AfterCallback::Next,
             Some(event) => {
                 self.put_back(event);
-                Called::Again
+                AfterCallback::Retry
             }
         }
     }
 
-    /// The application's thread must not wait, so that it is told on the internal one when the time is over.
+    /// Waits before a retry. The timer runs on the background thread, because the application's thread must not block.
     async fn pause(&self) {
-        let (over, waiting) = oneshot::channel::<()>();
-        let waits = self.client.spawn(|_| async move {
-            clock::sleep(PAUSE_FOR_MEMORY).await;
-            drop(over);
+        let (sender, receiver) = oneshot::channel::<()>();
+        let spawned = self.client.spawn(|_| async move {
+            clock::sleep(NO_MEMORY_DELAY).await;
+            drop(sender);
         });
-        if waits.is_ok() {
-            let _ = waiting.await;
+        if spawned.is_ok() {
+            let _ = receiver.await;
         }
     }
 }
 
-/// How a callback ended.
-enum Called {
+/// What to do after a callback has returned.
+enum AfterCallback {
     Next,
-    /// It could not hold the event.
-    Again,
-    Last,
+    /// There was no memory for the event.
+    Retry,
+    Stop,
 }
 
-/// Memory that is lacking is not there a moment later.
-const PAUSE_FOR_MEMORY: Duration = Duration::from_secs(1);
+/// The delay after an allocation failure. An immediate retry would fail too.
+const NO_MEMORY_DELAY: Duration = Duration::from_secs(1);
 
 async fn deliver(
     watcher: Arc<Watcher>,
-    place: CallbackTarget,
+    target: CallbackTarget,
     _reserved: Option<Reserved>,
     mut callback: impl Callback,
 ) {
-    let _ending = EndWithDelivery(watcher.clone());
+    let _guard = StopOnDrop(watcher.clone());
     loop {
         let event = {
-            // Side by side and not one inside the other: thousands of watches rest here.
+            // Polled side by side, because nested futures are larger and thousands of idle watches wait here.
             let mut event = pin!(watcher.events.take());
-            let (mut stopped, mut gone) = (pin!(watcher.stopped.cancelled()), pin!(place.gone()));
+            let (mut stopped, mut gone) = (pin!(watcher.stopped.cancelled()), pin!(target.gone()));
             poll_fn(|waker| match event.as_mut().poll(waker) {
                 Poll::Ready(event) => Poll::Ready(event),
                 Poll::Pending if stopped.as_mut().poll(waker).is_ready() => Poll::Ready(None),
-                // No step can follow in a place that is gone.
+                // A target that is gone cannot run further steps.
                 Poll::Pending => gone.as_mut().poll(waker).map(|()| None),
             })
             .await
         };
-        match watcher.call(event, &mut callback) {
-            Called::Next => next_step().await,
-            // In a box, because it is rare.
-            Called::Again => Box::pin(watcher.pause()).await,
-            Called::Last => return,
+        match watcher.run_callback(event, &mut callback) {
+            AfterCallback::Next => next_step().await,
+            // Boxed, so that this rare path does not enlarge the task.
+            AfterCallback::Retry => Box::pin(watcher.pause()).await,
+            AfterCallback::Stop => return,
         }
     }
 }
 
-/// Without anybody to tell there is nothing to watch, also when the task is dropped in the middle.
-struct EndWithDelivery(Arc<Watcher>);
+/// Stops the watch when delivery ends, even if the task is dropped early.
+struct StopOnDrop(Arc<Watcher>);
 
-impl Drop for EndWithDelivery {
+impl Drop for StopOnDrop {
     fn drop(&mut self) {
         self.0.stopped.cancel();
     }

@@ -1,15 +1,15 @@
-//! Why endpoints have failed a watch, one after another: it goes on elsewhere until none is left.
+//! Collects a watch's failures as it moves from endpoint to endpoint, until none is left.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use crate::cluster::Cluster;
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::health::Trouble;
-use crate::cluster::unavailable::nobody_answered;
+use crate::cluster::health::Symptom;
+use crate::cluster::unavailable::cluster_unavailable;
 use crate::common::error::{Error, Result};
 
-/// Those since a member has last brought something or was found alive.
+/// The failures since a member last delivered data or passed a check.
 #[derive(Default)]
 pub struct Failures(Vec<Error>);
 
@@ -18,24 +18,24 @@ impl Failures {
         self.0.clear();
     }
 
-    /// One for each endpoint, the last one.
+    /// Records an error, replacing any earlier one from the same endpoint.
     pub fn note(&mut self, error: Error) {
         self.0.retain(|failure| failure.endpoint() != error.endpoint());
         self.0.push(error);
     }
 
-    /// Leaves the endpoint. Only when every endpoint in turn has failed, whoever watches is told.
+    /// Marks the endpoint as failed and moves the pin past it. Returns an error only once every endpoint has failed.
     pub fn go_elsewhere(&mut self, cluster: &Cluster, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
         let endpoints = cluster.ring.current();
-        // A look at the member, if there was one, has noted what is wrong with it.
-        if endpoint.health().is_good() {
-            endpoint.health().failed(Trouble::of(&error, Duration::ZERO));
+        // Keep the symptom that a member check may already have recorded.
+        if endpoint.health().is_healthy() {
+            endpoint.health().record_failure(Symptom::of(&error, Duration::ZERO));
         }
-        endpoints.pin_behind(endpoint);
+        endpoints.pin_after(endpoint);
         self.note(error.at(endpoint.url()));
         if self.0.len() < endpoints.list().len() {
             return Ok(());
         }
-        Err(nobody_answered(std::mem::take(&mut self.0)))
+        Err(cluster_unavailable(std::mem::take(&mut self.0)))
     }
 }

@@ -1,85 +1,85 @@
-//! Where a watch stands in the history of the store. No event is lost as long as every new request starts at
-//! `wait_index`, which moves only by what the watch itself was told: the index of the store, seen over another connection, says
-//! nothing of one that has died.
+//! A watch's position in the history of the store. No event is lost as long as every new request starts at
+//! `wait_index`. Only responses to the watch itself advance it: a store index seen on another connection does not show
+//! what a dead connection has missed.
 
-/// etcd keeps 1000 events for the whole store. A quiet watch whose position is so far behind looks into the history, which moves
-/// it forward.
-const FAR_BEHIND: u64 = 250;
+/// etcd v2 keeps 1000 events for the whole store. An idle watch that lags by more than this checks the history, which
+/// advances its position.
+const MAX_LAG: u64 = 250;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Position {
-    /// Everything before this index was delivered, or is known not to concern the watch; None until the store's index is known
-    /// to a watch from now on.
+    /// Every event before this index was delivered or does not concern the watch. For a watch that starts at the
+    /// present, None until the store's index is known.
     next: Option<u64>,
-    /// The lowest index that the present request may still bring. An event that is late comes in front of `next`, when
-    /// the history was found empty before it came.
+    /// The lowest index that the current request may still deliver. A late event can be below `next` if a history check
+    /// found nothing before it arrived.
     lowest: u64,
-    /// The index of the store when the present request was registered there.
+    /// The store's index when the current request was registered.
     registered: u64,
-    /// The history was forgotten before anybody had looked into it: from here on it is looked into all the same, to notice a
-    /// connection that has died.
-    behind_the_gap: Option<u64>,
-    /// The highest index that any answer to this watch has told: the store cannot go below it.
+    /// Set if part of the history was discarded before it was checked. Checks continue from this index, to detect a
+    /// dead connection.
+    after_gap: Option<u64>,
+    /// The highest index in any response to this watch. The store cannot go below it.
     highest: u64,
 }
 
 /// Where the server found an event.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum EventSource {
-    /// In its history: a stream delivers no more after it.
+    /// In the history. A stream delivers nothing after such an event.
     History,
     /// It happened while the request waited.
     Live,
 }
 
-/// The server gave an event from before the position that it was asked for.
+/// The server returned an event from before the requested position.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Past {
     pub wanted: u64,
 }
 
 impl Position {
-    /// 0 means from now on.
+    /// The position after `index`. 0 starts at the present.
     pub fn after(index: u64) -> Position {
         let next = index.checked_add(1).filter(|_| index > 0);
-        Position { next, lowest: next.unwrap_or(0), registered: 0, behind_the_gap: None, highest: 0 }
+        Position { next, lowest: next.unwrap_or(0), registered: 0, after_gap: None, highest: 0 }
     }
 
-    /// The `waitIndex` to ask for; 0 means from now on.
+    /// The `waitIndex` of the next request. 0 starts at the present.
     pub fn wait_index(&self) -> u64 {
         self.next.unwrap_or(0)
     }
 
-    /// A request was registered when the store had `index` (0 = the server did not say).
+    /// Records that a request was registered at store index `index` (0 if the server reported none).
     pub fn registered(&mut self, index: u64) {
         self.highest = self.highest.max(index);
         self.registered = index;
-        self.behind_the_gap = None;
-        // A watch from now on is registered without a look at the history, so everything after this index will come.
+        self.after_gap = None;
+        // A watch that starts at the present skips the history, so it receives every event after this index.
         if self.next.is_none() && index > 0 {
             self.next = index.checked_add(1);
         }
         self.lowest = self.wait_index();
     }
 
-    /// Whether a store that is at `index` (0 = nobody knows) has not got as far as it was: its member lags behind, or it has
-    /// been set up anew.
+    /// Whether a member's `index` (0 if unknown) is so far below the highest one seen that the store seems to have been
+    /// recreated.
     pub fn is_ahead_of(&self, index: u64) -> bool {
-        // A store that was set up anew begins at the bottom; a member that lags is never so far behind.
+        // A recreated store counts from the start. A lagging member is never that far behind.
         index > 0 && index < self.highest / 2
     }
 
-    /// The same for the index that the whole cluster has agreed on: no store that it knew is below it.
+    /// Like `is_ahead_of`, for an index that a quorum has confirmed. Such an index cannot lag, so any decrease counts.
     pub fn is_ahead_of_all(&self, index: u64) -> bool {
         index > 0 && index < self.highest
     }
 
-    /// Whether the present request cannot bring the event of `index`: it was delivered already.
+    /// Whether the event at `index` was already delivered, so that the current request must not return it.
     pub fn is_past(&self, index: u64) -> bool {
         index < self.lowest
     }
 
-    /// An event has come; its index is the position from now on.
+    /// Advances the position past the event at `index`.
     pub fn event(&mut self, index: u64) -> Result<EventSource, Past> {
         if self.is_past(index) {
             return Err(Past { wanted: self.lowest });
@@ -87,67 +87,68 @@ impl Position {
         self.next = index.checked_add(1);
         self.lowest = index.saturating_add(1);
         self.highest = self.highest.max(index);
-        // Whatever happened before it would have come before it.
-        self.behind_the_gap = None;
+        // Events arrive in order, so the gap held none.
+        self.after_gap = None;
         Ok(if index <= self.registered { EventSource::History } else { EventSource::Live })
     }
 
-    /// The index of the last event that the present request, or the stream beside it, does not bring.
+    /// The index after which the current request, or its parallel stream, delivers live events.
     pub fn live_from(&self) -> u64 {
         self.registered
     }
 
-    /// The first event after the position is known to be that of `index`.
+    /// Records that the watch has no undelivered event before `index`.
     pub fn nothing_before(&mut self, index: u64) {
         self.next = self.next.max(Some(index));
     }
 
-    /// Whether the history, as far as it is known, may hold events after the position.
+    /// Whether the known history may hold events after the position.
     pub fn has_history_to_read(&self) -> bool {
         self.next.is_some_and(|next| next <= self.registered)
     }
 
-    /// The next indexes of which the history may hold events, at most `most` of them.
-    pub fn history_to_read(&self, most: u64) -> std::ops::RangeInclusive<u64> {
+    /// The next indexes to read from the history, at most `limit` of them.
+    pub fn history_to_read(&self, limit: u64) -> std::ops::RangeInclusive<u64> {
         let next = self.next.unwrap_or(u64::MAX);
-        next..=self.registered.min(next.saturating_add(most.saturating_sub(1)))
+        next..=self.registered.min(next.saturating_add(limit.saturating_sub(1)))
     }
 
-    /// Where a look into the history begins; 0 as long as nobody knows.
+    /// The index at which a history check starts, or 0 if it is not known yet.
     pub fn look_from(&self) -> u64 {
-        self.behind_the_gap.unwrap_or(self.wait_index())
+        self.after_gap.unwrap_or(self.wait_index())
     }
 
-    /// Whether the history may hold an event that should have come, now that the store has reached `index`. `is_due`: the last
-    /// look was long ago.
+    /// Whether to check the history for a missed event, now that the store has reached `index`. `is_due` means that the
+    /// last check was long ago.
     pub fn needs_a_look(&self, index: u64, is_due: bool) -> bool {
         let from = self.look_from();
-        from > 0 && (is_due && index > self.registered && index >= from || index.saturating_sub(from) > FAR_BEHIND)
+        from > 0 && (is_due && index > self.registered && index >= from || index.saturating_sub(from) > MAX_LAG)
     }
 
-    /// The history has nothing for the watch from `look_from` up to `index`.
+    /// Records that the history has no event for the watch from `check_from` up to and including `index`.
     pub fn nothing_until(&mut self, index: u64) {
         let next = index.saturating_add(1);
-        match &mut self.behind_the_gap {
+        match &mut self.after_gap {
             Some(from) => *from = next.max(*from),
             None => self.next = self.next.max(Some(next)),
         }
     }
 
-    /// The history from `look_from` on is gone; the store has reached `index`. Only the present request can bring what it held.
+    /// Records that the history at `check_from` was discarded and the store has reached `index`. Only the current
+    /// request can still deliver the events in between.
     pub fn forgotten(&mut self, index: u64) {
-        self.behind_the_gap = Some(index.saturating_add(1).max(self.look_from()));
+        self.after_gap = Some(index.saturating_add(1).max(self.look_from()));
     }
 
-    /// Whether something may have happened that nobody but the present request can bring.
+    /// Whether there may be events that only the current request can deliver.
     pub fn has_gap(&self) -> bool {
-        self.behind_the_gap.is_some()
+        self.after_gap.is_some()
     }
 
-    /// The whole state at `index` has been handed over.
+    /// Restarts the position after a snapshot at `index` has been delivered.
     pub fn state_at(&mut self, index: u64) {
         let next = index.checked_add(1);
-        *self = Position { next, lowest: self.lowest, registered: index, behind_the_gap: None, highest: index };
+        *self = Position { next, lowest: self.lowest, registered: index, after_gap: None, highest: index };
     }
 }
 

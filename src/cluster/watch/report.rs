@@ -1,4 +1,4 @@
-//! How the reader of a watch is told what went wrong.
+//! Reports a watch's errors to its reader and backs off before the retry.
 
 use std::pin::pin;
 use std::time::Duration;
@@ -10,26 +10,26 @@ use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::future::first;
 
-/// Between requests that lead nowhere.
+/// The delay between failed requests.
 pub const PAUSES: Backoff = Backoff::between(Duration::from_millis(50), Duration::from_secs(3));
 
-/// A reader who comes back to a cluster that was down need not sit out the whole back-off.
+/// A reader that returns during an outage cuts the backoff to this length.
 const SHORTENED_PAUSE: Duration = Duration::from_millis(200);
 
-/// Tells the reader, if he has to know, and waits until the watch may go on. Gives whether he was told.
-pub async fn report(events: &Events, pauses: &mut Backoff, error: Error) -> bool {
-    // Nobody needs to know of a cluster that was down while nobody waited: it may be back when somebody does.
+/// Reports the error if the reader needs it, then waits until the watch may retry. Returns whether it was reported.
+pub async fn report(events: &Events, backoff: &mut Backoff, error: Error) -> bool {
+    // An outage is not reported while no reader waits, because the cluster may recover before the next read.
     if error.status() == Status::Cluster && !events.is_awaited() {
-        let pause = pauses.next_pause();
-        // One who comes back all the time must not make it spin.
+        let pause = backoff.next_pause();
+        // Always sleep a little, so that a polling reader cannot cause a busy loop.
         clock::sleep(pause.min(SHORTENED_PAUSE)).await;
         let mut pause = pin!(clock::sleep(pause.saturating_sub(SHORTENED_PAUSE)));
         first(pause.as_mut(), pin!(events.awaited())).await;
         return false;
     }
     events.add(Err(error), 0).await;
-    // Nothing is tried again before the reader knows of it, and comes back for more.
+    // Retry only after the reader has taken the error and asked for the next event.
     events.emptied().await;
-    clock::sleep(pauses.next_pause()).await;
+    clock::sleep(backoff.next_pause()).await;
     true
 }

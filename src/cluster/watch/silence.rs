@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::types::watch::DEFAULT_IDLE_TIMEOUT;
 
-/// Enough for a round trip to a distant member, and through the quorum there.
+/// Enough for a round trip to a distant member plus its quorum read.
 pub const MIN_CHECK_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// The part of the idle timeout that remains after the watch has been silent for `silent_part` of it.
