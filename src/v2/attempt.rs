@@ -1,4 +1,4 @@
-//! One attempt at one endpoint: its exchanges, its redirects, and how it ended.
+//! One attempt at one endpoint: sends the request, follows redirects and classifies the result.
 
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -27,10 +27,10 @@ use crate::net::{explain, tls};
 use crate::rt::clock;
 use crate::rt::future::boxed_cold;
 
-/// How long the version for an error's message is waited for; the error itself is known already.
-const ASIDE: Duration = Duration::from_secs(1);
+/// Timeout of a request that only diagnoses a failure that is already known.
+const DIAGNOSTIC_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// An attempt in HTTP/1.1, as the v2 API speaks it.
+/// An attempt over HTTP/1.1, the transport of the v2 API.
 pub struct HttpAttempt<'a> {
     caller: &'a Caller,
     session: Session<'a>,
@@ -50,22 +50,22 @@ impl Attempt for HttpAttempt<'_> {
                 .await
                 .map_err(Failed::NotSent)?;
         }
-        if keys::refresh::is_one(self.request) && !self.caller.cluster.knows_refreshes.load(Ordering::Relaxed) {
-            boxed_cold(|| self.refuse_a_server_without_refreshes(endpoint, budget)).await?;
+        if keys::refresh::is_refresh(self.request) && !self.caller.cluster.knows_refreshes.load(Ordering::Relaxed) {
+            boxed_cold(|| self.require_refresh_support(endpoint, budget)).await?;
         }
-        let (open, hop) = self.send_streaming(endpoint, budget, progress).await?;
-        self.read_body(open, &hop, endpoint, budget, progress).await
+        let (streaming, target) = self.send_streaming(endpoint, budget, progress).await?;
+        self.read_body(streaming, &target, endpoint, budget, progress).await
     }
 
-    /// The quorum had to agree on a write and on a read that asks for it, when the answer has the store's index.
-    fn proof(&self, answer: &HttpResponse) -> Proof {
-        let asks_the_quorum = self.request.effect.is_write() || self.request.is_quorum_read();
-        let has_index = keys::response::index_of(answer).is_ok_and(|index| index > 0);
-        if asks_the_quorum && has_index { Proof::Quorum } else { Proof::Alive }
+    /// A write or a quorum read proves that there is a quorum if the response carries the store index.
+    fn proof(&self, response: &HttpResponse) -> Proof {
+        let needs_quorum = self.request.effect.is_write() || self.request.is_quorum_read();
+        let has_index = keys::response::index_of(response).is_ok_and(|index| index > 0);
+        if needs_quorum && has_index { Proof::Quorum } else { Proof::Alive }
     }
 
-    async fn is_alive(&self, endpoint: &Endpoint, patience: Duration) -> Result<(), Error> {
-        member_check::is_alive(self.caller, endpoint, patience).await
+    async fn is_alive(&self, endpoint: &Endpoint, timeout: Duration) -> Result<(), Error> {
+        member_check::is_alive(self.caller, endpoint, timeout).await
     }
 }
 
@@ -82,72 +82,73 @@ impl<'a> HttpAttempt<'a> {
         }
     }
 
-    /// The client's user name and password stay here.
+    /// Does not send the client's user name and password.
     pub fn without_credentials(self) -> HttpAttempt<'a> {
         HttpAttempt { credentials: None, ..self }
     }
 
-    /// The body of a successful answer goes on for as long as there is news.
-    pub fn whose_body_lasts(self) -> HttpAttempt<'a> {
+    /// Marks the body of a successful response as an open-ended stream of events.
+    pub fn with_streaming_body(self) -> HttpAttempt<'a> {
         HttpAttempt { session: Session { body_lasts: true, ..self.session }, ..self }
     }
 
-    /// Follows redirects to an answer that is none, and stops at its head.
+    /// Sends the request and follows redirects. Returns once the head of the final response has arrived.
     pub async fn send_streaming(
         &self,
         endpoint: &Endpoint,
         budget: &Budget,
         progress: &Progress,
     ) -> Result<(StreamingResponse, Target), Failed> {
-        let mut hop = self.first_hop(endpoint);
+        let mut target = self.first_target(endpoint);
         let mut followed = 0;
         loop {
             if self.log.is_enabled(Level::Debug) {
-                self.log.write(Level::Debug, &curl(self.request, &hop, self.session.connector));
+                self.log.write(Level::Debug, &curl(self.request, &target, self.session.connector));
             }
-            let opened = self.session.send_streaming(self.request, &hop, budget, progress).await;
-            let open = match opened {
-                Ok(open) => open,
+            let sent = self.session.send_streaming(self.request, &target, budget, progress).await;
+            let streaming = match sent {
+                Ok(streaming) => streaming,
                 Err(failure) => {
-                    let explained = boxed_cold(|| self.session.connector.explained(failure, &hop.origin)).await;
-                    return Err(boxed_cold(|| self.failed_before_an_answer(explained, &hop, endpoint, budget)).await);
+                    let explained = boxed_cold(|| self.session.connector.explained(failure, &target.origin)).await;
+                    return Err(boxed_cold(|| self.classify_send_failure(explained, &target, endpoint, budget)).await);
                 }
             };
-            if !redirect::is_redirect(open.http_status) {
-                return Ok((open, hop));
+            if !redirect::is_redirect(streaming.http_status) {
+                return Ok((streaming, target));
             }
-            let completed = self.session.read_body(open, &hop, progress).await;
-            let answer = completed.map_err(|failure| Failed::of(failure, self.request.effect))?;
-            // A redirect is an answer which says that this server did not act on the request.
-            let next = redirect::next_hop(&hop, &answer, followed, self.caller.config().max_redirects, |origin| {
-                self.credentials_for(origin)
-            });
+            let completed = self.session.read_body(streaming, &target, progress).await;
+            let response = completed.map_err(|failure| Failed::of(failure, self.request.effect))?;
+            // A redirect means that this server did not act on the request.
+            let next =
+                redirect::next_target(&target, &response, followed, self.caller.config().max_redirects, |origin| {
+                    self.credentials_for(origin)
+                });
             let next = next.map_err(Failed::NotSent)?;
-            hop = Target { cluster: self.cluster_at(&next.origin, &hop, &answer), ..next };
+            target = Target { cluster: self.expected_cluster(&next.origin, &target, &response), ..next };
             followed += 1;
         }
     }
 
-    /// Reads the answer to its end and judges the member by it.
+    /// Reads the whole body. Fails if the response shows that the member cannot serve the request.
     pub async fn read_body(
         &self,
-        open: StreamingResponse,
-        hop: &Target,
+        streaming: StreamingResponse,
+        target: &Target,
         endpoint: &Endpoint,
         budget: &Budget,
         progress: &Progress,
     ) -> Result<HttpResponse, Failed> {
-        let completed = self.session.read_body(open, hop, progress).await;
-        let answer = completed.map_err(|failure| Failed::of(failure, self.request.effect))?;
-        if answer.http_status < 400 {
-            return Ok(answer);
+        let completed = self.session.read_body(streaming, target, progress).await;
+        let response = completed.map_err(|failure| Failed::of(failure, self.request.effect))?;
+        if response.http_status < 400 {
+            return Ok(response);
         }
-        self.judge(answer, endpoint, hop, budget).await
+        self.classify_error_response(response, endpoint, target, budget).await
     }
 
-    fn first_hop(&self, endpoint: &Endpoint) -> Target {
-        let hop = endpoint.request_target(endpoint.path_and_query(&self.request.path, &self.request.query));
-        Target { credentials: self.credentials_of(endpoint), ..hop }
+    fn first_target(&self, endpoint: &Endpoint) -> Target {
+        let target = endpoint.request_target(endpoint.path_and_query(&self.request.path, &self.request.query));
+        Target { credentials: self.credentials_of(endpoint), ..target }
     }
 
     fn credentials_of(&self, endpoint: &Endpoint) -> Option<Credentials> {
@@ -159,107 +160,109 @@ impl<'a> HttpAttempt<'a> {
         self.credentials_of(known)
     }
 
-    /// The cluster to which the server has to belong that is reached by this redirect: that of whoever redirects.
-    fn cluster_at(&self, origin: &Origin, from: &Target, redirect: &HttpResponse) -> Option<ClusterId> {
+    /// The cluster that a redirect's destination must belong to. For an unknown origin it is that of the redirecting
+    /// server.
+    fn expected_cluster(&self, origin: &Origin, from: &Target, redirect: &HttpResponse) -> Option<ClusterId> {
         match self.endpoints.list().iter().find(|endpoint| **endpoint.origin() == *origin) {
             Some(known) => known.cluster(),
             None => from.cluster.or_else(|| ClusterId::of(&redirect.headers)),
         }
     }
 
-    /// What kind of server does not serve the API, for the message that says so.
-    async fn without_v2(&self, endpoint: &Endpoint, hop: &Target, budget: &Budget) -> Failed {
-        let members = self.ask_aside(peer_port::request(), endpoint, hop, budget).await;
-        if let Some(error) = members.and_then(|answer| peer_port::error(hop, &answer)) {
+    /// Finds out what kind of server lacks the v2 API, for the error message.
+    async fn diagnose_missing_v2(&self, endpoint: &Endpoint, target: &Target, budget: &Budget) -> Failed {
+        let members = self.send_diagnostic(peer_port::request(), endpoint, target, budget).await;
+        if let Some(error) = members.and_then(|response| peer_port::error(target, &response)) {
             return Failed::NotSent(error);
         }
-        let answer = self.ask_aside(version::request(), endpoint, hop, budget).await;
-        let version = answer.and_then(|answer| version::decode(&answer, "").ok()).map(|version| version.server);
-        self.not_served(not_served::error(hop, version.as_deref()), endpoint, budget).await
+        let response = self.send_diagnostic(version::request(), endpoint, target, budget).await;
+        let version = response.and_then(|response| version::decode(&response, "").ok()).map(|version| version.server);
+        self.not_served(not_served::error(target, version.as_deref()), endpoint, budget).await
     }
 
-    /// Asked before the first refresh of a client, and again only where nobody has told a version.
-    async fn refuse_a_server_without_refreshes(&self, endpoint: &Endpoint, budget: &Budget) -> Result<(), Failed> {
-        let hop = self.first_hop(endpoint);
-        let hop = Target { path_and_query: endpoint.path_and_query(version::PATH, ""), ..hop };
-        let question = version::request();
+    /// Checks the server version before a client's first refresh. Later refreshes repeat the check until a server
+    /// responds.
+    async fn require_refresh_support(&self, endpoint: &Endpoint, budget: &Budget) -> Result<(), Failed> {
+        let target = self.first_target(endpoint);
+        let target = Target { path_and_query: endpoint.path_and_query(version::PATH, ""), ..target };
+        let request = version::request();
         if self.log.is_enabled(Level::Debug) {
-            self.log.write(Level::Debug, &curl(&question, &hop, self.session.connector));
+            self.log.write(Level::Debug, &curl(&request, &target, self.session.connector));
         }
-        // Nothing of the refresh itself has gone out, whatever becomes of this.
+        // Separate progress: the refresh itself is unsent, whatever happens to this request.
         let progress = Progress::default();
-        match self.session.send(&question, &hop, budget, &progress).await {
-            Ok(answer) => match keys::refresh::refusal(&answer, endpoint) {
+        match self.session.send(&request, &target, budget, &progress).await {
+            Ok(response) => match keys::refresh::unsupported_error(&response, endpoint) {
                 Some(error) => Err(Failed::Final(error)),
                 None => {
-                    self.caller.cluster.knows_refreshes.store(answer.http_status < 500, Ordering::Relaxed);
+                    self.caller.cluster.knows_refreshes.store(response.http_status < 500, Ordering::Relaxed);
                     Ok(())
                 }
             },
             Err(Failure::NotSent(error) | Failure::Unknown(error)) if error.status() == Status::Timeout => {
                 Err(Failed::NotSent(error))
             }
-            // The refresh meets the same, and explains it.
+            // The refresh will hit the same failure and explain it.
             Err(_) => Ok(()),
         }
     }
 
-    async fn ask_aside(
+    async fn send_diagnostic(
         &self,
         request: Request,
         endpoint: &Endpoint,
-        hop: &Target,
+        target: &Target,
         budget: &Budget,
     ) -> Option<HttpResponse> {
-        let is_endpoint = hop.origin == *endpoint.origin();
-        let target = if is_endpoint { endpoint.path_and_query(&request.path, "") } else { request.path.to_string() };
-        let hop = Target { path_and_query: target, ..hop.clone() };
+        let is_endpoint = target.origin == *endpoint.origin();
+        let path = if is_endpoint { endpoint.path_and_query(&request.path, "") } else { request.path.to_string() };
+        let target = Target { path_and_query: path, ..target.clone() };
         if self.log.is_enabled(Level::Debug) {
-            self.log.write(Level::Debug, &curl(&request, &hop, self.session.connector));
+            self.log.write(Level::Debug, &curl(&request, &target, self.session.connector));
         }
-        // Its progress is not the call's: when it is cut off, the call's own request was answered all the same.
+        // Separate progress: the call's own request has its response even if this one is interrupted.
         let progress = Progress::default();
-        let asking = self.session.send(&request, &hop, budget, &progress);
-        clock::timeout(ASIDE, asking).await.ok()?.ok()
+        let sending = self.session.send(&request, &target, budget, &progress);
+        clock::timeout(DIAGNOSTIC_TIMEOUT, sending).await.ok()?.ok()
     }
 
-    /// Tells a failing member from a member that refuses.
-    async fn judge(
+    /// Distinguishes a failing member (`Err`) from a refusal (`Ok`).
+    async fn classify_error_response(
         &self,
-        answer: HttpResponse,
+        response: HttpResponse,
         endpoint: &Endpoint,
-        hop: &Target,
+        target: &Target,
         budget: &Budget,
     ) -> Result<HttpResponse, Failed> {
-        if health::is_report(&self.request.path, &answer) {
-            return Ok(answer);
+        if health::is_report(&self.request.path, &response) {
+            return Ok(response);
         }
-        if answer.http_status >= 500 {
-            let error = failure::server_failure(&answer, hop);
+        if response.http_status >= 500 {
+            let error = failure::server_failure(&response, target);
             let pending = error.server().is_some_and(|server| server.code == failure::RAFT_INTERNAL);
             return Err(if pending { Failed::Pending(error) } else { Failed::Unknown(error) });
         }
-        if tls::alerts::is_refusal_of_plain_text(&answer) {
-            return Err(Failed::NotSent(tls::alerts::wants_tls(&hop.origin).with_http_status(answer.http_status)));
+        if tls::alerts::is_refusal_of_plain_text(&response) {
+            return Err(Failed::NotSent(tls::alerts::wants_tls(&target.origin).with_http_status(response.http_status)));
         }
-        if self.request.path != version::PATH && not_served::is_not_served(&answer) {
-            return Err(boxed_cold(|| self.without_v2(endpoint, hop, budget)).await);
+        if self.request.path != version::PATH && not_served::is_not_served(&response) {
+            return Err(boxed_cold(|| self.diagnose_missing_v2(endpoint, target, budget)).await);
         }
-        Ok(answer)
+        Ok(response)
     }
 
-    async fn failed_before_an_answer(
+    async fn classify_send_failure(
         &self,
         failure: Failure,
-        hop: &Target,
+        target: &Target,
         endpoint: &Endpoint,
         budget: &Budget,
     ) -> Failed {
         let (Failure::NotSent(error) | Failure::Unknown(error)) = &failure;
         let is_cut_off = error.status() == Status::Io || tls::alerts::refuses_the_protocol(error);
         let may_be_grpc = is_cut_off && self.caller.cluster.protocol.now() == Protocol::Auto;
-        if may_be_grpc && self.session.connector.speaks_http2_alone(&hop.origin).await {
-            return self.not_served(explain::by_grpc(hop), endpoint, budget).await;
+        if may_be_grpc && self.session.connector.speaks_http2_alone(&target.origin).await {
+            return self.not_served(explain::by_grpc(target), endpoint, budget).await;
         }
         match Failed::of(failure, self.request.effect) {
             Failed::NotSent(error) if error.status() == Status::ApiNotServed => {
@@ -269,12 +272,12 @@ impl<'a> HttpAttempt<'a> {
         }
     }
 
-    /// Another member may still serve the API. While it is open which one the client speaks, that is found out at once: where
-    /// nobody does, the call would wait for the silent in vain.
+    /// Decides whether to fail over, since another member may serve the API. While the protocol is undecided, all other
+    /// endpoints are checked at once: if none serves v2, failover would only wait for the unresponsive ones.
     async fn not_served(&self, error: Error, endpoint: &Endpoint, budget: &Budget) -> Failed {
         let protocol = self.caller.cluster.protocol.now();
         if protocol == Protocol::V2 && self.caller.config().protocol == Protocol::Auto {
-            return Failed::NotSent(not_served::any_more(&error));
+            return Failed::NotSent(not_served::no_longer_served(&error));
         }
         let others = || self.endpoints.list().iter().filter(|other| !other.is_same_place(endpoint)).cloned().collect();
         match protocol == Protocol::Auto && !served_elsewhere::is_served(self.session, others(), budget.deadline).await

@@ -1,4 +1,4 @@
-//! Calls of the auth API as HTTP requests, byte for byte as the Go client sends them, but for the change of a password.
+//! Builds auth API requests. They match the Go client's byte for byte, except for the password change.
 
 use http::Method;
 
@@ -9,12 +9,12 @@ use crate::net::message::{JSON, Request};
 use crate::types::role::Permission;
 
 const ENABLE: &str = "/v2/auth/enable";
-/// What is sent there may hold a password.
+/// Requests to this path may contain a password.
 pub const USERS: &str = "/v2/auth/users";
 const ROLES: &str = "/v2/auth/roles";
 
-/// A role that nobody has. Granted and revoked in one request it leaves the roles as they are, and makes the server take the
-/// request for the change of a user: a PUT with a password alone would make a user that does not exist.
+/// A role that no user has. Granting and revoking it in one request changes no roles, but makes the server treat the
+/// request as an update. A PUT with only a password would create a missing user.
 const NO_ROLE: &str = "libetcd_client-no-such-role";
 
 pub fn enable() -> Request {
@@ -29,16 +29,16 @@ pub fn status() -> Request {
     Request::get(ENABLE)
 }
 
-/// Makes the user, or overwrites its password.
+/// Creates the user, or overwrites its password.
 pub fn user_put(user: &str, password: &str) -> Result<Request> {
     let path = segment::path("user", USERS, user)?;
-    let [name, password] = [json_writer::string(user)?, json_writer::string(given(password)?)?];
+    let [name, password] = [json_writer::string(user)?, json_writer::string(require_password(password)?)?];
     Ok(Request::write(Method::PUT, path, Some(format!("{{\"user\":{name},\"password\":{password},\"roles\":null}}"))))
 }
 
 pub fn user_change_password(user: &str, password: &str) -> Result<Request> {
     let path = segment::path("user", USERS, user)?;
-    let [name, password] = [json_writer::string(user)?, json_writer::string(given(password)?)?];
+    let [name, password] = [json_writer::string(user)?, json_writer::string(require_password(password)?)?];
     let role = json_writer::list([NO_ROLE])?;
     let body = format!("{{\"user\":{name},\"password\":{password},\"roles\":null,\"grant\":{role},\"revoke\":{role}}}");
     Ok(Request::write(Method::PUT, path, Some(body)))
@@ -53,12 +53,12 @@ pub fn user_get(user: &str) -> Result<Request> {
 }
 
 pub fn user_list() -> Request {
-    // Go sends the type of the body that it does not have.
+    // Go sends a content type although there is no body.
     Request { content_type: Some(JSON), ..Request::get(USERS) }
 }
 
 pub fn user_grant(user: &str, roles: &[impl AsRef<str>]) -> Result<Request> {
-    refuse_empty_entry("roles", roles, "etcd would crash in every request that asks for users")?;
+    reject_empty_entry("roles", roles, "etcd would crash in every request that asks for users")?;
     user_update(user, "grant", roles)
 }
 
@@ -68,7 +68,7 @@ pub fn user_revoke(user: &str, roles: &[impl AsRef<str>]) -> Result<Request> {
 
 fn user_update(user: &str, verb: &str, roles: &[impl AsRef<str>]) -> Result<Request> {
     let path = segment::path("user", USERS, user)?;
-    refuse_empty("roles", roles)?;
+    reject_empty("roles", roles)?;
     let (name, roles) = (json_writer::string(user)?, json_writer::list(roles.iter().map(AsRef::as_ref))?);
     let parts = ["{\"user\":", &name, ",\"roles\":null,\"", verb, "\":", &roles, "}"];
     Ok(Request::write(Method::PUT, path, Some(memory::joined(&parts, "a request")?)))
@@ -91,7 +91,7 @@ pub fn role_list() -> Request {
 }
 
 pub fn role_grant(role: &str, prefixes: &[impl AsRef<str>], permission: Permission) -> Result<Request> {
-    refuse_empty_entry("prefixes", prefixes, "etcd would crash in every request that it checks against it")?;
+    reject_empty_entry("prefixes", prefixes, "etcd would crash in every request that it checks against it")?;
     role_update(role, "grant", prefixes, permission)
 }
 
@@ -99,10 +99,10 @@ pub fn role_revoke(role: &str, prefixes: &[impl AsRef<str>], permission: Permiss
     role_update(role, "revoke", prefixes, permission)
 }
 
-/// Without prefixes etcd would take the request for one that makes the role.
+/// Rejects an empty list, because etcd would read the request as the creation of the role.
 fn role_update(role: &str, verb: &str, prefixes: &[impl AsRef<str>], permission: Permission) -> Result<Request> {
     let path = segment::path("role", ROLES, role)?;
-    refuse_empty("prefixes", prefixes)?;
+    reject_empty("prefixes", prefixes)?;
     let list = json_writer::list(prefixes.iter().map(AsRef::as_ref))?;
     let read = if permission.reads() { &list } else { "null" };
     let write = if permission.writes() { &list } else { "null" };
@@ -116,14 +116,14 @@ fn role_put(path: String, role: &str, change: &[&str]) -> Result<Request> {
     Ok(Request::write(Method::PUT, path, Some(memory::joined(&parts, "a request")?)))
 }
 
-fn given(password: &str) -> Result<&str> {
+fn require_password(password: &str) -> Result<&str> {
     match password {
         "" => Err(Error::invalid_argument("password", "is empty; etcd has no users without a password")),
         password => Ok(password),
     }
 }
 
-fn refuse_empty(argument: &str, list: &[impl AsRef<str>]) -> Result<()> {
+fn reject_empty(argument: &str, list: &[impl AsRef<str>]) -> Result<()> {
     match list {
         [] => Err(Error::invalid_argument(argument, "the list is empty; there is nothing to grant or revoke")),
         _ => Ok(()),
@@ -131,7 +131,7 @@ fn refuse_empty(argument: &str, list: &[impl AsRef<str>]) -> Result<()> {
 }
 
 /// An empty entry can be revoked, if another client granted it, but not granted.
-fn refuse_empty_entry(argument: &str, list: &[impl AsRef<str>], consequence: &str) -> Result<()> {
+fn reject_empty_entry(argument: &str, list: &[impl AsRef<str>], consequence: &str) -> Result<()> {
     match list.iter().position(|entry| entry.as_ref().is_empty()) {
         Some(number) => {
             Err(Error::invalid_argument(argument, format_args!("string {number} of the list is empty; {consequence}")))

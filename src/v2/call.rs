@@ -23,8 +23,8 @@ pub async fn run_unboxed(caller: Caller, destination: Destination, request: Requ
     let Destination { endpoints, with_credentials } = destination;
     let attempt = HttpAttempt::new(&caller, &request, &endpoints);
     let attempt = if with_credentials { attempt } else { attempt.without_credentials() };
-    let subject = CallInfo { effect: request.effect, text: request.path.as_bytes() };
-    call::run(&caller, &attempt, subject, &endpoints).await
+    let info = CallInfo { effect: request.effect, text: request.path.as_bytes() };
+    call::run(&caller, &attempt, info, &endpoints).await
 }
 
 /// Like `run`, and decodes the response.

@@ -6,20 +6,20 @@ use crate::net::url::Address;
 use crate::v2;
 
 /// The request as a cURL command that can be pasted into a shell. Credentials are left out: add `-u`.
-pub fn curl(request: &Request, hop: &Target, connector: &Connector) -> String {
+pub fn curl(request: &Request, target: &Target, connector: &Connector) -> String {
     let mut line = format!("curl -X {}", request.method);
-    match &hop.origin.address {
-        Address::Tcp { .. } => line.push_str(&format!(" {}", quoted(&hop.url()))),
+    match &target.origin.address {
+        Address::Tcp { .. } => line.push_str(&format!(" {}", quoted(&target.url()))),
         Address::Unix { path } => {
-            let scheme = if hop.origin.scheme.is_encrypted() { "https" } else { "http" };
+            let scheme = if target.origin.scheme.is_encrypted() { "https" } else { "http" };
             line.push_str(&format!(
                 " --unix-socket {} {}",
                 quoted(path),
-                quoted(&format!("{scheme}://localhost{}", hop.path_and_query))
+                quoted(&format!("{scheme}://localhost{}", target.path_and_query))
             ));
         }
     }
-    line.push_str(&connector.curl_options(&hop.origin, quoted));
+    line.push_str(&connector.curl_options(&target.origin, quoted));
     if let Some(content_type) = request.content_type {
         line.push_str(&format!(" -H {}", quoted(&format!("Content-Type: {content_type}"))));
     }
@@ -29,22 +29,22 @@ pub fn curl(request: &Request, hop: &Target, connector: &Connector) -> String {
     line
 }
 
-/// The beginning of the body, without the password that a request about a user carries.
+/// The start of the body, with a user's password redacted.
 fn shown_body(request: &Request) -> String {
-    const LONGEST: usize = 8 << 10;
-    let beginning = request.body.get(..LONGEST).unwrap_or(&request.body);
-    let body = String::from_utf8_lossy(beginning);
+    const MAX_BYTES: usize = 8 << 10;
+    let start = request.body.get(..MAX_BYTES).unwrap_or(&request.body);
+    let body = String::from_utf8_lossy(start);
     let shown = match request.path.starts_with(v2::auth_request::USERS) {
         true => without_password(&body),
         false => body.into_owned(),
     };
     match request.body.len() {
-        bytes if bytes > LONGEST => format!("{shown}... ({bytes} bytes)"),
+        bytes if bytes > MAX_BYTES => format!("{shown}... ({bytes} bytes)"),
         _ => shown,
     }
 }
 
-/// A quote inside a JSON string has a backslash before it, so no name can be taken for the field.
+/// Quotes inside JSON strings are escaped, so a user name cannot be mistaken for the field.
 fn without_password(json: &str) -> String {
     const FIELD: &str = r#""password":""#;
     let Some((before, after)) = json.split_once(FIELD) else { return json.to_owned() };
@@ -58,7 +58,7 @@ fn without_password(json: &str) -> String {
     format!("{before}{FIELD}PASSWORD{rest}")
 }
 
-/// Single quotes keep a shell from reading anything into the text.
+/// Single-quotes the text so that a shell takes it literally.
 fn quoted(text: &str) -> String {
     format!("'{}'", text.replace('\'', r"'\''"))
 }

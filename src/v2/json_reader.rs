@@ -1,5 +1,5 @@
-//! JSON in the answers to all but keys calls, read where it lies: nothing is allocated but the texts that are wanted, and those by
-//! `memory`. Whatever an answer says, it takes no more memory than it has bytes.
+//! An in-place JSON reader for all responses except those of keys calls. It allocates only the requested strings,
+//! through `memory`, and these never take more bytes than they do in the response.
 
 use std::iter;
 
@@ -8,67 +8,67 @@ use crate::common::memory;
 use crate::common::memory::Small;
 use crate::common::status::Status;
 
-/// Objects and lists in each other. etcd has four.
-const DEEPEST: u32 = 128;
+/// Maximum nesting of objects and lists. etcd uses four levels.
+const MAX_DEPTH: u32 = 128;
 
-/// Why a document does not say what is wanted of it.
+/// Why a value could not be read.
 #[derive(Debug)]
-pub enum Unread {
-    /// It is not there, or of another kind.
+pub enum ReadError {
+    /// The value is absent or has another type.
     Missing,
-    /// There is no memory for it.
+    /// Memory ran out, or a list is too long.
     Failed(Error),
 }
 
-pub type Read<T> = Result<T, Unread>;
+pub type ReadResult<T> = Result<T, ReadError>;
 
-/// What an answer may list, in bytes of memory: far more members, users and roles than any cluster has.
-const LONGEST_LIST: usize = 64 << 20;
+/// Memory limit of a decoded list: far more members, users and roles than any cluster has.
+const MAX_LIST_BYTES: usize = 64 << 20;
 
-/// What `read` makes of each entry of a list. A missing one is taken for an empty one, as Go does it.
-pub fn list<'a, T>(list: Option<Value<'a>>, read: impl Fn(Value<'a>) -> Read<T>) -> Read<Vec<T>> {
-    let (mut read_so_far, mut small) = (Vec::new(), Small::default());
-    let Some(list) = list.filter(|list| !list.is_null()) else { return Ok(read_so_far) };
-    for entry in list.entries().ok_or(Unread::Missing)? {
-        if read_so_far.len() >= LONGEST_LIST / size_of::<T>() {
-            let text = format!("an answer lists more than {} entries, which no cluster has", read_so_far.len());
-            return Err(Unread::Failed(Error::new(Status::TooLarge, text)));
+/// Decodes each entry of a list with `read`. A missing list counts as empty, as in Go.
+pub fn list<'a, T>(list: Option<Value<'a>>, read: impl Fn(Value<'a>) -> ReadResult<T>) -> ReadResult<Vec<T>> {
+    let (mut items, mut small) = (Vec::new(), Small::default());
+    let Some(list) = list.filter(|list| !list.is_null()) else { return Ok(items) };
+    for entry in list.entries().ok_or(ReadError::Missing)? {
+        if items.len() >= MAX_LIST_BYTES / size_of::<T>() {
+            let text = format!("an answer lists more than {} entries, which no cluster has", items.len());
+            return Err(ReadError::Failed(Error::new(Status::TooLarge, text)));
         }
-        small.add(entry.0.len(), SAID).map_err(Unread::Failed)?;
+        small.add(entry.0.len(), ALLOCATION_LABEL).map_err(ReadError::Failed)?;
         let entry = read(entry)?;
-        memory::grow(&mut read_so_far, 1, SAID).map_err(Unread::Failed)?;
-        read_so_far.push(entry);
+        memory::grow(&mut items, 1, ALLOCATION_LABEL).map_err(ReadError::Failed)?;
+        items.push(entry);
     }
-    Ok(read_so_far)
+    Ok(items)
 }
 
-const SAID: &str = "what an answer says";
+const ALLOCATION_LABEL: &str = "what an answer says";
 
-/// A value, as it is written. What is behind it in its document is JSON too.
+/// The raw text of a value in a validated document.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Value<'a>(&'a [u8]);
 
-/// None for what is no JSON.
+/// Returns None if the document is not valid JSON.
 pub fn parse(document: &[u8]) -> Option<Value<'_>> {
     std::str::from_utf8(document).ok()?;
-    let mut rest = Rest(document);
-    let value = rest.value()?;
-    rest.skip_blanks();
-    rest.0.is_empty().then_some(value)
+    let mut cursor = Cursor(document);
+    let value = cursor.value()?;
+    cursor.skip_whitespace();
+    cursor.0.is_empty().then_some(value)
 }
 
 impl<'a> Value<'a> {
-    /// What an object has by that name.
+    /// Returns the object's field with this name.
     pub fn get(self, name: &str) -> Option<Value<'a>> {
         self.find(name, |one, other| one == other)
     }
 
-    /// The same by a name in whatever case.
-    pub fn get_in_any_case(self, name: &str) -> Option<Value<'a>> {
+    /// Like `get`, but ignores ASCII case.
+    pub fn get_ignore_case(self, name: &str) -> Option<Value<'a>> {
         self.find(name, <[u8]>::eq_ignore_ascii_case)
     }
 
-    /// The last one, where there are several, as most readers have it.
+    /// The last of duplicate fields wins, as in most parsers.
     fn find(self, name: &str, is_same: fn(&[u8], &[u8]) -> bool) -> Option<Value<'a>> {
         let mut inside = self.inside(b'{')?;
         let members = iter::from_fn(|| {
@@ -76,7 +76,7 @@ impl<'a> Value<'a> {
             inside.take(b':');
             Some((name, inside.value()?))
         });
-        members.filter(|(member, _)| member.is(name, is_same)).last().map(|(_, value)| value)
+        members.filter(|(member, _)| member.equals_by(name, is_same)).last().map(|(_, value)| value)
     }
 
     /// The entries of a list.
@@ -85,9 +85,9 @@ impl<'a> Value<'a> {
         Some(iter::from_fn(move || inside.entry()))
     }
 
-    fn inside(self, opening: u8) -> Option<Rest<'a>> {
+    fn inside(self, opening: u8) -> Option<Cursor<'a>> {
         let (first, inside) = self.0.split_first()?;
-        (*first == opening).then_some(Rest(inside))
+        (*first == opening).then_some(Cursor(inside))
     }
 
     pub fn is_object(self) -> bool {
@@ -102,7 +102,7 @@ impl<'a> Value<'a> {
         self.0 == b"null"
     }
 
-    pub fn flag(self) -> Option<bool> {
+    pub fn as_bool(self) -> Option<bool> {
         match self.0 {
             b"true" => Some(true),
             b"false" => Some(false),
@@ -110,41 +110,41 @@ impl<'a> Value<'a> {
         }
     }
 
-    /// None for a string, and for a number that is not whole or does not fit.
+    /// None for a string, and for a number that is not an integer or does not fit.
     pub fn number<N: std::str::FromStr>(self) -> Option<N> {
         std::str::from_utf8(self.0).ok()?.parse().ok()
     }
 
-    /// The text of a string.
-    pub fn text(self) -> Read<String> {
-        let mut written = self.inside(b'"').ok_or(Unread::Missing)?;
-        // It is never longer than it is written.
-        let mut text = memory::list(written.0.len(), SAID).map_err(Unread::Failed)?;
-        written.string(&mut |piece| text.extend_from_slice(piece)).ok_or(Unread::Missing)?;
-        String::from_utf8(text).map_err(|_| Unread::Missing)
+    /// The unescaped text of a string.
+    pub fn text(self) -> ReadResult<String> {
+        let mut raw = self.inside(b'"').ok_or(ReadError::Missing)?;
+        // Unescaping never makes a string longer.
+        let mut text = memory::list(raw.0.len(), ALLOCATION_LABEL).map_err(ReadError::Failed)?;
+        raw.string(&mut |piece| text.extend_from_slice(piece)).ok_or(ReadError::Missing)?;
+        String::from_utf8(text).map_err(|_| ReadError::Missing)
     }
 
-    /// Whether it is the string with that text.
+    /// True if the value is a string equal to `text`.
     pub fn is_text(self, text: &str) -> bool {
-        self.is(text, |one, other| one == other)
+        self.equals_by(text, |one, other| one == other)
     }
 
-    fn is(self, text: &str, is_same: fn(&[u8], &[u8]) -> bool) -> bool {
-        let Some(mut written) = self.inside(b'"') else { return false };
+    fn equals_by(self, text: &str, is_same: fn(&[u8], &[u8]) -> bool) -> bool {
+        let Some(mut raw) = self.inside(b'"') else { return false };
         let mut left = Some(text.as_bytes());
-        let read = written.string(&mut |piece| {
+        let read = raw.string(&mut |piece| {
             let split = left.and_then(|left| left.split_at_checked(piece.len()));
-            left = split.filter(|(beginning, _)| is_same(beginning, piece)).map(|(_, rest)| rest);
+            left = split.filter(|(prefix, _)| is_same(prefix, piece)).map(|(_, rest)| rest);
         });
         read.is_some() && left.is_some_and(<[u8]>::is_empty)
     }
 }
 
-/// What is left of a document.
-struct Rest<'a>(&'a [u8]);
+/// The unread part of a document.
+struct Cursor<'a>(&'a [u8]);
 
-impl<'a> Rest<'a> {
-    fn skip_blanks(&mut self) {
+impl<'a> Cursor<'a> {
+    fn skip_whitespace(&mut self) {
         while let [b' ' | b'\t' | b'\n' | b'\r', rest @ ..] = self.0 {
             self.0 = rest;
         }
@@ -154,9 +154,9 @@ impl<'a> Rest<'a> {
         next(&mut self.0)
     }
 
-    /// Behind blanks.
+    /// Skips whitespace, then consumes `byte` if it is next.
     fn take(&mut self, byte: u8) -> bool {
-        self.skip_blanks();
+        self.skip_whitespace();
         let is_there = self.0.first() == Some(&byte);
         if is_there {
             self.next();
@@ -164,25 +164,25 @@ impl<'a> Rest<'a> {
         is_there
     }
 
-    /// The next entry of a list, or name of an object, with the comma before it.
+    /// Consumes the next list entry or field name, and the comma before it.
     fn entry(&mut self) -> Option<Value<'a>> {
         self.take(b',');
         self.value()
     }
 
-    /// Not recursive, whatever is in the value.
+    /// Consumes one value, without recursion.
     fn value(&mut self) -> Option<Value<'a>> {
-        self.skip_blanks();
-        let begin = self.0;
-        // Of all that is open, whether it is an object: the innermost by the lowest bit.
+        self.skip_whitespace();
+        let start = self.0;
+        // `objects` is a stack with one bit per open container, set for an object. The lowest bit is the innermost.
         let (mut depth, mut objects) = (0, 0_u128);
         loop {
-            self.skip_blanks();
+            self.skip_whitespace();
             match self.next()? {
                 opening @ (b'{' | b'[') => {
                     let is_object = opening == b'{';
                     (depth, objects) = (depth + 1, objects << 1 | u128::from(is_object));
-                    if depth > DEEPEST {
+                    if depth > MAX_DEPTH {
                         return None;
                     }
                     if !self.take(if is_object { b'}' } else { b']' }) {
@@ -199,9 +199,9 @@ impl<'a> Rest<'a> {
             }
             loop {
                 if depth == 0 {
-                    return begin.get(..begin.len() - self.0.len()).map(Value);
+                    return start.get(..start.len() - self.0.len()).map(Value);
                 }
-                self.skip_blanks();
+                self.skip_whitespace();
                 let is_object = objects & 1 == 1;
                 match self.next()? {
                     b',' => {
@@ -217,7 +217,7 @@ impl<'a> Rest<'a> {
         }
     }
 
-    /// What stands before a value of an object.
+    /// In an object, consumes the field name and the colon.
     fn name(&mut self, is_object: bool) -> Option<()> {
         if !is_object {
             return Some(());
@@ -253,23 +253,23 @@ impl<'a> Rest<'a> {
         Some(())
     }
 
-    /// None where there is none.
+    /// Consumes digits. Returns None if there are none.
     fn digits(&mut self) -> Option<()> {
         let count = self.0.iter().take_while(|byte| byte.is_ascii_digit()).count();
         self.0 = self.0.get(count..)?;
         (count > 0).then_some(())
     }
 
-    /// Behind the opening quotation mark. Hands the text over piece by piece.
+    /// Consumes a string after its opening quote, and passes the unescaped text to `piece` in parts.
     fn string(&mut self, piece: &mut dyn FnMut(&[u8])) -> Option<()> {
         loop {
             let length = self.0.iter().position(|byte| matches!(byte, b'"' | b'\\' | ..b' '))?;
-            let (run, behind) = self.0.split_at_checked(length)?;
+            let (run, tail) = self.0.split_at_checked(length)?;
             piece(run);
-            self.0 = behind;
+            self.0 = tail;
             match self.next()? {
                 b'"' => return Some(()),
-                b'\\' => piece(unescaped(&mut self.0)?.encode_utf8(&mut [0; 4]).as_bytes()),
+                b'\\' => piece(unescape(&mut self.0)?.encode_utf8(&mut [0; 4]).as_bytes()),
                 _ => return None,
             }
         }
@@ -278,14 +278,14 @@ impl<'a> Rest<'a> {
 
 #[inline]
 fn next(rest: &mut &[u8]) -> Option<u8> {
-    let (first, behind) = rest.split_first()?;
-    *rest = behind;
+    let (first, tail) = rest.split_first()?;
+    *rest = tail;
     Some(*first)
 }
 
-/// What an escape stands for, of which the backslash has been taken.
+/// Decodes an escape sequence whose backslash has been consumed.
 #[inline]
-pub fn unescaped(rest: &mut &[u8]) -> Option<char> {
+pub fn unescape(rest: &mut &[u8]) -> Option<char> {
     Some(match next(rest)? {
         b'"' => '"',
         b'\\' => '\\',
@@ -309,8 +309,8 @@ pub fn unescaped(rest: &mut &[u8]) -> Option<char> {
 }
 
 fn hex(rest: &mut &[u8]) -> Option<u32> {
-    let (digits, behind) = rest.split_first_chunk::<4>()?;
-    *rest = behind;
+    let (digits, tail) = rest.split_first_chunk::<4>()?;
+    *rest = tail;
     digits.iter().try_fold(0, |number, digit| Some(number << 4 | char::from(*digit).to_digit(16)?))
 }
 
@@ -323,14 +323,14 @@ mod tests {
 
     #[test]
     fn a_list_has_an_end_and_a_missing_one_is_empty() {
-        let endless = format!("[{}1]", "1,".repeat(LONGEST_LIST / 8));
-        let read = |value: Value<'_>| value.number::<u64>().ok_or(Unread::Missing);
-        let Err(Unread::Failed(error)) = list(parse(endless.as_bytes()), read) else { panic!("no end") };
+        let endless = format!("[{}1]", "1,".repeat(MAX_LIST_BYTES / 8));
+        let read = |value: Value<'_>| value.number::<u64>().ok_or(ReadError::Missing);
+        let Err(ReadError::Failed(error)) = list(parse(endless.as_bytes()), read) else { panic!("no end") };
         assert_eq!(error.status(), Status::TooLarge);
         assert_eq!(list(parse(b"[1,2]"), read).expect("numbers"), [1, 2]);
         assert!(list(None, read).expect("empty").is_empty() && list(parse(b"null"), read).expect("empty").is_empty());
-        assert!(matches!(list(parse(b"{}"), read), Err(Unread::Missing)));
-        assert!(matches!(list(parse(b"[true]"), read), Err(Unread::Missing)));
+        assert!(matches!(list(parse(b"{}"), read), Err(ReadError::Missing)));
+        assert!(matches!(list(parse(b"[true]"), read), Err(ReadError::Missing)));
     }
 
     #[test]
@@ -341,28 +341,28 @@ mod tests {
         assert_eq!(list[2].text().expect("a text"), "x\né😀");
         assert!(list[2].is_text("x\né😀") && !list[2].is_text("x\né") && !list[2].is_text("") && list[5].is_null());
         assert!(list[3].is_object() && list[4].entries().is_some_and(|mut entries| entries.next().is_none()));
-        assert!(matches!(list[0].text(), Err(Unread::Missing)) && list[0].flag().is_none());
-        assert_eq!(document.get("bb").and_then(Value::flag), Some(true));
+        assert!(matches!(list[0].text(), Err(ReadError::Missing)) && list[0].as_bool().is_none());
+        assert_eq!(document.get("bb").and_then(Value::as_bool), Some(true));
         assert_eq!(parse(b"18446744073709551615").and_then(Value::number), Some(u64::MAX));
         assert!(document.get("name").is_none() && list[0].get("a").is_none());
-        let last = document.get_in_any_case("nAMe").and_then(|name| name.get("first")).expect("a name");
+        let last = document.get_ignore_case("nAMe").and_then(|name| name.get("first")).expect("a name");
         assert_eq!(last.text().expect("a text"), "Bob");
     }
 
-    /// Cut off, or with one byte changed, it is JSON where serde_json says so.
+    /// Both parsers agree on the validity of a document that is truncated or has one byte changed.
     #[test]
     fn what_is_json_and_what_is_none_serde_json_says_too() {
         let is_same = |document: &[u8]| {
             let other = serde_json::from_slice::<serde_json::Value>(document);
             assert_eq!(parse(document).is_some(), other.is_ok(), "{}", String::from_utf8_lossy(document));
         };
-        for place in 0..DOCUMENT.len() {
-            is_same(&DOCUMENT.as_bytes()[..place]);
+        for offset in 0..DOCUMENT.len() {
+            is_same(&DOCUMENT.as_bytes()[..offset]);
             for byte in b" \"\\,:{}[]0e-.tu\x01\xff" {
                 let mut changed = DOCUMENT.as_bytes().to_vec();
-                changed[place] = *byte;
+                changed[offset] = *byte;
                 is_same(&changed);
-                changed.insert(place, *byte);
+                changed.insert(offset, *byte);
                 is_same(&changed);
             }
         }

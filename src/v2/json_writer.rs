@@ -1,9 +1,9 @@
-//! JSON as Go's `encoding/json` writes it, byte for byte.
+//! Writes JSON exactly as Go's `encoding/json` does.
 
 use crate::common::error::Result;
 use crate::common::memory;
 
-/// Appends `text` as a JSON string. Go escapes `<`, `>`, `&` and the two line separators besides what JSON asks for.
+/// Appends `text` as a JSON string. Beyond what JSON requires, Go escapes `<`, `>`, `&`, U+2028 and U+2029.
 pub fn push_string(into: &mut String, text: &str) {
     into.push('"');
     for character in text.chars() {
@@ -23,13 +23,13 @@ pub fn push_string(into: &mut String, text: &str) {
 }
 
 pub fn string(text: &str) -> Result<String> {
-    let mut json = memory::text(longest(text), "a request")?;
+    let mut json = memory::text(max_encoded_len(text), "a request")?;
     push_string(&mut json, text);
     Ok(json)
 }
 
 pub fn list<'a>(texts: impl IntoIterator<Item = &'a str> + Clone) -> Result<String> {
-    let length = texts.clone().into_iter().map(|text| longest(text) + 1).sum::<usize>() + 2;
+    let length = texts.clone().into_iter().map(|text| max_encoded_len(text) + 1).sum::<usize>() + 2;
     let mut json = memory::text(length, "a request")?;
     json.push('[');
     for text in texts {
@@ -42,15 +42,15 @@ pub fn list<'a>(texts: impl IntoIterator<Item = &'a str> + Clone) -> Result<Stri
     Ok(json)
 }
 
-/// At least as many bytes as the text has as a JSON string.
-fn longest(text: &str) -> usize {
-    let of = |byte: u8| match byte {
-        // Six for each that is escaped; the two separators that are have three of these.
+/// An upper bound on the length of `text` as a JSON string.
+fn max_encoded_len(text: &str) -> usize {
+    let max_len = |byte: u8| match byte {
+        // An escape takes up to six bytes. U+2028 and U+2029 have three bytes each, hence two per byte.
         0x80.. => 2,
         b'"' | b'\\' | b'<' | b'>' | b'&' | ..b' ' => 6,
         _ => 1,
     };
-    text.bytes().map(of).sum::<usize>() + 2
+    text.bytes().map(max_len).sum::<usize>() + 2
 }
 
 #[cfg(test)]
@@ -63,7 +63,7 @@ mod tests {
         let json = "\"a\\\"b\\\\c\\nd\\re\\tf\\u0000g\\u001fh\\u003ci\\u003ej\\u0026k\\u2028l\\u2029m\u{7f}é/\"";
         let written = string(text).expect("room");
         assert_eq!(written, json);
-        assert!(written.len() <= longest(text), "the room was enough");
+        assert!(written.len() <= max_encoded_len(text), "the room was enough");
         assert_eq!(serde_json::from_str::<String>(json).expect("JSON"), text);
     }
 

@@ -1,4 +1,4 @@
-//! Calls of the members API as HTTP requests, byte for byte as the Go client sends them.
+//! Builds members API requests. They match the Go client's byte for byte.
 
 use http::Method;
 

@@ -1,7 +1,7 @@
-//! What the members API answers.
+//! Decodes members API responses.
 
 use super::failure::RequestInfo;
-use super::json_reader::{Read, Unread, Value};
+use super::json_reader::{ReadError, ReadResult, Value};
 use super::{failure, json_reader};
 use crate::common::error::{Result, ServerError};
 use crate::common::status::Status;
@@ -9,37 +9,37 @@ use crate::net::message::HttpResponse;
 use crate::types::api_code;
 use crate::types::member::Member;
 
-pub fn list(answer: &HttpResponse, asked: RequestInfo<'_>) -> Result<Vec<Member>> {
-    accept(answer, asked, &[200])?;
-    failure::read(answer, asked, &"it is no list of members", |body| json_reader::list(body.get("members"), member))
+pub fn list(response: &HttpResponse, info: RequestInfo<'_>) -> Result<Vec<Member>> {
+    expect_status(response, info, &[200])?;
+    failure::read(response, info, &"it is no list of members", |body| json_reader::list(body.get("members"), member))
 }
 
-pub fn added(answer: &HttpResponse, asked: RequestInfo<'_>) -> Result<Member> {
-    accept(answer, asked, &[201])?;
-    one(answer, asked)
+pub fn added(response: &HttpResponse, info: RequestInfo<'_>) -> Result<Member> {
+    expect_status(response, info, &[201])?;
+    single_member(response, info)
 }
 
-/// 410 says that the member was removed before: that it is gone is what was asked for.
-pub fn removed(answer: &HttpResponse, asked: RequestInfo<'_>) -> Result<()> {
-    accept(answer, asked, &[204, 410])
+/// 410 means that the member was already removed, which counts as success.
+pub fn removed(response: &HttpResponse, info: RequestInfo<'_>) -> Result<()> {
+    expect_status(response, info, &[204, 410])
 }
 
-pub fn updated(answer: &HttpResponse, asked: RequestInfo<'_>) -> Result<()> {
-    accept(answer, asked, &[204])
+pub fn updated(response: &HttpResponse, info: RequestInfo<'_>) -> Result<()> {
+    expect_status(response, info, &[204])
 }
 
-pub fn leader(answer: &HttpResponse, asked: RequestInfo<'_>) -> Result<Member> {
-    accept(answer, asked, &[200])?;
-    one(answer, asked)
+pub fn leader(response: &HttpResponse, info: RequestInfo<'_>) -> Result<Member> {
+    expect_status(response, info, &[200])?;
+    single_member(response, info)
 }
 
-fn one(answer: &HttpResponse, asked: RequestInfo<'_>) -> Result<Member> {
-    failure::read(answer, asked, &"it is no member", member)
+fn single_member(response: &HttpResponse, info: RequestInfo<'_>) -> Result<Member> {
+    failure::read(response, info, &"it is no member", member)
 }
 
-fn member(value: Value<'_>) -> Read<Member> {
+fn member(value: Value<'_>) -> ReadResult<Member> {
     Ok(Member {
-        id: value.get("id").ok_or(Unread::Missing)?.text()?,
+        id: value.get("id").ok_or(ReadError::Missing)?.text()?,
         name: value.get("name").map(Value::text).transpose()?.unwrap_or_default(),
         // Missing or null for a member that was added and has never started.
         peer_urls: json_reader::list(value.get("peerURLs"), Value::text)?,
@@ -47,10 +47,10 @@ fn member(value: Value<'_>) -> Read<Member> {
     })
 }
 
-fn accept(answer: &HttpResponse, asked: RequestInfo<'_>, success: &[u16]) -> Result<()> {
-    match success.contains(&answer.http_status) {
+fn expect_status(response: &HttpResponse, info: RequestInfo<'_>, success: &[u16]) -> Result<()> {
+    match success.contains(&response.http_status) {
         true => Ok(()),
-        false => Err(failure::refusal_in_words(answer, asked, Status::Members, advice)),
+        false => Err(failure::refusal_without_code(response, info, Status::Members, advice)),
     }
 }
 

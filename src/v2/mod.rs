@@ -1,4 +1,14 @@
-//! The etcd v2 API over HTTP/1.1: wire forms, and what its answers mean.
+//! The etcd v2 API over HTTP/1.1: how requests are encoded and what responses mean. This folder classifies each
+//! failure; the cluster folder chooses the endpoint and decides whether to retry. Keys and watches have sub-folders,
+//! and the auth and members APIs each have a request file and a response file.
+//!
+//! Main types: `HttpAttempt` (a call at one endpoint), `RequestInfo` (context for decoding a response) and `V2Follower`
+//! (the task that runs a watch).
+//!
+//! Start reading at `call.rs`, then `attempt.rs`: a get passes through both on its way to `net/exchange.rs`.
+//! `failure.rs` turns a response into an error and its outcome, and `redirect.rs` decides which redirects are followed.
+//! `not_served.rs`, `served_elsewhere.rs` and `peer_port.rs` diagnose a server without the v2 API. `one_member.rs`
+//! sends a request without failover, and `watch/follower.rs` reconnects a watch.
 #![forbid(unsafe_code)]
 
 mod attempt;

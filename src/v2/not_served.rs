@@ -1,19 +1,19 @@
-//! Servers on which the v2 API is switched off (3.4, 3.5) or gone (3.6).
+//! Detects and explains servers whose v2 API is disabled (3.4, 3.5) or removed (3.6).
 
 use crate::common::error::Error;
 use crate::common::status::Status;
 use crate::net::http1::headers::Name;
 use crate::net::message::{HttpResponse, Target};
 
-/// Go's HTTP server answers unknown paths with exactly this; etcd's own answers are JSON.
-pub fn is_not_served(answer: &HttpResponse) -> bool {
-    answer.http_status == 404
-        && answer.headers.text(Name::ContentType).is_some_and(|text| text.starts_with("text/plain"))
-        && answer.body.starts_with(b"404 page not found")
+/// Go's HTTP server sends exactly this for an unknown path; etcd's own responses are JSON.
+pub fn is_not_served(response: &HttpResponse) -> bool {
+    response.http_status == 404
+        && response.headers.text(Name::ContentType).is_some_and(|text| text.starts_with("text/plain"))
+        && response.body.starts_with(b"404 page not found")
 }
 
-pub fn error(hop: &Target, version: Option<&str>) -> Error {
-    let origin = hop.origin.to_string();
+pub fn error(target: &Target, version: Option<&str>) -> Error {
+    let origin = target.origin.to_string();
     let shown = version.map(|version| format!(" (etcd {version})")).unwrap_or_default();
     let advice = match version.and_then(major_and_minor) {
         Some(version) if version >= (3, 6) => {
@@ -30,8 +30,8 @@ pub fn error(hop: &Target, version: Option<&str>) -> Error {
         .with_http_status(404)
 }
 
-/// For a client that has found v2 at first.
-pub fn any_more(error: &Error) -> Error {
+/// Adds advice for a client that had detected v2 before the server stopped serving it.
+pub fn no_longer_served(error: &Error) -> Error {
     error.with_message(format!(
         "{}. This client began with v2 and keeps to it, since what is stored there is not to be found over v3: take over the data, \
          and then make a new client",

@@ -1,4 +1,4 @@
-//! A read of one member and no other: what it says about itself, and what is in its own history.
+//! Requests to one member, without failover: for its own status and its own event history.
 
 use std::time::Duration;
 
@@ -17,82 +17,82 @@ use crate::rt::clock;
 use crate::types::key_path::ABSENT_KEY;
 use crate::types::keys::{GetOptions, Operation};
 
-/// What a member said to a request that waits where it finds nothing.
+/// A member's response to a watch request, which blocks if there is no event yet.
 pub enum WatchReply {
-    Answer(HttpResponse),
-    /// The head of its answer has come, and after ample time nothing behind it.
-    Nothing(Box<(StreamingResponse, Target)>),
+    Complete(HttpResponse),
+    /// The head arrived, but the body did not start in time.
+    Pending(Box<(StreamingResponse, Target)>),
 }
 
-pub async fn send(caller: &Caller, endpoint: &Endpoint, request: &Request, patience: Duration) -> Result<HttpResponse> {
+pub async fn send(caller: &Caller, endpoint: &Endpoint, request: &Request, timeout: Duration) -> Result<HttpResponse> {
     let endpoints = caller.cluster.ring.current();
     let attempt = HttpAttempt::new(caller, request, &endpoints);
-    match wait(&attempt, endpoint, patience, patience).await? {
-        WatchReply::Answer(answer) => Ok(answer),
-        WatchReply::Nothing(_) => {
-            let text = format!("{} sent a head and nothing behind it for {} ms", endpoint.url(), patience.as_millis());
+    match send_and_wait(&attempt, endpoint, timeout, timeout).await? {
+        WatchReply::Complete(response) => Ok(response),
+        WatchReply::Pending(_) => {
+            let text = format!("{} sent a head and nothing behind it for {} ms", endpoint.url(), timeout.as_millis());
             Err(Error::new(Status::Timeout, text).at(endpoint.url()))
         }
     }
 }
 
-/// The same for a watch. Without a head nothing is known: the request may be on its way still.
+/// Like `send`, for a watch. A missing head is an error and not `Pending`: the request may still be in transit.
 pub async fn send_watch(
     caller: &Caller,
     endpoint: &Endpoint,
     request: &Request,
-    patience: Duration,
-    ample: Duration,
+    timeout: Duration,
+    body_timeout: Duration,
 ) -> Result<WatchReply> {
     let endpoints = caller.cluster.ring.current();
-    let attempt = HttpAttempt::new(caller, request, &endpoints).whose_body_lasts();
-    wait(&attempt, endpoint, patience, ample).await
+    let attempt = HttpAttempt::new(caller, request, &endpoints).with_streaming_body();
+    send_and_wait(&attempt, endpoint, timeout, body_timeout).await
 }
 
-async fn wait(
+async fn send_and_wait(
     attempt: &HttpAttempt<'_>,
     endpoint: &Endpoint,
-    patience: Duration,
-    ample: Duration,
+    timeout: Duration,
+    body_timeout: Duration,
 ) -> Result<WatchReply> {
-    let budget = Budget::for_one_member(patience);
-    let late = |_| {
-        let text = format!("{} did not answer within {} ms", endpoint.url(), patience.as_millis());
+    let budget = Budget::for_one_member(timeout);
+    let timed_out = |_| {
+        let text = format!("{} did not answer within {} ms", endpoint.url(), timeout.as_millis());
         Error::new(Status::Timeout, text).at(endpoint.url())
     };
     let progress = Progress::default();
-    let opening = clock::timeout(patience, attempt.send_streaming(endpoint, &budget, &progress));
-    let (mut open, hop) = opening.await.map_err(late)?.map_err(Failed::into_error)?;
-    match clock::timeout(ample, open.begin(&hop)).await {
+    let sending = clock::timeout(timeout, attempt.send_streaming(endpoint, &budget, &progress));
+    let (mut streaming, target) = sending.await.map_err(timed_out)?.map_err(Failed::into_error)?;
+    match clock::timeout(body_timeout, streaming.begin(&target)).await {
         Ok(begun) => begun?,
-        Err(_) => return Ok(WatchReply::Nothing(Box::new((open, hop)))),
+        Err(_) => return Ok(WatchReply::Pending(Box::new((streaming, target)))),
     }
-    let completing = attempt.read_body(open, &hop, endpoint, &budget, &progress);
-    clock::timeout(patience, completing).await.map_err(late)?.map(WatchReply::Answer).map_err(Failed::into_error)
+    let reading = attempt.read_body(streaming, &target, endpoint, &budget, &progress);
+    clock::timeout(timeout, reading).await.map_err(timed_out)?.map(WatchReply::Complete).map_err(Failed::into_error)
 }
 
-/// Returns the store's index that the quorum has agreed on, or 0 if the member reports none.
+/// Returns the store index that the quorum has agreed on, or 0 if the member reports none.
 ///
-/// None means that the user lacks the rights; etcd checks them before it asks the quorum.
-pub async fn read_with_quorum(caller: &Caller, endpoint: &Endpoint, patience: Duration) -> Result<Option<u64>> {
+/// None means that the user lacks permission, which etcd checks before it asks the quorum.
+pub async fn read_with_quorum(caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<Option<u64>> {
     let options = GetOptions { quorum: Some(true), ..GetOptions::default() };
     let operation = Operation::Get { key: ABSENT_KEY, options: &options };
     let request = keys::request::keys_request(&caller.config().keys, &operation, None)?;
-    match send(caller, endpoint, &request, patience).await {
-        Ok(answer) if matches!(answer.http_status, 401 | 403) => Ok(None),
-        Ok(answer) => Ok(Some(keys::response::index_of(&answer).unwrap_or(0))),
-        // A server that answers is alive, even if it serves no keys.
+    match send(caller, endpoint, &request, timeout).await {
+        Ok(response) if matches!(response.http_status, 401 | 403) => Ok(None),
+        Ok(response) => Ok(Some(keys::response::index_of(&response).unwrap_or(0))),
+        // A server that responds is alive, even if it serves no keys.
         Err(error) if (1..500).contains(&error.http_status()) => Ok(Some(0)),
         Err(error) => Err(error),
     }
 }
 
-/// `/health` also reads through the quorum, and needs no rights.
-pub async fn check_health(caller: &Caller, endpoint: &Endpoint, patience: Duration) -> Result<()> {
-    let answer = send(caller, endpoint, &health::request(), patience).await?;
-    if !health::is_unhealthy(&answer) {
+/// `/health` also reads through the quorum, and needs no permission.
+pub async fn check_health(caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<()> {
+    let response = send(caller, endpoint, &health::request(), timeout).await?;
+    if !health::is_unhealthy(&response) {
         return Ok(());
     }
     let text = format!("{} calls itself not healthy: it has no leader, or no majority", endpoint.url());
-    Err(Error::new(Status::NoLeader, text).at(endpoint.url()).with_http_status(answer.http_status))
+    Err(Error::new(Status::NoLeader, text).at(endpoint.url()).with_http_status(response.http_status))
 }

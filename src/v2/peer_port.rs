@@ -1,5 +1,5 @@
-//! The port on which the members of a cluster talk to each other. Up to etcd 3.5 it answers gRPC for clients too, so that a client
-//! which is given it would speak v3 there, and find another store than at the right port, without a word.
+//! Detects an endpoint that is a member's peer port. Up to etcd 3.5 that port also serves gRPC to clients, so a client
+//! would silently choose v3 there and see a different store than at the client port.
 
 use super::json_reader;
 use super::json_reader::Value;
@@ -10,25 +10,25 @@ use crate::net::message::{HttpResponse, Request, Target};
 
 pub const PATH: &str = "/members";
 
-/// Ports for clients have nothing at this path.
+/// Client ports do not serve this path.
 pub fn request() -> Request {
     Request::get(PATH)
 }
 
-/// Of the URLs for clients, so many are enough.
-const MOST_TOLD: usize = 10;
+/// The error message lists no further members once it has this many client URLs.
+const MAX_LISTED_URLS: usize = 10;
 
-/// None where it is another port.
-pub fn error(hop: &Target, answer: &HttpResponse) -> Option<Error> {
-    let members = json_reader::parse(&answer.body).filter(|_| answer.http_status == 200)?;
+/// Returns None if the response does not come from a peer port.
+pub fn error(target: &Target, response: &HttpResponse) -> Option<Error> {
+    let members = json_reader::parse(&response.body).filter(|_| response.http_status == 200)?;
     let mut urls = Vec::new();
     for member in members.entries()? {
         member.get("peerURLs").filter(|urls| urls.entries().is_some())?;
-        if urls.len() < MOST_TOLD {
+        if urls.len() < MAX_LISTED_URLS {
             urls.extend(json_reader::list(member.get("clientURLs"), Value::text).ok()?);
         }
     }
-    let origin = hop.origin.to_string();
+    let origin = target.origin.to_string();
     let advice = match urls.is_empty() {
         true => "that for clients is mostly 2379".to_owned(),
         false => format!("clients are served at {}", redacted_url::list(&urls)),

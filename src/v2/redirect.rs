@@ -1,4 +1,4 @@
-//! Redirects, followed by us and not by an HTTP library: method and body stay, credentials do not travel.
+//! Resolves redirects. The method and body are kept, and credentials go only to the client's endpoints.
 
 use std::sync::Arc;
 
@@ -10,47 +10,47 @@ use crate::net::http1::headers::Name;
 use crate::net::message::{HttpResponse, Target};
 use crate::net::url::{Origin, Scheme, Url};
 
-/// Go stops here whatever the policy says: 100 requests in all.
-const MOST_REDIRECTS: u32 = 99;
+/// Go's limit under any redirect policy: 100 requests in total.
+const MAX_REDIRECTS: u32 = 99;
 
 pub fn is_redirect(http_status: u16) -> bool {
     (300..400).contains(&http_status)
 }
 
-/// Where to go next, after `followed` redirects. `credentials_for` knows which origins may see the credentials.
-pub fn next_hop(
-    hop: &Target,
-    answer: &HttpResponse,
+/// Returns the next target after `followed` redirects. `credentials_for` decides which origins get credentials.
+pub fn next_target(
+    from: &Target,
+    response: &HttpResponse,
     followed: u32,
     max: u32,
     credentials_for: impl FnOnce(&Origin) -> Option<Credentials>,
 ) -> Result<Target> {
     let refused = |status: Status, why: String| {
-        let text = format!("{}: redirect (HTTP {}) {why}", hop.origin, answer.http_status);
-        Err(Error::new(status, text).at(&hop.origin.to_string()).with_http_status(answer.http_status))
+        let text = format!("{}: redirect (HTTP {}) {why}", from.origin, response.http_status);
+        Err(Error::new(status, text).at(&from.origin.to_string()).with_http_status(response.http_status))
     };
-    let Some(location) = answer.headers.get(Name::Location) else {
+    let Some(location) = response.headers.get(Name::Location) else {
         return refused(Status::BadRedirect, "without a Location header".into());
     };
-    if followed >= max.min(MOST_REDIRECTS) {
+    if followed >= max.min(MAX_REDIRECTS) {
         return refused(
             Status::TooManyRedirects,
             format!("not followed: too many redirects, {followed} were followed"),
         );
     }
     let shown = String::from_utf8_lossy(location).into_owned();
-    let Some(target) = answer.headers.text(Name::Location).and_then(|location| resolve(hop, location)) else {
+    let Some(target) = response.headers.text(Name::Location).and_then(|location| resolve(from, location)) else {
         return refused(Status::BadRedirect, format!("to '{}', which is not a valid URL", without_userinfo(&shown)));
     };
-    if hop.origin.scheme.is_encrypted() && !target.origin.scheme.is_encrypted() {
-        return refused(Status::BadRedirect, format!("from {} to plain {} refused", hop.origin, target.origin));
+    if from.origin.scheme.is_encrypted() && !target.origin.scheme.is_encrypted() {
+        return refused(Status::BadRedirect, format!("from {} to plain {} refused", from.origin, target.origin));
     }
     let credentials = credentials_for(&target.origin);
     Ok(Target { credentials, ..target })
 }
 
 /// RFC 3986, section 5: a Location may be a whole URL or any part of one. The result carries no credentials.
-fn resolve(hop: &Target, location: &str) -> Option<Target> {
+fn resolve(from: &Target, location: &str) -> Option<Target> {
     let location = location.split_once('#').map_or(location, |(before, _)| before);
     if let Some((scheme, _)) = location.split_once("://")
         && !scheme.contains(['/', '?'])
@@ -58,12 +58,12 @@ fn resolve(hop: &Target, location: &str) -> Option<Target> {
         return absolute(location);
     }
     if location.starts_with("//") {
-        return absolute(&format!("{}:{location}", hop.origin.scheme.name()));
+        return absolute(&format!("{}:{location}", from.origin.scheme.name()));
     }
-    let target = if location.starts_with('/') {
+    let path_and_query = if location.starts_with('/') {
         normalized(location)
     } else {
-        let (path, _) = hop.path_and_query.split_once('?').unwrap_or((&hop.path_and_query, ""));
+        let (path, _) = from.path_and_query.split_once('?').unwrap_or((&from.path_and_query, ""));
         let directory = path.rsplit_once('/').map_or("", |(directory, _)| directory);
         match location {
             "" => return None,
@@ -72,8 +72,8 @@ fn resolve(hop: &Target, location: &str) -> Option<Target> {
             _ => return None,
         }
     };
-    target.parse::<http::Uri>().ok()?;
-    Some(Target { path_and_query: target, credentials: None, ..hop.clone() })
+    path_and_query.parse::<http::Uri>().ok()?;
+    Some(Target { path_and_query, credentials: None, ..from.clone() })
 }
 
 fn absolute(url: &str) -> Option<Target> {
@@ -83,22 +83,22 @@ fn absolute(url: &str) -> Option<Target> {
     }
     let uri: http::Uri = url.parse().ok()?;
     let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
-    let target = format!("{}{query}", uri.path());
+    let path_and_query = format!("{}{query}", uri.path());
     let origin = Arc::clone(endpoint.origin());
     Some(Target {
         origin,
         host_header: endpoint.host_header().clone(),
-        path_and_query: target,
+        path_and_query,
         credentials: None,
         cluster: None,
     })
 }
 
-/// Takes `.` and `..` out of a path; what follows `?` stays.
-fn normalized(target: &str) -> String {
-    let (path, query) = match target.split_once('?') {
+/// Removes `.` and `..` from the path and keeps the query.
+fn normalized(path_and_query: &str) -> String {
+    let (path, query) = match path_and_query.split_once('?') {
         Some((path, query)) => (path, Some(query)),
-        None => (target, None),
+        None => (path_and_query, None),
     };
     let mut segments: Vec<&str> = Vec::new();
     let mut ends_in_directory = true;
@@ -126,12 +126,12 @@ fn normalized(target: &str) -> String {
 mod tests {
     use super::*;
 
-    fn hop(origin: &str, target: &str) -> Target {
+    fn target(origin: &str, path_and_query: &str) -> Target {
         let endpoint = Url::parse(origin).expect("valid");
         Target {
             origin: endpoint.origin().clone(),
             host_header: endpoint.host_header().clone(),
-            path_and_query: target.into(),
+            path_and_query: path_and_query.into(),
             credentials: Some(Credentials::new("u", "p")),
             cluster: None,
         }
@@ -139,8 +139,8 @@ mod tests {
 
     fn follow(origin: &str, location: &str) -> Result<Target> {
         let headers = [(Name::Location, location)].into_iter().collect();
-        let answer = HttpResponse { http_status: 307, headers, body: bytes::Bytes::new() };
-        next_hop(&hop(origin, "/v2/keys/a/b?x=1"), &answer, 0, 10, |_| None)
+        let response = HttpResponse { http_status: 307, headers, body: bytes::Bytes::new() };
+        next_target(&target(origin, "/v2/keys/a/b?x=1"), &response, 0, 10, |_| None)
     }
 
     #[test]

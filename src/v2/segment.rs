@@ -1,18 +1,18 @@
-//! Names and ids as the last segment of a URL path, out of which they cannot climb.
+//! Encodes a name or id as the last segment of a URL path, and prevents path traversal.
 
 use crate::common::error::{Error, Result};
 use crate::common::percent;
 
-/// Longer request targets are reset by a plain etcd, which sniffs the protocol in the first 4096 bytes.
-const LONGEST: usize = 3800;
+/// Without TLS, etcd sniffs the protocol in the first 4096 bytes and resets the connection on longer targets.
+const MAX_PATH_BYTES: usize = 3800;
 
-/// `collection` and `name` as one encoded path. etcd decodes `%2F` before it splits the path, so that no name with a slash
-/// can be said; `.` and `..` are cleaned away by every server in between.
+/// Joins `collection` and `name` into an encoded path. A name cannot contain a slash, because etcd decodes `%2F` before
+/// it splits the path. It cannot be `.` or `..`, which every server on the way normalizes.
 pub fn path(argument: &str, collection: &str, name: &str) -> Result<String> {
     if name.is_empty() {
         return Err(Error::invalid_argument(argument, "is empty"));
     }
-    if name.len() > LONGEST {
+    if name.len() > MAX_PATH_BYTES {
         return Err(too_long(argument, name.len()));
     }
     if name.contains('/') || matches!(name, "." | "..") {
@@ -21,11 +21,14 @@ pub fn path(argument: &str, collection: &str, name: &str) -> Result<String> {
     }
     let mut path = format!("{collection}/");
     percent::push_path(&mut path, name);
-    if path.len() > LONGEST { Err(too_long(argument, path.len())) } else { Ok(path) }
+    if path.len() > MAX_PATH_BYTES { Err(too_long(argument, path.len())) } else { Ok(path) }
 }
 
 fn too_long(argument: &str, bytes: usize) -> Error {
-    Error::invalid_argument(argument, format_args!("has {bytes} bytes as a URL path; etcd takes about {LONGEST}"))
+    Error::invalid_argument(
+        argument,
+        format_args!("has {bytes} bytes as a URL path; etcd takes about {MAX_PATH_BYTES}"),
+    )
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Whether another member serves the v2 API that one does not serve: a cluster may be in the middle of an upgrade.
+//! Checks whether another member serves the v2 API when one does not: the cluster may be in the middle of an upgrade.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -12,40 +12,40 @@ use crate::net::exchange::Session;
 use crate::net::progress::Progress;
 use crate::rt::clock;
 
-/// Who is silent for longer keeps nobody from finding out what the others speak.
-const PATIENCE: Duration = Duration::from_secs(1);
+/// Limits how long an unresponsive member can delay protocol detection.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Asks all of them at once. Any answer counts that is not that of a server without the API.
+/// Probes `others` concurrently. Any response counts, except the 404 of a server without the API.
 pub async fn is_served(session: Session<'_>, others: Vec<Arc<Endpoint>>, deadline: Option<Instant>) -> bool {
     let left = deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()) / 4);
-    let patience = left.map_or(PATIENCE, |left| left.min(PATIENCE));
-    let ask = |endpoint: Arc<Endpoint>| -> Pin<Box<dyn Future<Output = bool> + Send + '_>> {
-        Box::pin(async move { is_served_by(session, &endpoint, patience).await })
+    let timeout = left.map_or(PROBE_TIMEOUT, |left| left.min(PROBE_TIMEOUT));
+    let probe = |endpoint: Arc<Endpoint>| -> Pin<Box<dyn Future<Output = bool> + Send + '_>> {
+        Box::pin(async move { is_served_by(session, &endpoint, timeout).await })
     };
-    let mut asked: Vec<_> = others.into_iter().map(ask).collect();
+    let mut pending: Vec<_> = others.into_iter().map(probe).collect();
     let first = std::future::poll_fn(|context| {
         let mut is_served = false;
-        asked.retain_mut(|one| match one.as_mut().poll(context) {
+        pending.retain_mut(|future| match future.as_mut().poll(context) {
             Poll::Ready(serves) => {
                 is_served |= serves;
                 false
             }
             Poll::Pending => true,
         });
-        if is_served || asked.is_empty() { Poll::Ready(is_served) } else { Poll::Pending }
+        if is_served || pending.is_empty() { Poll::Ready(is_served) } else { Poll::Pending }
     });
-    clock::timeout(patience, first).await.unwrap_or(false)
+    clock::timeout(timeout, first).await.unwrap_or(false)
 }
 
-async fn is_served_by(session: Session<'_>, endpoint: &Endpoint, patience: Duration) -> bool {
+async fn is_served_by(session: Session<'_>, endpoint: &Endpoint, timeout: Duration) -> bool {
     let request = members_request::list();
-    let hop = endpoint.request_target(endpoint.path_and_query(&request.path, &request.query));
-    let limit = Some(patience);
+    let target = endpoint.request_target(endpoint.path_and_query(&request.path, &request.query));
+    let limit = Some(timeout);
     let budget =
         Budget { deadline: None, share: None, header_timeout: limit, connect_timeout: limit, may_resend: true };
-    // No part of the call: what becomes of it says nothing about that.
+    // Separate progress: this request does not affect the call's outcome.
     let progress = Progress::default();
     let session = Session { body_lasts: false, ..session };
-    let answer = session.send(&request, &hop, &budget, &progress).await;
-    answer.is_ok_and(|answer| !not_served::is_not_served(&answer))
+    let response = session.send(&request, &target, &budget, &progress).await;
+    response.is_ok_and(|response| !not_served::is_not_served(&response))
 }

@@ -32,28 +32,28 @@ pub fn request(kind: Kind) -> Request {
     Request::get(format!("/v2/stats/{}", kind.name()))
 }
 
-/// Only the leader knows the leader's statistics: a follower answers 403 "not current leader".
+/// Only the leader has the leader statistics: a follower responds with 403 "not current leader".
 pub fn is_not_leader(kind: Kind, answered: &Answered) -> bool {
     kind == Kind::Leader && answered.answer.http_status == 403
 }
 
-/// The JSON as the server gave it; whatever its numbers are called, it is one document.
+/// Returns the server's JSON as it is, after checking only that it is one valid document.
 pub fn decode(answered: &Answered) -> Result<String> {
-    let (answer, endpoint) = (&answered.answer, &answered.endpoint);
-    if answer.http_status != 200 {
-        return Err(failure::refusal(answer, endpoint, Effect::Read));
+    let (response, endpoint) = (&answered.answer, &answered.endpoint);
+    if response.http_status != 200 {
+        return Err(failure::refusal(response, endpoint, Effect::Read));
     }
-    if answer.body.is_empty() {
+    if response.body.is_empty() {
         let text = format!("{endpoint} answered with an empty body");
         return Err(Error::new(Status::EmptyBody, text).at(endpoint).with_http_status(200));
     }
-    let lacking = |error: Error| error.at(endpoint).with_http_status(200);
-    let json = std::str::from_utf8(&answer.body).ok();
+    let with_context = |error: Error| error.at(endpoint).with_http_status(200);
+    let json = std::str::from_utf8(&response.body).ok();
     let json = json.filter(|json| json_reader::parse(json.as_bytes()).is_some());
-    let copied = json.map(|json| memory::copy(json.trim_end(), "statistics").map_err(lacking)).transpose()?;
+    let copied = json.map(|json| memory::copy(json.trim_end(), "statistics").map_err(with_context)).transpose()?;
     copied.ok_or_else(|| {
-        let said = failure::excerpt(&answer.body);
-        let text = format!("{endpoint} answered with {said} instead of JSON; the endpoint is probably not etcd");
+        let excerpt = failure::excerpt(&response.body);
+        let text = format!("{endpoint} answered with {excerpt} instead of JSON; the endpoint is probably not etcd");
         Error::new(Status::InvalidResponse, text).at(endpoint).with_http_status(200)
     })
 }

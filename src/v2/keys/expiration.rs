@@ -1,4 +1,4 @@
-//! When a node expires: RFC 3339, with `Z` from etcd 2 and 3 and with an offset in old data.
+//! Parses a node's expiration time: RFC 3339, with `Z` from etcd 2 and 3 and with an offset in old data.
 
 use time::OffsetDateTime;
 use time::error::Parse;
@@ -6,25 +6,25 @@ use time::format_description::well_known::Rfc3339;
 
 use crate::types::response::Expiration;
 
-pub(super) fn read(text: &str) -> Result<Expiration, Parse> {
-    if let Some(read) = read_utc(text.as_bytes()) {
-        return Ok(read);
+pub(super) fn parse(text: &str) -> Result<Expiration, Parse> {
+    if let Some(parsed) = parse_utc(text.as_bytes()) {
+        return Ok(parsed);
     }
     let at = OffsetDateTime::parse(text, &Rfc3339)?;
     let nanoseconds = i32::try_from(at.nanosecond()).unwrap_or(0);
     Ok(Expiration { unix_seconds: at.unix_timestamp(), nanoseconds })
 }
 
-/// `2014-09-10T09:38:48.123Z`, as Go writes it, with up to nine decimal places or none; None for everything else. A tenth of
-/// the work of the parser for all of RFC 3339, which counts where every child has a TTL.
-pub(super) fn read_utc(text: &[u8]) -> Option<Expiration> {
+/// Parses only Go's format, `2014-09-10T09:38:48.123Z`, with zero to nine decimal places. It takes a tenth of the work
+/// of the full RFC 3339 parser, which matters in listings where every child has a TTL.
+pub(super) fn parse_utc(text: &[u8]) -> Option<Expiration> {
     let (date_and_time, rest) = text.split_first_chunk::<19>()?;
     let &[y1, y2, y3, y4, b'-', m1, m2, b'-', d1, d2, b'T', h1, h2, b':', i1, i2, b':', s1, s2] = date_and_time else {
         return None;
     };
     let (year, month, day) = (number(&[y1, y2, y3, y4])?, number(&[m1, m2])?, number(&[d1, d2])?);
     let (hour, minute, second) = (number(&[h1, h2])?, number(&[i1, i2])?, number(&[s1, s2])?);
-    // A leap second is left to the other parser.
+    // Leap seconds are left to the full parser.
     if day == 0 || day > days_in(year, month)? || hour > 23 || minute > 59 || second > 59 {
         return None;
     }
@@ -36,15 +36,15 @@ fn number(digits: &[u8]) -> Option<i64> {
     digits.iter().try_fold(0, |number, digit| digit.is_ascii_digit().then(|| number * 10 + i64::from(digit - b'0')))
 }
 
-/// What follows the seconds: decimal places or none, and `Z`.
+/// Parses the optional decimal places and the `Z` after the seconds.
 fn nanoseconds(rest: &[u8]) -> Option<i32> {
-    let places = match rest {
+    let decimals = match rest {
         [b'Z'] => return Some(0),
-        [b'.', places @ .., b'Z'] if (1..=9).contains(&places.len()) => places,
+        [b'.', decimals @ .., b'Z'] if (1..=9).contains(&decimals.len()) => decimals,
         _ => return None,
     };
-    let read = i32::try_from(number(places)?).ok()?;
-    Some((places.len()..9).fold(read, |nanoseconds, _| nanoseconds * 10))
+    let parsed = i32::try_from(number(decimals)?).ok()?;
+    Some((decimals.len()..9).fold(parsed, |nanoseconds, _| nanoseconds * 10))
 }
 
 fn days_in(year: i64, month: i64) -> Option<i64> {
@@ -57,7 +57,7 @@ fn days_in(year: i64, month: i64) -> Option<i64> {
     }
 }
 
-/// Counts years from March on, so that a leap day is the last one of its year. All of it is positive from the year 0 on.
+/// Years start in March here, so that a leap day is the last day of its year. Valid from the year 0 on.
 fn days_since_1970(year: i64, month: i64, day: i64) -> i64 {
     let (year, month) = if month > 2 { (year, month - 3) } else { (year - 1, month + 9) };
     let day_of_year = (153 * month + 2) / 5 + day - 1;
@@ -68,7 +68,7 @@ fn days_since_1970(year: i64, month: i64, day: i64) -> i64 {
 mod tests {
     use super::*;
 
-    fn by_the_library(text: &str) -> Option<Expiration> {
+    fn parse_with_time_crate(text: &str) -> Option<Expiration> {
         let at = OffsetDateTime::parse(text, &Rfc3339).ok()?;
         Some(Expiration { unix_seconds: at.unix_timestamp(), nanoseconds: i32::try_from(at.nanosecond()).ok()? })
     }
@@ -79,7 +79,7 @@ mod tests {
             for month in 0..=13 {
                 for day in 0..=32 {
                     let text = format!("{year:04}-{month:02}-{day:02}T23:59:58Z");
-                    assert_eq!(read_utc(text.as_bytes()), by_the_library(&text), "{text}");
+                    assert_eq!(parse_utc(text.as_bytes()), parse_with_time_crate(&text), "{text}");
                 }
             }
         }
@@ -87,7 +87,7 @@ mod tests {
 
     #[test]
     fn every_form_is_what_the_library_says() {
-        let rests = [
+        let suffixes = [
             "T00:00:00Z",
             "T09:38:48.1Z",
             "T09:38:48.123456789Z",
@@ -108,11 +108,11 @@ mod tests {
             "T09:38:48ZZ",
             "",
         ];
-        for rest in rests {
-            let text = format!("2014-12-31{rest}");
-            assert_eq!(read(&text).ok(), by_the_library(&text), "{text}");
-            if let Some(read) = read_utc(text.as_bytes()) {
-                assert_eq!(Some(read), by_the_library(&text), "{text}");
+        for suffix in suffixes {
+            let text = format!("2014-12-31{suffix}");
+            assert_eq!(parse(&text).ok(), parse_with_time_crate(&text), "{text}");
+            if let Some(parsed) = parse_utc(text.as_bytes()) {
+                assert_eq!(Some(parsed), parse_with_time_crate(&text), "{text}");
             }
         }
     }

@@ -1,37 +1,38 @@
-//! The documents that etcd writes, read with a sixth of the instructions that serde_json needs: compact JSON with the names
-//! of a response and no others. Whatever is anything else - blanks, null, a name that is not known, a number that is no
-//! plain one, an error - is not read here at all: `keys_document` reads it from its beginning, and decides what it means.
-//! What is read here means the same there, which the tests compare.
+//! The fast path for keys responses. It parses exactly what etcd writes, compact JSON with known field names, with a
+//! sixth of the instructions that serde_json needs.
+//!
+//! On anything else (whitespace, null, an unknown name, an unusual number, a syntax error) it gives up, and
+//! `general_parser` starts over. Tests check that both parsers agree on everything that this one accepts.
 
 use super::expiration;
 use crate::common::error::{Error, Result};
 use crate::types::response::{Builder, Children, Expiration, Node, Span};
 use crate::v2::json_reader;
 
-/// Directories in each other. Few have more, and these take little of any stack.
-const DEEPEST: usize = 32;
+/// Maximum directory nesting. Few trees are deeper, and this much recursion needs little stack.
+const MAX_DEPTH: usize = 32;
 
-/// A child with everything that etcd says of it takes more bytes than this, unless its key is one of the shortest.
-const SMALL_CHILD: usize = 60;
+/// A child with all of etcd's fields is longer than this, unless its key is very short.
+const MIN_CHILD_BYTES: usize = 60;
 
-/// Fills the response, and gives whether the document has an action. None for what is not plain: what is in the response then
-/// means nothing.
+/// Fills `builder` and returns whether the document has an action. Returns None for unsupported input; the builder's
+/// contents are then meaningless.
 pub(super) fn parse(body: &[u8], builder: &mut Builder) -> Result<Option<bool>> {
-    let mut reading = Reading { rest: body, builder, failed: None };
-    match (reading.document(), reading.failed) {
+    let mut parser = Parser { rest: body, builder, failed: None };
+    match (parser.document(), parser.failed) {
         (_, Some(failed)) => Err(failed),
         (has_action, None) => Ok(has_action),
     }
 }
 
-/// Every function gives None for what is not plain, and where there is no memory, which `failed` tells apart.
-struct Reading<'a> {
+/// Methods return None for unsupported input and when memory runs out. Only the latter sets `failed`.
+struct Parser<'a> {
     rest: &'a [u8],
     builder: &'a mut Builder,
     failed: Option<Error>,
 }
 
-impl<'a> Reading<'a> {
+impl<'a> Parser<'a> {
     fn document(&mut self) -> Option<bool> {
         let mut has_action = false;
         self.expect(b"{\"")?;
@@ -49,14 +50,14 @@ impl<'a> Reading<'a> {
             } else {
                 return None;
             }
-            if !self.has_another()? {
+            if !self.has_next_field()? {
                 break;
             }
         }
         self.rest.iter().all(|byte| b" \t\r\n".contains(byte)).then_some(has_action)
     }
 
-    /// Behind the opening brace of a node that is in `depth` directories.
+    /// Parses a node after its opening brace. `depth` counts the enclosing directories.
     fn node(&mut self, depth: usize) -> Option<Node> {
         let mut node = Node::default();
         let (mut ttl, mut expiration) = (0, None);
@@ -85,7 +86,7 @@ impl<'a> Reading<'a> {
                 }
                 b'd' => {
                     self.expect(b"dir\":")?;
-                    node.is_dir = self.flag()?;
+                    node.is_dir = self.boolean()?;
                 }
                 b'n' => {
                     self.expect(b"nodes\":[")?;
@@ -95,7 +96,7 @@ impl<'a> Reading<'a> {
                     self.expect(b"ttl\":")?;
                     let is_negative = self.take(b"-");
                     let number = i64::try_from(self.number()?).ok()?;
-                    // "-0" is a fraction to serde_json.
+                    // serde_json reads "-0" as a float.
                     ttl = if is_negative { (number != 0).then_some(-number)? } else { number };
                 }
                 b'e' => {
@@ -104,20 +105,20 @@ impl<'a> Reading<'a> {
                 }
                 _ => return None,
             }
-            if !self.has_another()? {
+            if !self.has_next_field()? {
                 break;
             }
         }
         if ttl != 0 || expiration.is_some() {
             let lifetime = self.builder.add_lifetime(ttl, expiration);
-            node.lifetime = self.noting(lifetime)?;
+            node.lifetime = self.or_record(lifetime)?;
         }
         Some(node)
     }
 
-    /// Behind the opening bracket.
+    /// Parses a list of children after its opening bracket.
     fn nodes(&mut self, depth: usize) -> Option<Children> {
-        if depth >= DEEPEST {
+        if depth >= MAX_DEPTH {
             return None;
         }
         let begin = self.builder.begin_children();
@@ -132,7 +133,7 @@ impl<'a> Reading<'a> {
                     is_first = false;
                 }
                 let added = self.builder.add_child(node);
-                self.noting(added)?;
+                self.or_record(added)?;
                 match self.next()? {
                     b',' => {}
                     b']' => break,
@@ -141,32 +142,32 @@ impl<'a> Reading<'a> {
             }
         }
         let children = self.builder.end_children(begin);
-        self.noting(children)
+        self.or_record(children)
     }
 
-    /// Children mostly resemble the first one, so that their number is known when it has been read.
+    /// Estimates the number of children from the size of the first, since they are usually alike.
     fn expect_children(&mut self, depth: usize, before: usize) {
         let first = before - self.rest.len();
-        if depth == 0 && first >= SMALL_CHILD {
+        if depth == 0 && first >= MIN_CHILD_BYTES {
             self.builder.expect_children(before / first + 1);
         }
     }
 
-    /// Behind the opening quotation mark, as all that reads a string.
+    /// Parses a string after its opening quote.
     fn text(&mut self) -> Option<Span> {
-        let (length, bits) = run(self.rest);
-        let (run, behind) = self.rest.split_at_checked(length)?;
-        match behind {
+        let (length, bits) = scan_run(self.rest);
+        let (run, tail) = self.rest.split_at_checked(length)?;
+        match tail {
             [b'"', rest @ ..] => {
                 self.rest = rest;
                 if run.is_empty() {
                     return Some(Span::default());
                 }
-                if bits & HIGH != 0 && std::str::from_utf8(run).is_err() {
+                if bits & HIGH_BITS != 0 && std::str::from_utf8(run).is_err() {
                     return None;
                 }
                 let text = self.builder.add_text(run);
-                self.noting(text)
+                self.or_record(text)
             }
             [b'\\', rest @ ..] => {
                 self.rest = rest;
@@ -176,11 +177,11 @@ impl<'a> Reading<'a> {
         }
     }
 
-    /// Behind the first backslash, with what stands before it.
+    /// Parses a string after its first backslash. `before` is the text up to that backslash.
     fn escaped_text(&mut self, before: &[u8], mut bits: u64) -> Option<Span> {
         let begin = self.builder.begin_text();
         let appended = self.builder.append_text(before);
-        self.noting(appended)?;
+        self.or_record(appended)?;
         loop {
             self.append_unescaped()?;
             bits |= self.append_run()?;
@@ -190,15 +191,16 @@ impl<'a> Reading<'a> {
                 _ => return None,
             }
         }
-        // What was escaped is UTF-8 by itself, and makes nothing else UTF-8.
-        if bits & HIGH != 0 && std::str::from_utf8(self.builder.text_since(begin)).is_err() {
+        // Escapes decode to valid UTF-8 and cannot make the bytes around them valid.
+        if bits & HIGH_BITS != 0 && std::str::from_utf8(self.builder.text_since(begin)).is_err() {
             return None;
         }
         let text = self.builder.end_text(begin);
-        self.noting(text)
+        self.or_record(text)
     }
 
-    /// As `run`, copied in steps: between escapes most runs are so short that to look first and to copy then takes longer.
+    /// Like `scan_run`, and appends the run. Most runs between escapes are short, so copying a whole word and trimming
+    /// it is faster than scanning first.
     #[inline]
     fn append_run(&mut self) -> Option<u64> {
         if let Some(bytes) = self.rest.first_chunk::<8>() {
@@ -212,67 +214,67 @@ impl<'a> Reading<'a> {
                 return Some(bits_before(word, stops));
             }
         }
-        let (length, bits) = run(self.rest);
+        let (length, bits) = scan_run(self.rest);
         let (run, rest) = self.rest.split_at_checked(length)?;
         self.rest = rest;
         let appended = self.builder.append_text(run);
-        self.noting(appended)?;
+        self.or_record(appended)?;
         Some(bits)
     }
 
     #[inline]
     fn append<const N: usize>(&mut self, bytes: &[u8; N]) -> Option<()> {
         let appended = self.builder.append_text(bytes);
-        self.noting(appended)
+        self.or_record(appended)
     }
 
     #[inline]
     fn append_unescaped(&mut self) -> Option<()> {
-        match json_reader::unescaped(&mut self.rest)? {
+        match json_reader::unescape(&mut self.rest)? {
             ascii @ ..='\u{7f}' => self.append(&[u8::try_from(ascii).ok()?]),
             other => {
                 let mut utf8 = [0; 4];
                 let appended = self.builder.append_text(other.encode_utf8(&mut utf8).as_bytes());
-                self.noting(appended)
+                self.or_record(appended)
             }
         }
     }
 
-    /// No time has an escape in it.
+    /// Timestamps contain no escapes.
     fn expiration(&mut self) -> Option<Expiration> {
-        let (length, _) = run(self.rest);
+        let (length, _) = scan_run(self.rest);
         let (text, rest) = self.rest.split_at_checked(length)?;
         self.rest = rest.strip_prefix(b"\"")?;
-        expiration::read(std::str::from_utf8(text).ok()?).ok()
+        expiration::parse(std::str::from_utf8(text).ok()?).ok()
     }
 
-    /// Without sign, fraction and leading zeros, and well below what 64 bits hold.
+    /// Parses an integer without sign or leading zeros that is well within 64 bits.
     #[inline]
     fn number(&mut self) -> Option<u64> {
-        const MOST_DIGITS: usize = 18;
+        const MAX_DIGITS: usize = 18;
         let (mut rest, mut number, mut digits) = (self.rest, 0, 0);
-        while let [digit @ b'0'..=b'9', behind @ ..] = rest {
-            if digits == MOST_DIGITS || (digits == 1 && number == 0) {
+        while let [digit @ b'0'..=b'9', tail @ ..] = rest {
+            if digits == MAX_DIGITS || (digits == 1 && number == 0) {
                 return None;
             }
             number = number * 10 + u64::from(digit - b'0');
             digits += 1;
-            rest = behind;
+            rest = tail;
         }
         self.rest = rest;
         (digits > 0).then_some(number)
     }
 
-    fn flag(&mut self) -> Option<bool> {
+    fn boolean(&mut self) -> Option<bool> {
         if self.take(b"true") {
             return Some(true);
         }
         self.expect(b"false").map(|()| false)
     }
 
-    /// Behind a member of an object: whether another one follows, whose opening quotation mark is taken then.
+    /// After a field, returns whether another follows. Consumes its opening quote, or the closing brace.
     #[inline]
-    fn has_another(&mut self) -> Option<bool> {
+    fn has_next_field(&mut self) -> Option<bool> {
         match self.rest {
             [b',', b'"', rest @ ..] => {
                 self.rest = rest;
@@ -310,37 +312,37 @@ impl<'a> Reading<'a> {
     }
 
     #[inline]
-    fn noting<T>(&mut self, result: Result<T>) -> Option<T> {
+    fn or_record<T>(&mut self, result: Result<T>) -> Option<T> {
         match result {
             Ok(done) => Some(done),
-            Err(error) => self.fails(error),
+            Err(error) => self.fail(error),
         }
     }
 
     #[cold]
-    fn fails<T>(&mut self, error: Error) -> Option<T> {
+    fn fail<T>(&mut self, error: Error) -> Option<T> {
         self.failed = Some(error);
         None
     }
 }
 
-/// How many bytes there are up to a quotation mark, a backslash or a control character, or to the end; and, of what is not
-/// ASCII in them, all bits that are set, each in the place that it has in one of the bytes of a word.
+/// Scans a run: the bytes up to a quote, a backslash, a control character or the end. Returns its length, and a word
+/// that has one of `HIGH_BITS` set if the run is not all ASCII.
 #[inline]
-fn run(bytes: &[u8]) -> (usize, u64) {
+fn scan_run(bytes: &[u8]) -> (usize, u64) {
     let (mut rest, mut bits) = (bytes, 0);
     loop {
-        while let Some((block, behind)) = rest.split_first_chunk::<BLOCK>()
+        while let Some((block, tail)) = rest.split_first_chunk::<BLOCK>()
             && is_plain_ascii(block)
         {
-            rest = behind;
+            rest = tail;
         }
-        // The end is near, or something that is not ASCII, and then more of it.
+        // Either the run ends soon, or it has a non-ASCII byte and probably more of them.
         for _ in 0..8 {
-            let Some((word, behind)) = rest.split_first_chunk::<8>() else {
+            let Some((word, tail)) = rest.split_first_chunk::<8>() else {
                 let left = rest.iter().take_while(|byte| !matches!(byte, b'"' | b'\\' | ..b' '));
                 let length = bytes.len() - rest.len();
-                return left.fold((length, bits), |(length, bits), byte| (length + 1, bits | each(*byte)));
+                return left.fold((length, bits), |(length, bits), byte| (length + 1, bits | splat(*byte)));
             };
             let word = u64::from_le_bytes(*word);
             let stops = stops(word);
@@ -349,51 +351,54 @@ fn run(bytes: &[u8]) -> (usize, u64) {
                 return (length, bits | bits_before(word, stops));
             }
             bits |= word;
-            rest = behind;
+            rest = tail;
         }
     }
 }
 
 const BLOCK: usize = 32;
 
-/// Whether no byte of a block ends a run, and all of them are ASCII.
+/// True if all bytes of the block are ASCII and none ends a run.
 #[inline]
 fn is_plain_ascii(block: &[u8; BLOCK]) -> bool {
     let (words, _) = block.as_chunks::<8>();
-    words.iter().map(|word| u64::from_le_bytes(*word)).fold(0, |any, word| any | small(word) | backslash(word) | word)
-        & HIGH
+    words
+        .iter()
+        .map(|word| u64::from_le_bytes(*word))
+        .fold(0, |any, word| any | control_or_quote(word) | backslash(word) | word)
+        & HIGH_BITS
         == 0
 }
 
-/// With this bit changed the quotation mark is beside the control characters, and the blank and its neighbours are not.
-const CHANGED: u8 = 2;
+/// Flipping this bit moves the quote next to the control characters, below the space and its neighbours.
+const FLIP_BIT: u8 = 2;
 
-/// What comes behind the quotation mark then.
-const SMALLEST: u8 = (b'"' ^ CHANGED) + 1;
+/// The first value above the quote after the flip.
+const MIN_PLAIN: u8 = (b'"' ^ FLIP_BIT) + 1;
 
 /// The highest bit of each byte.
-const HIGH: u64 = each(0x80);
+const HIGH_BITS: u64 = splat(0x80);
 
-const fn each(byte: u8) -> u64 {
+const fn splat(byte: u8) -> u64 {
     u64::from_le_bytes([byte; 8])
 }
 
-/// The lowest bit that is set stands in the first byte that ends a run; bits above it mean nothing.
+/// The lowest set bit is in the first byte that ends a run. Higher bits are meaningless.
 #[inline]
 fn stops(word: u64) -> u64 {
-    (small(word) | backslash(word)) & !word & HIGH
+    (control_or_quote(word) | backslash(word)) & !word & HIGH_BITS
 }
 
-/// The highest bit of a byte is set where it is a control character or a quotation mark, and above such a one.
+/// Sets the high bit of each byte that is a control character or a quote. The borrow may also set it in later bytes.
 #[inline]
-fn small(word: u64) -> u64 {
-    (word ^ each(CHANGED)).wrapping_sub(each(SMALLEST))
+fn control_or_quote(word: u64) -> u64 {
+    (word ^ splat(FLIP_BIT)).wrapping_sub(splat(MIN_PLAIN))
 }
 
-/// The same for a backslash.
+/// Like `control_or_quote`, for a backslash.
 #[inline]
 fn backslash(word: u64) -> u64 {
-    (word ^ each(b'\\')).wrapping_sub(each(1))
+    (word ^ splat(b'\\')).wrapping_sub(splat(1))
 }
 
 #[inline]

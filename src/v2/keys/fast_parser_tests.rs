@@ -4,14 +4,14 @@ use super::*;
 use crate::types::response::Response;
 use crate::v2::keys::general_parser;
 
-fn plain(body: &[u8]) -> Option<Response> {
+fn fast(body: &[u8]) -> Option<Response> {
     let mut builder = Builder::with_text_capacity(body.len()).expect("room");
     parse(body, &mut builder).expect("room")?;
     Some(builder.finish(7, b"id").expect("room"))
 }
 
-/// By serde_json.
-fn any(body: &[u8]) -> Option<Response> {
+/// Parses with serde_json.
+fn general(body: &[u8]) -> Option<Response> {
     let mut builder = Builder::with_text_capacity(body.len()).expect("room");
     general_parser::parse_any(&Bytes::copy_from_slice(body), &mut builder).ok()?;
     Some(builder.finish(7, b"id").expect("room"))
@@ -33,7 +33,7 @@ const DOCUMENTS: [&str; 9] = [
 fn what_etcd_writes_is_plain_and_means_the_same_to_serde_json() {
     for document in DOCUMENTS {
         for body in [document.to_owned(), format!("{document}\n"), format!("{document} \t\r\n")] {
-            assert_eq!(plain(body.as_bytes()).expect(&body), any(body.as_bytes()).expect(&body), "{body}");
+            assert_eq!(fast(body.as_bytes()).expect(&body), general(body.as_bytes()).expect(&body), "{body}");
         }
     }
 }
@@ -70,18 +70,18 @@ fn what_is_not_plain_is_left_to_serde_json() {
         r#"{"action":"get","node":{"nodes":[{},]}}"#,
         r#"{"action":"get","node":{"expiration":"soon"}}"#,
         "{\"action\":\"g\net\"}",
-        // The time is one for the parser of times, and none in JSON.
+        // The time parser accepts these, but they are invalid JSON.
         "{\"action\":\"get\",\"node\":{\"expiration\":\"2014-09-10\n09:38:48Z\"}}",
         "{\"action\":\"get\",\"node\":{\"expiration\":\"2014-09-10\\09:38:48Z\"}}",
         "{\"action\":\"g\u{0}et\"}",
         "{\"action\":\"get\"}\u{c}",
     ];
     for body in cases {
-        assert_eq!(plain(body.as_bytes()), None, "{body}");
+        assert_eq!(fast(body.as_bytes()), None, "{body}");
     }
     for not_utf8 in [&b"\xff"[..], b"\xc3", b"\xed\xa0\x80", b"\xf0\x9f\x98", b"ascii first \xff"] {
         let body = [&b"{\"action\":\""[..], not_utf8, b"\"}"].concat();
-        assert_eq!(plain(&body), None, "{not_utf8:?}");
+        assert_eq!(fast(&body), None, "{not_utf8:?}");
     }
 }
 
@@ -91,9 +91,9 @@ fn a_tree_that_is_too_deep_is_left_to_serde_json() {
         let open = r#"{"key":"/d","dir":true,"nodes":["#;
         format!(r#"{{"action":"get","node":{}{{"key":"/leaf"}}{}}}"#, open.repeat(depth), "]}".repeat(depth))
     };
-    let deepest = tree(DEEPEST);
-    assert_eq!(plain(deepest.as_bytes()).expect("plain"), any(deepest.as_bytes()).expect("read"));
-    assert_eq!(plain(tree(DEEPEST + 1).as_bytes()), None);
+    let deepest = tree(MAX_DEPTH);
+    assert_eq!(fast(deepest.as_bytes()).expect("plain"), general(deepest.as_bytes()).expect("read"));
+    assert_eq!(fast(tree(MAX_DEPTH + 1).as_bytes()), None);
 }
 
 #[test]
@@ -121,7 +121,7 @@ fn no_change_to_a_document_makes_it_mean_anything_else_than_to_serde_json() {
         b"\"ttl\":7,",
     ];
     let mut random = fastrand::Rng::with_seed(17);
-    let mut plain_ones = 0;
+    let mut accepted = 0;
     for document in DOCUMENTS {
         for position in 0..document.len() {
             for _ in 0..3 {
@@ -129,37 +129,37 @@ fn no_change_to_a_document_makes_it_mean_anything_else_than_to_serde_json() {
                 let piece = PIECES[random.usize(..PIECES.len())];
                 let end = (position + random.usize(..4)).min(body.len());
                 body.splice(position..end, piece.iter().copied());
-                if let Some(read) = plain(&body) {
-                    plain_ones += 1;
-                    assert_eq!(Some(read), any(&body), "{}", String::from_utf8_lossy(&body));
+                if let Some(read) = fast(&body) {
+                    accepted += 1;
+                    assert_eq!(Some(read), general(&body), "{}", String::from_utf8_lossy(&body));
                 }
             }
         }
     }
-    assert!(plain_ones > 100, "{plain_ones} changed documents were plain");
+    assert!(accepted > 100, "{accepted} changed documents were plain");
 }
 
 #[test]
 fn a_run_ends_at_the_first_byte_that_is_not_plain_wherever_it_stands() {
     let copied = |bytes: &[u8]| {
         let mut builder = Builder::with_text_capacity(0).expect("room");
-        let mut reading = Reading { rest: bytes, builder: &mut builder, failed: None };
-        let begin = reading.builder.begin_text();
-        let bits = reading.append_run().expect("room");
-        let (length, bits_of_run) = run(bytes);
-        assert_eq!((length, bits_of_run & HIGH), (bytes.len() - reading.rest.len(), bits & HIGH));
-        (reading.builder.text_since(begin).to_vec(), reading.rest.len(), bits & HIGH == 0)
+        let mut parser = Parser { rest: bytes, builder: &mut builder, failed: None };
+        let begin = parser.builder.begin_text();
+        let bits = parser.append_run().expect("room");
+        let (length, bits_of_run) = scan_run(bytes);
+        assert_eq!((length, bits_of_run & HIGH_BITS), (bytes.len() - parser.rest.len(), bits & HIGH_BITS));
+        (parser.builder.text_since(begin).to_vec(), parser.rest.len(), bits & HIGH_BITS == 0)
     };
     for length in 0..100 {
         for stop in [&b""[..], b"\"", b"\\", b"\0", b"\x1f", b"\n"] {
             let mut bytes = vec![b'x'; length];
-            // Bytes behind the stop mean nothing.
-            let behind = if stop.is_empty() { &b""[..] } else { b"\x80\"\\\0!#[] \x7f" };
-            bytes.extend([stop, behind].concat());
-            let left = stop.len() + behind.len();
+            // Bytes after the stop are ignored.
+            let tail = if stop.is_empty() { &b""[..] } else { b"\x80\"\\\0!#[] \x7f" };
+            bytes.extend([stop, tail].concat());
+            let left = stop.len() + tail.len();
             assert_eq!(copied(&bytes), (bytes[..length].to_vec(), left, true), "{length} {stop:?}");
             for position in 0..length {
-                // Those beside the stops in the table of characters are none.
+                // Bytes whose codes are close to a stop's are not stops.
                 for other in [b'!', b'#', b'[', b']', b' ', 0x7f, 0xa2] {
                     bytes[position] = other;
                     let expected = (bytes[..length].to_vec(), left, other.is_ascii());
@@ -179,10 +179,10 @@ fn many_children_that_resemble_each_other_are_read_without_a_second_copy_of_them
         })
         .collect();
     let body = format!(r#"{{"action":"get","node":{{"key":"/dir","dir":true,"nodes":[{}]}}}}"#, children.join(","));
-    let response = plain(body.as_bytes()).expect("plain");
+    let response = fast(body.as_bytes()).expect("plain");
     let node = response.node().expect("a node");
     assert_eq!(response.children(node), 0..1000);
     let keys = response.nodes().iter().map(|child| String::from_utf8_lossy(response.text(child.key)));
     assert!(keys.eq((0..1000).map(|number| format!("/dir/{number:04}"))));
-    assert_eq!(Some(response), any(body.as_bytes()));
+    assert_eq!(Some(response), general(body.as_bytes()));
 }

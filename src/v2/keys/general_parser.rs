@@ -1,5 +1,5 @@
-//! The document in an answer to a keys request: parsed once, straight into a response, without an allocation per string.
-//! What etcd writes is read by `keys_plain`; serde_json reads everything else, and says what is wrong with it.
+//! Parses the body of a keys response straight into a `Builder`, without an allocation per string. `fast_parser`
+//! handles what etcd writes; serde_json handles everything else and describes what is malformed.
 
 use std::fmt;
 
@@ -14,42 +14,43 @@ use crate::common::{faults, memory};
 use crate::rt::thread;
 use crate::types::response::{Builder, Children, Expiration, Node, Span};
 
-/// Directories deeper than this are read by nobody, and nobody makes them here.
-pub(super) const DEEPEST: usize = 4096;
+/// Maximum directory nesting. The client neither reads nor creates deeper trees.
+pub(super) const MAX_DEPTH: usize = 4096;
 
-/// What such a tree needs, with room to spare; only what is used takes memory.
+/// Stack size for a tree of `MAX_DEPTH`, with a margin. Only the used part takes memory.
 const DEEP_STACK: usize = 64 << 20;
 
-/// Why there is no response.
-pub(super) enum Unreadable {
-    /// The answer is to blame.
+/// Why parsing failed.
+pub(super) enum ParseError {
+    /// The body is invalid.
     Malformed(String),
-    /// It could not be read here.
+    /// A local failure, such as a lack of memory.
     Failed(Error),
 }
 
-/// Fills the response, and gives whether the document has an action.
-pub(super) fn parse(body: &Bytes, builder: &mut Builder) -> std::result::Result<bool, Unreadable> {
-    match fast_parser::parse(body, builder).map_err(Unreadable::Failed)? {
+/// Fills `builder` and returns whether the document has an action.
+pub(super) fn parse(body: &Bytes, builder: &mut Builder) -> std::result::Result<bool, ParseError> {
+    match fast_parser::parse(body, builder).map_err(ParseError::Failed)? {
         Some(has_action) => Ok(has_action),
         None => parse_any(body, builder),
     }
 }
 
-/// Any JSON that says what a response needs, in whatever order and with whatever else.
+/// Parses any JSON with the fields of a response, in any order. Unknown fields are ignored.
 #[cold]
-pub(super) fn parse_any(body: &Bytes, builder: &mut Builder) -> std::result::Result<bool, Unreadable> {
-    // Checked once for the whole body, and not string by string.
-    let text = std::str::from_utf8(body).map_err(|error| Unreadable::Malformed(format!("it is not UTF-8: {error}")))?;
+pub(super) fn parse_any(body: &Bytes, builder: &mut Builder) -> std::result::Result<bool, ParseError> {
+    // Validates UTF-8 once for the whole body instead of per string.
+    let text = std::str::from_utf8(body).map_err(|error| ParseError::Malformed(format!("it is not UTF-8: {error}")))?;
     let (parsed, has_action) = match parse_text(text, false) {
-        // serde_json stops at 128 levels, which any stack carries. A deeper tree is read on a stack that is made for it.
-        Err(Unreadable::Malformed(why)) if why.starts_with("recursion limit exceeded") => {
+        // serde_json stops at 128 levels, which fit on any stack. A deeper tree is parsed on a thread with a large
+        // stack.
+        Err(ParseError::Malformed(why)) if why.starts_with("recursion limit exceeded") => {
             let body = body.clone();
             let deep = move || {
                 faults::here(Site::DeepDecode, &body);
                 parse_text(std::str::from_utf8(&body).unwrap_or_default(), true)
             };
-            thread::run_with_stack("etcd-parse", DEEP_STACK, deep).map_err(Unreadable::Failed)??
+            thread::run_with_stack("etcd-parse", DEEP_STACK, deep).map_err(ParseError::Failed)??
         }
         parsed => parsed?,
     };
@@ -57,35 +58,35 @@ pub(super) fn parse_any(body: &Bytes, builder: &mut Builder) -> std::result::Res
     Ok(has_action)
 }
 
-fn parse_text(text: &str, is_deep: bool) -> std::result::Result<(Builder, bool), Unreadable> {
-    // serde_json undoes escapes in a buffer of its own, which grows to the longest string.
+fn parse_text(text: &str, is_deep: bool) -> std::result::Result<(Builder, bool), ParseError> {
+    // serde_json unescapes into its own buffer, which grows to the longest string.
     if text.len() > memory::LARGE && text.as_bytes().contains(&b'\\') {
-        memory::room(text.len().saturating_mul(2), "an answer with escapes").map_err(Unreadable::Failed)?;
+        memory::room(text.len().saturating_mul(2), "an answer with escapes").map_err(ParseError::Failed)?;
     }
-    let builder = Builder::for_document(text.len()).map_err(Unreadable::Failed)?;
-    let mut reading = Reading { builder, failed: None };
+    let builder = Builder::for_document(text.len()).map_err(ParseError::Failed)?;
+    let mut state = ParseState { builder, failed: None };
     let mut json = serde_json::Deserializer::from_str(text);
     if is_deep {
         json.disable_recursion_limit();
     }
     let has_action =
-        TopSeed(&mut reading).deserialize(&mut json).and_then(|has_action| json.end().map(|()| has_action));
-    match (has_action, reading.failed) {
-        (Ok(has_action), _) => Ok((reading.builder, has_action)),
-        (Err(_), Some(failed)) => Err(Unreadable::Failed(failed)),
-        (Err(error), None) => Err(Unreadable::Malformed(error.to_string())),
+        DocumentSeed(&mut state).deserialize(&mut json).and_then(|has_action| json.end().map(|()| has_action));
+    match (has_action, state.failed) {
+        (Ok(has_action), _) => Ok((state.builder, has_action)),
+        (Err(_), Some(failed)) => Err(ParseError::Failed(failed)),
+        (Err(error), None) => Err(ParseError::Malformed(error.to_string())),
     }
 }
 
-/// What a document is read into.
-struct Reading {
+/// The state that the visitors share.
+struct ParseState {
     builder: Builder,
-    /// Why it could not be read on, where the document is not to blame: serde carries only texts.
+    /// A local failure that stopped the parser. It is kept here because serde errors carry only text.
     failed: Option<Error>,
 }
 
-impl Reading {
-    fn noting<T, E: de::Error>(&mut self, result: Result<T>) -> std::result::Result<T, E> {
+impl ParseState {
+    fn or_record<T, E: de::Error>(&mut self, result: Result<T>) -> std::result::Result<T, E> {
         result.map_err(|error| {
             self.failed = Some(error);
             E::custom("there is no room for it")
@@ -93,10 +94,10 @@ impl Reading {
     }
 }
 
-/// The whole document; gives whether it has an action.
-struct TopSeed<'a>(&'a mut Reading);
+/// Parses the whole document and returns whether it has an action.
+struct DocumentSeed<'a>(&'a mut ParseState);
 
-impl<'de> DeserializeSeed<'de> for TopSeed<'_> {
+impl<'de> DeserializeSeed<'de> for DocumentSeed<'_> {
     type Value = bool;
 
     fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> std::result::Result<bool, D::Error> {
@@ -104,7 +105,7 @@ impl<'de> DeserializeSeed<'de> for TopSeed<'_> {
     }
 }
 
-impl<'de> Visitor<'de> for TopSeed<'_> {
+impl<'de> Visitor<'de> for DocumentSeed<'_> {
     type Value = bool;
 
     fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -113,19 +114,19 @@ impl<'de> Visitor<'de> for TopSeed<'_> {
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> std::result::Result<bool, A::Error> {
         let mut has_action = false;
-        while let Some(name) = map.next_key::<Name>()? {
+        while let Some(name) = map.next_key::<Field>()? {
             match name {
-                Name::Action => {
+                Field::Action => {
                     let action = map.next_value_seed(TextSeed(self.0))?;
                     has_action = action != Span::default();
                     self.0.builder.set_action(action);
                 }
-                Name::Node => {
+                Field::Node => {
                     if let Some(node) = map.next_value_seed(NodeSeed(self.0, 0))? {
                         self.0.builder.set_node(node);
                     }
                 }
-                Name::PrevNode => {
+                Field::PrevNode => {
                     if let Some(node) = map.next_value_seed(NodeSeed(self.0, 0))? {
                         self.0.builder.set_prev_node(node);
                     }
@@ -137,8 +138,8 @@ impl<'de> Visitor<'de> for TopSeed<'_> {
     }
 }
 
-/// A node, and how many directories it is in.
-struct NodeSeed<'a>(&'a mut Reading, usize);
+/// Parses a node at the given directory depth.
+struct NodeSeed<'a>(&'a mut ParseState, usize);
 
 impl<'de> DeserializeSeed<'de> for NodeSeed<'_> {
     type Value = Option<Node>;
@@ -162,31 +163,31 @@ impl<'de> Visitor<'de> for NodeSeed<'_> {
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> std::result::Result<Self::Value, A::Error> {
         let mut node = Node::default();
         let (mut ttl, mut expiration) = (0, None);
-        while let Some(name) = map.next_key::<Name>()? {
+        while let Some(name) = map.next_key::<Field>()? {
             match name {
-                Name::Key => node.key = map.next_value_seed(TextSeed(self.0))?,
-                Name::Value => {
+                Field::Key => node.key = map.next_value_seed(TextSeed(self.0))?,
+                Field::Value => {
                     node.value = map.next_value_seed(TextSeed(self.0))?;
                     node.has_value = true;
                 }
-                Name::Dir => node.is_dir = map.next_value::<Option<bool>>()?.unwrap_or(false),
-                Name::Nodes => node.children = map.next_value_seed(NodesSeed(self.0, self.1))?,
-                Name::CreatedIndex => node.created_index = map.next_value::<Option<u64>>()?.unwrap_or(0),
-                Name::ModifiedIndex => node.modified_index = map.next_value::<Option<u64>>()?.unwrap_or(0),
-                Name::Ttl => ttl = map.next_value::<Option<i64>>()?.unwrap_or(0),
-                Name::Expiration => expiration = map.next_value_seed(ExpirationSeed)?,
+                Field::Dir => node.is_dir = map.next_value::<Option<bool>>()?.unwrap_or(false),
+                Field::Nodes => node.children = map.next_value_seed(NodesSeed(self.0, self.1))?,
+                Field::CreatedIndex => node.created_index = map.next_value::<Option<u64>>()?.unwrap_or(0),
+                Field::ModifiedIndex => node.modified_index = map.next_value::<Option<u64>>()?.unwrap_or(0),
+                Field::Ttl => ttl = map.next_value::<Option<i64>>()?.unwrap_or(0),
+                Field::Expiration => expiration = map.next_value_seed(ExpirationSeed)?,
                 _ => drop(map.next_value::<IgnoredAny>()?),
             }
         }
         if ttl != 0 || expiration.is_some() {
             let lifetime = self.0.builder.add_lifetime(ttl, expiration);
-            node.lifetime = self.0.noting(lifetime)?;
+            node.lifetime = self.0.or_record(lifetime)?;
         }
         Ok(Some(node))
     }
 }
 
-struct NodesSeed<'a>(&'a mut Reading, usize);
+struct NodesSeed<'a>(&'a mut ParseState, usize);
 
 impl<'de> DeserializeSeed<'de> for NodesSeed<'_> {
     type Value = Children;
@@ -208,23 +209,23 @@ impl<'de> Visitor<'de> for NodesSeed<'_> {
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut nodes: A) -> std::result::Result<Children, A::Error> {
-        if self.1 >= DEEPEST {
-            return Err(de::Error::custom(format_args!("more than {DEEPEST} directories in each other")));
+        if self.1 >= MAX_DEPTH {
+            return Err(de::Error::custom(format_args!("more than {MAX_DEPTH} directories in each other")));
         }
         let begin = self.0.builder.begin_children();
         while let Some(node) = nodes.next_element_seed(NodeSeed(self.0, self.1 + 1))? {
             if let Some(node) = node {
                 let added = self.0.builder.add_child(node);
-                self.0.noting(added)?;
+                self.0.or_record(added)?;
             }
         }
         let children = self.0.builder.end_children(begin);
-        self.0.noting(children)
+        self.0.or_record(children)
     }
 }
 
-/// Copies a string to the response as it is read; null is the empty text.
-struct TextSeed<'a>(&'a mut Reading);
+/// Copies a string straight into the response. Null counts as empty.
+struct TextSeed<'a>(&'a mut ParseState);
 
 impl<'de> DeserializeSeed<'de> for TextSeed<'_> {
     type Value = Span;
@@ -250,7 +251,7 @@ impl Visitor<'_> for TextSeed<'_> {
             return Ok(Span::default());
         }
         let added = self.0.builder.add_text(text.as_bytes());
-        self.0.noting(added)
+        self.0.or_record(added)
     }
 }
 
@@ -277,13 +278,14 @@ impl Visitor<'_> for ExpirationSeed {
     }
 
     fn visit_str<E: de::Error>(self, text: &str) -> std::result::Result<Self::Value, E> {
-        let read = expiration::read(text).map_err(|error| E::custom(format_args!("expiration '{text}': {error}")))?;
-        Ok(Some(read))
+        let parsed =
+            expiration::parse(text).map_err(|error| E::custom(format_args!("expiration '{text}': {error}")))?;
+        Ok(Some(parsed))
     }
 }
 
-/// The names in an answer; case matters, as in Go's decoder of successful answers.
-enum Name {
+/// The fields of a response. Names are case-sensitive, as in Go's decoder for successful responses.
+enum Field {
     Action,
     Node,
     PrevNode,
@@ -298,33 +300,33 @@ enum Name {
     Other,
 }
 
-impl<'de> de::Deserialize<'de> for Name {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> std::result::Result<Name, D::Error> {
-        struct NameVisitor;
-        impl Visitor<'_> for NameVisitor {
-            type Value = Name;
+impl<'de> de::Deserialize<'de> for Field {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> std::result::Result<Field, D::Error> {
+        struct FieldVisitor;
+        impl Visitor<'_> for FieldVisitor {
+            type Value = Field;
 
             fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
                 formatter.write_str("a name")
             }
 
-            fn visit_str<E: de::Error>(self, name: &str) -> std::result::Result<Name, E> {
+            fn visit_str<E: de::Error>(self, name: &str) -> std::result::Result<Field, E> {
                 Ok(match name {
-                    "action" => Name::Action,
-                    "node" => Name::Node,
-                    "prevNode" => Name::PrevNode,
-                    "key" => Name::Key,
-                    "value" => Name::Value,
-                    "dir" => Name::Dir,
-                    "nodes" => Name::Nodes,
-                    "createdIndex" => Name::CreatedIndex,
-                    "modifiedIndex" => Name::ModifiedIndex,
-                    "ttl" => Name::Ttl,
-                    "expiration" => Name::Expiration,
-                    _ => Name::Other,
+                    "action" => Field::Action,
+                    "node" => Field::Node,
+                    "prevNode" => Field::PrevNode,
+                    "key" => Field::Key,
+                    "value" => Field::Value,
+                    "dir" => Field::Dir,
+                    "nodes" => Field::Nodes,
+                    "createdIndex" => Field::CreatedIndex,
+                    "modifiedIndex" => Field::ModifiedIndex,
+                    "ttl" => Field::Ttl,
+                    "expiration" => Field::Expiration,
+                    _ => Field::Other,
                 })
             }
         }
-        deserializer.deserialize_identifier(NameVisitor)
+        deserializer.deserialize_identifier(FieldVisitor)
     }
 }

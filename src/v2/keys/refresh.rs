@@ -1,4 +1,4 @@
-//! Refreshes came with etcd 2.3: a server before it takes one for a set, and empties the key.
+//! Guards TTL refreshes, which need etcd 2.3. An older server treats a refresh as a set and empties the key.
 
 use http::Method;
 
@@ -9,37 +9,38 @@ use crate::net::message::{HttpResponse, Request};
 use crate::v2::not_served::major_and_minor;
 use crate::v2::version;
 
-/// The first version that knows them.
-const FIRST: (u32, u32) = (2, 3);
+/// The first version that supports refreshes.
+const MIN_VERSION: (u32, u32) = (2, 3);
 
-/// Told by how its form begins, in which a value to compare with comes before everything else.
-pub fn is_one(request: &Request) -> bool {
-    let behind_the_first_pair = |form: &[u8]| {
+/// Recognizes a refresh by the start of its form, where only `prevValue` can precede `refresh`.
+pub fn is_refresh(request: &Request) -> bool {
+    let second_pair_is_refresh = |form: &[u8]| {
         let end = form.iter().position(|byte| *byte == b'&')?;
         form.get(end..).map(|rest| rest.starts_with(b"&refresh=true"))
     };
     request.method == Method::PUT
         && match request.body.strip_prefix(b"prevValue=") {
-            Some(form) => behind_the_first_pair(form).unwrap_or(false),
+            Some(form) => second_pair_is_refresh(form).unwrap_or(false),
             None => request.body.starts_with(b"refresh=true"),
         }
 }
 
-/// Why no refresh may be sent there, by what the server says about its version. Who says none is no such old one.
-pub fn refusal(answer: &HttpResponse, endpoint: &Endpoint) -> Option<Error> {
-    let told = match version::decode(answer, "") {
-        // What all members can do. It is not decided yet where a cluster starts.
+/// Returns an error if the `/version` response shows that the server is too old. A server that reports no version is
+/// assumed to be new enough.
+pub fn unsupported_error(response: &HttpResponse, endpoint: &Endpoint) -> Option<Error> {
+    let reported = match version::decode(response, "") {
+        // The version that all members support. It is undecided while a cluster starts.
         Ok(version) if major_and_minor(&version.cluster).is_some() => version.cluster,
         Ok(version) => version.server,
-        // Those before 2.1 say it in words.
-        Err(_) => std::str::from_utf8(&answer.body).ok()?.strip_prefix("etcd ")?.to_owned(),
+        // Versions before 2.1 respond in plain text.
+        Err(_) => std::str::from_utf8(&response.body).ok()?.strip_prefix("etcd ")?.to_owned(),
     };
-    if major_and_minor(&told)? >= FIRST {
+    if major_and_minor(&reported)? >= MIN_VERSION {
         return None;
     }
     let url = endpoint.url();
     let text = format!(
-        "{url} is etcd {told}, which knows no refresh and would empty the key: nothing was sent; set the key again with its value and \
+        "{url} is etcd {reported}, which knows no refresh and would empty the key: nothing was sent; set the key again with its value and \
          a TTL, or upgrade to etcd 2.3"
     );
     Some(Error::new(Status::Unsupported, text).at(url))
@@ -53,14 +54,14 @@ mod tests {
 
     #[test]
     fn a_refresh_is_told_from_every_other_set() {
-        let is_one = |value: &str, options: SetOptions| {
+        let is_refresh = |value: &str, options: SetOptions| {
             let operation = Operation::Set { key: "/k", value: value.as_bytes(), options: &options };
-            is_one(&keys_request(&KeysSettings::default(), &operation, None).expect("a request"))
+            is_refresh(&keys_request(&KeysSettings::default(), &operation, None).expect("a request"))
         };
         let prev_value = || Some(b"refresh=true".to_vec());
         let refresh = SetOptions { refresh: true, ttl: Ttl::from_ms(1000).ok(), ..SetOptions::default() };
-        assert!(is_one("", refresh.clone()) && is_one("", SetOptions { prev_value: prev_value(), ..refresh }));
-        assert!(!is_one("refresh=true", SetOptions::default()));
-        assert!(!is_one("refresh=true", SetOptions { prev_value: prev_value(), ..SetOptions::default() }));
+        assert!(is_refresh("", refresh.clone()) && is_refresh("", SetOptions { prev_value: prev_value(), ..refresh }));
+        assert!(!is_refresh("refresh=true", SetOptions::default()));
+        assert!(!is_refresh("refresh=true", SetOptions { prev_value: prev_value(), ..SetOptions::default() }));
     }
 }

@@ -1,11 +1,11 @@
-//! Keys operations as HTTP requests, byte for byte as the Go client sends them, but for `prevValue`.
+//! Builds keys API requests. They match the Go client's byte for byte, except for `prevValue`.
 
 use std::borrow::Cow;
 
 use bytes::Bytes;
 use http::Method;
 
-use super::general_parser::DEEPEST;
+use super::general_parser::MAX_DEPTH;
 use crate::cluster::Cluster;
 use crate::cluster::ring::Endpoints;
 use crate::common::error::{Effect, Error, Result};
@@ -18,18 +18,19 @@ use crate::types::keys::{
 
 const FORM: &str = "application/x-www-form-urlencoded";
 
-/// `longest_target` is what a plain etcd takes as request target; longer ones are reset unread.
+/// `max_target_len` is the longest request target that etcd accepts without TLS. It resets the connection on longer
+/// ones.
 pub fn keys_request(
     settings: &KeysSettings,
     operation: &Operation<'_>,
-    longest_target: Option<usize>,
+    max_target_len: Option<usize>,
 ) -> Result<Request> {
     let (prefix, effect) = (settings.prefix.as_str(), operation.effect(settings));
     match *operation {
         Operation::Get { key, options } => get(settings, key, options, effect),
         Operation::Set { key, value, options } => set(prefix, key, value, options, effect),
         Operation::CreateInOrder { dir, value, options } => create_in_order(prefix, dir, value, options, effect),
-        Operation::Delete { key, options } => delete(prefix, key, options, effect, longest_target),
+        Operation::Delete { key, options } => delete(prefix, key, options, effect, max_target_len),
     }
 }
 
@@ -51,7 +52,7 @@ fn get(settings: &KeysSettings, key: &str, options: &GetOptions, effect: Effect)
 }
 
 fn set(prefix: &str, key: &str, value: &[u8], options: &SetOptions, effect: Effect) -> Result<Request> {
-    let (value, prev_value) = (percent::utf8("value", value)?, text_to_compare(options.prev_value.as_ref())?);
+    let (value, prev_value) = (percent::utf8("value", value)?, prev_value_text(options.prev_value.as_ref())?);
     let prev_exist = match options.prev_exist {
         PrevExist::Ignore => None,
         PrevExist::Exist => Some("true"),
@@ -63,16 +64,16 @@ fn set(prefix: &str, key: &str, value: &[u8], options: &SetOptions, effect: Effe
         ("prevExist", prev_exist),
         ("prevIndex", index(options.prev_index).as_deref()),
     ])?;
-    let of_file = |text| if options.dir { None } else { text };
+    let unless_dir = |text| if options.dir { None } else { text };
     let body = percent::form(&[
         // Go puts prevValue into the URL, where etcd resets the connection beyond 4 KB.
-        ("prevValue", of_file(prev_value)),
+        ("prevValue", unless_dir(prev_value)),
         ("refresh", flag(options.refresh)),
         ("ttl", ttl(options.ttl).as_deref()),
-        ("value", of_file(Some(value))),
+        ("value", unless_dir(Some(value))),
     ])?;
     let path = key_path::encoded("key", prefix, key)?;
-    refuse_too_deep("key", prefix, &path)?;
+    check_depth("key", prefix, &path)?;
     Ok(Request { method: Method::PUT, path, query, content_type: Some(FORM), body: body.into(), effect })
 }
 
@@ -86,21 +87,21 @@ fn create_in_order(
     let value = percent::utf8("value", value)?;
     let body = percent::form(&[("ttl", ttl(options.ttl).as_deref()), ("value", Some(value))])?;
     let path = key_path::encoded("dir", prefix, dir)?;
-    refuse_too_deep("dir", prefix, &path)?;
+    check_depth("dir", prefix, &path)?;
     Ok(Request { method: Method::POST, path, query: "".into(), content_type: Some(FORM), body: body.into(), effect })
 }
 
-fn text_to_compare(value: Option<&Vec<u8>>) -> Result<Option<&str>> {
+fn prev_value_text(value: Option<&Vec<u8>>) -> Result<Option<&str>> {
     value.map(|value| percent::utf8("prev_value", value)).transpose()
 }
 
-/// What is written can be listed again.
-fn refuse_too_deep(argument: &str, prefix: &str, path: &str) -> Result<()> {
+/// Rejects a key that is too deep to be listed afterwards.
+fn check_depth(argument: &str, prefix: &str, path: &str) -> Result<()> {
     let depth = path.get(prefix.len()..).unwrap_or_default().trim_end_matches('/').matches('/').count();
-    if depth < DEEPEST {
+    if depth < MAX_DEPTH {
         return Ok(());
     }
-    let why = format_args!("has {depth} levels; listings can show {} at most", DEEPEST - 1);
+    let why = format_args!("has {depth} levels; listings can show {} at most", MAX_DEPTH - 1);
     Err(Error::invalid_argument(argument, why))
 }
 
@@ -129,13 +130,13 @@ fn delete(
     key: &str,
     options: &DeleteOptions,
     effect: Effect,
-    longest_target: Option<usize>,
+    max_target_len: Option<usize>,
 ) -> Result<Request> {
     let path = key_path::encoded("key", prefix, key)?;
-    let prev_value = text_to_compare(options.prev_value.as_ref())?;
+    let prev_value = prev_value_text(options.prev_value.as_ref())?;
     if let Some(value) = prev_value {
-        // Before it is encoded, and whoever takes it: no target is longer.
-        refuse_beyond(Some(key_path::LONGEST), path.len() + percent::query_length(value))?;
+        // This limit applies to every endpoint, and is checked before the value is encoded.
+        check_target_len(Some(key_path::LONGEST), path.len() + percent::query_length(value))?;
     }
     let query = query(&[
         ("dir", flag(options.dir)),
@@ -144,20 +145,20 @@ fn delete(
         ("recursive", flag(options.recursive)),
     ])?;
     if options.prev_value.is_some() {
-        refuse_beyond(longest_target, path.len() + query.len() + 1)?;
+        check_target_len(max_target_len, path.len() + query.len() + 1)?;
     }
     Ok(Request { method: Method::DELETE, path, query, content_type: Some(FORM), body: Bytes::new(), effect })
 }
 
 /// etcd ignores the body of a DELETE: a prevValue sent there would make the deletion unconditional.
-fn refuse_beyond(longest_target: Option<usize>, length: usize) -> Result<()> {
-    match longest_target {
-        Some(longest) if length > longest => Err(Error::invalid_argument(
+fn check_target_len(max_target_len: Option<usize>, length: usize) -> Result<()> {
+    match max_target_len {
+        Some(max) if length > max => Err(Error::invalid_argument(
             "prev_value",
             format_args!(
-                "too long for a delete: with the key it makes a request line of {length} bytes and etcd takes {longest}{}; \
+                "too long for a delete: with the key it makes a request line of {length} bytes and etcd takes {max}{}; \
                  compare with prev_index instead",
-                if longest < key_path::LONGEST { " over plain HTTP" } else { "" }
+                if max < key_path::LONGEST { " over plain HTTP" } else { "" }
             ),
         )),
         _ => Ok(()),
@@ -168,16 +169,16 @@ fn refuse_beyond(longest_target: Option<usize>, length: usize) -> Result<()> {
 pub fn for_cluster(cluster: &Cluster, operation: &Operation<'_>) -> Result<Request> {
     // Only a delete carries a value in its target.
     let is_delete = matches!(operation, Operation::Delete { .. });
-    let longest_target = if is_delete { longest_target(&cluster.ring.current()) } else { None };
-    keys_request(&cluster.config.keys, operation, longest_target)
+    let max_target_len = if is_delete { max_target_len(&cluster.ring.current()) } else { None };
+    keys_request(&cluster.config.keys, operation, max_target_len)
 }
 
-/// `DELETE TARGET HTTP/1.1\r\n` has to fit into the 4096 bytes in which a plain etcd sniffs the protocol.
-fn longest_target(endpoints: &Endpoints) -> Option<usize> {
-    const LONGEST: usize = 4096 - "DELETE ".len() - " HTTP/1.1\r\n".len();
+/// Without TLS, `DELETE TARGET HTTP/1.1\r\n` must fit into the 4096 bytes in which etcd sniffs the protocol.
+fn max_target_len(endpoints: &Endpoints) -> Option<usize> {
+    const MAX_TARGET_LEN: usize = 4096 - "DELETE ".len() - " HTTP/1.1\r\n".len();
     let plain = endpoints.list().iter().filter(|endpoint| !endpoint.origin().scheme.is_encrypted());
     let paths = plain.map(|endpoint| endpoint.path_and_query("", "").trim_end_matches('/').len());
-    paths.max().map(|longest_path| LONGEST.saturating_sub(longest_path))
+    paths.max().map(|longest_path| MAX_TARGET_LEN.saturating_sub(longest_path))
 }
 
 #[cfg(test)]
@@ -263,7 +264,7 @@ mod tests {
     #[test]
     fn a_key_is_written_where_a_listing_shows_it_and_deleted_wherever_it_is() {
         let (set, create) = (SetOptions::default(), CreateInOrderOptions::default());
-        let (fine, deep) = ("/a".repeat(DEEPEST - 1), "/a".repeat(DEEPEST));
+        let (fine, deep) = ("/a".repeat(MAX_DEPTH - 1), "/a".repeat(MAX_DEPTH));
         let request = |operation: Operation<'_>| keys_request(&KeysSettings::default(), &operation, None);
         assert!(request(Operation::Set { key: &fine, value: b"", options: &set }).is_ok());
         let error = request(Operation::Set { key: &deep, value: b"", options: &set }).expect_err("too deep");

@@ -1,10 +1,10 @@
-//! Answers to keys requests, and what each of them says.
+//! Decodes keys API responses.
 
 use std::borrow::Cow;
 use std::fmt;
 
 use super::general_parser;
-use super::general_parser::Unreadable;
+use super::general_parser::ParseError;
 use crate::cluster::call::Answered;
 use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::faults;
@@ -17,51 +17,51 @@ use crate::types::response::{Builder, Response};
 use crate::v2::failure;
 
 /// 200 and 201 are success, everything else is a refusal; 5xx never gets here.
-pub fn decode(answer: &HttpResponse, endpoint: &str, effect: Effect) -> Result<Response> {
-    faults::here(Site::Decode, &answer.body);
-    if !matches!(answer.http_status, 200 | 201) {
-        return Err(failure::refusal(answer, endpoint, effect));
+pub fn decode(response: &HttpResponse, endpoint: &str, effect: Effect) -> Result<Response> {
+    faults::here(Site::Decode, &response.body);
+    if !matches!(response.http_status, 200 | 201) {
+        return Err(failure::refusal(response, endpoint, effect));
     }
-    // A success that cannot be read: whether it came from etcd, and from its store, nobody can say.
+    // An unreadable success may or may not come from etcd's store.
     let unknown = effect.outcome_if_unanswered();
     let malformed = |status: Status, why: &dyn fmt::Display| {
         let text =
-            format!("{endpoint} answered HTTP {}, but {why}; the endpoint is probably not etcd", answer.http_status);
-        Error::new(status, text).at(endpoint).with_http_status(answer.http_status).with_outcome(unknown)
+            format!("{endpoint} answered HTTP {}, but {why}; the endpoint is probably not etcd", response.http_status);
+        Error::new(status, text).at(endpoint).with_http_status(response.http_status).with_outcome(unknown)
     };
-    let failed = |error: Error| error.at(endpoint).with_http_status(answer.http_status).with_outcome(unknown);
-    if answer.body.is_empty() {
+    let failed = |error: Error| error.at(endpoint).with_http_status(response.http_status).with_outcome(unknown);
+    if response.body.is_empty() {
         return Err(malformed(Status::EmptyBody, &"the body is empty"));
     }
     let invalid = |why: &dyn fmt::Display| malformed(Status::InvalidResponse, why);
-    if let Some(encoding) = answer.headers.get(Name::ContentEncoding) {
+    if let Some(encoding) = response.headers.get(Name::ContentEncoding) {
         let encoding = String::from_utf8_lossy(encoding);
         return Err(invalid(&format_args!("it is encoded as {encoding:?}, which nobody asked for")));
     }
-    let mut builder = Builder::for_document(answer.body.len()).map_err(failed)?;
-    let has_action = match general_parser::parse(&answer.body, &mut builder) {
+    let mut builder = Builder::for_document(response.body.len()).map_err(failed)?;
+    let has_action = match general_parser::parse(&response.body, &mut builder) {
         Ok(has_action) => has_action,
-        Err(Unreadable::Failed(error)) => return Err(failed(error)),
-        Err(Unreadable::Malformed(why)) => {
-            let excerpt = failure::excerpt(&answer.body);
+        Err(ParseError::Failed(error)) => return Err(failed(error)),
+        Err(ParseError::Malformed(why)) => {
+            let excerpt = failure::excerpt(&response.body);
             return Err(invalid(&format_args!("the body is not the JSON of etcd ({why}): {excerpt}")));
         }
     };
     if !has_action {
-        return Err(invalid(&format_args!("the body has no action: {}", failure::excerpt(&answer.body))));
+        return Err(invalid(&format_args!("the body has no action: {}", failure::excerpt(&response.body))));
     }
-    let index = index_of(answer).map_err(|header| {
+    let index = index_of(response).map_err(|header| {
         let error = invalid(&format_args!("its X-Etcd-Index is '{header}'"));
         // The body is etcd's, so the write is in the store.
         if effect.is_write() { error.with_outcome(Outcome::Applied) } else { error }
     })?;
-    let cluster_id = answer.headers.get(Name::EtcdClusterId).unwrap_or_default();
+    let cluster_id = response.headers.get(Name::EtcdClusterId).unwrap_or_default();
     builder.finish(index, &without_nul(cluster_id)).map_err(failed)
 }
 
-/// 0 when absent or empty; the header's text when it is not a number.
-pub fn index_of(answer: &HttpResponse) -> std::result::Result<u64, String> {
-    let Some(header) = answer.headers.get(Name::EtcdIndex) else { return Ok(0) };
+/// Reads `X-Etcd-Index`: 0 if it is absent or empty. Fails with the header's text if it is not a number.
+pub fn index_of(response: &HttpResponse) -> std::result::Result<u64, String> {
+    let Some(header) = response.headers.get(Name::EtcdIndex) else { return Ok(0) };
     if header.is_empty() {
         return Ok(0);
     }
@@ -75,15 +75,15 @@ fn without_nul(bytes: &[u8]) -> Cow<'_, [u8]> {
     }
 }
 
-#[cfg(test)]
-#[path = "response_tests.rs"]
-mod tests;
-
-/// The response to a keys call.
+/// Decodes the result of a keys call.
 pub fn from_answered(answered: Answered, effect: Effect) -> Result<Response> {
     match decode(&answered.answer, &answered.endpoint, effect) {
-        // Only the plain set is sent on when it may have been carried out already.
+        // Only a plain set is retried when it may already have been applied.
         Ok(response) => Ok(response.resent(answered.outcome != Outcome::NotApplied)),
         Err(error) => Err(answered.explain(error)),
     }
 }
+
+#[cfg(test)]
+#[path = "response_tests.rs"]
+mod tests;

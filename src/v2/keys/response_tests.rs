@@ -1,7 +1,7 @@
 use super::*;
 use crate::types::response::{Action, Expiration, Node, Span};
 
-fn answer(http_status: u16, headers: &[(Name, &str)], body: &str) -> HttpResponse {
+fn http_response(http_status: u16, headers: &[(Name, &str)], body: &str) -> HttpResponse {
     HttpResponse {
         http_status,
         headers: headers.iter().copied().collect(),
@@ -10,7 +10,7 @@ fn answer(http_status: u16, headers: &[(Name, &str)], body: &str) -> HttpRespons
 }
 
 fn decoded(body: &str) -> Result<Response> {
-    decode(&answer(200, &[(Name::EtcdIndex, "7")], body), "http://h", Effect::Read)
+    decode(&http_response(200, &[(Name::EtcdIndex, "7")], body), "http://h", Effect::Read)
 }
 
 fn text(response: &Response, span: Span) -> &str {
@@ -22,7 +22,7 @@ fn a_node_with_everything_is_read() {
     let body = r#"{"action":"get","node":{"key":"/a","value":"b\u003c\u00e9\u0000","createdIndex":4,"modifiedIndex":5,
         "ttl":97,"expiration":"2014-09-10T09:38:48.123Z","new":{"x":[1]}},"prevNode":{"key":"/p","dir":true}}"#;
     let headers = [(Name::EtcdIndex, "42"), (Name::EtcdClusterId, "cdf818194e3a8c32")];
-    let response = decode(&answer(200, &headers, body), "http://h", Effect::Read).expect("decoded");
+    let response = decode(&http_response(200, &headers, body), "http://h", Effect::Read).expect("decoded");
     assert_eq!((response.action(), response.index()), (Action::Get, 42));
     assert_eq!(response.cluster_id(), b"cdf818194e3a8c32");
     let node = response.node().expect("a node");
@@ -96,14 +96,14 @@ fn an_empty_body_has_its_own_status() {
 
 #[test]
 fn a_bad_index_header_is_an_invalid_response_whose_write_happened() {
-    let answer = answer(201, &[(Name::EtcdIndex, "many")], r#"{"action":"create"}"#);
-    let error = decode(&answer, "http://h", Effect::OneShotWrite).expect_err("bad index");
+    let http_response = http_response(201, &[(Name::EtcdIndex, "many")], r#"{"action":"create"}"#);
+    let error = decode(&http_response, "http://h", Effect::OneShotWrite).expect_err("bad index");
     assert_eq!((error.status(), error.outcome()), (Status::InvalidResponse, Outcome::Applied));
 }
 
 #[test]
 fn an_index_is_what_go_takes_for_a_number() {
-    let index = |header: &str| index_of(&answer(200, &[(Name::EtcdIndex, header)], ""));
+    let index = |header: &str| index_of(&http_response(200, &[(Name::EtcdIndex, header)], ""));
     for (header, number) in [("", 0), ("0", 0), ("007", 7), ("18446744073709551615", u64::MAX)] {
         assert_eq!(index(header), Ok(number));
     }
@@ -114,7 +114,7 @@ fn an_index_is_what_go_takes_for_a_number() {
 
 #[test]
 fn a_write_with_a_senseless_answer_may_have_happened() {
-    let error = decode(&answer(200, &[], "<html>"), "http://h", Effect::OneShotWrite).expect_err("no JSON");
+    let error = decode(&http_response(200, &[], "<html>"), "http://h", Effect::OneShotWrite).expect_err("no JSON");
     assert_eq!(error.outcome(), Outcome::MaybeApplied);
 }
 

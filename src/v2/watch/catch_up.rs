@@ -1,5 +1,5 @@
-//! Reads the history. Each request of a watch in the past brings one event and takes a round trip, so several indexes
-//! are asked for at once: whatever happened at an index is in the answer to that index.
+//! Catches up with the event history. A watch request for a past index returns one event per round trip, so several
+//! indexes are requested concurrently. No event is missed: an event at an index is in the response for that index.
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -10,7 +10,7 @@ use tokio::task::JoinSet;
 
 use super::event;
 use super::follower::V2Follower;
-use super::silence::AMPLE;
+use super::silence::HISTORY_WAIT;
 use crate::cluster::caller::Caller;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::member_check::check;
@@ -27,74 +27,75 @@ use crate::types::watch::DEFAULT_IDLE_TIMEOUT;
 use crate::v2::one_member::WatchReply;
 use crate::v2::{failure, one_member};
 
-/// etcd writes an event that it finds in its history right behind the head of the answer. A request that has brought none after
-/// this time is left to wait by itself, so that it takes no place from others; nothing is concluded from it.
-const SOON: Duration = Duration::from_millis(100);
+/// etcd sends an event from its history right after the response head. A request without an event after this time
+/// releases its slot and keeps waiting. The timeout does not prove that there is no event.
+const BODY_TIMEOUT: Duration = Duration::from_millis(100);
 
-/// How many indexes to ask for at once: more while each brings an event of its own.
-fn next_width(events: usize, asked: usize) -> usize {
-    if events.saturating_mul(2) > asked { asked.saturating_mul(2) } else { 1 }
+/// How many indexes to request next. Doubles while more than half of the requests return distinct events.
+fn next_width(events: usize, requested: usize) -> usize {
+    if events.saturating_mul(2) > requested { requested.saturating_mul(2) } else { 1 }
 }
 
-/// What the answer to one index said.
-struct Found {
-    asked: u64,
-    what: What,
+/// The result of the request for one index.
+struct Lookup {
+    wait_index: u64,
+    result: LookupResult,
 }
 
-enum What {
-    /// The first event at or after it, with its index.
+enum LookupResult {
+    /// The first event at or after the requested index, and the event's index.
     Event(Response, u64),
-    /// There is none so far: the request waits for it.
-    Waits(Box<(StreamingResponse, Target)>),
-    /// The answer has ended without one, as some proxies end what takes them too long.
-    Nothing,
+    /// There is no event yet, and the request is still open.
+    Pending(Box<(StreamingResponse, Target)>),
+    /// The response ended without an event. Some proxies end slow responses this way.
+    Empty,
 }
 
 /// How a round of requests ended.
 enum Round {
-    /// So many events came from so many indexes.
+    /// The number of events delivered and of indexes requested.
     Events(usize, usize),
-    /// The history ends here, where a request waits for what comes next.
-    AtTheEnd(Box<(StreamingResponse, Target)>),
+    /// The history has no more events. This request waits for the next one.
+    EndOfHistory(Box<(StreamingResponse, Target)>),
 }
 
 impl V2Follower {
-    /// Delivers what happened between the position and the index at which the live stream begins, which waits meanwhile:
-    /// however fast the store moves on, this much and no more is to be read. Where the last event comes long before that index,
-    /// this gives a request that waits behind that event, and brings all that the live stream would.
+    /// Delivers the events between the position and the start of the live stream, which is not read meanwhile. That
+    /// range is fixed, however fast the store advances.
+    ///
+    /// If the last event lies well before the end of the range, returns the request that waits after that event. It
+    /// replaces the live stream.
     pub async fn catch_up(&mut self, endpoint: &Arc<Endpoint>) -> Result<Option<(StreamingResponse, Target)>> {
         let mut width = 1;
         while self.position.has_history_to_read() {
-            match self.read_at_once(width, endpoint).await? {
-                Round::Events(delivered, asked) => width = next_width(delivered, asked),
-                Round::AtTheEnd(waiting) => return Ok(Some(*waiting)),
+            match self.read_round(width, endpoint).await? {
+                Round::Events(delivered, requested) => width = next_width(delivered, requested),
+                Round::EndOfHistory(waiting) => return Ok(Some(*waiting)),
             }
         }
         Ok(None)
     }
 
-    /// Asks for the next indexes at once, as many as the watches that read here leave to each other.
-    async fn read_at_once(&mut self, width: usize, endpoint: &Arc<Endpoint>) -> Result<Round> {
-        let mut asked = self.ask(width, endpoint);
-        let (count, mut delivered) = (asked.len(), 0);
-        let mut found: Vec<Found> = Vec::new();
+    /// Requests up to `width` indexes concurrently, limited by this watch's share of the endpoint's slots.
+    async fn read_round(&mut self, width: usize, endpoint: &Arc<Endpoint>) -> Result<Round> {
+        let mut requests = self.spawn_requests(width, endpoint);
+        let (count, mut delivered) = (requests.len(), 0);
+        let mut found: Vec<Lookup> = Vec::new();
         while self.position.has_history_to_read() {
-            let Some(joined) = asked.join_next().await else { break };
-            let (index, answered) =
-                joined.map_err(|_| Error::new(Status::Internal, "a request of a watch was lost"))?;
-            found.push(read_one(index, answered?, endpoint.url())?);
-            while let Some(next) = certain(&mut found, self.position.wait_index()) {
-                match next.what {
-                    What::Event(event, index) if index <= self.position.live_from() => {
+            let Some(joined) = requests.join_next().await else { break };
+            let (index, reply) = joined.map_err(|_| Error::new(Status::Internal, "a request of a watch was lost"))?;
+            found.push(decode_reply(index, reply?, endpoint.url())?);
+            while let Some(next) = take_next(&mut found, self.position.wait_index()) {
+                match next.result {
+                    LookupResult::Event(event, index) if index <= self.position.live_from() => {
                         self.deliver(event, index).await?;
                         delivered += 1;
                         self.backoff.reset();
                     }
-                    // The live stream brings it.
-                    What::Event(_, index) => self.position.nothing_before(index),
-                    What::Waits(waiting) => return Ok(Round::AtTheEnd(waiting)),
-                    What::Nothing => {
+                    // The live stream will deliver it.
+                    LookupResult::Event(_, index) => self.position.nothing_before(index),
+                    LookupResult::Pending(waiting) => return Ok(Round::EndOfHistory(waiting)),
+                    LookupResult::Empty => {
                         clock::sleep(self.backoff.next_pause()).await;
                         return Ok(Round::Events(delivered, count));
                     }
@@ -104,103 +105,108 @@ impl V2Follower {
         Ok(Round::Events(delivered, count))
     }
 
-    /// Of the very member on which the live stream begins: another one may not have got that far.
-    fn ask(&self, width: usize, endpoint: &Arc<Endpoint>) -> JoinSet<(u64, Result<WatchReply>)> {
-        let mut asked = JoinSet::new();
-        // Until the last answer is there: whoever waits for its own reader afterwards takes nothing from others.
-        let reader = Arc::new(self.caller.pool.reader(endpoint.origin()));
-        for index in self.position.history_to_read(width.min(reader.share()) as u64) {
+    /// Uses the member that serves the live stream, because another member may lag.
+    fn spawn_requests(&self, width: usize, endpoint: &Arc<Endpoint>) -> JoinSet<(u64, Result<WatchReply>)> {
+        let mut requests = JoinSet::new();
+        // Held only until the last response, so a watch that then waits for its reader does not reduce the others'
+        // shares.
+        let slots = Arc::new(self.caller.pool.reader(endpoint.origin()));
+        for index in self.position.history_to_read(width.min(slots.share()) as u64) {
             let (caller, endpoint) = (self.caller.clone(), endpoint.clone());
             let request = self.watched.request(index, false);
-            let reader = reader.clone();
-            let asking = async move {
-                let _reader = reader;
+            let slots = slots.clone();
+            let sending = async move {
+                let _slots = slots;
                 faults::here(faults::Site::CatchUp, request.path.as_bytes());
-                let _place = turn(&caller, &endpoint).await?;
-                // In a box of its own, since thousands of watches may wait for their turn at the same time.
-                let patience = DEFAULT_IDLE_TIMEOUT;
-                Box::pin(one_member::send_watch(&caller, &endpoint, &request, patience, SOON)).await
+                let _slot = acquire_slot(&caller, &endpoint).await?;
+                // Boxed, because thousands of watches may be waiting for a slot.
+                let timeout = DEFAULT_IDLE_TIMEOUT;
+                Box::pin(one_member::send_watch(&caller, &endpoint, &request, timeout, BODY_TIMEOUT)).await
             };
-            asked.spawn(panics::then(asking, move |asked| (index, asked.and_then(|answer| answer))));
+            requests.spawn(panics::then(sending, move |result| (index, result.and_then(|reply| reply))));
         }
-        asked
+        requests
     }
 }
 
-/// Waits for a place among the requests of all watches to this member, as long as the member is alive: those before it
-/// may be waiting for one that has stopped, each with all its patience.
-async fn turn(caller: &Caller, endpoint: &Endpoint) -> Result<Option<Slot>> {
-    let places = caller.pool.bounded();
-    let mut place = pin!(places.slot(endpoint.origin()));
+/// Waits for a request slot at this member, and fails if the member dies. Otherwise each request ahead in the queue
+/// could use up its whole timeout on a stopped member.
+async fn acquire_slot(caller: &Caller, endpoint: &Endpoint) -> Result<Option<Slot>> {
+    let pool = caller.pool.bounded();
+    let mut slot = pin!(pool.slot(endpoint.origin()));
     loop {
-        match clock::timeout(AMPLE, place.as_mut()).await {
-            Ok(place) => return Ok(place),
-            Err(_) => Box::pin(check(caller, endpoint, AMPLE, DEFAULT_IDLE_TIMEOUT)).await.result?,
+        match clock::timeout(HISTORY_WAIT, slot.as_mut()).await {
+            Ok(slot) => return Ok(slot),
+            Err(_) => Box::pin(check(caller, endpoint, HISTORY_WAIT, DEFAULT_IDLE_TIMEOUT)).await.result?,
         };
     }
 }
 
-fn read_one(asked: u64, told: WatchReply, endpoint: &str) -> Result<Found> {
-    let mut answer = match told {
-        WatchReply::Answer(answer) => answer,
-        WatchReply::Nothing(waiting) => return Ok(Found { asked, what: What::Waits(waiting) }),
+fn decode_reply(wait_index: u64, reply: WatchReply, endpoint: &str) -> Result<Lookup> {
+    let mut response = match reply {
+        WatchReply::Complete(response) => response,
+        WatchReply::Pending(waiting) => return Ok(Lookup { wait_index, result: LookupResult::Pending(waiting) }),
     };
-    if answer.http_status != 200 {
-        return Err(failure::refusal(&answer, endpoint, Effect::Read));
+    if response.http_status != 200 {
+        return Err(failure::refusal(&response, endpoint, Effect::Read));
     }
-    let document = std::mem::replace(&mut answer.body, Bytes::new());
+    let document = std::mem::replace(&mut response.body, Bytes::new());
     if document.trim_ascii().is_empty() {
-        return Ok(Found { asked, what: What::Nothing });
+        return Ok(Lookup { wait_index, result: LookupResult::Empty });
     }
-    let (event, index) = event::decode(document, &answer, endpoint)?;
-    if index < asked {
-        let text = format!("{endpoint} gave an event of index {index} to a watch from {asked} on");
+    let (event, index) = event::decode(document, &response, endpoint)?;
+    if index < wait_index {
+        let text = format!("{endpoint} gave an event of index {index} to a watch from {wait_index} on");
         return Err(Error::new(Status::InvalidResponse, text).at(endpoint));
     }
-    Ok(Found { asked, what: What::Event(event, index) })
+    Ok(Lookup { wait_index, result: LookupResult::Event(event, index) })
 }
 
-/// The answer that tells what comes next at `position`: nothing lies between what was asked and what was found.
-fn certain(found: &mut Vec<Found>, position: u64) -> Option<Found> {
-    found.retain(|found| match &found.what {
-        What::Event(_, index) => *index >= position,
-        // From an earlier index on it would bring again what was delivered since.
-        What::Waits(_) | What::Nothing => found.asked >= position,
+/// Removes and returns the lookup that covers `position`. No event lies between a lookup's `wait_index` and its result.
+fn take_next(found: &mut Vec<Lookup>, position: u64) -> Option<Lookup> {
+    found.retain(|found| match &found.result {
+        LookupResult::Event(_, index) => *index >= position,
+        // A request for an earlier index would repeat events that have been delivered since.
+        LookupResult::Pending(_) | LookupResult::Empty => found.wait_index >= position,
     });
-    let certain = found.iter().position(|found| found.asked <= position)?;
-    Some(found.swap_remove(certain))
+    let next = found.iter().position(|found| found.wait_index <= position)?;
+    Some(found.swap_remove(next))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn found(asked: u64, index: u64) -> Found {
-        Found { asked, what: What::Event(Response::default(), index) }
+    fn found(wait_index: u64, index: u64) -> Lookup {
+        Lookup { wait_index, result: LookupResult::Event(Response::default(), index) }
     }
 
-    fn next_at(answers: &mut Vec<Found>, position: u64) -> Option<u64> {
-        certain(answers, position).map(|found| if let What::Event(_, index) = found.what { index } else { 0 })
+    fn next_at(lookups: &mut Vec<Lookup>, position: u64) -> Option<u64> {
+        take_next(lookups, position)
+            .map(|found| if let LookupResult::Event(_, index) = found.result { index } else { 0 })
     }
 
     #[test]
     fn only_what_has_no_gap_before_it_is_certain() {
-        let mut answers = vec![found(12, 12), found(11, 15)];
-        answers.extend([Found { asked: 14, what: What::Nothing }, Found { asked: 16, what: What::Nothing }]);
-        assert!(certain(&mut answers, 10).is_none(), "nobody has told about 10 yet");
-        answers.push(found(10, 10));
-        assert_eq!(next_at(&mut answers, 10), Some(10));
-        assert_eq!(next_at(&mut answers, 11), Some(15));
-        assert_eq!(next_at(&mut answers, 16), Some(0), "the one from 16 on, and not that from 14 on");
-        assert!(answers.is_empty());
+        let mut lookups = vec![found(12, 12), found(11, 15)];
+        lookups.extend([
+            Lookup { wait_index: 14, result: LookupResult::Empty },
+            Lookup { wait_index: 16, result: LookupResult::Empty },
+        ]);
+        assert!(take_next(&mut lookups, 10).is_none(), "nobody has told about 10 yet");
+        lookups.push(found(10, 10));
+        assert_eq!(next_at(&mut lookups, 10), Some(10));
+        assert_eq!(next_at(&mut lookups, 11), Some(15));
+        assert_eq!(next_at(&mut lookups, 16), Some(0), "the one from 16 on, and not that from 14 on");
+        assert!(lookups.is_empty());
     }
 
     #[test]
     fn what_has_been_delivered_is_not_delivered_twice() {
-        let mut answers = vec![found(10, 15), found(11, 15), found(12, 15)];
-        assert_eq!(next_at(&mut answers, 10), Some(15));
-        assert!(certain(&mut answers, 16).is_none());
-        assert!(answers.is_empty());
+        let mut lookups = vec![found(10, 15), found(11, 15), found(12, 15)];
+        assert_eq!(next_at(&mut lookups, 10), Some(15));
+        assert!(take_next(&mut lookups, 16).is_none());
+        assert!(lookups.is_empty());
     }
 
     #[test]

@@ -1,74 +1,75 @@
-//! When a quiet watch is looked after next: soon after its start, then as often as the store moves.
+//! Schedules the checks of an idle watch: the first soon after it opens, then at a rate that follows the store's.
 
 use std::time::{Duration, Instant};
 
 use tokio::sync::watch::Receiver;
 
-use super::silence::{AMPLE, SILENT_PART};
+use super::silence::{HISTORY_WAIT, SILENCE_SHARE};
 use crate::cluster::watch::position::Position;
 
-/// Whatever the limit is, a member is not asked more often than this because of it.
-const SHORTEST_SILENCE: Duration = Duration::from_secs(1);
+/// The smallest value of the growing interval. A short idle timeout or a busy store can still shorten it.
+const MIN_INTERVAL: Duration = Duration::from_secs(1);
 
-/// On a busy store a quiet watch is looked after more often, so that it does not fall out of the history, of 1000 events.
-const EVENTS_BETWEEN_LOOKS: u32 = 300;
-const SHORTEST_ON_A_BUSY_STORE: Duration = Duration::from_millis(200);
+/// On a busy store an idle watch is checked more often, so that its position stays within the history of 1000 events.
+const EVENTS_BETWEEN_CHECKS: u32 = 300;
+const MIN_BUSY_INTERVAL: Duration = Duration::from_millis(200);
 
-/// A watch that has been open for so long may be quiet for hours.
-const LONG: Duration = Duration::from_secs(3);
+/// A watch that has been open this long may stay idle for hours, so it subscribes to the store index.
+const SUBSCRIBE_AFTER: Duration = Duration::from_secs(3);
 
-/// etcd drops a stream for which 100 events wait, and leaves it open: what waits still comes, and then nothing, for ever.
-/// A stream that has brought as many may be such a one.
-const EVENTS_BEFORE_DEAFNESS: u32 = 100;
+/// etcd drops a stream with 100 queued events but leaves the connection open: the queued events arrive, and then
+/// nothing more. A stream that has delivered this many may have been dropped.
+const SERVER_QUEUE_EVENTS: u32 = 100;
 
 pub struct CheckSchedule {
     opened_at: Instant,
-    /// Since it was last known that none was missing.
+    /// Events received since it was last certain that none was missing.
     events: u32,
-    /// The store's index, and when it was seen.
-    last: (Instant, u64),
+    /// The last store index seen, and when.
+    last_index: (Instant, u64),
     time_for_events: Option<Duration>,
-    /// When the member was last found alive, if nothing has come since then.
-    looked_at: Option<Instant>,
-    /// Since when nothing has come, and nobody has looked into the history.
-    unproven_since: Instant,
-    /// A quiet store can become busy, so the pauses grow slowly.
-    longest: Duration,
-    was_trusted: bool,
-    /// Tells when the store has gone on by hundreds of events.
+    /// When the member was last found alive. None if an event has arrived since.
+    checked_at: Option<Instant>,
+    /// The time of the last event or history check.
+    unverified_since: Instant,
+    /// Grows gradually, because an idle store can become busy.
+    max_interval: Duration,
+    has_passed_check: bool,
+    /// Signals when the store has advanced by hundreds of events.
     store: Option<Receiver<u64>>,
 }
 
 impl CheckSchedule {
-    /// The store had `index` just now.
-    pub fn from(index: u64) -> CheckSchedule {
+    /// `index` is the current store index.
+    pub fn new(index: u64) -> CheckSchedule {
         let now = Instant::now();
         CheckSchedule {
             opened_at: now,
             events: 0,
-            last: (now, index),
+            last_index: (now, index),
             time_for_events: None,
-            looked_at: None,
-            unproven_since: now,
-            longest: AMPLE,
-            was_trusted: false,
+            checked_at: None,
+            unverified_since: now,
+            max_interval: HISTORY_WAIT,
+            has_passed_check: false,
             store: None,
         }
     }
 
-    /// Whether the watch is to be told from now on how far the store has got.
-    pub fn wants_to_listen(&self) -> bool {
-        self.store.is_none() && self.opened_at.elapsed() >= LONG
+    /// True if the watch should now subscribe to the store index.
+    pub fn should_subscribe(&self) -> bool {
+        self.store.is_none() && self.opened_at.elapsed() >= SUBSCRIBE_AFTER
     }
 
-    pub fn listens(&mut self, store: Option<Receiver<u64>>) {
+    pub fn set_subscription(&mut self, store: Option<Receiver<u64>>) {
         self.store = store;
     }
 
-    /// Ends when the store has left the position so far behind that its history may forget it soon; gives the store's index.
-    pub async fn store_leaves(&mut self, position: &Position) -> u64 {
+    /// Waits until the store is so far ahead that the position may soon drop out of the history. Returns the store
+    /// index.
+    pub async fn wait_until_far_behind(&mut self, position: &Position) -> u64 {
         if let Some(store) = &mut self.store {
-            // Each time that it goes on, so that a look which has led nowhere is not repeated at once.
+            // Waits for a change first, so that an inconclusive check is not repeated immediately.
             while store.changed().await.is_ok() {
                 let index = *store.borrow_and_update();
                 if position.needs_a_look(index, false) {
@@ -80,73 +81,71 @@ impl CheckSchedule {
         std::future::pending().await
     }
 
-    /// Whether the member has answered when it was asked, which was after a silence.
-    pub fn was_trusted(&self) -> bool {
-        self.was_trusted
+    /// True if the member has passed a check after a silence.
+    pub fn has_passed_check(&self) -> bool {
+        self.has_passed_check
     }
 
-    /// Whether the watch has been open long enough to have brought what it found in the history.
-    pub fn has_lasted(&self) -> bool {
-        self.opened_at.elapsed() >= AMPLE
+    /// True if the watch has been open long enough to have received any event from the history.
+    pub fn is_established(&self) -> bool {
+        self.opened_at.elapsed() >= HISTORY_WAIT
     }
 
-    /// An event has come.
-    pub fn event(&mut self) {
+    pub fn record_event(&mut self) {
         self.events = self.events.saturating_add(1);
-        self.looked_at = None;
-        self.unproven_since = Instant::now();
+        self.checked_at = None;
+        self.unverified_since = Instant::now();
     }
 
-    /// Somebody has looked into the history.
-    pub fn proven(&mut self) {
-        self.unproven_since = Instant::now();
+    pub fn record_history_check(&mut self) {
+        self.unverified_since = Instant::now();
     }
 
-    /// Whether the connection may have died since it was last known to be well. Half a silence, so that every look after a
-    /// whole one finds it so.
-    pub fn is_unproven(&self, limit: Duration) -> bool {
-        self.unproven_since.elapsed() >= limit.mul_f64(SILENT_PART / 2.0)
+    /// True if the connection may have died since it was last verified. The threshold is half the longest interval, so
+    /// that a check after a full one always exceeds it.
+    pub fn is_history_check_due(&self, idle_timeout: Duration) -> bool {
+        self.unverified_since.elapsed() >= idle_timeout.mul_f64(SILENCE_SHARE / 2.0)
     }
 
-    pub fn since_the_last_look(&self) -> Duration {
-        self.looked_at.map_or(Duration::ZERO, |looked_at| looked_at.elapsed())
+    pub fn since_last_check(&self) -> Duration {
+        self.checked_at.map_or(Duration::ZERO, |checked_at| checked_at.elapsed())
     }
 
-    /// How old the answer to another watch's question may be.
-    pub fn fresh(&self, silence: Duration) -> Duration {
-        // After a look nothing but liveness is in question, and another watch's look shows that as well. What came before
-        // the first look must be given time to come.
-        if self.looked_at.is_some() { silence } else { silence / 2 }
+    /// The maximum age at which another watch's member check can be reused.
+    pub fn max_check_age(&self, interval: Duration) -> Duration {
+        // After the first check only liveness matters, which another watch's check also shows. Before it, earlier
+        // events need time to arrive.
+        if self.checked_at.is_some() { interval } else { interval / 2 }
     }
 
-    pub fn may_be_deaf(&self) -> bool {
-        self.events >= EVENTS_BEFORE_DEAFNESS
+    pub fn may_be_dropped(&self) -> bool {
+        self.events >= SERVER_QUEUE_EVENTS
     }
 
-    /// Whether the store moves so fast that its history has little time for anybody.
-    pub fn is_hurried(&self) -> bool {
-        self.time_for_events.is_some_and(|time| time < AMPLE.saturating_mul(3))
+    /// True if the store advances so fast that events soon drop out of its history.
+    pub fn is_store_busy(&self) -> bool {
+        self.time_for_events.is_some_and(|time| time < HISTORY_WAIT.saturating_mul(3))
     }
 
-    /// The member was asked at `asked_at`, perhaps by another watch, and told its index.
-    pub fn seen(&mut self, asked_at: Instant, index: u64) {
-        self.was_trusted = true;
-        self.looked_at = Some(asked_at);
-        let (at, before) = std::mem::replace(&mut self.last, (Instant::now(), index));
-        self.longest = at.elapsed().saturating_mul(2);
+    /// Records that a member check sent at `asked_at`, possibly by another watch, returned `index`.
+    pub fn record_member_check(&mut self, asked_at: Instant, index: u64) {
+        self.has_passed_check = true;
+        self.checked_at = Some(asked_at);
+        let (at, before) = std::mem::replace(&mut self.last_index, (Instant::now(), index));
+        self.max_interval = at.elapsed().saturating_mul(2);
         if before > 0 {
             let events = u32::try_from(index.saturating_sub(before)).unwrap_or(u32::MAX);
             self.time_for_events =
-                at.elapsed().checked_div(events).and_then(|each| each.checked_mul(EVENTS_BETWEEN_LOOKS));
+                at.elapsed().checked_div(events).and_then(|each| each.checked_mul(EVENTS_BETWEEN_CHECKS));
         }
     }
 
-    pub fn silence(&self, limit: Duration) -> Duration {
-        if let Some(rest) = AMPLE.checked_sub(self.opened_at.elapsed()) {
-            return rest;
+    pub fn interval(&self, limit: Duration) -> Duration {
+        if let Some(remaining) = HISTORY_WAIT.checked_sub(self.opened_at.elapsed()) {
+            return remaining;
         }
-        let limit = limit.mul_f64(SILENT_PART).min(self.longest.max(SHORTEST_SILENCE));
-        self.time_for_events.map_or(limit, |time| limit.min(time.max(SHORTEST_ON_A_BUSY_STORE)))
+        let limit = limit.mul_f64(SILENCE_SHARE).min(self.max_interval.max(MIN_INTERVAL));
+        self.time_for_events.map_or(limit, |time| limit.min(time.max(MIN_BUSY_INTERVAL)))
     }
 }
 
@@ -159,23 +158,27 @@ mod tests {
         let limit = Duration::from_secs(10);
         let since = Instant::now().checked_sub(limit).expect("a past");
         let after_ten_seconds_with = |events: u64| {
-            let mut pace =
-                CheckSchedule { opened_at: since, last: (since, 1000), longest: limit, ..CheckSchedule::from(1000) };
-            pace.seen(Instant::now(), 1000 + events);
-            pace.silence(limit)
+            let mut schedule = CheckSchedule {
+                opened_at: since,
+                last_index: (since, 1000),
+                max_interval: limit,
+                ..CheckSchedule::new(1000)
+            };
+            schedule.record_member_check(Instant::now(), 1000 + events);
+            schedule.interval(limit)
         };
-        let silence = limit.mul_f64(SILENT_PART);
-        assert_eq!(after_ten_seconds_with(0), silence);
-        assert_eq!(after_ten_seconds_with(100), silence);
+        let interval = limit.mul_f64(SILENCE_SHARE);
+        assert_eq!(after_ten_seconds_with(0), interval);
+        assert_eq!(after_ten_seconds_with(100), interval);
         assert_eq!(after_ten_seconds_with(2000).as_millis(), 1500);
-        assert_eq!(after_ten_seconds_with(1_000_000), SHORTEST_ON_A_BUSY_STORE);
+        assert_eq!(after_ten_seconds_with(1_000_000), MIN_BUSY_INTERVAL);
     }
 
     #[test]
     fn the_first_look_is_when_the_history_must_have_come() {
-        let pace = CheckSchedule::from(7);
-        let silence = pace.silence(Duration::from_secs(10));
-        assert!(silence <= AMPLE && silence > AMPLE / 2, "{silence:?}");
-        assert!(!pace.has_lasted());
+        let schedule = CheckSchedule::new(7);
+        let interval = schedule.interval(Duration::from_secs(10));
+        assert!(interval <= HISTORY_WAIT && interval > HISTORY_WAIT / 2, "{interval:?}");
+        assert!(!schedule.is_established());
     }
 }

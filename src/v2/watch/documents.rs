@@ -1,5 +1,5 @@
-//! Cuts the body of a watch into JSON documents. etcd ends each with a newline, but nothing here relies on it: a
-//! document ends where its outermost bracket closes.
+//! Splits a watch body into JSON documents. A document ends where its outermost bracket closes; the newline that etcd
+//! appends is not required.
 
 use bytes::{Bytes, BytesMut};
 
@@ -7,27 +7,27 @@ use crate::common::error::Result;
 use crate::common::memory;
 
 #[derive(Debug, Default)]
-pub struct Documents {
+pub struct DocumentSplitter {
     buffer: BytesMut,
-    /// How much of the buffer has been looked at.
-    looked_at: usize,
+    /// How many bytes of the buffer have been scanned.
+    scanned: usize,
     depth: usize,
     in_string: bool,
     is_escaped: bool,
 }
 
-impl Documents {
+impl DocumentSplitter {
     pub fn add(&mut self, piece: &[u8]) -> Result<()> {
         memory::append(&mut self.buffer, piece, "an event of a watch")
     }
 
     /// The next complete document, if there is one.
     pub fn take(&mut self) -> Option<Bytes> {
-        if self.depth == 0 && self.looked_at == 0 {
-            self.skip_white_space();
+        if self.depth == 0 && self.scanned == 0 {
+            self.skip_whitespace();
         }
         let mut end = None;
-        for (offset, byte) in self.buffer.iter().enumerate().skip(self.looked_at) {
+        for (offset, byte) in self.buffer.iter().enumerate().skip(self.scanned) {
             if self.in_string {
                 match byte {
                     _ if self.is_escaped => self.is_escaped = false,
@@ -41,7 +41,7 @@ impl Documents {
                 b'"' => self.in_string = true,
                 b'{' | b'[' => self.depth += 1,
                 b'}' | b']' => self.depth = self.depth.saturating_sub(1),
-                // What is no object, such as a number, ends with its line.
+                // A value without brackets, such as a number, ends with its line.
                 b'\n' => {}
                 _ => continue,
             }
@@ -50,16 +50,16 @@ impl Documents {
                 break;
             }
         }
-        self.looked_at = self.buffer.len();
+        self.scanned = self.buffer.len();
         let document = self.buffer.split_to(end?).freeze();
-        self.looked_at = 0;
+        self.scanned = 0;
         self.release_when_empty();
         Some(document)
     }
 
     /// Whether the body ended in the middle of a document.
     pub fn is_unfinished(&mut self) -> bool {
-        self.skip_white_space();
+        self.skip_whitespace();
         !self.buffer.is_empty()
     }
 
@@ -67,14 +67,14 @@ impl Documents {
         self.buffer.len()
     }
 
-    fn skip_white_space(&mut self) {
+    fn skip_whitespace(&mut self) {
         let blank = self.buffer.iter().take_while(|byte| byte.is_ascii_whitespace()).count();
         let _ = self.buffer.split_to(blank);
-        self.looked_at = self.looked_at.saturating_sub(blank);
+        self.scanned = self.scanned.saturating_sub(blank);
         self.release_when_empty();
     }
 
-    /// An empty buffer would keep what the largest burst needed.
+    /// Otherwise an empty buffer would keep the capacity of the largest burst.
     fn release_when_empty(&mut self) {
         if self.buffer.is_empty() {
             self.buffer = BytesMut::new();
@@ -86,8 +86,8 @@ impl Documents {
 mod tests {
     use super::*;
 
-    fn cut(pieces: &[&[u8]]) -> (Vec<String>, bool) {
-        let mut documents = Documents::default();
+    fn split(pieces: &[&[u8]]) -> (Vec<String>, bool) {
+        let mut documents = DocumentSplitter::default();
         let mut found = Vec::new();
         for piece in pieces {
             documents.add(piece).expect("room");
@@ -105,25 +105,25 @@ mod tests {
             ["{\"a\":\"}\\\"{\"}", "{\"b\":[{},{}]}", "{}", "{\"c\":1}"].map(String::from).into();
         for size in 1..=body.len() {
             let pieces: Vec<&[u8]> = body.as_bytes().chunks(size).collect();
-            assert_eq!(cut(&pieces), (expected.clone(), false), "pieces of {size} bytes");
+            assert_eq!(split(&pieces), (expected.clone(), false), "pieces of {size} bytes");
         }
     }
 
     #[test]
     fn a_cut_document_is_noticed() {
-        assert_eq!(cut(&[b"{}\n{\"a\":"]), (vec!["{}".to_owned()], true));
-        assert_eq!(cut(&[b"\"abc"]), (vec![], true));
+        assert_eq!(split(&[b"{}\n{\"a\":"]), (vec!["{}".to_owned()], true));
+        assert_eq!(split(&[b"\"abc"]), (vec![], true));
     }
 
     #[test]
     fn what_is_no_object_is_handed_on_for_the_parser_to_refuse() {
-        assert_eq!(cut(&[b"nonsense\n{}\n"]).0, ["nonsense", "{}"]);
-        assert_eq!(cut(&[b"}{}"]).0, ["}", "{}"]);
+        assert_eq!(split(&[b"nonsense\n{}\n"]).0, ["nonsense", "{}"]);
+        assert_eq!(split(&[b"}{}"]).0, ["}", "{}"]);
     }
 
     #[test]
     fn what_was_taken_leaves_no_memory_behind() {
-        let mut documents = Documents::default();
+        let mut documents = DocumentSplitter::default();
         documents.add(&b"{}\n".repeat(1000)).expect("memory");
         while documents.take().is_some() {}
         assert_eq!(documents.buffer.capacity(), 0);
@@ -131,6 +131,6 @@ mod tests {
 
     #[test]
     fn white_space_is_nothing() {
-        assert_eq!(cut(&[b" \n\r\n "]), (vec![], false));
+        assert_eq!(split(&[b" \n\r\n "]), (vec![], false));
     }
 }

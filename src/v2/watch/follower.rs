@@ -1,16 +1,16 @@
-//! The task behind a watcher: keeps a watch open somewhere in the cluster and puts its events into the queue.
+//! The task of a v2 watcher: keeps a watch open at some member and queues its events.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::check_schedule::CheckSchedule;
-use super::documents::Documents;
+use super::documents::DocumentSplitter;
 use super::event;
-use super::opening::{WatchAttempt, Watching};
+use super::opening::{OpenResult, WatchAttempt};
 use super::request::Watched;
-use super::silence::{AMPLE, Missed, Silence, Waited};
+use super::silence::{HISTORY_WAIT, Missed, SilenceMonitor, WaitResult};
 use super::state::WatchState;
-use super::streaming::Streaming;
+use super::streaming::StreamSupport;
 use crate::cluster::attempts::run_attempts;
 use crate::cluster::call_log::CallLog;
 use crate::cluster::caller::Caller;
@@ -44,46 +44,46 @@ pub struct V2Follower {
     pub(super) options: WatchOptions,
     pub(super) events: Arc<Events>,
     pub(super) position: Position,
-    /// How many events in a row came out of the history, each by a request of its own.
-    in_history: u32,
-    streaming: Streaming,
+    /// How many consecutive events came from the history, each needing its own request.
+    history_streak: u32,
+    stream_support: StreamSupport,
     events_delivered: u64,
-    /// The watch means nothing on another cluster.
+    /// The cluster on which the watch started. Its position is meaningless on any other.
     pub(super) cluster_id: Option<Vec<u8>>,
     failures: Failures,
     pub(super) backoff: Backoff,
 }
 
-/// After so many events from the history there may be hundreds.
-const MANY: u32 = 2;
+/// After this many consecutive history events, hundreds more may follow.
+const CATCH_UP_THRESHOLD: u32 = 2;
 
-/// What a request of the watch asks for.
+/// The kind of watch request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Way {
-    /// Everything from the position on, as it happens. If the history has something, this brings one event of it and no more.
+enum RequestMode {
+    /// Streams all events from the position on. If the history has one, etcd sends that event and no more.
     Stream,
-    /// One event, from the position on.
+    /// Requests the first event from the position on.
     Single,
-    /// Everything from now on; what lies before that is read from the history meanwhile.
-    Behind,
+    /// Streams all events from now on, while earlier ones are read from the history.
+    CatchUp,
 }
 
-/// One that etcd has registered.
-struct Registered {
-    way: Way,
-    open: StreamingResponse,
-    hop: Target,
+/// A watch request that etcd has registered.
+struct OpenWatch {
+    mode: RequestMode,
+    body: StreamingResponse,
+    target: Target,
     head: HttpResponse,
     endpoint: Arc<Endpoint>,
 }
 
-/// How one request of the watch ended, when not by something that the reader has to know.
-enum Ended {
-    /// The body ended, or what follows needs a new request.
-    Cleanly,
+/// How a watch request ended. Errors that the reader must see are returned as `Err` instead.
+enum WatchEnd {
+    /// The body ended, or further events need a new request.
+    Clean,
     Broken(Error),
-    /// The member is not to be trusted.
-    Distrusted(Error),
+    /// The member failed its check.
+    Unhealthy(Error),
 }
 
 impl V2Follower {
@@ -104,8 +104,8 @@ impl V2Follower {
             options,
             events,
             position,
-            in_history: 0,
-            streaming: Streaming::default(),
+            history_streak: 0,
+            stream_support: StreamSupport::default(),
             events_delivered: 0,
             cluster_id: None,
             failures: Failures::default(),
@@ -113,9 +113,9 @@ impl V2Follower {
         }
     }
 
-    /// Follows the key until an error occurs. Returns None once the client speaks v3.
+    /// Follows the key until an error occurs. Returns None once the client uses v3.
     ///
-    /// A task is as large as its largest state, and a watch is quiet most of the time, so all rare steps are boxed.
+    /// A task is as large as its largest state, and a watch is idle most of the time, so all rare steps are boxed.
     pub async fn run_until_error(&mut self) -> Option<Error> {
         while self.caller.cluster.protocol.now() != Protocol::V3 {
             match self.follow_once().await {
@@ -135,139 +135,140 @@ impl V2Follower {
         }
     }
 
-    fn way(&self) -> Way {
-        match self.options.stream && self.streaming.works() {
-            false => Way::Single,
-            true if self.in_history >= MANY => Way::Behind,
-            true => Way::Stream,
+    fn mode(&self) -> RequestMode {
+        match self.options.stream && self.stream_support.works() {
+            false => RequestMode::Single,
+            true if self.history_streak >= CATCH_UP_THRESHOLD => RequestMode::CatchUp,
+            true => RequestMode::Stream,
         }
     }
 
-    /// One request, from its opening to its end. Gives whether the next one may follow at once, or what the reader has to know.
+    /// Runs one watch request to its end. Returns whether the next may start without a pause, or an error for the
+    /// reader.
     async fn follow_once(&mut self) -> Result<bool> {
         faults::here(Site::Follower, self.key.as_bytes());
-        let way = self.way();
-        let (mut open, hop, endpoint) = {
-            let (watching, endpoint, failed_before) = self.open_in_turn(way).await?;
+        let mode = self.mode();
+        let (mut body, target, endpoint) = {
+            let (opened, endpoint, failed_before) = self.open_throttled(mode).await?;
             failed_before.into_iter().for_each(|error| self.failures.note(error));
-            match watching {
-                Watching::Open(open, hop) => (open, hop, endpoint),
-                Watching::HeldBack(position) => {
+            match opened {
+                OpenResult::Open(body, target) => (body, target, endpoint),
+                OpenResult::Buffered(position) => {
                     self.position = position;
-                    self.streaming.held_the_head_back();
+                    self.stream_support.record_buffered_head();
                     return Ok(true);
                 }
-                Watching::Missed(position, missed) => {
+                OpenResult::Missed(position, missed) => {
                     self.position = position;
-                    return Box::pin(self.take_missed(*missed, way, &endpoint)).await.map(|()| true);
+                    return Box::pin(self.deliver_missed(*missed, mode, &endpoint)).await.map(|()| true);
                 }
-                Watching::TimedOut => return Ok(true),
-                Watching::Refused(answer) => {
-                    let refusal = failure::refusal(&answer, endpoint.url(), Effect::Read);
-                    return Box::pin(self.refused(refusal)).await.map(|()| true);
+                OpenResult::TimedOut => return Ok(true),
+                OpenResult::Refused(response) => {
+                    let refusal = failure::refusal(&response, endpoint.url(), Effect::Read);
+                    return Box::pin(self.handle_refusal(refusal)).await.map(|()| true);
                 }
             }
         };
         if self.caller.cluster.protocol.settle(Protocol::V2) != Protocol::V2 {
             return Ok(true);
         }
-        let head = open.take_head();
-        let mut registered = Registered { way, open, hop, head, endpoint };
-        let (head, endpoint) = (&registered.head, &registered.endpoint);
-        if let Some(error) = self.other_cluster(head, endpoint) {
+        let head = body.take_head();
+        let mut watch = OpenWatch { mode, body, target, head, endpoint };
+        let (head, endpoint) = (&watch.head, &watch.endpoint);
+        if let Some(error) = self.cluster_mismatch(head, endpoint) {
             return if self.options.resync { Box::pin(self.resync(&error)).await.map(|()| true) } else { Err(error) };
         }
-        match Box::pin(self.gone_back(head, endpoint)).await {
+        match Box::pin(self.check_store_reset(head, endpoint)).await {
             Ok(None) => {}
             Ok(Some(error)) if self.options.resync => return Box::pin(self.resync(&error)).await.map(|()| true),
             Ok(Some(error)) => return Err(error),
-            Err(error) => return self.go_elsewhere(error, endpoint).map(|()| false),
+            Err(error) => return self.fail_over(error, endpoint).map(|()| false),
         }
-        let mut pace = self.register(head, endpoint)?;
+        let mut schedule = self.register(head, endpoint)?;
         let before = self.events_delivered;
-        if way == Way::Behind {
+        if mode == RequestMode::CatchUp {
             let caught_up = Box::pin(self.catch_up(endpoint)).await;
-            self.in_history = if caught_up.is_ok() { 0 } else { MANY };
+            self.history_streak = if caught_up.is_ok() { 0 } else { CATCH_UP_THRESHOLD };
             match caught_up {
                 Ok(None) => {}
-                Ok(Some((mut waiting, hop))) => {
+                Ok(Some((mut waiting, target))) => {
                     waiting.leave_place();
-                    let (head, endpoint) = (waiting.take_head(), registered.endpoint);
-                    pace = self.register(&head, &endpoint)?;
-                    registered = Registered { way: Way::Single, open: waiting, hop, head, endpoint };
+                    let (head, endpoint) = (waiting.take_head(), watch.endpoint);
+                    schedule = self.register(&head, &endpoint)?;
+                    watch = OpenWatch { mode: RequestMode::Single, body: waiting, target, head, endpoint };
                 }
                 Err(error) => {
                     return match error.status() {
-                        Status::Api => Box::pin(self.refused(error)).await.map(|()| true),
+                        Status::Api => Box::pin(self.handle_refusal(error)).await.map(|()| true),
                         Status::InvalidResponse | Status::NoMemory | Status::Panic => Err(error),
-                        _ => self.go_elsewhere(error, endpoint).map(|()| false),
+                        _ => self.fail_over(error, endpoint).map(|()| false),
                     };
                 }
             }
         }
-        let ended = self.read(&mut registered, &mut pace).await?;
+        let ended = self.read(&mut watch, &mut schedule).await?;
         let delivered = self.events_delivered != before;
-        if pace.was_trusted() {
-            self.streaming.brought_a_head_alone();
+        if schedule.has_passed_check() {
+            self.stream_support.record_unbuffered_head();
         }
-        if delivered || pace.was_trusted() {
+        if delivered || schedule.has_passed_check() {
             self.failures.clear();
         }
-        let progressed = delivered || pace.has_lasted();
+        let progressed = delivered || schedule.is_established();
         if progressed {
             self.backoff.reset();
         }
         match ended {
-            Ended::Cleanly => registered.open.give_back(&self.caller.pool, &registered.hop),
-            Ended::Broken(_) if progressed => {}
-            Ended::Broken(error) | Ended::Distrusted(error) => self.go_elsewhere(error, &registered.endpoint)?,
+            WatchEnd::Clean => watch.body.give_back(&self.caller.pool, &watch.target),
+            WatchEnd::Broken(_) if progressed => {}
+            WatchEnd::Broken(error) | WatchEnd::Unhealthy(error) => self.fail_over(error, &watch.endpoint)?,
         }
         Ok(progressed)
     }
 
-    /// Opens the watch when it has a place among those that open theirs, which it leaves to others when it takes long.
-    async fn open_in_turn(&self, way: Way) -> Result<(Watching, Arc<Endpoint>, Vec<Error>)> {
-        let place = self.state.opening_watches.acquire().await;
-        let mut opening = Box::pin(self.open(way));
-        match clock::timeout(AMPLE, opening.as_mut()).await {
+    /// Waits for a slot, then opens the watch. Releases the slot early if opening is slow.
+    async fn open_throttled(&self, mode: RequestMode) -> Result<(OpenResult, Arc<Endpoint>, Vec<Error>)> {
+        let slot = self.state.opening_watches.acquire().await;
+        let mut opening = Box::pin(self.open(mode));
+        match clock::timeout(HISTORY_WAIT, opening.as_mut()).await {
             Ok(opened) => opened,
             Err(_) => {
-                drop(place);
+                drop(slot);
                 opening.await
             }
         }
     }
 
-    /// Gives also why endpoints on the way to this one failed.
-    async fn open(&self, way: Way) -> Result<(Watching, Arc<Endpoint>, Vec<Error>)> {
+    /// Opens the watch with failover. Also returns the errors of the endpoints that failed first.
+    async fn open(&self, mode: RequestMode) -> Result<(OpenResult, Arc<Endpoint>, Vec<Error>)> {
         let config = self.caller.config();
-        let wait_index = if way == Way::Behind { 0 } else { self.position.wait_index() };
-        let request = self.watched.request(wait_index, way != Way::Single);
+        let wait_index = if mode == RequestMode::CatchUp { 0 } else { self.position.wait_index() };
+        let request = self.watched.request(wait_index, mode != RequestMode::Single);
         let endpoints = self.caller.cluster.ring.current();
         let attempt = WatchAttempt {
-            http: HttpAttempt::new(&self.caller, &request, &endpoints).whose_body_lasts(),
-            silence: self.silence(),
+            http: HttpAttempt::new(&self.caller, &request, &endpoints).with_streaming_body(),
+            monitor: self.monitor(),
             position: &self.position,
-            is_stream: way != Way::Single,
+            is_stream: mode != RequestMode::Single,
         };
         let connect_timeout = [config.connect_timeout, self.options.idle_timeout].into_iter().flatten().min();
         let limits = Limits { deadline: None, header_timeout: None, connect_timeout, may_overtake: false };
         let mut round = endpoints.round();
-        let mut history = CallLog::new(Effect::Read);
-        let (watching, endpoint) = run_attempts(&attempt, &mut round, &limits, &mut history, &config.log).await?;
-        Ok((watching, endpoint, history.take_errors(Status::Timeout, "")))
+        let mut call_log = CallLog::new(Effect::Read);
+        let (opened, endpoint) = run_attempts(&attempt, &mut round, &limits, &mut call_log, &config.log).await?;
+        Ok((opened, endpoint, call_log.take_errors(Status::Timeout, "")))
     }
 
     fn register(&mut self, head: &HttpResponse, endpoint: &Endpoint) -> Result<CheckSchedule> {
         let index = keys::response::index_of(head)
-            .map_err(|header| invalid(endpoint, &format!("a watch with the X-Etcd-Index '{header}'")))?;
+            .map_err(|header| invalid_response(endpoint, &format!("a watch with the X-Etcd-Index '{header}'")))?;
         self.position.registered(index);
-        Ok(CheckSchedule::from(index))
+        Ok(CheckSchedule::new(index))
     }
 
-    /// An index says nothing about another cluster, such as one that was set up anew under the same address. Gives the
-    /// reason where the watch cannot go on as it is.
-    fn other_cluster(&mut self, head: &HttpResponse, endpoint: &Endpoint) -> Option<Error> {
+    /// Returns an error if the response comes from another cluster, such as one recreated at the same address. The
+    /// position is meaningless there.
+    fn cluster_mismatch(&mut self, head: &HttpResponse, endpoint: &Endpoint) -> Option<Error> {
         let id = head.headers.get(Name::EtcdClusterId)?.to_vec();
         let before = self.cluster_id.get_or_insert_with(|| id.clone());
         if *before == id {
@@ -276,82 +277,82 @@ impl V2Follower {
         let (began_on, now) = (String::from_utf8_lossy(before), String::from_utf8_lossy(&id));
         let text =
             format!("a watch of cluster {now}, but it began on cluster {began_on}; read the state and watch anew");
-        Some(invalid(endpoint, &text))
+        Some(invalid_response(endpoint, &text))
     }
 
-    /// A store below an index that was seen before is a member that lags behind, which a read through the quorum tells, or a
-    /// cluster that was set up anew with the same name: its id is the same then, and the place of the watch means nothing.
-    async fn gone_back(&self, head: &HttpResponse, endpoint: &Endpoint) -> Result<Option<Error>> {
+    /// Returns `Some` error if the cluster was recreated under the same name, which keeps its id but invalidates the
+    /// position. A store index that went backwards can also mean a lagging member; a quorum read distinguishes the two.
+    async fn check_store_reset(&self, head: &HttpResponse, endpoint: &Endpoint) -> Result<Option<Error>> {
         if !self.position.is_ahead_of(keys::response::index_of(head).unwrap_or(0)) {
             return Ok(None);
         }
-        let index = self.silence().check(endpoint, Duration::ZERO).await.result?;
+        let index = self.monitor().check(endpoint, Duration::ZERO).await.result?;
         Ok(self.position.is_ahead_of(index).then(|| {
             let text = format!("a store at index {index}, which is less than it had; read the state and watch anew");
-            invalid(endpoint, &text)
+            invalid_response(endpoint, &text)
         }))
     }
 
-    async fn read(&mut self, registered: &mut Registered, pace: &mut CheckSchedule) -> Result<Ended> {
-        let Registered { way, open, hop, head, endpoint } = registered;
-        let mut documents = Documents::default();
-        let (mut is_deaf, mut removal) = (false, None);
+    async fn read(&mut self, watch: &mut OpenWatch, schedule: &mut CheckSchedule) -> Result<WatchEnd> {
+        let OpenWatch { mode, body, target, head, endpoint } = watch;
+        let mut documents = DocumentSplitter::default();
+        let (mut is_exhausted, mut removal) = (false, None);
         loop {
             let document = match documents.take() {
                 Some(document) => document,
-                None if is_deaf => return Ok(Ended::Cleanly),
+                None if is_exhausted => return Ok(WatchEnd::Clean),
                 None => {
-                    let silence = Silence {
+                    let monitor = SilenceMonitor {
                         caller: &self.caller,
                         state: &self.state,
                         watched: &self.watched,
-                        limit: self.options.idle_timeout,
+                        idle_timeout: self.options.idle_timeout,
                     };
                     let position = &mut self.position;
-                    match silence.next_document(open, hop, &mut documents, endpoint, position, pace).await {
-                        Waited::Document(Some(document)) => document,
-                        Waited::Document(None) if documents.is_unfinished() => {
-                            return Err(invalid(endpoint, "a watch that ends in the middle of an event"));
+                    match monitor.next_document(body, target, &mut documents, endpoint, position, schedule).await {
+                        WaitResult::Document(Some(document)) => document,
+                        WaitResult::Document(None) if documents.is_unfinished() => {
+                            return Err(invalid_response(endpoint, "a watch that ends in the middle of an event"));
                         }
-                        Waited::Document(None) => {
-                            if *way != Way::Single && self.position.wait_index() > 0 {
-                                // It may have been ended because there was too much to bring.
-                                self.in_history = MANY;
+                        WaitResult::Document(None) => {
+                            if *mode != RequestMode::Single && self.position.wait_index() > 0 {
+                                // The stream may have been closed because too many events were queued.
+                                self.history_streak = CATCH_UP_THRESHOLD;
                             }
-                            return Ok(Ended::Cleanly);
+                            return Ok(WatchEnd::Clean);
                         }
-                        Waited::Unproven => return Ok(Ended::Cleanly),
-                        Waited::Missed(missed) => {
-                            Box::pin(self.take_missed(*missed, *way, endpoint)).await?;
-                            return Ok(Ended::Cleanly);
+                        WaitResult::MaybeDropped => return Ok(WatchEnd::Clean),
+                        WaitResult::Missed(missed) => {
+                            Box::pin(self.deliver_missed(*missed, *mode, endpoint)).await?;
+                            return Ok(WatchEnd::Clean);
                         }
-                        Waited::Broken(error) if matches!(error.status(), Status::TooLarge | Status::NoMemory) => {
+                        WaitResult::Broken(error) if matches!(error.status(), Status::TooLarge | Status::NoMemory) => {
                             return Err(error.at(endpoint.url()));
                         }
-                        Waited::Broken(error) => return Ok(Ended::Broken(error)),
-                        Waited::Distrusted(error) => return Ok(Ended::Distrusted(error)),
+                        WaitResult::Broken(error) => return Ok(WatchEnd::Broken(error)),
+                        WaitResult::Unhealthy(error) => return Ok(WatchEnd::Unhealthy(error)),
                     }
                 }
             };
             let (event, index) = event::decode(document, head, endpoint.url())?;
-            pace.event();
-            if *way != Way::Single {
-                self.streaming.brought();
+            schedule.record_event();
+            if *mode != RequestMode::Single {
+                self.stream_support.record_event();
             }
-            // A stream of the very key that is removed is told so twice by etcd.
-            let was_told = removal == Some(index);
+            // etcd reports the removal of the watched key itself twice on a stream.
+            let is_duplicate = removal == Some(index);
             removal = event.action().removes().then_some(index);
-            // A member that lags behind brings again what was delivered.
-            if was_told && removal.is_some() || *way == Way::Behind && self.position.is_past(index) {
+            // A lagging member repeats events that were already delivered.
+            if is_duplicate && removal.is_some() || *mode == RequestMode::CatchUp && self.position.is_past(index) {
                 continue;
             }
-            let origin = self.deliver(event, index).await.map_err(|error| error.at(endpoint.url()))?;
-            is_deaf |= *way != Way::Single && origin == EventSource::History;
+            let source = self.deliver(event, index).await.map_err(|error| error.at(endpoint.url()))?;
+            is_exhausted |= *mode != RequestMode::Single && source == EventSource::History;
         }
     }
 
-    /// Delivers what the watch should have brought, and leaves its connection.
-    async fn take_missed(&mut self, missed: Missed, way: Way, endpoint: &Endpoint) -> Result<()> {
+    /// Delivers an event that the watch's connection missed. The caller then abandons that connection.
+    async fn deliver_missed(&mut self, missed: Missed, mode: RequestMode, endpoint: &Endpoint) -> Result<()> {
         let Missed { event, index, head } = missed;
         let log = &self.caller.config().log;
         log.write(
@@ -362,11 +363,11 @@ impl V2Follower {
                 endpoint.url()
             ),
         );
-        if way != Way::Single {
-            self.streaming.missed();
+        if mode != RequestMode::Single {
+            self.stream_support.record_miss();
         }
-        // Before it there was more, which the history has forgotten: whoever asks for that is told so.
-        if self.position.has_gap() || self.other_cluster(&head, endpoint).is_some() {
+        // With a gap, earlier events have dropped out of the history. The next request gets the error for that.
+        if self.position.has_gap() || self.cluster_mismatch(&head, endpoint).is_some() {
             return Ok(());
         }
         self.register(&head, endpoint)?;
@@ -374,32 +375,32 @@ impl V2Follower {
     }
 
     pub(super) async fn deliver(&mut self, event: Response, index: u64) -> Result<EventSource> {
-        let origin = self.position.event(index).map_err(|Past { wanted }| {
+        let source = self.position.event(index).map_err(|Past { wanted }| {
             let text =
                 format!("an event of index {index} came to a watch from {wanted} on; the server is probably not etcd");
             Error::new(Status::InvalidResponse, text)
         })?;
-        if origin == EventSource::Live || event::is_meant_for(&self.watched, &event) {
+        if source == EventSource::Live || event::is_visible_to(&self.watched, &event) {
             let weight = event.weight();
             self.events.add(Ok(event), weight).await;
         }
         self.events_delivered += 1;
-        self.in_history = if origin == EventSource::History { self.in_history.saturating_add(1) } else { 0 };
-        Ok(origin)
+        self.history_streak = if source == EventSource::History { self.history_streak.saturating_add(1) } else { 0 };
+        Ok(source)
     }
 
-    pub(super) fn silence(&self) -> Silence<'_> {
-        let limit = self.options.idle_timeout;
-        Silence { caller: &self.caller, state: &self.state, watched: &self.watched, limit }
+    pub(super) fn monitor(&self) -> SilenceMonitor<'_> {
+        let idle_timeout = self.options.idle_timeout;
+        SilenceMonitor { caller: &self.caller, state: &self.state, watched: &self.watched, idle_timeout }
     }
 
-    fn go_elsewhere(&mut self, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
+    fn fail_over(&mut self, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
         self.caller.config().log.write(Level::Warn, &format!("watch of {}: {}", self.key, error.message()));
         self.failures.go_elsewhere(&self.caller.cluster, error, endpoint)
     }
 }
 
-fn invalid(endpoint: &Endpoint, what: &str) -> Error {
+fn invalid_response(endpoint: &Endpoint, what: &str) -> Error {
     let text = format!("{} answered with {what}", endpoint.url());
     Error::new(Status::InvalidResponse, text).at(endpoint.url())
 }

@@ -1,4 +1,14 @@
-//! TODO
+//! Watches over the v2 API. Each watch has its own HTTP request, and etcd keeps only the last 1000 events. This folder
+//! delivers events in order and without silent loss, although members fail, etcd drops slow streams and proxies buffer
+//! responses.
+//!
+//! Main types: `V2Follower` (the task of one watch), `SilenceMonitor` (distinguishes an idle watch from a dead one) and
+//! `WatchState` (limits that all watches of a client share).
+//!
+//! Start reading at `follower.rs`, which opens, reads and reconnects. `silence.rs` detects a dead member or connection
+//! and limits the size of an event; `check_schedule.rs` and `store_index.rs` decide when it checks. `catch_up.rs` reads
+//! a backlog from the history, `resync.rs` handles a cleared history, and `streaming.rs` decides when to fall back to
+//! one request per event.
 
 mod catch_up;
 mod check_schedule;

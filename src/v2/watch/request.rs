@@ -1,11 +1,11 @@
-//! Watch requests: Go's three parameters, and `stream` where one request is to bring many events.
+//! Builds watch requests: Go's three parameters, plus `stream` to receive many events on one request.
 
 use crate::common::error::Result;
 use crate::common::percent;
 use crate::net::message::Request;
 use crate::types::key_path;
 
-/// Everything of a request but the index.
+/// The watched key and whether the watch is recursive: the parts that all its requests share.
 #[derive(Debug, Clone)]
 pub struct Watched {
     path: String,
@@ -17,14 +17,14 @@ impl Watched {
         Ok(Watched { path: key_path::encoded("key", prefix, key)?, recursive })
     }
 
-    /// From `wait_index` on; 0 means from now on.
+    /// Requests events from `wait_index` on; 0 means from now on.
     pub fn request(&self, wait_index: u64, stream: bool) -> Request {
         let stream = if stream { "&stream=true" } else { "" };
         let query = format!("recursive={}{stream}&wait=true&waitIndex={wait_index}", self.recursive);
         Request { query: query.into(), ..Request::get(self.path.clone()) }
     }
 
-    /// The watched key as the server names it; None where the prefix in front of the keys is not etcd's own.
+    /// The watched key as the server names it, or None if the keys prefix is not etcd's own.
     pub fn key(&self) -> Option<String> {
         let encoded = self.path.strip_prefix("/v2/keys")?;
         Some(percent::decode(encoded.trim_end_matches('/')))

@@ -1,4 +1,4 @@
-//! What a watch does where the history is gone: it says so, or hands over the whole state and goes on behind it.
+//! Handles a cleared history: the watch reports the error, or delivers the whole state and continues from its index.
 
 use super::follower::V2Follower;
 use crate::common::error::{Effect, Error, Result};
@@ -12,24 +12,24 @@ use crate::v2::{call, keys};
 
 const EVENT_INDEX_CLEARED: i32 = 401;
 
-/// Whether the events at the index that was asked for are forgotten.
+/// True if the requested index has dropped out of the history.
 pub fn is_history_cleared(refusal: &Error) -> bool {
     refusal.server().is_some_and(|server| server.code == EVENT_INDEX_CLEARED)
 }
 
 impl V2Follower {
-    pub(super) async fn refused(&mut self, error: Error) -> Result<()> {
+    pub(super) async fn handle_refusal(&mut self, error: Error) -> Result<()> {
         if is_history_cleared(&error) && self.options.resync { self.resync(&error).await } else { Err(error) }
     }
 
-    /// Hands over the whole state, and goes on from its index.
-    pub(super) async fn resync(&mut self, why: &Error) -> Result<()> {
-        // In front, because what happens behind it must still be in the history when the watch goes on.
+    /// Delivers the whole state and moves the position to its index.
+    pub(super) async fn resync(&mut self, cause: &Error) -> Result<()> {
+        // Pause before the read, because events after it must still be in the history when the watch resumes.
         clock::sleep(self.backoff.next_pause()).await;
         let log = &self.caller.config().log;
         log.write(
             Level::Info,
-            &format!("watch of {}: reading the whole state, because of: {}", self.key, why.message()),
+            &format!("watch of {}: reading the whole state, because of: {}", self.key, cause.message()),
         );
         let options = GetOptions { recursive: self.options.recursive, sort: true, quorum: Some(true) };
         let operation = Operation::Get { key: &self.key, options: &options };
@@ -51,7 +51,7 @@ impl V2Follower {
             );
             return Err(Error::new(Status::InvalidResponse, text).at(&answered.endpoint));
         }
-        // Only now: until the state is known, the position is one of the cluster before.
+        // Set only after a successful read: until then the position belongs to the previous cluster.
         self.cluster_id = answered.answer.headers.get(Name::EtcdClusterId).map(<[u8]>::to_vec);
         self.position.state_at(state.index());
         let weight = state.weight();

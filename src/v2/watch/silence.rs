@@ -1,11 +1,10 @@
-//! Waits on a watch, however long it is quiet, as long as its member can be trusted and the history holds nothing that it should
-//! have brought.
+//! Waits on an idle watch for as long as its member is healthy and the history holds no event that the watch missed.
 
 use std::pin::pin;
 use std::time::Duration;
 
 use super::check_schedule::CheckSchedule;
-use super::documents::Documents;
+use super::documents::DocumentSplitter;
 use super::event;
 use super::request::Watched;
 use super::resync::is_history_cleared;
@@ -26,200 +25,200 @@ use crate::types::response::Response;
 use crate::v2::one_member::WatchReply;
 use crate::v2::{failure, keys, one_member};
 
-/// etcd writes an event that it finds in its history right behind the head of the answer. When none has come after this
-/// time, there is none.
-pub const AMPLE: Duration = Duration::from_secs(1);
+/// etcd sends an event from its history right after the response head. If none arrives within this time, there is none.
+pub const HISTORY_WAIT: Duration = Duration::from_secs(1);
 
-/// The same where the history has no such time.
-const AMPLE_IN_A_HURRY: Duration = Duration::from_millis(200);
+/// Replaces `HISTORY_WAIT` on a store whose history turns over quickly.
+const BUSY_HISTORY_WAIT: Duration = Duration::from_millis(200);
 
-/// Of the time within which a bad member is noticed, so much is silence; in the rest it can answer the question, and the history
-/// can be looked into.
-pub const SILENT_PART: f64 = 0.65;
+/// The share of the idle timeout that is spent waiting. The remainder is for checking the member and the history.
+pub const SILENCE_SHARE: f64 = 0.65;
 
-/// After so many events that a stream may be deaf, so short a silence is reason to ask. Once in 100 events that costs nothing; and
-/// a store in a burst has forgotten the next event before long.
-const SUSPICIOUS_SILENCE: Duration = Duration::from_millis(10);
+/// A stream that etcd may have dropped is reopened after this much silence. That is cheap once per 100 events, and
+/// during a burst the next event soon drops out of the history.
+const DROPPED_STREAM_WAIT: Duration = Duration::from_millis(10);
 
-/// How many members behind one address may keep a look into the history waiting.
-const MOST_SILENT: usize = 2;
+/// How many timeouts end a history check. Several members may share one address.
+const MAX_TIMEOUTS: usize = 2;
 
-/// The history also has events that no watch is told of.
-const MOST_OF_NO_CONCERN: usize = 100;
+/// How many events one history check may skip because the watch cannot see them.
+const MAX_SKIPPED_EVENTS: usize = 100;
 
-/// What a wait for the next document of a watch ended with.
-pub enum Waited {
-    /// A document of the body, or its clean end.
+/// The result of waiting for the next document of a watch.
+pub enum WaitResult {
+    /// The next document, or None at the clean end of the body.
     Document(Option<bytes::Bytes>),
     Broken(Error),
-    /// The member does not answer, or cannot speak for its cluster.
-    Distrusted(Error),
-    /// etcd may have dropped the stream: the watch has to be registered anew, from its position on.
-    Unproven,
-    /// The connection has died, or something on the way holds the answer back.
+    /// The member does not respond, or has no quorum.
+    Unhealthy(Error),
+    /// etcd may have dropped the stream, so the watch must be reopened at its position.
+    MaybeDropped,
+    /// The connection has died, or a proxy is buffering the response.
     Missed(Box<Missed>),
 }
 
-/// An event from the history that a watch should have brought.
+/// An event in the history that the watch should have received.
 pub struct Missed {
     pub event: Response,
     pub index: u64,
-    /// The head of the answer that had it.
+    /// The head of the response that contained the event.
     pub head: HttpResponse,
 }
 
-/// How quiet a member may be before it is asked whether it is alive.
-pub struct Silence<'a> {
+/// Checks the member and the history while a watch receives nothing.
+pub struct SilenceMonitor<'a> {
     pub caller: &'a Caller,
     pub state: &'a WatchState,
     pub watched: &'a Watched,
-    /// None trusts every silence.
-    pub limit: Option<Duration>,
+    /// None disables the checks.
+    pub idle_timeout: Option<Duration>,
 }
 
-impl Silence<'_> {
-    /// Waits for the next document. Bytes that make no document are no sign of life: a proxy may send them in the name of a
-    /// member that has stopped.
+impl SilenceMonitor<'_> {
+    /// Waits for the next document. Bytes that complete no document do not prove liveness: a proxy may send them
+    /// although the member has stopped.
     pub async fn next_document(
         &self,
-        open: &mut StreamingResponse,
-        hop: &Target,
-        documents: &mut Documents,
+        body: &mut StreamingResponse,
+        target: &Target,
+        documents: &mut DocumentSplitter,
         endpoint: &Endpoint,
         position: &mut Position,
-        pace: &mut CheckSchedule,
-    ) -> Waited {
-        let mut document = pin!(read_document(open, hop, documents, self.caller.config().max_body));
+        schedule: &mut CheckSchedule,
+    ) -> WaitResult {
+        let mut document = pin!(read_document(body, target, documents, self.caller.config().max_body));
         loop {
-            if pace.may_be_deaf() {
-                return match clock::timeout(SUSPICIOUS_SILENCE, document.as_mut()).await {
-                    Ok(Ok(document)) => Waited::Document(document),
-                    Ok(Err(error)) => Waited::Broken(error),
-                    Err(_) => Waited::Unproven,
+            if schedule.may_be_dropped() {
+                return match clock::timeout(DROPPED_STREAM_WAIT, document.as_mut()).await {
+                    Ok(Ok(document)) => WaitResult::Document(document),
+                    Ok(Err(error)) => WaitResult::Broken(error),
+                    Err(_) => WaitResult::MaybeDropped,
                 };
             }
             let waited = {
-                let mut silence = pin!(self.lasts(endpoint, position, pace));
-                first(document.as_mut(), silence.as_mut()).await
+                let mut checking = pin!(self.next_check(endpoint, position, schedule));
+                first(document.as_mut(), checking.as_mut()).await
             };
             match waited {
-                First::Left(Ok(document)) => return Waited::Document(document),
-                First::Left(Err(error)) => return Waited::Broken(error),
-                First::Right(Err(error)) => return Waited::Distrusted(error),
-                First::Right(Ok(Some(missed))) => return Waited::Missed(missed),
+                First::Left(Ok(document)) => return WaitResult::Document(document),
+                First::Left(Err(error)) => return WaitResult::Broken(error),
+                First::Right(Err(error)) => return WaitResult::Unhealthy(error),
+                First::Right(Ok(Some(missed))) => return WaitResult::Missed(missed),
                 First::Right(Ok(None)) => {}
             }
         }
     }
 
-    /// Ends after a silence and a look at what it means: with the reason where the member cannot be trusted, with an event
-    /// where one should have come.
-    pub async fn lasts(
+    /// Waits until the next check is due and runs it. Fails if the member is unhealthy, and returns a missed event if
+    /// there is one.
+    pub async fn next_check(
         &self,
         endpoint: &Endpoint,
         position: &mut Position,
-        pace: &mut CheckSchedule,
+        schedule: &mut CheckSchedule,
     ) -> Result<Option<Box<Missed>>> {
-        let Some(limit) = self.limit else { return std::future::pending().await };
-        let silence = pace.silence(limit);
-        let rest = silence.saturating_sub(pace.since_the_last_look());
+        let Some(idle_timeout) = self.idle_timeout else { return std::future::pending().await };
+        let interval = schedule.interval(idle_timeout);
+        let remaining = interval.saturating_sub(schedule.since_last_check());
         let waited = {
-            let (mut resting, mut leaving) = (pin!(clock::sleep(rest)), pin!(pace.store_leaves(position)));
-            first(resting.as_mut(), leaving.as_mut()).await
+            let (mut sleeping, mut falling_behind) =
+                (pin!(clock::sleep(remaining)), pin!(schedule.wait_until_far_behind(position)));
+            first(sleeping.as_mut(), falling_behind.as_mut()).await
         };
         if let First::Right(index) = waited {
-            return Ok(self.look(endpoint, position, pace, index, AMPLE_IN_A_HURRY).await);
+            return Ok(self.check_history(endpoint, position, schedule, index, BUSY_HISTORY_WAIT).await);
         }
-        let check = self.check(endpoint, pace.fresh(silence)).await;
+        let check = self.check(endpoint, schedule.max_check_age(interval)).await;
         let index = check.result?;
-        pace.seen(check.asked_at, index);
-        if pace.wants_to_listen() {
-            pace.listens(self.state.store_index.listen(self.caller, index));
+        schedule.record_member_check(check.asked_at, index);
+        if schedule.should_subscribe() {
+            schedule.set_subscription(self.state.store_index.subscribe(self.caller, index));
         }
-        if !position.needs_a_look(index, pace.is_unproven(limit)) {
+        if !position.needs_a_look(index, schedule.is_history_check_due(idle_timeout)) {
             return Ok(None);
         }
-        let ample = if pace.is_hurried() { AMPLE_IN_A_HURRY } else { AMPLE };
-        Ok(self.look(endpoint, position, pace, index, ample).await)
+        let body_timeout = if schedule.is_store_busy() { BUSY_HISTORY_WAIT } else { HISTORY_WAIT };
+        Ok(self.check_history(endpoint, position, schedule, index, body_timeout).await)
     }
 
-    /// Looks into the history when it is this watch's turn.
-    async fn look(
+    /// Waits for a slot, then searches the history for a missed event.
+    async fn check_history(
         &self,
         endpoint: &Endpoint,
         position: &mut Position,
-        pace: &mut CheckSchedule,
+        schedule: &mut CheckSchedule,
         index: u64,
-        ample: Duration,
+        body_timeout: Duration,
     ) -> Option<Box<Missed>> {
-        // Who gets no place in this time must look after the member again, and tries later.
-        let _place = clock::timeout(AMPLE, self.state.looks_into_history.acquire()).await.ok()?.ok()?;
-        let missed = Box::pin(self.look_into_history(endpoint, position, index, ample)).await;
+        // Without a slot in time, the watch returns to checking the member and tries again later.
+        let _slot = clock::timeout(HISTORY_WAIT, self.state.history_checks.acquire()).await.ok()?.ok()?;
+        let missed = Box::pin(self.find_missed_event(endpoint, position, index, body_timeout)).await;
         if missed.is_some() && position.has_gap() {
-            // Nobody can bring again what the gap had, so the connection gets all the time to show that it was only slow.
-            clock::sleep(AMPLE).await;
+            // Only the open connection can still deliver the events in the gap, so give it time in case it is just
+            // slow.
+            clock::sleep(HISTORY_WAIT).await;
         }
-        pace.proven();
+        schedule.record_history_check();
         missed
     }
 
-    /// Whether the history has an event that should have come, now that the store has reached `index`. Asked without a stream and
-    /// over another connection, it answers also where the watch's own connection has died, the member behind it has stopped, or
-    /// a proxy holds streams back. An empty history is what moves the position of a quiet watch.
-    async fn look_into_history(
+    /// Searches the history up to the store index `index` for an event that the watch should have received. The request
+    /// does not stream and uses another connection, so it works even if the watch's connection has died, its member has
+    /// stopped, or a proxy buffers streams. Finding nothing advances the position of an idle watch.
+    async fn find_missed_event(
         &self,
         endpoint: &Endpoint,
         position: &mut Position,
         index: u64,
-        ample: Duration,
+        body_timeout: Duration,
     ) -> Option<Box<Missed>> {
-        let (mut silent, mut of_no_concern) = (0, 0);
-        while silent < MOST_SILENT && of_no_concern < MOST_OF_NO_CONCERN {
+        let (mut timeouts, mut skipped) = (0, 0);
+        while timeouts < MAX_TIMEOUTS && skipped < MAX_SKIPPED_EVENTS {
             let from = position.look_from();
             let request = self.watched.request(from, false);
-            let asked = one_member::send_watch(self.caller, endpoint, &request, AMPLE, ample).await;
-            let answer = match asked {
-                Ok(WatchReply::Answer(answer)) => answer,
-                Ok(WatchReply::Nothing(mut waiting)) => {
+            let reply = one_member::send_watch(self.caller, endpoint, &request, HISTORY_WAIT, body_timeout).await;
+            let response = match reply {
+                Ok(WatchReply::Complete(response)) => response,
+                Ok(WatchReply::Pending(mut waiting)) => {
                     position.nothing_until(keys::response::index_of(&waiting.0.take_head()).unwrap_or(0));
                     return None;
                 }
-                // Of several members behind one address, the next connection may reach another.
+                // If several members share the address, the next connection may reach another one.
                 Err(error) if error.status() == Status::Timeout => {
-                    silent += 1;
+                    timeouts += 1;
                     continue;
                 }
                 Err(_) => return None,
             };
-            if answer.http_status != 200 {
-                let refusal = failure::refusal(&answer, endpoint.url(), Effect::Read);
+            if response.http_status != 200 {
+                let refusal = failure::refusal(&response, endpoint.url(), Effect::Read);
                 if is_history_cleared(&refusal) {
                     position.forgotten(refusal.server().map_or(index, |server| server.index.max(index)));
                 }
                 return None;
             }
-            let (event, found) = event::decode(answer.body.clone(), &answer, endpoint.url()).ok()?;
+            let (event, found) = event::decode(response.body.clone(), &response, endpoint.url()).ok()?;
             if found < from {
                 return None;
             }
             if found > index {
-                // It has just happened, and is on its way.
+                // The event has just happened and may still be in transit.
                 position.nothing_until(found.saturating_sub(1));
                 return None;
             }
-            if event::is_meant_for(self.watched, &event) {
-                return Some(Box::new(Missed { event, index: found, head: answer }));
+            if event::is_visible_to(self.watched, &event) {
+                return Some(Box::new(Missed { event, index: found, head: response }));
             }
             position.nothing_until(found);
-            of_no_concern += 1;
+            skipped += 1;
         }
         None
     }
 
-    /// Whether the member can be trusted, and the store's index. The answer is not older than `fresh`.
-    pub async fn check(&self, endpoint: &Endpoint, fresh: Duration) -> Check {
-        let patience = check_timeout(self.limit, SILENT_PART);
-        let mut check = member_check::check(self.caller, endpoint, fresh, patience).await;
+    /// Checks the member and fetches the store index. May reuse a result that is at most `max_age` old.
+    pub async fn check(&self, endpoint: &Endpoint, max_age: Duration) -> Check {
+        let timeout = check_timeout(self.idle_timeout, SILENCE_SHARE);
+        let mut check = member_check::check(self.caller, endpoint, max_age, timeout).await;
         check.result = check.result.map_err(|error| {
             let text =
                 format!("{} has been silent and cannot speak for its cluster: {}", endpoint.url(), error.message());
@@ -231,18 +230,18 @@ impl Silence<'_> {
 
 /// The next document; None at the clean end of the body.
 async fn read_document(
-    open: &mut StreamingResponse,
-    hop: &Target,
-    documents: &mut Documents,
+    body: &mut StreamingResponse,
+    target: &Target,
+    documents: &mut DocumentSplitter,
     max_body: usize,
 ) -> Result<Option<bytes::Bytes>> {
     loop {
-        let Some(piece) = open.next_piece(hop).await? else { return Ok(None) };
-        documents.add(&piece).map_err(|error| error.at(&hop.origin.to_string()))?;
+        let Some(piece) = body.next_piece(target).await? else { return Ok(None) };
+        documents.add(&piece).map_err(|error| error.at(&target.origin.to_string()))?;
         let document = documents.take();
         let bytes = document.as_ref().map_or(documents.unfinished_bytes(), bytes::Bytes::len);
         if bytes > max_body {
-            let origin = hop.origin.to_string();
+            let origin = target.origin.to_string();
             let text = format!("an event of {origin} is {}", over_the_limit(max_body));
             return Err(Error::new(Status::TooLarge, text).at(&origin));
         }

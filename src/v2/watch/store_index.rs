@@ -1,5 +1,5 @@
-//! Tells quiet watches that the store has gone on by hundreds of events, before its history forgets where they stand. One request
-//! does so for all watches of a client: it waits for an index that is still to come, and etcd answers it when the store gets there.
+//! Notifies idle watches when the store has advanced by hundreds of events, before their positions drop out of the
+//! history. One request serves all watches of a client: it waits for a future index, and etcd responds on reaching it.
 
 use std::pin::pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
@@ -21,35 +21,35 @@ use crate::types::watch::DEFAULT_IDLE_TIMEOUT;
 use crate::v2::one_member::WatchReply;
 use crate::v2::{failure, one_member};
 
-/// After so many events it is told. The history has 1000, of which the watches need some for themselves.
+/// Events between notifications. The history holds 1000, and the watches need a margin to react.
 const STEP: u64 = 200;
 
-/// A connection that has died without a word is left after this time.
-const LONGEST_WAIT: Duration = Duration::from_secs(60);
+/// Limits the wait on a connection that has died silently.
+const MAX_WAIT: Duration = Duration::from_secs(60);
 
 #[derive(Default)]
 pub struct StoreIndex(Mutex<Weak<Sender<u64>>>);
 
-/// Why it is not told.
-enum Untold {
-    /// As it is now, it may be another time.
+/// Why the store index could not be fetched.
+enum PollError {
+    /// A retry may succeed.
     Failed,
     /// The user may not watch the whole store.
     Refused,
 }
 
 impl StoreIndex {
-    /// Asks as long as somebody listens; `index` is where the store is now.
-    pub fn listen(self: &Arc<Self>, caller: &Caller, index: u64) -> Option<Receiver<u64>> {
-        let mut asking = self.lock();
-        if let Some(sender) = asking.upgrade() {
+    /// Subscribes to the store index, which is `index` now. A task polls it for as long as there are subscribers.
+    pub fn subscribe(self: &Arc<Self>, caller: &Caller, index: u64) -> Option<Receiver<u64>> {
+        let mut current = self.lock();
+        if let Some(sender) = current.upgrade() {
             return Some(sender.subscribe());
         }
         let runtime = Handle::try_current().ok()?;
         let (sender, receiver) = channel(index);
         let sender = Arc::new(sender);
-        *asking = Arc::downgrade(&sender);
-        drop(runtime.spawn(caller.cluster.poison.guard(ask_on(self.clone(), caller.clone(), sender))));
+        *current = Arc::downgrade(&sender);
+        drop(runtime.spawn(caller.cluster.poison.guard(poll_while_subscribed(self.clone(), caller.clone(), sender))));
         Some(receiver)
     }
 
@@ -58,53 +58,53 @@ impl StoreIndex {
     }
 }
 
-async fn ask_on(store_index: Arc<StoreIndex>, caller: Caller, sender: Arc<Sender<u64>>) {
-    let mut pauses = PAUSES;
+async fn poll_while_subscribed(store_index: Arc<StoreIndex>, caller: Caller, sender: Arc<Sender<u64>>) {
+    let mut backoff = PAUSES;
     loop {
-        let asked = {
+        let result = {
             let from = sender.borrow().saturating_add(STEP);
-            let (mut asking, mut nobody_listens) = (pin!(ask(&caller, from)), pin!(sender.closed()));
-            first(asking.as_mut(), nobody_listens.as_mut()).await
+            let (mut polling, mut unsubscribed) = (pin!(wait_for_index(&caller, from)), pin!(sender.closed()));
+            first(polling.as_mut(), unsubscribed.as_mut()).await
         };
-        match asked {
+        match result {
             First::Left(Ok(index)) => {
-                pauses.reset();
+                backoff.reset();
                 sender.send_if_modified(|known| index > std::mem::replace(known, index.max(*known)));
             }
-            First::Left(Err(Untold::Failed)) => clock::sleep(pauses.next_pause()).await,
-            First::Left(Err(Untold::Refused)) => sender.closed().await,
+            First::Left(Err(PollError::Failed)) => clock::sleep(backoff.next_pause()).await,
+            First::Left(Err(PollError::Refused)) => sender.closed().await,
             First::Right(()) => {}
         }
-        // With the lock, so that nobody begins to listen to one who leaves.
-        let mut asking = store_index.lock();
+        // Checked under the lock, so that no watch subscribes to a task that is exiting.
+        let mut current = store_index.lock();
         if sender.receiver_count() == 0 {
-            *asking = Weak::new();
+            *current = Weak::new();
             return;
         }
     }
 }
 
-/// The index of the store once it has reached `from`, or 0 when it takes long.
-async fn ask(caller: &Caller, from: u64) -> Result<u64, Untold> {
+/// Returns the store index once it has reached `from`, or 0 on timeout.
+async fn wait_for_index(caller: &Caller, from: u64) -> Result<u64, PollError> {
     let endpoints = caller.cluster.ring.current();
-    let endpoint = endpoints.pinned().or(endpoints.list().first()).ok_or(Untold::Failed)?;
-    let watched = Watched::new(&caller.config().keys.prefix, "/", true).map_err(|_| Untold::Refused)?;
+    let endpoint = endpoints.pinned().or(endpoints.list().first()).ok_or(PollError::Failed)?;
+    let watched = Watched::new(&caller.config().keys.prefix, "/", true).map_err(|_| PollError::Refused)?;
     let request = watched.request(from, false);
-    let asked = one_member::send_watch(caller, endpoint, &request, DEFAULT_IDLE_TIMEOUT, LONGEST_WAIT).await;
-    let answer = match asked {
-        Ok(WatchReply::Answer(answer)) => answer,
-        Ok(WatchReply::Nothing(_)) => return Ok(0),
-        // A proxy may hold even the head back until there is an event.
+    let result = one_member::send_watch(caller, endpoint, &request, DEFAULT_IDLE_TIMEOUT, MAX_WAIT).await;
+    let response = match result {
+        Ok(WatchReply::Complete(response)) => response,
+        Ok(WatchReply::Pending(_)) => return Ok(0),
+        // A proxy may buffer even the head until there is an event.
         Err(error) if error.status() == Status::Timeout => return Ok(0),
-        Err(_) => return Err(Untold::Failed),
+        Err(_) => return Err(PollError::Failed),
     };
-    if answer.http_status == 200 {
-        let decoded = event::decode(answer.body.clone(), &answer, endpoint.url());
-        return decoded.map(|(_, index)| index).map_err(|_| Untold::Failed);
+    if response.http_status == 200 {
+        let decoded = event::decode(response.body.clone(), &response, endpoint.url());
+        return decoded.map(|(_, index)| index).map_err(|_| PollError::Failed);
     }
-    let refusal = failure::refusal(&answer, endpoint.url(), Effect::Read);
+    let refusal = failure::refusal(&response, endpoint.url(), Effect::Read);
     match refusal.server() {
         Some(server) if is_history_cleared(&refusal) => Ok(server.index),
-        _ => Err(Untold::Refused),
+        _ => Err(PollError::Refused),
     }
 }

@@ -1,38 +1,38 @@
-//! Whether a stream gets through. Some proxies hand an answer on when it is complete, or has filled their buffer, and what a
-//! stream brings lies there meanwhile.
+//! Tracks whether streaming works on the path to etcd. Some proxies forward a response only when it is complete or
+//! fills their buffer, which delays the events of a stream.
 
 #[derive(Debug, Default)]
-pub struct Streaming {
-    has_brought: bool,
-    /// Not even the head has come, which etcd sends at once.
-    is_without_head: bool,
-    /// How often the history had an event that a stream did not bring.
-    missed: u32,
+pub struct StreamSupport {
+    has_delivered: bool,
+    /// The response head did not arrive, although etcd sends it immediately.
+    is_head_buffered: bool,
+    /// How often the history had an event that a stream did not deliver.
+    misses: u32,
 }
 
-impl Streaming {
-    /// A stream has brought an event.
-    pub fn brought(&mut self) {
-        self.has_brought = true;
-        self.is_without_head = false;
+impl StreamSupport {
+    /// Records that a stream delivered an event.
+    pub fn record_event(&mut self) {
+        self.has_delivered = true;
+        self.is_head_buffered = false;
     }
 
-    /// The head of an answer has come, and nothing behind it for a while.
-    pub fn brought_a_head_alone(&mut self) {
-        self.is_without_head = false;
+    /// Records that a response head arrived well ahead of any body, so heads are not buffered.
+    pub fn record_unbuffered_head(&mut self) {
+        self.is_head_buffered = false;
     }
 
-    pub fn held_the_head_back(&mut self) {
-        self.is_without_head = true;
+    pub fn record_buffered_head(&mut self) {
+        self.is_head_buffered = true;
     }
 
-    pub fn missed(&mut self) {
-        self.missed = self.missed.saturating_add(1);
+    pub fn record_miss(&mut self) {
+        self.misses = self.misses.saturating_add(1);
     }
 
-    /// A stream that has worked before may have missed something because its connection or its member has died, for once.
+    /// One miss is tolerated if streaming has worked before, because the connection or the member may have died.
     pub fn works(&self) -> bool {
-        !self.is_without_head && self.missed <= u32::from(self.has_brought)
+        !self.is_head_buffered && self.misses <= u32::from(self.has_delivered)
     }
 }
 
@@ -42,24 +42,24 @@ mod tests {
 
     #[test]
     fn streams_that_miss_events_are_given_up_and_one_that_has_died_is_not_the_end_of_all() {
-        let mut new = Streaming::default();
+        let mut new = StreamSupport::default();
         assert!(new.works());
-        new.missed();
+        new.record_miss();
         assert!(!new.works());
-        let mut proven = Streaming::default();
-        proven.brought();
-        proven.missed();
+        let mut proven = StreamSupport::default();
+        proven.record_event();
+        proven.record_miss();
         assert!(proven.works());
-        proven.missed();
+        proven.record_miss();
         assert!(!proven.works());
     }
 
     #[test]
     fn a_head_that_was_late_once_is_forgiven_when_another_comes_by_itself() {
-        let mut streaming = Streaming::default();
-        streaming.held_the_head_back();
-        assert!(!streaming.works());
-        streaming.brought_a_head_alone();
-        assert!(streaming.works());
+        let mut support = StreamSupport::default();
+        support.record_buffered_head();
+        assert!(!support.works());
+        support.record_unbuffered_head();
+        assert!(support.works());
     }
 }
