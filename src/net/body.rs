@@ -1,11 +1,11 @@
-//! An answer whose body is still on its way: read to its end at once, or piece by piece while a watch lasts.
+//! A response whose body is still arriving. It is read whole, up to the size limit, or piece by piece for a watch.
 
 use std::io;
 use std::sync::Arc;
 
 use bytes::{BufMut, Bytes};
 
-use super::explain::broken_body;
+use super::explain::body_error;
 use super::http1::chunks::Piece;
 use super::http1::connection::Connection;
 use super::http1::framing;
@@ -26,51 +26,60 @@ pub struct StreamingResponse {
     framing: Framing,
     may_be_reused: bool,
     connection: Box<Connection>,
-    /// Whether the body goes on for as long as there is news.
-    lasts: bool,
-    /// The first piece of the body, when it was waited for.
-    begun: Option<Bytes>,
-    /// Whom the connection reaches, where that is not the origin itself.
+    /// Whether the body is an open-ended stream of events.
+    is_long_lived: bool,
+    /// The first piece of the body, if `wait_for_body` has read it.
+    first_piece: Option<Bytes>,
+    /// The proxy at the other end of the connection, if any.
     proxy: Option<Arc<Origin>>,
 }
 
 impl StreamingResponse {
-    /// `body_lasts`: whether that of a success goes on for as long as there is news. A refusal does not last.
+    /// `long_lived_body`: whether the body of a 2xx response is an open-ended stream. Other bodies never are.
     pub fn new(
         head: Head,
         connection: Box<Connection>,
         proxy: Option<Arc<Origin>>,
-        body_lasts: bool,
+        long_lived_body: bool,
     ) -> StreamingResponse {
         let Head { http_status, headers, framing, may_be_reused } = head;
-        let lasts = body_lasts && (200..300).contains(&http_status);
-        let framing = if lasts { framing.that_lasts() } else { framing };
-        StreamingResponse { http_status, headers, framing, may_be_reused, connection, lasts, begun: None, proxy }
+        let is_long_lived = long_lived_body && (200..300).contains(&http_status);
+        let framing = if is_long_lived { framing.that_lasts() } else { framing };
+        StreamingResponse {
+            http_status,
+            headers,
+            framing,
+            may_be_reused,
+            connection,
+            is_long_lived,
+            first_piece: None,
+            proxy,
+        }
     }
 
-    /// The head, in memory of its own: it may be needed for as long as the body lasts.
+    /// Copies the head out of the connection's buffer, because it may be needed until the body ends.
     pub fn take_head(&mut self) -> HttpResponse {
         let headers = std::mem::take(&mut self.headers).detached();
         HttpResponse { http_status: self.http_status, headers, body: Bytes::new() }
     }
 
-    /// For an answer that is waited for after all, however long that takes: it had a place among those that come soon.
+    /// Releases the slot when the response turns out to need an unbounded wait. Slots are for short requests.
     pub fn leave_place(&mut self) {
         self.connection.hold(None);
     }
 
-    /// Waits until the body begins, or ends without having begun.
-    pub async fn begin(&mut self, hop: &Target) -> Result<(), Error> {
-        self.begun = self.next_piece(hop).await?;
+    /// Waits for the first piece of the body, or for the end of an empty body.
+    pub async fn begin(&mut self, target: &Target) -> Result<(), Error> {
+        self.first_piece = self.next_piece(target).await?;
         Ok(())
     }
 
-    /// The next piece of the body; None at its clean end.
-    pub async fn next_piece(&mut self, hop: &Target) -> Result<Option<Bytes>, Error> {
-        if let Some(piece) = self.begun.take() {
+    /// Returns the next piece of the body, or None at its clean end.
+    pub async fn next_piece(&mut self, target: &Target) -> Result<Option<Bytes>, Error> {
+        if let Some(piece) = self.first_piece.take() {
             return Ok(Some(piece));
         }
-        self.read_piece().await.map_err(|error| self.broken(hop, &error))
+        self.read_piece().await.map_err(|error| self.read_error(target, &error))
     }
 
     async fn read_piece(&mut self) -> io::Result<Option<Bytes>> {
@@ -87,63 +96,63 @@ impl StreamingResponse {
     }
 
     async fn read_more(&mut self) -> io::Result<usize> {
-        if self.lasts { self.connection.read_in_rest().await } else { self.connection.read().await }
+        if self.is_long_lived { self.connection.read_in_rest().await } else { self.connection.read().await }
     }
 
-    /// Lets another request have the connection, if the body was read to its end.
-    pub fn give_back(self, pool: &Pool, hop: &Target) {
+    /// Returns the connection to the pool if the body was read to its end.
+    pub fn give_back(self, pool: &Pool, target: &Target) {
         let mut connection = self.connection;
-        // A watch is also left in the middle of its body.
+        // A watch may be abandoned in the middle of its body.
         if self.may_be_reused && self.framing.has_ended() && connection.rest() {
-            pool.put(self.proxy.as_ref().unwrap_or(&hop.origin), connection);
+            pool.put(self.proxy.as_ref().unwrap_or(&target.origin), connection);
         }
     }
 
-    /// The whole answer; the connection goes back to `pool`.
-    pub async fn complete(mut self, pool: &Pool, hop: &Target, max_body: usize) -> Result<HttpResponse, Error> {
-        let body = self.read_to_end(hop, max_body).await?;
+    /// Reads the whole response and returns the connection to `pool`.
+    pub async fn complete(mut self, pool: &Pool, target: &Target, max_body: usize) -> Result<HttpResponse, Error> {
+        let body = self.read_to_end(target, max_body).await?;
         let (http_status, headers) = (self.http_status, std::mem::take(&mut self.headers));
-        self.give_back(pool, hop);
+        self.give_back(pool, target);
         Ok(HttpResponse { http_status, headers, body })
     }
 
-    /// Most bodies come in one piece, which is handed on without a copy.
-    async fn read_to_end(&mut self, hop: &Target, max_body: usize) -> Result<Bytes, Error> {
-        let mut first = self.begun.take().unwrap_or_default();
+    /// Most bodies arrive in one piece, which is returned without a copy.
+    async fn read_to_end(&mut self, target: &Target, max_body: usize) -> Result<Bytes, Error> {
+        let mut first = self.first_piece.take().unwrap_or_default();
         let mut joined = Vec::new();
         loop {
             let announced = self.framing.announced(self.connection.incoming());
-            let announced = announced.map_err(|error| self.broken(hop, &error))?;
-            let so_far = first.len().max(joined.len());
-            if announced.saturating_add(so_far as u64) > max_body as u64 {
-                return Err(self.too_large(hop, max_body));
+            let announced = announced.map_err(|error| self.read_error(target, &error))?;
+            let received = first.len().max(joined.len());
+            if announced.saturating_add(received as u64) > max_body as u64 {
+                return Err(self.too_large(target, max_body));
             }
             let announced = usize::try_from(announced).unwrap_or(usize::MAX);
-            if announced > memory::LARGE || (announced > 0 && so_far > 0) {
-                // Straight to where it belongs; and what a server announces is believed only so far.
-                self.room_for(&mut joined, announced.min(LARGEST_GUESS).saturating_add(first.len()), hop)?;
+            if announced > memory::LARGE || (announced > 0 && received > 0) {
+                // Read directly into the result. The announced size is untrusted, so cap the allocation.
+                self.reserve(&mut joined, announced.min(LARGEST_GUESS).saturating_add(first.len()), target)?;
                 joined.extend_from_slice(&std::mem::take(&mut first));
-                self.read_announced(&mut joined, announced, hop).await?;
+                self.read_announced(&mut joined, announced, target).await?;
                 continue;
             }
             if announced > 0 {
-                first = self.read_small(announced).await.map_err(|error| self.broken(hop, &error))?;
+                first = self.read_small(announced).await.map_err(|error| self.read_error(target, &error))?;
                 continue;
             }
-            let Some(piece) = self.read_piece().await.map_err(|error| self.broken(hop, &error))? else {
+            let Some(piece) = self.read_piece().await.map_err(|error| self.read_error(target, &error))? else {
                 return Ok(if joined.is_empty() { first } else { joined.into() });
             };
-            if so_far == 0 {
+            if received == 0 {
                 first = piece;
             } else {
-                self.room_for(&mut joined, piece.len().saturating_add(first.len()), hop)?;
+                self.reserve(&mut joined, piece.len().saturating_add(first.len()), target)?;
                 joined.extend_from_slice(&std::mem::take(&mut first));
                 joined.extend_from_slice(&piece);
             }
         }
     }
 
-    /// Waits until the announced piece is here as a whole.
+    /// Waits until the whole announced piece is buffered.
     async fn read_small(&mut self, bytes: usize) -> io::Result<Bytes> {
         self.connection.make_room(bytes);
         while self.connection.incoming().len() < bytes {
@@ -154,35 +163,35 @@ impl StreamingResponse {
         Ok(framing::whole(self.connection.incoming(), &mut self.framing, bytes))
     }
 
-    async fn read_announced(&mut self, joined: &mut Vec<u8>, bytes: usize, hop: &Target) -> Result<(), Error> {
-        let here = self.connection.incoming().len().min(bytes);
-        joined.extend_from_slice(&framing::whole(self.connection.incoming(), &mut self.framing, here));
-        let mut left = bytes.saturating_sub(here);
+    async fn read_announced(&mut self, joined: &mut Vec<u8>, bytes: usize, target: &Target) -> Result<(), Error> {
+        let buffered = self.connection.incoming().len().min(bytes);
+        joined.extend_from_slice(&framing::whole(self.connection.incoming(), &mut self.framing, buffered));
+        let mut left = bytes.saturating_sub(buffered);
         while left > 0 {
             if joined.len() == joined.capacity() {
-                self.room_for(joined, left.min(LARGEST_GUESS), hop)?;
+                self.reserve(joined, left.min(LARGEST_GUESS), target)?;
             }
             let room = left.min(joined.capacity() - joined.len());
             let read = self.connection.read_into((&mut *joined).limit(room)).await;
             let read = read.and_then(|read| if read == 0 { self.framing.closed().map(|()| 0) } else { Ok(read) });
-            let read = read.map_err(|error| self.broken(hop, &error))?;
+            let read = read.map_err(|error| self.read_error(target, &error))?;
             self.framing.took(read);
             left = left.saturating_sub(read);
         }
         Ok(())
     }
 
-    fn room_for(&self, joined: &mut Vec<u8>, more: usize, hop: &Target) -> Result<(), Error> {
+    fn reserve(&self, joined: &mut Vec<u8>, more: usize, target: &Target) -> Result<(), Error> {
         memory::grow(joined, more, "an answer")
-            .map_err(|error| error.at(&hop.origin.to_string()).with_http_status(self.http_status))
+            .map_err(|error| error.at(&target.origin.to_string()).with_http_status(self.http_status))
     }
 
-    fn broken(&self, hop: &Target, error: &io::Error) -> Error {
-        broken_body(hop, error).with_http_status(self.http_status)
+    fn read_error(&self, target: &Target, error: &io::Error) -> Error {
+        body_error(target, error).with_http_status(self.http_status)
     }
 
-    fn too_large(&self, hop: &Target, max_body: usize) -> Error {
-        let text = format!("the answer of {} is {}", hop.url(), over_the_limit(max_body));
-        Error::new(Status::TooLarge, text).at(&hop.origin.to_string()).with_http_status(self.http_status)
+    fn too_large(&self, target: &Target, max_body: usize) -> Error {
+        let text = format!("the answer of {} is {}", target.url(), over_the_limit(max_body));
+        Error::new(Status::TooLarge, text).at(&target.origin.to_string()).with_http_status(self.http_status)
     }
 }

@@ -1,5 +1,5 @@
-//! A look at who answers, before the first request on a connection to an address that the application has not named: a member or a
-//! redirect has, and from here another cluster may listen there. One look serves for as long as the connection lasts.
+//! Checks a server's cluster id before the first request on a connection to an address that came from a member or a
+//! redirect. From this host, such an address may lead to another cluster. One check covers the life of the connection.
 
 use std::pin::Pin;
 use std::time::{Duration, Instant};
@@ -15,58 +15,59 @@ use crate::common::error::Result;
 use crate::rt::clock;
 use crate::rt::future::boxed_cold;
 
-/// How long a server that has answered by HTTP may take to answer by gRPC too.
-const PATIENCE: Duration = Duration::from_secs(1);
+/// How long a server that has responded over HTTP may take to respond over gRPC too.
+const GRPC_QUERY_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Session<'_> {
-    /// Asks by HTTP/1.1, and fails where another cluster answers.
+    /// Fetches the cluster id over HTTP/1.1, and fails if it is another cluster's.
     pub fn check_cluster_id<'a>(
         &'a self,
         cluster: ClusterId,
-        hop: &'a Target,
+        target: &'a Target,
         budget: &'a Budget,
     ) -> Pin<Box<dyn Future<Output = Result<()>> + Send + 'a>> {
         boxed_cold(move || async move {
-            let question = self.connector.cluster_id_query.http_request();
-            // Another cluster must not learn who the client is.
-            let asked =
-                Target { path_and_query: question.path.clone(), credentials: None, cluster: None, ..hop.clone() };
+            let request = self.connector.cluster_id_query.http_request();
+            // Another cluster must not see the credentials.
+            let anonymous =
+                Target { path_and_query: request.path.clone(), credentials: None, cluster: None, ..target.clone() };
             let session = Session { body_lasts: false, ..*self };
-            let told = match session.send(&question, &asked, budget, &Progress::default()).await {
-                Ok(answer) => ClusterId::of(&answer.headers),
+            let reported = match session.send(&request, &anonymous, budget, &Progress::default()).await {
+                Ok(response) => ClusterId::of(&response.headers),
                 Err(Failure::NotSent(error) | Failure::Unknown(error)) => return Err(error),
             };
-            let told = if told.is_some() { told } else { session.told_by_grpc(hop, budget).await };
-            cluster.expect(told, &hop.origin)
+            let reported =
+                if reported.is_some() { reported } else { session.fetch_cluster_id_by_grpc(target, budget).await };
+            cluster.expect(reported, &target.origin)
         })
     }
 
-    /// A server without the v2 API answers `/version` and `/health` all the same, and tells its cluster by gRPC alone.
-    async fn told_by_grpc(&self, hop: &Target, budget: &Budget) -> Option<ClusterId> {
-        let asking = async {
-            let mut channel: Box<Channel> = self.connection(&hop.origin, hop, budget, clock::now()).await.ok()?;
-            self.connector.cluster_id_query.send_grpc(&mut channel, hop).await.ok()?
+    /// A server without the v2 API still serves `/version` and `/health`, but reports its cluster id only over gRPC.
+    async fn fetch_cluster_id_by_grpc(&self, target: &Target, budget: &Budget) -> Option<ClusterId> {
+        let query = async {
+            let mut channel: Box<Channel> = self.connection(&target.origin, target, budget, clock::now()).await.ok()?;
+            self.connector.cluster_id_query.send_grpc(&mut channel, target).await.ok()?
         };
-        clock::timeout(PATIENCE, asking).await.ok()?
+        clock::timeout(GRPC_QUERY_TIMEOUT, query).await.ok()?
     }
 
-    /// The same by gRPC, on this connection, which rests then.
+    /// Like `check_cluster_id`, but over gRPC on `channel`, which then returns to the pool.
     pub async fn check_cluster_id_by_grpc(
         &self,
         mut channel: Box<Channel>,
         cluster: ClusterId,
-        hop: &Target,
+        target: &Target,
         budget: &Budget,
         started: Instant,
     ) -> Result<()> {
-        let asked =
-            within(budget.header_limit(started), self.connector.cluster_id_query.send_grpc(&mut channel, hop)).await;
-        let asked = asked.map_err(|limit| timeout(hop, limit, started, "waiting for the id of its cluster"))?;
-        let told = asked.map_err(|broken| self.explain_call(broken, hop, "before the answer"))?;
-        cluster.expect(told, &hop.origin)?;
+        let result =
+            within(budget.header_limit(started), self.connector.cluster_id_query.send_grpc(&mut channel, target)).await;
+        let result = result.map_err(|limit| timeout(target, limit, started, "waiting for the id of its cluster"))?;
+        let reported = result.map_err(|error| self.explain_call(error, target, "before the answer"))?;
+        cluster.expect(reported, &target.origin)?;
         channel.cluster = Some(cluster);
         if channel.rest() {
-            self.pool.put(&hop.origin, channel);
+            self.pool.put(&target.origin, channel);
         }
         Ok(())
     }

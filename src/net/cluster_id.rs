@@ -1,5 +1,5 @@
-//! The id of a cluster: by it a server shows that it belongs to the cluster which has told its address, and not to another one that
-//! listens there from here.
+//! The id of a cluster. It shows whether a server belongs to the cluster that advertised its address, or to another one
+//! that has the same address from this host.
 
 use std::fmt;
 use std::num::NonZeroU64;
@@ -16,23 +16,23 @@ use crate::rt::future::BoxFuture;
 pub struct ClusterId(NonZeroU64);
 
 impl ClusterId {
-    /// As v3 tells it; some proxies answer by themselves, and send 0.
+    /// Takes the id from a v3 response. Returns None for 0, which some proxies send in responses of their own.
     pub fn new(id: u64) -> Option<ClusterId> {
         NonZeroU64::new(id).map(ClusterId)
     }
 
-    /// As v2 tells it: in hexadecimal, with each answer about members or keys.
+    /// Parses the hexadecimal id that v2 sends with every response about members or keys.
     pub fn of(headers: &Headers) -> Option<ClusterId> {
         let id = headers.text(Name::EtcdClusterId)?;
         u64::from_str_radix(id, 16).ok().and_then(ClusterId::new)
     }
 
-    /// An error where a server has told another id. One that tells none is no etcd, or a proxy of etcd's.
-    pub fn expect(self, told: Option<ClusterId>, origin: &Origin) -> Result<()> {
-        told.filter(|told| *told != self).map_or(Ok(()), |other| Err(self.refuse(other, origin)))
+    /// Fails if the server reported a different id. A server that reports none is an etcd proxy, or not etcd.
+    pub fn expect(self, reported: Option<ClusterId>, origin: &Origin) -> Result<()> {
+        reported.filter(|reported| *reported != self).map_or(Ok(()), |other| Err(self.mismatch_error(other, origin)))
     }
 
-    fn refuse(self, other: ClusterId, origin: &Origin) -> Error {
+    fn mismatch_error(self, other: ClusterId, origin: &Origin) -> Error {
         let origin = origin.to_string();
         let text = format!(
             "{origin} belongs to another cluster ({other}, not {self}) and is left alone: a member or a redirect names this address, which \
@@ -57,6 +57,6 @@ pub trait ClusterIdQuery: Sync {
     fn send_grpc<'a>(
         &self,
         channel: &'a mut Channel,
-        hop: &'a Target,
+        target: &'a Target,
     ) -> BoxFuture<'a, std::result::Result<Option<ClusterId>, ConnectionError>>;
 }

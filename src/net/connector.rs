@@ -1,4 +1,4 @@
-//! Makes connections: resolve, connect, and say clearly what failed.
+//! Opens connections: resolves the name, connects, sets up the proxy tunnel and TLS, and reports which step failed.
 
 use std::io;
 use std::net::SocketAddr;
@@ -26,15 +26,15 @@ use crate::rt::lane::poll_set;
 #[cfg(unix)]
 use crate::rt::lane::socket::LaneSocket;
 
-/// A host that is gone is noticed by the system itself: when nothing has come for so long it is asked every few seconds, and
-/// given up when it has acknowledged nothing for 30 seconds. Go asks after 30 seconds and gives up after minutes.
+/// Lets the kernel detect a dead host: it probes a silent connection every few seconds, and drops it after 30 seconds
+/// without an acknowledgement. Go starts probing after 30 seconds and gives up after minutes.
 const KEEPALIVE: socket2::TcpKeepalive =
     socket2::TcpKeepalive::new().with_time(Duration::from_secs(20)).with_interval(Duration::from_secs(5));
 #[cfg(any(target_os = "linux", target_os = "android"))]
-const UNACKNOWLEDGED: Duration = Duration::from_secs(30);
+const TCP_USER_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// How long a server may take to show what it speaks, when it has not answered.
-const PATIENCE_TO_LOOK: Duration = Duration::from_secs(1);
+/// The time allowed for probing the protocols of a server that sent no response.
+const ALPN_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
 pub struct Connector {
     resolver: Resolver,
@@ -49,13 +49,13 @@ impl Connector {
         Connector { resolver: Resolver::default(), proxies, tls, probe: TlsProbe::default(), cluster_id_query }
     }
 
-    /// The proxy that is told the requests for `origin`, if any. One that is only a tunnel hears nothing of them.
+    /// Returns the proxy that forwards requests for `origin`, if any. A tunnel does not count: it sees no requests.
     pub fn via(&self, origin: &Origin) -> Result<Option<Via>> {
         if origin.scheme.is_encrypted() { Ok(None) } else { self.proxies.via(origin) }
     }
 
-    /// `until` is when the caller gives up; it is shared out over the addresses of a name, so that one
-    /// address which swallows packets cannot use up the time of the others.
+    /// Opens an HTTP/1.1 connection. `until` is when the caller gives up. The time is divided among the host's
+    /// addresses, so that one address that drops packets cannot use all of it.
     pub async fn connect(&self, origin: &Origin, until: Option<Instant>) -> Result<Box<Connection>> {
         if !origin.scheme.is_encrypted() {
             return Ok(Box::new(Connection::new(Stream::Plain(self.transport(origin, until).await?))));
@@ -64,7 +64,8 @@ impl Connector {
         Ok(Box::new(Connection::new(Stream::Tls(self.tls.connect(origin, transport, Alpn::Http1).await?))))
     }
 
-    /// As `connect`, for gRPC. A proxy is a tunnel for it, also where nothing is encrypted: none takes requests of HTTP/2.
+    /// Like `connect`, for gRPC. Even plain connections tunnel through a proxy, because proxies do not take HTTP/2
+    /// requests.
     pub async fn connect_grpc(&self, origin: &Origin, until: Option<Instant>) -> Result<Box<Channel>> {
         let transport = self.tunnel(origin, until).await?;
         let stream = match origin.scheme.is_encrypted() {
@@ -72,28 +73,30 @@ impl Connector {
             false => Stream::Plain(transport),
         };
         let opened = Channel::open(stream).await;
-        opened.map(Box::new).map_err(|error| failure(Status::Connect, origin, format_args!("no HTTP/2 ({error})")))
+        opened
+            .map(Box::new)
+            .map_err(|error| connect_error(Status::Connect, origin, format_args!("no HTTP/2 ({error})")))
     }
 
-    /// The way to the origin itself, through a proxy if there is one.
+    /// Opens a byte stream to the origin itself, through a proxy if there is one.
     async fn tunnel(&self, origin: &Origin, until: Option<Instant>) -> Result<Transport> {
         match self.proxies.via(origin)? {
-            Some(via) => self.through(&via, origin, until).await,
+            Some(via) => self.connect_through_proxy(&via, origin, until).await,
             None => self.transport(origin, until).await,
         }
     }
 
-    /// What TLS has to say about a connection that broke.
+    /// Returns the TLS explanation of a connection error, if there is one.
     pub fn tls_failure(&self, origin: &Origin, error: &io::Error) -> Option<Error> {
         alerts::broken(origin, error, self.tls.settings())
     }
 
-    /// A plain request that was never answered may have gone to a server that wants TLS, which then says so itself.
+    /// A plain request that got no response may have reached a TLS port. Probes for that, and if so replaces the error.
     pub async fn explained(&self, unexplained: Failure, origin: &Origin) -> Failure {
         let (Failure::NotSent(error) | Failure::Unknown(error)) = &unexplained;
-        let is_silence = error.status() == Status::Io && error.http_status() == 0;
+        let got_no_response = error.status() == Status::Io && error.http_status() == 0;
         let is_direct = !origin.scheme.is_encrypted() && matches!(self.via(origin), Ok(None));
-        if !is_silence || !is_direct || !self.probe.speaks_tls(origin, self.transport(origin, None)).await {
+        if !got_no_response || !is_direct || !self.probe.speaks_tls(origin, self.transport(origin, None)).await {
             return unexplained;
         }
         match unexplained {
@@ -102,19 +105,20 @@ impl Connector {
         }
     }
 
-    /// Whether the server agrees to no other protocol inside TLS. Some refuse the handshake of whoever asks for HTTP/1.1; Go's
-    /// servers of gRPC let them in, and close the connection then without a word.
+    /// Whether the server negotiates only HTTP/2 over TLS. Some such servers refuse a handshake that offers HTTP/1.1.
+    /// Go's gRPC servers accept it and then close the connection silently.
     pub async fn speaks_http2_alone(&self, origin: &Origin) -> bool {
-        let agrees = async |alpn| {
+        let negotiates = async |alpn| {
             let transport = self.tunnel(origin, None).await.ok()?;
             let stream = self.tls.connect(origin, transport, alpn).await.ok()?;
             Some(stream.get_ref().1.alpn_protocol().is_some())
         };
-        let looking = async { agrees(Alpn::Http2).await == Some(true) && agrees(Alpn::Http1).await != Some(true) };
-        origin.scheme.is_encrypted() && clock::timeout(PATIENCE_TO_LOOK, Box::pin(looking)).await.unwrap_or(false)
+        let probe =
+            async { negotiates(Alpn::Http2).await == Some(true) && negotiates(Alpn::Http1).await != Some(true) };
+        origin.scheme.is_encrypted() && clock::timeout(ALPN_PROBE_TIMEOUT, Box::pin(probe)).await.unwrap_or(false)
     }
 
-    /// Options of cURL for a connection to `origin`.
+    /// Returns the cURL options for a connection to `origin`.
     pub fn curl_options(&self, origin: &Origin, quoted: fn(&str) -> String) -> String {
         let mut options = String::new();
         if let Ok(Some(via)) = self.proxies.via(origin) {
@@ -126,10 +130,10 @@ impl Connector {
         options
     }
 
-    async fn through(&self, via: &Via, origin: &Origin, until: Option<Instant>) -> Result<Transport> {
-        let reached = self.transport(&via.origin, until).await;
-        let mut transport = reached.map_err(|error| behind_a_proxy(&error, origin))?;
-        tunnel::open(&mut transport, origin, via).await.map_err(|why| failure(Status::Connect, origin, why))?;
+    async fn connect_through_proxy(&self, via: &Via, origin: &Origin, until: Option<Instant>) -> Result<Transport> {
+        let connected = self.transport(&via.origin, until).await;
+        let mut transport = connected.map_err(|error| proxy_error(&error, origin))?;
+        tunnel::open(&mut transport, origin, via).await.map_err(|why| connect_error(Status::Connect, origin, why))?;
         Ok(transport)
     }
 
@@ -142,23 +146,23 @@ impl Connector {
 
     async fn connect_tcp(&self, origin: &Origin, host: &str, port: u16, until: Option<Instant>) -> Result<Transport> {
         let resolved = self.resolver.resolve(host, port).await;
-        let addresses =
-            resolved.map_err(|error| failure(Status::Dns, origin, format_args!("cannot resolve '{host}': {error}")))?;
-        let mut last = io::Error::new(io::ErrorKind::NotFound, "the name has no address");
+        let addresses = resolved
+            .map_err(|error| connect_error(Status::Dns, origin, format_args!("cannot resolve '{host}': {error}")))?;
+        let mut last_error = io::Error::new(io::ErrorKind::NotFound, "the name has no address");
         for (position, address) in addresses.iter().enumerate() {
-            match connect_within(*address, share(until, addresses.len().saturating_sub(position))).await {
+            match connect_within(*address, address_timeout(until, addresses.len().saturating_sub(position))).await {
                 Ok(stream) => return Ok(stream),
-                Err(error) => last = error,
+                Err(error) => last_error = error,
             }
         }
         let is_direct = matches!(self.proxies.via(origin), Ok(None));
-        let advice = if is_direct { advice_about(port) } else { "" };
-        Err(failure(Status::Connect, origin, format_args!("{last}{advice}")))
+        let advice = if is_direct { port_advice(port) } else { "" };
+        Err(connect_error(Status::Connect, origin, format_args!("{last_error}{advice}")))
     }
 }
 
-/// For those ports that a URL without one means.
-fn advice_about(port: u16) -> &'static str {
+/// Returns a hint for the default ports, which suggest that the URL lacks a port.
+fn port_advice(port: u16) -> &'static str {
     match port {
         80 => "; this is port 80, and etcd usually listens on port 2379",
         443 => "; this is port 443, and etcd usually listens on port 2379",
@@ -166,9 +170,9 @@ fn advice_about(port: u16) -> &'static str {
     }
 }
 
-/// The last address needs no limit of its own: the caller has one. Neither does any when the time is over, be it for a standstill of
-/// this process: whoever waits for the connection decides.
-fn share(until: Option<Instant>, addresses_left: usize) -> Option<Duration> {
+/// Returns one address's share of the remaining time. Returns None for the last address, and when the time has expired,
+/// perhaps because the process stalled: the caller's own timeout decides then.
+fn address_timeout(until: Option<Instant>, addresses_left: usize) -> Option<Duration> {
     let left = u32::try_from(addresses_left).ok().filter(|left| *left > 1)?;
     until?.checked_duration_since(Instant::now())?.checked_div(left)
 }
@@ -181,20 +185,20 @@ async fn connect_within(address: SocketAddr, limit: Option<Duration>) -> io::Res
         }
         None => connecting.await?,
     };
-    prepare(&transport.socket())?;
+    set_socket_options(&transport.socket())?;
     Ok(transport)
 }
 
-fn prepare(socket: &socket2::SockRef<'_>) -> io::Result<()> {
-    // Requests are written in one piece and must not wait for an acknowledgement of the one before.
+fn set_socket_options(socket: &socket2::SockRef<'_>) -> io::Result<()> {
+    // A request is written in one piece and must not wait for the previous one to be acknowledged.
     socket.set_tcp_nodelay(true)?;
     socket.set_tcp_keepalive(&KEEPALIVE)?;
     #[cfg(any(target_os = "linux", target_os = "android"))]
-    socket.set_tcp_user_timeout(Some(UNACKNOWLEDGED))?;
+    socket.set_tcp_user_timeout(Some(TCP_USER_TIMEOUT))?;
     Ok(())
 }
 
-/// With a socket of the lane that runs here, or of the runtime.
+/// Uses a lane's socket if this thread is running a lane, and a tokio socket otherwise.
 async fn connect_to(address: SocketAddr) -> io::Result<Transport> {
     #[cfg(unix)]
     if poll_set::is_here() {
@@ -209,20 +213,20 @@ async fn connect_unix(origin: &Origin, path: &str) -> Result<Transport> {
         true => LaneSocket::connect_unix(path.as_ref()).await.map(Transport::from),
         false => UnixStream::connect(path).await.map(Transport::from),
     };
-    connected.map_err(|error| failure(Status::Connect, origin, error))
+    connected.map_err(|error| connect_error(Status::Connect, origin, error))
 }
 
 #[cfg(not(unix))]
 async fn connect_unix(origin: &Origin, _path: &str) -> Result<Transport> {
-    Err(failure(Status::Unsupported, origin, "unix sockets are not available on this system"))
+    Err(connect_error(Status::Unsupported, origin, "unix sockets are not available on this system"))
 }
 
-/// The proxy could not be reached; what the error concerns is the endpoint behind it.
-pub fn behind_a_proxy(error: &Error, origin: &Origin) -> Error {
-    failure(error.status(), origin, format_args!("its proxy failed: {}", error.message()))
+/// Reports a failure to reach the proxy as an error of the endpoint `origin`.
+pub fn proxy_error(error: &Error, origin: &Origin) -> Error {
+    connect_error(error.status(), origin, format_args!("its proxy failed: {}", error.message()))
 }
 
-fn failure(status: Status, origin: &Origin, why: impl std::fmt::Display) -> Error {
+fn connect_error(status: Status, origin: &Origin, why: impl std::fmt::Display) -> Error {
     let origin = origin.to_string();
     Error::new(status, format!("cannot connect to {origin}: {why}")).at(&origin)
 }
@@ -233,14 +237,17 @@ mod tests {
 
     #[test]
     fn only_the_ports_of_urls_without_one_are_worth_a_hint() {
-        assert!(advice_about(80).contains("port 80") && advice_about(443).contains("2379"));
-        assert_eq!([2379, 8080].map(advice_about), ["", ""]);
+        assert!(port_advice(80).contains("port 80") && port_advice(443).contains("2379"));
+        assert_eq!([2379, 8080].map(port_advice), ["", ""]);
     }
 
     #[test]
     fn each_address_but_the_last_has_a_share_until_the_time_is_over() {
         let soon = Instant::now() + Duration::from_secs(60);
-        assert!(share(Some(soon), 2).is_some_and(|share| share > Duration::from_secs(20)));
-        assert_eq!([share(Some(soon), 1), share(None, 2), share(Some(Instant::now()), 2)], [None; 3]);
+        assert!(address_timeout(Some(soon), 2).is_some_and(|timeout| timeout > Duration::from_secs(20)));
+        assert_eq!(
+            [address_timeout(Some(soon), 1), address_timeout(None, 2), address_timeout(Some(Instant::now()), 2)],
+            [None; 3]
+        );
     }
 }

@@ -1,11 +1,11 @@
-//! How long one attempt may take: header timeout and connect timeout; and how long it is waited for alone: a fair share of
-//! what is left of the deadline.
+//! The time limits of one attempt: the header timeout, the connect timeout, and its share of the call's deadline, after
+//! which another endpoint is tried.
 
 use std::time::{Duration, Instant};
 
 use crate::rt::clock;
 
-/// A point in time with the reason that a message names when it passes.
+/// An expiry time, with the reason for the error message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Limit {
     pub at: Instant,
@@ -18,11 +18,11 @@ pub enum Reason {
     HeaderTimeout,
 }
 
-/// What an attempt has to know about time.
+/// The time limits of one attempt.
 #[derive(Debug, Clone, Copy)]
 pub struct Budget {
     pub deadline: Option<Instant>,
-    /// When another endpoint is asked, if there is one.
+    /// When this attempt's share of the time ends and another endpoint is tried, if there is one.
     pub share: Option<Instant>,
     pub header_timeout: Option<Duration>,
     pub connect_timeout: Option<Duration>,
@@ -31,23 +31,23 @@ pub struct Budget {
 }
 
 impl Budget {
-    /// For a read of one member, which its caller ends after `patience`.
-    pub fn for_one_member(patience: Duration) -> Budget {
-        let share = Instant::now().checked_add(patience);
+    /// The budget of a read from one member, which its caller abandons after `timeout`.
+    pub fn for_one_member(timeout: Duration) -> Budget {
+        let share = Instant::now().checked_add(timeout);
         Budget { deadline: None, share, header_timeout: None, connect_timeout: None, may_resend: true }
     }
 
-    /// Until the connection is there.
-    pub fn connect_limit(&self, now: Instant, hop_started: Instant) -> Option<Limit> {
+    /// The limit for getting a connection.
+    pub fn connect_limit(&self, now: Instant, request_started: Instant) -> Option<Limit> {
         let connect = limit(now, self.connect_timeout, Reason::ConnectTimeout);
-        [connect, self.header_limit(hop_started)].into_iter().flatten().min_by_key(|limit| limit.at)
+        [connect, self.header_limit(request_started)].into_iter().flatten().min_by_key(|limit| limit.at)
     }
 
-    /// Until the headers are there. The header timeout counts from the start of each hop and covers connect, TLS, send and
-    /// headers, not the body.
-    pub fn header_limit(&self, hop_started: Instant) -> Option<Limit> {
+    /// The limit for receiving the headers. It counts from the start of each request, and again after a redirect. It
+    /// covers connecting, TLS, sending and the headers, but not the body.
+    pub fn header_limit(&self, request_started: Instant) -> Option<Limit> {
         self.header_timeout?;
-        limit(clock::answerable_since(hop_started), self.header_timeout, Reason::HeaderTimeout)
+        limit(clock::answerable_since(request_started), self.header_timeout, Reason::HeaderTimeout)
     }
 }
 
@@ -55,14 +55,14 @@ fn limit(from: Instant, after: Option<Duration>, reason: Reason) -> Option<Limit
     Some(Limit { at: from.checked_add(after?)?, reason })
 }
 
-/// How long one endpoint may keep a call waiting before another one is asked as well, with a deadline or without.
+/// The longest wait for one endpoint before the call is hedged, with or without a deadline.
 pub const LONGEST_SHARE: Duration = Duration::from_secs(5);
 
-/// Nothing is asked a second time for less than this.
+/// The least time that makes a retry worthwhile.
 pub const SHORTEST_SECOND_TRY: Duration = Duration::from_millis(250);
 
-/// The fair share of one of `left` endpoints in what is `remaining` of the deadline. With `spare`, as much is set aside for
-/// asking once more: etcd loses a request without a word when the leader dies that it was handed to.
+/// Divides the `remaining` time among `left` endpoints. With `spare`, one more share is reserved for a retry, because
+/// etcd silently loses a request that it has forwarded to a leader that dies.
 pub fn fair_share(remaining: Option<Duration>, left: usize, spare: bool) -> Duration {
     let Some(remaining) = remaining else { return LONGEST_SHARE };
     let left = u32::try_from(left.max(1)).unwrap_or(u32::MAX);

@@ -1,4 +1,4 @@
-//! One request and its answer over one connection: where it fails decides whether it may be sent again.
+//! One HTTP/1.1 request and its response. The point of failure decides whether the request may be sent again.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -21,60 +21,60 @@ use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::future::boxed_cold;
 
-/// What an exchange works with, the same for every attempt of a call.
+/// The resources and limits that all attempts of a call share.
 #[derive(Clone, Copy)]
 pub struct Session<'a> {
     pub connector: &'a Connector,
     pub pool: &'a Pool,
     pub max_body: usize,
-    /// Whether the body of a successful answer lasts, so that no more than the socket should be kept for it.
+    /// Whether the body of a successful response is an open-ended stream, which should hold only its socket while idle.
     pub body_lasts: bool,
 }
 
 impl Session<'_> {
-    /// One request, one answer.
+    /// Sends a request and reads the whole response.
     pub async fn send(
         &self,
         request: &Request,
-        hop: &Target,
+        target: &Target,
         budget: &Budget,
         progress: &Progress,
     ) -> Result<HttpResponse, Failure> {
-        let open = self.send_streaming(request, hop, budget, progress).await?;
-        self.read_body(open, hop, progress).await
+        let streaming = self.send_streaming(request, target, budget, progress).await?;
+        self.read_body(streaming, target, progress).await
     }
 
-    /// Sends the request and gives the head of its answer.
+    /// Sends a request and returns when the head of the response has arrived.
     pub async fn send_streaming(
         &self,
         request: &Request,
-        hop: &Target,
+        target: &Target,
         budget: &Budget,
         progress: &Progress,
     ) -> Result<StreamingResponse, Failure> {
         let started = clock::now();
-        let via = self.connector.via(&hop.origin).map_err(Failure::NotSent)?;
-        let reached = via.as_ref().map_or(&hop.origin, |via| &via.origin);
-        let mut is_looked_at = false;
+        let via = self.connector.via(&target.origin).map_err(Failure::NotSent)?;
+        let peer = via.as_ref().map_or(&target.origin, |via| &via.origin);
+        let mut is_cluster_checked = false;
         loop {
-            let connected = self.connection(reached, hop, budget, started).await;
+            let connected = self.connection(peer, target, budget, started).await;
             let mut connection: Box<Connection> = connected.map_err(|error| failure(error, progress))?;
-            if let Some(cluster) = hop.cluster.filter(|cluster| !connection.is_known_of(*cluster, &hop.origin)) {
-                if !is_looked_at {
-                    // The question takes the connection that has rested least, and leaves it to the request.
+            if let Some(cluster) = target.cluster.filter(|cluster| !connection.is_known_of(*cluster, &target.origin)) {
+                if !is_cluster_checked {
+                    // The pool is a stack, so the check takes this connection and then leaves it for the request.
                     if connection.rest() {
-                        self.pool.put(reached, connection);
+                        self.pool.put(peer, connection);
                     }
-                    self.check_cluster_id(cluster, hop, budget).await.map_err(|error| failure(error, progress))?;
-                    is_looked_at = true;
+                    self.check_cluster_id(cluster, target, budget).await.map_err(|error| failure(error, progress))?;
+                    is_cluster_checked = true;
                     continue;
                 }
-                connection.belongs_to(cluster, &hop.origin);
+                connection.belongs_to(cluster, &target.origin);
             }
             let (written, read) = (connection.byte_counts().written(), connection.byte_counts().read());
             progress.sending(connection.byte_counts());
-            connection.prepare(request, hop, via.as_ref()).map_err(|error| failure(error, progress))?;
-            let (error, timed_out) = match self.head(&mut connection, hop, budget, started).await {
+            connection.prepare(request, target, via.as_ref()).map_err(|error| failure(error, progress))?;
+            let (error, timed_out) = match self.head(&mut connection, target, budget, started).await {
                 Ok(head) => {
                     progress.reading();
                     return Ok(StreamingResponse::new(head, connection, via.map(|via| via.origin), self.body_lasts));
@@ -83,102 +83,103 @@ impl Session<'_> {
             };
             let sent = connection.byte_counts().written() > written;
             let stale = connection.is_reused() && connection.byte_counts().read() == read && !timed_out;
-            // A pooled connection that the server had closed says nothing about the server: try a fresh one.
-            // Once a byte went out, that is only safe for what may be sent twice.
+            // A stale pooled connection says nothing about the server's health, so try another one. Once a byte has
+            // been written, that is safe only for a request that may be sent twice.
             if stale && (!sent || (request.effect.may_resend() && !progress.was_sent_before())) {
-                progress.sending_again();
+                progress.start_resend();
                 continue;
             }
             return Err(failure(error, progress));
         }
     }
 
-    /// Reads the answer to its end and keeps the connection for the next request.
+    /// Reads the response to its end and keeps the connection for the next request.
     pub async fn read_body(
         &self,
-        open: StreamingResponse,
-        hop: &Target,
+        streaming: StreamingResponse,
+        target: &Target,
         progress: &Progress,
     ) -> Result<HttpResponse, Failure> {
-        let answer = open.complete(self.pool, hop, self.max_body).await.map_err(Failure::Unknown)?;
-        // Whatever it says, it ends this request: what follows is no part of it.
+        let response = streaming.complete(self.pool, target, self.max_body).await.map_err(Failure::Unknown)?;
+        // Any complete response ends this request. Later failures do not concern it.
         progress.next_request();
-        Ok(answer)
+        Ok(response)
     }
 
-    /// One that rests, or a new one.
+    /// Takes an idle connection or opens a new one. In a bounded pool, waits for a slot first.
     pub async fn connection<C: Pooled>(
         &self,
-        reached: &Arc<Origin>,
-        hop: &Target,
+        peer: &Arc<Origin>,
+        target: &Target,
         budget: &Budget,
         started: Instant,
     ) -> Result<Box<C>, Error> {
         let began = clock::now();
         let limit = || budget.connect_limit(began, started);
-        let mut place = None;
+        let mut slot = None;
         if self.pool.is_bounded() {
-            let waiting = within(limit(), self.pool.slot(reached)).await;
-            place = waiting.map_err(|limit| timeout(hop, limit, started, "waiting for requests before it"))?;
+            let waiting = within(limit(), self.pool.slot(peer)).await;
+            slot = waiting.map_err(|limit| timeout(target, limit, started, "waiting for requests before it"))?;
         }
-        in_time(budget.deadline).await;
-        if let Some(mut connection) = self.pool.take::<C>(reached) {
-            connection.hold(place);
+        suspend_if_expired(budget.deadline).await;
+        if let Some(mut connection) = self.pool.take::<C>(peer) {
+            connection.hold_slot(slot);
             return Ok(connection);
         }
         let limit = limit();
         let until = [limit.map(|limit| limit.at), budget.share, budget.deadline].into_iter().flatten().min();
-        let connecting = boxed_cold(|| C::connect(self.connector, reached, until));
+        let connecting = boxed_cold(|| C::connect(self.connector, peer, until));
         let connected =
-            within(limit, connecting).await.unwrap_or_else(|limit| Err(timeout(hop, limit, started, "connecting")));
+            within(limit, connecting).await.unwrap_or_else(|limit| Err(timeout(target, limit, started, "connecting")));
         let mut connection =
-            connected.map_err(|error| match *reached == hop.origin || error.status() == Status::Timeout {
+            connected.map_err(|error| match *peer == target.origin || error.status() == Status::Timeout {
                 true => error,
-                false => connector::behind_a_proxy(&error, &hop.origin),
+                false => connector::proxy_error(&error, &target.origin),
             })?;
-        in_time(budget.deadline).await;
-        connection.hold(place);
+        suspend_if_expired(budget.deadline).await;
+        connection.hold_slot(slot);
         Ok(connection)
     }
 
-    /// On failure also whether it was for time.
+    /// Sends the prepared request and reads the response head. The flag in the error is true for a timeout.
     async fn head(
         &self,
         connection: &mut Connection,
-        hop: &Target,
+        target: &Target,
         budget: &Budget,
         started: Instant,
     ) -> Result<Head, (Error, bool)> {
         let limit = budget.header_limit(started);
         match within(limit, connection.send(budget.may_resend)).await {
-            Ok(sent) => sent.map_err(|broken| (self.explain(&broken, hop), false)),
-            Err(limit) => Err((timeout(hop, limit, started, "waiting for the answer"), true)),
+            Ok(sent) => sent.map_err(|cause| (self.explain(&cause, target), false)),
+            Err(limit) => Err((timeout(target, limit, started, "waiting for the answer"), true)),
         }
     }
 
-    fn explain(&self, broken: &ConnectionError, hop: &Target) -> Error {
-        let of_tls = match broken {
-            ConnectionError::Socket(error) => self.connector.tls_failure(&hop.origin, error),
+    fn explain(&self, cause: &ConnectionError, target: &Target) -> Error {
+        let tls_error = match cause {
+            ConnectionError::Socket(error) => self.connector.tls_failure(&target.origin, error),
             ConnectionError::Malformed(_) | ConnectionError::EndlessHead | ConnectionError::Http2 => None,
         };
-        of_tls.unwrap_or_else(|| broken_head(hop, broken))
+        tls_error.unwrap_or_else(|| broken_head(target, cause))
     }
 }
 
-/// What may have gone out once cannot be taken back by a second try that did not.
+/// Classifies an error. If any copy of the request may have been sent, the outcome is unknown, even if the last was
+/// not.
 pub fn failure(error: Error, progress: &Progress) -> Failure {
     if progress.is_sent() { Failure::Unknown(error) } else { Failure::NotSent(error) }
 }
 
-/// A call whose time is over connects to nobody, and sends nothing: it waits for its end, which whoever set the deadline notices
-/// next.
-async fn in_time(deadline: Option<Instant>) {
+/// Never completes if the deadline has passed, so that an expired call neither connects nor sends. The code that set
+/// the deadline then ends the call.
+async fn suspend_if_expired(deadline: Option<Instant>) {
     if deadline.is_some_and(|deadline| deadline <= clock::now()) {
         std::future::pending().await
     }
 }
 
-/// Runs `future` until `limit`; gives the limit back when it passes.
+/// Runs `future` until `limit`. Returns the limit as the error if it expires.
 pub async fn within<T>(limit: Option<Limit>, future: impl Future<Output = T>) -> Result<T, Limit> {
     match limit {
         Some(limit) => {

@@ -1,4 +1,4 @@
-//! Why an exchange failed, in words.
+//! Error messages for failed exchanges.
 
 use std::error::Error as StdError;
 use std::io;
@@ -11,56 +11,56 @@ use super::tls::alerts;
 use crate::common::error::Error;
 use crate::common::status::Status;
 
-pub fn timeout(hop: &Target, limit: Limit, started: Instant, doing: &str) -> Error {
+pub fn timeout(target: &Target, limit: Limit, started: Instant, activity: &str) -> Error {
     let waited = limit.at.saturating_duration_since(started).as_millis();
     let (status, why) = match limit.reason {
         Reason::ConnectTimeout => (Status::Connect, "the connect timeout passed"),
         Reason::HeaderTimeout => (Status::Timeout, "the header timeout passed"),
     };
-    let origin = hop.origin.to_string();
-    Error::new(status, format!("{origin}: {why} after {waited} ms while {doing}")).at(&origin)
+    let origin = target.origin.to_string();
+    Error::new(status, format!("{origin}: {why} after {waited} ms while {activity}")).at(&origin)
 }
 
 /// etcd sniffs the protocol in the first 4096 bytes of a plain connection and resets it when the request line is longer.
 const SNIFFED_BYTES: usize = 4096;
 
-/// Before the head of the answer was there.
-pub fn broken_head(hop: &Target, broken: &ConnectionError) -> Error {
-    match broken {
-        ConnectionError::EndlessHead => endless_head(hop),
-        ConnectionError::Http2 => by_grpc(hop),
-        ConnectionError::Malformed(why) => no_http(hop, why),
-        ConnectionError::Socket(error) => broken_socket(hop, error, "before the answer"),
+/// The error for a failure before the response head was complete.
+pub fn broken_head(target: &Target, cause: &ConnectionError) -> Error {
+    match cause {
+        ConnectionError::EndlessHead => head_too_large(target),
+        ConnectionError::Http2 => by_grpc(target),
+        ConnectionError::Malformed(why) => not_http(target, why),
+        ConnectionError::Socket(error) => socket_error(target, error, "before the answer"),
     }
 }
 
-/// Behind the head.
-pub fn broken_body(hop: &Target, error: &io::Error) -> Error {
-    broken_socket(hop, error, "in the middle of the answer")
+/// The error for a failure after the response head.
+pub fn body_error(target: &Target, error: &io::Error) -> Error {
+    socket_error(target, error, "in the middle of the answer")
 }
 
-fn broken_socket(hop: &Target, error: &io::Error, place: &str) -> Error {
+fn socket_error(target: &Target, error: &io::Error, phase: &str) -> Error {
     let cause = root_cause(error);
-    if is_bad_framing(error) { no_http(hop, &cause) } else { connection_broke(hop, &cause, place) }
+    if is_bad_framing(error) { not_http(target, &cause) } else { connection_broke(target, &cause, phase) }
 }
 
-fn no_http(hop: &Target, cause: &str) -> Error {
-    let origin = hop.origin.to_string();
+fn not_http(target: &Target, cause: &str) -> Error {
+    let origin = target.origin.to_string();
     let text = format!("{origin} does not answer in HTTP: {cause}; is it an etcd client port?");
     Error::new(Status::InvalidResponse, text).at(&origin)
 }
 
-fn connection_broke(hop: &Target, cause: &str, place: &str) -> Error {
-    let origin = hop.origin.to_string();
-    let mut text = format!("{origin}: the connection broke {place}: {cause}");
-    if hop.path_and_query.len() > SNIFFED_BYTES - 16 && !hop.origin.scheme.is_encrypted() {
+fn connection_broke(target: &Target, cause: &str, phase: &str) -> Error {
+    let origin = target.origin.to_string();
+    let mut text = format!("{origin}: the connection broke {phase}: {cause}");
+    if target.path_and_query.len() > SNIFFED_BYTES - 16 && !target.origin.scheme.is_encrypted() {
         text.push_str("; etcd resets plain connections whose first request line is longer than 4096 bytes");
     }
     Error::new(Status::Io, text).at(&origin)
 }
 
-fn endless_head(hop: &Target) -> Error {
-    let origin = hop.origin.to_string();
+fn head_too_large(target: &Target) -> Error {
+    let origin = target.origin.to_string();
     let text = format!(
         "the head of the answer of {origin} is larger than {MOST_HEAD_BYTES} bytes or {MOST_HEADERS} headers; \
          is it an etcd client port?"
@@ -68,8 +68,8 @@ fn endless_head(hop: &Target) -> Error {
     Error::new(Status::InvalidResponse, text).at(&origin)
 }
 
-/// Chunks that make no sense, or have endless extensions or trailers. Errors of the socket are of these kinds only where TLS
-/// fails.
+/// Whether chunks are malformed, or have oversized extensions or trailers. A socket reports these error kinds only for
+/// TLS failures.
 fn is_bad_framing(error: &io::Error) -> bool {
     matches!(error.kind(), io::ErrorKind::InvalidData | io::ErrorKind::InvalidInput) && alerts::of_io(error).is_none()
 }
@@ -82,9 +82,9 @@ fn root_cause(error: &dyn StdError) -> String {
     cause.to_string()
 }
 
-/// A port on which gRPC is spoken and no HTTP/1.1.
-pub fn by_grpc(hop: &Target) -> Error {
-    let origin = hop.origin.to_string();
+/// The error for a port that serves gRPC but not HTTP/1.1.
+pub fn by_grpc(target: &Target) -> Error {
+    let origin = target.origin.to_string();
     let text = format!(
         "v2 API is not served by {origin}: it speaks gRPC alone; where etcd serves HTTP at all, it is at the URLs of its \
          --listen-client-http-urls"

@@ -15,7 +15,7 @@ use crate::common::memory;
 
 pub const JSON: &str = "application/json";
 
-/// What a call sends, whichever endpoint it goes to.
+/// An HTTP request, independent of the endpoint.
 #[derive(Clone)]
 pub struct Request {
     pub method: http::Method,
@@ -28,7 +28,7 @@ pub struct Request {
     pub effect: Effect,
 }
 
-/// Its body may hold a password.
+/// Omits the body, which may hold a password.
 impl fmt::Debug for Request {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "{} {}?{} with {} bytes", self.method, self.path, self.query, self.body.len())
@@ -55,7 +55,7 @@ impl Request {
         Request { method, path, query: "".into(), content_type, body, effect: Effect::OneShotWrite }
     }
 
-    /// A read of keys to which every member answers by itself, the wire form says it.
+    /// Whether this is a key read that any member serves locally, as the query shows.
     pub fn is_plain_read(&self) -> bool {
         self.effect == Effect::Read && self.query.starts_with("quorum=false")
     }
@@ -65,14 +65,14 @@ impl Request {
     }
 }
 
-/// Where one HTTP request of an attempt goes: the endpoint itself, or what it redirected to.
+/// The destination of one request: the endpoint itself, or the location of a redirect.
 #[derive(Debug, Clone)]
 pub struct Target {
     pub origin: Arc<Origin>,
     pub host_header: Arc<str>,
     pub path_and_query: String,
     pub credentials: Option<Credentials>,
-    /// To which the server has to belong, where the application has not named it.
+    /// The cluster that the server must belong to. Set for addresses that the application did not configure.
     pub cluster: Option<ClusterId>,
 }
 
@@ -82,7 +82,7 @@ impl Target {
     }
 }
 
-/// A complete answer.
+/// A complete response.
 #[derive(Debug, Clone)]
 pub struct HttpResponse {
     pub http_status: u16,
@@ -91,15 +91,15 @@ pub struct HttpResponse {
 }
 
 impl HttpResponse {
-    /// The same in memory of its own, for one that is kept: it was read into a connection's, which is larger. Only what is
-    /// large was read into its own.
+    /// Copies the response out of the connection's larger buffer, so that keeping it does not keep the buffer. A large
+    /// body already has its own allocation.
     pub fn detached(self) -> HttpResponse {
         let body = if self.body.len() <= memory::LARGE { Bytes::copy_from_slice(&self.body) } else { self.body };
         HttpResponse { http_status: self.http_status, headers: self.headers.detached(), body }
     }
 }
 
-/// Why there is no complete answer.
+/// Why there is no complete response.
 #[derive(Debug)]
 pub enum Failure {
     /// The server cannot have acted on the request.

@@ -1,4 +1,14 @@
-//! TODO
+//! Takes one request from a URL to a response: name resolution, proxies, TLS, connection pools, HTTP/1.1 and gRPC. This
+//! folder knows whether a failed request may have reached the server. `cluster` chooses endpoints and retries.
+//!
+//! Main types: `Session` (sends a request on a pooled or new connection), `Target` (where the request goes) and
+//! `Failure` (an error, and whether the request may have been sent).
+//!
+//! Start reading at `exchange.rs`, which also decides whether a request is sent again after a stale connection;
+//! `grpc/exchange.rs` does the same for gRPC. `progress.rs` tracks whether a byte was sent. The size of a response is
+//! limited in `body.rs` and `grpc/message.rs`, concurrent requests in `slots.rs`, and time in `deadline.rs`.
+//! `connector.rs` opens connections and `pool.rs` keeps idle ones. Errors get their advice in `explain.rs`, TLS errors
+//! in `tls/alerts.rs` and `tls/certificate_failure.rs`. `cluster_check.rs` keeps requests away from other clusters.
 #![forbid(unsafe_code)]
 
 pub mod body;

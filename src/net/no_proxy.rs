@@ -1,4 +1,5 @@
-//! What is reached without a proxy: NO_PROXY as Go's http.ProxyFromEnvironment reads it, so that etcd, etcdctl and this library agree.
+//! Hosts that bypass the proxy. NO_PROXY is parsed as in Go's http.ProxyFromEnvironment, so that etcd, etcdctl and this
+//! library agree.
 
 use std::net::IpAddr;
 
@@ -8,31 +9,31 @@ pub struct NoProxy(Vec<Entry>);
 #[derive(Debug)]
 enum Entry {
     Everything,
-    /// An address and how many of its bits count.
+    /// An address and a prefix length in bits.
     Network(IpAddr, u8),
     Address(IpAddr, Port),
     Domain {
-        /// With a dot in front.
+        /// Starts with a dot.
         suffix: String,
-        has_itself: bool,
+        includes_domain: bool,
         port: Port,
     },
 }
 
-/// None is any.
+/// None matches any port.
 type Port = Option<String>;
 
 impl NoProxy {
-    /// Entries with commas between; what makes no sense matches nothing.
+    /// Parses a comma-separated list. Malformed entries match nothing.
     pub fn parse(text: &str) -> NoProxy {
         let entries = text.split(',').map(|entry| entry.trim().to_ascii_lowercase());
         NoProxy(entries.filter(|entry| !entry.is_empty()).filter_map(|entry| Entry::parse(&entry)).collect())
     }
 
-    pub fn has(&self, host: &str, port: u16) -> bool {
+    pub fn matches(&self, host: &str, port: u16) -> bool {
         let host = host.to_ascii_lowercase();
         let address = host.parse().ok().map(|address: IpAddr| address.to_canonical());
-        self.0.iter().any(|entry| entry.has(&host, address, port))
+        self.0.iter().any(|entry| entry.matches(&host, address, port))
     }
 }
 
@@ -49,22 +50,22 @@ impl Entry {
             return Some(Entry::Address(address.to_canonical(), port));
         }
         let domain = if host.starts_with("*.") { host.get(1..)? } else { host };
-        let (has_itself, name) = match domain.strip_prefix('.') {
+        let (includes_domain, name) = match domain.strip_prefix('.') {
             Some(name) => (false, name),
             None => (true, domain),
         };
-        (!domain.is_empty()).then(|| Entry::Domain { suffix: format!(".{name}"), has_itself, port })
+        (!domain.is_empty()).then(|| Entry::Domain { suffix: format!(".{name}"), includes_domain, port })
     }
 
-    fn has(&self, host: &str, address: Option<IpAddr>, port: u16) -> bool {
-        let is_port = |wanted: &Port| wanted.as_ref().is_none_or(|wanted| *wanted == port.to_string());
+    fn matches(&self, host: &str, address: Option<IpAddr>, port: u16) -> bool {
+        let port_matches = |wanted: &Port| wanted.as_ref().is_none_or(|wanted| *wanted == port.to_string());
         match self {
             Entry::Everything => true,
             Entry::Network(network, bits) => address.is_some_and(|address| is_within(address, *network, *bits)),
-            Entry::Address(wanted, port) => address == Some(*wanted) && is_port(port),
-            Entry::Domain { suffix, has_itself, port } => {
-                let is_itself = *has_itself && suffix.strip_prefix('.') == Some(host);
-                (is_itself || host.ends_with(suffix.as_str())) && is_port(port)
+            Entry::Address(wanted, port) => address == Some(*wanted) && port_matches(port),
+            Entry::Domain { suffix, includes_domain, port } => {
+                let is_domain = *includes_domain && suffix.strip_prefix('.') == Some(host);
+                (is_domain || host.ends_with(suffix.as_str())) && port_matches(port)
             }
         }
     }
@@ -77,15 +78,19 @@ fn network(entry: &str) -> Option<Entry> {
 }
 
 fn is_within(address: IpAddr, network: IpAddr, bits: u8) -> bool {
-    let same = |differing_bits: u32| differing_bits >= u32::from(bits);
+    let covers_prefix = |common_bits: u32| common_bits >= u32::from(bits);
     match (address, network) {
-        (IpAddr::V4(address), IpAddr::V4(network)) => same((address.to_bits() ^ network.to_bits()).leading_zeros()),
-        (IpAddr::V6(address), IpAddr::V6(network)) => same((address.to_bits() ^ network.to_bits()).leading_zeros()),
+        (IpAddr::V4(address), IpAddr::V4(network)) => {
+            covers_prefix((address.to_bits() ^ network.to_bits()).leading_zeros())
+        }
+        (IpAddr::V6(address), IpAddr::V6(network)) => {
+            covers_prefix((address.to_bits() ^ network.to_bits()).leading_zeros())
+        }
         _ => false,
     }
 }
 
-/// As Go's net.SplitHostPort: an IPv6 address with a port has brackets, and without a port it has none.
+/// Like Go's net.SplitHostPort: an IPv6 address has brackets only if it has a port.
 fn host_and_port(entry: &str) -> (&str, Port) {
     let split = match entry.strip_prefix('[') {
         Some(rest) => rest.split_once("]:"),
@@ -101,7 +106,7 @@ fn host_and_port(entry: &str) -> (&str, Port) {
 mod tests {
     use super::*;
 
-    /// What golang.org/x/net/http/httpproxy says of the same.
+    /// The expected results are those of golang.org/x/net/http/httpproxy.
     #[test]
     fn everything_is_proxied_or_not_as_in_go() {
         let table = [
@@ -128,14 +133,14 @@ mod tests {
         ];
         for (text, direct, proxied) in table {
             let exceptions = NoProxy::parse(text);
-            let is_direct = |place: &str| {
-                let (host, port) = place.rsplit_once(':').expect("a port");
+            let is_direct = |authority: &str| {
+                let (host, port) = authority.rsplit_once(':').expect("a port");
                 let host = host.trim_start_matches('[').trim_end_matches(']');
-                exceptions.has(host, port.parse().expect("a number"))
+                exceptions.matches(host, port.parse().expect("a number"))
             };
-            for (places, expected) in [(direct, true), (proxied, false)] {
-                for place in places.split_whitespace() {
-                    assert_eq!(is_direct(place), expected, "NO_PROXY='{text}' and {place}");
+            for (authorities, expected) in [(direct, true), (proxied, false)] {
+                for authority in authorities.split_whitespace() {
+                    assert_eq!(is_direct(authority), expected, "NO_PROXY='{text}' and {authority}");
                 }
             }
         }

@@ -1,4 +1,4 @@
-//! The idle connections of one lane, or of the internal runtime.
+//! The idle connections of one lane, or of the background thread.
 
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::{Duration, Instant};
@@ -14,34 +14,34 @@ use crate::rt::clock;
 use crate::rt::poison::Poison;
 use crate::rt::resources::Resources;
 
-/// Servers and middle boxes drop idle connections after a minute or more; keeping them longer only wastes descriptors.
-const MAX_REST: Duration = Duration::from_secs(60);
+/// Servers and middleboxes drop idle connections after a minute or more. Keeping them longer wastes descriptors.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// A call may meet two or three origins in a row while it fails over; more idle connections per origin
-/// than this are only left over from a burst.
+/// The limit is per origin because a call may use two or three while it fails over. Connections beyond it are left over
+/// from a burst.
 const MAX_IDLE_PER_ORIGIN: usize = 64;
 
 pub struct Pool {
     inner: Arc<Inner>,
-    /// Whether requests wait for a place.
+    /// Whether requests wait for a slot.
     is_bounded: bool,
 }
 
 struct Inner {
-    idle: Mutex<Idle>,
-    places: Slots,
+    idle: Mutex<IdleConnections>,
+    slots: Slots,
 
-    max_rest: Duration,
-    /// Whether a task closes what has rested for too long, while there is something.
-    is_looked_after: bool,
+    idle_timeout: Duration,
+    /// Whether a task closes expired connections. It runs only while there are idle ones.
+    uses_reaper: bool,
     poison: Arc<Poison>,
 }
 
 #[derive(Default)]
-pub struct Idle {
+pub struct IdleConnections {
     pub connections: IdleList<Connection>,
     pub channels: IdleList<Channel>,
-    has_task: bool,
+    has_reaper: bool,
 }
 
 /// The idle connections of one kind. There are few origins, and nearly always one.
@@ -54,49 +54,49 @@ impl<C> Default for IdleList<C> {
 }
 
 impl<C: Pooled> IdleList<C> {
-    fn of(&mut self, origin: &Arc<Origin>) -> Option<&mut Vec<Box<C>>> {
-        let is_it = |known: &Arc<Origin>| Arc::ptr_eq(known, origin) || known == origin;
-        self.0.iter_mut().find(|(known, _)| is_it(known)).map(|(_, connections)| connections)
+    fn get_mut(&mut self, origin: &Arc<Origin>) -> Option<&mut Vec<Box<C>>> {
+        let matches = |known: &Arc<Origin>| Arc::ptr_eq(known, origin) || known == origin;
+        self.0.iter_mut().find(|(known, _)| matches(known)).map(|(_, connections)| connections)
     }
 
-    /// Closes what has rested for `max_rest`; gives since when the oldest of the others rests.
-    fn close_old(&mut self, now: Instant, max_rest: Duration) -> Option<Instant> {
+    /// Closes connections that have been idle for `idle_timeout`. Returns when the oldest remaining one became idle.
+    fn close_expired(&mut self, now: Instant, idle_timeout: Duration) -> Option<Instant> {
         self.0.retain_mut(|(_, connections)| {
-            connections.retain(|connection| now.saturating_duration_since(connection.resting_since()) < max_rest);
+            connections.retain(|connection| now.saturating_duration_since(connection.idle_since()) < idle_timeout);
             !connections.is_empty()
         });
-        self.0.iter().flat_map(|(_, connections)| connections).map(|connection| connection.resting_since()).min()
+        self.0.iter().flat_map(|(_, connections)| connections).map(|connection| connection.idle_since()).min()
     }
 }
 
 impl Resources for Pool {
     fn for_lane() -> Pool {
-        Pool::new(MAX_REST, false, Arc::default())
+        Pool::new(IDLE_TIMEOUT, false, Arc::default())
     }
 
     fn for_background(poison: Arc<Poison>) -> Pool {
-        Pool::new(MAX_REST, true, poison)
+        Pool::new(IDLE_TIMEOUT, true, poison)
     }
 
     fn close_idle(&self, now: Instant) {
-        self.inner.close_old(&mut self.inner.idle(), now);
+        self.inner.close_expired(&mut self.inner.idle(), now);
     }
 }
 
 impl Pool {
-    fn new(max_rest: Duration, is_shared: bool, poison: Arc<Poison>) -> Pool {
-        let (idle, places) = (Mutex::default(), Slots::default());
-        let inner = Inner { idle, places, max_rest, is_looked_after: is_shared, poison };
+    fn new(idle_timeout: Duration, is_shared: bool, poison: Arc<Poison>) -> Pool {
+        let (idle, slots) = (Mutex::default(), Slots::default());
+        let inner = Inner { idle, slots, idle_timeout, uses_reaper: is_shared, poison };
         Pool { inner: Arc::new(inner), is_bounded: is_shared }
     }
 
-    /// The same connections for requests that last: these take no place, and neither do those without which nobody would
-    /// learn that a member has stopped.
+    /// Returns a view of this pool whose requests need no slot. It is for long-lived requests, and for the checks that
+    /// detect a stopped member.
     pub fn unbounded(&self) -> Arc<Pool> {
         Arc::new(Pool { inner: self.inner.clone(), is_bounded: false })
     }
 
-    /// The same connections for requests that wait for a place.
+    /// Returns a view of this pool whose requests wait for a slot.
     pub fn bounded(&self) -> Arc<Pool> {
         Arc::new(Pool { inner: self.inner.clone(), is_bounded: true })
     }
@@ -105,61 +105,61 @@ impl Pool {
         self.is_bounded
     }
 
-    /// Waits for a place at `origin`.
+    /// Waits for a slot at `origin`.
     pub async fn slot(&self, origin: &Arc<Origin>) -> Option<Slot> {
-        self.inner.places.take(origin).await
+        self.inner.slots.take(origin).await
     }
 
-    /// For whoever could use all places of `origin`, and shares them with others like it.
+    /// Registers a bulk reader, which could use all slots of `origin` and must share them with other readers.
     pub fn reader(&self, origin: &Arc<Origin>) -> SlotShare {
-        self.inner.places.reader(origin)
+        self.inner.slots.register_reader(origin)
     }
 
-    /// The connection used last is the one least likely to have been closed.
+    /// Takes the most recently used connection, which is the least likely to have been closed.
     pub fn take<C: Pooled>(&self, origin: &Arc<Origin>) -> Option<Box<C>> {
-        C::resting(&mut self.inner.idle()).of(origin)?.pop()
+        C::idle_list(&mut self.inner.idle()).get_mut(origin)?.pop()
     }
 
     pub fn put<C: Pooled>(&self, origin: &Arc<Origin>, connection: Box<C>) {
         let mut idle = self.inner.idle();
-        let resting = C::resting(&mut idle);
-        match resting.of(origin) {
+        let idle_list = C::idle_list(&mut idle);
+        match idle_list.get_mut(origin) {
             Some(connections) if connections.len() < MAX_IDLE_PER_ORIGIN => connections.push(connection),
             Some(_) => {}
-            None => resting.0.push((origin.clone(), vec![connection])),
+            None => idle_list.0.push((origin.clone(), vec![connection])),
         }
-        if self.inner.is_looked_after
-            && !idle.has_task
+        if self.inner.uses_reaper
+            && !idle.has_reaper
             && let Ok(runtime) = Handle::try_current()
         {
-            idle.has_task = true;
-            runtime.spawn(self.inner.poison.guard(look_after(Arc::downgrade(&self.inner))));
+            idle.has_reaper = true;
+            runtime.spawn(self.inner.poison.guard(reap_idle(Arc::downgrade(&self.inner))));
         }
     }
 }
 
 impl Inner {
-    fn idle(&self) -> std::sync::MutexGuard<'_, Idle> {
+    fn idle(&self) -> std::sync::MutexGuard<'_, IdleConnections> {
         self.idle.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Gives when the next connection will have rested for too long.
-    fn close_old(&self, idle: &mut Idle, now: Instant) -> Option<Instant> {
-        let connections = idle.connections.close_old(now, self.max_rest);
-        let channels = idle.channels.close_old(now, self.max_rest);
+    /// Returns when the next connection expires.
+    fn close_expired(&self, idle: &mut IdleConnections, now: Instant) -> Option<Instant> {
+        let connections = idle.connections.close_expired(now, self.idle_timeout);
+        let channels = idle.channels.close_expired(now, self.idle_timeout);
         let oldest = [connections, channels].into_iter().flatten().min();
-        oldest.and_then(|since| since.checked_add(self.max_rest))
+        oldest.and_then(|since| since.checked_add(self.idle_timeout))
     }
 }
 
-/// Lasts as long as there are idle connections.
-async fn look_after(pool: Weak<Inner>) {
+/// Closes idle connections as they expire. Ends when none are left.
+async fn reap_idle(pool: Weak<Inner>) {
     loop {
         let next = {
             let Some(pool) = pool.upgrade() else { return };
             let mut idle = pool.idle();
-            let next = pool.close_old(&mut idle, Instant::now());
-            idle.has_task = next.is_some();
+            let next = pool.close_expired(&mut idle, Instant::now());
+            idle.has_reaper = next.is_some();
             next
         };
         let Some(next) = next else { return };
@@ -193,10 +193,10 @@ mod tests {
                 accepted.set_nonblocking(true).expect("nonblocking");
                 let mut accepted = TcpStream::from_std(accepted).expect("a stream");
                 pool.put(&origin, connection);
-                assert!(pool.inner.idle().has_task, "round {round}");
+                assert!(pool.inner.idle().has_reaper, "round {round}");
                 assert_eq!(accepted.read(&mut [0]).await.expect("an end"), 0);
                 tokio::task::yield_now().await;
-                assert!(!pool.inner.idle().has_task, "a pool without connections needs no task");
+                assert!(!pool.inner.idle().has_reaper, "a pool without connections needs no task");
             }
         });
     }

@@ -1,11 +1,11 @@
-//! A connection that carries one request at a time and rests in a pool between two, whatever protocol is spoken on it.
+//! The pool's interface to HTTP/1.1 and gRPC connections. Both carry one request at a time and are pooled in between.
 
 use std::time::Instant;
 
 use super::connector::Connector;
 use super::grpc::connection::Channel;
 use super::http1::connection::Connection;
-use super::pool::{Idle, IdleList};
+use super::pool::{IdleConnections, IdleList};
 use super::slots::Slot;
 use super::url::Origin;
 use crate::common::error::Result;
@@ -17,13 +17,13 @@ pub trait Pooled: Sized + Send {
         until: Option<Instant>,
     ) -> impl Future<Output = Result<Box<Self>>> + Send;
 
-    /// Until it rests, its request has this place.
-    fn hold(&mut self, place: Option<Slot>);
+    /// Holds the request's slot until the connection becomes idle.
+    fn hold_slot(&mut self, slot: Option<Slot>);
 
-    fn resting_since(&self) -> Instant;
+    fn idle_since(&self) -> Instant;
 
-    /// Where those of its kind rest.
-    fn resting(idle: &mut Idle) -> &mut IdleList<Self>;
+    /// Selects the list for this kind of connection.
+    fn idle_list(idle: &mut IdleConnections) -> &mut IdleList<Self>;
 }
 
 impl Pooled for Connection {
@@ -31,15 +31,15 @@ impl Pooled for Connection {
         connector.connect(origin, until).await
     }
 
-    fn hold(&mut self, place: Option<Slot>) {
-        self.hold(place);
+    fn hold_slot(&mut self, slot: Option<Slot>) {
+        self.hold(slot);
     }
 
-    fn resting_since(&self) -> Instant {
+    fn idle_since(&self) -> Instant {
         self.resting_since()
     }
 
-    fn resting(idle: &mut Idle) -> &mut IdleList<Connection> {
+    fn idle_list(idle: &mut IdleConnections) -> &mut IdleList<Connection> {
         &mut idle.connections
     }
 }
@@ -49,15 +49,15 @@ impl Pooled for Channel {
         connector.connect_grpc(origin, until).await
     }
 
-    fn hold(&mut self, place: Option<Slot>) {
-        self.hold(place);
+    fn hold_slot(&mut self, slot: Option<Slot>) {
+        self.hold(slot);
     }
 
-    fn resting_since(&self) -> Instant {
+    fn idle_since(&self) -> Instant {
         self.resting_since()
     }
 
-    fn resting(idle: &mut Idle) -> &mut IdleList<Channel> {
+    fn idle_list(idle: &mut IdleConnections) -> &mut IdleList<Channel> {
         &mut idle.channels
     }
 }

@@ -1,25 +1,25 @@
-//! Where an attempt stands. The walk reads it while the attempt runs, or after it was cut off in the middle.
+//! The progress of an attempt. Failover reads it while the attempt runs, or after it was interrupted.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use super::socket::ByteCounts;
 
 #[derive(Debug, Default)]
-pub struct Progress(Mutex<State>);
+pub struct Progress(Mutex<AttemptState>);
 
 #[derive(Debug, Default)]
-struct State {
+struct AttemptState {
     phase: Phase,
-    in_use: Option<InUse>,
-    /// Whether a copy of the request went out before, over a connection that broke. It stays true for the whole attempt:
-    /// no answer to a later copy tells what became of the first.
+    mark: Option<ConnectionMark>,
+    /// Whether an earlier copy of the request was sent on a connection that broke. It stays true for the whole attempt,
+    /// because the response to a later copy does not show the outcome of the first.
     sent_before: bool,
-    was_carried_out: bool,
+    was_applied: bool,
 }
 
-/// The connection in use, and what had gone over it before this request.
+/// The counters of the current connection, and their values before this request.
 #[derive(Debug)]
-struct InUse {
+struct ConnectionMark {
     byte_counts: Arc<ByteCounts>,
     written: u64,
     read: u64,
@@ -29,15 +29,15 @@ struct InUse {
 enum Phase {
     #[default]
     Connecting,
-    Answer,
+    Head,
     Body,
 }
 
-impl State {
+impl AttemptState {
     fn is_sent(&self) -> bool {
-        self.was_carried_out
+        self.was_applied
             || self.sent_before
-            || self.in_use.as_ref().is_some_and(|used| used.byte_counts.written() > used.written)
+            || self.mark.as_ref().is_some_and(|mark| mark.byte_counts.written() > mark.written)
     }
 }
 
@@ -45,7 +45,7 @@ impl Progress {
     pub fn describe(&self) -> &'static str {
         match self.state().phase {
             Phase::Connecting => "waiting for the connection",
-            Phase::Answer => "waiting for the answer",
+            Phase::Head => "waiting for the answer",
             Phase::Body => "reading the answer",
         }
     }
@@ -55,46 +55,50 @@ impl Progress {
         self.state().is_sent()
     }
 
-    /// How many bytes of an answer have come.
+    /// The number of response bytes received.
     pub fn received(&self) -> u64 {
-        self.state().in_use.as_ref().map_or(0, |used| used.byte_counts.read().saturating_sub(used.read))
+        self.state().mark.as_ref().map_or(0, |mark| mark.byte_counts.read().saturating_sub(mark.read))
     }
 
     pub fn was_sent_before(&self) -> bool {
         self.state().sent_before
     }
 
-    /// Another request of the same attempt begins.
+    /// Starts another request of the same attempt.
     pub fn next_request(&self) {
         let mut state = self.state();
-        (state.phase, state.in_use) = (Phase::Connecting, None);
+        (state.phase, state.mark) = (Phase::Connecting, None);
     }
 
-    /// The request goes out over this connection.
+    /// Records that the request is about to be sent on the connection with these counters.
     pub fn sending(&self, byte_counts: &Arc<ByteCounts>) {
-        let in_use =
-            InUse { byte_counts: byte_counts.clone(), written: byte_counts.written(), read: byte_counts.read() };
+        let mark = ConnectionMark {
+            byte_counts: byte_counts.clone(),
+            written: byte_counts.written(),
+            read: byte_counts.read(),
+        };
         let mut state = self.state();
-        (state.phase, state.in_use) = (Phase::Answer, Some(in_use));
+        (state.phase, state.mark) = (Phase::Head, Some(mark));
     }
 
-    /// The server has done what the attempt is about, and is asked for what its answer tells besides: nobody else may do it again.
+    /// Records that the server has applied the operation, so no other endpoint may repeat it. Further requests only
+    /// fetch details of the result.
     pub fn carried_out(&self) {
-        self.state().was_carried_out = true;
+        self.state().was_applied = true;
     }
 
-    /// The head of the answer is there.
+    /// Records that the response head has arrived.
     pub fn reading(&self) {
         self.state().phase = Phase::Body;
     }
 
-    /// The request begins anew over another connection.
-    pub fn sending_again(&self) {
+    /// Records that the request starts again on another connection.
+    pub fn start_resend(&self) {
         let mut state = self.state();
-        *state = State { sent_before: state.is_sent(), ..State::default() };
+        *state = AttemptState { sent_before: state.is_sent(), ..AttemptState::default() };
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
+    fn state(&self) -> MutexGuard<'_, AttemptState> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

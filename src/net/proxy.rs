@@ -11,7 +11,7 @@ use crate::common::error::{Error, Result};
 use crate::common::redacted_url::without_userinfo;
 use crate::common::status::Status;
 
-/// What the configuration says.
+/// The configured proxy.
 #[derive(Clone, Default)]
 pub enum ProxySetting {
     #[default]
@@ -39,7 +39,8 @@ impl ProxySetting {
     }
 }
 
-/// Decides per origin. Made once per client, because the environment may only be read while no thread changes it.
+/// Selects the proxy for an origin. Built once per client, because the environment may only be read while no thread
+/// changes it.
 #[derive(Default)]
 pub struct Proxies {
     plain: Option<Proxy>,
@@ -51,16 +52,16 @@ pub struct Proxies {
 #[derive(Debug, Clone)]
 pub struct Via {
     pub origin: Arc<Origin>,
-    /// Whom the proxy knows the client as.
+    /// The credentials for the proxy.
     pub credentials: Option<Credentials>,
 }
 
 #[derive(Debug, Clone)]
 enum Proxy {
     Http(Via),
-    /// The URL, without user and password, of one that speaks something else.
-    Other(String),
-    /// What the environment says, without user and password, and what is no URL.
+    /// The URL, without credentials, of an HTTPS or SOCKS proxy.
+    Unsupported(String),
+    /// An environment value that is not a valid URL, without credentials.
     Malformed(String),
 }
 
@@ -76,46 +77,46 @@ impl Proxies {
         }
     }
 
-    /// As Go, and ALL_PROXY beside it. Of two spellings the first counts that says something.
+    /// Reads the same variables as Go, plus ALL_PROXY. The upper-case name wins unless its value is empty.
     fn from_environment(variable: impl Fn(&str) -> Option<String>) -> Proxies {
-        let filled = |name: &str| variable(name).filter(|value| !value.is_empty());
-        // In a CGI program HTTP_PROXY is what the client of the web server has sent as header Proxy.
-        if filled("REQUEST_METHOD").is_some() {
+        let non_empty = |name: &str| variable(name).filter(|value| !value.is_empty());
+        // In a CGI program, HTTP_PROXY holds the Proxy header that the web server's client sent.
+        if non_empty("REQUEST_METHOD").is_some() {
             return Proxies::default();
         }
-        let said = |name: &str| filled(name).or_else(|| filled(&name.to_ascii_lowercase()));
-        // Of two proxies the first counts that is one. Where none is, requests must not go past it without a word.
+        let lookup = |name: &str| non_empty(name).or_else(|| non_empty(&name.to_ascii_lowercase()));
+        // The first well-formed value wins. If all are malformed, requests must fail rather than bypass the proxy.
         let proxy = |name: &str| {
-            let said: Vec<Proxy> =
-                [name, "ALL_PROXY"].into_iter().filter_map(said).map(|url| Proxy::parse(&url)).collect();
-            let usable = said.iter().position(|proxy| !matches!(proxy, Proxy::Malformed(_))).unwrap_or_default();
-            said.into_iter().nth(usable)
+            let candidates: Vec<Proxy> =
+                [name, "ALL_PROXY"].into_iter().filter_map(lookup).map(|url| Proxy::parse(&url)).collect();
+            let usable = candidates.iter().position(|proxy| !matches!(proxy, Proxy::Malformed(_))).unwrap_or_default();
+            candidates.into_iter().nth(usable)
         };
         Proxies {
             plain: proxy("HTTP_PROXY"),
             encrypted: proxy("HTTPS_PROXY"),
-            exceptions: NoProxy::parse(&said("NO_PROXY").unwrap_or_default()),
+            exceptions: NoProxy::parse(&lookup("NO_PROXY").unwrap_or_default()),
         }
     }
 
-    /// Whom they know the client as.
+    /// The credentials of all proxies.
     pub fn credentials(&self) -> impl Iterator<Item = &Credentials> {
         [&self.plain, &self.encrypted].into_iter().flatten().filter_map(|proxy| match proxy {
             Proxy::Http(via) => via.credentials.as_ref(),
-            Proxy::Other(_) | Proxy::Malformed(_) => None,
+            Proxy::Unsupported(_) | Proxy::Malformed(_) => None,
         })
     }
 
-    /// The proxy for `origin`, if one is meant for it. Loopback is never proxied, as in Go.
+    /// Returns the proxy for `origin`, if any. Loopback is never proxied, as in Go.
     pub fn via(&self, origin: &Origin) -> Result<Option<Via>> {
         let proxy = if origin.scheme.is_encrypted() { &self.encrypted } else { &self.plain };
         let (Some(proxy), Address::Tcp { host, port }) = (proxy, &origin.address) else { return Ok(None) };
-        if is_loopback(host) || self.exceptions.has(host, *port) {
+        if is_loopback(host) || self.exceptions.matches(host, *port) {
             return Ok(None);
         }
         match proxy {
             Proxy::Http(via) => Ok(Some(via.clone())),
-            Proxy::Other(shown) => {
+            Proxy::Unsupported(shown) => {
                 let text = format!(
                     "{origin} would be reached through the proxy {shown}, and only http proxies are supported; set NO_PROXY or another proxy"
                 );
@@ -133,14 +134,14 @@ impl Proxies {
 }
 
 impl Proxy {
-    /// Without a scheme it is http.
+    /// The default scheme is http.
     fn parse(url: &str) -> Proxy {
         let (scheme, rest) = url.split_once("://").unwrap_or(("http", url));
         let scheme = scheme.to_ascii_lowercase();
         if matches!(scheme.as_str(), "https" | "socks4" | "socks4a" | "socks5" | "socks5h") {
             let without_user = rest.rsplit_once('@').map_or(rest, |(_, host)| host);
             let shown = without_user.split('/').next().unwrap_or_default();
-            return Proxy::Other(without_userinfo(&format!("{scheme}://{shown}")));
+            return Proxy::Unsupported(without_userinfo(&format!("{scheme}://{shown}")));
         }
         match Url::parse(&format!("{scheme}://{rest}")) {
             Ok(endpoint) if endpoint.origin().scheme == Scheme::Http => {

@@ -1,5 +1,5 @@
-//! Names become addresses on a short-lived thread of their own, because getaddrinfo can neither be
-//! cancelled nor given a deadline; a call that gives up leaves it behind and goes on.
+//! Resolves host names on short-lived threads, because getaddrinfo has neither cancellation nor a deadline. A call that
+//! gives up does not wait for the thread.
 
 use std::collections::HashMap;
 use std::io;
@@ -15,11 +15,11 @@ use crate::rt::thread;
 
 /// An `io::Error` cannot be cloned, and several calls may wait for the same name.
 type Resolved = Result<Vec<SocketAddr>, Arc<io::Error>>;
-type Waiting = Arc<Mutex<HashMap<(String, u16), Vec<oneshot::Sender<Resolved>>>>>;
+type PendingLookups = Arc<Mutex<HashMap<(String, u16), Vec<oneshot::Sender<Resolved>>>>>;
 
 #[derive(Debug, Default)]
 pub struct Resolver {
-    waiting: Waiting,
+    pending: PendingLookups,
 }
 
 impl Resolver {
@@ -31,31 +31,31 @@ impl Resolver {
         receiver.await.unwrap_or_else(|_| Err(Arc::new(io::Error::other("the lookup was abandoned"))))
     }
 
-    /// A name that is being looked up already is not looked up twice.
+    /// Joins the running lookup of this name, or starts one.
     fn join_lookup(&self, host: &str, port: u16) -> io::Result<oneshot::Receiver<Resolved>> {
         let (sender, receiver) = oneshot::channel();
         let name = (host.to_owned(), port);
-        let mut waiting = self.waiting.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(waiters) = waiting.get_mut(&name) {
+        let mut pending = self.pending.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(waiters) = pending.get_mut(&name) {
             waiters.push(sender);
             return Ok(receiver);
         }
-        let shared = self.waiting.clone();
-        let looked_up = name.clone();
-        thread::spawn("etcd-dns", move || look_up(&looked_up, &shared))?;
-        waiting.insert(name, vec![sender]);
+        let shared = self.pending.clone();
+        let thread_copy = name.clone();
+        thread::spawn("etcd-dns", move || look_up(&thread_copy, &shared))?;
+        pending.insert(name, vec![sender]);
         Ok(receiver)
     }
 }
 
-fn look_up(name: &(String, u16), waiting: &Waiting) {
-    let ask = || {
+fn look_up(name: &(String, u16), pending: &PendingLookups) {
+    let resolve = || {
         faults::here(Site::Lookup, name.0.as_bytes());
         (name.0.as_str(), name.1).to_socket_addrs().map(Iterator::collect)
     };
-    // Whatever happens, nobody may be left waiting.
-    let resolved = panics::catch(ask).unwrap_or_else(|panic| Err(io::Error::other(panic))).map_err(Arc::new);
-    let waiters = waiting.lock().unwrap_or_else(PoisonError::into_inner).remove(name);
+    // The waiters must get a result even after a panic.
+    let resolved = panics::catch(resolve).unwrap_or_else(|panic| Err(io::Error::other(panic))).map_err(Arc::new);
+    let waiters = pending.lock().unwrap_or_else(PoisonError::into_inner).remove(name);
     for waiter in waiters.unwrap_or_default() {
         let _ = waiter.send(resolved.clone());
     }

@@ -1,5 +1,5 @@
-//! How many requests may be under way to one endpoint at once, on the internal runtime: whoever comes later waits in turn.
-//! A thousand watches that read the history at the same moment would open thousands of connections otherwise.
+//! Limits the concurrent requests to one endpoint on the background thread. Further requests wait in a queue. Otherwise
+//! a thousand watches that read the history at the same moment would open thousands of connections.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -8,45 +8,45 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use super::url::Origin;
 
-/// As many as there are lanes.
+/// Equal to the number of lanes.
 pub const SLOTS: usize = 64;
 
-/// Redirects can lead anywhere, so that the places of origins which nobody uses are given up.
-const MOST_UNUSED: usize = 64;
+/// Redirects can add any number of origins, so unused entries are dropped once the map is larger than this.
+const MAX_UNUSED_ORIGINS: usize = 64;
 
 #[derive(Default)]
-pub struct Slots(Mutex<HashMap<Arc<Origin>, AtOrigin>>);
+pub struct Slots(Mutex<HashMap<Arc<Origin>, OriginSlots>>);
 
 #[derive(Clone)]
-struct AtOrigin {
-    places: Arc<Semaphore>,
-    /// Held by each reader, and here.
+struct OriginSlots {
+    slots: Arc<Semaphore>,
+    /// Counts the readers: one reference for each, plus this one.
     readers: Arc<()>,
 }
 
-impl Default for AtOrigin {
-    fn default() -> AtOrigin {
-        AtOrigin { places: Arc::new(Semaphore::new(SLOTS)), readers: Arc::default() }
+impl Default for OriginSlots {
+    fn default() -> OriginSlots {
+        OriginSlots { slots: Arc::new(Semaphore::new(SLOTS)), readers: Arc::default() }
     }
 }
 
-impl AtOrigin {
+impl OriginSlots {
     fn is_in_use(&self) -> bool {
-        Arc::strong_count(&self.places) > 1 || Arc::strong_count(&self.readers) > 1
+        Arc::strong_count(&self.slots) > 1 || Arc::strong_count(&self.readers) > 1
     }
 }
 
-/// Given back when it is dropped.
+/// A permit for one request, released on drop.
 pub struct Slot {
     _permit: OwnedSemaphorePermit,
 }
 
-/// One of those who could each use all places of an origin, until it is dropped.
+/// Registers a bulk reader until dropped. Each such reader could use all slots of an origin.
 pub struct SlotShare(Arc<()>);
 
 impl SlotShare {
-    /// How many places it may want at once: half of them are for readers, who share alike. With more, each would wait long for
-    /// its turn, and then get much at once.
+    /// How many slots this reader may request at once. Readers share half of the slots equally. With more, each would
+    /// wait long and then receive a burst.
     pub fn share(&self) -> usize {
         let readers = Arc::strong_count(&self.0).saturating_sub(1).max(1);
         (SLOTS / 2 / readers).max(1)
@@ -54,20 +54,20 @@ impl SlotShare {
 }
 
 impl Slots {
-    /// Waits for a place, first come, first served. None never happens: these places are never closed.
+    /// Waits for a slot in FIFO order. Never returns None, because the semaphore is never closed.
     pub async fn take(&self, origin: &Arc<Origin>) -> Option<Slot> {
-        let places = self.of(origin).places;
-        places.acquire_owned().await.ok().map(|permit| Slot { _permit: permit })
+        let slots = self.for_origin(origin).slots;
+        slots.acquire_owned().await.ok().map(|permit| Slot { _permit: permit })
     }
 
-    pub fn reader(&self, origin: &Arc<Origin>) -> SlotShare {
-        SlotShare(self.of(origin).readers)
+    pub fn register_reader(&self, origin: &Arc<Origin>) -> SlotShare {
+        SlotShare(self.for_origin(origin).readers)
     }
 
-    fn of(&self, origin: &Arc<Origin>) -> AtOrigin {
+    fn for_origin(&self, origin: &Arc<Origin>) -> OriginSlots {
         let mut origins = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if origins.len() > MOST_UNUSED {
-            origins.retain(|_, at_origin| at_origin.is_in_use());
+        if origins.len() > MAX_UNUSED_ORIGINS {
+            origins.retain(|_, entry| entry.is_in_use());
         }
         origins.entry(origin.clone()).or_default().clone()
     }
@@ -86,7 +86,7 @@ mod tests {
         list.first().expect("one").origin().clone()
     }
 
-    fn now<T>(future: impl Future<Output = T>) -> Option<T> {
+    fn poll_once<T>(future: impl Future<Output = T>) -> Option<T> {
         match pin!(future).poll(&mut Context::from_waker(Waker::noop())) {
             Poll::Ready(ready) => Some(ready),
             Poll::Pending => None,
@@ -95,34 +95,34 @@ mod tests {
 
     #[test]
     fn places_are_counted_for_each_origin_and_given_back() {
-        let places = Slots::default();
-        let mut taken: Vec<_> = (0..SLOTS).map(|_| now(places.take(&origin(1))).expect("a place")).collect();
-        assert!(now(places.take(&origin(1))).is_none(), "one more has to wait");
-        assert!(now(places.take(&origin(2))).is_some(), "another endpoint has its own");
+        let slots = Slots::default();
+        let mut taken: Vec<_> = (0..SLOTS).map(|_| poll_once(slots.take(&origin(1))).expect("a place")).collect();
+        assert!(poll_once(slots.take(&origin(1))).is_none(), "one more has to wait");
+        assert!(poll_once(slots.take(&origin(2))).is_some(), "another endpoint has its own");
         taken.pop();
-        assert!(now(places.take(&origin(1))).is_some());
+        assert!(poll_once(slots.take(&origin(1))).is_some());
     }
 
     #[test]
     fn readers_share_alike() {
-        let places = Slots::default();
-        let first = places.reader(&origin(1));
+        let slots = Slots::default();
+        let first = slots.register_reader(&origin(1));
         assert_eq!(first.share(), SLOTS / 2);
-        let others: Vec<_> = (0..3).map(|_| places.reader(&origin(1))).collect();
-        let _elsewhere = places.reader(&origin(2));
+        let others: Vec<_> = (0..3).map(|_| slots.register_reader(&origin(1))).collect();
+        let _elsewhere = slots.register_reader(&origin(2));
         assert_eq!(first.share(), SLOTS / 8);
         drop(others);
         assert_eq!(first.share(), SLOTS / 2);
-        let _many: Vec<_> = (0..1000).map(|_| places.reader(&origin(1))).collect();
+        let _many: Vec<_> = (0..1000).map(|_| slots.register_reader(&origin(1))).collect();
         assert_eq!(first.share(), 1, "everybody gets on");
     }
 
     #[test]
     fn origins_without_use_are_forgotten_and_others_are_not() {
-        let places = Slots::default();
-        let _taken: Vec<_> = (0..SLOTS).map(|_| now(places.take(&origin(1)))).collect();
-        (2..1000).for_each(|port| drop(now(places.take(&origin(port)))));
-        assert!(places.0.lock().expect("unpoisoned").len() <= MOST_UNUSED + 2);
-        assert!(now(places.take(&origin(1))).is_none(), "its places are in use");
+        let slots = Slots::default();
+        let _taken: Vec<_> = (0..SLOTS).map(|_| poll_once(slots.take(&origin(1)))).collect();
+        (2..1000).for_each(|port| drop(poll_once(slots.take(&origin(port)))));
+        assert!(slots.0.lock().expect("unpoisoned").len() <= MAX_UNUSED_ORIGINS + 2);
+        assert!(poll_once(slots.take(&origin(1))).is_none(), "its places are in use");
     }
 }

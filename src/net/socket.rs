@@ -1,4 +1,4 @@
-//! A connected socket as HTTP sees it, plain or inside TLS, and what has happened on its wire.
+//! A connected socket, plain or TLS, with the byte counts that show whether a request was sent.
 
 use std::io;
 use std::io::Read;
@@ -21,14 +21,14 @@ use crate::ffi::poll;
 #[cfg(unix)]
 use crate::rt::lane::socket::LaneSocket;
 
-/// What has happened on the wire, readable while the connection is busy.
+/// The traffic of a connection, readable while the connection is in use.
 #[derive(Debug, Default)]
 pub struct ByteCounts {
-    /// Bytes of requests given to the kernel, encrypted or not: what TLS still holds back has not gone out.
+    /// Request bytes passed to the kernel, encrypted or not. Excludes bytes that TLS still buffers.
     written: AtomicU64,
-    /// Whether HTTP has begun to write its request. What TLS says before that, such as that it closes too, is no part of it.
-    has_begun: AtomicBool,
-    /// Bytes of HTTP. What TLS says about itself, such as a session ticket or its end, is no part of an answer.
+    /// Whether HTTP has started to write its request. Earlier TLS records, such as close_notify, are not counted.
+    request_started: AtomicBool,
+    /// HTTP bytes received. Excludes TLS's own records, such as session tickets and close_notify.
     read: AtomicU64,
 }
 
@@ -41,33 +41,33 @@ impl ByteCounts {
         self.read.load(Ordering::Relaxed)
     }
 
-    /// Only who uses the connection counts, so that a plain addition will do.
+    /// Only the connection's user writes the counters, so the addition need not be atomic.
     fn count(counter: &AtomicU64, bytes: usize) {
         counter.store(counter.load(Ordering::Relaxed).saturating_add(bytes as u64), Ordering::Relaxed);
     }
 
-    /// The server refused to speak with us at all: it can have understood nothing that was written.
+    /// Marks everything as unsent: the server rejected the connection, so it cannot have understood a request.
     pub fn nothing_was_received(&self) {
         self.written.store(0, Ordering::Relaxed);
     }
 }
 
-/// A turn moves no more than this: a server that never pauses must not keep its call from looking at the time, nor others from
-/// having their turn. A few bytes on the wire can be much to do, such as a chunk for each byte of a body.
-const BYTES_IN_A_TURN: usize = 256 << 10;
+/// A task yields after this many bytes, so that a server that never pauses cannot block timeouts or starve other tasks.
+/// Few bytes can mean much work, such as a body with one chunk per byte.
+const MAX_BYTES_PER_POLL: usize = 256 << 10;
 
 /// The socket itself. It offers no vectored writes: `writev` knows no MSG_NOSIGNAL and would
 /// kill the host process with SIGPIPE when the server has gone.
 pub struct Transport {
-    kind: Kind,
+    kind: SocketKind,
     byte_counts: Arc<ByteCounts>,
     received: u64,
     is_handshaking: bool,
-    /// Bytes that came and went since it was last waited for.
-    in_turn: usize,
+    /// Bytes read and written since the last yield or pending read.
+    bytes_since_yield: usize,
 }
 
-enum Kind {
+enum SocketKind {
     #[cfg(unix)]
     Lane(LaneSocket),
     Tcp(TcpStream),
@@ -78,11 +78,11 @@ enum Kind {
 impl From<TcpStream> for Transport {
     fn from(stream: TcpStream) -> Transport {
         Transport {
-            kind: Kind::Tcp(stream),
+            kind: SocketKind::Tcp(stream),
             byte_counts: Arc::default(),
             received: 0,
             is_handshaking: false,
-            in_turn: 0,
+            bytes_since_yield: 0,
         }
     }
 }
@@ -91,11 +91,11 @@ impl From<TcpStream> for Transport {
 impl From<LaneSocket> for Transport {
     fn from(socket: LaneSocket) -> Transport {
         Transport {
-            kind: Kind::Lane(socket),
+            kind: SocketKind::Lane(socket),
             byte_counts: Arc::default(),
             received: 0,
             is_handshaking: false,
-            in_turn: 0,
+            bytes_since_yield: 0,
         }
     }
 }
@@ -104,22 +104,22 @@ impl From<LaneSocket> for Transport {
 impl From<UnixStream> for Transport {
     fn from(stream: UnixStream) -> Transport {
         Transport {
-            kind: Kind::Unix(stream),
+            kind: SocketKind::Unix(stream),
             byte_counts: Arc::default(),
             received: 0,
             is_handshaking: false,
-            in_turn: 0,
+            bytes_since_yield: 0,
         }
     }
 }
 
 impl Transport {
-    /// Ends a turn that has moved enough, though there may be more to move at once.
-    fn poll_turn(&mut self, context: &mut Context<'_>) -> Poll<()> {
-        if self.in_turn < BYTES_IN_A_TURN {
+    /// Yields after `MAX_BYTES_PER_POLL`, even if the socket is still ready.
+    fn poll_yield(&mut self, context: &mut Context<'_>) -> Poll<()> {
+        if self.bytes_since_yield < MAX_BYTES_PER_POLL {
             return Poll::Ready(());
         }
-        self.in_turn = 0;
+        self.bytes_since_yield = 0;
         context.waker().wake_by_ref();
         Poll::Pending
     }
@@ -129,13 +129,13 @@ impl Transport {
         self.received
     }
 
-    /// A server that refuses the handshake says why and closes, and may do so before we have written our part: while the
-    /// handshake lasts, a write that fails is passed over, and the next read tells the reason.
+    /// While set, write errors are ignored. A server that refuses the handshake sends an alert and closes, possibly
+    /// before we have written our part. The next read then reports the alert.
     pub fn set_handshaking(&mut self, is_handshaking: bool) {
         self.is_handshaking = is_handshaking;
     }
 
-    /// Whether there is something to read, without taking it, and without waiting for it, as a lane's socket would by itself.
+    /// Checks for input without consuming it. Never blocks, although a lane's socket does by default.
     fn peek(&self) -> io::Result<usize> {
         let byte = &mut [std::mem::MaybeUninit::uninit()];
         #[cfg(unix)]
@@ -148,10 +148,10 @@ impl Transport {
     pub fn socket(&self) -> socket2::SockRef<'_> {
         match &self.kind {
             #[cfg(unix)]
-            Kind::Lane(lane) => socket2::SockRef::from(lane.socket()),
-            Kind::Tcp(stream) => socket2::SockRef::from(stream),
+            SocketKind::Lane(lane) => socket2::SockRef::from(lane.socket()),
+            SocketKind::Tcp(stream) => socket2::SockRef::from(stream),
             #[cfg(unix)]
-            Kind::Unix(stream) => socket2::SockRef::from(stream),
+            SocketKind::Unix(stream) => socket2::SockRef::from(stream),
         }
     }
 }
@@ -159,22 +159,22 @@ impl Transport {
 impl AsyncRead for Transport {
     fn poll_read(self: Pin<&mut Self>, context: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         let transport = self.get_mut();
-        ready!(transport.poll_turn(context));
+        ready!(transport.poll_yield(context));
         let before = buffer.filled().len();
         let polled = match &mut transport.kind {
             #[cfg(unix)]
-            Kind::Lane(socket) => Pin::new(socket).poll_read(context, buffer),
-            Kind::Tcp(stream) => Pin::new(stream).poll_read(context, buffer),
+            SocketKind::Lane(socket) => Pin::new(socket).poll_read(context, buffer),
+            SocketKind::Tcp(stream) => Pin::new(stream).poll_read(context, buffer),
             #[cfg(unix)]
-            Kind::Unix(stream) => Pin::new(stream).poll_read(context, buffer),
+            SocketKind::Unix(stream) => Pin::new(stream).poll_read(context, buffer),
         };
         let Poll::Ready(result) = polled else {
-            transport.in_turn = 0;
+            transport.bytes_since_yield = 0;
             return Poll::Pending;
         };
-        let came = buffer.filled().len().saturating_sub(before);
-        transport.received += came as u64;
-        transport.in_turn = transport.in_turn.saturating_add(came);
+        let received = buffer.filled().len().saturating_sub(before);
+        transport.received += received as u64;
+        transport.bytes_since_yield = transport.bytes_since_yield.saturating_add(received);
         Poll::Ready(result)
     }
 }
@@ -182,20 +182,20 @@ impl AsyncRead for Transport {
 impl AsyncWrite for Transport {
     fn poll_write(self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         let transport = self.get_mut();
-        ready!(transport.poll_turn(context));
+        ready!(transport.poll_yield(context));
         let result = ready!(match &mut transport.kind {
             #[cfg(unix)]
-            Kind::Lane(socket) => Pin::new(socket).poll_write(context, bytes),
-            Kind::Tcp(stream) => Pin::new(stream).poll_write(context, bytes),
+            SocketKind::Lane(socket) => Pin::new(socket).poll_write(context, bytes),
+            SocketKind::Tcp(stream) => Pin::new(stream).poll_write(context, bytes),
             #[cfg(unix)]
-            Kind::Unix(stream) => poll_write_without_sigpipe(stream, context, bytes),
+            SocketKind::Unix(stream) => poll_write_without_sigpipe(stream, context, bytes),
         });
         if result.is_err() && transport.is_handshaking {
             return Poll::Ready(Ok(bytes.len()));
         }
         if let Ok(count) = &result {
-            transport.in_turn = transport.in_turn.saturating_add(*count);
-            if transport.byte_counts.has_begun.load(Ordering::Relaxed) {
+            transport.bytes_since_yield = transport.bytes_since_yield.saturating_add(*count);
+            if transport.byte_counts.request_started.load(Ordering::Relaxed) {
                 ByteCounts::count(&transport.byte_counts.written, *count);
             }
         }
@@ -209,10 +209,10 @@ impl AsyncWrite for Transport {
     fn poll_shutdown(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         match &mut self.get_mut().kind {
             #[cfg(unix)]
-            Kind::Lane(socket) => Pin::new(socket).poll_shutdown(context),
-            Kind::Tcp(stream) => Pin::new(stream).poll_shutdown(context),
+            SocketKind::Lane(socket) => Pin::new(socket).poll_shutdown(context),
+            SocketKind::Tcp(stream) => Pin::new(stream).poll_shutdown(context),
             #[cfg(unix)]
-            Kind::Unix(stream) => Pin::new(stream).poll_shutdown(context),
+            SocketKind::Unix(stream) => Pin::new(stream).poll_shutdown(context),
         }
     }
 }
@@ -234,7 +234,7 @@ fn poll_write_without_sigpipe(stream: &UnixStream, context: &mut Context<'_>, by
     }
 }
 
-/// How a record begins that carries an alert, in whatever version of TLS.
+/// The first bytes of an alert record in every TLS version.
 const TLS_ALERT: &[u8] = &[21, 3];
 
 pub enum Stream {
@@ -261,57 +261,60 @@ impl Socket {
         &self.byte_counts
     }
 
-    /// A request comes next. With `look`, it is asked before whether the server has closed the connection.
-    pub fn begin_request(&mut self, look: bool) -> io::Result<()> {
-        self.byte_counts.has_begun.store(false, Ordering::Relaxed);
-        match look && self.is_dead() {
+    /// Prepares for a request. With `check_closed`, fails if the server has closed the connection.
+    pub fn begin_request(&mut self, check_closed: bool) -> io::Result<()> {
+        self.byte_counts.request_started.store(false, Ordering::Relaxed);
+        match check_closed && self.is_dead() {
             true => Err(io::Error::new(io::ErrorKind::NotConnected, "the server closed the idle connection")),
             false => Ok(()),
         }
     }
 
-    /// Nothing may be waiting between two requests: neither an end of the stream nor an answer that nobody asked for.
-    /// The system is asked and not tokio, which learns of news only when its driver has run.
+    /// Any input between two requests, whether EOF or an unsolicited response, makes the connection unusable. This asks
+    /// the kernel, because tokio sees new input only after its driver has run.
     fn is_dead(&mut self) -> bool {
         match &mut self.stream {
             Stream::Plain(transport) => {
                 !matches!(transport.peek(), Err(error) if error.kind() == io::ErrorKind::WouldBlock)
             }
-            Stream::Tls(stream) => take_waiting(stream).is_err(),
+            Stream::Tls(stream) => drain_tls_records(stream).is_err(),
         }
     }
 
-    /// Unlike before a request of HTTP/1.1 something may be waiting: HTTP/2 has words of its own.
-    pub fn resting(&mut self) -> IdleState {
+    /// Checks an idle HTTP/2 connection. Unlike in HTTP/1.1, input is allowed: the server may send control frames.
+    pub fn idle_state(&mut self) -> IdleState {
         match &mut self.stream {
             Stream::Plain(transport) => match transport.peek() {
                 Ok(0) => IdleState::Closed,
-                Ok(_) => IdleState::HasNews,
+                Ok(_) => IdleState::Readable,
                 Err(error) if error.kind() == io::ErrorKind::WouldBlock => IdleState::Silent,
                 Err(_) => IdleState::Closed,
             },
-            Stream::Tls(stream) => match take_waiting(stream) {
+            Stream::Tls(stream) => match drain_tls_records(stream) {
                 Ok(()) => IdleState::Silent,
-                Err(Waiting::Data) => IdleState::HasNews,
-                Err(Waiting::End | Waiting::Refused(_)) => IdleState::Closed,
+                Err(UnexpectedInput::Data) => IdleState::Readable,
+                Err(UnexpectedInput::End | UnexpectedInput::Refused(_)) => IdleState::Closed,
             },
         }
     }
 
-    /// A server that refuses says so before it closes, and a write meets the closing first.
-    fn reason_to_close(&mut self, error: io::Error) -> io::Error {
+    /// Replaces a write error with a pending TLS alert. A server sends the alert before it closes, but a write sees the
+    /// close first.
+    fn explain_write_error(&mut self, error: io::Error) -> io::Error {
         let Stream::Tls(stream) = &mut self.stream else { return error };
-        match take_waiting(stream) {
-            Err(Waiting::Refused(refusal)) => self.judged(io::Error::new(io::ErrorKind::InvalidData, refusal)),
+        match drain_tls_records(stream) {
+            Err(UnexpectedInput::Refused(refusal)) => {
+                self.classify_tls_error(io::Error::new(io::ErrorKind::InvalidData, refusal))
+            }
             _ => error,
         }
     }
 
-    /// Says what an error of TLS means, and what it tells about the request.
+    /// Clarifies a TLS error, and marks the request as unsent if the error proves that.
     ///
-    /// In TLS 1.3 the client's part of the handshake is over before the server has looked at its certificate, so a
-    /// refusal comes in place of the first answer. It comes before anything that the server could have read after it.
-    fn judged(&self, error: io::Error) -> io::Error {
+    /// In TLS 1.3 the client finishes its handshake before the server has checked its certificate, so a rejection
+    /// arrives in place of the first response. The server has not read the request in that case.
+    fn classify_tls_error(&self, error: io::Error) -> io::Error {
         let Stream::Tls(stream) = &self.stream else { return error };
         let session = stream.get_ref().1;
         let is_first = self.byte_counts.read() == 0 && session.tls13_tickets_received() == 0;
@@ -328,45 +331,45 @@ impl Socket {
     }
 }
 
-/// What has happened on a connection between two requests.
+/// The state of a connection between two requests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum IdleState {
     Silent,
-    HasNews,
+    Readable,
     Closed,
 }
 
-/// A server may have something to say about TLS itself while a connection rests, but not without end.
-const MOST_READS_IN_REST: usize = 64;
+/// Bounds the reading of TLS records that a server sends on an idle connection.
+const MAX_IDLE_READS: usize = 64;
 
-/// What was waiting on a TLS connection that should be silent.
-enum Waiting {
-    /// Something that nobody asked for.
+/// Input found on a TLS connection that should be silent.
+enum UnexpectedInput {
+    /// Unsolicited data.
     Data,
     End,
     Refused(rustls::Error),
 }
 
-/// Takes in what TLS has to say about itself, such as session tickets, which may come at any time.
-fn take_waiting(stream: &mut TlsStream<Transport>) -> Result<(), Waiting> {
+/// Processes TLS's own records, such as session tickets, which may arrive at any time.
+fn drain_tls_records(stream: &mut TlsStream<Transport>) -> Result<(), UnexpectedInput> {
     let (transport, session) = stream.get_mut();
-    for _ in 0..MOST_READS_IN_REST {
-        // It may have been taken in with the end of the answer before.
-        let state = session.process_new_packets().map_err(Waiting::Refused)?;
+    for _ in 0..MAX_IDLE_READS {
+        // Records may have been buffered with the end of the previous response.
+        let state = session.process_new_packets().map_err(UnexpectedInput::Refused)?;
         if state.plaintext_bytes_to_read() > 0 {
-            return Err(Waiting::Data);
+            return Err(UnexpectedInput::Data);
         }
         if state.peer_has_closed() {
-            return Err(Waiting::End);
+            return Err(UnexpectedInput::End);
         }
         match session.read_tls(&mut Unbuffered(transport)) {
             Err(error) if error.kind() == io::ErrorKind::WouldBlock => return Ok(()),
             Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
-            Ok(0) | Err(_) => return Err(Waiting::End),
+            Ok(0) | Err(_) => return Err(UnexpectedInput::End),
             Ok(_) => {}
         }
     }
-    Err(Waiting::Data)
+    Err(UnexpectedInput::Data)
 }
 
 struct Unbuffered<'a>(&'a Transport);
@@ -391,27 +394,27 @@ impl AsyncRead for Socket {
             Stream::Plain(stream) => Pin::new(stream).poll_read(context, buffer),
             Stream::Tls(stream) => Pin::new(stream).poll_read(context, buffer),
         });
-        let came = buffer.filled().get(before..).unwrap_or_default();
+        let received = buffer.filled().get(before..).unwrap_or_default();
         let is_first = socket.byte_counts.read() == 0;
-        ByteCounts::count(&socket.byte_counts.read, came.len());
-        if is_first && came.starts_with(TLS_ALERT) {
-            // It took the request for a piece of TLS, and refused it as such.
+        ByteCounts::count(&socket.byte_counts.read, received.len());
+        if is_first && received.starts_with(TLS_ALERT) {
+            // The server parsed the request as a TLS record and rejected it.
             socket.byte_counts.nothing_was_received();
             return Poll::Ready(Err(io::Error::new(io::ErrorKind::InvalidData, alerts::AnsweredInTls)));
         }
-        Poll::Ready(result.map_err(|error| socket.judged(error)))
+        Poll::Ready(result.map_err(|error| socket.classify_tls_error(error)))
     }
 }
 
 impl AsyncWrite for Socket {
     fn poll_write(self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         let socket = self.get_mut();
-        socket.byte_counts.has_begun.store(true, Ordering::Relaxed);
+        socket.byte_counts.request_started.store(true, Ordering::Relaxed);
         let result = ready!(match &mut socket.stream {
             Stream::Plain(stream) => Pin::new(stream).poll_write(context, bytes),
             Stream::Tls(stream) => Pin::new(stream).poll_write(context, bytes),
         });
-        Poll::Ready(result.map_err(|error| socket.reason_to_close(error)))
+        Poll::Ready(result.map_err(|error| socket.explain_write_error(error)))
     }
 
     fn poll_flush(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
@@ -420,7 +423,7 @@ impl AsyncWrite for Socket {
             Stream::Plain(stream) => Pin::new(stream).poll_flush(context),
             Stream::Tls(stream) => Pin::new(stream).poll_flush(context),
         });
-        Poll::Ready(result.map_err(|error| socket.reason_to_close(error)))
+        Poll::Ready(result.map_err(|error| socket.explain_write_error(error)))
     }
 
     fn poll_shutdown(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
@@ -431,9 +434,8 @@ impl AsyncWrite for Socket {
     }
 }
 
-/// A connection that rested for longer is looked at before its next use: an unread FIN means that the server has
-/// closed it. After shorter rests, in back-to-back calls, the look costs a system call and is left to the requests
-/// that could not be sent again if the connection turned out to be dead.
+/// A connection that has been idle for longer is checked for an unread FIN before its next use. The check costs a
+/// system call, so back-to-back calls make it only for requests that could not be sent again.
 pub const REST_WITHOUT_A_LOOK: Duration = Duration::from_millis(1);
 
 #[cfg(test)]
@@ -445,8 +447,8 @@ mod tests {
     use super::*;
     use crate::rt::lane::driver::Driver;
 
-    /// Reads in one turn whatever it may.
-    async fn read_in_a_turn(transport: &mut Transport) -> usize {
+    /// Reads until the transport yields.
+    async fn read_in_one_poll(transport: &mut Transport) -> usize {
         let mut space = vec![0; 16 << 10];
         std::future::poll_fn(|context| {
             let mut read = 0;
@@ -467,31 +469,31 @@ mod tests {
     fn a_turn_ends_though_there_is_more_to_read() {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a listener");
         let address = listener.local_addr().expect("an address");
-        // As much as the system takes without anybody reading.
+        // Writes until the kernel's buffers are full.
         let fill = || {
-            let (mut theirs, _) = listener.accept().expect("accepted");
-            theirs.set_nonblocking(true).expect("nonblocking");
+            let (mut peer, _) = listener.accept().expect("accepted");
+            peer.set_nonblocking(true).expect("nonblocking");
             let mut written = 0;
-            while let Ok(bytes) = theirs.write(&[0; 16 << 10]) {
+            while let Ok(bytes) = peer.write(&[0; 16 << 10]) {
                 written += bytes;
             }
-            assert!(written > 2 * BYTES_IN_A_TURN, "{written} bytes");
-            theirs
+            assert!(written > 2 * MAX_BYTES_PER_POLL, "{written} bytes");
+            peer
         };
         let mut driver = Driver::new().expect("a driver");
         let on_a_lane = async {
             let mut transport = Transport::from(LaneSocket::connect_tcp(address).await.expect("connected"));
-            let _theirs = fill();
-            read_in_a_turn(&mut transport).await
+            let _peer = fill();
+            read_in_one_poll(&mut transport).await
         };
         let on_a_runtime = async {
             let mut transport = Transport::from(TcpStream::connect(address).await.expect("connected"));
-            let _theirs = fill();
-            read_in_a_turn(&mut transport).await
+            let _peer = fill();
+            read_in_one_poll(&mut transport).await
         };
         let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build().expect("a runtime");
         for read in [driver.block_on(|| on_a_lane, &mut |_| {}), runtime.block_on(on_a_runtime)] {
-            assert!(read <= BYTES_IN_A_TURN + (16 << 10), "{read} bytes");
+            assert!(read <= MAX_BYTES_PER_POLL + (16 << 10), "{read} bytes");
         }
     }
 }

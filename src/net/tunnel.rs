@@ -1,4 +1,4 @@
-//! A way through an HTTP proxy to a server that speaks TLS: the proxy sees its name and nothing of what is said.
+//! A CONNECT tunnel through an HTTP proxy, for TLS and gRPC. With TLS, the proxy learns only the server's name.
 
 use std::io;
 
@@ -8,16 +8,16 @@ use super::proxy::Via;
 use super::socket::Transport;
 use super::url::Origin;
 
-/// A proxy's answer has a head and nothing else.
-const LARGEST_HEAD: usize = 16 << 10;
+/// Limits the proxy's response, which is only a head.
+const MAX_HEAD_BYTES: usize = 16 << 10;
 
 /// Asks the proxy at the other end for a connection to `origin`.
 pub async fn open(transport: &mut Transport, origin: &Origin, via: &Via) -> Result<(), String> {
     let broken = |error: io::Error| format!("the connection to the proxy {} broke: {error}", via.origin);
     write_all(transport, request(origin, via).as_bytes()).await.map_err(broken)?;
     let head = read_head(transport).await.map_err(broken)?;
-    let first = head.lines().next().unwrap_or_default();
-    let mut words = first.splitn(3, ' ');
+    let status_line = head.lines().next().unwrap_or_default();
+    let mut words = status_line.splitn(3, ' ');
     let status = match (words.next(), words.next()) {
         (Some("HTTP/1.1" | "HTTP/1.0"), Some(status)) => status,
         _ => return Err(format!("the proxy {} does not answer in HTTP; is it a proxy?", via.origin)),
@@ -61,14 +61,14 @@ async fn write_all(transport: &mut Transport, mut bytes: &[u8]) -> io::Result<()
     Ok(())
 }
 
-const END: &[u8] = b"\r\n\r\n";
+const HEAD_END: &[u8] = b"\r\n\r\n";
 
-/// No byte more: in gRPC the server behind the proxy speaks first, and may have spoken already.
+/// Never reads past the head: a gRPC server speaks first, and its bytes may already follow.
 async fn read_head(transport: &mut Transport) -> io::Result<String> {
     let mut head = Vec::new();
-    while !head.ends_with(END) {
-        let mut piece = [0; END.len()];
-        let mut buffer = ReadBuf::new(piece.get_mut(..missing(&head)).unwrap_or_default());
+    while !head.ends_with(HEAD_END) {
+        let mut piece = [0; HEAD_END.len()];
+        let mut buffer = ReadBuf::new(piece.get_mut(..min_remaining(&head)).unwrap_or_default());
         std::future::poll_fn(|context| std::pin::Pin::new(&mut *transport).poll_read(context, &mut buffer)).await?;
         if buffer.filled().is_empty() {
             return Err(io::Error::new(io::ErrorKind::UnexpectedEof, "it closed without an answer"));
@@ -76,17 +76,17 @@ async fn read_head(transport: &mut Transport) -> io::Result<String> {
         head.extend_from_slice(buffer.filled());
         // A refusal may have a body; its first line is enough.
         let is_refusal = head.len() > 12 && !head.get(8..).is_some_and(|rest| rest.starts_with(b" 2"));
-        if (is_refusal && head.contains(&b'\n')) || head.len() > LARGEST_HEAD {
+        if (is_refusal && head.contains(&b'\n')) || head.len() > MAX_HEAD_BYTES {
             break;
         }
     }
     Ok(String::from_utf8_lossy(&head).into_owned())
 }
 
-/// How many bytes a head has still to have at least.
-fn missing(head: &[u8]) -> usize {
-    let is_begun = |length: &usize| END.get(..*length).is_some_and(|begun| head.ends_with(begun));
-    END.len() - (0..END.len()).rev().find(is_begun).unwrap_or(0)
+/// The minimum number of bytes that could complete `head`.
+fn min_remaining(head: &[u8]) -> usize {
+    let ends_with_prefix = |length: &usize| HEAD_END.get(..*length).is_some_and(|prefix| head.ends_with(prefix));
+    HEAD_END.len() - (0..HEAD_END.len()).rev().find(ends_with_prefix).unwrap_or(0)
 }
 
 #[cfg(test)]
@@ -98,7 +98,7 @@ mod tests {
         for (head, bytes) in
             [("", 4), ("HTTP/1.1 200 OK", 4), ("OK\r", 3), ("OK\r\n", 2), ("OK\r\n\r", 1), ("\r\nA: b", 4)]
         {
-            assert_eq!(missing(head.as_bytes()), bytes, "{head:?}");
+            assert_eq!(min_remaining(head.as_bytes()), bytes, "{head:?}");
         }
     }
 }

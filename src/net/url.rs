@@ -1,4 +1,4 @@
-//! One endpoint: a base URL, taken apart once.
+//! The base URL of an endpoint, parsed once.
 
 use std::fmt;
 use std::net::Ipv6Addr;
@@ -43,7 +43,7 @@ pub enum Address {
     Unix { path: String },
 }
 
-/// Whom a connection reaches: connections are shared, and credentials are kept, per origin.
+/// The scheme and address of a server. Connections are pooled, and credentials are kept, per origin.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Origin {
     pub scheme: Scheme,
@@ -70,24 +70,25 @@ pub struct Url {
     path: String,
     query: Vec<(String, String)>,
     credentials: Option<Credentials>,
-    /// Whether it was said how the server speaks.
+    /// Whether the scheme was explicit.
     has_scheme: bool,
 }
 
 impl Url {
-    /// Takes an endpoint's URL apart; everything that cannot work is refused here and not at the first request.
-    /// The error says which URL and why, without credentials.
+    /// Parses an endpoint's URL. An unusable URL is rejected here rather than at the first request. The error has the
+    /// URL, without credentials, and the reason.
     pub fn parse(text: &str) -> Result<Url, String> {
-        Url::take_apart(text).map_err(|why| format!("'{}': {why}", without_userinfo(text)))
+        Url::parse_with_scheme(text).map_err(|why| format!("'{}': {why}", without_userinfo(text)))
     }
 
-    /// As `parse` for what an application or a member writes, which may leave the scheme out: it is http then, until
-    /// `encrypted_unless_said`.
+    /// Like `parse`, for a URL from the application or a member, which may omit the scheme. The default is http;
+    /// `default_to_https` changes it.
     pub fn parse_given(text: &str) -> Result<Url, String> {
         Url::parse_shown_as(text, &without_userinfo(text))
     }
 
-    /// As `parse_given`, for a list with commas between: a comma in a password cuts it in two, and a piece of it must not be shown.
+    /// Like `parse_lenient`, for a comma-separated list. A comma in a password splits it, so errors must not show the
+    /// fragments.
     pub fn parse_list(urls: &str) -> Result<Vec<Url>, String> {
         let has_userinfo = urls.contains('@');
         let pieces = urls.split(',').map(str::trim);
@@ -100,12 +101,12 @@ impl Url {
 
     fn parse_shown_as(text: &str, shown: &str) -> Result<Url, String> {
         let before_query = text.split('?').next().unwrap_or_default();
-        let taken = match before_query.matches("://").count() {
+        let parsed = match before_query.matches("://").count() {
             0 => Url::parse_without_scheme(text),
-            1 => Url::take_apart(text),
+            1 => Url::parse_with_scheme(text),
             _ => Err("names several URLs".to_owned()),
         };
-        taken.map_err(|why| {
+        parsed.map_err(|why| {
             let hint = match why.contains("port must be") && text.contains('@') {
                 true => "; in a password '/' is written %2F, '?' %3F and '#' %23",
                 false => "",
@@ -115,7 +116,7 @@ impl Url {
         })
     }
 
-    fn take_apart(text: &str) -> Result<Url, String> {
+    fn parse_with_scheme(text: &str) -> Result<Url, String> {
         let (scheme, rest) =
             text.split_once("://").ok_or("has no scheme; write it as https://host:port, or http:// without TLS")?;
         let scheme = Scheme::parse(&scheme.to_ascii_lowercase());
@@ -125,7 +126,7 @@ impl Url {
         }
     }
 
-    /// `host:port`, and nothing less: a word alone is more likely a slip.
+    /// Requires `host:port`, because a single word is more likely a mistake.
     fn parse_without_scheme(text: &str) -> Result<Url, String> {
         let before_colon = text.split(':').next().unwrap_or_default();
         if Scheme::parse(before_colon).is_some() {
@@ -135,7 +136,7 @@ impl Url {
             return Err("has no scheme; write it as https://host:port, or http:// without TLS".into());
         }
         let endpoint = Url::parse_tcp(Scheme::Http, text)?;
-        match after_host(&endpoint.host_header).is_empty() {
+        match port_suffix(&endpoint.host_header).is_empty() {
             true => {
                 Err("has neither scheme nor port; write it as https://host:port, http://host:port or host:port".into())
             }
@@ -147,7 +148,7 @@ impl Url {
         if path.is_empty() || path.contains('\0') {
             return Err("has no socket path; write it as unix:///path/to/socket".into());
         }
-        // A path shows.
+        // The path appears in messages, so it must not hold a password.
         let user = path.split('/').next().and_then(|first| first.split_once('@'));
         if user.is_some_and(|(user, _)| user.contains(':')) {
             return Err("has a user name, which etcd_config_set_credentials takes for a socket".into());
@@ -165,7 +166,7 @@ impl Url {
     }
 
     fn parse_tcp(scheme: Scheme, rest: &str) -> Result<Url, String> {
-        let (zone, without_zone) = take_zone(rest).unzip();
+        let (zone, without_zone) = split_zone(rest).unzip();
         let url = format!("{}://{}", scheme.name(), without_zone.as_deref().unwrap_or(rest));
         let uri: Uri = url.parse().map_err(|error| format!("is not a URL ({error}); write it as http://host:port"))?;
         let authority = uri.authority().ok_or("has no host")?;
@@ -219,7 +220,7 @@ impl Url {
         &self.host_header
     }
 
-    /// User name and password that the URL itself carried.
+    /// The user name and password from the URL itself.
     pub fn own_credentials(&self) -> Option<&Credentials> {
         self.credentials.as_ref()
     }
@@ -230,7 +231,7 @@ impl Url {
         self
     }
 
-    /// The same endpoint, reached by TLS where its URL did not say how.
+    /// Switches to https if the URL had no scheme.
     pub fn encrypted_unless_said(self) -> Url {
         if self.has_scheme {
             return self;
@@ -240,7 +241,7 @@ impl Url {
         Url { url, origin: Arc::new(origin), has_scheme: true, ..self }
     }
 
-    /// Why requests for keys with this prefix would miss the API: the URL names the API's path, which they bring themselves.
+    /// Returns an error text if the URL ends in the API's path, which requests with `keys_prefix` would add again.
     pub fn repeats_the_api(&self, keys_prefix: &str) -> Option<String> {
         let api = match self.path.as_str() {
             path if path.ends_with("/v2/keys") && keys_prefix.starts_with("/v2") => "/v2/keys",
@@ -248,19 +249,19 @@ impl Url {
             "/v3" => "/v3",
             _ => return None,
         };
-        let right = self.url.rsplit_once(api).map_or("", |(before, _)| before);
-        // Without a scheme it may mean https.
+        let corrected = self.url.rsplit_once(api).map_or("", |(before, _)| before);
+        // Do not suggest http for a URL without a scheme, which may mean https.
         let as_written = |url: &str| url.strip_prefix("http://").filter(|_| !self.has_scheme).unwrap_or(url).to_owned();
-        let (url, right) = (as_written(&self.url), as_written(right));
-        Some(format!("'{url}': ends in {api}, which the library adds by itself; write it as {right}"))
+        let (url, corrected) = (as_written(&self.url), as_written(corrected));
+        Some(format!("'{url}': ends in {api}, which the library adds by itself; write it as {corrected}"))
     }
 
-    /// Whether requests to both go to the same place, however the URLs are written.
+    /// Whether both URLs name the same endpoint, however they are spelled.
     pub fn is_same_place(&self, other: &Url) -> bool {
         (&self.origin, &self.path, &self.query) == (&other.origin, &other.path, &other.query)
     }
 
-    /// The request target: the endpoint's own path in front, its own query merged into the request's as Go does.
+    /// Builds the request target. Prepends the endpoint's path and merges its query into the request's, as Go does.
     pub fn path_and_query(&self, path: &str, query: &str) -> String {
         let merged;
         let query = if self.query.is_empty() {
@@ -296,9 +297,9 @@ impl Url {
     }
 }
 
-/// The interface that leads to an IPv6 address, as in `[fe80::1%25eth0]` (RFC 6874) or, as many write it, `[fe80::1%eth0]`; and the
-/// URL without it, as the server gets it.
-fn take_zone(rest: &str) -> Option<(&str, String)> {
+/// Splits off an IPv6 zone, written `[fe80::1%25eth0]` (RFC 6874) or, commonly, `[fe80::1%eth0]`. Returns the zone and
+/// the URL without it, which the server gets.
+fn split_zone(rest: &str) -> Option<(&str, String)> {
     let (before, bracketed) = rest.split_once('[')?;
     let (inside, after) = bracketed.split_once(']')?;
     let (address, zone) = inside.split_once('%')?;
@@ -307,8 +308,8 @@ fn take_zone(rest: &str) -> Option<(&str, String)> {
     (is_name && address.parse::<Ipv6Addr>().is_ok()).then(|| (zone, format!("{before}[{address}]{after}")))
 }
 
-/// What stands in front of every request's path, as Go joins the two: decoded, without `.`, `..` and empty segments, and
-/// encoded again.
+/// Normalises the endpoint's path as Go does when it joins paths: decodes it, resolves `.`, `..` and empty segments,
+/// and encodes it again.
 fn clean_path(path: &str) -> String {
     let decoded = percent::decode(path);
     let mut segments = Vec::new();
@@ -334,14 +335,14 @@ fn split_userinfo(authority: &Authority) -> (Option<&str>, &str) {
     }
 }
 
-/// The colon and the port, if they are there.
-fn after_host(host_header: &str) -> &str {
+/// Returns the colon and the port, or an empty string.
+fn port_suffix(host_header: &str) -> &str {
     let after_brackets = host_header.rsplit_once(']').map_or(host_header, |(_, after)| after);
     after_brackets.find(':').and_then(|colon| after_brackets.get(colon..)).unwrap_or_default()
 }
 
 fn port_of(authority: &Authority, host_header: &str, scheme: Scheme) -> Result<u16, String> {
-    match (authority.port_u16(), !after_host(host_header).is_empty()) {
+    match (authority.port_u16(), !port_suffix(host_header).is_empty()) {
         (Some(0), _) => Err("port 0 cannot be connected to".into()),
         (Some(port), _) => Ok(port),
         (None, true) => Err("the port must be a number from 1 to 65535".into()),
@@ -395,8 +396,8 @@ mod tests {
             assert_eq!(encrypted.url(), format!("https://{text}"));
             assert!(encrypted.origin().scheme.is_encrypted());
         }
-        let said = Url::parse_given("http://localhost:2379").expect("valid").encrypted_unless_said();
-        assert_eq!(said.url(), "http://localhost:2379");
+        let explicit = Url::parse_given("http://localhost:2379").expect("valid").encrypted_unless_said();
+        assert_eq!(explicit.url(), "http://localhost:2379");
     }
 
     #[test]
@@ -437,9 +438,9 @@ mod tests {
             ("/v3", "/v2/keys", "/v3"),
         ] {
             let endpoint = Url::parse(&format!("http://u:p@h:1{path}")).expect(path);
-            let right = format!("http://h:1{}", path.trim_end_matches('/').trim_end_matches(api));
+            let corrected = format!("http://h:1{}", path.trim_end_matches('/').trim_end_matches(api));
             let why = endpoint.repeats_the_api(prefix).expect(path);
-            assert!(why.ends_with(&format!("write it as {right}")), "{why}");
+            assert!(why.ends_with(&format!("write it as {corrected}")), "{why}");
         }
         for (path, prefix) in
             [("", "/v2/keys"), ("/etcd", "/v2/keys"), ("/etcd/v2", "/v2/keys"), ("/v2/keys", ""), ("/v2", "/keys")]

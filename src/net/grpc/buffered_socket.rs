@@ -1,5 +1,5 @@
-//! The socket under an HTTP/2 connection, which keeps it to itself: shared, so that it can be asked what it has met. What is said in
-//! many pieces goes out in one, and what breaks is remembered as it was: h2 hands on no more than its words.
+//! The socket under an HTTP/2 connection. h2 takes ownership of its socket, so this one is shared to allow inspection.
+//! It coalesces small writes and keeps the original I/O error, of which h2 passes on only the text.
 
 use std::io;
 use std::pin::Pin;
@@ -10,34 +10,34 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 use crate::net::socket::{IdleState, Socket};
 
-/// So much is collected before it goes out.
-const SENT_AT_ONCE: usize = 64 << 10;
+/// The write buffer is sent when it reaches this size.
+const MAX_BUFFERED: usize = 64 << 10;
 
-/// More room than this is given back when all has gone out.
-const KEPT_ROOM: usize = 16 << 10;
+/// A larger write buffer is freed once it has been sent.
+const MAX_IDLE_CAPACITY: usize = 16 << 10;
 
 const CLOSED: &str = "the server closed it";
 
-/// A server of HTTP/2 says its settings before it does anything; Go's HTTP/1.1 closes without an answer.
-const WORDLESS: &str = "the server closed it without a word of HTTP/2; if this port is for HTTP alone, gRPC is at the URLs of etcd's \
+/// An HTTP/2 server always sends its settings first. Go's HTTP/1.1 server closes without a response.
+const CLOSED_BEFORE_SETTINGS: &str = "the server closed it without a word of HTTP/2; if this port is for HTTP alone, gRPC is at the URLs of etcd's \
                         --listen-client-urls";
 
-/// One side uses it at a time, so that the lock is never waited for.
+/// Only one owner uses it at a time, so the lock is never contended.
 #[derive(Clone)]
-pub struct BufferedSocket(Arc<Mutex<State>>);
+pub struct BufferedSocket(Arc<Mutex<SocketState>>);
 
-struct State {
+struct SocketState {
     socket: Socket,
     outgoing: Vec<u8>,
-    /// How much of it has gone out.
-    gone: usize,
-    /// Why nothing more is written.
+    /// How many bytes of `outgoing` have been sent.
+    sent: usize,
+    /// The error that stopped writing.
     failure: Option<io::Error>,
-    /// Whether there may still be something to read behind that.
-    reads_on: bool,
+    /// Whether input may remain after `failure`.
+    is_readable: bool,
 }
 
-/// The server has answered in HTTP/1.1: it has understood nothing.
+/// The server responded in HTTP/1.1, so it did not understand the request.
 #[derive(Debug)]
 pub struct AnsweredInHttp1;
 
@@ -52,82 +52,85 @@ impl std::error::Error for AnsweredInHttp1 {}
 impl BufferedSocket {
     pub fn new(socket: Socket) -> BufferedSocket {
         let (outgoing, failure) = (Vec::new(), None);
-        let state = State { socket, outgoing, gone: 0, failure, reads_on: true };
+        let state = SocketState { socket, outgoing, sent: 0, failure, is_readable: true };
         BufferedSocket(Arc::new(Mutex::new(state)))
     }
 
-    /// What has happened on it since the last answer.
-    pub fn resting(&self) -> IdleState {
-        self.state().socket.resting()
+    /// Checks for input or a close since the last response.
+    pub fn idle_state(&self) -> IdleState {
+        self.state().socket.idle_state()
     }
 
-    /// Sends what was written. That it fails is told by the next read, behind all that the server has still said.
+    /// Sends the buffered bytes. A later read reports any failure, after the server's remaining data.
     pub fn send(&self, context: &mut Context<'_>) {
         let _ = self.state().poll_send(context);
     }
 
-    /// A few words of HTTP/2 may wait for the next request, and nothing large.
-    pub fn may_rest(&self) -> bool {
+    /// Whether the socket can be pooled. A few control frames may stay buffered until the next request, but no more.
+    pub fn is_reusable(&self) -> bool {
         let state = self.state();
-        state.outgoing.len() <= KEPT_ROOM && state.failure.is_none()
+        state.outgoing.len() <= MAX_IDLE_CAPACITY && state.failure.is_none()
     }
 
-    /// Why it has ended, once.
+    /// Takes the error that ended the connection.
     pub fn take_failure(&self) -> Option<io::Error> {
         self.state().failure.take()
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
+    fn state(&self) -> MutexGuard<'_, SocketState> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl State {
+impl SocketState {
     fn poll_send(&mut self, context: &mut Context<'_>) -> Poll<()> {
         if self.outgoing.is_empty() {
             return Poll::Ready(());
         }
         match ready!(self.poll_write_out(context)) {
-            Ok(()) if self.outgoing.capacity() <= KEPT_ROOM => self.outgoing.clear(),
+            Ok(()) if self.outgoing.capacity() <= MAX_IDLE_CAPACITY => self.outgoing.clear(),
             Ok(()) => self.outgoing = Vec::new(),
             Err(error) => {
-                // A server that refuses says why, and then closes: the write may meet the closing first.
+                // A server sends its refusal and then closes, but the write may see the close first.
                 let is_closing = matches!(error.kind(), io::ErrorKind::ConnectionReset | io::ErrorKind::BrokenPipe);
                 self.fail(error, is_closing);
-                // The next read tells it.
+                // The next read reports the error.
                 context.waker().wake_by_ref();
             }
         }
-        self.gone = 0;
+        self.sent = 0;
         Poll::Ready(())
     }
 
     fn poll_write_out(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         let mut socket = Pin::new(&mut self.socket);
-        while let Some(rest) = self.outgoing.get(self.gone..).filter(|rest| !rest.is_empty()) {
+        while let Some(rest) = self.outgoing.get(self.sent..).filter(|rest| !rest.is_empty()) {
             match ready!(socket.as_mut().poll_write(context, rest))? {
                 0 => return Poll::Ready(Err(io::ErrorKind::WriteZero.into())),
-                written => self.gone += written,
+                written => self.sent += written,
             }
         }
         socket.poll_flush(context)
     }
 
-    fn fail(&mut self, error: io::Error, reads_on: bool) {
+    fn fail(&mut self, error: io::Error, is_readable: bool) {
         self.outgoing = Vec::new();
-        self.reads_on = reads_on;
-        // The first one is the reason of the others.
+        self.is_readable = is_readable;
+        // Keep the first error, which caused the others.
         self.failure.get_or_insert(error);
     }
 
     fn poll_read(&mut self, context: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         let (before, is_first) = (buffer.filled().len(), self.socket.byte_counts().read() == 0);
         ready!(Pin::new(&mut self.socket).poll_read(context, buffer))?;
-        let came = buffer.filled().get(before..).unwrap_or_default();
-        if came.is_empty() {
-            self.fail(io::Error::new(io::ErrorKind::UnexpectedEof, if is_first { WORDLESS } else { CLOSED }), true);
+        let received = buffer.filled().get(before..).unwrap_or_default();
+        if received.is_empty() {
+            self.fail(
+                io::Error::new(io::ErrorKind::UnexpectedEof, if is_first { CLOSED_BEFORE_SETTINGS } else { CLOSED }),
+                true,
+            );
         }
-        if is_first && came.starts_with(b"HTTP/1.") {
+        if is_first && received.starts_with(b"HTTP/1.") {
             self.socket.byte_counts().nothing_was_received();
             return Poll::Ready(Err(io::Error::new(io::ErrorKind::InvalidData, AnsweredInHttp1)));
         }
@@ -135,7 +138,7 @@ impl State {
     }
 }
 
-/// What h2 gets of an error that is kept.
+/// Copies an error for h2, so that the original can be kept.
 fn copy_of(error: &io::Error) -> io::Error {
     io::Error::new(error.kind(), error.to_string())
 }
@@ -143,7 +146,7 @@ fn copy_of(error: &io::Error) -> io::Error {
 impl AsyncRead for BufferedSocket {
     fn poll_read(self: Pin<&mut Self>, context: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         let mut state = self.state();
-        if let Some(failure) = state.failure.as_ref().filter(|_| !state.reads_on) {
+        if let Some(failure) = state.failure.as_ref().filter(|_| !state.is_readable) {
             return Poll::Ready(Err(copy_of(failure)));
         }
         let read = ready!(state.poll_read(context, buffer));
@@ -158,29 +161,29 @@ impl AsyncRead for BufferedSocket {
 impl AsyncWrite for BufferedSocket {
     fn poll_write(self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         let mut state = self.state();
-        if state.outgoing.len() >= SENT_AT_ONCE {
+        if state.outgoing.len() >= MAX_BUFFERED {
             ready!(state.poll_send(context));
         }
-        let taken = bytes.get(..SENT_AT_ONCE - state.outgoing.len()).unwrap_or(bytes);
-        // Nobody listens any more, and what was still to be said is no part of what went out.
+        let taken = bytes.get(..MAX_BUFFERED - state.outgoing.len()).unwrap_or(bytes);
+        // After a failure, output is discarded and does not count as sent.
         if state.failure.is_none() {
-            // By itself it would double, and be larger in the end than what a lack of memory may end the process for.
+            // `Vec`'s own doubling could exceed the size up to which a failed allocation may abort the process.
             let (length, capacity) = (state.outgoing.len(), state.outgoing.capacity());
             if length + taken.len() > capacity {
-                let room = (length + taken.len()).next_power_of_two();
-                state.outgoing.reserve_exact(room - length);
+                let new_capacity = (length + taken.len()).next_power_of_two();
+                state.outgoing.reserve_exact(new_capacity - length);
             }
             state.outgoing.extend_from_slice(taken);
         }
         Poll::Ready(Ok(taken.len()))
     }
 
-    /// Whoever drives the connection sends when it has said everything.
+    /// Does nothing: the connection's driver calls `send` when h2 has written everything.
     fn poll_flush(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<()>> {
         Poll::Ready(Ok(()))
     }
 
-    /// It is closed with its connection.
+    /// Does nothing: the socket closes when the connection is dropped.
     fn poll_shutdown(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<()>> {
         Poll::Ready(Ok(()))
     }

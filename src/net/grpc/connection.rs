@@ -1,4 +1,4 @@
-//! One HTTP/2 connection with one call at a time. Nothing happens on it by itself: whoever waits for an answer drives it.
+//! One HTTP/2 connection with one call at a time. It has no task of its own: waiting for a response drives it.
 
 use std::io;
 use std::pin::Pin;
@@ -12,7 +12,7 @@ use h2::{Reason, RecvStream, SendStream};
 use http::HeaderMap;
 
 use super::buffered_socket::{AnsweredInHttp1, BufferedSocket};
-use super::message::{Incoming, Malformed, PREFIX};
+use super::message::{Malformed, MessageBuffer, PREFIX_LEN};
 use super::status::{Code, Refusal};
 use crate::common::error::Error;
 use crate::common::percent;
@@ -20,43 +20,43 @@ use crate::net::cluster_id::ClusterId;
 use crate::net::slots::Slot;
 use crate::net::socket::{ByteCounts, IdleState, REST_WITHOUT_A_LOOK, Socket, Stream};
 
-/// What the server may send before it hears that we have read it: enough for a listing to come without pauses.
+/// The flow-control window, large enough for a listing to arrive without pauses.
 const WINDOW: u32 = 4 << 20;
 
-/// All headers of an answer together; etcd's are far smaller.
-const MOST_HEADER_BYTES: u32 = 64 << 10;
+/// The limit for all headers of a response together. etcd's are far smaller.
+const MAX_HEADER_BYTES: u32 = 64 << 10;
 
-/// All that may come before the head of an answer, where nothing but a few words of HTTP/2 are expected.
-const MOST_BEFORE_HEAD: u64 = 1 << 20;
+/// The limit for input before the response head, where only a few control frames are expected.
+const MAX_BYTES_BEFORE_HEAD: u64 = 1 << 20;
 
-/// What may have come while it rested: settings, pings, and the word that the server closes.
-const MOST_IN_REST: u64 = 64 << 10;
+/// The limit for input on an idle connection: SETTINGS, PING and GOAWAY frames.
+const MAX_IDLE_BYTES: u64 = 64 << 10;
 
 pub struct Channel {
     sender: SendRequest<Bytes>,
-    link: Link,
+    driver: ConnectionDriver,
     byte_counts: Arc<ByteCounts>,
-    resting_since: Instant,
+    idle_since: Instant,
     calls: u64,
-    place: Option<Slot>,
-    /// To which the server has shown that it belongs.
+    slot: Option<Slot>,
+    /// The cluster that the server has been checked against.
     pub cluster: Option<ClusterId>,
 }
 
-/// Why a call has no answer.
+/// Why a call has no response.
 #[derive(Debug)]
 pub enum ConnectionError {
-    /// The server has said that it did not take the request.
+    /// The server reported that it did not process the request.
     NotTaken(String),
     /// The connection ended.
     Socket(io::Error),
-    /// The server ended the call, and nothing else.
+    /// The server reset only this stream.
     Reset(String),
-    /// It speaks HTTP and no gRPC, and has understood nothing.
-    HttpAlone,
-    /// It speaks HTTP/2 in a way that makes no sense, or no gRPC.
+    /// The server speaks HTTP but not gRPC, so it did not understand the request.
+    HttpOnly,
+    /// The response is not valid HTTP/2 or gRPC.
     Malformed(String),
-    /// Somebody on the way has answered, or a server that is not etcd.
+    /// The response came from an intermediary, or from a server that is not etcd.
     HttpStatus(u16),
     TooLarge,
     /// Something else, such as a lack of memory.
@@ -82,7 +82,7 @@ impl From<Error> for ConnectionError {
 }
 
 impl Channel {
-    /// Begins HTTP/2 on a connection. Nothing goes out before the first request.
+    /// Starts HTTP/2 on a connection. Sends nothing before the first request.
     pub async fn open(stream: Stream) -> Result<Channel, h2::Error> {
         let socket = Socket::new(stream);
         let byte_counts = socket.byte_counts().clone();
@@ -92,70 +92,70 @@ impl Channel {
             .enable_push(false)
             .initial_window_size(WINDOW)
             .initial_connection_window_size(WINDOW)
-            .max_header_list_size(MOST_HEADER_BYTES);
+            .max_header_list_size(MAX_HEADER_BYTES);
         let (sender, connection) = builder.handshake(socket.clone()).await?;
-        let link = Link { connection, socket, has_ended: false };
-        Ok(Channel { sender, link, byte_counts, resting_since: Instant::now(), calls: 0, place: None, cluster: None })
+        let driver = ConnectionDriver { connection, socket, has_ended: false };
+        Ok(Channel { sender, driver, byte_counts, idle_since: Instant::now(), calls: 0, slot: None, cluster: None })
     }
 
-    /// Until it rests, its call has this place.
-    pub fn hold(&mut self, place: Option<Slot>) {
-        self.place = place;
+    /// Holds the call's slot until the channel becomes idle.
+    pub fn hold(&mut self, slot: Option<Slot>) {
+        self.slot = slot;
     }
 
     pub fn byte_counts(&self) -> &Arc<ByteCounts> {
         &self.byte_counts
     }
 
-    /// Whether an earlier call went over it; only then can it have been closed behind our back.
+    /// Whether it has carried an earlier call. Only such a channel can have been closed unnoticed.
     pub fn is_reused(&self) -> bool {
         self.calls > 1
     }
 
     pub fn resting_since(&self) -> Instant {
-        self.resting_since
+        self.idle_since
     }
 
-    /// Whether it can carry another call, as far as can be known before the request goes out. What the server has said while
-    /// it rested is taken in, and answered.
+    /// Whether it can carry another call, as far as is known before sending. Processes the frames that arrived while it
+    /// was idle.
     pub async fn is_open(&mut self, may_resend: bool) -> bool {
-        if self.calls == 0 || (may_resend && self.resting_since.elapsed() <= REST_WITHOUT_A_LOOK) {
-            return !self.link.has_ended;
+        if self.calls == 0 || (may_resend && self.idle_since.elapsed() <= REST_WITHOUT_A_LOOK) {
+            return !self.driver.has_ended;
         }
         let before = self.byte_counts.read();
-        while !self.link.has_ended && self.byte_counts.read().saturating_sub(before) <= MOST_IN_REST {
-            match self.link.socket.resting() {
+        while !self.driver.has_ended && self.byte_counts.read().saturating_sub(before) <= MAX_IDLE_BYTES {
+            match self.driver.socket.idle_state() {
                 IdleState::Silent => return true,
                 IdleState::Closed => return false,
-                IdleState::HasNews => self.link.take_news(&self.byte_counts).await,
+                IdleState::Readable => self.driver.read_pending(&self.byte_counts).await,
             }
         }
         false
     }
 
-    /// Sends a request whose only message is `message`, and gives the head of the answer. Of one that goes on the end is said when
-    /// the answer is there: etcd's `grpc-proxy` gives it up otherwise.
+    /// Sends a request with one message and waits for the response head. A streaming request is closed only after the
+    /// response has arrived, because etcd's `grpc-proxy` abandons it otherwise.
     pub async fn send(
         &mut self,
         head: http::Request<()>,
         message: Bytes,
-        goes_on: bool,
+        is_streaming: bool,
     ) -> Result<GrpcResponse, ConnectionError> {
-        let (mut request, mut answering) = self.send_head(head).await?;
-        request.send_data(message, !goes_on).map_err(|error| self.link.broken(error))?;
-        let answer = answering.head(self).await?;
-        Ok(GrpcResponse { request: goes_on.then_some(request), ..answer })
+        let (mut request, mut pending) = self.send_head(head).await?;
+        request.send_data(message, !is_streaming).map_err(|error| self.driver.classify_error(error))?;
+        let response = pending.head(self).await?;
+        Ok(GrpcResponse { request: is_streaming.then_some(request), ..response })
     }
 
-    /// Sends a request whose only message is `message`. It ends with that.
+    /// Sends a request with one message and closes the request stream.
     pub async fn send_without_waiting(
         &mut self,
         head: http::Request<()>,
         message: Bytes,
     ) -> Result<PendingResponse, ConnectionError> {
-        let (mut request, answering) = self.send_head(head).await?;
-        request.send_data(message, true).map_err(|error| self.link.broken(error))?;
-        Ok(answering)
+        let (mut request, pending) = self.send_head(head).await?;
+        request.send_data(message, true).map_err(|error| self.driver.classify_error(error))?;
+        Ok(pending)
     }
 
     /// Sends the head of a request; its messages follow.
@@ -164,51 +164,51 @@ impl Channel {
         head: http::Request<()>,
     ) -> Result<(SendStream<Bytes>, PendingResponse), ConnectionError> {
         self.calls += 1;
-        let Channel { sender, link, .. } = self;
-        link.drive(|context| sender.poll_ready(context)).await?;
-        let (response, request) = sender.send_request(head, false).map_err(|error| link.broken(error))?;
+        let Channel { sender, driver, .. } = self;
+        driver.drive(|context| sender.poll_ready(context)).await?;
+        let (response, request) = sender.send_request(head, false).map_err(|error| driver.classify_error(error))?;
         Ok((request, PendingResponse(response)))
     }
 
-    /// One more message of a request that goes on. It goes out when the next answer is waited for.
+    /// Queues another message of a streaming request. It is sent during the next wait for a response.
     pub fn send_message(&self, request: &mut SendStream<Bytes>, message: Bytes) -> Result<(), ConnectionError> {
-        request.send_data(message, false).map_err(|error| self.link.broken(error))
+        request.send_data(message, false).map_err(|error| self.driver.classify_error(error))
     }
 
-    /// After the answer has been read to its end: may the connection carry another call?
+    /// Releases the slot after the response has been read. Returns whether the channel can carry another call.
     pub fn rest(&mut self) -> bool {
-        self.place = None;
-        self.resting_since = Instant::now();
-        !self.link.has_ended && self.link.socket.may_rest()
+        self.slot = None;
+        self.idle_since = Instant::now();
+        !self.driver.has_ended && self.driver.socket.is_reusable()
     }
 }
 
-/// What moves on a connection when it is waited for.
-struct Link {
+/// Performs a connection's I/O while a caller waits on it.
+struct ConnectionDriver {
     connection: Connection<BufferedSocket, Bytes>,
     socket: BufferedSocket,
     has_ended: bool,
 }
 
-impl Link {
-    /// Waits for something that comes over this connection, and lets the connection work meanwhile.
+impl ConnectionDriver {
+    /// Polls the connection until `awaited` is ready.
     async fn drive<T>(
         &mut self,
         mut awaited: impl FnMut(&mut Context<'_>) -> Poll<Result<T, h2::Error>>,
     ) -> Result<T, ConnectionError> {
         std::future::poll_fn(|context| {
-            // It changes only while the connection works, which it does here alone: nobody has to be woken for it.
-            let silent = &mut Context::from_waker(Waker::noop());
-            let mut came = awaited(silent);
-            if came.is_pending() {
-                self.work(context);
-                came = awaited(silent);
+            // `awaited` changes only when the connection is polled, which happens here, so it needs no waker.
+            let noop_context = &mut Context::from_waker(Waker::noop());
+            let mut result = awaited(noop_context);
+            if result.is_pending() {
+                self.poll_connection(context);
+                result = awaited(noop_context);
             }
-            match came {
-                Poll::Ready(came) => Poll::Ready(came.map_err(|error| self.broken(error))),
-                Poll::Pending if self.has_ended => Poll::Ready(Err(self.ended())),
+            match result {
+                Poll::Ready(result) => Poll::Ready(result.map_err(|error| self.classify_error(error))),
+                Poll::Pending if self.has_ended => Poll::Ready(Err(self.close_error())),
                 Poll::Pending => {
-                    // Not where the answer is there: etcd sends a ping with each, which is answered with the next request.
+                    // Send only while waiting. etcd pings with each response, and the ack can go with the next request.
                     self.socket.send(context);
                     Poll::Pending
                 }
@@ -217,40 +217,40 @@ impl Link {
         .await
     }
 
-    /// Takes in what has come, and collects what there is to say. Why it ended is told by what was awaited.
-    fn work(&mut self, context: &mut Context<'_>) {
+    /// Processes input and buffers output. If the connection ends, the awaited operation reports why.
+    fn poll_connection(&mut self, context: &mut Context<'_>) {
         if !self.has_ended {
             self.has_ended = Pin::new(&mut self.connection).poll(context).is_ready();
         }
     }
 
-    /// Sends what there is to say now, and waits for nothing: otherwise it would go out with the next call.
-    async fn speak(&mut self) {
+    /// Sends pending output without waiting. Otherwise it would be sent with the next call.
+    async fn flush(&mut self) {
         std::future::poll_fn(|context| {
-            self.work(context);
+            self.poll_connection(context);
             self.socket.send(context);
             Poll::Ready(())
         })
         .await;
     }
 
-    /// Something is there to be read, and is waited for only until the runtime knows it too.
-    async fn take_news(&mut self, byte_counts: &ByteCounts) {
+    /// Reads input that the kernel already has. Waits only until the runtime notices it.
+    async fn read_pending(&mut self, byte_counts: &ByteCounts) {
         let before = byte_counts.read();
         std::future::poll_fn(|context| {
-            self.work(context);
+            self.poll_connection(context);
             if self.has_ended || byte_counts.read() > before { Poll::Ready(()) } else { Poll::Pending }
         })
         .await;
     }
 
-    fn broken(&self, error: h2::Error) -> ConnectionError {
-        // After a GOAWAY only the streams that the server will not look at end with it.
+    fn classify_error(&self, error: h2::Error) -> ConnectionError {
+        // A GOAWAY fails only the streams that the server will not process.
         if error.is_remote() && (error.is_go_away() || error.reason() == Some(Reason::REFUSED_STREAM)) {
             return ConnectionError::NotTaken(format!("it did not take the request ({error})"));
         }
         if error.is_io() {
-            return self.ended();
+            return self.close_error();
         }
         match error.is_remote() {
             true => ConnectionError::Reset(error.to_string()),
@@ -258,10 +258,10 @@ impl Link {
         }
     }
 
-    fn ended(&self) -> ConnectionError {
+    fn close_error(&self) -> ConnectionError {
         match self.socket.take_failure() {
             Some(error) if error.get_ref().is_some_and(|inner| inner.is::<AnsweredInHttp1>()) => {
-                ConnectionError::HttpAlone
+                ConnectionError::HttpOnly
             }
             Some(error) => ConnectionError::Socket(error),
             None => ConnectionError::Socket(io::ErrorKind::UnexpectedEof.into()),
@@ -269,105 +269,106 @@ impl Link {
     }
 }
 
-/// The answer to a request that was sent.
+/// A response whose head has not arrived yet.
 pub struct PendingResponse(ResponseFuture);
 
 impl PendingResponse {
-    /// Nothing is lost when the wait is broken off and begun again.
+    /// Waits for the head. Cancel-safe: the future can be dropped and the wait resumed later.
     pub async fn head(&mut self, channel: &mut Channel) -> Result<GrpcResponse, ConnectionError> {
-        let Channel { link, byte_counts, .. } = channel;
+        let Channel { driver, byte_counts, .. } = channel;
         let before = byte_counts.read();
-        let waiting = link.drive(|context| match Pin::new(&mut self.0).poll(context) {
-            Poll::Pending if byte_counts.read().saturating_sub(before) > MOST_BEFORE_HEAD => Poll::Ready(Ok(None)),
-            came => came.map_ok(Some),
+        let waiting = driver.drive(|context| match Pin::new(&mut self.0).poll(context) {
+            Poll::Pending if byte_counts.read().saturating_sub(before) > MAX_BYTES_BEFORE_HEAD => Poll::Ready(Ok(None)),
+            result => result.map_ok(Some),
         });
         let Some(response) = waiting.await? else {
-            return Err(ConnectionError::Malformed(format!("{MOST_BEFORE_HEAD} bytes and no answer among them")));
+            return Err(ConnectionError::Malformed(format!("{MAX_BYTES_BEFORE_HEAD} bytes and no answer among them")));
         };
         let (head, body) = response.into_parts();
-        // A refusal has no body: what stands behind one otherwise is in the head.
-        let refused = refusal(&head.headers)?;
-        if head.status != http::StatusCode::OK && !matches!(refused, Some(Err(_))) {
-            // A server of HTTP that knows no such path.
+        // A refusal has no body, and its trailers are in the head.
+        let early_status = parse_status(&head.headers)?;
+        if head.status != http::StatusCode::OK && !matches!(early_status, Some(Err(_))) {
+            // 404 comes from an HTTP server that does not know the method's path.
             let is_unknown = head.status == http::StatusCode::NOT_FOUND;
             return Err(if is_unknown {
-                ConnectionError::HttpAlone
+                ConnectionError::HttpOnly
             } else {
                 ConnectionError::HttpStatus(head.status.as_u16())
             });
         }
-        Ok(GrpcResponse { body, incoming: Incoming::default(), refused, request: None })
+        Ok(GrpcResponse { body, incoming: MessageBuffer::default(), early_status, request: None })
     }
 }
 
-/// An answer of which the head is here. Its messages may come for as long as there is news.
+/// A response whose head has arrived. Its messages may be an open-ended stream.
 pub struct GrpcResponse {
     body: RecvStream,
-    incoming: Incoming,
-    /// How the call has ended, when that is known already.
-    refused: Option<Result<(), Refusal>>,
-    /// That of a call whose end is still to be said.
+    incoming: MessageBuffer,
+    /// The call's status, if the head contained it.
+    early_status: Option<Result<(), Refusal>>,
+    /// The request stream, if it still has to be closed.
     request: Option<SendStream<Bytes>>,
 }
 
 impl GrpcResponse {
-    /// The next message, or how the call has ended.
-    pub async fn next(&mut self, channel: &mut Channel, largest: usize) -> Result<Next, ConnectionError> {
+    /// Returns the next message, or the call's final status.
+    pub async fn next(&mut self, channel: &mut Channel, max_size: usize) -> Result<Next, ConnectionError> {
         loop {
-            if let Some(message) = self.incoming.take(largest)? {
+            if let Some(message) = self.incoming.take(max_size)? {
                 return Ok(Next::Message(message));
             }
-            if let Some(ended) = self.refused.take() {
-                return Ok(Next::End(ended));
+            if let Some(status) = self.early_status.take() {
+                return Ok(Next::End(status));
             }
-            let piece = channel.link.drive(|context| self.body.poll_data(context).map(Option::transpose)).await?;
+            let piece = channel.driver.drive(|context| self.body.poll_data(context).map(Option::transpose)).await?;
             match piece {
                 Some(piece) => {
                     let released = self.body.flow_control().release_capacity(piece.len());
-                    released.map_err(|error| channel.link.broken(error))?;
+                    released.map_err(|error| channel.driver.classify_error(error))?;
                     self.incoming.add(piece)?;
                 }
                 None if !self.incoming.is_empty() => return Err(Malformed::Unfinished.into()),
                 None => {
-                    let trailers = channel.link.drive(|context| self.body.poll_trailers(context)).await?;
-                    let ended = trailers.as_ref().map(refusal).transpose()?.flatten();
-                    let without = || ConnectionError::Malformed("an answer without the status of gRPC".to_owned());
-                    return ended.map(Next::End).ok_or_else(without);
+                    let trailers = channel.driver.drive(|context| self.body.poll_trailers(context)).await?;
+                    let status = trailers.as_ref().map(parse_status).transpose()?.flatten();
+                    let missing_status =
+                        || ConnectionError::Malformed("an answer without the status of gRPC".to_owned());
+                    return status.map(Next::End).ok_or_else(missing_status);
                 }
             }
         }
     }
 
-    /// What is here of a message that is too large.
+    /// The received part of a message that is too large.
     pub fn begun(&self) -> &[u8] {
-        self.incoming.begun().get(PREFIX..).unwrap_or_default()
+        self.incoming.buffered().get(PREFIX_LEN..).unwrap_or_default()
     }
 
-    /// Leaves that message out, whatever of it is still to come.
+    /// Skips that message, including the part that has yet to arrive.
     pub fn skip(&mut self) {
         self.incoming.skip();
     }
 
-    /// The only message of a call that brings one.
-    pub async fn only(
+    /// Reads the response of a call that returns exactly one message.
+    pub async fn single_message(
         &mut self,
         channel: &mut Channel,
-        largest: usize,
+        max_size: usize,
     ) -> Result<Result<Bytes, Refusal>, ConnectionError> {
-        let message = match self.next(channel, largest).await? {
+        let message = match self.next(channel, max_size).await? {
             Next::Message(message) => message,
             Next::End(Err(refusal)) => return Ok(Err(refusal)),
             Next::End(Ok(())) => return Err(Malformed::Unfinished.into()),
         };
         if let Some(mut request) = self.request.take() {
-            // However the call ends now, this is its answer. Whoever has ended it already need not be told.
+            // This message is the result, whatever status follows. Closing may fail if the server has ended the call.
             let _ = request.send_data(Bytes::new(), true);
-            channel.link.speak().await;
+            channel.driver.flush().await;
             return Ok(Ok(message));
         }
-        match self.next(channel, largest).await? {
+        match self.next(channel, max_size).await? {
             Next::Message(_) => Err(Malformed::MoreThanOne.into()),
-            Next::End(ended) => Ok(ended.map(|()| message)),
+            Next::End(status) => Ok(status.map(|()| message)),
         }
     }
 }
@@ -377,8 +378,8 @@ pub enum Next {
     End(Result<(), Refusal>),
 }
 
-/// What the headers say about the end of a call, if anything.
-fn refusal(headers: &HeaderMap) -> Result<Option<Result<(), Refusal>>, ConnectionError> {
+/// Parses the gRPC status in headers or trailers, if there is one.
+fn parse_status(headers: &HeaderMap) -> Result<Option<Result<(), Refusal>>, ConnectionError> {
     let Some(status) = headers.get("grpc-status") else { return Ok(None) };
     let code = status.to_str().ok().and_then(|code| code.parse().ok());
     let code = Code(code.ok_or_else(|| ConnectionError::Malformed(format!("the gRPC status {status:?}")))?);
@@ -389,7 +390,7 @@ fn refusal(headers: &HeaderMap) -> Result<Option<Result<(), Refusal>>, Connectio
     Ok(Some(Err(Refusal::new(code, &percent::decode(message)))))
 }
 
-// They speak with a scripted server, which needs a Unix.
+// The tests use a scripted server, which needs Unix.
 #[cfg(test)]
 #[cfg(unix)]
 #[path = "connection_tests.rs"]

@@ -1,4 +1,4 @@
-//! What becomes of a call whatever the server does with it.
+//! Tests the result of a call for each kind of server behaviour.
 
 #![allow(clippy::disallowed_methods)]
 
@@ -10,9 +10,9 @@ use tokio::net::TcpStream;
 
 use super::*;
 
-const LARGEST: usize = 1 << 20;
+const MAX_SIZE: usize = 1 << 20;
 
-type Told = Result<Result<Bytes, Refusal>, ConnectionError>;
+type CallResult = Result<Result<Bytes, Refusal>, ConnectionError>;
 
 fn run<T>(future: impl Future<Output = T>) -> T {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
@@ -25,19 +25,19 @@ async fn open(server: &ScriptedGrpc) -> Channel {
     Channel::open(Stream::Plain(stream.into())).await.expect("begun")
 }
 
-async fn call(channel: &mut Channel, message: Vec<u8>) -> Told {
+async fn call(channel: &mut Channel, message: Vec<u8>) -> CallResult {
     let head = http::Request::builder().method("POST").uri("http://h/etcdserverpb.KV/Txn").body(()).expect("a head");
-    let mut answer = channel.send(head, message.into(), false).await?;
-    answer.only(channel, LARGEST).await
+    let mut response = channel.send(head, message.into(), false).await?;
+    response.single_message(channel, MAX_SIZE).await
 }
 
-/// What comes of the first call that gets this reply, and whether the connection carries another one.
-fn told(reply: GrpcReply) -> (Told, bool) {
+/// Returns the result of a first call that gets `reply`, and whether the connection is reusable.
+fn call_with_reply(reply: GrpcReply) -> (CallResult, bool) {
     let server = ScriptedGrpc::always(reply);
     run(async {
         let mut channel = open(&server).await;
-        let told = call(&mut channel, b"question".to_vec()).await;
-        (told, channel.rest() && channel.is_open(false).await)
+        let result = call(&mut channel, b"question".to_vec()).await;
+        (result, channel.rest() && channel.is_open(false).await)
     })
 }
 
@@ -47,7 +47,7 @@ fn refused(code: u32, message: &str) -> Result<Bytes, Refusal> {
 
 #[test]
 fn an_answer_comes_whatever_is_said_beside_it() {
-    let large = vec![b'x'; LARGEST];
+    let large = vec![b'x'; MAX_SIZE];
     for (reply, expected) in [
         (GrpcReply::message(b"yes"), Ok(Bytes::from_static(b"yes"))),
         (GrpcReply::message(&large), Ok(Bytes::from(large.clone()))),
@@ -66,8 +66,8 @@ fn an_answer_comes_whatever_is_said_beside_it() {
             Ok(Bytes::from_static(b"yes")),
         ),
     ] {
-        let (told, stays_open) = told(reply);
-        assert!(told.is_ok_and(|told| told == expected) && stays_open, "{expected:?}");
+        let (result, stays_open) = call_with_reply(reply);
+        assert!(result.is_ok_and(|result| result == expected) && stays_open, "{expected:?}");
     }
 }
 
@@ -75,12 +75,12 @@ fn an_answer_comes_whatever_is_said_beside_it() {
 fn what_the_server_says_that_it_did_not_take_is_known() {
     const REFUSED: u32 = 7;
     for reply in [GrpcReply::go_away_without_it(), GrpcReply::reset_stream(REFUSED)] {
-        let told = told(reply.clone()).0;
-        assert!(matches!(&told, Err(ConnectionError::NotTaken(_))), "{reply:?}: {told:?}");
+        let result = call_with_reply(reply.clone()).0;
+        assert!(matches!(&result, Err(ConnectionError::NotTaken(_))), "{reply:?}: {result:?}");
     }
-    // The GOAWAY comes before the end of the answer, so the client has read it when the call returns.
-    let (told, stays_open) = told(GrpcReply::head().go_away_after_it().data(b"yes").status(0, ""));
-    assert!(told.is_ok_and(|told| told.is_ok()) && !stays_open, "this call was taken, and no other will be");
+    // The GOAWAY precedes the end of the response, so the client has read it when the call returns.
+    let (result, stays_open) = call_with_reply(GrpcReply::head().go_away_after_it().data(b"yes").status(0, ""));
+    assert!(result.is_ok_and(|result| result.is_ok()) && !stays_open, "this call was taken, and no other will be");
 }
 
 #[test]
@@ -96,8 +96,11 @@ fn of_everything_else_nobody_knows_what_it_has_done() {
         GrpcReply::head().close(),
         GrpcReply::head().data(b"a whole message").close(),
     ] {
-        let told = told(reply.clone()).0;
-        assert!(matches!(&told, Err(ConnectionError::Socket(_) | ConnectionError::Reset(_))), "{reply:?}: {told:?}");
+        let result = call_with_reply(reply.clone()).0;
+        assert!(
+            matches!(&result, Err(ConnectionError::Socket(_) | ConnectionError::Reset(_))),
+            "{reply:?}: {result:?}"
+        );
     }
 }
 
@@ -116,12 +119,12 @@ fn nonsense_is_told_from_silence() {
         GrpcReply::silence().headers(0, &[(":status", "200"), endless, endless, endless, endless, endless]),
         GrpcReply::raw(pings),
     ] {
-        let told = told(reply).0;
-        assert!(matches!(&told, Err(ConnectionError::Malformed(_))), "{told:?}");
+        let result = call_with_reply(reply).0;
+        assert!(matches!(&result, Err(ConnectionError::Malformed(_))), "{result:?}");
     }
-    assert!(matches!(told(GrpcReply::http_status(503)).0, Err(ConnectionError::HttpStatus(503))));
-    assert!(matches!(told(GrpcReply::http_status(404)).0, Err(ConnectionError::HttpAlone)));
-    assert!(matches!(told(GrpcReply::message(&[0; LARGEST + 1])).0, Err(ConnectionError::TooLarge)));
+    assert!(matches!(call_with_reply(GrpcReply::http_status(503)).0, Err(ConnectionError::HttpStatus(503))));
+    assert!(matches!(call_with_reply(GrpcReply::http_status(404)).0, Err(ConnectionError::HttpOnly)));
+    assert!(matches!(call_with_reply(GrpcReply::message(&[0; MAX_SIZE + 1])).0, Err(ConnectionError::TooLarge)));
 }
 
 #[test]
@@ -138,20 +141,23 @@ fn a_server_that_speaks_http_1_has_understood_nothing() {
     run(async {
         let stream = TcpStream::connect(address).await.expect("connected");
         let mut channel = Channel::open(Stream::Plain(stream.into())).await.expect("begun");
-        let told = call(&mut channel, b"question".to_vec()).await;
-        assert!(matches!(&told, Err(ConnectionError::HttpAlone)) && channel.byte_counts().written() == 0, "{told:?}");
+        let result = call(&mut channel, b"question".to_vec()).await;
+        assert!(
+            matches!(&result, Err(ConnectionError::HttpOnly)) && channel.byte_counts().written() == 0,
+            "{result:?}"
+        );
     });
     serving.join().expect("no panic");
 }
 
-/// The server gives room for 64 KiB at a time, and for more as it reads.
+/// The server's window is 64 KiB, and it grants more as it reads.
 #[test]
 fn a_large_request_goes_on_while_the_answer_is_waited_for() {
     let server = ScriptedGrpc::by(|call| GrpcReply::message(&call.message().len().to_be_bytes()));
     let length = 8 << 20;
-    let told = run(async { call(&mut open(&server).await, vec![b'x'; length]).await });
-    // The prefix of the test's message is its own first bytes.
-    assert_eq!(told.expect("an answer").expect("taken"), (length - 5).to_be_bytes().to_vec());
+    let result = run(async { call(&mut open(&server).await, vec![b'x'; length]).await });
+    // The server treats the first five bytes as the message prefix.
+    assert_eq!(result.expect("an answer").expect("taken"), (length - 5).to_be_bytes().to_vec());
 }
 
 #[test]
@@ -166,10 +172,10 @@ fn a_refusal_is_heard_though_the_request_has_not_gone_out() {
     ] {
         let is_reset = format!("{ending:?}").contains("Reset");
         let server = ScriptedGrpc::hasty(move |_| Some(ending.clone()), |_| GrpcReply::silence());
-        let told = run(async { call(&mut open(&server).await, vec![b'x'; 16 << 20]).await });
-        // A reset may overtake what was said before it.
-        let is_lost = is_reset && matches!(told, Err(ConnectionError::Socket(_)));
-        assert!(is_lost || told.as_ref().is_ok_and(|told| *told == refused(8, "too large")), "{told:?}");
+        let result = run(async { call(&mut open(&server).await, vec![b'x'; 16 << 20]).await });
+        // A TCP reset may discard data that was sent before it.
+        let is_lost = is_reset && matches!(result, Err(ConnectionError::Socket(_)));
+        assert!(is_lost || result.as_ref().is_ok_and(|result| *result == refused(8, "too large")), "{result:?}");
     }
 }
 
@@ -177,35 +183,35 @@ fn a_refusal_is_heard_though_the_request_has_not_gone_out() {
 fn what_happened_in_a_rest_is_known_before_the_next_call() {
     let ping = Frame::new(PING, 0, 0, [7; 8]);
     let go_away = Frame::new(7, 0, 0, [0, 0, 0, 1, 0, 0, 0, 0]);
-    let rested = |happen: &dyn Fn(&ScriptedGrpc)| {
+    let after_idle = |event: &dyn Fn(&ScriptedGrpc)| {
         let server = ScriptedGrpc::always(GrpcReply::message(b"yes"));
         run(async {
             let mut channel = open(&server).await;
             call(&mut channel, b"question".to_vec()).await.expect("an answer").expect("taken");
             assert!(channel.rest());
-            happen(&server);
+            event(&server);
             let written = channel.byte_counts().written();
             let is_open = channel.is_open(false).await;
             assert_eq!(server.calls().len(), 1, "nothing was sent");
             if is_open {
-                assert!(call(&mut channel, b"question".to_vec()).await.is_ok_and(|told| told.is_ok()));
+                assert!(call(&mut channel, b"question".to_vec()).await.is_ok_and(|result| result.is_ok()));
             }
             (is_open, channel.byte_counts().written() > written, server.pongs())
         })
     };
-    assert_eq!(rested(&|_| {}), (true, true, 0));
-    assert_eq!(rested(&|server| server.say_to_idle(&ping)), (true, true, 1));
+    assert_eq!(after_idle(&|_| {}), (true, true, 0));
+    assert_eq!(after_idle(&|server| server.say_to_idle(&ping)), (true, true, 1));
     let closed = |server: &ScriptedGrpc| assert_eq!(server.close_idle_connections(), 1);
-    assert!(!rested(&closed).0);
+    assert!(!after_idle(&closed).0);
     let pinged_and_closed = |server: &ScriptedGrpc| {
         server.say_to_idle(&ping);
         server.close_idle_connections();
     };
-    assert!(!rested(&pinged_and_closed).0, "the end stands behind other news");
-    assert!(!rested(&|server| server.say_to_idle(&go_away)).0);
+    assert!(!after_idle(&pinged_and_closed).0, "the end stands behind other news");
+    assert!(!after_idle(&|server| server.say_to_idle(&go_away)).0);
 }
 
-/// The time is looked at between two turns, and not while there is always something to read.
+/// Timeouts are checked only between polls, so the task must yield even if there is always input.
 #[test]
 fn a_server_that_never_pauses_does_not_stop_the_clock() {
     let gate = Gate::new();
@@ -233,9 +239,9 @@ fn a_channel_that_rests_holds_nothing_of_its_last_request() {
     run(async {
         let mut channel = open(&server).await;
         let head = http::Request::builder().method("POST").uri("http://h/m").body(()).expect("a head");
-        let mut answer = channel.send(head, Bytes::from_owner(Owned(value.clone())), false).await.expect("a head");
-        answer.only(&mut channel, LARGEST).await.expect("an answer").expect("taken");
-        drop(answer);
+        let mut response = channel.send(head, Bytes::from_owner(Owned(value.clone())), false).await.expect("a head");
+        response.single_message(&mut channel, MAX_SIZE).await.expect("an answer").expect("taken");
+        drop(response);
         assert!(channel.rest());
         assert_eq!(Arc::strong_count(&value), 1);
     });

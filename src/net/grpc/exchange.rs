@@ -1,4 +1,4 @@
-//! One call of gRPC and its answer: where it fails decides whether it may be sent again, as for HTTP/1.1.
+//! One gRPC request and its response. As in HTTP/1.1, the point of failure decides whether it may be sent again.
 
 use std::time::Instant;
 
@@ -19,61 +19,61 @@ use crate::net::message::{Failure, Target};
 use crate::net::progress::Progress;
 use crate::rt::future::boxed_cold;
 
-/// What a call sends, whichever endpoint it goes to.
+/// A gRPC request, independent of the endpoint.
 #[derive(Clone)]
 pub struct GrpcRequest {
     /// `/etcdserverpb.KV/Txn`, for example.
     pub method: &'static str,
-    /// With its prefix.
+    /// Encoded, with its prefix.
     pub message: Bytes,
     pub effect: Effect,
-    /// What a login has given.
+    /// The token from a login.
     pub token: Option<HeaderValue>,
-    /// Whether more messages may follow, for a method that takes several.
+    /// Whether the method takes a stream, so that more messages may follow.
     pub goes_on: bool,
 }
 
 impl Session<'_> {
-    /// One request, one answer.
+    /// Sends a request and reads its single response message.
     pub async fn send_grpc(
         &self,
-        call: &GrpcRequest,
-        hop: &Target,
+        request: &GrpcRequest,
+        target: &Target,
         budget: &Budget,
         progress: &Progress,
     ) -> Result<Result<Bytes, Refusal>, Failure> {
-        let (mut answer, mut channel) = self.send_grpc_streaming(call, hop, budget, progress).await?;
-        let only = answer.only(&mut channel, self.max_body).await;
-        let message =
-            only.map_err(|broken| Failure::Unknown(self.explain_call(broken, hop, "in the middle of the answer")))?;
-        drop(answer);
-        // Whatever it says, it ends this request: what follows is no part of it.
+        let (mut response, mut channel) = self.send_grpc_streaming(request, target, budget, progress).await?;
+        let result = response.single_message(&mut channel, self.max_body).await;
+        let message = result
+            .map_err(|cause| Failure::Unknown(self.explain_call(cause, target, "in the middle of the answer")))?;
+        drop(response);
+        // Any complete response ends this request. Later failures do not concern it.
         progress.next_request();
         if channel.rest() {
-            self.pool.put(&hop.origin, channel);
+            self.pool.put(&target.origin, channel);
         }
         Ok(message)
     }
 
-    /// Sends a request and gives the head of its answer.
+    /// Sends a request and returns when the head of the response has arrived.
     async fn send_grpc_streaming(
         &self,
-        call: &GrpcRequest,
-        hop: &Target,
+        request: &GrpcRequest,
+        target: &Target,
         budget: &Budget,
         progress: &Progress,
     ) -> Result<(GrpcResponse, Box<Channel>), Failure> {
         let started = Instant::now();
         progress.next_request();
-        let mut is_looked_at = false;
+        let mut is_cluster_checked = false;
         loop {
-            let opened = self.open_channel(call, hop, budget, started).await;
+            let opened = self.open_channel(request, target, budget, started).await;
             let mut channel = opened.map_err(|error| failure(error, progress))?;
-            if let Some(cluster) = hop.cluster.filter(|cluster| channel.cluster != Some(*cluster)) {
-                if !is_looked_at {
-                    let looking = boxed_cold(|| self.check_cluster_id_by_grpc(channel, cluster, hop, budget, started));
-                    looking.await.map_err(|error| failure(error, progress))?;
-                    is_looked_at = true;
+            if let Some(cluster) = target.cluster.filter(|cluster| channel.cluster != Some(*cluster)) {
+                if !is_cluster_checked {
+                    let check = boxed_cold(|| self.check_cluster_id_by_grpc(channel, cluster, target, budget, started));
+                    check.await.map_err(|error| failure(error, progress))?;
+                    is_cluster_checked = true;
                     continue;
                 }
                 channel.cluster = Some(cluster);
@@ -81,68 +81,69 @@ impl Session<'_> {
             let byte_counts = channel.byte_counts().clone();
             let written = byte_counts.written();
             progress.sending(&byte_counts);
-            let head = head(call, hop).map_err(|error| failure(error, progress))?;
-            let beginning = channel.send(head, call.message.clone(), call.goes_on);
-            let broken = match within(budget.header_limit(started), beginning).await {
-                Ok(Ok(answer)) => {
+            let head = head(request, target).map_err(|error| failure(error, progress))?;
+            let sending = channel.send(head, request.message.clone(), request.goes_on);
+            let cause = match within(budget.header_limit(started), sending).await {
+                Ok(Ok(response)) => {
                     progress.reading();
-                    return Ok((answer, channel));
+                    return Ok((response, channel));
                 }
-                Ok(Err(broken)) => broken,
+                Ok(Err(cause)) => cause,
                 Err(limit) => {
-                    return Err(failure(timeout(hop, limit, started, "waiting for the answer"), progress));
+                    return Err(failure(timeout(target, limit, started, "waiting for the answer"), progress));
                 }
             };
-            let was_taken = !matches!(broken, ConnectionError::NotTaken(_) | ConnectionError::HttpAlone)
+            let may_be_processed = !matches!(cause, ConnectionError::NotTaken(_) | ConnectionError::HttpOnly)
                 && byte_counts.written() > written;
-            if !was_taken {
-                // This copy has done nothing, whatever became of one before it.
+            if !may_be_processed {
+                // This copy had no effect, though an earlier one may have had.
                 progress.next_request();
             }
-            // A pooled connection that the server had closed says nothing about the server: try a fresh one. What it may
-            // have taken goes out again only where that does no harm.
-            let may_resend = call.effect.may_resend() && !progress.was_sent_before();
-            let may_go_again = !was_taken || (may_resend && matches!(broken, ConnectionError::Socket(_)));
-            if !channel.is_reused() || !may_go_again {
-                return Err(failure(self.explain_call(broken, hop, "before the answer"), progress));
+            // A stale pooled connection says nothing about the server's health, so try another one. A request that may
+            // have been processed is sent again only if that is harmless.
+            let may_resend = request.effect.may_resend() && !progress.was_sent_before();
+            let may_retry = !may_be_processed || (may_resend && matches!(cause, ConnectionError::Socket(_)));
+            if !channel.is_reused() || !may_retry {
+                return Err(failure(self.explain_call(cause, target, "before the answer"), progress));
             }
-            if was_taken {
-                progress.sending_again();
+            if may_be_processed {
+                progress.start_resend();
             }
         }
     }
 
-    /// One that rests and is still open, or a new one.
+    /// Takes an idle channel that is still open, or opens a new one.
     async fn open_channel(
         &self,
-        call: &GrpcRequest,
-        hop: &Target,
+        request: &GrpcRequest,
+        target: &Target,
         budget: &Budget,
         started: Instant,
     ) -> Result<Box<Channel>, Error> {
         loop {
-            let mut channel = self.connection::<Channel>(&hop.origin, hop, budget, started).await?;
-            let looking = channel.is_open(call.effect.may_resend());
-            // When the time is over, the wait for the next connection says so.
-            if within(budget.header_limit(started), looking).await.unwrap_or(false) {
+            let mut channel = self.connection::<Channel>(&target.origin, target, budget, started).await?;
+            let check = channel.is_open(request.effect.may_resend());
+            // If the limit has expired, the wait for the next connection reports it.
+            if within(budget.header_limit(started), check).await.unwrap_or(false) {
                 return Ok(channel);
             }
         }
     }
 
-    pub fn explain_call(&self, broken: ConnectionError, hop: &Target, place: &str) -> Error {
-        let origin = hop.origin.to_string();
+    pub fn explain_call(&self, cause: ConnectionError, target: &Target, phase: &str) -> Error {
+        let origin = target.origin.to_string();
         let error = |status: Status, text: String| Error::new(status, text).at(&origin);
-        match broken {
+        match cause {
             ConnectionError::NotTaken(why) => error(Status::Io, format!("{origin}: {why}")),
-            ConnectionError::Socket(broken) => {
-                let of_tls = self.connector.tls_failure(&hop.origin, &broken);
-                of_tls.unwrap_or_else(|| error(Status::Io, format!("{origin}: the connection broke {place}: {broken}")))
+            ConnectionError::Socket(cause) => {
+                let tls_error = self.connector.tls_failure(&target.origin, &cause);
+                tls_error
+                    .unwrap_or_else(|| error(Status::Io, format!("{origin}: the connection broke {phase}: {cause}")))
             }
             ConnectionError::Reset(why) => {
-                error(Status::Io, format!("{origin}: the server ended the call {place}: {why}"))
+                error(Status::Io, format!("{origin}: the server ended the call {phase}: {why}"))
             }
-            ConnectionError::HttpAlone => error(
+            ConnectionError::HttpOnly => error(
                 Status::ApiNotServed,
                 format!(
                     "{origin} speaks HTTP and no gRPC, which etcd v3 is: give the endpoints of etcd's --listen-client-urls, \
@@ -159,33 +160,33 @@ impl Session<'_> {
                 error(status, text).with_http_status(http_status)
             }
             ConnectionError::TooLarge => {
-                error(Status::TooLarge, format!("the answer of {} is {}", hop.url(), over_the_limit(self.max_body)))
+                error(Status::TooLarge, format!("the answer of {} is {}", target.url(), over_the_limit(self.max_body)))
             }
             ConnectionError::Failed(failed) => failed.at(&origin),
         }
     }
 }
 
-pub fn head(call: &GrpcRequest, hop: &Target) -> Result<http::Request<()>, Error> {
+pub fn head(request: &GrpcRequest, target: &Target) -> Result<http::Request<()>, Error> {
     let mut head = http::Request::new(());
     *head.method_mut() = http::Method::POST;
-    *head.uri_mut() = uri(call.method, hop)
-        .map_err(|error| Error::new(Status::Internal, format!("no request for {}: {error}", call.method)))?;
+    *head.uri_mut() = uri(request.method, target)
+        .map_err(|error| Error::new(Status::Internal, format!("no request for {}: {error}", request.method)))?;
     let headers = head.headers_mut();
     headers.insert(TE, HeaderValue::from_static("trailers"));
     headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/grpc"));
     headers.insert(USER_AGENT, HeaderValue::from_static(concat!("libetcd_client/", env!("CARGO_PKG_VERSION"))));
-    if let Some(token) = &call.token {
+    if let Some(token) = &request.token {
         headers.insert(HeaderName::from_static("token"), token.clone());
     }
     Ok(head)
 }
 
-/// Put together, and not parsed as a whole again.
-fn uri(method: &'static str, hop: &Target) -> Result<Uri, http::Error> {
+/// Builds the URI from parts, to avoid parsing all of it again.
+fn uri(method: &'static str, target: &Target) -> Result<Uri, http::Error> {
     let mut parts = uri::Parts::default();
-    parts.scheme = Some(if hop.origin.scheme.is_encrypted() { Scheme::HTTPS } else { Scheme::HTTP });
-    parts.authority = Some(Authority::try_from(&*hop.host_header)?);
+    parts.scheme = Some(if target.origin.scheme.is_encrypted() { Scheme::HTTPS } else { Scheme::HTTP });
+    parts.authority = Some(Authority::try_from(&*target.host_header)?);
     parts.path_and_query = Some(PathAndQuery::from_static(method));
     Ok(Uri::from_parts(parts)?)
 }

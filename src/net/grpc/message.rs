@@ -1,4 +1,4 @@
-//! Messages on the wire: a flag, a length, and the bytes.
+//! gRPC message framing: a compression flag, a length and the payload. Enforces the size limit on received messages.
 
 use bytes::{Buf, BufMut, Bytes};
 use prost::Message;
@@ -7,119 +7,119 @@ use crate::common::error::Result;
 use crate::common::memory;
 use crate::common::memory::LARGEST_GUESS;
 
-pub const PREFIX: usize = 5;
+pub const PREFIX_LEN: usize = 5;
 
-/// A request with its prefix.
+/// Encodes a request with its prefix.
 pub fn encode(message: &impl Message) -> Result<Bytes> {
     let length = message.encoded_len();
-    // Asked for as a list, since that is what can fail.
-    let mut room = memory::list::<u8>(length.saturating_add(PREFIX), "a request")?;
-    room.put_u8(0);
-    room.put_u32(u32::try_from(length).unwrap_or(u32::MAX));
-    message.encode_raw(&mut room);
-    Ok(room.into())
+    // Uses a `Vec`, because its allocation can fail without aborting.
+    let mut buffer = memory::list::<u8>(length.saturating_add(PREFIX_LEN), "a request")?;
+    buffer.put_u8(0);
+    buffer.put_u32(u32::try_from(length).unwrap_or(u32::MAX));
+    message.encode_raw(&mut buffer);
+    Ok(buffer.into())
 }
 
-/// Why bytes are no message.
+/// Why a body has no acceptable message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Malformed {
-    /// Nobody asked for compressed messages.
+    /// The client never offers compression.
     Compressed,
     Unfinished,
     MoreThanOne,
     TooLarge,
 }
 
-/// Puts the pieces of a body together. What comes in one piece is not copied.
+/// Reassembles messages from the pieces of a body. A message that arrives in one piece is not copied.
 #[derive(Debug, Default)]
-pub struct Incoming {
+pub struct MessageBuffer {
     /// The only piece so far, or what is left of it.
-    whole: Bytes,
-    /// All of them, when there was more than one.
+    single: Bytes,
+    /// The concatenated pieces, if there was more than one.
     joined: Vec<u8>,
-    /// What is still to come of a message that is left out.
-    skipped: usize,
-    /// The piece for which there was no memory, until the message is left out.
+    /// The bytes of a skipped message that have yet to arrive.
+    to_skip: usize,
+    /// The piece that could not be appended for lack of memory, kept for `skip`.
     unjoined: Bytes,
 }
 
-impl Incoming {
+impl MessageBuffer {
     pub fn is_empty(&self) -> bool {
-        self.whole.is_empty() && self.joined.is_empty()
+        self.single.is_empty() && self.joined.is_empty()
     }
 
-    /// Where there is no memory for it, the message can still be left out.
+    /// Appends a piece. After an allocation failure, the message can still be skipped.
     pub fn add(&mut self, mut piece: Bytes) -> Result<()> {
-        let skipped = self.skipped.min(piece.len());
-        self.skipped -= skipped;
+        let skipped = self.to_skip.min(piece.len());
+        self.to_skip -= skipped;
         piece.advance(skipped);
         if piece.is_empty() {
             return Ok(());
         }
         if self.is_empty() {
-            self.whole = piece;
+            self.single = piece;
             return Ok(());
         }
-        if let Err(error) = self.make_room(piece.len()) {
+        if let Err(error) = self.reserve(piece.len()) {
             self.unjoined = piece;
             return Err(error);
         }
-        self.joined.extend_from_slice(&std::mem::take(&mut self.whole));
+        self.joined.extend_from_slice(&std::mem::take(&mut self.single));
         self.joined.extend_from_slice(&piece);
         Ok(())
     }
 
-    fn make_room(&mut self, more: usize) -> Result<()> {
-        let more = more.saturating_add(self.whole.len());
-        // Once for the whole message, which is believed only so far.
-        let announced = length(&self.whole).unwrap_or(0).min(LARGEST_GUESS).saturating_add(PREFIX);
-        let room = if self.joined.is_empty() { announced.max(more) } else { more };
-        memory::grow(&mut self.joined, room, "an answer")
+    fn reserve(&mut self, more: usize) -> Result<()> {
+        let more = more.saturating_add(self.single.len());
+        // Allocate once for the whole message. The announced size is untrusted, so cap it.
+        let announced = length(&self.single).unwrap_or(0).min(LARGEST_GUESS).saturating_add(PREFIX_LEN);
+        let capacity = if self.joined.is_empty() { announced.max(more) } else { more };
+        memory::grow(&mut self.joined, capacity, "an answer")
     }
 
-    /// What is here of the next message, with its prefix, and perhaps of others behind it.
-    pub fn begun(&self) -> &[u8] {
-        if self.joined.is_empty() { &self.whole } else { &self.joined }
+    /// The received part of the next message, with its prefix and any later messages.
+    pub fn buffered(&self) -> &[u8] {
+        if self.joined.is_empty() { &self.single } else { &self.joined }
     }
 
-    /// Leaves the next message out. Only what is too large is left out, so that no more than its beginning is here.
+    /// Skips the next message, including the part that has yet to arrive. Used only for messages that are too large.
     pub fn skip(&mut self) {
-        let begun = self.begun();
-        let length = length(begun).unwrap_or(0).saturating_add(PREFIX);
-        let (missing, behind) = (length.saturating_sub(begun.len()), std::mem::take(&mut self.unjoined));
-        let rest = match behind.get(missing..) {
-            Some(_) if missing > 0 => behind.slice(missing..),
-            _ => self.begun().get(length..).map(Bytes::copy_from_slice).unwrap_or_default(),
+        let buffered = self.buffered();
+        let length = length(buffered).unwrap_or(0).saturating_add(PREFIX_LEN);
+        let (missing, unjoined) = (length.saturating_sub(buffered.len()), std::mem::take(&mut self.unjoined));
+        let rest = match unjoined.get(missing..) {
+            Some(_) if missing > 0 => unjoined.slice(missing..),
+            _ => self.buffered().get(length..).map(Bytes::copy_from_slice).unwrap_or_default(),
         };
-        let skipped = missing.saturating_sub(behind.len());
-        (self.whole, self.joined, self.skipped) = (rest, Vec::new(), skipped);
+        let to_skip = missing.saturating_sub(unjoined.len());
+        (self.single, self.joined, self.to_skip) = (rest, Vec::new(), to_skip);
     }
 
-    /// The next message that is here as a whole, without its prefix.
-    pub fn take(&mut self, largest: usize) -> std::result::Result<Option<Bytes>, Malformed> {
-        let begun = self.begun();
-        let Some(length) = length(begun) else { return Ok(None) };
-        if begun.first().is_some_and(|flag| *flag != 0) {
+    /// Returns the next message without its prefix, or None if it is incomplete.
+    pub fn take(&mut self, max_size: usize) -> std::result::Result<Option<Bytes>, Malformed> {
+        let buffered = self.buffered();
+        let Some(length) = length(buffered) else { return Ok(None) };
+        if buffered.first().is_some_and(|flag| *flag != 0) {
             return Err(Malformed::Compressed);
         }
-        if length > largest {
+        if length > max_size {
             return Err(Malformed::TooLarge);
         }
-        let end = length.saturating_add(PREFIX);
-        if begun.len() < end {
+        let end = length.saturating_add(PREFIX_LEN);
+        if buffered.len() < end {
             return Ok(None);
         }
         if !self.joined.is_empty() {
-            // What follows is in one piece now.
-            self.whole = std::mem::take(&mut self.joined).into();
+            // The remainder becomes a single piece.
+            self.single = std::mem::take(&mut self.joined).into();
         }
-        let mut message = self.whole.split_to(end);
-        Ok(Some(message.split_off(PREFIX)))
+        let mut message = self.single.split_to(end);
+        Ok(Some(message.split_off(PREFIX_LEN)))
     }
 }
 
-fn length(begun: &[u8]) -> Option<usize> {
-    let length: [u8; 4] = begun.get(1..PREFIX)?.try_into().ok()?;
+fn length(buffered: &[u8]) -> Option<usize> {
+    let length: [u8; 4] = buffered.get(1..PREFIX_LEN)?.try_into().ok()?;
     usize::try_from(u32::from_be_bytes(length)).ok()
 }
 
@@ -138,7 +138,7 @@ mod tests {
         let sent = ["one", "", "three"].map(message);
         let wire: Vec<u8> = sent.iter().flat_map(|message| encode(message).expect("memory")).collect();
         for size in 1..=wire.len() {
-            let (mut incoming, mut found) = (Incoming::default(), Vec::new());
+            let (mut incoming, mut found) = (MessageBuffer::default(), Vec::new());
             for piece in wire.chunks(size) {
                 incoming.add(Bytes::copy_from_slice(piece)).expect("memory");
                 while let Some(message) = incoming.take(100).expect("a message") {
@@ -154,7 +154,7 @@ mod tests {
         let sent = ["one", "a message that is too large", "three"].map(message);
         let wire: Vec<u8> = sent.iter().flat_map(|message| encode(message).expect("memory")).collect();
         for size in 1..=wire.len() {
-            let (mut incoming, mut found, mut left_out) = (Incoming::default(), Vec::new(), 0);
+            let (mut incoming, mut found, mut skipped) = (MessageBuffer::default(), Vec::new(), 0);
             for piece in wire.chunks(size) {
                 incoming.add(Bytes::copy_from_slice(piece)).expect("memory");
                 loop {
@@ -163,13 +163,13 @@ mod tests {
                         Ok(None) => break,
                         Err(Malformed::TooLarge) => {
                             incoming.skip();
-                            left_out += 1;
+                            skipped += 1;
                         }
                         Err(malformed) => panic!("{malformed:?}"),
                     }
                 }
             }
-            assert_eq!((found, left_out), (vec![sent[0].clone(), sent[2].clone()], 1), "pieces of {size} bytes");
+            assert_eq!((found, skipped), (vec![sent[0].clone(), sent[2].clone()], 1), "pieces of {size} bytes");
         }
     }
 
@@ -178,13 +178,13 @@ mod tests {
         let sent = ["one", "a message that is large", "three"].map(message);
         let wire: Vec<u8> = sent.iter().flat_map(|message| encode(message).expect("memory")).collect();
         for size in 1..=wire.len() {
-            let (mut incoming, mut found, mut left_out) = (Incoming::default(), Vec::new(), 0);
+            let (mut incoming, mut found, mut skipped) = (MessageBuffer::default(), Vec::new(), 0);
             for piece in wire.chunks(size).map(Bytes::copy_from_slice) {
-                // As `add` does it where nothing can be had for another piece of the second message.
-                if left_out == 0 && found.len() == 1 && incoming.begun().len() >= PREFIX {
+                // Simulates `add` running out of memory for another piece of the second message.
+                if skipped == 0 && found.len() == 1 && incoming.buffered().len() >= PREFIX_LEN {
                     incoming.unjoined = piece;
                     incoming.skip();
-                    left_out += 1;
+                    skipped += 1;
                 } else {
                     incoming.add(piece).expect("memory");
                 }
@@ -192,7 +192,7 @@ mod tests {
                     found.push(PutResponse::decode(message).expect("of this kind"));
                 }
             }
-            assert_eq!(found.len() + left_out, 3, "pieces of {size} bytes");
+            assert_eq!(found.len() + skipped, 3, "pieces of {size} bytes");
             assert_eq!((&found[0], found.last()), (&sent[0], sent.last()), "pieces of {size} bytes");
         }
     }
@@ -200,10 +200,10 @@ mod tests {
     #[test]
     fn what_is_no_single_message_is_refused() {
         let wire = encode(&message("one")).expect("memory");
-        let only = |pieces: &[&[u8]], largest| {
-            let mut incoming = Incoming::default();
+        let only = |pieces: &[&[u8]], max_size| {
+            let mut incoming = MessageBuffer::default();
             pieces.iter().for_each(|piece| incoming.add(Bytes::copy_from_slice(piece)).expect("memory"));
-            incoming.take(largest).map(|message| (message.is_some(), incoming.is_empty()))
+            incoming.take(max_size).map(|message| (message.is_some(), incoming.is_empty()))
         };
         assert_eq!(only(&[&wire], 100), Ok((true, true)));
         assert_eq!(only(&[&wire[..7]], 100), Ok((false, false)));

@@ -1,5 +1,5 @@
-//! A question on a connection that carries another call for as long as there is news: what comes back holds for that very connection,
-//! and for the server at its end.
+//! A unary call on a connection that already carries a long-lived stream. The result therefore applies to that very
+//! connection and its server.
 
 use bytes::Bytes;
 
@@ -8,36 +8,36 @@ use super::message::Malformed;
 use super::status::Refusal;
 
 pub struct SideCall {
-    state: State,
+    phase: Phase,
     message: Option<Bytes>,
 }
 
-enum State {
-    /// With its only message.
+enum Phase {
+    /// The head and the only message.
     Unsent(http::Request<()>, Bytes),
     Sent(PendingResponse),
-    Answered(GrpcResponse),
+    Receiving(GrpcResponse),
 }
 
 impl SideCall {
-    /// It goes out when the answer is waited for.
+    /// Sends nothing until `response` is awaited.
     pub fn new(head: http::Request<()>, message: Bytes) -> SideCall {
-        SideCall { state: State::Unsent(head, message), message: None }
+        SideCall { phase: Phase::Unsent(head, message), message: None }
     }
 
-    /// Nothing is lost when the wait is broken off and begun again.
+    /// Waits for the response. Cancel-safe: the future can be dropped and the wait resumed later.
     pub async fn answer(
         &mut self,
         channel: &mut Channel,
-        largest: usize,
+        max_size: usize,
     ) -> Result<Result<Bytes, Refusal>, ConnectionError> {
         loop {
-            self.state = match &mut self.state {
-                State::Unsent(head, message) => {
-                    State::Sent(channel.send_without_waiting(head.clone(), message.clone()).await?)
+            self.phase = match &mut self.phase {
+                Phase::Unsent(head, message) => {
+                    Phase::Sent(channel.send_without_waiting(head.clone(), message.clone()).await?)
                 }
-                State::Sent(answering) => State::Answered(answering.head(channel).await?),
-                State::Answered(answer) => match answer.next(channel, largest).await? {
+                Phase::Sent(pending) => Phase::Receiving(pending.head(channel).await?),
+                Phase::Receiving(response) => match response.next(channel, max_size).await? {
                     Next::Message(message) => {
                         self.message = Some(message);
                         continue;

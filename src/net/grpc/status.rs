@@ -1,8 +1,8 @@
-//! How a call of gRPC ended.
+//! The final status of a gRPC call.
 
 use crate::common::error::one_line;
 
-/// The codes that tell etcd's refusals apart. Others are told by their number.
+/// A gRPC status code. Those that distinguish etcd's refusals have names; others are reported by number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Code(pub u32);
 
@@ -21,21 +21,21 @@ impl Code {
     pub const UNAUTHENTICATED: Code = Code(16);
 }
 
-/// What the server said in place of an answer.
+/// An error status that the server sent instead of a response.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Refusal {
     pub code: Code,
-    /// In one line.
+    /// The server's message, on one line.
     pub message: String,
-    /// What it means for the client, where the words of the server leave that open.
+    /// An explanation for the user, if the server's message is unclear.
     pub meaning: Option<String>,
 }
 
 impl Refusal {
     pub fn new(code: Code, message: &str) -> Refusal {
-        /// Of characters. etcd's are far shorter.
-        const LONGEST: usize = 4096;
-        let end = message.char_indices().nth(LONGEST).map_or(message.len(), |(end, _)| end);
+        /// etcd's messages are far shorter.
+        const MAX_CHARS: usize = 4096;
+        let end = message.char_indices().nth(MAX_CHARS).map_or(message.len(), |(end, _)| end);
         Refusal { code, message: one_line(message.get(..end).unwrap_or(message)), meaning: None }
     }
 }
