@@ -1,4 +1,4 @@
-//! The server's own error codes, and what a user can do about each.
+//! etcd's v2 error codes, with their messages and advice for the user.
 
 use std::borrow::Cow;
 
@@ -9,7 +9,7 @@ pub const UNAUTHORIZED: i32 = 110;
 pub const RAFT_INTERNAL: i32 = 300;
 pub const LEADER_ELECT: i32 = 301;
 
-/// The server's own words.
+/// etcd's message for the code, or an empty string if it is not listed.
 pub fn message(code: i32) -> &'static str {
     match code {
         100 => "Key not found",
@@ -29,7 +29,7 @@ pub fn message(code: i32) -> &'static str {
     }
 }
 
-/// The HTTP status with which v2 answers it.
+/// The HTTP status that v2 sends with the code.
 pub fn http_status(code: i32) -> u16 {
     match code {
         100 => 404,
@@ -41,7 +41,7 @@ pub fn http_status(code: i32) -> u16 {
     }
 }
 
-/// What to do next; empty where the server's own words say it all.
+/// Advice for the user. Empty if etcd's message is enough.
 pub fn advice(code: i32) -> &'static str {
     match code {
         101 => "the key is not what it was compared with; read it again",
@@ -61,12 +61,12 @@ pub fn advice(code: i32) -> &'static str {
     }
 }
 
-/// What the store refuses, whichever API it was asked over.
+/// The error for a refusal by the key store, over either API.
 pub fn refused_by_the_store(server: ServerError, endpoint: &str) -> Error {
     Error::new(Status::Api, api_message(&server, endpoint)).with_server(server).at(endpoint)
 }
 
-/// The advice for "Insufficient credentials", which etcd says for a missing, an unknown and a weak user alike.
+/// The advice for "Insufficient credentials", which etcd reports for missing, unknown and unprivileged users alike.
 pub const NEEDS_ROOT: &str = "auth is enabled and this call needs a user with the role root: \
                               check name and password that etcd_config_set_credentials got";
 
@@ -76,19 +76,19 @@ fn api_message(server: &ServerError, endpoint: &str) -> String {
     format!("{} at {endpoint}{separator}{advice}", words(server))
 }
 
-/// Go's text of an etcd error: `100: Key not found (/foo) [18]`.
+/// Formats an etcd error as Go does: `100: Key not found (/foo) [18]`.
 pub fn words(server: &ServerError) -> String {
     let code = if server.code == 0 { String::new() } else { format!("{}: ", server.code) };
-    let cause = if server.cause.is_empty() { String::new() } else { format!(" ({})", shortened(&server.cause)) };
+    let cause = if server.cause.is_empty() { String::new() } else { format!(" ({})", truncated(&server.cause)) };
     let index = if server.code == 0 { String::new() } else { format!(" [{}]", server.index) };
-    one_line(&format!("{code}{}{cause}{index}", shortened(&server.message)))
+    one_line(&format!("{code}{}{cause}{index}", truncated(&server.message)))
 }
 
-/// A comparison that failed has the whole value in its cause. All of it is in the error's own fields, and not in every message.
-fn shortened(text: &str) -> Cow<'_, str> {
-    const LONGEST: usize = 16 << 10;
-    match text.as_bytes().get(..LONGEST) {
-        Some(beginning) => format!("{}... ({} bytes)", String::from_utf8_lossy(beginning), text.len()).into(),
+/// The cause of a failed comparison contains the whole value. Messages truncate it; the error's fields keep all of it.
+fn truncated(text: &str) -> Cow<'_, str> {
+    const MAX_BYTES: usize = 16 << 10;
+    match text.as_bytes().get(..MAX_BYTES) {
+        Some(prefix) => format!("{}... ({} bytes)", String::from_utf8_lossy(prefix), text.len()).into(),
         None => text.into(),
     }
 }

@@ -1,15 +1,15 @@
-//! Keys as paths: what `.`, `..` and `//` mean, so that no key leaves its prefix.
+//! Converts keys to URL paths. Resolves `.`, `..` and `//` so that no key escapes its prefix.
 
 use crate::common::error::{Error, Result};
 use crate::common::percent;
 
-/// Longer request targets are carried by no HTTP library on either side.
+/// The HTTP libraries of clients and servers do not support longer request targets.
 pub const LONGEST: usize = 60_000;
 
-/// `prefix` and `key` as one encoded URL path. Empty segments, `.` and `..` are resolved inside the key as
-/// Go resolves them; a key that would climb out of the prefix is refused (in Go, "../members" reaches `/v2/members`).
+/// Joins `prefix` and `key` into an encoded URL path. Resolves empty segments, `.` and `..` within the key as Go does,
+/// but rejects a key that would escape the prefix (in Go, "../members" reaches `/v2/members`).
 pub fn encoded(argument: &str, prefix: &str, key: &str) -> Result<String> {
-    // What is refused below anyway, before anything is made of it.
+    // Reject an oversized key before allocating for it.
     if key.len() > LONGEST {
         let why = format_args!("has {} bytes; at most {LONGEST} can be sent", key.len());
         return Err(Error::invalid_argument(argument, why));
@@ -19,7 +19,7 @@ pub fn encoded(argument: &str, prefix: &str, key: &str) -> Result<String> {
     for segment in key.as_bytes().split(|byte| *byte == b'/') {
         match segment {
             b"" | b"." => {}
-            b".." => leave_segment(&mut path, prefix.len()).ok_or_else(|| {
+            b".." => pop_segment(&mut path, prefix.len()).ok_or_else(|| {
                 Error::invalid_argument(argument, format_args!("'{}' climbs out of the keys with '..'", excerpt(key)))
             })?,
             name => {
@@ -28,7 +28,7 @@ pub fn encoded(argument: &str, prefix: &str, key: &str) -> Result<String> {
             }
         }
     }
-    // Go keeps a trailing slash; etcd itself takes the key with and without it as the same.
+    // Go keeps a trailing slash, although etcd ignores it.
     if key.ends_with('/') {
         path.push(b'/');
     }
@@ -44,13 +44,14 @@ pub fn encoded_prefix(prefix: &str) -> Result<String> {
     encoded("prefix", "", prefix.trim_end_matches('/'))
 }
 
-/// A place among the flat keys of v3, which knows no encoding: a leading slash, no trailing one, and nothing for the top.
+/// The canonical form of a root in v3's flat key space: not encoded, with a leading slash and no trailing one. The top
+/// level is the empty string.
 pub fn root(argument: &str, root: &str) -> Result<String> {
     Ok(percent::decode(&encoded(argument, "", root.trim_end_matches('/'))?))
 }
 
-/// Takes the last segment back; None where there is none behind the prefix.
-fn leave_segment(path: &mut Vec<u8>, prefix: usize) -> Option<()> {
+/// Removes the last segment. Returns None if there is none after the prefix.
+fn pop_segment(path: &mut Vec<u8>, prefix: usize) -> Option<()> {
     let slash = path.get(prefix..)?.iter().rposition(|byte| *byte == b'/')?;
     path.truncate(prefix + slash);
     Some(())
@@ -64,8 +65,8 @@ fn excerpt(key: &str) -> String {
     shown
 }
 
-/// A key that is not there is the cheapest thing to ask for, and the answer names the store's index all the same.
-/// The quorum has to agree on it, which a member that is cut off cannot get.
+/// The key that liveness checks read. A missing key is the cheapest read, and the response still has the store's index.
+/// The read needs a quorum, so it fails on a partitioned member.
 pub const ABSENT_KEY: &str = "/_etcd_client_is_this_member_alive";
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! The keys operations, whatever protocol carries them out.
+//! The keys operations and their options, independent of the protocol.
 
 use std::sync::Arc;
 
@@ -7,7 +7,7 @@ use bytes::Bytes;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::memory;
 
-/// What a value is compared with.
+/// Names `prev_value` in out-of-memory errors.
 pub const COMPARED: &str = "a value to compare with";
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -18,16 +18,16 @@ pub enum PrevExist {
     NoExist,
 }
 
-/// What a client's keys calls have in common.
+/// The settings shared by all keys calls of a client.
 #[derive(Debug, Clone)]
 pub struct KeysSettings {
     /// Encoded and canonical.
     pub prefix: String,
-    /// What the flat keys of v3 begin with, in front of those of the tree: empty, or `/a/b`. v2 knows nothing of it.
+    /// The prefix of the tree in v3's flat key space: empty, or like `/a/b`. Unused on v2.
     pub root: String,
-    /// Whether gets read through the quorum that do not say.
+    /// The default for `GetOptions::quorum`.
     pub quorum_reads: bool,
-    /// Whether plain sets may be sent again that do not say.
+    /// The default for `SetOptions::resend`.
     pub resend_sets: bool,
 }
 
@@ -41,7 +41,7 @@ impl Default for KeysSettings {
 pub struct GetOptions {
     pub recursive: bool,
     pub sort: bool,
-    /// None leaves it to the client's settings.
+    /// None uses the client's setting.
     pub quorum: Option<bool>,
 }
 
@@ -55,7 +55,7 @@ pub struct SetOptions {
     pub refresh: bool,
     pub dir: bool,
     pub no_value_on_success: bool,
-    /// Whether a plain set may be sent again; None leaves it to the client's settings.
+    /// Whether a plain set may be sent again. None uses the client's setting.
     pub resend: Option<bool>,
 }
 
@@ -77,12 +77,13 @@ pub struct CreateInOrderOptions {
 pub struct Ttl(u64);
 
 impl Ttl {
-    /// Rounds up: Go rounds down, and a TTL of 500 ms becomes 0, which the server takes as "expires now".
+    /// Rounds up. Go rounds down, so 500 ms becomes 0, which the server treats as "expires now".
     pub fn from_ms(ms: i64) -> Result<Ttl> {
-        // etcd counts nanoseconds since 1970 in 64 bits: an end after the year 2262 overflows, and the key can expire at once.
-        const MOST_SECONDS: u64 = 200 * 365 * 24 * 3600;
+        // etcd counts nanoseconds since 1970 in 64 bits. An expiry after the year 2262 overflows, and the key can
+        // expire immediately.
+        const MAX_SECONDS: u64 = 200 * 365 * 24 * 3600;
         match u64::try_from(ms) {
-            Ok(ms) if ms > 0 && ms.div_ceil(1000) <= MOST_SECONDS => Ok(Ttl(ms.div_ceil(1000))),
+            Ok(ms) if ms > 0 && ms.div_ceil(1000) <= MAX_SECONDS => Ok(Ttl(ms.div_ceil(1000))),
             Ok(ms) if ms > 0 => Err(Error::invalid_argument(
                 "ms",
                 format_args!(
@@ -104,7 +105,7 @@ pub enum Operation<'a> {
         key: &'a str,
         options: &'a GetOptions,
     },
-    /// A value is any bytes; v2 takes text alone.
+    /// The value may be any bytes, but v2 accepts only text.
     Set {
         key: &'a str,
         value: &'a [u8],
@@ -121,7 +122,7 @@ pub enum Operation<'a> {
     },
 }
 
-/// An operation that outlives who asked for it.
+/// An operation that owns its arguments, so that it can outlive the caller.
 #[derive(Debug, Clone)]
 pub enum OwnedOperation {
     Get { key: String, options: GetOptions },
@@ -140,7 +141,7 @@ impl OwnedOperation {
         }
     }
 
-    /// What it writes, and what it compares with.
+    /// The value to write and the value to compare with.
     fn values(&self) -> (&[u8], Option<&Vec<u8>>) {
         match self {
             OwnedOperation::Get { .. } => (b"", None),
@@ -150,19 +151,19 @@ impl OwnedOperation {
         }
     }
 
-    /// Of all that the caller has given.
+    /// The total size of the key and the values in bytes.
     pub fn length(&self) -> usize {
-        let (value, compared) = self.values();
-        self.key().len().saturating_add(value.len()).saturating_add(compared.map_or(0, Vec::len))
+        let (value, prev_value) = self.values();
+        self.key().len().saturating_add(value.len()).saturating_add(prev_value.map_or(0, Vec::len))
     }
 
-    /// Whether v2 can take its values.
+    /// Whether the values are UTF-8, as v2 requires.
     pub fn is_text(&self) -> bool {
-        let (value, compared) = self.values();
-        std::str::from_utf8(value).is_ok() && compared.is_none_or(|value| std::str::from_utf8(value).is_ok())
+        let (value, prev_value) = self.values();
+        std::str::from_utf8(value).is_ok() && prev_value.is_none_or(|value| std::str::from_utf8(value).is_ok())
     }
 
-    /// What a write brings, which nobody copies for each request.
+    /// The value to write, shared between requests without copying.
     pub fn value(self: &Arc<Self>) -> Bytes {
         struct Value(Arc<OwnedOperation>);
         impl AsRef<[u8]> for Value {
@@ -184,24 +185,24 @@ impl OwnedOperation {
 }
 
 impl Operation<'_> {
-    /// The same for one who goes on when the caller has gone.
+    /// Copies the arguments. Fails if memory runs out.
     pub fn kept(&self) -> Result<OwnedOperation> {
-        let key = |key: &str| memory::copy(key, "a key");
-        let value = |value: &[u8]| memory::copy_bytes(value, "a value");
-        let compared =
+        let copy_key = |key: &str| memory::copy(key, "a key");
+        let copy_value = |value: &[u8]| memory::copy_bytes(value, "a value");
+        let copy_prev_value =
             |value: &Option<Vec<u8>>| value.as_deref().map(|value| memory::copy_bytes(value, COMPARED)).transpose();
         Ok(match *self {
-            Operation::Get { key: of, options } => OwnedOperation::Get { key: key(of)?, options: *options },
-            Operation::Set { key: of, value: to, options } => {
-                let options = SetOptions { prev_value: compared(&options.prev_value)?, ..*options };
-                OwnedOperation::Set { key: key(of)?, value: value(to)?, options }
+            Operation::Get { key, options } => OwnedOperation::Get { key: copy_key(key)?, options: *options },
+            Operation::Set { key, value, options } => {
+                let options = SetOptions { prev_value: copy_prev_value(&options.prev_value)?, ..*options };
+                OwnedOperation::Set { key: copy_key(key)?, value: copy_value(value)?, options }
             }
-            Operation::CreateInOrder { dir, value: of, options } => {
-                OwnedOperation::CreateInOrder { dir: key(dir)?, value: value(of)?, options: *options }
+            Operation::CreateInOrder { dir, value, options } => {
+                OwnedOperation::CreateInOrder { dir: copy_key(dir)?, value: copy_value(value)?, options: *options }
             }
-            Operation::Delete { key: of, options } => {
-                let options = DeleteOptions { prev_value: compared(&options.prev_value)?, ..*options };
-                OwnedOperation::Delete { key: key(of)?, options }
+            Operation::Delete { key, options } => {
+                let options = DeleteOptions { prev_value: copy_prev_value(&options.prev_value)?, ..*options };
+                OwnedOperation::Delete { key: copy_key(key)?, options }
             }
         })
     }
@@ -210,8 +211,8 @@ impl Operation<'_> {
         !matches!(self, Operation::Get { .. })
     }
 
-    /// Only the plain unconditional set of a value may be sent twice. Go resends compare-and-swap, update
-    /// and in-order creates too, and reports false 101s and doubled queue entries.
+    /// The only write that may be sent twice is a plain unconditional set. Go also resends compare-and-swap, update and
+    /// in-order create, which causes false 101 errors and duplicate queue entries.
     pub fn effect(&self, settings: &KeysSettings) -> Effect {
         match self {
             Operation::Get { .. } => Effect::Read,

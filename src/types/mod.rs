@@ -1,4 +1,11 @@
-//! TODO
+//! The arguments and results of calls, shared by both protocols and the C API. This folder does no I/O.
+//!
+//! Main types: `Operation` (a keys call with its arguments), `Response` (the result of a keys call, or a watch event)
+//! and `Value` (the result of any asynchronous call).
+//!
+//! Start reading at `keys.rs`, where `Operation::effect` determines which writes are safe to send twice. `response.rs`
+//! has the memory layout of a result, and `response_json.rs` its JSON form. `key_path.rs` normalizes keys and limits
+//! their length, and `peer_url.rs` validates peer URLs. `api_code.rs` has etcd's error codes and the advice for each.
 #![forbid(unsafe_code)]
 
 pub mod api_code;

@@ -1,9 +1,9 @@
-//! Peer URLs, checked before they are sent as Go's `types.NewURLs` checks them: a bad one can cost a cluster its quorum.
+//! Validates peer URLs before they are sent, as Go's `types.NewURLs` does. A bad one can cost a cluster its quorum.
 
 use crate::common::error::{Error, Result};
 use crate::common::redacted_url::without_userinfo;
 
-/// The URLs trimmed and sorted.
+/// Validates the URLs and returns them trimmed and sorted.
 pub fn canonical<'a>(argument: &str, urls: impl IntoIterator<Item = &'a str>) -> Result<Vec<String>> {
     let parsed: std::result::Result<Vec<String>, String> = urls.into_iter().map(parse).collect();
     let mut list = parsed.map_err(|why| Error::invalid_argument(argument, why))?;
@@ -23,15 +23,15 @@ fn parse(text: &str) -> std::result::Result<String, String> {
     }
     let rest = rest.strip_prefix("//").unwrap_or_default();
     let (host, path) = rest.split_at(rest.find(['/', '?', '#']).unwrap_or(rest.len()));
-    // Go sends these on, and the password would stand in every list of the members.
+    // Go accepts these, but the password would appear in every member list.
     if host.contains('@') || host.contains("%40") {
         return Err("URL must not contain a user name or password".to_owned());
     }
-    let no_address = || format!("URL address does not have the form \"host:port\": {shown}");
-    let (name, port) = split_host_port(host).ok_or_else(no_address)?;
+    let invalid_address = || format!("URL address does not have the form \"host:port\": {shown}");
+    let (name, port) = split_host_port(host).ok_or_else(invalid_address)?;
     let is_plain = |byte: u8| byte.is_ascii_graphic() && !br#""<>\^`{|}"#.contains(&byte);
     if !port.bytes().all(|byte| byte.is_ascii_digit()) || !name.bytes().all(is_plain) {
-        return Err(no_address());
+        return Err(invalid_address());
     }
     match path {
         "" => Ok(format!("{scheme}://{host}")),
@@ -40,7 +40,7 @@ fn parse(text: &str) -> std::result::Result<String, String> {
     }
 }
 
-/// The scheme in lower case, and what follows its colon; an empty scheme where there is none.
+/// Returns the scheme in lower case (empty if there is none) and the text after its colon.
 fn split_scheme(text: &str) -> (String, &str) {
     match text.split_once(':') {
         Some((scheme, rest)) => (scheme.to_ascii_lowercase(), rest),
@@ -48,7 +48,7 @@ fn split_scheme(text: &str) -> (String, &str) {
     }
 }
 
-/// As Go's `net.SplitHostPort`: an empty host or port is fine, an IPv6 address stands in brackets.
+/// Like Go's `net.SplitHostPort`: the host or port may be empty, and an IPv6 address needs brackets.
 fn split_host_port(host: &str) -> Option<(&str, &str)> {
     let (name, port) = host.rsplit_once(':')?;
     let inner = match name.strip_prefix('[') {
@@ -75,7 +75,7 @@ mod tests {
         let scheme = "URL scheme must be http, https, unix, or unixs: ";
         let address = "URL address does not have the form \"host:port\": ";
         let path = "URL must not contain a path: ";
-        for (url, words) in [
+        for (url, message) in [
             ("", scheme),
             ("localhost:2380", scheme),
             ("ftp://127.0.0.1:2380", scheme),
@@ -91,7 +91,7 @@ mod tests {
             ("http://127.0.0.1:2380/path", path),
         ] {
             let error = canonical("peer_url", [url]).expect_err(url);
-            assert_eq!(error.message(), format!("peer_url: {words}{url}"));
+            assert_eq!(error.message(), format!("peer_url: {message}{url}"));
         }
         assert_eq!(canonical("peer_urls", []).expect_err("none").message(), "peer_urls: no valid URLs given");
     }

@@ -1,4 +1,4 @@
-//! A response as one JSON text, for languages in which a call per field is dear.
+//! Serializes a response as JSON, for languages in which one foreign call per field is expensive.
 
 use std::io;
 use std::io::Write;
@@ -11,8 +11,8 @@ use time::format_description::well_known::Rfc3339;
 use super::response::{Expiration, Node, Response};
 use crate::common::memory;
 
-/// etcd's own names, with `index` and `clusterID` from the headers added, and `moreFollow` where that is so; None where there is no memory for it. Ends with
-/// room for a NUL, and has none inside.
+/// Uses etcd's field names, and adds `index` and `clusterID` from the headers and `moreFollow` if it is true. The
+/// result contains no NUL and has spare capacity for one. Returns None if memory runs out.
 pub fn json(response: &Response) -> Option<Vec<u8>> {
     let mut json = Json(Vec::new());
     push_response(&mut json, response).ok()?;
@@ -22,7 +22,7 @@ pub fn json(response: &Response) -> Option<Vec<u8>> {
 
 const JSON: &str = "a response as JSON";
 
-/// Grows as it is written, and fails where it cannot.
+/// An output buffer that reports a failed allocation as an error.
 struct Json(Vec<u8>);
 
 impl Json {
@@ -57,13 +57,13 @@ fn push_response(json: &mut Json, response: &Response) -> io::Result<()> {
     json.push_str(if response.more_follow() { ",\"moreFollow\":true}" } else { "}" })
 }
 
-/// What is still to be written: a node, or the end of one whose children have been written.
+/// Pending output: the start of a node, or its end after its children.
 enum Step<'a> {
     Begin { node: &'a Node, is_first: bool },
     End(&'a Node),
 }
 
-/// What the server left out is left out. Not recursive: a tree may be deeper than the caller's stack.
+/// Omits the fields that the server omitted. Iterative, because a deep tree could overflow the caller's stack.
 fn push_node(json: &mut Json, response: &Response, node: &Node) -> io::Result<()> {
     let mut steps = vec![Step::Begin { node, is_first: true }];
     while let Some(step) = steps.pop() {
@@ -94,7 +94,7 @@ fn push_node(json: &mut Json, response: &Response, node: &Node) -> io::Result<()
     Ok(())
 }
 
-/// The opening brace and what comes before the children.
+/// Writes the opening brace and the fields before the children.
 fn push_fields(json: &mut Json, response: &Response, node: &Node) -> io::Result<()> {
     json.push_str("{")?;
     let key = response.text(node.key);
@@ -115,7 +115,7 @@ fn push_fields(json: &mut Json, response: &Response, node: &Node) -> io::Result<
     push_number(json, "ttl", response.ttl(node))
 }
 
-/// Zero stands for absent.
+/// Omits the field if the number is zero.
 fn push_number<N: Default + PartialEq + std::fmt::Display>(json: &mut Json, name: &str, number: N) -> io::Result<()> {
     if number == N::default() {
         return Ok(());
@@ -129,18 +129,18 @@ fn push_name(json: &mut Json, name: &str) -> io::Result<()> {
     write!(json, "{separator}\"{name}\":")
 }
 
-/// What is not UTF-8 has no place in JSON: its bytes follow under another name.
-fn push_bytes(json: &mut Json, name: &str, name_of_base64: &str, bytes: &[u8]) -> io::Result<()> {
+/// JSON cannot hold invalid UTF-8, so such bytes are also written in base64 under `base64_name`.
+fn push_bytes(json: &mut Json, name: &str, base64_name: &str, bytes: &[u8]) -> io::Result<()> {
     push_name(json, name)?;
     push_text(json, bytes)?;
     if std::str::from_utf8(bytes).is_ok() {
         return Ok(());
     }
-    push_name(json, name_of_base64)?;
+    push_name(json, base64_name)?;
     write!(json, "\"{}\"", Base64Display::new(bytes, &STANDARD))
 }
 
-/// With U+FFFD in place of what is not UTF-8.
+/// Replaces invalid UTF-8 with U+FFFD.
 fn push_text(json: &mut Json, text: &[u8]) -> io::Result<()> {
     let text = String::from_utf8_lossy(text);
     serde_json::to_writer(json, &text).map_err(io::Error::from)

@@ -1,4 +1,4 @@
-//! What a call that went on by itself has brought.
+//! The result of an asynchronous call.
 
 use bytes::Bytes;
 
@@ -10,11 +10,12 @@ use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 
 pub enum Value {
-    /// As it came: whoever takes it parses it, and not the thread that serves all connections.
+    /// A raw response. The thread that takes it parses it, to spare the background thread, which serves all
+    /// connections.
     Unread(Box<dyn FnOnce() -> Result<Response> + Send>),
-    /// Of v3, where several answers may make one.
+    /// A result from v3, possibly assembled from several responses.
     Response(Box<Response>),
-    /// An answer of v3 that is not decoded yet.
+    /// A v3 response that is not decoded yet.
     Message(Bytes),
     Members(Vec<Member>),
     /// C receives it as a list of one.

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-/// A member that says nothing for so long is asked whether it is alive.
+/// After this much silence, the watcher checks whether the member is alive.
 pub const DEFAULT_IDLE_TIMEOUT: Duration = Duration::from_secs(10);
 
 #[derive(Debug, Clone)]
@@ -10,11 +10,11 @@ pub struct WatchOptions {
     /// 0 means from now on.
     pub after_index: u64,
     pub recursive: bool,
-    /// Hand over the whole state where the history is gone.
+    /// Whether to deliver the full state when the history is lost.
     pub resync: bool,
-    /// Many events in one answer, instead of one as in Go.
+    /// Whether to receive many events per response. Go receives one.
     pub stream: bool,
-    /// How long a member may be silent before it is asked whether it is alive; None never asks, as in Go.
+    /// How long a member may be silent before a liveness check. None disables the check, as in Go.
     pub idle_timeout: Option<Duration>,
 }
 

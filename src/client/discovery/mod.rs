@@ -1,4 +1,11 @@
-//! Discovery: the endpoints of a cluster from the SRV records of a domain.
+//! Discovers the endpoints of a cluster from the SRV records of a domain, with a small DNS client of its own. Discovery
+//! needs no etcd client.
+//!
+//! Main types: `NameServers` (the resolver's configuration), `Record` (an SRV record) and `Reply` (a parsed response).
+//!
+//! Start reading at `mod.rs`: `discover` queries the TLS and plaintext services and turns their records into URLs.
+//! `lookup.rs` has the timeouts, retries and TCP fallback, `message.rs` the wire format, and `order.rs` the order by
+//! priority and weight. `name_servers.rs` reads the system's configuration, on Windows through `network_adapters.rs`.
 
 mod lookup;
 mod message;
@@ -12,7 +19,7 @@ use std::sync::Arc;
 use std::task::Poll;
 use std::time::{Duration, Instant};
 
-use self::lookup::Failure;
+use self::lookup::LookupError;
 use self::message::Record;
 pub use self::name_servers::NameServers;
 use crate::cluster::call;
@@ -23,34 +30,34 @@ use crate::rt::closing::Closing;
 use crate::rt::context::Context;
 use crate::rt::one_shot;
 
-/// For calls without a context, as a client's request timeout.
+/// The timeout for calls without a context. It equals a client's default request timeout.
 const DEFAULT_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Which services are asked for, and the URLs that they give, the encrypted one first.
+/// The services to query and their URL schemes, TLS first.
 const SERVICES: [(&str, &str); 2] = [("_etcd-client-ssl", "https"), ("_etcd-client", "http")];
 
-/// The endpoints that `domain` names, in the order in which they should be tried.
+/// Returns the endpoints of `domain` in the order in which they should be tried.
 pub fn discover(
     servers: NameServers,
     domain: &str,
     service_name: Option<&str>,
     context: Option<&Context>,
 ) -> Result<Vec<String>> {
-    let questions = questions(domain, service_name.unwrap_or_default())?;
+    let names = srv_names(domain, service_name.unwrap_or_default())?;
     let context = match context {
         Some(context) => context.clone(),
         None => Context::with_timeout_ms(None, i64::try_from(DEFAULT_TIMEOUT.as_millis()).unwrap_or(i64::MAX)),
     };
     one_shot::block_on(async move {
-        // No client whose end could end this.
+        // Discovery has no client, so this is never closed.
         let closed = Closing::default();
-        let asking = ask_both(Arc::new(servers), questions, context.deadline().map(shortly_before));
-        call::unless_interrupted(Some(&context), &closed, asking).await.map_err(during_lookup)?
+        let lookups = lookup_both(Arc::new(servers), names, context.deadline().map(lookup_deadline));
+        call::unless_interrupted(Some(&context), &closed, lookups).await.map_err(during_lookup)?
     })?
 }
 
-/// Lookups give up by themselves, so that what one has found counts and what the other has met can be told.
-fn shortly_before(deadline: Instant) -> Instant {
+/// Lookups time out shortly before the call does, so that one's records can still be used and failures can be reported.
+fn lookup_deadline(deadline: Instant) -> Instant {
     let remaining = deadline.saturating_duration_since(Instant::now());
     deadline.checked_sub(remaining / 10).unwrap_or(deadline)
 }
@@ -59,8 +66,8 @@ fn during_lookup(error: Error) -> Error {
     Error::new(error.status(), format!("{}, while waiting for the name servers", error.message()))
 }
 
-/// The names to look up, as RFC 2782 and Go write them.
-fn questions(domain: &str, service_name: &str) -> Result<[String; 2]> {
+/// The names to query, formed as in RFC 2782 and Go.
+fn srv_names(domain: &str, service_name: &str) -> Result<[String; 2]> {
     if domain.trim_end_matches('.').is_empty() {
         return Err(Error::invalid_argument("domain", "is empty"));
     }
@@ -70,19 +77,20 @@ fn questions(domain: &str, service_name: &str) -> Result<[String; 2]> {
     let suffix = if service_name.is_empty() { String::new() } else { format!("-{service_name}") };
     let names = SERVICES.map(|(service, _)| format!("{service}{suffix}._tcp.{domain}"));
     for name in &names {
-        message::query(0, name).map_err(|why| Error::invalid_argument("domain", format_args!("'{name}' {why}")))?;
+        message::encode_query(0, name)
+            .map_err(|why| Error::invalid_argument("domain", format_args!("'{name}' {why}")))?;
     }
     Ok(names)
 }
 
-/// Both at once: a name server that is silent about one must not use up the time of the other.
-async fn ask_both(servers: Arc<NameServers>, names: [String; 2], deadline: Option<Instant>) -> Result<Vec<String>> {
+/// Runs both lookups concurrently, so that one without a response does not use up the other's time.
+async fn lookup_both(servers: Arc<NameServers>, names: [String; 2], deadline: Option<Instant>) -> Result<Vec<String>> {
     let [encrypted, plain] = &names;
     let mut lookups = (pin!(lookup::srv(&servers, encrypted, deadline)), pin!(lookup::srv(&servers, plain, deadline)));
     let (mut first, mut second) = (None, None);
-    let results = std::future::poll_fn(|waker| {
-        poll_into(&mut first, lookups.0.as_mut(), waker);
-        poll_into(&mut second, lookups.1.as_mut(), waker);
+    let results = std::future::poll_fn(|task_context| {
+        poll_into(&mut first, lookups.0.as_mut(), task_context);
+        poll_into(&mut second, lookups.1.as_mut(), task_context);
         match (first.take(), second.take()) {
             (Some(encrypted), Some(plain)) => Poll::Ready([encrypted, plain]),
             unfinished => {
@@ -92,23 +100,26 @@ async fn ask_both(servers: Arc<NameServers>, names: [String; 2], deadline: Optio
         }
     })
     .await;
-    collect(results, &names)
+    collect_urls(results, &names)
 }
 
 fn poll_into<T>(
-    slot: &mut Option<T>,
+    output: &mut Option<T>,
     future: std::pin::Pin<&mut impl Future<Output = T>>,
-    waker: &mut std::task::Context<'_>,
+    task_context: &mut std::task::Context<'_>,
 ) {
-    if slot.is_none()
-        && let Poll::Ready(result) = future.poll(waker)
+    if output.is_none()
+        && let Poll::Ready(result) = future.poll(task_context)
     {
-        *slot = Some(result);
+        *output = Some(result);
     }
 }
 
-/// One lookup that fails is normal: few domains have both services.
-fn collect(results: [std::result::Result<Vec<Record>, Failure>; 2], names: &[String; 2]) -> Result<Vec<String>> {
+/// One failed lookup is normal, because few domains have both services.
+fn collect_urls(
+    results: [std::result::Result<Vec<Record>, LookupError>; 2],
+    names: &[String; 2],
+) -> Result<Vec<String>> {
     let mut urls = Vec::new();
     let mut failures = Vec::new();
     for ((result, (_, scheme)), name) in results.into_iter().zip(SERVICES).zip(names) {
@@ -130,9 +141,9 @@ fn collect(results: [std::result::Result<Vec<Record>, Failure>; 2], names: &[Str
     Err(Error::new(Status::Dns, format!("dns lookup errors: {}; {advice}", failures.join(" and "))))
 }
 
-/// None for what could never be an endpoint, whatever a name server says.
+/// Returns None if the record does not form a valid endpoint.
 fn url(scheme: &str, record: &Record) -> Option<String> {
-    // No byte that would mean something else in a URL, such as the @ behind a user name.
+    // Reject bytes with a special meaning in URLs, such as the @ after a user name.
     let is_host = |byte: u8| byte.is_ascii_alphanumeric() || b"-._".contains(&byte);
     if !record.target.bytes().all(is_host) {
         return None;
@@ -147,17 +158,17 @@ mod tests {
 
     #[test]
     fn the_names_are_those_of_go() {
-        let names = questions("example.com", "").expect("valid");
+        let names = srv_names("example.com", "").expect("valid");
         assert_eq!(names, ["_etcd-client-ssl._tcp.example.com", "_etcd-client._tcp.example.com"]);
-        let names = questions("example.com.", "prod").expect("valid");
+        let names = srv_names("example.com.", "prod").expect("valid");
         assert_eq!(names, ["_etcd-client-ssl-prod._tcp.example.com.", "_etcd-client-prod._tcp.example.com."]);
     }
 
     #[test]
     fn what_is_no_name_is_refused() {
         for (domain, service) in [("", ""), (".", ""), ("a..b", ""), (&*"x".repeat(64), ""), ("a.b", "c.d")] {
-            assert_eq!(questions(domain, service).expect_err(domain).status(), Status::InvalidArgument, "{domain}");
+            assert_eq!(srv_names(domain, service).expect_err(domain).status(), Status::InvalidArgument, "{domain}");
         }
-        assert!(questions(&"abcdefgh.".repeat(30), "").is_err(), "longer than a name can be");
+        assert!(srv_names(&"abcdefgh.".repeat(30), "").is_err(), "longer than a name can be");
     }
 }

@@ -1,4 +1,4 @@
-//! Which name servers are asked, how patiently, and for which names.
+//! The resolver's configuration: name servers, timeout, attempts and search list.
 
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
@@ -7,13 +7,13 @@ use crate::common::error::{Error, Result};
 
 pub(super) const DNS_PORT: u16 = 53;
 
-/// How lookups are made, as the system or the caller says.
+/// Lookup settings from the system or the caller.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NameServers {
     pub addresses: Vec<SocketAddr>,
-    /// For each question to each server.
+    /// The timeout of one query to one server.
     pub timeout: Duration,
-    /// How often each server is asked.
+    /// The maximum number of queries to each server.
     pub attempts: u32,
     search: Vec<String>,
     /// A name with fewer dots is looked up in the domains of the search list first.
@@ -21,7 +21,7 @@ pub struct NameServers {
 }
 
 impl NameServers {
-    /// `127.0.0.1:5353`, `127.0.0.1`, `[::1]:53` or `::1`.
+    /// Accepts addresses like `127.0.0.1:5353`, `127.0.0.1`, `[::1]:53` and `::1`.
     pub fn at<'a>(servers: impl Iterator<Item = &'a str>) -> Result<NameServers> {
         let addresses = servers.map(parse_address).collect::<Result<Vec<_>>>()?;
         if addresses.is_empty() {
@@ -34,14 +34,14 @@ impl NameServers {
         NameServers { addresses, timeout: Duration::from_secs(2), attempts: 2, search: Vec::new(), ndots: 1 }
     }
 
-    /// Those of /etc/resolv.conf, read anew by every call; as everywhere, this machine's own when it names none.
+    /// Reads /etc/resolv.conf on every call. Like other resolvers, uses localhost if the file lists no server.
     #[cfg(unix)]
     pub fn of_the_system() -> Result<NameServers> {
         Ok(NameServers::parse(&std::fs::read("/etc/resolv.conf").unwrap_or_default()))
     }
 
-    /// Those of the network adapters, read anew by every call. Windows has several search lists and rules for them; none is
-    /// followed, so a domain has to be named in full.
+    /// Reads the network adapters' name servers on every call. Ignores the search lists of Windows and their rules, so
+    /// the domain must be fully qualified.
     #[cfg(windows)]
     pub fn of_the_system() -> Result<NameServers> {
         use super::network_adapters;
@@ -57,7 +57,7 @@ impl NameServers {
         }
     }
 
-    /// Lines that make no sense are passed over, as every resolver does.
+    /// Skips malformed lines, as other resolvers do.
     #[cfg(unix)]
     fn parse(text: &[u8]) -> NameServers {
         use std::net::{Ipv4Addr, ToSocketAddrs};
@@ -68,7 +68,7 @@ impl NameServers {
         let address = |server: &ScopedIp| match server {
             ScopedIp::V4(ip) => SocketAddr::from((*ip, DNS_PORT)),
             ScopedIp::V6(ip, None) => SocketAddr::from((*ip, DNS_PORT)),
-            // The interface that leads there, by name or number: the system knows both, and asks nobody for an address.
+            // The scope is an interface name or number. The system resolves either without a DNS query.
             ScopedIp::V6(ip, Some(scope)) => {
                 let found =
                     (format!("{ip}%{scope}"), DNS_PORT).to_socket_addrs().ok().and_then(|mut found| found.next());
@@ -88,10 +88,10 @@ impl NameServers {
         }
     }
 
-    /// The names to try for `name`, in order. A trailing dot says that the name is whole.
+    /// The names to try for `name`, in order. A trailing dot marks a fully qualified name.
     pub fn candidates(&self, name: &str) -> Vec<String> {
-        if let Some(whole) = name.strip_suffix('.') {
-            return vec![whole.to_owned()];
+        if let Some(absolute) = name.strip_suffix('.') {
+            return vec![absolute.to_owned()];
         }
         let searched = self.search.iter().map(|domain| domain.trim_matches('.')).filter(|domain| !domain.is_empty());
         let mut names: Vec<String> = searched.map(|domain| format!("{name}.{domain}")).collect();

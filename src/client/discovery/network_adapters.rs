@@ -1,4 +1,4 @@
-//! The name servers of Windows, which belong to its network adapters.
+//! Lists the name servers on Windows, where each network adapter has its own.
 
 use std::net::{IpAddr, Ipv6Addr, SocketAddr, SocketAddrV6};
 
@@ -6,7 +6,7 @@ use ipconfig::OperStatus;
 
 use super::name_servers::DNS_PORT;
 
-/// Of the adapters that are up, in the system's order, each once.
+/// The name servers of the adapters that are up, in the system's order, without duplicates.
 pub(super) fn name_servers() -> Result<Vec<SocketAddr>, String> {
     let adapters =
         ipconfig::get_adapters().map_err(|error| format!("the network adapters cannot be listed: {error}"))?;
@@ -22,7 +22,7 @@ pub(super) fn name_servers() -> Result<Vec<SocketAddr>, String> {
     Ok(servers)
 }
 
-/// None for the site-local addresses that Windows lists where IPv6 has no name server; nobody has answered there for decades.
+/// Returns None for the long-obsolete site-local addresses that Windows lists when IPv6 has no name server.
 fn address(server: IpAddr, interface: u32) -> Option<SocketAddr> {
     match server {
         IpAddr::V4(_) => Some(SocketAddr::new(server, DNS_PORT)),

@@ -1,12 +1,12 @@
-//! The order in which RFC 2782 wants the targets of SRV records to be tried.
+//! Orders SRV records as RFC 2782 specifies.
 
 use super::message::Record;
 use crate::common::{random, sort};
 
-/// By priority; within one, at random, in proportion to the weights. Targets that say "not available" are left out.
+/// Sorts by priority, and within a priority by weighted random choice. Drops targets marked as unavailable.
 pub(super) fn ordered(mut records: Vec<Record>) -> Vec<Record> {
     records.retain(|record| !record.target.is_empty());
-    // Records of weight 0 come first within a priority, so that they have their small chance.
+    // Records of weight 0 come first within a priority, which gives them a small chance of being drawn.
     sort::sort_few(&mut records, |left, right| (left.priority, left.weight) < (right.priority, right.weight));
     let mut result = Vec::with_capacity(records.len());
     while let Some(first) = records.first() {
@@ -49,7 +49,7 @@ mod tests {
             let order = ordered(vec![record(1, 1, "light"), record(1, 3, "heavy")]);
             heavy += i32::from(order.first().is_some_and(|record| record.target == "heavy"));
         }
-        // RFC 2782 draws from 0 to the sum, both included: 0 and 1 of the five numbers are the light one's.
+        // RFC 2782 draws from 0 to the sum inclusive, so two of the five numbers (0 and 1) select the light record.
         assert!((heavy - 2400).abs() < 250, "{heavy} of 4000");
     }
 

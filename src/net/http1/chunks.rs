@@ -1,5 +1,5 @@
-//! The chunked coding of a body, taken apart piece by piece; nothing is kept between two pieces but where it stands. It accepts
-//! and refuses what hyper does, in hyper's words.
+//! An incremental decoder for chunked bodies. It buffers no body data. It accepts and rejects the same input as hyper,
+//! with the same messages.
 
 use std::io;
 
@@ -7,25 +7,25 @@ use bytes::{Buf, Bytes, BytesMut};
 
 use super::{MOST_HEAD_BYTES, MOST_HEADERS};
 
-/// Extensions mean nothing here. They are counted over the whole body, or for each chunk where that would end a watch which
-/// lasts long enough.
-const MOST_EXTENSION_BYTES: usize = 16 << 10;
+/// Extensions are ignored but limited. The limit applies to the whole body, or to each chunk of a streaming body,
+/// because a long watch would eventually reach a total limit.
+const MAX_EXTENSION_BYTES: usize = 16 << 10;
 
 #[derive(Debug, Default)]
-pub struct Chunks {
-    state: State,
-    /// What is left of the present chunk; while its size is read, the size so far.
-    left: u64,
-    /// Of the extensions, or of all trailers.
-    bytes: u32,
-    lasts: bool,
+pub struct ChunkDecoder {
+    state: ChunkState,
+    /// The bytes left in the current chunk. While its size is being parsed, the size so far.
+    remaining: u64,
+    /// The size of the extensions so far or, after the last chunk, of the trailers.
+    metadata_bytes: u32,
+    is_streaming: bool,
     trailers: u32,
-    /// The present line of the trailers.
+    /// The current trailer line.
     line: Vec<u8>,
 }
 
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
-enum State {
+enum ChunkState {
     #[default]
     Start,
     Size,
@@ -35,7 +35,7 @@ enum State {
     Data,
     DataCr,
     DataLf,
-    /// The beginning of a line behind the last chunk.
+    /// The start of a line after the last chunk.
     LineStart,
     Trailer,
     TrailerLf,
@@ -43,140 +43,140 @@ enum State {
     End,
 }
 
-/// What the next bytes of a body are.
+/// The result of decoding the next bytes of a body.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Piece {
     Data(Bytes),
     End,
-    /// All bytes were used up.
+    /// The input is exhausted.
     NeedsMore,
 }
 
-impl Chunks {
-    /// Those of a body that goes on for as long as there is news.
-    pub fn that_last() -> Chunks {
-        Chunks { lasts: true, ..Chunks::default() }
+impl ChunkDecoder {
+    /// A decoder for an open-ended body, such as that of a watch.
+    pub fn streaming() -> ChunkDecoder {
+        ChunkDecoder { is_streaming: true, ..ChunkDecoder::default() }
     }
 
     /// Takes the next piece of the body from the front of `bytes`.
     pub fn next(&mut self, bytes: &mut BytesMut) -> io::Result<Piece> {
-        let announced = self.announced(bytes)?;
+        let announced = self.announced_length(bytes)?;
         match self.state {
-            State::End => Ok(Piece::End),
-            State::Data if !bytes.is_empty() => {
+            ChunkState::End => Ok(Piece::End),
+            ChunkState::Data if !bytes.is_empty() => {
                 let length = usize::try_from(announced).unwrap_or(usize::MAX).min(bytes.len());
-                self.took(length);
+                self.consume(length);
                 Ok(Piece::Data(bytes.split_to(length).freeze()))
             }
             _ => Ok(Piece::NeedsMore),
         }
     }
 
-    /// Takes what stands before the next data. Gives how much of that follows, which need not be there yet; 0 at the end, and
-    /// where more has to come before it is known.
-    pub fn announced(&mut self, bytes: &mut BytesMut) -> io::Result<u64> {
+    /// Consumes the framing before the next data and returns the length of that data, which may not have arrived yet.
+    /// Returns 0 at the end of the body or if the framing is incomplete.
+    pub fn announced_length(&mut self, bytes: &mut BytesMut) -> io::Result<u64> {
         let mut taken = 0;
-        let mut stepped = Ok(());
+        let mut result = Ok(());
         for byte in bytes.iter() {
-            if matches!(self.state, State::Data | State::End) {
+            if matches!(self.state, ChunkState::Data | ChunkState::End) {
                 break;
             }
             match self.step(*byte) {
                 Ok(state) => self.state = state,
                 Err(error) => {
-                    stepped = Err(error);
+                    result = Err(error);
                     break;
                 }
             }
             taken += 1;
         }
         bytes.advance(taken);
-        stepped.map(|()| if self.state == State::Data { self.left } else { 0 })
+        result.map(|()| if self.state == ChunkState::Data { self.remaining } else { 0 })
     }
 
-    /// So much of the data was taken.
-    pub fn took(&mut self, bytes: usize) {
-        self.left = self.left.saturating_sub(bytes as u64);
-        if self.left == 0 {
-            self.state = State::DataCr;
+    /// Records that `bytes` bytes of the current chunk were consumed.
+    pub fn consume(&mut self, bytes: usize) {
+        self.remaining = self.remaining.saturating_sub(bytes as u64);
+        if self.remaining == 0 {
+            self.state = ChunkState::DataCr;
         }
     }
 
     pub fn has_ended(&self) -> bool {
-        self.state == State::End
+        self.state == ChunkState::End
     }
 
-    /// Why the body must not end here.
-    pub fn ended(&self) -> io::Error {
+    /// The error for a connection that closes in the current state.
+    pub fn eof_error(&self) -> io::Error {
         let why = match self.state {
-            State::Data => "end of file before message length reached",
+            ChunkState::Data => "end of file before message length reached",
             _ => "unexpected EOF during chunk size line",
         };
         io::Error::new(io::ErrorKind::UnexpectedEof, why)
     }
 
-    fn step(&mut self, byte: u8) -> io::Result<State> {
+    fn step(&mut self, byte: u8) -> io::Result<ChunkState> {
         match (self.state, byte) {
-            (State::Start | State::Size, b'0'..=b'9' | b'a'..=b'f' | b'A'..=b'F') => self.digit(byte),
-            (State::Start, _) => Err(invalid_input("Invalid chunk size line: missing size digit")),
-            (State::Size | State::SizeSpace, b'\t' | b' ') => Ok(State::SizeSpace),
-            (State::Size | State::SizeSpace, b';') => Ok(State::Extension),
-            (State::Size | State::SizeSpace | State::Extension, b'\r') => Ok(State::SizeLf),
-            (State::Size, _) => Err(invalid_input("Invalid chunk size line: Invalid Size")),
-            (State::SizeSpace, _) => Err(invalid_input("Invalid chunk size linear white space")),
-            (State::Extension, b'\n') => Err(invalid_data("invalid chunk extension contains newline")),
-            (State::Extension, _) => self.extension(),
-            (State::SizeLf, b'\n') => Ok(self.begin()),
-            (State::SizeLf, _) => Err(invalid_input("Invalid chunk size LF")),
-            (State::DataCr, b'\r') => Ok(State::DataLf),
-            (State::DataCr, _) => Err(invalid_input("Invalid chunk body CR")),
-            (State::DataLf, b'\n') => Ok(State::Start),
-            (State::DataLf, _) => Err(invalid_input("Invalid chunk body LF")),
-            (State::LineStart, b'\r') => Ok(State::EndLf),
-            (State::Trailer, b'\r') => Ok(State::TrailerLf),
-            (State::LineStart | State::Trailer, _) => self.trailer(byte),
-            (State::TrailerLf, b'\n') => self.end_of_trailer(),
-            (State::TrailerLf, _) => Err(invalid_input("Invalid trailer end LF")),
-            (State::EndLf, b'\n') => Ok(State::End),
-            (State::EndLf, _) => Err(invalid_input("Invalid chunk end LF")),
-            (State::Data | State::End, _) => Ok(self.state),
+            (ChunkState::Start | ChunkState::Size, b'0'..=b'9' | b'a'..=b'f' | b'A'..=b'F') => self.digit(byte),
+            (ChunkState::Start, _) => Err(invalid_input("Invalid chunk size line: missing size digit")),
+            (ChunkState::Size | ChunkState::SizeSpace, b'\t' | b' ') => Ok(ChunkState::SizeSpace),
+            (ChunkState::Size | ChunkState::SizeSpace, b';') => Ok(ChunkState::Extension),
+            (ChunkState::Size | ChunkState::SizeSpace | ChunkState::Extension, b'\r') => Ok(ChunkState::SizeLf),
+            (ChunkState::Size, _) => Err(invalid_input("Invalid chunk size line: Invalid Size")),
+            (ChunkState::SizeSpace, _) => Err(invalid_input("Invalid chunk size linear white space")),
+            (ChunkState::Extension, b'\n') => Err(invalid_data("invalid chunk extension contains newline")),
+            (ChunkState::Extension, _) => self.extension(),
+            (ChunkState::SizeLf, b'\n') => Ok(self.begin_chunk()),
+            (ChunkState::SizeLf, _) => Err(invalid_input("Invalid chunk size LF")),
+            (ChunkState::DataCr, b'\r') => Ok(ChunkState::DataLf),
+            (ChunkState::DataCr, _) => Err(invalid_input("Invalid chunk body CR")),
+            (ChunkState::DataLf, b'\n') => Ok(ChunkState::Start),
+            (ChunkState::DataLf, _) => Err(invalid_input("Invalid chunk body LF")),
+            (ChunkState::LineStart, b'\r') => Ok(ChunkState::EndLf),
+            (ChunkState::Trailer, b'\r') => Ok(ChunkState::TrailerLf),
+            (ChunkState::LineStart | ChunkState::Trailer, _) => self.trailer(byte),
+            (ChunkState::TrailerLf, b'\n') => self.end_of_trailer(),
+            (ChunkState::TrailerLf, _) => Err(invalid_input("Invalid trailer end LF")),
+            (ChunkState::EndLf, b'\n') => Ok(ChunkState::End),
+            (ChunkState::EndLf, _) => Err(invalid_input("Invalid chunk end LF")),
+            (ChunkState::Data | ChunkState::End, _) => Ok(self.state),
         }
     }
 
-    fn digit(&mut self, byte: u8) -> io::Result<State> {
+    fn digit(&mut self, byte: u8) -> io::Result<ChunkState> {
         let digit = char::from(byte).to_digit(16).unwrap_or(0);
-        let size = self.left.checked_mul(16).and_then(|size| size.checked_add(digit.into()));
-        self.left = size.ok_or_else(|| invalid_data("invalid chunk size: overflow"))?;
-        Ok(State::Size)
+        let size = self.remaining.checked_mul(16).and_then(|size| size.checked_add(digit.into()));
+        self.remaining = size.ok_or_else(|| invalid_data("invalid chunk size: overflow"))?;
+        Ok(ChunkState::Size)
     }
 
-    fn extension(&mut self) -> io::Result<State> {
-        self.bytes = self.bytes.saturating_add(1);
-        match self.bytes < MOST_EXTENSION_BYTES as u32 {
-            true => Ok(State::Extension),
+    fn extension(&mut self) -> io::Result<ChunkState> {
+        self.metadata_bytes = self.metadata_bytes.saturating_add(1);
+        match self.metadata_bytes < MAX_EXTENSION_BYTES as u32 {
+            true => Ok(ChunkState::Extension),
             false => Err(invalid_data("chunk extensions over limit")),
         }
     }
 
-    /// The size of a chunk is known.
-    fn begin(&mut self) -> State {
-        if self.lasts || self.left == 0 {
-            self.bytes = 0;
+    /// Called at the end of a chunk's size line.
+    fn begin_chunk(&mut self) -> ChunkState {
+        if self.is_streaming || self.remaining == 0 {
+            self.metadata_bytes = 0;
         }
-        if self.left == 0 { State::LineStart } else { State::Data }
+        if self.remaining == 0 { ChunkState::LineStart } else { ChunkState::Data }
     }
 
-    fn trailer(&mut self, byte: u8) -> io::Result<State> {
+    fn trailer(&mut self, byte: u8) -> io::Result<ChunkState> {
         self.line.push(byte);
-        self.bytes = self.bytes.saturating_add(1);
-        match self.bytes < MOST_HEAD_BYTES as u32 {
-            true => Ok(State::Trailer),
+        self.metadata_bytes = self.metadata_bytes.saturating_add(1);
+        match self.metadata_bytes < MOST_HEAD_BYTES as u32 {
+            true => Ok(ChunkState::Trailer),
             false => Err(invalid_data("chunk trailers bytes over limit")),
         }
     }
 
-    /// Trailers carry nothing here, but what is none is a sign of another protocol.
-    fn end_of_trailer(&mut self) -> io::Result<State> {
+    /// Trailers are ignored but validated, because a malformed one suggests another protocol.
+    fn end_of_trailer(&mut self) -> io::Result<ChunkState> {
         if self.trailers >= MOST_HEADERS as u32 {
             return Err(invalid_data("chunk trailers count overflow"));
         }
@@ -187,7 +187,7 @@ impl Chunks {
         let value = parts.next().ok_or_else(|| invalid_input("invalid header name"))?;
         http::HeaderName::from_bytes(name).map_err(|_| invalid_input("invalid header name"))?;
         http::HeaderValue::from_bytes(value.trim_ascii()).map_err(|_| invalid_input("invalid header value"))?;
-        Ok(State::LineStart)
+        Ok(ChunkState::LineStart)
     }
 }
 
@@ -203,12 +203,12 @@ fn invalid_data(why: &str) -> io::Error {
 mod tests {
     use super::*;
 
-    /// The data of the body, and what is left behind its end; or why it is none.
+    /// Returns the body's data and the bytes after its end.
     fn decoded(pieces: &[&[u8]]) -> io::Result<(Vec<u8>, Vec<u8>)> {
-        decoded_by(Chunks::default(), pieces)
+        decoded_by(ChunkDecoder::default(), pieces)
     }
 
-    fn decoded_by(mut chunks: Chunks, pieces: &[&[u8]]) -> io::Result<(Vec<u8>, Vec<u8>)> {
+    fn decoded_by(mut chunks: ChunkDecoder, pieces: &[&[u8]]) -> io::Result<(Vec<u8>, Vec<u8>)> {
         let mut data = Vec::new();
         let mut bytes = BytesMut::new();
         let mut pieces = pieces.iter();
@@ -216,18 +216,18 @@ mod tests {
             match chunks.next(&mut bytes)? {
                 Piece::Data(piece) => data.extend_from_slice(&piece),
                 Piece::End => {
-                    let left = pieces.flat_map(|piece| piece.iter().copied());
-                    return Ok((data, bytes.iter().copied().chain(left).collect()));
+                    let remaining = pieces.flat_map(|piece| piece.iter().copied());
+                    return Ok((data, bytes.iter().copied().chain(remaining).collect()));
                 }
                 Piece::NeedsMore => match pieces.next() {
                     Some(piece) => bytes = BytesMut::from(*piece),
-                    None => return Err(chunks.ended()),
+                    None => return Err(chunks.eof_error()),
                 },
             }
         }
     }
 
-    fn refusal(body: &[u8]) -> (io::ErrorKind, String) {
+    fn decode_error(body: &[u8]) -> (io::ErrorKind, String) {
         let error = decoded(&[body]).expect_err("a refusal");
         (error.kind(), error.to_string())
     }
@@ -248,42 +248,42 @@ mod tests {
     fn every_truncated_body_is_told_from_a_whole_one() {
         let body = b"3\r\nabc\r\n2;x\r\nde\r\n0\r\nA: b\r\n\r\n";
         for length in 0..body.len() {
-            let (kind, why) = refusal(&body[..length]);
+            let (kind, why) = decode_error(&body[..length]);
             assert_eq!(kind, io::ErrorKind::UnexpectedEof, "{length} bytes: {why}");
         }
-        assert!(refusal(b"5\r\nabc").1.contains("before message length reached"));
+        assert!(decode_error(b"5\r\nabc").1.contains("before message length reached"));
     }
 
     #[test]
     fn sizes_that_are_none_are_refused() {
         for size in ["", "x", "-1", "1x", "1 2", "0x1", "\u{661}", " 1", ";", "\n"] {
-            let (kind, why) = refusal(format!("{size}\r\na\r\n").as_bytes());
+            let (kind, why) = decode_error(format!("{size}\r\na\r\n").as_bytes());
             assert_eq!(kind, io::ErrorKind::InvalidInput, "{size:?}: {why}");
         }
-        assert_eq!(refusal(b"10000000000000000\r\n").1, "invalid chunk size: overflow");
-        let (kind, _) = refusal(b"ffffffffffffffff\r\nabc");
+        assert_eq!(decode_error(b"10000000000000000\r\n").1, "invalid chunk size: overflow");
+        let (kind, _) = decode_error(b"ffffffffffffffff\r\nabc");
         assert_eq!(kind, io::ErrorKind::UnexpectedEof, "the largest of all, and cut off");
     }
 
     #[test]
     fn what_is_between_the_chunks_is_looked_at() {
         for body in [&b"1\r\nab"[..], b"1\r\na\rb", b"1\ra", b"0\r\n\ra", b"0\r\nA: b\rc", b"0\r\nno trailer\r\n"] {
-            assert_eq!(refusal(body).0, io::ErrorKind::InvalidInput, "{body:?}");
+            assert_eq!(decode_error(body).0, io::ErrorKind::InvalidInput, "{body:?}");
         }
-        assert_eq!(refusal(b"1;a\nb").0, io::ErrorKind::InvalidData);
+        assert_eq!(decode_error(b"1;a\nb").0, io::ErrorKind::InvalidData);
     }
 
     #[test]
     fn extensions_and_trailers_are_bounded_but_not_over_a_whole_watch() {
-        let long = "x".repeat(MOST_EXTENSION_BYTES);
-        assert_eq!(refusal(format!("1;{long}").as_bytes()).1, "chunk extensions over limit");
-        let chunk = format!("1;{}\r\na\r\n", "x".repeat(MOST_EXTENSION_BYTES - 1));
+        let long = "x".repeat(MAX_EXTENSION_BYTES);
+        assert_eq!(decode_error(format!("1;{long}").as_bytes()).1, "chunk extensions over limit");
+        let chunk = format!("1;{}\r\na\r\n", "x".repeat(MAX_EXTENSION_BYTES - 1));
         let body = chunk.repeat(3) + "0\r\n\r\n";
-        assert_eq!(decoded_by(Chunks::that_last(), &[body.as_bytes()]).expect("a body").0, b"aaa");
-        assert_eq!(refusal(body.as_bytes()).1, "chunk extensions over limit");
+        assert_eq!(decoded_by(ChunkDecoder::streaming(), &[body.as_bytes()]).expect("a body").0, b"aaa");
+        assert_eq!(decode_error(body.as_bytes()).1, "chunk extensions over limit");
         let endless = format!("0\r\nA: {}", "x".repeat(MOST_HEAD_BYTES));
-        assert_eq!(refusal(endless.as_bytes()).1, "chunk trailers bytes over limit");
+        assert_eq!(decode_error(endless.as_bytes()).1, "chunk trailers bytes over limit");
         let many = format!("0\r\n{}", "A: b\r\n".repeat(MOST_HEADERS + 1));
-        assert_eq!(refusal(many.as_bytes()).1, "chunk trailers count overflow");
+        assert_eq!(decode_error(many.as_bytes()).1, "chunk trailers count overflow");
     }
 }

@@ -1,5 +1,5 @@
-//! One connection, driven by whoever uses it. It knows whether a byte of a request has gone out, because that decides whether
-//! the request may be sent elsewhere.
+//! One HTTP/1.1 connection, driven by the task that uses it. It tracks whether any byte of a request was written,
+//! because that decides whether the request may be sent to another endpoint.
 
 use std::io;
 use std::mem::MaybeUninit;
@@ -24,43 +24,43 @@ use crate::net::socket::{ByteCounts, REST_WITHOUT_A_LOOK, Socket, Stream};
 use crate::net::url::Origin;
 use crate::rt::clock;
 
-/// All interim heads (1xx) together, and what a single read brings behind the head.
-const MOST_BEFORE_HEAD: u64 = 1 << 20;
+/// Limits the bytes read until the final head is complete, including all interim (1xx) heads and any excess of a read.
+const MAX_BYTES_UNTIL_HEAD: u64 = 1 << 20;
 
-/// A body that is not larger goes out with its head, in one system call.
-const SENT_AT_ONCE: usize = 16 << 10;
+/// A body up to this size is written together with its head, in one system call.
+const MAX_INLINE_BODY: usize = 16 << 10;
 
-/// How much is read at once where nothing is announced.
-const READ_AT_ONCE: usize = 16 << 10;
+/// The read size when the length of the data is unknown.
+const READ_SIZE: usize = 16 << 10;
 
-/// With less room than this a read is not worth its system call.
-const LEAST_ROOM: usize = 4 << 10;
+/// A smaller read is not worth its system call.
+const MIN_READ_SIZE: usize = 4 << 10;
 
 pub struct Connection {
     socket: Socket,
-    /// What has come and was not taken yet.
+    /// Bytes received but not yet consumed.
     incoming: BytesMut,
     last_head: LastHead,
     outgoing: Outgoing,
-    resting_since: Instant,
+    idle_since: Instant,
     requests: u64,
-    place: Option<Slot>,
-    /// What a server behind it has shown.
+    slot: Option<Slot>,
+    /// The cluster id that a server reported on this connection, and that server's origin.
     cluster: Option<(ClusterId, Arc<Origin>)>,
-    /// Whether the last answer was read to its end and no further, so that what stands behind it is still to be seen.
-    ends_unseen: bool,
+    /// Whether the last response was read exactly to its end, which leaves any excess bytes undetected in the socket.
+    may_have_unread_bytes: bool,
 }
 
-/// A request on its way.
+/// The request being written.
 #[derive(Default)]
 struct Outgoing {
-    /// Its head, and with it a small body.
-    beginning: Vec<u8>,
+    /// The head, followed by the body if that is small.
+    buffer: Vec<u8>,
     written: usize,
-    /// What is left of a larger body.
+    /// The unwritten part of a larger body.
     body: Bytes,
-    /// Whether something of it may still be here.
-    is_under_way: bool,
+    /// Whether part of the request may still be unwritten or unflushed.
+    is_pending: bool,
 }
 
 impl Connection {
@@ -70,69 +70,70 @@ impl Connection {
             incoming: BytesMut::new(),
             last_head: LastHead::default(),
             outgoing: Outgoing::default(),
-            resting_since: Instant::now(),
+            idle_since: Instant::now(),
             requests: 0,
-            place: None,
+            slot: None,
             cluster: None,
-            ends_unseen: false,
+            may_have_unread_bytes: false,
         }
     }
 
-    /// Until it rests, its request has this place.
-    pub fn hold(&mut self, place: Option<Slot>) {
-        self.place = place;
+    /// Holds the request's slot until the connection becomes idle.
+    pub fn hold(&mut self, slot: Option<Slot>) {
+        self.slot = slot;
     }
 
     pub fn byte_counts(&self) -> &Arc<ByteCounts> {
         self.socket.byte_counts()
     }
 
-    /// Whether an earlier request went over it; only then can it have been closed behind our back.
+    /// Whether an earlier request used this connection. Only then can the server have closed it while it was idle.
     pub fn is_reused(&self) -> bool {
         self.requests > 1
     }
 
     pub fn resting_since(&self) -> Instant {
-        self.resting_since
+        self.idle_since
     }
 
-    /// Lays the request out; nothing goes out before `send`.
-    pub fn prepare(&mut self, request: &Request, hop: &Target, via: Option<&Via>) -> Result<()> {
+    /// Serializes the request. Nothing is written until `send`.
+    pub fn prepare(&mut self, request: &Request, target: &Target, via: Option<&Via>) -> Result<()> {
         let outgoing = &mut self.outgoing;
-        outgoing.beginning.clear();
-        request::write_head(&mut outgoing.beginning, request, hop, via)?;
+        outgoing.buffer.clear();
+        request::write_head(&mut outgoing.buffer, request, target, via)?;
         outgoing.body = Bytes::new();
-        match request.body.len() <= SENT_AT_ONCE {
-            true => outgoing.beginning.extend_from_slice(&request.body),
+        match request.body.len() <= MAX_INLINE_BODY {
+            true => outgoing.buffer.extend_from_slice(&request.body),
             false => outgoing.body = request.body.clone(),
         }
-        (outgoing.written, outgoing.is_under_way) = (0, true);
+        (outgoing.written, outgoing.is_pending) = (0, true);
         Ok(())
     }
 
-    /// Sends what was prepared and gives the answer's head.
+    /// Sends the prepared request and returns the head of the response.
     pub async fn send(&mut self, may_resend: bool) -> std::result::Result<Head, ConnectionError> {
-        let ends_unseen = std::mem::take(&mut self.ends_unseen);
-        let has_rested = || clock::now().saturating_duration_since(self.resting_since) > REST_WITHOUT_A_LOOK;
-        let may_be_dead = || !may_resend || ends_unseen || has_rested();
-        let look = self.requests > 0 && may_be_dead();
+        let may_have_unread_bytes = std::mem::take(&mut self.may_have_unread_bytes);
+        let was_idle_long = || clock::now().saturating_duration_since(self.idle_since) > REST_WITHOUT_A_LOOK;
+        let may_be_dead = || !may_resend || may_have_unread_bytes || was_idle_long();
+        let needs_check = self.requests > 0 && may_be_dead();
         self.requests += 1;
-        self.socket.begin_request(look)?;
+        self.socket.begin_request(needs_check)?;
         let read_before = self.byte_counts().read();
-        let mut unwritten = None;
+        let mut write_error = None;
         std::future::poll_fn(|context| {
-            if unwritten.is_none()
+            if write_error.is_none()
                 && let Poll::Ready(Err(error)) = self.poll_write(context)
             {
-                unwritten = Some(error);
+                write_error = Some(error);
             }
             match self.poll_head(context, read_before) {
                 Poll::Ready(Ok(head)) => Poll::Ready(Ok(head)),
-                // A server that refuses says why, and then closes: the write may meet the closing first.
-                Poll::Pending if unwritten.as_ref().is_none_or(is_closing) => Poll::Pending,
-                came => match unwritten.take() {
+                // A server that refuses a request responds and then closes. The write may fail before that response is
+                // read.
+                Poll::Pending if write_error.as_ref().is_none_or(is_closed_by_peer) => Poll::Pending,
+                polled => match write_error.take() {
                     Some(error) => Poll::Ready(Err(error.into())),
-                    None => came,
+                    None => polled,
                 },
             }
         })
@@ -141,21 +142,21 @@ impl Connection {
 
     fn poll_write(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         let Connection { socket, outgoing, .. } = self;
-        if !outgoing.is_under_way {
+        if !outgoing.is_pending {
             return Poll::Ready(Ok(()));
         }
         let mut socket = Pin::new(socket);
-        while let Some(rest) = outgoing.beginning.get(outgoing.written..).filter(|rest| !rest.is_empty()) {
-            outgoing.written += some(ready!(socket.as_mut().poll_write(context, rest))?)?;
+        while let Some(rest) = outgoing.buffer.get(outgoing.written..).filter(|rest| !rest.is_empty()) {
+            outgoing.written += nonzero(ready!(socket.as_mut().poll_write(context, rest))?)?;
         }
         while !outgoing.body.is_empty() {
-            let written = some(ready!(socket.as_mut().poll_write(context, &outgoing.body))?)?;
+            let written = nonzero(ready!(socket.as_mut().poll_write(context, &outgoing.body))?)?;
             outgoing.body.advance(written);
         }
         ready!(socket.poll_flush(context))?;
-        // What is empty may still be a piece of something large.
+        // An empty `Bytes` can still keep a large allocation alive.
         outgoing.body = Bytes::new();
-        outgoing.is_under_way = false;
+        outgoing.is_pending = false;
         Poll::Ready(Ok(()))
     }
 
@@ -168,122 +169,125 @@ impl Connection {
             match head::take(&mut self.incoming, &mut self.last_head) {
                 Ok(Some(head)) => return Poll::Ready(Ok(head)),
                 Ok(None) => {}
-                Err(broken) => {
-                    if matches!(broken, ConnectionError::Http2) {
+                Err(error) => {
+                    if matches!(error, ConnectionError::Http2) {
                         self.byte_counts().nothing_was_received();
                     }
-                    return Poll::Ready(Err(broken));
+                    return Poll::Ready(Err(error));
                 }
             }
-            // One interim head (1xx) after the other is as endless as one head without an end.
-            if self.byte_counts().read().saturating_sub(read_before) > MOST_BEFORE_HEAD {
+            // An endless series of interim (1xx) heads counts as an oversized head.
+            if self.byte_counts().read().saturating_sub(read_before) > MAX_BYTES_UNTIL_HEAD {
                 return Poll::Ready(Err(ConnectionError::EndlessHead));
             }
-            if ready!(self.poll_more(context))? == 0 {
+            if ready!(self.poll_fill(context))? == 0 {
                 let closed = "connection closed before message completed";
                 return Poll::Ready(Err(io::Error::new(io::ErrorKind::UnexpectedEof, closed).into()));
             }
         }
     }
 
-    /// What has come and was not taken yet.
+    /// Bytes received but not yet consumed.
     pub fn incoming(&mut self) -> &mut BytesMut {
         &mut self.incoming
     }
 
-    /// Reads more; 0 at the end of the connection.
+    /// Reads more bytes into `incoming`. Returns 0 if the server has closed the connection.
     pub async fn read(&mut self) -> io::Result<usize> {
         std::future::poll_fn(|context| {
-            self.write_on(context);
-            self.poll_more(context)
+            self.continue_write(context);
+            self.poll_fill(context)
         })
         .await
     }
 
-    /// The same for a connection that may be silent for hours: it has no memory set aside for what comes.
+    /// Like `read`, but reserves no buffer while it waits, for connections that may be silent for hours.
     pub async fn read_in_rest(&mut self) -> io::Result<usize> {
         if self.incoming.is_empty() {
-            // Given back before the wait, not after it.
+            // Free the buffers before the wait.
             (self.incoming, self.last_head) = (BytesMut::new(), LastHead::default());
         }
-        std::future::poll_fn(|context| self.poll_by_the_stack(context)).await
+        std::future::poll_fn(|context| self.poll_read_via_stack(context)).await
     }
 
-    /// Apart, since the stack of other reads need not have this room.
+    /// Not inlined, to keep this buffer out of the stack frames of other reads.
     #[inline(never)]
-    fn poll_by_the_stack(&mut self, context: &mut Context<'_>) -> Poll<io::Result<usize>> {
-        let mut space = [MaybeUninit::uninit(); READ_AT_ONCE];
+    fn poll_read_via_stack(&mut self, context: &mut Context<'_>) -> Poll<io::Result<usize>> {
+        let mut space = [MaybeUninit::uninit(); READ_SIZE];
         let mut buffer = ReadBuf::uninit(&mut space);
         ready!(Pin::new(&mut self.socket).poll_read(context, &mut buffer))?;
         self.incoming.extend_from_slice(buffer.filled());
         Poll::Ready(Ok(buffer.filled().len()))
     }
 
-    /// Reads straight to where the bytes belong, no more than there is room for.
-    pub async fn read_into(&mut self, mut room: impl bytes::BufMut) -> io::Result<usize> {
-        self.ends_unseen = true;
+    /// Reads directly into `buffer`, up to its capacity.
+    pub async fn read_into(&mut self, mut buffer: impl bytes::BufMut) -> io::Result<usize> {
+        self.may_have_unread_bytes = true;
         std::future::poll_fn(|context| {
-            self.write_on(context);
-            poll_read_buf(Pin::new(&mut self.socket), context, &mut room)
+            self.continue_write(context);
+            poll_read_buf(Pin::new(&mut self.socket), context, &mut buffer)
         })
         .await
     }
 
-    /// Makes room for so many bytes in one piece, those that have come already among them.
+    /// Ensures that `incoming` can hold `bytes` bytes in total, including those already received.
     pub fn make_room(&mut self, bytes: usize) {
         let more = bytes.saturating_sub(self.incoming.len());
         if self.incoming.capacity() >= bytes || self.incoming.try_reclaim(more) {
             return;
         }
-        // By itself it would double, and be larger in the end than what a lack of memory may end the process for.
-        let mut room = BytesMut::with_capacity(bytes);
-        room.extend_from_slice(&self.incoming);
-        self.incoming = room;
+        // `reserve` would double the capacity, beyond the size for which a failed allocation may abort the process.
+        let mut buffer = BytesMut::with_capacity(bytes);
+        buffer.extend_from_slice(&self.incoming);
+        self.incoming = buffer;
     }
 
-    /// A server may answer before it has the whole request, and need the rest to go on. That it does not take it is no news.
-    fn write_on(&mut self, context: &mut Context<'_>) {
-        if self.outgoing.is_under_way {
+    /// A server may start to respond before it has the whole request, and need the remainder to finish. It may also
+    /// stop reading, so write errors are ignored.
+    fn continue_write(&mut self, context: &mut Context<'_>) {
+        if self.outgoing.is_pending {
             let _ = self.poll_write(context);
         }
     }
 
-    fn poll_more(&mut self, context: &mut Context<'_>) -> Poll<io::Result<usize>> {
-        // Where nothing waits in it, the memory of the last answer is used again as a whole.
-        if self.incoming.is_empty() || self.incoming.capacity() - self.incoming.len() < LEAST_ROOM {
-            self.make_room(self.incoming.len() + READ_AT_ONCE);
+    fn poll_fill(&mut self, context: &mut Context<'_>) -> Poll<io::Result<usize>> {
+        // If the buffer is empty, this reclaims all the memory of the last response.
+        if self.incoming.is_empty() || self.incoming.capacity() - self.incoming.len() < MIN_READ_SIZE {
+            self.make_room(self.incoming.len() + READ_SIZE);
         }
         poll_read_buf(Pin::new(&mut self.socket), context, &mut self.incoming)
     }
 
-    /// After the answer has been read to its end: may the connection carry another request?
+    /// Marks the connection idle after a complete response. Returns whether it can be reused.
     pub fn rest(&mut self) -> bool {
-        self.place = None;
-        self.resting_since = clock::now();
-        // What nobody asked for may have come behind the answer.
-        self.incoming.is_empty() && !self.outgoing.is_under_way
+        self.slot = None;
+        self.idle_since = clock::now();
+        // Unsolicited bytes may have followed the response.
+        self.incoming.is_empty() && !self.outgoing.is_pending
     }
 
-    /// The server of `origin` has shown to which cluster it belongs. A proxy leads to several origins.
+    /// Records the cluster id that `origin` reported. The origin is kept because a proxy connection serves several.
     pub fn belongs_to(&mut self, cluster: ClusterId, origin: &Arc<Origin>) {
         self.cluster = Some((cluster, origin.clone()));
     }
 
     pub fn is_known_of(&self, cluster: ClusterId, origin: &Arc<Origin>) -> bool {
-        self.cluster.as_ref().is_some_and(|(known, at)| *known == cluster && (Arc::ptr_eq(at, origin) || at == origin))
+        self.cluster.as_ref().is_some_and(|(known, known_origin)| {
+            *known == cluster && (Arc::ptr_eq(known_origin, origin) || known_origin == origin)
+        })
     }
 }
 
-/// Then there is an end to what can be read, and it is not waited for in vain.
-fn is_closing(error: &io::Error) -> bool {
+/// After these errors a read is certain to end, so it is safe to wait for a response.
+fn is_closed_by_peer(error: &io::Error) -> bool {
     matches!(error.kind(), io::ErrorKind::ConnectionReset | io::ErrorKind::BrokenPipe)
 }
 
-fn some(written: usize) -> io::Result<usize> {
+fn nonzero(written: usize) -> io::Result<usize> {
     if written == 0 { Err(io::ErrorKind::WriteZero.into()) } else { Ok(written) }
 }
 
-// They speak through pairs of Unix sockets.
+// The tests use Unix socket pairs.
 #[cfg(test)]
 #[cfg(unix)]
 #[path = "connection_tests.rs"]

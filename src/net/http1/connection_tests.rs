@@ -1,4 +1,5 @@
-//! The same bytes read by hyper and by us, at once and piece by piece: what comes out must be the same.
+//! Tests of `Connection`. Many feed the same bytes to hyper and to this client, buffered and streaming, and compare the
+//! results.
 
 #![allow(clippy::disallowed_methods)]
 
@@ -22,17 +23,17 @@ use crate::net::url::Url;
 use crate::rt::resources::Resources;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Reader {
+enum ReadMode {
     Hyper,
-    AtOnce,
-    /// As a watch.
-    PieceByPiece,
+    Buffered,
+    /// Piece by piece, as a watch reads.
+    Streaming,
 }
 
-/// The status and the body, or which error it was; and whether the connection carries another request.
+/// The status and body or the error, and whether the connection is reusable.
 type Outcome = (std::result::Result<(u16, Vec<u8>), Status>, bool);
 
-fn hop() -> Target {
+fn target() -> Target {
     let endpoint = Url::parse("http://h:1").expect("valid");
     let (origin, host_header) = (endpoint.origin().clone(), endpoint.host_header().clone());
     Target { origin, host_header, path_and_query: "/".into(), credentials: None, cluster: None }
@@ -50,8 +51,8 @@ fn get() -> Request {
     }
 }
 
-/// What an answer becomes that comes in these pieces, with the end of the connection behind it if `closes`.
-fn read(pieces: &[&[u8]], closes: bool, reader: Reader) -> Outcome {
+/// Reads a response that arrives in `pieces`. If `closes`, the server then closes the connection.
+fn read(pieces: &[&[u8]], closes: bool, mode: ReadMode) -> Outcome {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
     runtime.block_on(async {
         let (ours, mut theirs) = UnixStream::pair().expect("a pair of sockets");
@@ -60,7 +61,7 @@ fn read(pieces: &[&[u8]], closes: bool, reader: Reader) -> Outcome {
             let mut request = [0; 1024];
             assert!(theirs.read(&mut request).await.expect("a request") > 0);
             for piece in pieces {
-                // One that is in nobody's interest any more is not taken.
+                // The write fails if the client has already given up.
                 let _ = theirs.write_all(&piece).await;
                 for _ in 0..3 {
                     tokio::task::yield_now().await;
@@ -68,51 +69,51 @@ fn read(pieces: &[&[u8]], closes: bool, reader: Reader) -> Outcome {
             }
             (!closes).then_some(theirs)
         });
-        let outcome = match reader {
-            Reader::Hyper => read_by_hyper(ours).await,
-            Reader::AtOnce => read_by_us(ours, false).await,
-            Reader::PieceByPiece => read_by_us(ours, true).await,
+        let outcome = match mode {
+            ReadMode::Hyper => read_with_hyper(ours).await,
+            ReadMode::Buffered => read_with_connection(ours, false).await,
+            ReadMode::Streaming => read_with_connection(ours, true).await,
         };
         serving.await.expect("no panic");
         outcome
     })
 }
 
-async fn read_by_us(ours: UnixStream, lasts: bool) -> Outcome {
+async fn read_with_connection(ours: UnixStream, is_streaming: bool) -> Outcome {
     let mut connection = Box::new(Connection::new(Stream::Plain(ours.into())));
-    connection.prepare(&get(), &hop(), None).expect("a request");
+    connection.prepare(&get(), &target(), None).expect("a request");
     let head = match connection.send(true).await {
         Ok(head) => head,
-        Err(broken) => return (Err(broken_head(&hop(), &broken).status()), false),
+        Err(error) => return (Err(broken_head(&target(), &error).status()), false),
     };
     let pool = Pool::for_lane();
-    let mut open = StreamingResponse::new(head, connection, None, lasts);
-    let http_status = open.http_status;
+    let mut streaming = StreamingResponse::new(head, connection, None, is_streaming);
+    let http_status = streaming.http_status;
     let mut body = Vec::new();
-    if lasts {
+    if is_streaming {
         loop {
-            match open.next_piece(&hop()).await {
+            match streaming.next_piece(&target()).await {
                 Ok(Some(piece)) => body.extend_from_slice(&piece),
                 Ok(None) => break,
                 Err(error) => return (Err(error.status()), false),
             }
         }
-        open.give_back(&pool, &hop());
+        streaming.give_back(&pool, &target());
     } else {
-        match open.complete(&pool, &hop(), 1 << 20).await {
-            Ok(answer) => body.extend_from_slice(&answer.body),
+        match streaming.complete(&pool, &target(), 1 << 20).await {
+            Ok(response) => body.extend_from_slice(&response.body),
             Err(error) => return (Err(error.status()), false),
         }
     }
-    // What comes behind the answer is met by the look before the next request.
+    // The check before the next request detects bytes after the response.
     for _ in 0..3 {
         tokio::task::yield_now().await;
     }
-    let kept = pool.take::<Connection>(&hop().origin);
+    let kept = pool.take::<Connection>(&target().origin);
     (Ok((http_status, body)), kept.is_some_and(|mut connection| connection.socket.begin_request(true).is_ok()))
 }
 
-async fn read_by_hyper(ours: UnixStream) -> Outcome {
+async fn read_with_hyper(ours: UnixStream) -> Outcome {
     let mut http = http1::Builder::new();
     http.max_header_size(crate::net::http1::MOST_HEAD_BYTES);
     let (mut sender, driver) = http.handshake(TokioIo::new(ours)).await.expect("a connection");
@@ -126,12 +127,12 @@ async fn read_by_hyper(ours: UnixStream) -> Outcome {
         if error.is_parse() || is_bad_framing { Status::InvalidResponse } else { Status::Io }
     };
     let request = http::Request::builder().uri("/").header("host", "h").body(Empty::<Bytes>::new());
-    let answer = match sender.send_request(request.expect("a request")).await {
-        Ok(answer) => answer,
+    let response = match sender.send_request(request.expect("a request")).await {
+        Ok(response) => response,
         Err(error) => return (Err(status_of(error)), false),
     };
-    let http_status = answer.status().as_u16();
-    let body = match answer.into_body().collect().await {
+    let http_status = response.status().as_u16();
+    let body = match response.into_body().collect().await {
         Ok(body) => body.to_bytes().to_vec(),
         Err(error) => return (Err(status_of(error)), false),
     };
@@ -143,21 +144,18 @@ async fn read_by_hyper(ours: UnixStream) -> Outcome {
     (Ok((http_status, body)), is_reusable)
 }
 
-/// `closes`: whether the server closes the connection behind it, or both in turn.
-fn assert_same(answer: &[u8], closes: &[bool]) {
+/// Compares with hyper once for each entry of `closes`, which says whether the server closes after the response.
+fn assert_same(response: &[u8], closes: &[bool]) {
     for closes in closes.iter().copied() {
-        for cut in 0..=answer.len() {
-            let (first, second) = answer.split_at(cut);
-            let by_hyper = read(&[first, second], closes, Reader::Hyper);
-            for reader in [Reader::AtOnce, Reader::PieceByPiece] {
-                let ours = read(&[first, second], closes, reader);
-                // Of the reuse only where the server leaves the connection open: else it is a matter of time.
+        for cut in 0..=response.len() {
+            let (first, second) = response.split_at(cut);
+            let by_hyper = read(&[first, second], closes, ReadMode::Hyper);
+            for mode in [ReadMode::Buffered, ReadMode::Streaming] {
+                let ours = read(&[first, second], closes, mode);
+                // Compare reuse only if the server keeps the connection open; otherwise it depends on timing.
                 let same = ours.0 == by_hyper.0 && (closes || ours.1 == by_hyper.1);
-                let text = String::from_utf8_lossy(answer);
-                assert!(
-                    same,
-                    "{text:?} cut at {cut}, closes: {closes}, {reader:?}: {ours:?}, and by hyper {by_hyper:?}"
-                );
+                let text = String::from_utf8_lossy(response);
+                assert!(same, "{text:?} cut at {cut}, closes: {closes}, {mode:?}: {ours:?}, and by hyper {by_hyper:?}");
             }
         }
     }
@@ -166,7 +164,7 @@ fn assert_same(answer: &[u8], closes: &[bool]) {
 #[test]
 fn whole_answers_are_read_alike() {
     let chunked = "Transfer-Encoding: chunked\r\n\r\n";
-    for answer in [
+    for response in [
         format!("HTTP/1.1 200 OK\r\n{chunked}3\r\nabc\r\nA;x=y\r\n0123456789\r\n0\r\n\r\n"),
         format!("HTTP/1.1 200 OK\r\n{chunked}3\r\nabc\r\n0\r\nTrailer: 1\r\nOther:\r\n\r\n"),
         format!("HTTP/1.1 200 OK\r\n{chunked}3\r\nabc\r\n0\r\n\r\nHTTP/1.1 200 OK\r\n\r\n"),
@@ -184,7 +182,7 @@ fn whole_answers_are_read_alike() {
         format!("HTTP/1.1 404 Not Found\r\n{chunked}3\r\nabc\r\n0\r\n\r\n"),
         "HTTP/1.1 307 Moved\r\nContent-Length: 3\r\n\r\nabc".to_owned(),
     ] {
-        assert_same(answer.as_bytes(), &[true, false]);
+        assert_same(response.as_bytes(), &[true, false]);
     }
 }
 
@@ -212,8 +210,8 @@ fn answers_that_the_connection_ends_or_that_make_no_sense_are_read_alike() {
     ] {
         assert_same(format!("{head}{body}").as_bytes(), &[true]);
     }
-    for answer in [
-        // No nonsense: the end of the connection ends them.
+    for response in [
+        // The first three are valid: their bodies end with the connection.
         "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked, gzip\r\n\r\n1\r\na\r\n0\r\n\r\n",
         "HTTP/1.1 201 Created\r\n\r\nabc",
         "HTTP/1.0 200 OK\r\n\r\nabc",
@@ -226,17 +224,17 @@ fn answers_that_the_connection_ends_or_that_make_no_sense_are_read_alike() {
         "HTTP/1.1 200",
         "",
     ] {
-        assert_same(answer.as_bytes(), &[true]);
+        assert_same(response.as_bytes(), &[true]);
     }
 }
 
 #[test]
 fn no_trailer_is_no_http_either_way() {
     for trailer in ["no trailer", "a b: c", ": x"] {
-        let answer = format!("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n{trailer}\r\n\r\n");
-        for reader in [Reader::AtOnce, Reader::PieceByPiece] {
-            let status = read(&[answer.as_bytes()], true, reader).0.expect_err("a refusal");
-            assert_eq!(status, Status::InvalidResponse, "{trailer:?}, {reader:?}");
+        let response = format!("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n{trailer}\r\n\r\n");
+        for mode in [ReadMode::Buffered, ReadMode::Streaming] {
+            let status = read(&[response.as_bytes()], true, mode).0.expect_err("a refusal");
+            assert_eq!(status, Status::InvalidResponse, "{trailer:?}, {mode:?}");
         }
     }
 }
@@ -247,18 +245,18 @@ fn a_connection_whose_body_was_not_read_to_its_end_carries_nothing_more() {
     let is_kept = |body: &'static str| {
         runtime.block_on(async {
             let (ours, mut theirs) = UnixStream::pair().expect("a pair of sockets");
-            let answer = format!("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n{body}");
-            theirs.write_all(answer.as_bytes()).await.expect("written");
+            let response = format!("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n{body}");
+            theirs.write_all(response.as_bytes()).await.expect("written");
             let mut connection = Box::new(Connection::new(Stream::Plain(ours.into())));
-            connection.prepare(&get(), &hop(), None).expect("a request");
+            connection.prepare(&get(), &target(), None).expect("a request");
             let head = connection.send(true).await.expect("a head");
-            let mut open = StreamingResponse::new(head, connection, None, true);
-            assert!(open.next_piece(&hop()).await.expect("a piece").is_some());
+            let mut streaming = StreamingResponse::new(head, connection, None, true);
+            assert!(streaming.next_piece(&target()).await.expect("a piece").is_some());
             let pool = Pool::for_lane();
-            // A second look finds the end, if there is one.
-            let _ = tokio::time::timeout(std::time::Duration::from_millis(50), open.next_piece(&hop())).await;
-            open.give_back(&pool, &hop());
-            pool.take::<Connection>(&hop().origin).is_some()
+            // A second read finds the end, if there is one.
+            let _ = tokio::time::timeout(std::time::Duration::from_millis(50), streaming.next_piece(&target())).await;
+            streaming.give_back(&pool, &target());
+            pool.take::<Connection>(&target().origin).is_some()
         })
     };
     assert!(is_kept("1\r\na\r\n0\r\n\r\n"));
@@ -281,18 +279,18 @@ fn what_is_announced_is_read_to_where_it_belongs() {
             chunk(&large[..49_900])
         ),
     ] {
-        let answer = format!("HTTP/1.1 200 OK\r\n{body}");
-        for cut in [answer.len(), 40, 200, 20_000, 250_200, answer.len() - 3] {
-            let (first, second) = answer.as_bytes().split_at(cut);
-            for reader in [Reader::AtOnce, Reader::PieceByPiece] {
-                let read = read(&[first, second], false, reader);
-                assert!(read == (Ok((200, large.clone().into_bytes())), true), "cut at {cut}, {reader:?}");
+        let response = format!("HTTP/1.1 200 OK\r\n{body}");
+        for cut in [response.len(), 40, 200, 20_000, 250_200, response.len() - 3] {
+            let (first, second) = response.as_bytes().split_at(cut);
+            for mode in [ReadMode::Buffered, ReadMode::Streaming] {
+                let read = read(&[first, second], false, mode);
+                assert!(read == (Ok((200, large.clone().into_bytes())), true), "cut at {cut}, {mode:?}");
             }
         }
     }
 }
 
-/// A server that refuses a large request says so, and closes: what it said must not be lost over the write that fails.
+/// A server refuses a large request and closes. The failed write must not hide its response.
 #[test]
 fn an_answer_that_comes_before_the_request_has_gone_out_is_heard() {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
@@ -300,7 +298,7 @@ fn an_answer_that_comes_before_the_request_has_gone_out_is_heard() {
         let (ours, mut theirs) = UnixStream::pair().expect("a pair of sockets");
         let mut connection = Connection::new(Stream::Plain(ours.into()));
         let request = Request { body: vec![b'x'; 8 << 20].into(), method: http::Method::PUT, ..get() };
-        connection.prepare(&request, &hop(), None).expect("a request");
+        connection.prepare(&request, &target(), None).expect("a request");
         let refusing = tokio::spawn(async move {
             let _ = theirs.read(&mut [0; 1024]).await;
             theirs.write_all(b"HTTP/1.1 413 Too Large\r\nContent-Length: 0\r\n\r\n").await
@@ -313,7 +311,7 @@ fn an_answer_that_comes_before_the_request_has_gone_out_is_heard() {
     assert_eq!(head.expect("a head").http_status, 413);
 }
 
-/// The same on a lane, where the server takes some of the request, and resets the connection since it does not take the rest.
+/// The same on a lane. The server reads part of the request, and closing with unread data resets the connection.
 #[cfg(target_os = "linux")]
 #[test]
 fn an_answer_is_heard_though_the_write_meets_the_reset_behind_it() {
@@ -340,19 +338,19 @@ fn an_answer_is_heard_though_the_write_meets_the_reset_behind_it() {
         let sending = async {
             let socket = LaneSocket::connect_tcp(address).await.expect("connected");
             let mut connection = Connection::new(Stream::Plain(socket.into()));
-            connection.prepare(&request, &hop(), None).expect("a request");
+            connection.prepare(&request, &target(), None).expect("a request");
             connection.send(true).await.map(|head| head.http_status)
         };
         match driver.block_on(|| sending, &mut |_| {}) {
             Ok(http_status) => assert_eq!(http_status, 413),
-            Err(broken) => lost.push((round, broken)),
+            Err(error) => lost.push((round, error)),
         }
     }
     refusing.join().expect("no panic");
     assert!(lost.is_empty(), "{} of {ROUNDS} were lost: {:?}", lost.len(), lost.first());
 }
 
-/// An idle connection lasts for a minute, and there may be many.
+/// Idle connections are kept for a minute, and there may be many.
 #[test]
 fn a_connection_that_rests_holds_nothing_of_its_last_request() {
     struct Owned(Arc<Vec<u8>>);
@@ -367,11 +365,11 @@ fn a_connection_that_rests_holds_nothing_of_its_last_request() {
     let mut connection = runtime.block_on(async move {
         let (ours, mut theirs) = UnixStream::pair().expect("a pair of sockets");
         let mut connection = Connection::new(Stream::Plain(ours.into()));
-        connection.prepare(&request, &hop(), None).expect("a request");
+        connection.prepare(&request, &target(), None).expect("a request");
         let serving = tokio::spawn(async move {
             theirs.read_exact(&mut vec![0; 1 << 20]).await.expect("a request");
-            let answering = theirs.write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n").await;
-            answering.map(|()| theirs).expect("written")
+            let written = theirs.write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n").await;
+            written.map(|()| theirs).expect("written")
         });
         let mut taken = tokio::time::timeout(std::time::Duration::from_secs(5), connection.send(true)).await;
         assert_eq!(taken.as_mut().expect("in time").as_mut().expect("a head").http_status, 200);
@@ -387,29 +385,29 @@ fn a_connection_that_rests_holds_nothing_of_its_last_request() {
     assert_eq!(Arc::strong_count(&value), 1);
 }
 
-/// It may wait in a future for long.
+/// A future may hold a response for a long time.
 #[test]
 fn an_answer_that_is_kept_takes_no_more_memory_than_it_needs() {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
-    let answer = runtime.block_on(async {
+    let response = runtime.block_on(async {
         let (ours, mut theirs) = UnixStream::pair().expect("a pair of sockets");
-        let (pool, hop) = (Pool::for_lane(), hop());
+        let (pool, target) = (Pool::for_lane(), target());
         let mut connection = Box::new(Connection::new(Stream::Plain(ours.into())));
         let mut kept = None;
         for length in [60_000, 10_000] {
             let body = "x".repeat(length);
-            let answer = format!("HTTP/1.1 200 OK\r\nContent-Length: {length}\r\n\r\n{body}");
-            theirs.write_all(answer.as_bytes()).await.expect("written");
-            connection.prepare(&get(), &hop, None).expect("a request");
+            let response = format!("HTTP/1.1 200 OK\r\nContent-Length: {length}\r\n\r\n{body}");
+            theirs.write_all(response.as_bytes()).await.expect("written");
+            connection.prepare(&get(), &target, None).expect("a request");
             let head = connection.send(true).await.expect("a head");
-            let open = StreamingResponse::new(head, connection, None, false);
-            let answer = open.complete(&pool, &hop, 1 << 20).await.expect("an answer").detached();
-            kept = (length == 10_000).then_some(answer);
-            connection = pool.take(&hop.origin).expect("it rests");
+            let streaming = StreamingResponse::new(head, connection, None, false);
+            let response = streaming.complete(&pool, &target, 1 << 20).await.expect("an answer").detached();
+            kept = (length == 10_000).then_some(response);
+            connection = pool.take(&target.origin).expect("it rests");
             let _ = theirs.read(&mut [0; 1024]).await.expect("a request");
         }
         kept.expect("an answer")
     });
-    let capacity = answer.body.try_into_mut().expect("nobody else has it").capacity();
+    let capacity = response.body.try_into_mut().expect("nobody else has it").capacity();
     assert!(capacity <= 2 * 10_000, "{capacity} bytes for 10000");
 }

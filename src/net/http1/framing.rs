@@ -1,76 +1,76 @@
-//! How the end of a body is known (RFC 9112, 6.3).
+//! Determines where a body ends (RFC 9112, 6.3).
 
 use std::io;
 
 use bytes::{Bytes, BytesMut};
 
-use super::chunks::{Chunks, Piece};
+use super::chunks::{ChunkDecoder, Piece};
 
 #[derive(Debug)]
 pub enum Framing {
-    /// So much is left.
+    /// The number of bytes remaining.
     Length(u64),
-    Chunked(Chunks),
+    Chunked(ChunkDecoder),
     UntilClose,
 }
 
 impl Framing {
-    /// The same for a body that goes on for as long as there is news.
+    /// Adapts the framing to an open-ended body, such as that of a watch.
     pub fn that_lasts(self) -> Framing {
         match self {
-            Framing::Chunked(_) => Framing::Chunked(Chunks::that_last()),
+            Framing::Chunked(_) => Framing::Chunked(ChunkDecoder::streaming()),
             other => other,
         }
     }
 
-    /// The next piece of the body, out of what has come.
+    /// Takes the next piece of the body from `incoming`.
     pub fn next(&mut self, incoming: &mut BytesMut) -> io::Result<Piece> {
         match self {
             Framing::Length(0) => Ok(Piece::End),
             Framing::Chunked(chunks) => chunks.next(incoming),
             _ if incoming.is_empty() => Ok(Piece::NeedsMore),
-            Framing::Length(left) => {
-                let length = usize::try_from(*left).unwrap_or(usize::MAX).min(incoming.len());
-                *left = left.saturating_sub(length as u64);
+            Framing::Length(remaining) => {
+                let length = usize::try_from(*remaining).unwrap_or(usize::MAX).min(incoming.len());
+                *remaining = remaining.saturating_sub(length as u64);
                 Ok(Piece::Data(incoming.split_to(length).freeze()))
             }
             Framing::UntilClose => Ok(Piece::Data(incoming.split().freeze())),
         }
     }
 
-    /// How many bytes the piece that begins here has, be they there already or not; what stands before it is taken. 0 where
-    /// none begins, or nobody knows how long it is.
+    /// Consumes the framing before the next piece and returns the length of that piece, which may not have arrived yet.
+    /// Returns 0 if no piece starts here or its length is unknown.
     pub fn announced(&mut self, incoming: &mut BytesMut) -> io::Result<u64> {
         match self {
-            Framing::Length(left) => Ok(*left),
-            Framing::Chunked(chunks) => chunks.announced(incoming),
+            Framing::Length(remaining) => Ok(*remaining),
+            Framing::Chunked(chunks) => chunks.announced_length(incoming),
             Framing::UntilClose => Ok(0),
         }
     }
 
-    /// So much of what was announced was taken past `next`.
+    /// Records that the caller consumed `bytes` announced bytes without calling `next`.
     pub fn took(&mut self, bytes: usize) {
         match self {
-            Framing::Length(left) => *left = left.saturating_sub(bytes as u64),
-            Framing::Chunked(chunks) => chunks.took(bytes),
+            Framing::Length(remaining) => *remaining = remaining.saturating_sub(bytes as u64),
+            Framing::Chunked(chunks) => chunks.consume(bytes),
             Framing::UntilClose => {}
         }
     }
 
-    /// Whether the whole body was read, and another answer can follow it.
+    /// Whether the whole body was read, so that another response can follow.
     pub fn has_ended(&self) -> bool {
         match self {
-            Framing::Length(left) => *left == 0,
+            Framing::Length(remaining) => *remaining == 0,
             Framing::Chunked(chunks) => chunks.has_ended(),
             Framing::UntilClose => false,
         }
     }
 
-    /// The server has closed the connection.
+    /// Called when the server closes the connection. Fails if that truncates the body.
     pub fn closed(&self) -> io::Result<()> {
         match self {
             Framing::UntilClose => Ok(()),
-            Framing::Chunked(chunks) => Err(chunks.ended()),
+            Framing::Chunked(chunks) => Err(chunks.eof_error()),
             Framing::Length(_) => {
                 Err(io::Error::new(io::ErrorKind::UnexpectedEof, "end of file before message length reached"))
             }
@@ -78,19 +78,19 @@ impl Framing {
     }
 }
 
-/// What the header lines say about the body, in the order in which they stand.
+/// Accumulates the Content-Length and Transfer-Encoding headers in order of appearance.
 #[derive(Debug, Default, Clone, Copy)]
-pub struct Announcement {
+pub struct FramingHeaders {
     length: Option<u64>,
     length_lines: u32,
     has_bad_length: bool,
-    is_coded: bool,
-    /// Of the last coding, which is the outermost.
+    has_transfer_encoding: bool,
+    /// Whether the last, outermost coding is chunked.
     is_chunked: bool,
 }
 
-impl Announcement {
-    /// Several lengths have to be the same.
+impl FramingHeaders {
+    /// Repeated lengths must be equal.
     pub fn content_length(&mut self, value: &[u8]) {
         self.length_lines += 1;
         for text in value.split(|byte| *byte == b',') {
@@ -103,18 +103,20 @@ impl Announcement {
     }
 
     pub fn transfer_encoding(&mut self, value: &[u8]) {
-        self.is_coded = true;
+        self.has_transfer_encoding = true;
         let last = value.rsplit(|byte| *byte == b',').next().unwrap_or_default();
         self.is_chunked = last.trim_ascii().eq_ignore_ascii_case(b"chunked");
     }
 
-    /// None where they contradict each other. Chunks count more than a length.
+    /// Returns None for invalid or conflicting lengths. Transfer-Encoding overrides Content-Length.
     pub fn framing(&self) -> Option<Framing> {
         match self {
-            Announcement { is_coded: true, is_chunked: true, .. } => Some(Framing::Chunked(Chunks::default())),
-            Announcement { is_coded: true, .. } => Some(Framing::UntilClose),
-            Announcement { has_bad_length: true, .. } => None,
-            Announcement { length: Some(length), .. } => Some(Framing::Length(*length)),
+            FramingHeaders { has_transfer_encoding: true, is_chunked: true, .. } => {
+                Some(Framing::Chunked(ChunkDecoder::default()))
+            }
+            FramingHeaders { has_transfer_encoding: true, .. } => Some(Framing::UntilClose),
+            FramingHeaders { has_bad_length: true, .. } => None,
+            FramingHeaders { length: Some(length), .. } => Some(Framing::Length(*length)),
             _ => Some(Framing::UntilClose),
         }
     }
@@ -123,12 +125,12 @@ impl Announcement {
         self.length_lines
     }
 
-    pub fn is_coded(&self) -> bool {
-        self.is_coded
+    pub fn has_transfer_encoding(&self) -> bool {
+        self.has_transfer_encoding
     }
 }
 
-/// Of digits alone, as Go takes it; Rust's parser would take a plus sign too.
+/// Parses digits only, as Go does. Rust's parser would also accept a plus sign.
 pub fn number(text: &[u8]) -> Option<u64> {
     let add = |number: u64, digit: &u8| match digit {
         b'0'..=b'9' => number.checked_mul(10)?.checked_add(u64::from(digit - b'0')),
@@ -137,7 +139,7 @@ pub fn number(text: &[u8]) -> Option<u64> {
     if text.is_empty() { None } else { text.iter().try_fold(0, add) }
 }
 
-/// So much of an announced piece, which has come.
+/// Takes `length` bytes of an announced piece. They must already be in `incoming`.
 pub fn whole(incoming: &mut BytesMut, framing: &mut Framing, length: usize) -> Bytes {
     framing.took(length);
     incoming.split_to(length.min(incoming.len())).freeze()

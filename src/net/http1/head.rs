@@ -1,11 +1,11 @@
-//! The head of an answer: its status, its header lines, and what they say about the body and the connection behind it.
+//! Parses a response head: its status, its headers, the framing of the body and whether the connection is reusable.
 
 use std::mem::MaybeUninit;
 
 use bytes::BytesMut;
 
-use super::framing::{Announcement, Framing};
-use super::headers::{Headers, Places};
+use super::framing::{Framing, FramingHeaders};
+use super::headers::{Headers, ValueRanges};
 use super::last_head::LastHead;
 use super::{ConnectionError, MOST_HEAD_BYTES, MOST_HEADERS};
 
@@ -18,55 +18,55 @@ pub struct Head {
     pub may_be_reused: bool,
 }
 
-/// What the bytes begin with.
+/// The result of parsing the start of the input.
 enum Parsed {
     Incomplete,
-    /// An interim head (1xx) of so many bytes, which another one follows.
+    /// An interim (1xx) head of this length. Another head follows.
     Interim(usize),
-    /// A head of so many bytes.
-    Head(usize, Meaning),
+    /// A final head of this length.
+    Head(usize, HeadInfo),
 }
 
-/// What a head says.
+/// The information parsed from a head, without its bytes.
 #[derive(Debug, Clone, Copy)]
-pub struct Meaning {
+pub struct HeadInfo {
     pub http_status: u16,
-    pub places: Places,
-    pub announcement: Announcement,
+    pub ranges: ValueRanges,
+    pub framing_headers: FramingHeaders,
     pub may_be_reused: bool,
 }
 
-/// Takes the head from the front of what has come; None where it is not there yet. `last` is that of the connection.
+/// Takes the head from the front of `incoming`, or returns None if it is incomplete. `last` is the connection's cache.
 pub fn take(incoming: &mut BytesMut, last: &mut LastHead) -> Result<Option<Head>, ConnectionError> {
-    let (length, meaning) = loop {
+    let (length, info) = loop {
         if incoming.is_empty() {
             return Ok(None);
         }
-        if let Some(known) = last.meaning_of(incoming) {
-            break known;
+        if let Some(cached) = last.lookup(incoming) {
+            break cached;
         }
         match parse(incoming) {
             Err(ConnectionError::Malformed(_)) if unfold(incoming) => {}
-            Err(broken) => return Err(broken),
+            Err(error) => return Err(error),
             Ok(Parsed::Incomplete) => return Ok(None),
             Ok(Parsed::Interim(bytes)) => drop(incoming.split_to(bytes)),
-            Ok(Parsed::Head(length, meaning)) => {
-                last.remember(incoming.get(..length).unwrap_or_default(), meaning);
-                break (length, meaning);
+            Ok(Parsed::Head(length, info)) => {
+                last.remember(incoming.get(..length).unwrap_or_default(), info);
+                break (length, info);
             }
         }
     };
-    let Meaning { http_status, places, announcement, may_be_reused } = meaning;
+    let HeadInfo { http_status, ranges, framing_headers, may_be_reused } = info;
     let framing = match http_status {
-        // 101 as well: nobody asked for another protocol.
+        // 101 is included because the client never requests an upgrade.
         101 | 204 | 304 => Framing::Length(0),
-        _ => announcement.framing().ok_or(ConnectionError::Malformed("invalid content-length parsed"))?,
+        _ => framing_headers.framing().ok_or(ConnectionError::Malformed("invalid content-length parsed"))?,
     };
-    let headers = Headers::new(incoming.split_to(length).freeze(), places);
+    let headers = Headers::new(incoming.split_to(length).freeze(), ranges);
     Ok(Some(Head { http_status, headers, framing, may_be_reused }))
 }
 
-/// Apart, since the lines take much of the stack.
+/// Not inlined, because the header array needs a large stack frame.
 #[inline(never)]
 fn parse(bytes: &[u8]) -> Result<Parsed, ConnectionError> {
     let mut space = [const { MaybeUninit::uninit() }; MOST_HEADERS];
@@ -77,7 +77,7 @@ fn parse(bytes: &[u8]) -> Result<Parsed, ConnectionError> {
         Ok(httparse::Status::Partial) if bytes.len() > MOST_HEAD_BYTES => return Err(ConnectionError::EndlessHead),
         Ok(httparse::Status::Partial) => return Ok(Parsed::Incomplete),
         Err(_) if begins_http2(bytes) => return Err(ConnectionError::Http2),
-        Err(error) => return Err(no_head(error)),
+        Err(error) => return Err(parse_error(error)),
     };
     if length > MOST_HEAD_BYTES {
         return Err(ConnectionError::EndlessHead);
@@ -86,29 +86,30 @@ fn parse(bytes: &[u8]) -> Result<Parsed, ConnectionError> {
     if matches!(http_status, 100 | 102..=199) {
         return Ok(Parsed::Interim(length));
     }
-    let (mut announcement, mut connection) = (Announcement::default(), ConnectionLines::default());
-    let mut places = Places::default();
+    let (mut framing_headers, mut connection) = (FramingHeaders::default(), ConnectionOptions::default());
+    let mut ranges = ValueRanges::default();
     for header in response.headers.iter() {
-        // Nearly all of etcd's lines are told by the length of their names.
+        // The length of the name distinguishes nearly all of etcd's headers.
         match header.name.len() {
             14 if header.name.eq_ignore_ascii_case("content-length") => {
-                announcement.content_length(header.value);
-                places.line(bytes, header.name, header.value);
+                framing_headers.content_length(header.value);
+                ranges.record(bytes, header.name, header.value);
             }
-            17 if header.name.eq_ignore_ascii_case("transfer-encoding") => announcement.transfer_encoding(header.value),
-            10 if header.name.eq_ignore_ascii_case("connection") => connection.line(header.value),
-            _ => places.line(bytes, header.name, header.value),
+            17 if header.name.eq_ignore_ascii_case("transfer-encoding") => {
+                framing_headers.transfer_encoding(header.value)
+            }
+            10 if header.name.eq_ignore_ascii_case("connection") => connection.record(header.value),
+            _ => ranges.record(bytes, header.name, header.value),
         }
     }
-    if announcement.is_coded() && !is_http_11 {
+    if framing_headers.has_transfer_encoding() && !is_http_11 {
         return Err(ConnectionError::Malformed("unexpected transfer-encoding parsed"));
     }
-    let may_be_reused = http_status != 101 && !connection.closes && (is_http_11 || connection.is_kept);
-    Ok(Parsed::Head(length, Meaning { http_status, places, announcement, may_be_reused }))
+    let may_be_reused = http_status != 101 && !connection.close && (is_http_11 || connection.keep_alive);
+    Ok(Parsed::Head(length, HeadInfo { http_status, ranges, framing_headers, may_be_reused }))
 }
 
-/// Makes blanks of the line ends within header lines that go on in the next one, an obsolete form (RFC 9112, 5.2). Whether there
-/// were any.
+/// Replaces obsolete line folding (RFC 9112, 5.2) with spaces. Returns whether there was any.
 fn unfold(bytes: &mut [u8]) -> bool {
     let (mut found, mut begin, mut is_status_line) = (false, 0, true);
     while let Some(length) = bytes.get(begin..).and_then(|rest| rest.iter().position(|byte| *byte == b'\n')) {
@@ -128,12 +129,12 @@ fn unfold(bytes: &mut [u8]) -> bool {
     found
 }
 
-/// A server of HTTP/2 begins with its settings, whatever it is told: a frame of less than 64 KiB of that kind.
+/// An HTTP/2 server starts with a SETTINGS frame regardless of what it receives. Matches one shorter than 64 KiB.
 fn begins_http2(bytes: &[u8]) -> bool {
     matches!(bytes, [0, _, _, 4, ..])
 }
 
-fn no_head(error: httparse::Error) -> ConnectionError {
+fn parse_error(error: httparse::Error) -> ConnectionError {
     ConnectionError::Malformed(match error {
         httparse::Error::TooManyHeaders => return ConnectionError::EndlessHead,
         httparse::Error::Version => "invalid HTTP version parsed",
@@ -142,18 +143,18 @@ fn no_head(error: httparse::Error) -> ConnectionError {
     })
 }
 
-/// What the server says of the connection.
+/// The options in the Connection headers.
 #[derive(Debug, Default)]
-struct ConnectionLines {
-    closes: bool,
-    is_kept: bool,
+struct ConnectionOptions {
+    close: bool,
+    keep_alive: bool,
 }
 
-impl ConnectionLines {
-    fn line(&mut self, value: &[u8]) {
+impl ConnectionOptions {
+    fn record(&mut self, value: &[u8]) {
         for token in value.split(|byte| *byte == b',').map(<[u8]>::trim_ascii) {
-            self.closes |= token.eq_ignore_ascii_case(b"close");
-            self.is_kept |= token.eq_ignore_ascii_case(b"keep-alive");
+            self.close |= token.eq_ignore_ascii_case(b"close");
+            self.keep_alive |= token.eq_ignore_ascii_case(b"keep-alive");
         }
     }
 }
@@ -204,7 +205,7 @@ mod tests {
         ] {
             let refused = taken(bytes);
             assert!(
-                matches!(&refused, Err(ConnectionError::Malformed(said)) if said.contains(why)),
+                matches!(&refused, Err(ConnectionError::Malformed(message)) if message.contains(why)),
                 "{bytes}: {refused:?}"
             );
         }

@@ -1,8 +1,8 @@
-//! The header lines of an answer: where the values stand of those that are asked for, found when the head is taken apart.
+//! The response headers that the client uses, stored as ranges of the head that are recorded during parsing.
 
 use bytes::Bytes;
 
-/// The lines that mean something here.
+/// The headers that the client uses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Name {
     ContentEncoding,
@@ -34,8 +34,8 @@ impl Name {
         }
     }
 
-    /// Nearly all lines that mean nothing here are told by the length of their names.
-    fn of(text: &str) -> Option<Name> {
+    /// The length alone rules out nearly all other names.
+    fn parse(text: &str) -> Option<Name> {
         let name = match (text.len(), text.as_bytes().first()) {
             (8, _) => Name::Location,
             (12, Some(b'c' | b'C')) => Name::ContentType,
@@ -49,71 +49,71 @@ impl Name {
     }
 }
 
-/// Where a value begins and ends in the head, which is no longer than 64 KiB.
-type Place = (u16, u16);
+/// The start and end of a value in the head, which is at most 64 KiB long.
+type ValueRange = (u16, u16);
 
-/// A value begins behind its name.
-const NOWHERE: Place = (0, 0);
+/// No value starts at offset 0, because its name precedes it.
+const ABSENT: ValueRange = (0, 0);
 
 #[derive(Debug, Clone, Copy)]
-pub struct Places([Place; Name::ALL.len()]);
+pub struct ValueRanges([ValueRange; Name::ALL.len()]);
 
-impl Default for Places {
-    fn default() -> Places {
-        Places([NOWHERE; Name::ALL.len()])
+impl Default for ValueRanges {
+    fn default() -> ValueRanges {
+        ValueRanges([ABSENT; Name::ALL.len()])
     }
 }
 
-impl Places {
-    /// A line of `head`, of which the first of its name counts.
-    pub fn line(&mut self, head: &[u8], name: &str, value: &[u8]) {
-        if let Some(place) = Name::of(name).and_then(|name| self.0.get_mut(name as usize))
-            && *place == NOWHERE
+impl ValueRanges {
+    /// Records a header whose `value` is a slice of `head`. The first header of each name wins.
+    pub fn record(&mut self, head: &[u8], name: &str, value: &[u8]) {
+        if let Some(range) = Name::parse(name).and_then(|name| self.0.get_mut(name as usize))
+            && *range == ABSENT
         {
             let begin = (value.as_ptr() as usize).wrapping_sub(head.as_ptr() as usize);
-            *place = place_of(begin, value.len());
+            *range = value_range(begin, value.len());
         }
     }
 
-    /// The value in the first line of this name.
+    /// The value of the first header with this name.
     pub fn value<'a>(&self, head: &'a [u8], name: Name) -> Option<&'a [u8]> {
-        let place = self.0.get(name as usize).filter(|place| **place != NOWHERE)?;
-        head.get(place.0.into()..place.1.into()).map(<[u8]>::trim_ascii)
+        let range = self.0.get(name as usize).filter(|range| **range != ABSENT)?;
+        head.get(range.0.into()..range.1.into()).map(<[u8]>::trim_ascii)
     }
 }
 
-fn place_of(begin: usize, length: usize) -> Place {
+fn value_range(begin: usize, length: usize) -> ValueRange {
     let end = begin.saturating_add(length);
     match (u16::try_from(begin), u16::try_from(end)) {
         (Ok(begin), Ok(end)) => (begin, end),
-        _ => NOWHERE,
+        _ => ABSENT,
     }
 }
 
 #[derive(Debug, Clone, Default)]
 pub struct Headers {
     head: Bytes,
-    places: Places,
+    ranges: ValueRanges,
 }
 
 impl Headers {
-    pub fn new(head: Bytes, places: Places) -> Headers {
-        Headers { head, places }
+    pub fn new(head: Bytes, ranges: ValueRanges) -> Headers {
+        Headers { head, ranges }
     }
 
-    /// The value in the first line of this name.
+    /// The value of the first header with this name.
     pub fn get(&self, name: Name) -> Option<&[u8]> {
-        self.places.value(&self.head, name)
+        self.ranges.value(&self.head, name)
     }
 
-    /// The same where it is plain text: visible ASCII, as every value that etcd sends.
+    /// Like `get`, but only for printable ASCII, which covers every value that etcd sends.
     pub fn text(&self, name: Name) -> Option<&str> {
         let value = self.get(name)?;
         let is_plain = value.iter().all(|byte| matches!(byte, b' '..=b'~' | b'\t'));
         if is_plain { std::str::from_utf8(value).ok() } else { None }
     }
 
-    /// The same values in memory of their own, without the head that they came in.
+    /// Copies the values, so that they do not keep the head's buffer alive.
     pub fn detached(&self) -> Headers {
         Name::ALL.into_iter().filter_map(|name| Some((name, self.get(name)?))).collect()
     }
@@ -121,15 +121,15 @@ impl Headers {
 
 impl<'a> FromIterator<(Name, &'a [u8])> for Headers {
     fn from_iter<I: IntoIterator<Item = (Name, &'a [u8])>>(pairs: I) -> Headers {
-        // No value begins at the very beginning.
-        let (mut head, mut places) = (vec![b' '], Places::default());
+        // Pad by one byte, so that no range equals `ABSENT`.
+        let (mut head, mut ranges) = (vec![b' '], ValueRanges::default());
         for (name, value) in pairs {
-            if let Some(place) = places.0.get_mut(name as usize) {
-                *place = place_of(head.len(), value.len());
+            if let Some(range) = ranges.0.get_mut(name as usize) {
+                *range = value_range(head.len(), value.len());
                 head.extend_from_slice(value);
             }
         }
-        Headers { head: head.into(), places }
+        Headers { head: head.into(), ranges }
     }
 }
 
@@ -146,12 +146,12 @@ mod tests {
 
     fn headers() -> Headers {
         let head = Bytes::from_static(b"x-ETCD-index:\t 42 \r\nX-Etcd-Index: 43\nLocation:\r\nContent-Type: \xff\r\n");
-        let mut places = Places::default();
+        let mut ranges = ValueRanges::default();
         for line in head.split(|byte| *byte == b'\n').filter(|line| !line.is_empty()) {
             let colon = line.iter().position(|byte| *byte == b':').expect("a colon");
-            places.line(&head, std::str::from_utf8(&line[..colon]).expect("a name"), &line[colon + 1..]);
+            ranges.record(&head, std::str::from_utf8(&line[..colon]).expect("a name"), &line[colon + 1..]);
         }
-        Headers::new(head, places)
+        Headers::new(head, ranges)
     }
 
     #[test]

@@ -1,49 +1,51 @@
-//! The last head of a connection. Those of etcd differ in their digits alone: a head that looks like the one before it means the
-//! same, and is not taken apart.
+//! Caches the last response head of a connection. Consecutive heads from etcd usually differ only in digits, and such a
+//! head need not be parsed again.
 
-use super::framing::Announcement;
-use super::head::Meaning;
+use super::framing::FramingHeaders;
+use super::head::HeadInfo;
 use super::headers::Name;
 
-/// `HTTP/1.1 200`, whose digits mean something.
-const STATUS_LINE: usize = 12;
+/// The length of `HTTP/1.1 200`. These digits must match exactly.
+const STATUS_PREFIX_BYTES: usize = 12;
 
 #[derive(Debug, Default)]
 pub struct LastHead {
     bytes: Vec<u8>,
-    meaning: Option<Meaning>,
+    info: Option<HeadInfo>,
 }
 
 impl LastHead {
-    pub fn remember(&mut self, head: &[u8], meaning: Meaning) {
-        // Several lengths have to be compared with each other, and an empty line may stand before the status.
-        let is_plain = meaning.announcement.length_lines() <= 1 && head.starts_with(b"HTTP/");
-        self.meaning = is_plain.then_some(meaning);
+    pub fn remember(&mut self, head: &[u8], info: HeadInfo) {
+        // Repeated lengths must be compared with each other, and a leading empty line shifts the status.
+        let is_cacheable = info.framing_headers.length_lines() <= 1 && head.starts_with(b"HTTP/");
+        self.info = is_cacheable.then_some(info);
         self.bytes.clear();
         self.bytes.extend_from_slice(head);
     }
 
-    /// The length and the meaning of the head at the front of what has come, if it looks like this one.
-    pub fn meaning_of(&self, incoming: &[u8]) -> Option<(usize, Meaning)> {
-        let meaning = self.meaning?;
+    /// Returns the length and information of the head at the front of `incoming`, if it matches the cached one.
+    pub fn lookup(&self, incoming: &[u8]) -> Option<(usize, HeadInfo)> {
+        let info = self.info?;
         let head = incoming.get(..self.bytes.len())?;
-        if head.get(..STATUS_LINE) != self.bytes.get(..STATUS_LINE) || !differ_in_digits_alone(head, &self.bytes) {
+        if head.get(..STATUS_PREFIX_BYTES) != self.bytes.get(..STATUS_PREFIX_BYTES)
+            || !differ_only_in_digits(head, &self.bytes)
+        {
             return None;
         }
-        let mut announcement = meaning.announcement;
-        // Chunks count more than a length.
-        if !announcement.is_coded()
-            && let Some(length) = meaning.places.value(head, Name::ContentLength)
+        let mut framing_headers = info.framing_headers;
+        // Transfer-Encoding overrides Content-Length.
+        if !framing_headers.has_transfer_encoding()
+            && let Some(length) = info.ranges.value(head, Name::ContentLength)
         {
-            announcement = Announcement::default();
-            announcement.content_length(length);
+            framing_headers = FramingHeaders::default();
+            framing_headers.content_length(length);
         }
-        Some((head.len(), Meaning { announcement, ..meaning }))
+        Some((head.len(), HeadInfo { framing_headers, ..info }))
     }
 }
 
-/// Without a branch, so that many bytes are compared at once.
-fn differ_in_digits_alone(head: &[u8], other: &[u8]) -> bool {
+/// Branchless, so that the compiler can vectorize it.
+fn differ_only_in_digits(head: &[u8], other: &[u8]) -> bool {
     let is_alike = |(one, other): (&u8, &u8)| (one == other) | (one.is_ascii_digit() & other.is_ascii_digit());
     head.iter().zip(other).fold(true, |all, pair| all & is_alike(pair))
 }
@@ -58,8 +60,8 @@ mod tests {
     const HEAD: &str =
         "HTTP/1.1 200 OK\r\nX-Etcd-Index: 41\r\nDate: Sun, 22 Nov 2026 19:45:47 GMT\r\nContent-Length: 10\r\n\r\n";
 
-    /// What the second of two heads says, with and without the first before it.
-    fn read_behind(first: &str, second: &str) -> [String; 2] {
+    /// Parses `second` with and without `first` in the cache.
+    fn parse_after(first: &str, second: &str) -> [String; 2] {
         let mut last = LastHead::default();
         head::take(&mut BytesMut::from(first), &mut last).expect("sensible").expect("a head");
         [&mut last, &mut LastHead::default()].map(|last| format!("{:?}", head::take(&mut BytesMut::from(second), last)))
@@ -69,7 +71,7 @@ mod tests {
     fn a_head_means_the_same_whatever_came_before_it() {
         let twice = HEAD.replace("\r\n\r\n", "\r\nContent-Length: 10\r\n\r\n");
         let chunked = HEAD.replace("\r\n\r\n", "\r\nTransfer-Encoding: chunked\r\n\r\n");
-        let behind_a_line = format!("\r\n{HEAD}");
+        let after_empty_line = format!("\r\n{HEAD}");
         for (first, old, new) in [
             (HEAD, "", ""),
             (HEAD, "41", "97"),
@@ -85,10 +87,10 @@ mod tests {
             (HEAD, "\r\n\r\n", "\r\nConnection: close\r\n\r\n"),
             (&twice, "Length: 10\r\n\r\n", "Length: 11\r\n\r\n"),
             (&chunked, "Length: 10", "Length: 99"),
-            (&behind_a_line, "200", "204"),
+            (&after_empty_line, "200", "204"),
         ] {
-            let [behind, alone] = read_behind(first, &first.replace(old, new));
-            assert_eq!(behind, alone, "{old} -> {new}");
+            let [cached, uncached] = parse_after(first, &first.replace(old, new));
+            assert_eq!(cached, uncached, "{old} -> {new}");
         }
     }
 
@@ -96,8 +98,8 @@ mod tests {
     fn a_head_that_differs_in_digits_is_not_taken_apart_again() {
         let mut last = LastHead::default();
         head::take(&mut BytesMut::from(HEAD), &mut last).expect("sensible").expect("a head");
-        assert!(last.meaning_of(HEAD.replace("41", "97").replace("10", "99").as_bytes()).is_some());
-        assert!(last.meaning_of(HEAD.replace("41", "123").as_bytes()).is_none());
-        assert!(last.meaning_of(HEAD.as_bytes().get(1..).expect("more")).is_none());
+        assert!(last.lookup(HEAD.replace("41", "97").replace("10", "99").as_bytes()).is_some());
+        assert!(last.lookup(HEAD.replace("41", "123").as_bytes()).is_none());
+        assert!(last.lookup(HEAD.as_bytes().get(1..).expect("more")).is_none());
     }
 }

@@ -1,5 +1,12 @@
-//! HTTP/1.1 as a client speaks it: a request goes out, the head of its answer comes, and then the body. What is accepted and
-//! what is refused is what hyper, which was here before, accepts and refuses; heads are taken apart by hyper's own parser.
+//! An HTTP/1.1 client connection: writes a request, then reads the head and body of the response. It follows hyper in
+//! what it accepts and rejects, and parses heads with hyper's parser, httparse.
+//!
+//! Main types: `Connection` (a socket and its buffers), `Head` (the status and headers of a response) and `Framing`
+//! (finds the end of a body).
+//!
+//! Start reading at `connection.rs`. `request.rs` serializes a request and `head.rs` parses a response head, unless
+//! `last_head.rs` has it cached. `framing.rs` and `chunks.rs` decode the body. The limits on a head are defined below;
+//! the size of a body is limited in `net/body.rs`. `connection_tests.rs` compares the results with hyper's.
 
 pub mod chunks;
 pub mod connection;
@@ -11,19 +18,19 @@ mod request;
 
 use std::io;
 
-/// etcd's heads have a few hundred bytes in ten lines. The same goes for the trailers of a chunked body.
+/// A head from etcd has a few hundred bytes in ten lines. These limits also apply to the trailers of a chunked body.
 pub const MOST_HEAD_BYTES: usize = 64 << 10;
 
 pub const MOST_HEADERS: usize = 100;
 
-/// Why no answer came.
+/// Why no response head was received.
 #[derive(Debug)]
 pub enum ConnectionError {
-    /// What came is no HTTP.
+    /// The response is not valid HTTP.
     Malformed(&'static str),
-    /// The server speaks HTTP/2, and has understood nothing.
+    /// The server speaks HTTP/2, so it did not understand the request.
     Http2,
-    /// Its head has no end, or none that is near.
+    /// The head exceeds the limit on its size or on the number of headers.
     EndlessHead,
     Socket(io::Error),
 }

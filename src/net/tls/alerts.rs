@@ -1,4 +1,4 @@
-//! Why TLS failed, in words that say what to do.
+//! Turns TLS failures into error messages with advice.
 
 use std::error::Error as StdError;
 use std::io;
@@ -13,13 +13,13 @@ use crate::common::status::Status;
 use crate::net::message::HttpResponse;
 use crate::net::url::{Origin, Scheme};
 
-/// The TLS error inside an error of a socket.
+/// Returns the TLS error that an I/O error wraps, if any.
 pub fn of_io(error: &io::Error) -> Option<&TlsError> {
     error.get_ref()?.downcast_ref()
 }
 
-/// Whether the server says that it does not accept the client, or what the client sent to prove who it is. A server that
-/// refuses the handshake never reads what follows it.
+/// Whether the server rejected the client or its certificate. A server that rejects the handshake never reads the
+/// request that follows it.
 pub fn refuses_the_client(error: &TlsError) -> bool {
     use AlertDescription as Alert;
     matches!(
@@ -37,7 +37,7 @@ pub fn refuses_the_client(error: &TlsError) -> bool {
     )
 }
 
-/// The server has answered a plain request with a record of TLS.
+/// The server responded to a plaintext request with a TLS record.
 #[derive(Debug)]
 pub struct AnsweredInTls;
 
@@ -49,30 +49,30 @@ impl std::fmt::Display for AnsweredInTls {
 
 impl StdError for AnsweredInTls {}
 
-/// Go's HTTP server answers a plain request to its TLS port with this.
-pub fn is_refusal_of_plain_text(answer: &HttpResponse) -> bool {
-    answer.http_status == 400 && answer.body.starts_with(b"Client sent an HTTP request to an HTTPS server")
+/// Whether this is the response of Go's HTTP server to a plaintext request on its TLS port.
+pub fn is_refusal_of_plain_text(response: &HttpResponse) -> bool {
+    response.http_status == 400 && response.body.starts_with(b"Client sent an HTTP request to an HTTPS server")
 }
 
-/// A port that wants TLS was asked in plain text.
+/// The error for a plaintext request to a TLS port.
 pub fn wants_tls(origin: &Origin) -> Error {
     let encrypted = if origin.scheme == Scheme::Unix { "unixs://" } else { "https://" };
     let origin = origin.to_string();
     Error::new(Status::Tls, format!("{origin}: the server speaks TLS: use {encrypted}")).at(&origin)
 }
 
-/// What TLS has to say about a connection that broke; None when it was not TLS that ended it.
+/// Explains a failed connection if TLS caused the failure, and returns None otherwise.
 pub fn broken(origin: &Origin, error: &(dyn StdError + 'static), settings: &TlsSettings) -> Option<Error> {
     let mut cause = Some(error);
     while let Some(current) = cause {
-        let of_socket = current.downcast_ref::<io::Error>();
-        if of_socket.and_then(io::Error::get_ref).is_some_and(|inner| inner.is::<AnsweredInTls>()) {
+        let io_error = current.downcast_ref::<io::Error>();
+        if io_error.and_then(io::Error::get_ref).is_some_and(|inner| inner.is::<AnsweredInTls>()) {
             return Some(wants_tls(origin));
         }
-        let found = of_socket.and_then(of_io).or_else(|| current.downcast_ref());
+        let found = io_error.and_then(of_io).or_else(|| current.downcast_ref());
         if let Some(found) = found {
             let origin_text = origin.to_string();
-            let text = format!("{origin_text}: {}", reason(origin, found, settings));
+            let text = format!("{origin_text}: {}", describe(origin, found, settings));
             return Some(Error::new(Status::Tls, text).at(&origin_text));
         }
         cause = current.source();
@@ -80,21 +80,21 @@ pub fn broken(origin: &Origin, error: &(dyn StdError + 'static), settings: &TlsS
     None
 }
 
-/// How many bytes an alert has while nothing is encrypted.
-const ALERT_LENGTH: u64 = 7;
+/// The size of an unencrypted alert record.
+const PLAINTEXT_ALERT_BYTES: u64 = 7;
 
-/// Why the handshake failed, after the server has sent that many bytes.
+/// Explains a failed handshake. `received` is the number of bytes that the server sent during it.
 pub(super) fn handshake_failure(origin: &Origin, error: &io::Error, received: u64, settings: &TlsSettings) -> String {
     match of_io(error) {
-        // The server has not come so far as to ask for a certificate.
-        Some(TlsError::AlertReceived(AlertDescription::HandshakeFailure)) if received <= ALERT_LENGTH => {
+        // The alert was the server's first message, so it cannot be about a client certificate.
+        Some(TlsError::AlertReceived(AlertDescription::HandshakeFailure)) if received <= PLAINTEXT_ALERT_BYTES => {
             return format!(
                 "the server can use nothing of what is offered to it (alert handshake_failure): the key of its certificate is \
                  of a kind that cannot be used ({USABLE_KEYS} can), or it allows no cipher suite of ECDHE with AES-GCM or \
                  ChaCha20-Poly1305; change that at the server"
             );
         }
-        Some(error) => return reason(origin, error, settings),
+        Some(error) => return describe(origin, error, settings),
         None => {}
     }
     let plain = plain_scheme(origin);
@@ -116,10 +116,10 @@ fn plain_scheme(origin: &Origin) -> &'static str {
     if origin.scheme == Scheme::Unixs { "unix://" } else { "http://" }
 }
 
-fn reason(origin: &Origin, error: &TlsError, settings: &TlsSettings) -> String {
+fn describe(origin: &Origin, error: &TlsError, settings: &TlsSettings) -> String {
     match error {
-        TlsError::InvalidCertificate(why) => certificate_failure::in_words(why, settings),
-        TlsError::AlertReceived(alert) => refusal(*alert, settings),
+        TlsError::InvalidCertificate(why) => certificate_failure::describe(why, settings),
+        TlsError::AlertReceived(alert) => describe_alert(*alert, settings),
         TlsError::InvalidMessage(InvalidMessage::InvalidContentType) => {
             format!("the server does not speak TLS: use {}", plain_scheme(origin))
         }
@@ -131,8 +131,8 @@ fn reason(origin: &Origin, error: &TlsError, settings: &TlsSettings) -> String {
     }
 }
 
-/// What the server's alert means. Servers differ in what they send to a client without a certificate.
-fn refusal(alert: AlertDescription, settings: &TlsSettings) -> String {
+/// Explains an alert from the server. Servers differ in which alert they send to a client without a certificate.
+fn describe_alert(alert: AlertDescription, settings: &TlsSettings) -> String {
     use AlertDescription as Alert;
     let name = alert_name(alert);
     let Some(identity) = &settings.identity else {
@@ -144,36 +144,36 @@ fn refusal(alert: AlertDescription, settings: &TlsSettings) -> String {
                 "the server refused the handshake (alert {name}); it may demand a client certificate: give one with \
                  etcd_config_set_client_cert_files"
             ),
-            _ => general_refusal(alert),
+            _ => describe_general_alert(alert),
         };
     };
-    let which = match identity {
+    let cert = match identity {
         Identity::Files { chain, .. } => format!("the client certificate {}", chain.display()),
         Identity::Pem { .. } => "the client certificate".into(),
     };
     match alert {
         Alert::UnknownCA => {
             format!(
-                "the server refused {which}: it is signed by an authority that the server does not know (alert {name})"
+                "the server refused {cert}: it is signed by an authority that the server does not know (alert {name})"
             )
         }
         Alert::BadCertificate => format!(
-            "the server refused {which} (alert {name}): it is signed by an authority that the server does not trust, \
+            "the server refused {cert} (alert {name}): it is signed by an authority that the server does not trust, \
              has expired, or is not meant for clients"
         ),
-        Alert::CertificateExpired => format!("the server refused {which}: it has expired (alert {name})"),
-        Alert::CertificateRevoked => format!("the server refused {which}: it was revoked (alert {name})"),
+        Alert::CertificateExpired => format!("the server refused {cert}: it has expired (alert {name})"),
+        Alert::CertificateRevoked => format!("the server refused {cert}: it was revoked (alert {name})"),
         Alert::UnsupportedCertificate => {
-            format!("the server refused {which}: it is of a kind that the server does not take (alert {name})")
+            format!("the server refused {cert}: it is of a kind that the server does not take (alert {name})")
         }
         Alert::CertificateUnknown | Alert::AccessDenied | Alert::CertificateRequired | Alert::NoCertificate => {
-            format!("the server refused {which} (alert {name})")
+            format!("the server refused {cert} (alert {name})")
         }
-        _ => general_refusal(alert),
+        _ => describe_general_alert(alert),
     }
 }
 
-fn general_refusal(alert: AlertDescription) -> String {
+fn describe_general_alert(alert: AlertDescription) -> String {
     use AlertDescription as Alert;
     let name = alert_name(alert);
     match alert {
@@ -187,12 +187,12 @@ fn general_refusal(alert: AlertDescription) -> String {
     }
 }
 
-/// Whether a handshake failed because the server speaks nothing that was offered inside TLS.
+/// Whether the handshake failed because the server supports none of the offered ALPN protocols.
 pub fn refuses_the_protocol(error: &Error) -> bool {
     error.status() == Status::Tls && error.message().ends_with("the alert no_application_protocol")
 }
 
-/// The alert as RFC 8446 writes it.
+/// The alert's name in RFC 8446.
 fn alert_name(alert: AlertDescription) -> String {
     let mut name = String::new();
     let text = format!("{alert:?}").replace("CA", "Ca");
@@ -213,7 +213,7 @@ mod tests {
     fn alerts_are_named_as_in_the_standard() {
         assert_eq!(alert_name(AlertDescription::UnknownCA), "unknown_ca");
         assert_eq!(alert_name(AlertDescription::BadCertificate), "bad_certificate");
-        let refusal = general_refusal(AlertDescription::NoApplicationProtocol);
-        assert!(refuses_the_protocol(&Error::new(Status::Tls, refusal)));
+        let message = describe_general_alert(AlertDescription::NoApplicationProtocol);
+        assert!(refuses_the_protocol(&Error::new(Status::Tls, message)));
     }
 }

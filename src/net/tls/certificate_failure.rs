@@ -1,4 +1,4 @@
-//! Why the server's certificate was not accepted.
+//! Explains why the server's certificate was rejected.
 
 use rustls::CertificateError;
 use rustls::pki_types::{ServerName, UnixTime};
@@ -8,13 +8,13 @@ use time::format_description::well_known::Rfc3339;
 use super::settings::TlsSettings;
 use super::signatures::USABLE_KEYS;
 
-/// sha1WithRSAEncryption and ecdsa-with-SHA1, as certificates name them.
-const WITH_SHA1: [&[u8]; 2] = [
+/// The DER object identifiers of sha1WithRSAEncryption and ecdsa-with-SHA1.
+const SHA1_ALGORITHMS: [&[u8]; 2] = [
     &[0x06, 0x09, 0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x01, 0x05],
     &[0x06, 0x07, 0x2a, 0x86, 0x48, 0xce, 0x3d, 0x04, 0x01],
 ];
 
-pub(super) fn in_words(error: &CertificateError, settings: &TlsSettings) -> String {
+pub(super) fn describe(error: &CertificateError, settings: &TlsSettings) -> String {
     match error {
         CertificateError::UnknownIssuer => unknown_authority(settings),
         CertificateError::BadSignature if settings.skip_verify => {
@@ -48,16 +48,16 @@ pub(super) fn in_words(error: &CertificateError, settings: &TlsSettings) -> Stri
                 .into()
         }
         CertificateError::Other(cause) if cause.to_string().contains("UnsupportedCertVersion") => {
-            format!("the server's certificate is one of X.509 version 1, which names no host: {MAKE_ONE_WITH_NAMES}")
+            format!("the server's certificate is one of X.509 version 1, which names no host: {ALT_NAME_ADVICE}")
         }
         other => format!("the server's certificate is not acceptable: {other}"),
     }
 }
 
-const MAKE_ONE_WITH_NAMES: &str = "make one with the server's names and addresses as subjectAltName";
+const ALT_NAME_ADVICE: &str = "make one with the server's names and addresses as subjectAltName";
 
 fn unusable_signature(algorithm: &[u8]) -> String {
-    let how = if WITH_SHA1.iter().any(|with_sha1| algorithm.starts_with(with_sha1)) {
+    let how = if SHA1_ALGORITHMS.iter().any(|oid| algorithm.starts_with(oid)) {
         "with SHA-1, which is not safe any more".into()
     } else {
         format!("in a way that cannot be used: with SHA-256, SHA-384 or SHA-512, {USABLE_KEYS} can")
@@ -79,10 +79,10 @@ fn wrong_name(expected: &ServerName<'_>, presented: &[String]) -> String {
     if presented.is_empty() {
         return format!(
             "the server's certificate is not for '{expected}': it names no host, since its common name does not count; \
-             {MAKE_ONE_WITH_NAMES}"
+             {ALT_NAME_ADVICE}"
         );
     }
-    let names: Vec<_> = presented.iter().map(|name| format!("'{}'", bare(name))).collect();
+    let names: Vec<_> = presented.iter().map(|name| format!("'{}'", bare_name(name))).collect();
     format!(
         "the server's certificate is not for '{expected}': it is for {}; if that is the right server, say its name with \
          etcd_config_set_server_name",
@@ -90,8 +90,8 @@ fn wrong_name(expected: &ServerName<'_>, presented: &[String]) -> String {
     )
 }
 
-/// The verifier writes names as `DnsName("a")` and `IpAddress(1.2.3.4)`.
-fn bare(name: &str) -> &str {
+/// Strips the wrapper from a name that the verifier formats as `DnsName("a")` or `IpAddress(1.2.3.4)`.
+fn bare_name(name: &str) -> &str {
     let inside = name.split_once('(').and_then(|(_, rest)| rest.strip_suffix(')')).unwrap_or(name);
     inside.trim_matches('"')
 }
@@ -108,17 +108,17 @@ mod tests {
 
     #[test]
     fn sha1_is_named_where_it_was_used() {
-        let says = |signature_algorithm_id: &[u8]| {
+        let message = |signature_algorithm_id: &[u8]| {
             let signature_algorithm_id = signature_algorithm_id.to_vec();
             let context = CertificateError::UnsupportedSignatureAlgorithmContext {
                 signature_algorithm_id,
                 supported_algorithms: vec![],
             };
-            in_words(&context, &TlsSettings::default())
+            describe(&context, &TlsSettings::default())
         };
-        for with_sha1 in WITH_SHA1 {
-            assert!(says(&[with_sha1, &[5, 0]].concat()).contains("with SHA-1"));
+        for oid in SHA1_ALGORITHMS {
+            assert!(message(&[oid, &[5, 0]].concat()).contains("with SHA-1"));
         }
-        assert!(says(&[6, 1, 1]).contains("ECDSA on P-256, P-384 or P-521"));
+        assert!(message(&[6, 1, 1]).contains("ECDSA on P-256, P-384 or P-521"));
     }
 }

@@ -1,26 +1,26 @@
-//! The outermost parts of DER: as much as it takes to tell what a file holds, and where it ends.
+//! A minimal DER reader: enough to identify what a file holds and to find where a value ends.
 
 pub(super) const INTEGER: u8 = 0x02;
 pub(super) const BIT_STRING: u8 = 0x03;
 pub(super) const OCTET_STRING: u8 = 0x04;
 pub(super) const OBJECT_IDENTIFIER: u8 = 0x06;
 pub(super) const SEQUENCE: u8 = 0x30;
-/// What a standard numbers 0 in square brackets.
-pub(super) const NUMBERED_0: u8 = 0xa0;
+/// The context-specific tag `[0]`.
+pub(super) const CONTEXT_0: u8 = 0xa0;
 
-/// A value with its tag, and what follows it.
+/// A tagged value and the bytes after it.
 pub(super) struct Element<'a> {
     pub(super) tag: u8,
     pub(super) content: &'a [u8],
     pub(super) rest: &'a [u8],
 }
 
-/// The first value, if all of it is there.
+/// Returns the first value, or None if it is truncated or malformed.
 pub(super) fn first(der: &[u8]) -> Option<Element<'_>> {
     let (&[tag, length], after) = der.split_first_chunk()?;
     let (length, after) = match length {
         0..=0x7f => (usize::from(length), after),
-        // The length of the length; four bytes are more than any file that is read.
+        // The long form. Four length bytes cover any file within the size limit.
         0x81..=0x84 => {
             let (digits, after) = after.split_at_checked(usize::from(length & 0x7f))?;
             (digits.iter().fold(0, |length: usize, digit| length << 8 | usize::from(*digit)), after)
@@ -31,23 +31,23 @@ pub(super) fn first(der: &[u8]) -> Option<Element<'_>> {
     Some(Element { tag, content, rest })
 }
 
-/// Values that follow one another, as the fields of a SEQUENCE do.
+/// A cursor over consecutive values, such as the fields of a SEQUENCE.
 pub(super) struct Values<'a>(&'a [u8]);
 
 impl<'a> Values<'a> {
-    pub(super) fn of(der: &'a [u8]) -> Values<'a> {
+    pub(super) fn new(der: &'a [u8]) -> Values<'a> {
         Values(der)
     }
 
-    /// The content of the next one. A value with another tag stays the next, so that optional ones can be passed over.
+    /// Returns the content of the next value if it has `tag`. Otherwise consumes nothing, which suits optional fields.
     pub(super) fn take(&mut self, tag: u8) -> Option<&'a [u8]> {
         let next = first(self.0).filter(|next| next.tag == tag)?;
         self.0 = next.rest;
         Some(next.content)
     }
 
-    /// The next one with its tag and its length.
-    pub(super) fn take_whole(&mut self, tag: u8) -> Option<&'a [u8]> {
+    /// Like `take`, but includes the tag and the length.
+    pub(super) fn take_encoded(&mut self, tag: u8) -> Option<&'a [u8]> {
         let before = self.0;
         self.take(tag)?;
         before.get(..before.len().checked_sub(self.0.len())?)
@@ -61,9 +61,9 @@ mod tests {
     #[test]
     fn values_are_taken_one_after_another_and_optional_ones_are_passed_over() {
         let der = [SEQUENCE, 3, INTEGER, 1, 7, OCTET_STRING, 2, 8, 9];
-        let mut values = Values::of(&der);
-        assert_eq!(values.take(NUMBERED_0), None);
-        assert_eq!(values.take_whole(SEQUENCE), Some(&[SEQUENCE, 3, INTEGER, 1, 7][..]));
+        let mut values = Values::new(&der);
+        assert_eq!(values.take(CONTEXT_0), None);
+        assert_eq!(values.take_encoded(SEQUENCE), Some(&[SEQUENCE, 3, INTEGER, 1, 7][..]));
         assert_eq!(values.take(OCTET_STRING), Some(&[8, 9][..]));
         assert_eq!(values.take(SEQUENCE), None);
     }

@@ -1,4 +1,4 @@
-//! Private keys of elliptic curves, with which the client signs.
+//! Elliptic-curve private keys for client authentication.
 
 use std::fmt;
 use std::sync::Arc;
@@ -13,86 +13,86 @@ use rustls::{Error, SignatureAlgorithm, SignatureScheme};
 
 use super::der::{INTEGER, OBJECT_IDENTIFIER, OCTET_STRING, SEQUENCE, Values};
 
-/// id-ecPublicKey of RFC 5480, which stands for private keys too.
-const ELLIPTIC: [u8; 7] = [0x2a, 0x86, 0x48, 0xce, 0x3d, 0x02, 0x01];
+/// From RFC 5480. Despite its name, it identifies private keys too.
+const ID_EC_PUBLIC_KEY: [u8; 7] = [0x2a, 0x86, 0x48, 0xce, 0x3d, 0x02, 0x01];
 
-/// The number that is the key; None for keys of other kinds. All else in it, curve and public key, is optional (RFC 5915), and
-/// in the certificate too.
-pub(super) fn private_number<'a>(key: &'a PrivateKeyDer<'_>) -> Option<&'a [u8]> {
+/// Returns the private scalar, or None for other key types. The curve and the public key are optional in a private key
+/// (RFC 5915), so they are taken from the certificate.
+pub(super) fn private_scalar<'a>(key: &'a PrivateKeyDer<'_>) -> Option<&'a [u8]> {
     let key = match key {
         PrivateKeyDer::Sec1(key) => key.secret_sec1_der(),
         PrivateKeyDer::Pkcs8(key) => {
-            let mut fields = Values::of(Values::of(key.secret_pkcs8_der()).take(SEQUENCE)?);
+            let mut fields = Values::new(Values::new(key.secret_pkcs8_der()).take(SEQUENCE)?);
             fields.take(INTEGER)?;
-            let kind = Values::of(fields.take(SEQUENCE)?).take(OBJECT_IDENTIFIER)?;
-            if kind != ELLIPTIC {
+            let algorithm_id = Values::new(fields.take(SEQUENCE)?).take(OBJECT_IDENTIFIER)?;
+            if algorithm_id != ID_EC_PUBLIC_KEY {
                 return None;
             }
             fields.take(OCTET_STRING)?
         }
         _ => return None,
     };
-    let mut fields = Values::of(Values::of(key).take(SEQUENCE)?);
+    let mut fields = Values::new(Values::new(key).take(SEQUENCE)?);
     fields.take(INTEGER)?;
     fields.take(OCTET_STRING)
 }
 
-/// Why a number is not the key to a certificate.
+/// Why a private scalar cannot be used with a certificate.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Unfit {
-    /// The certificate's key is on a curve that cannot be used.
-    Curve,
-    /// It belongs to another certificate.
-    Certificate,
+pub(super) enum KeyError {
+    /// The certificate's key is on an unsupported curve.
+    UnsupportedCurve,
+    /// The key belongs to another certificate.
+    Mismatch,
 }
 
-/// Signs with the one hash that TLS 1.3 has for the curve.
+/// A signing key. It uses the hash that TLS 1.3 prescribes for its curve.
 #[derive(Clone)]
 pub(super) struct EllipticKey {
-    pair: Arc<Pair>,
+    pair: Arc<KeyPair>,
     scheme: SignatureScheme,
 }
 
-enum Pair {
+enum KeyPair {
     Ring(EcdsaKeyPair),
     P521(p521::ecdsa::SigningKey),
 }
 
 impl EllipticKey {
-    /// `kind` and `public_key` are those of the certificate, as `public_key::parts` tells them.
-    pub(super) fn new(number: &[u8], kind: &[u8], public_key: &[u8]) -> Result<Self, Unfit> {
-        let ring = |algorithm, number: &[u8]| {
+    /// `algorithm_id` and `public_key` come from the certificate; see `public_key::parts`.
+    pub(super) fn new(scalar: &[u8], algorithm_id: &[u8], public_key: &[u8]) -> Result<Self, KeyError> {
+        let ring = |algorithm, scalar: &[u8]| {
             let pair =
-                EcdsaKeyPair::from_private_key_and_public_key(algorithm, number, public_key, &SystemRandom::new());
-            pair.ok().map(Pair::Ring)
+                EcdsaKeyPair::from_private_key_and_public_key(algorithm, scalar, public_key, &SystemRandom::new());
+            pair.ok().map(KeyPair::Ring)
         };
-        let (pair, scheme) = if kind == alg_id::ECDSA_P256.as_ref() {
-            let pair = padded::<32>(number).and_then(|number| ring(&ECDSA_P256_SHA256_ASN1_SIGNING, &number));
+        let (pair, scheme) = if algorithm_id == alg_id::ECDSA_P256.as_ref() {
+            let pair = padded::<32>(scalar).and_then(|scalar| ring(&ECDSA_P256_SHA256_ASN1_SIGNING, &scalar));
             (pair, SignatureScheme::ECDSA_NISTP256_SHA256)
-        } else if kind == alg_id::ECDSA_P384.as_ref() {
-            let pair = padded::<48>(number).and_then(|number| ring(&ECDSA_P384_SHA384_ASN1_SIGNING, &number));
+        } else if algorithm_id == alg_id::ECDSA_P384.as_ref() {
+            let pair = padded::<48>(scalar).and_then(|scalar| ring(&ECDSA_P384_SHA384_ASN1_SIGNING, &scalar));
             (pair, SignatureScheme::ECDSA_NISTP384_SHA384)
-        } else if kind == alg_id::ECDSA_P521.as_ref() {
-            let key = padded::<66>(number).and_then(|number| p521::ecdsa::SigningKey::from_slice(&number).ok());
+        } else if algorithm_id == alg_id::ECDSA_P521.as_ref() {
+            let key = padded::<66>(scalar).and_then(|scalar| p521::ecdsa::SigningKey::from_slice(&scalar).ok());
             let pair = key.filter(|key| key.verifying_key().to_sec1_point(false).as_bytes() == public_key);
-            (pair.map(Pair::P521), SignatureScheme::ECDSA_NISTP521_SHA512)
+            (pair.map(KeyPair::P521), SignatureScheme::ECDSA_NISTP521_SHA512)
         } else {
-            let is_elliptic = Values::of(kind).take(OBJECT_IDENTIFIER) == Some(&ELLIPTIC);
-            return Err(if is_elliptic { Unfit::Curve } else { Unfit::Certificate });
+            let is_elliptic = Values::new(algorithm_id).take(OBJECT_IDENTIFIER) == Some(&ID_EC_PUBLIC_KEY);
+            return Err(if is_elliptic { KeyError::UnsupportedCurve } else { KeyError::Mismatch });
         };
-        Ok(EllipticKey { pair: Arc::new(pair.ok_or(Unfit::Certificate)?), scheme })
+        Ok(EllipticKey { pair: Arc::new(pair.ok_or(KeyError::Mismatch)?), scheme })
     }
 }
 
-/// The number in the curve's full length. Some programs leave out the zeros at its beginning, or write more of them.
-fn padded<const LENGTH: usize>(number: &[u8]) -> Option<[u8; LENGTH]> {
-    let number = number.get(number.iter().position(|byte| *byte != 0)?..)?;
+/// Pads the scalar to the curve's length. Some programs omit leading zeros or add extra ones.
+fn padded<const LENGTH: usize>(scalar: &[u8]) -> Option<[u8; LENGTH]> {
+    let scalar = scalar.get(scalar.iter().position(|byte| *byte != 0)?..)?;
     let mut padded = [0; LENGTH];
-    padded.get_mut(LENGTH.checked_sub(number.len())?..)?.copy_from_slice(number);
+    padded.get_mut(LENGTH.checked_sub(scalar.len())?..)?.copy_from_slice(scalar);
     Some(padded)
 }
 
-/// Shows nothing of the key.
+/// Omits the key material.
 impl fmt::Debug for EllipticKey {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "EllipticKey({:?})", self.scheme)
@@ -113,11 +113,11 @@ impl Signer for EllipticKey {
     fn sign(&self, message: &[u8]) -> Result<Vec<u8>, Error> {
         let failed = || Error::General("the client's key cannot sign".into());
         match &*self.pair {
-            Pair::Ring(pair) => pair
+            KeyPair::Ring(pair) => pair
                 .sign(&SystemRandom::new(), message)
                 .map(|signature| signature.as_ref().to_vec())
                 .map_err(|_| failed()),
-            Pair::P521(key) => {
+            KeyPair::P521(key) => {
                 let hash = digest::digest(&digest::SHA512, message);
                 let signature: p521::ecdsa::DerSignature = key.sign_prehash(hash.as_ref()).map_err(|_| failed())?;
                 Ok(signature.as_bytes().to_vec())
@@ -138,8 +138,8 @@ mod tests {
     fn numbers_are_taken_with_too_few_and_too_many_zeros() {
         assert_eq!(padded::<4>(&[1, 2]), Some([0, 0, 1, 2]));
         assert_eq!(padded::<4>(&[0, 0, 0, 1, 2, 3, 4]), Some([1, 2, 3, 4]));
-        for number in [&[][..], &[0, 0], &[1, 2, 3, 4, 5]] {
-            assert_eq!(padded::<4>(number), None, "{number:?}");
+        for scalar in [&[][..], &[0, 0], &[1, 2, 3, 4, 5]] {
+            assert_eq!(padded::<4>(scalar), None, "{scalar:?}");
         }
     }
 }

@@ -1,4 +1,5 @@
-//! The TLS of one client: one configuration for all its connections, made when first needed and anew when a file changes.
+//! The TLS handshake. All connections of a client share one configuration, which is built on first use and rebuilt when
+//! a certificate or key file changes.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -12,7 +13,7 @@ use tokio_rustls::client::TlsStream;
 
 use super::files::Stamp;
 use super::settings::{Authorities, Identity, TlsSettings};
-use super::verify::{AnyServer, KnownServer};
+use super::verify::{ChainVerifier, InsecureVerifier};
 use super::{alerts, client_certificate, files, pem, signatures, system_roots};
 use crate::common::error::{Error, Result};
 use crate::common::log::{Level, Log};
@@ -20,34 +21,34 @@ use crate::common::status::Status;
 use crate::net::socket::Transport;
 use crate::net::url::{Address, Origin};
 
-/// How often the files are looked at, at most.
-const BETWEEN_LOOKS: Duration = Duration::from_secs(1);
+/// The minimum time between two checks of the files.
+const FILE_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 pub struct Tls {
     settings: TlsSettings,
     log: Log,
-    state: Mutex<State>,
+    cache: Mutex<ConfigCache>,
 }
 
-struct State {
+struct ConfigCache {
     material: Material,
     stamps: Vec<Option<Stamp>>,
-    looked: Instant,
-    /// A new state of the files that could not be used, so that it is told once and not every second.
-    refused: Option<Vec<Option<Stamp>>>,
-    /// Shared by all connections, and with it the sessions that can be resumed.
+    checked_at: Instant,
+    /// The stamps of changed files that failed to load, so that the warning is logged once and not every second.
+    rejected_stamps: Option<Vec<Option<Stamp>>>,
+    /// Shared by all connections, together with its cache of resumable sessions.
     config: Option<Arc<ClientConfig>>,
 }
 
-/// What the files and texts hold.
+/// The certificates and the key, loaded from the configured files and PEM texts.
 struct Material {
     authorities: RootCertStore,
-    /// The same, as they were given.
-    given: Vec<CertificateDer<'static>>,
+    /// The original certificates of `authorities`.
+    ca_certificates: Vec<CertificateDer<'static>>,
     identity: Option<Arc<CertifiedKey>>,
 }
 
-/// What is spoken inside, which one port of a server may offer both of.
+/// The application protocol to negotiate. A server may offer both on one port.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Alpn {
     Http1,
@@ -65,10 +66,10 @@ impl Alpn {
 }
 
 impl Tls {
-    /// Reads the given files at once, so that a wrong one is known before the first call.
+    /// Reads the configured files immediately, so that a bad one is reported before the first call.
     pub fn new(settings: TlsSettings, log: Log) -> Result<Tls> {
         let stamps = files::stamps(settings.files());
-        let material = read(&settings).map_err(|why| Error::new(Status::Tls, why))?;
+        let material = load_material(&settings).map_err(|why| Error::new(Status::Tls, why))?;
         if settings.skip_verify {
             log.write(
                 Level::Warn,
@@ -76,15 +77,15 @@ impl Tls {
                  on the way can read and change everything",
             );
         }
-        let state = State { material, stamps, looked: Instant::now(), refused: None, config: None };
-        Ok(Tls { settings, log, state: Mutex::new(state) })
+        let cache = ConfigCache { material, stamps, checked_at: Instant::now(), rejected_stamps: None, config: None };
+        Ok(Tls { settings, log, cache: Mutex::new(cache) })
     }
 
     pub fn settings(&self) -> &TlsSettings {
         &self.settings
     }
 
-    /// Makes a connection to `origin` an encrypted one, or says why that cannot be.
+    /// Runs the handshake with `origin` over `transport`.
     pub async fn connect(
         &self,
         origin: &Origin,
@@ -95,10 +96,10 @@ impl Tls {
             let origin = origin.to_string();
             Error::new(Status::Tls, format!("cannot connect to {origin}: {why}")).at(&origin)
         };
-        let name = self.name_of(origin).map_err(failed)?;
+        let name = self.server_name(origin).map_err(failed)?;
         let config = self.config().map_err(failed)?;
         transport.set_handshaking(true);
-        // A proxy on the way has answered before.
+        // Bytes received so far came from a proxy, not from the server.
         let before = transport.received();
         let connector = TlsConnector::from(config);
         match connector.with_alpn(alpn.protocols()).connect(name, transport).into_fallible().await {
@@ -113,8 +114,8 @@ impl Tls {
         }
     }
 
-    /// The name that the server's certificate must have.
-    fn name_of(&self, origin: &Origin) -> std::result::Result<ServerName<'static>, String> {
+    /// The name that the server's certificate must match.
+    fn server_name(&self, origin: &Origin) -> std::result::Result<ServerName<'static>, String> {
         if let Some(name) = &self.settings.server_name {
             return Ok(name.clone());
         }
@@ -129,37 +130,37 @@ impl Tls {
 
     /// The configuration for a new connection.
     pub(super) fn config(&self) -> std::result::Result<Arc<ClientConfig>, String> {
-        let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
-        self.look_for_changes(&mut state);
-        if let Some(config) = &state.config {
+        let mut cache = self.cache.lock().unwrap_or_else(PoisonError::into_inner);
+        self.reload_if_changed(&mut cache);
+        if let Some(config) = &cache.config {
             return Ok(config.clone());
         }
-        let config = Arc::new(self.build(&state.material)?);
-        state.config = Some(config.clone());
+        let config = Arc::new(self.build(&cache.material)?);
+        cache.config = Some(config.clone());
         Ok(config)
     }
 
-    /// A new file that cannot be used, perhaps because it is written at this moment, leaves the old one in use.
-    fn look_for_changes(&self, state: &mut State) {
-        if state.stamps.is_empty() || state.looked.elapsed() < BETWEEN_LOOKS {
+    /// Keeps the old certificates if a changed file cannot be loaded: it may be only partly written.
+    fn reload_if_changed(&self, cache: &mut ConfigCache) {
+        if cache.stamps.is_empty() || cache.checked_at.elapsed() < FILE_CHECK_INTERVAL {
             return;
         }
-        state.looked = Instant::now();
-        // Taken before the files are read: what changes meanwhile is seen the next time.
+        cache.checked_at = Instant::now();
+        // Stamp the files before reading them, so that the next check detects a change in between.
         let stamps = files::stamps(self.settings.files());
-        if stamps == state.stamps {
+        if stamps == cache.stamps {
             return;
         }
-        match read(&self.settings) {
+        match load_material(&self.settings) {
             Ok(material) => {
-                state.material = material;
-                state.stamps = stamps;
-                state.refused = None;
-                state.config = None;
+                cache.material = material;
+                cache.stamps = stamps;
+                cache.rejected_stamps = None;
+                cache.config = None;
                 self.log.write(Level::Info, "the TLS certificates were read again because their files have changed");
             }
-            Err(why) if state.refused.as_ref() != Some(&stamps) => {
-                state.refused = Some(stamps);
+            Err(why) if cache.rejected_stamps.as_ref() != Some(&stamps) => {
+                cache.rejected_stamps = Some(stamps);
                 self.log.write(
                     Level::Warn,
                     &format!("the TLS certificates have changed, but the old ones stay in use: {why}"),
@@ -174,10 +175,10 @@ impl Tls {
         let builder = ClientConfig::builder_with_provider(provider.clone());
         let builder = builder.with_safe_default_protocol_versions().map_err(|error| error.to_string())?;
         let builder = if self.settings.skip_verify {
-            builder.dangerous().with_custom_certificate_verifier(Arc::new(AnyServer(provider)))
+            builder.dangerous().with_custom_certificate_verifier(Arc::new(InsecureVerifier(provider)))
         } else {
-            let known = KnownServer::new(self.roots(material)?, material.given.clone(), provider)?;
-            builder.dangerous().with_custom_certificate_verifier(Arc::new(known))
+            let verifier = ChainVerifier::new(self.roots(material)?, material.ca_certificates.clone(), provider)?;
+            builder.dangerous().with_custom_certificate_verifier(Arc::new(verifier))
         };
         Ok(match &material.identity {
             Some(identity) => builder.with_client_cert_resolver(resolver(identity)),
@@ -208,16 +209,16 @@ fn resolver(identity: &Arc<CertifiedKey>) -> Arc<dyn ResolvesClientCert> {
     Arc::new(SingleCertAndKey::from(identity.clone()))
 }
 
-/// A configuration for a look at whether somebody speaks TLS at all: nothing is sent over what it makes.
-pub(super) fn trusting_config() -> Option<ClientConfig> {
+/// A configuration that accepts any certificate, for probing whether a port speaks TLS. No request is sent with it.
+pub(super) fn probe_config() -> Option<ClientConfig> {
     let provider = signatures::provider();
     let builder = ClientConfig::builder_with_provider(provider.clone()).with_safe_default_protocol_versions().ok()?;
-    let builder = builder.dangerous().with_custom_certificate_verifier(Arc::new(AnyServer(provider)));
+    let builder = builder.dangerous().with_custom_certificate_verifier(Arc::new(InsecureVerifier(provider)));
     Some(builder.with_no_client_auth())
 }
 
-fn read(settings: &TlsSettings) -> std::result::Result<Material, String> {
-    let mut given = Vec::new();
+fn load_material(settings: &TlsSettings) -> std::result::Result<Material, String> {
+    let mut ca_certificates = Vec::new();
     for source in &settings.authorities {
         let certificates = match source {
             Authorities::Pem(certificates) => certificates.to_vec(),
@@ -226,15 +227,15 @@ fn read(settings: &TlsSettings) -> std::result::Result<Material, String> {
                 found.map_err(|why| format!("the CA file {} {why}", path.display()))?
             }
         };
-        given.extend(certificates);
+        ca_certificates.extend(certificates);
     }
     let mut authorities = RootCertStore::empty();
-    authorities.add_parsable_certificates(given.iter().cloned());
-    let identity = settings.identity.as_ref().map(identity).transpose()?;
-    Ok(Material { authorities, given, identity })
+    authorities.add_parsable_certificates(ca_certificates.iter().cloned());
+    let identity = settings.identity.as_ref().map(load_identity).transpose()?;
+    Ok(Material { authorities, ca_certificates, identity })
 }
 
-fn identity(identity: &Identity) -> std::result::Result<Arc<CertifiedKey>, String> {
+fn load_identity(identity: &Identity) -> std::result::Result<Arc<CertifiedKey>, String> {
     match identity {
         Identity::Pem { chain, key } => client_certificate::certified_key(chain, key),
         Identity::Files { chain: chain_path, key: key_path } => {

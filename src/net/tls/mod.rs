@@ -1,4 +1,13 @@
-//! TLS: what is trusted, what is shown to the server, and what went wrong, in words.
+//! TLS on top of rustls: which servers to trust, which certificate to present, and how to explain a failure.
+//!
+//! Main types: `TlsSettings` (the application's options), `Tls` (a client's loaded certificates; runs handshakes) and
+//! `TlsProbe` (detects a TLS port that was addressed in plaintext).
+//!
+//! Start reading at `handshake.rs`, which also reloads changed certificate files. `verify.rs` decides whether a server
+//! is trusted, and `signatures.rs` lists the supported algorithms. `pem.rs` parses certificates and keys.
+//!
+//! A TLS error gets its advice in `alerts.rs`, which leaves rejected server certificates to `certificate_failure.rs`.
+//! The advice for a file that is not valid PEM comes from `unreadable.rs`.
 
 pub mod alerts;
 mod certificate_failure;

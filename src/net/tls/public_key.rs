@@ -1,27 +1,28 @@
-//! The public key in a certificate. The verifier under rustls reads certificates of X.509 version 3 alone; where only the key
-//! matters, as etcd and Go see it too, every version will do.
+//! Extracts the public key from a certificate of any X.509 version. The verifier of rustls parses only version 3, but
+//! etcd and Go accept every version where only the key matters.
 
 use rustls::pki_types::{CertificateDer, SubjectPublicKeyInfoDer};
 
-use super::der::{BIT_STRING, INTEGER, NUMBERED_0, SEQUENCE, Values};
+use super::der::{BIT_STRING, CONTEXT_0, INTEGER, SEQUENCE, Values};
 
-/// RFC 5280, 4.1: the key comes after the version, the serial number, and four fields about signature, issuer, dates and subject.
-pub(super) fn of_certificate<'a>(certificate: &'a CertificateDer<'_>) -> Option<SubjectPublicKeyInfoDer<'a>> {
-    let signed = Values::of(certificate).take(SEQUENCE)?;
-    let mut fields = Values::of(Values::of(signed).take(SEQUENCE)?);
-    // Version 1 is said by leaving it out.
-    let _ = fields.take(NUMBERED_0);
+/// The key follows the version, the serial number and four sequences: signature, issuer, validity and subject (RFC
+/// 5280, 4.1).
+pub(super) fn from_certificate<'a>(certificate: &'a CertificateDer<'_>) -> Option<SubjectPublicKeyInfoDer<'a>> {
+    let signed = Values::new(certificate).take(SEQUENCE)?;
+    let mut fields = Values::new(Values::new(signed).take(SEQUENCE)?);
+    // Version 1 omits the version field.
+    let _ = fields.take(CONTEXT_0);
     fields.take(INTEGER)?;
     for _ in 0..4 {
         fields.take(SEQUENCE)?;
     }
-    fields.take_whole(SEQUENCE).map(SubjectPublicKeyInfoDer::from)
+    fields.take_encoded(SEQUENCE).map(SubjectPublicKeyInfoDer::from)
 }
 
-/// What kind of key it is, as an `AlgorithmIdentifier` without its tag, and the key itself.
+/// Returns the content of the `AlgorithmIdentifier` and the key's bytes.
 pub(super) fn parts<'a>(key: &'a SubjectPublicKeyInfoDer<'_>) -> Option<(&'a [u8], &'a [u8])> {
-    let mut fields = Values::of(Values::of(key).take(SEQUENCE)?);
-    let kind = fields.take(SEQUENCE)?;
-    // The first byte counts the bits that are left over in the last one.
-    fields.take(BIT_STRING)?.strip_prefix(&[0]).map(|key| (kind, key))
+    let mut fields = Values::new(Values::new(key).take(SEQUENCE)?);
+    let algorithm = fields.take(SEQUENCE)?;
+    // The first byte counts the unused bits of the last byte.
+    fields.take(BIT_STRING)?.strip_prefix(&[0]).map(|key| (algorithm, key))
 }

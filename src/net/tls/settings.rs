@@ -1,4 +1,4 @@
-//! What the configuration says about TLS.
+//! The TLS options of a configuration.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -13,22 +13,22 @@ use crate::common::redacted_url::unless_a_key;
 #[derive(Clone, Default)]
 pub struct TlsSettings {
     pub(super) authorities: Vec<Authorities>,
-    /// None means: while no authority is given.
+    /// None trusts the system's roots only if no authority is configured.
     pub(super) system_roots: Option<bool>,
     pub(super) identity: Option<Identity>,
     pub(super) server_name: Option<ServerName<'static>>,
     pub(super) skip_verify: bool,
-    is_mentioned: bool,
+    is_configured: bool,
 }
 
-/// Certificates of authorities, read once or again whenever their file changes.
+/// A source of CA certificates. A file is read again whenever it changes.
 #[derive(Clone)]
 pub(super) enum Authorities {
     File(PathBuf),
     Pem(Arc<[CertificateDer<'static>]>),
 }
 
-/// What the server is shown when it asks for a client certificate.
+/// The client certificate and its key, used when the server requests a certificate.
 #[derive(Clone)]
 pub(super) enum Identity {
     Files { chain: PathBuf, key: PathBuf },
@@ -37,12 +37,12 @@ pub(super) enum Identity {
 
 impl TlsSettings {
     pub fn add_ca_file(&mut self, path: &str) -> Result<()> {
-        self.authorities.push(Authorities::File(given_path("path", path)?));
+        self.authorities.push(Authorities::File(checked_path("path", path)?));
         Ok(())
     }
 
     pub fn add_ca_pem(&mut self, text: &[u8]) -> Result<()> {
-        refuse_too_large("pem", text)?;
+        check_size("pem", text)?;
         let certificates = pem::authorities(text).map_err(|why| Error::invalid_argument("pem", why))?;
         self.authorities.push(Authorities::Pem(certificates.into()));
         Ok(())
@@ -56,22 +56,22 @@ impl TlsSettings {
         self.system_roots = Some(on);
     }
 
-    /// Without a key's path, the key is in the certificate's file; without both, nothing is shown.
+    /// Without `key`, the key is read from the certificate's file. Without both paths, no certificate is presented.
     pub fn set_client_cert_files(&mut self, chain: Option<&str>, key: Option<&str>) -> Result<()> {
         self.identity = match (chain, key) {
             (None, None) => None,
             (None, Some(_)) => return Err(Error::invalid_argument("cert_path", "is NULL, but key_path is not")),
             (Some(chain), key) => Some(Identity::Files {
-                chain: given_path("cert_path", chain)?,
-                key: given_path("key_path", key.unwrap_or(chain))?,
+                chain: checked_path("cert_path", chain)?,
+                key: checked_path("key_path", key.unwrap_or(chain))?,
             }),
         };
         Ok(())
     }
 
     pub fn set_client_cert_pem(&mut self, chain: &[u8], key: &[u8]) -> Result<()> {
-        refuse_too_large("cert", chain)?;
-        refuse_too_large("key", key)?;
+        check_size("cert", chain)?;
+        check_size("key", key)?;
         let chain = pem::certificates(chain).map_err(|why| Error::invalid_argument("cert", why))?;
         let key = pem::private_key(key).map_err(|why| Error::invalid_argument("key", why))?;
         let (chain, key) = (chain, Arc::new(key));
@@ -95,16 +95,16 @@ impl TlsSettings {
         self.skip_verify = skip;
     }
 
-    /// Something was said of TLS, whatever it was: also a default, and what was refused.
+    /// Records that the application set a TLS option, even to its default or to an invalid value.
     pub fn mention(&mut self) {
-        self.is_mentioned = true;
+        self.is_configured = true;
     }
 
     pub fn is_mentioned(&self) -> bool {
-        self.is_mentioned
+        self.is_configured
     }
 
-    /// Whether the system's authorities are trusted, alone or together with those that were given.
+    /// Whether the system's authorities are trusted, alone or in addition to the configured ones.
     pub(super) fn wants_system_roots(&self) -> bool {
         !self.skip_verify && self.system_roots.unwrap_or(self.authorities.is_empty())
     }
@@ -122,7 +122,8 @@ impl TlsSettings {
         authorities.chain(identity)
     }
 
-    /// The options with which cURL makes the same connection; what was not given as a file cannot be told to it.
+    /// The cURL options for an equivalent connection. Certificates given as PEM text cannot be expressed and are
+    /// omitted.
     pub fn curl_options(&self, quoted: impl Fn(&str) -> String) -> String {
         let mut options = String::new();
         let mut add = |option: &str, path: &PathBuf| {
@@ -148,21 +149,21 @@ impl TlsSettings {
     }
 }
 
-/// What the libraries for PEM and certificates make of it, they allocate without asking.
-fn refuse_too_large(argument: &str, text: &[u8]) -> Result<()> {
-    if text.len() > pem::LARGEST {
-        let why = format_args!("has {} bytes, which is more than the {} that are accepted", text.len(), pem::LARGEST);
+/// Checks the size and the available memory first, because the parsing libraries abort if an allocation fails.
+fn check_size(argument: &str, text: &[u8]) -> Result<()> {
+    if text.len() > pem::MAX_BYTES {
+        let why = format_args!("has {} bytes, which is more than the {} that are accepted", text.len(), pem::MAX_BYTES);
         return Err(Error::invalid_argument(argument, why));
     }
     memory::room(text.len().saturating_mul(4), "certificates and keys")
 }
 
-/// A path shows in messages, which a key must not that was given in its place.
-fn given_path(argument: &str, path: &str) -> Result<PathBuf> {
+/// Rejects PEM passed as a path: paths appear in messages, and a key must not.
+fn checked_path(argument: &str, path: &str) -> Result<PathBuf> {
     if path.is_empty() {
         return Err(Error::invalid_argument(argument, "is empty"));
     }
-    if unreadable::is_no_path(path) {
+    if unreadable::resembles_pem(path) {
         let why = "is PEM itself, where the path of its file is wanted; etcd_config_add_ca_pem and \
                    etcd_config_set_client_cert_pem take the text";
         return Err(Error::invalid_argument(argument, why));

@@ -1,5 +1,5 @@
-//! Which signatures of servers and authorities are taken: those that ring verifies, and ECDSA with the other pairs of curve and
-//! hash that Go takes. `etcd --auto-tls` signs with P-521, which ring does not have.
+//! The signature algorithms accepted from servers and authorities: those of ring, plus the other ECDSA combinations of
+//! curve and hash that Go accepts. `etcd --auto-tls` signs with P-521, which ring lacks.
 
 use std::sync::Arc;
 
@@ -17,10 +17,10 @@ use webpki::ring::{
     RSA_PSS_2048_8192_SHA384_LEGACY_KEY, RSA_PSS_2048_8192_SHA512_LEGACY_KEY,
 };
 
-/// The keys that servers, authorities and this client can have, for messages.
+/// The key types supported for servers, authorities and clients, as listed in error messages.
 pub(super) const USABLE_KEYS: &str = "RSA of 2048 to 8192 bits, ECDSA on P-256, P-384 or P-521, and Ed25519";
 
-/// The cryptography of all connections.
+/// The cryptography provider for all connections.
 pub(super) fn provider() -> Arc<CryptoProvider> {
     let ring = rustls::crypto::ring::default_provider();
     Arc::new(CryptoProvider { signature_verification_algorithms: ALGORITHMS, ..ring })
@@ -29,15 +29,15 @@ pub(super) fn provider() -> Arc<CryptoProvider> {
 type Algorithm = &'static dyn SignatureVerificationAlgorithm;
 
 static P256_SHA512: Algorithm =
-    &Ecdsa { key: alg_id::ECDSA_P256, signature: alg_id::ECDSA_SHA512, hash: &SHA512, verify: on_p256 };
+    &Ecdsa { key: alg_id::ECDSA_P256, signature: alg_id::ECDSA_SHA512, hash: &SHA512, verify: verify_p256 };
 static P384_SHA512: Algorithm =
-    &Ecdsa { key: alg_id::ECDSA_P384, signature: alg_id::ECDSA_SHA512, hash: &SHA512, verify: on_p384 };
+    &Ecdsa { key: alg_id::ECDSA_P384, signature: alg_id::ECDSA_SHA512, hash: &SHA512, verify: verify_p384 };
 static P521_SHA256: Algorithm =
-    &Ecdsa { key: alg_id::ECDSA_P521, signature: alg_id::ECDSA_SHA256, hash: &SHA256, verify: on_p521 };
+    &Ecdsa { key: alg_id::ECDSA_P521, signature: alg_id::ECDSA_SHA256, hash: &SHA256, verify: verify_p521 };
 static P521_SHA384: Algorithm =
-    &Ecdsa { key: alg_id::ECDSA_P521, signature: alg_id::ECDSA_SHA384, hash: &SHA384, verify: on_p521 };
+    &Ecdsa { key: alg_id::ECDSA_P521, signature: alg_id::ECDSA_SHA384, hash: &SHA384, verify: verify_p521 };
 static P521_SHA512: Algorithm =
-    &Ecdsa { key: alg_id::ECDSA_P521, signature: alg_id::ECDSA_SHA512, hash: &SHA512, verify: on_p521 };
+    &Ecdsa { key: alg_id::ECDSA_P521, signature: alg_id::ECDSA_SHA512, hash: &SHA512, verify: verify_p521 };
 
 static ALGORITHMS: WebPkiSupportedAlgorithms = WebPkiSupportedAlgorithms {
     all: &[
@@ -61,8 +61,8 @@ static ALGORITHMS: WebPkiSupportedAlgorithms = WebPkiSupportedAlgorithms {
         RSA_PKCS1_2048_8192_SHA384_ABSENT_PARAMS,
         RSA_PKCS1_2048_8192_SHA512_ABSENT_PARAMS,
     ],
-    // In TLS 1.3 a scheme is its first algorithm. In TLS 1.2 it says the hash alone, and Go's servers take the first scheme for
-    // a key on any curve.
+    // TLS 1.3 uses only the first algorithm of a scheme. In TLS 1.2 a scheme specifies only the hash, and Go's servers
+    // pick the first scheme regardless of their key's curve.
     mapping: &[
         (SignatureScheme::ECDSA_NISTP384_SHA384, &[ECDSA_P384_SHA384, ECDSA_P256_SHA384, P521_SHA384]),
         (SignatureScheme::ECDSA_NISTP256_SHA256, &[ECDSA_P256_SHA256, ECDSA_P384_SHA256, P521_SHA256]),
@@ -108,17 +108,17 @@ impl SignatureVerificationAlgorithm for Ecdsa {
     }
 }
 
-fn on_p256(public_key: &[u8], hash: &[u8], signature: &[u8]) -> Result<()> {
+fn verify_p256(public_key: &[u8], hash: &[u8], signature: &[u8]) -> Result<()> {
     use p256::ecdsa::{Signature, VerifyingKey};
     VerifyingKey::from_sec1_bytes(public_key)?.verify_prehash(hash, &Signature::from_der(signature)?)
 }
 
-fn on_p384(public_key: &[u8], hash: &[u8], signature: &[u8]) -> Result<()> {
+fn verify_p384(public_key: &[u8], hash: &[u8], signature: &[u8]) -> Result<()> {
     use p384::ecdsa::{Signature, VerifyingKey};
     VerifyingKey::from_sec1_bytes(public_key)?.verify_prehash(hash, &Signature::from_der(signature)?)
 }
 
-fn on_p521(public_key: &[u8], hash: &[u8], signature: &[u8]) -> Result<()> {
+fn verify_p521(public_key: &[u8], hash: &[u8], signature: &[u8]) -> Result<()> {
     use p521::ecdsa::{Signature, VerifyingKey};
     VerifyingKey::from_sec1_bytes(public_key)?.verify_prehash(hash, &Signature::from_der(signature)?)
 }
@@ -131,7 +131,7 @@ mod tests {
     use rustls::{CertificateError, RootCertStore};
 
     use super::*;
-    use crate::net::tls::verify::KnownServer;
+    use crate::net::tls::verify::ChainVerifier;
 
     #[test]
     fn what_openssl_signs_on_each_curve_with_each_hash_is_verified() {
@@ -143,7 +143,7 @@ mod tests {
         let verdict = |certificate: &CertificateDer<'static>, authority: &CertificateDer<'static>| {
             let mut roots = RootCertStore::empty();
             roots.add(authority.clone()).expect("an authority");
-            let verifier = KnownServer::new(roots, Vec::new(), provider()).expect("a verifier");
+            let verifier = ChainVerifier::new(roots, Vec::new(), provider()).expect("a verifier");
             let name = ServerName::try_from("localhost").expect("a name");
             verifier.verify_server_cert(certificate, &[], &name, &[], UnixTime::now()).map(drop)
         };
@@ -153,7 +153,7 @@ mod tests {
             assert_eq!(certificates.len(), 3, "one for each hash");
             for certificate in &certificates {
                 assert_eq!(verdict(certificate, certificate), Ok(()));
-                // The signature is the last thing in a certificate.
+                // The signature is the last field of a certificate.
                 let mut forged = certificate.to_vec();
                 *forged.last_mut().expect("a byte") ^= 1;
                 let refused = Err(rustls::Error::InvalidCertificate(CertificateError::BadSignature));

@@ -1,8 +1,8 @@
-//! The certificate authorities of this system, and where SSL_CERT_FILE and SSL_CERT_DIR say that they are.
+//! Loads the system's certificate authorities, honouring SSL_CERT_FILE and SSL_CERT_DIR.
 
 use rustls_native_certs::{CertificateResult, load_native_certs};
 
-/// An empty SSL_CERT_FILE counts as unset, as in Go: containers hand on what nobody has set.
+/// An empty SSL_CERT_FILE counts as unset, as in Go, because containers pass unset variables on as empty ones.
 #[cfg(all(unix, not(target_os = "macos")))]
 pub(super) fn load() -> CertificateResult {
     use std::env;
@@ -16,9 +16,9 @@ pub(super) fn load() -> CertificateResult {
     let mut directories: Vec<_> = env::split_paths(&directories).filter(|path| !path.as_os_str().is_empty()).collect();
     let mut found = CertificateResult::default();
     if directories.is_empty() {
-        let usual = openssl_probe::probe();
-        directories = usual.cert_dir;
-        found = load_certs_from_paths(usual.cert_file.as_deref(), None);
+        let defaults = openssl_probe::probe();
+        directories = defaults.cert_dir;
+        found = load_certs_from_paths(defaults.cert_file.as_deref(), None);
     }
     for directory in &directories {
         let more = load_certs_from_paths(None, Some(directory));
@@ -28,7 +28,7 @@ pub(super) fn load() -> CertificateResult {
     found
 }
 
-/// There the authorities are not in files.
+/// These systems keep their authorities in a certificate store, not in files.
 #[cfg(not(all(unix, not(target_os = "macos"))))]
 pub(super) fn load() -> CertificateResult {
     load_native_certs()

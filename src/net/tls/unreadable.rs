@@ -1,40 +1,40 @@
-//! What a file or text is in which no certificate or key was found, and how to make one of it. All words are fixed, so that nothing
-//! of the text, which may be a key, can be in them.
+//! Identifies input in which no certificate or key was found, and advises how to convert it. All messages are
+//! constants, so they cannot leak the input, which may be a key.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 
 use super::der;
 
-/// None where it looks like PEM.
-pub(super) fn why(text: &[u8]) -> Option<&'static str> {
-    in_utf16(text).or_else(|| in_der(text)).or_else(|| in_damaged_lines(&String::from_utf8_lossy(text)))
+/// Returns None if no known mistake is found.
+pub(super) fn diagnose(text: &[u8]) -> Option<&'static str> {
+    diagnose_utf16(text).or_else(|| diagnose_der(text)).or_else(|| diagnose_lines(&String::from_utf8_lossy(text)))
 }
 
-/// Whether PEM was given in place of its file's path, or the base64 in it, or PEM that is in base64 as a whole.
-pub(super) fn is_no_path(text: &str) -> bool {
-    let beginning = text.get(..8).and_then(|beginning| STANDARD.decode(beginning).ok()).unwrap_or_default();
+/// Whether a supposed path is really PEM, the base64 inside PEM, or base64-encoded PEM.
+pub(super) fn resembles_pem(text: &str) -> bool {
+    let prefix = text.get(..8).and_then(|prefix| STANDARD.decode(prefix).ok()).unwrap_or_default();
     let is_der = matches!(
-        *beginning,
+        *prefix,
         [der::SEQUENCE, 0x82, _, _, der::INTEGER | der::SEQUENCE, ..]
             | [der::SEQUENCE, 0x81, _, der::INTEGER | der::SEQUENCE, ..]
             | [der::SEQUENCE, 0..=0x7f, der::INTEGER | der::SEQUENCE, ..]
     );
-    // What is encrypted begins with anything.
+    // Encrypted data has no recognisable prefix.
     let is_base64 = |byte: u8| byte.is_ascii_alphanumeric() || b"+/=".contains(&byte);
     let is_encoded = text.len() >= 64 && text.contains('+') && !text.starts_with('/') && text.bytes().all(is_base64);
-    is_der || is_encoded || beginning == b"-----B" || text.contains(BEGIN) || text.contains(END)
+    is_der || is_encoded || prefix == b"-----B" || text.contains(BEGIN) || text.contains(END)
 }
 
-fn in_utf16(text: &[u8]) -> Option<&'static str> {
+fn diagnose_utf16(text: &[u8]) -> Option<&'static str> {
     let begins = |pairs: [[u8; 2]; 4]| pairs.iter().any(|pair| text.starts_with(pair));
     begins([*b"\xff\xfe", *b"\xfe\xff", *b"-\0", *b"\0-"])
         .then_some("is UTF-16 text, as programs on Windows write it; convert it with iconv -f UTF-16 -t UTF-8")
 }
 
-fn in_der(text: &[u8]) -> Option<&'static str> {
-    let whole = der::first(text).filter(|whole| whole.tag == der::SEQUENCE && whole.rest.trim_ascii().is_empty())?;
-    let first = der::first(whole.content);
+fn diagnose_der(text: &[u8]) -> Option<&'static str> {
+    let outer = der::first(text).filter(|outer| outer.tag == der::SEQUENCE && outer.rest.trim_ascii().is_empty())?;
+    let first = der::first(outer.content);
     let second = first.as_ref().and_then(|first| der::first(first.rest));
     let tags = (first.as_ref().map(|first| first.tag), second.map(|second| second.tag));
     Some(match (tags, first.map_or(&[][..], |first| first.content)) {
@@ -60,10 +60,10 @@ fn in_der(text: &[u8]) -> Option<&'static str> {
 const BEGIN: &str = "-----BEGIN ";
 const END: &str = "-----END ";
 
-fn in_damaged_lines(text: &str) -> Option<&'static str> {
+fn diagnose_lines(text: &str) -> Option<&'static str> {
     let text = text.replace('\u{feff}', "");
-    let mut begun = text.split(['\n', '\r']).filter_map(|line| line.split_once(BEGIN));
-    let damage = begun.find_map(|(before, after)| match after.split_once("-----") {
+    let mut begin_lines = text.split(['\n', '\r']).filter_map(|line| line.split_once(BEGIN));
+    let damage = begin_lines.find_map(|(before, after)| match after.split_once("-----") {
         _ if !before.trim().is_empty() => Some("has something before '-----BEGIN', which must begin its line"),
         _ if !before.is_empty() => Some("has spaces before '-----BEGIN', which must begin its line"),
         None => Some("has a line '-----BEGIN' that does not end with '-----'"),
@@ -75,11 +75,11 @@ fn in_damaged_lines(text: &str) -> Option<&'static str> {
         ),
         Some(_) => None,
     });
-    damage.or_else(|| in_another_kind(&text))
+    damage.or_else(|| diagnose_content(&text))
 }
 
-/// What stands in PEM too, and is neither a certificate nor a key that can be read; or what PEM was to be read from.
-fn in_another_kind(text: &str) -> Option<&'static str> {
+/// Recognises a missing boundary line, other kinds of PEM object, bare base64, and a path passed as PEM.
+fn diagnose_content(text: &str) -> Option<&'static str> {
     let has = |label: &str| text.contains(&format!("{BEGIN}{label}-----"));
     match () {
         () if text.matches(BEGIN).count() > text.matches(END).count() => {
@@ -96,7 +96,7 @@ fn in_another_kind(text: &str) -> Option<&'static str> {
         () if has("CERTIFICATE REQUEST") || has("NEW CERTIFICATE REQUEST") => {
             Some("is the request for a certificate, which an authority has still to sign")
         }
-        () if is_no_path(text.trim()) => Some(
+        () if resembles_pem(text.trim()) => Some(
             "is base64 without the lines of PEM: it begins with '-----BEGIN ...-----' and ends with '-----END ...-----'",
         ),
         () if text.starts_with('/') && text.lines().count() == 1 => {
@@ -128,11 +128,11 @@ mod tests {
             (KEY.replace("PRIVATE", "OPENSSH PRIVATE"), "ssh-keygen"),
             (KEY.replace("PRIVATE KEY", "CERTIFICATE REQUEST"), "has still to sign"),
         ];
-        let cases = cases.iter().map(|(text, words)| (text.as_bytes(), *words));
-        for (text, words) in cases.chain([(&utf16[..], "iconv"), (b"/etc/ssl/ca.pem", "is a path")]) {
-            assert!(why(text).is_some_and(|why| why.contains(words)), "{words}: {:?}", why(text));
+        let cases = cases.iter().map(|(text, expected)| (text.as_bytes(), *expected));
+        for (text, expected) in cases.chain([(&utf16[..], "iconv"), (b"/etc/ssl/ca.pem", "is a path")]) {
+            assert!(diagnose(text).is_some_and(|why| why.contains(expected)), "{expected}: {:?}", diagnose(text));
         }
-        assert_eq!(why(KEY.as_bytes()), None);
+        assert_eq!(diagnose(KEY.as_bytes()), None);
     }
 
     #[test]
@@ -146,20 +146,20 @@ mod tests {
             (b"\x30\x05\x30\x03\x02\x01\x01", "openssl x509"),
             (b"\x30\x00", "openssl x509"),
         ];
-        for (der, words) in cases {
-            assert!(why(der).is_some_and(|why| why.contains(words)), "{words}: {:?}", why(der));
+        for (der, expected) in cases {
+            assert!(diagnose(der).is_some_and(|why| why.contains(expected)), "{expected}: {:?}", diagnose(der));
         }
     }
 
     #[test]
     fn pem_is_no_path_and_paths_are_no_pem() {
         for text in [KEY, &KEY[28..], "MIIEpAIBAAKCAQEA", "MIGHAgEAMBMGByqG", "MHcCAQEEIBd7", "LS0tLS1CRUdJTiBQ"] {
-            assert!(is_no_path(text), "{text}");
+            assert!(resembles_pem(text), "{text}");
         }
         let encrypted = "Bbo4fwrUMc8HlvQPmQMzl4MP2fD4De1nOnvJB8PXjSt3HL+kv4VL+4B5sxRs20KWgRlFMStX";
-        assert!(is_no_path(encrypted));
+        assert!(resembles_pem(encrypted));
         for path in ["/etc/ssl/ca.pem", "ca.pem", "MEMBERS/client/key", "MIIE.pem", "-----/key", "é/key.pem"] {
-            assert!(!is_no_path(path), "{path}");
+            assert!(!resembles_pem(path), "{path}");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Whether the server is who it should be.
+//! Verifies the server's certificate.
 
 use std::sync::Arc;
 
@@ -12,32 +12,32 @@ use webpki::RawPublicKeyEntity;
 
 use super::public_key;
 
-/// Verifies as everybody does. And as Go does, it takes a certificate that was itself given as an authority, even one that may
-/// sign others: `openssl req -x509` makes such certificates, and small clusters use them for their servers.
+/// Standard WebPKI verification with one addition, as in Go: the server may present a configured CA certificate as its
+/// own. `openssl req -x509` creates such certificates, and small clusters use them for their servers.
 #[derive(Debug)]
-pub(super) struct KnownServer {
+pub(super) struct ChainVerifier {
     verifier: Arc<WebPkiServerVerifier>,
-    given: Vec<CertificateDer<'static>>,
+    ca_certificates: Vec<CertificateDer<'static>>,
 }
 
-impl KnownServer {
+impl ChainVerifier {
     pub(super) fn new(
         roots: RootCertStore,
-        given: Vec<CertificateDer<'static>>,
+        ca_certificates: Vec<CertificateDer<'static>>,
         provider: Arc<CryptoProvider>,
-    ) -> Result<KnownServer, String> {
+    ) -> Result<ChainVerifier, String> {
         let verifier = WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider).build();
-        Ok(KnownServer { verifier: verifier.map_err(|error| error.to_string())?, given })
+        Ok(ChainVerifier { verifier: verifier.map_err(|error| error.to_string())?, ca_certificates })
     }
 }
 
-/// This is found out after the dates were checked.
-fn is_for_signing(error: &Error) -> bool {
+/// webpki reports this error only after it has checked the validity period.
+fn is_ca_used_as_end_entity(error: &Error) -> bool {
     let Error::InvalidCertificate(CertificateError::Other(OtherError(cause))) = error else { return false };
     matches!(cause.downcast_ref(), Some(webpki::Error::CaUsedAsEndEntity))
 }
 
-impl ServerCertVerifier for KnownServer {
+impl ServerCertVerifier for ChainVerifier {
     fn verify_server_cert(
         &self,
         end_entity: &CertificateDer<'_>,
@@ -47,7 +47,9 @@ impl ServerCertVerifier for KnownServer {
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
         match self.verifier.verify_server_cert(end_entity, intermediates, server_name, ocsp_response, now) {
-            Err(error) if is_for_signing(&error) && self.given.iter().any(|given| given == end_entity) => {
+            Err(error)
+                if is_ca_used_as_end_entity(&error) && self.ca_certificates.iter().any(|ca| ca == end_entity) =>
+            {
                 verify_server_name(&ParsedCertificate::try_from(end_entity)?, server_name)?;
                 Ok(ServerCertVerified::assertion())
             }
@@ -78,11 +80,11 @@ impl ServerCertVerifier for KnownServer {
     }
 }
 
-/// Takes any certificate of any name and version; only that the server holds its key is still checked.
+/// Accepts a certificate with any issuer, name and version. Still checks that the server holds the certificate's key.
 #[derive(Debug)]
-pub(super) struct AnyServer(pub(super) Arc<CryptoProvider>);
+pub(super) struct InsecureVerifier(pub(super) Arc<CryptoProvider>);
 
-impl ServerCertVerifier for AnyServer {
+impl ServerCertVerifier for InsecureVerifier {
     fn verify_server_cert(
         &self,
         _end_entity: &CertificateDer<'_>,
@@ -105,7 +107,7 @@ impl ServerCertVerifier for AnyServer {
         let schemes = self.0.signature_verification_algorithms.mapping.iter();
         let mut algorithms =
             schemes.filter(|(scheme, _)| *scheme == signature.scheme).flat_map(|(_, algorithms)| *algorithms);
-        // The scheme does not say which curve the key is on.
+        // In TLS 1.2 the scheme does not specify the key's curve.
         if algorithms.any(|algorithm| key.verify_signature(*algorithm, message, signature.signature()).is_ok()) {
             Ok(HandshakeSignatureValid::assertion())
         } else {
@@ -129,5 +131,5 @@ impl ServerCertVerifier for AnyServer {
 }
 
 fn key_of<'a>(certificate: &'a CertificateDer<'_>) -> Result<SubjectPublicKeyInfoDer<'a>, CertificateError> {
-    public_key::of_certificate(certificate).ok_or(CertificateError::BadEncoding)
+    public_key::from_certificate(certificate).ok_or(CertificateError::BadEncoding)
 }
