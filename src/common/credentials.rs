@@ -1,11 +1,11 @@
-//! A user's name and password, in the forms in which the APIs want them.
+//! A user name and password, in the forms that the v2 and v3 APIs need.
 
 use std::fmt;
 use std::sync::Arc;
 
 use base64::Engine as _;
 
-/// Never printed.
+/// The `Debug` output hides the contents.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Credentials(Arc<Parts>);
 

@@ -1,4 +1,4 @@
-//! What went wrong, where, and whether a write may have happened all the same.
+//! The error type: what failed, at which endpoint, and whether a write may have been applied.
 
 use std::fmt;
 use std::sync::Arc;
@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::secrets::Secrets;
 use super::status::Status;
 
-/// Did the write happen? Ordered, so that the maximum over several attempts is the truth about the call.
+/// Whether a write was applied. The outcome of a call is the maximum of the outcomes of its attempts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Outcome {
     NotApplied = 0,
@@ -14,7 +14,7 @@ pub enum Outcome {
     Applied = 2,
 }
 
-/// What the server said in its own words.
+/// The error fields of a server's response.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ServerError {
     pub code: i32,
@@ -23,7 +23,7 @@ pub struct ServerError {
     pub index: u64,
 }
 
-/// A message is one line, whatever a server or a compared value says.
+/// Replaces control characters with spaces, so that a message stays on one line when it quotes a server or a value.
 pub fn one_line(text: &str) -> String {
     text.chars().map(|character| if character.is_control() { ' ' } else { character }).collect()
 }
@@ -38,7 +38,7 @@ struct Parts {
     message: String,
     endpoint: Option<String>,
     http_status: u16,
-    /// Shared, since what a server says can be large.
+    /// Shared between clones, because a server's message can be large.
     server: Option<Arc<ServerError>>,
     outcome: Outcome,
     list: Vec<Error>,
@@ -47,7 +47,7 @@ struct Parts {
 pub type Result<T> = std::result::Result<T, Error>;
 
 impl Error {
-    /// What leads here is compiled as what is rare.
+    /// Marked cold, so that the compiler treats every path that creates an error as unlikely.
     #[cold]
     pub fn new(status: Status, message: impl Into<String>) -> Error {
         Error(Box::new(Parts {
@@ -61,10 +61,10 @@ impl Error {
         }))
     }
 
-    /// A refused argument; the message starts with the argument's name.
+    /// An invalid argument. The message starts with the argument's name.
     pub fn invalid_argument(argument: &str, why: impl fmt::Display) -> Error {
         let mut text = format!("{argument}: {why}");
-        // A key that was given in the place of something else.
+        // The caller may have passed a private key as the wrong argument. Keep it out of the message.
         if let Some(pem) = text.find("-----BEGIN") {
             text.truncate(pem);
             text.push_str("... is PEM, which has no place here");
@@ -72,24 +72,24 @@ impl Error {
         Error::new(Status::InvalidArgument, text)
     }
 
-    /// The same in other words.
+    /// Returns a copy with another message.
     pub fn with_message(&self, message: String) -> Error {
         let mut error = self.clone();
         error.0.message = message;
         error
     }
 
-    /// The same, but for what servers were told in confidence.
+    /// Redacts passwords and tokens in the message, the server's fields and the nested errors.
     pub fn without(mut self, secrets: &Secrets) -> Error {
         let parts = &mut *self.0;
-        if let Some(message) = secrets.hidden_in(&parts.message) {
+        if let Some(message) = secrets.redact(&parts.message) {
             parts.message = message;
         }
         if let Some(server) = &mut parts.server {
-            if let Some(message) = secrets.hidden_in(&server.message) {
+            if let Some(message) = secrets.redact(&server.message) {
                 Arc::make_mut(server).message = message;
             }
-            if let Some(cause) = secrets.hidden_in(&server.cause) {
+            if let Some(cause) = secrets.redact(&server.cause) {
                 Arc::make_mut(server).cause = cause;
             }
         }
@@ -112,7 +112,7 @@ impl Error {
         self
     }
 
-    /// Raises the outcome; what may have happened cannot be talked away by a later attempt.
+    /// Raises the outcome and never lowers it: a later attempt cannot undo what an earlier one may have applied.
     pub fn with_outcome(mut self, outcome: Outcome) -> Error {
         self.0.outcome = self.0.outcome.max(outcome);
         self
@@ -151,7 +151,7 @@ impl Error {
         &self.0.list
     }
 
-    /// Go's `ClusterError.Detail()`: a line per endpoint; without a list, the message.
+    /// Go's `ClusterError.Detail()`: one line per endpoint, or the message if the list is empty.
     pub fn detail(&self) -> String {
         if self.0.list.is_empty() {
             return self.0.message.clone();
@@ -172,7 +172,8 @@ impl Error {
         self.is_auth_not_found("Role")
     }
 
-    /// The server words it in three ways ("does not exist.", "does not exist", "doesn't exist."); Go knows only the first.
+    /// The server has three wordings ("does not exist.", "does not exist", "doesn't exist."). Go's client recognizes
+    /// only the first.
     fn is_auth_not_found(&self, what: &str) -> bool {
         let Some(server) = self.0.server.as_ref().filter(|_| self.0.status == Status::Auth) else {
             return false;
@@ -190,14 +191,14 @@ impl fmt::Display for Error {
 
 impl std::error::Error for Error {}
 
-/// What a second sending could do.
+/// The effect of a request, which decides whether it is safe to send again.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Effect {
     /// Changes nothing.
     Read,
-    /// The plain unconditional set: the second one leaves what the first one left.
+    /// A plain unconditional set. Sending it twice leaves the same value.
     IdempotentWrite,
-    /// Everything else: the second one may fail, or do it twice.
+    /// Any other write. Sending it again may fail or apply it twice.
     OneShotWrite,
 }
 

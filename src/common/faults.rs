@@ -1,27 +1,27 @@
-//! Panics on demand, for the tests of what a panic does. A build without the feature `test-faults` has nothing of it.
+//! Panic injection, for the tests of panic handling. Compiles to nothing without the `test-faults` feature.
 
-/// Where a test can ask for a panic.
+/// A point where a test can inject a panic.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Site {
-    /// A call is carried out, on the caller's lane or on the internal runtime.
+    /// A call runs, on the caller's lane or on the background thread.
     Call,
-    /// An answer to a keys call is read.
+    /// The response to a keys call is decoded.
     Decode,
-    /// A tree that is too deep for the caller's stack is read on a thread of its own.
+    /// A tree that is too deep for the caller's stack is decoded on a separate thread.
     DeepDecode,
     /// The log callback is about to be called.
     Log,
-    /// A response is made into what C gets.
+    /// A response is converted for C.
     Give,
-    /// The task behind a watcher goes on.
+    /// A watcher's background task runs.
     Follower,
-    /// A watcher reads what it has missed.
+    /// A watcher reads the events that it missed.
     CatchUp,
     /// The background auto-sync.
     AutoSync,
-    /// A look at an endpoint that had failed.
+    /// A failed endpoint is checked again.
     Look,
-    /// A host name is looked up.
+    /// A host name is resolved.
     Lookup,
 }
 
@@ -30,42 +30,42 @@ pub enum Site {
 pub fn here(_site: Site, _subject: &[u8]) {}
 
 #[cfg(feature = "test-faults")]
-pub use wanted::here;
+pub use armed::here;
 #[cfg(feature = "test-faults")]
-pub use wanted::panic_once;
+pub use armed::panic_once;
 
 #[cfg(feature = "test-faults")]
-mod wanted {
+mod armed {
     use std::sync::atomic::{AtomicUsize, Ordering};
     use std::sync::{Mutex, PoisonError};
 
     use super::Site;
 
-    static WANTED: Mutex<Vec<(Site, String)>> = Mutex::new(Vec::new());
-    /// So that the tests that want none are not slowed down.
+    static ARMED: Mutex<Vec<(Site, String)>> = Mutex::new(Vec::new());
+    /// The length of `ARMED`, so that tests without faults skip the lock.
     static COUNT: AtomicUsize = AtomicUsize::new(0);
 
-    /// The next time that `site` is passed with a subject that contains `subject`, it panics. Subjects are the tests' own
-    /// keys and ports, since tests run beside each other.
+    /// Makes `site` panic the next time it is reached with a subject that contains `subject`. Tests run in parallel, so
+    /// each uses its own keys or ports as subjects.
     pub fn panic_once(site: Site, subject: &str) {
-        let mut wanted = WANTED.lock().unwrap_or_else(PoisonError::into_inner);
-        wanted.push((site, subject.to_owned()));
-        COUNT.store(wanted.len(), Ordering::Release);
+        let mut armed = ARMED.lock().unwrap_or_else(PoisonError::into_inner);
+        armed.push((site, subject.to_owned()));
+        COUNT.store(armed.len(), Ordering::Release);
     }
 
-    /// The panic's place is the caller's.
+    /// Panics if a matching fault is armed. The panic reports the caller's location.
     #[track_caller]
     #[allow(clippy::panic)]
     pub fn here(site: Site, subject: &[u8]) {
         if COUNT.load(Ordering::Acquire) == 0 {
             return;
         }
-        let mut wanted = WANTED.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut armed = ARMED.lock().unwrap_or_else(PoisonError::into_inner);
         let contains = |part: &str| subject.windows(part.len()).any(|window| window == part.as_bytes());
-        let Some(found) = wanted.iter().position(|(at, part)| *at == site && contains(part)) else { return };
-        wanted.swap_remove(found);
-        COUNT.store(wanted.len(), Ordering::Release);
-        drop(wanted);
+        let Some(found) = armed.iter().position(|(at, part)| *at == site && contains(part)) else { return };
+        armed.swap_remove(found);
+        COUNT.store(armed.len(), Ordering::Release);
+        drop(armed);
         panic!("a fault that a test asked for: {site:?}");
     }
 }

@@ -20,7 +20,7 @@ impl Level {
 
 pub type Sink = Arc<dyn Fn(Level, &str) + Send + Sync>;
 
-/// Where messages go, if anywhere.
+/// An optional sink and the most verbose level that it receives.
 #[derive(Clone, Default)]
 pub struct Log(Option<(Level, Sink)>);
 
@@ -29,36 +29,36 @@ impl Log {
         Log(Some((level, sink)))
     }
 
-    /// The same, but for what servers were told in confidence.
+    /// Wraps the sink so that passwords and tokens are redacted in every message.
     pub fn without(self, secrets: &Arc<Secrets>) -> Log {
-        Log(self.0.map(|(most, sink)| {
+        Log(self.0.map(|(max_level, sink)| {
             let secrets = Arc::clone(secrets);
             let sink: Sink = Arc::new(move |level, message| {
-                sink(level, secrets.hidden_in(message).as_deref().unwrap_or(message));
+                sink(level, secrets.redact(message).as_deref().unwrap_or(message));
             });
-            (most, sink)
+            (max_level, sink)
         }))
     }
 
-    /// The same log, which calls `after` each time the sink has returned.
+    /// Wraps the sink so that `after` runs each time it returns.
     pub fn followed_by(self, after: fn()) -> Log {
-        Log(self.0.map(|(most, sink)| {
+        Log(self.0.map(|(max_level, sink)| {
             let sink: Sink = Arc::new(move |level, message| {
                 sink(level, message);
                 after();
             });
-            (most, sink)
+            (max_level, sink)
         }))
     }
 
-    /// Ask before building a message that costs something.
+    /// Check this before building an expensive message.
     pub fn is_enabled(&self, level: Level) -> bool {
-        self.0.as_ref().is_some_and(|(most, _)| level <= *most)
+        self.0.as_ref().is_some_and(|(max_level, _)| level <= *max_level)
     }
 
     pub fn write(&self, level: Level, message: &str) {
-        if let Some((most, sink)) = &self.0
-            && level <= *most
+        if let Some((max_level, sink)) = &self.0
+            && level <= *max_level
         {
             sink(level, message);
         }

@@ -1,4 +1,5 @@
-//! Memory whose size a caller or an answer decides: where there is none, the call fails, and not the process.
+//! Fallible allocation, for sizes that a caller or a response controls. When memory runs out, the call fails and the
+//! process survives. The `what` parameters name the allocation's purpose in the error message.
 
 use std::borrow::Cow;
 
@@ -7,56 +8,56 @@ use bytes::{Bytes, BytesMut};
 use super::error::{Error, Result};
 use super::status::Status;
 
-/// From here on an allocation may fail and be told; a smaller one that fails ends the process, as everywhere in Rust.
+/// A failed allocation above this size returns an error. A smaller one may abort the process, as usual in Rust.
 pub const LARGE: usize = 64 << 10;
 
-/// Left over by every large allocation for the small ones that come after it.
-const SPARE: usize = 1 << 20;
+/// Every large allocation must leave this much free for the small ones that follow.
+const HEADROOM: usize = 1 << 20;
 
-/// The error of a caller who wanted more than there is.
+/// The error for a failed allocation.
 pub fn lacking(bytes: usize, what: &str) -> Error {
     Error::new(Status::NoMemory, format!("there is no memory for {bytes} bytes of {what}"))
 }
 
-/// An empty text with room for that many bytes, and not for more.
+/// Returns an empty string with a capacity of exactly `bytes`.
 pub fn text(bytes: usize, what: &str) -> Result<String> {
     if bytes <= LARGE {
         return Ok(String::with_capacity(bytes));
     }
     let mut text = String::new();
-    match text.try_reserve_exact(bytes).is_ok() && leaves_some(bytes) {
+    match text.try_reserve_exact(bytes).is_ok() && has_headroom_after(bytes) {
         true => Ok(text),
         false => Err(lacking(bytes, what)),
     }
 }
 
-/// An empty list with room for that many elements, and not for more.
+/// Returns an empty vector with a capacity of exactly `elements`.
 pub fn list<T>(elements: usize, what: &str) -> Result<Vec<T>> {
     let bytes = elements.saturating_mul(size_of::<T>());
     if bytes <= LARGE {
         return Ok(Vec::with_capacity(elements));
     }
     let mut list = Vec::new();
-    match list.try_reserve_exact(elements).is_ok() && leaves_some(bytes) {
+    match list.try_reserve_exact(elements).is_ok() && has_headroom_after(bytes) {
         true => Ok(list),
         false => Err(lacking(bytes, what)),
     }
 }
 
-/// Makes room for more elements, and for some beyond, so that a list which grows is not moved each time.
+/// Reserves capacity for at least `additional` more elements. Growth is amortized, as in `Vec::reserve`.
 #[inline]
-pub fn grow<T>(list: &mut Vec<T>, more: usize, what: &str) -> Result<()> {
-    if list.capacity() - list.len() >= more { Ok(()) } else { grow_slowly(list, more, what) }
+pub fn grow<T>(list: &mut Vec<T>, additional: usize, what: &str) -> Result<()> {
+    if list.capacity() - list.len() >= additional { Ok(()) } else { grow_cold(list, additional, what) }
 }
 
 #[cold]
-fn grow_slowly<T>(list: &mut Vec<T>, more: usize, what: &str) -> Result<()> {
-    let bytes = list.len().saturating_add(more).saturating_mul(size_of::<T>());
-    let grown = list.try_reserve(more).is_ok();
-    if grown && leaves_some(bytes) { Ok(()) } else { Err(lacking(bytes, what)) }
+fn grow_cold<T>(list: &mut Vec<T>, additional: usize, what: &str) -> Result<()> {
+    let bytes = list.len().saturating_add(additional).saturating_mul(size_of::<T>());
+    let grown = list.try_reserve(additional).is_ok();
+    if grown && has_headroom_after(bytes) { Ok(()) } else { Err(lacking(bytes, what)) }
 }
 
-/// All that the iterator brings.
+/// A fallible `Iterator::collect`.
 pub fn collected<T>(elements: impl Iterator<Item = T>, what: &str) -> Result<Vec<T>> {
     let mut collected = list(elements.size_hint().0, what)?;
     for element in elements {
@@ -66,20 +67,20 @@ pub fn collected<T>(elements: impl Iterator<Item = T>, what: &str) -> Result<Vec
     Ok(collected)
 }
 
-/// Appends bytes to a buffer that by itself would grow without asking.
+/// Appends to a `BytesMut`, which has no fallible way to grow.
 pub fn append(buffer: &mut BytesMut, piece: &[u8], what: &str) -> Result<()> {
     let length = buffer.len().saturating_add(piece.len());
     if length > buffer.capacity() {
         let mut larger = list(length.saturating_mul(2), what)?;
         larger.extend_from_slice(buffer);
-        // Nobody else has these bytes, so that they are not copied.
+        // The bytes have a single owner, so the conversion does not copy them.
         *buffer = Bytes::from(larger).into();
     }
     buffer.extend_from_slice(piece);
     Ok(())
 }
 
-/// Bytes as text, in which U+FFFD stands for what is none.
+/// A fallible `String::from_utf8_lossy`: invalid sequences become U+FFFD.
 pub fn lossy<'a>(bytes: &'a [u8], what: &str) -> Result<Cow<'a, str>> {
     const REPLACEMENT: &str = "\u{fffd}";
     if let Ok(text) = std::str::from_utf8(bytes) {
@@ -102,33 +103,33 @@ pub fn copy_bytes(bytes: &[u8], what: &str) -> Result<Vec<u8>> {
     Ok(copy)
 }
 
-/// The parts behind each other.
+/// Concatenates `parts`.
 pub fn joined(parts: &[&str], what: &str) -> Result<String> {
     let mut joined = text(parts.iter().map(|part| part.len()).sum(), what)?;
     parts.iter().for_each(|part| joined.push_str(part));
     Ok(joined)
 }
 
-/// Whether there is as much at this moment, for what a foreign library allocates without asking.
+/// Checks that `bytes` can be allocated right now. Call it before a dependency allocates that much infallibly.
 pub fn room(bytes: usize, what: &str) -> Result<()> {
     if bytes <= LARGE { Ok(()) } else { list::<u8>(bytes, what).map(drop) }
 }
 
-/// Whether there is enough for what is small, where many small things add up.
+/// Checks that the headroom for small allocations is still free.
 pub fn spare(what: &str) -> Result<()> {
-    room(SPARE, what)
+    room(HEADROOM, what)
 }
 
-/// Small allocations that add up to something large, which is looked for while they are made.
+/// Adds up small allocations and checks the headroom at intervals, because their sum can be large.
 #[derive(Debug, Default)]
 pub struct Small(usize);
 
 impl Small {
     pub fn add(&mut self, bytes: usize, what: &str) -> Result<()> {
-        /// What an allocator takes besides, and what is around a text.
-        const BESIDES: usize = 128;
-        self.0 = self.0.saturating_add(bytes).saturating_add(BESIDES);
-        if self.0 < SPARE / 4 {
+        /// Allows for the allocator's bookkeeping and the structure that holds a string.
+        const OVERHEAD: usize = 128;
+        self.0 = self.0.saturating_add(bytes).saturating_add(OVERHEAD);
+        if self.0 < HEADROOM / 4 {
             return Ok(());
         }
         self.0 = 0;
@@ -136,16 +137,16 @@ impl Small {
     }
 }
 
-fn leaves_some(bytes: usize) -> bool {
-    bytes <= LARGE || Vec::<u8>::new().try_reserve_exact(SPARE).is_ok()
+fn has_headroom_after(bytes: usize) -> bool {
+    bytes <= LARGE || Vec::<u8>::new().try_reserve_exact(HEADROOM).is_ok()
 }
 
-/// Why a body beyond `max_body` is not read, and what to do where it is meant to be.
+/// The message for a body larger than `max_body`, with advice on raising the limit.
 pub fn over_the_limit(max_body: usize) -> String {
     format!("over the limit of {max_body} bytes; etcd_config_set_max_response_bytes sets another one")
 }
 
-/// Memory that is set aside for a body before it has arrived.
+/// The most memory that is reserved for a body before it arrives.
 pub const LARGEST_GUESS: usize = 16 << 20;
 
 #[cfg(test)]
@@ -153,18 +154,18 @@ mod tests {
     use super::*;
 
     /// More than any machine has.
-    const ENDLESS: usize = usize::MAX >> 2;
+    const HUGE: usize = usize::MAX >> 2;
 
     #[test]
     fn what_is_not_there_is_an_error_with_its_size_and_purpose() {
-        let endless = [
-            text(ENDLESS, "a value").map(drop),
-            list::<u8>(ENDLESS, "a value").map(drop),
-            list::<u64>(ENDLESS, "a value").map(drop),
-            grow(&mut vec![0_u8], ENDLESS, "a value"),
-            room(ENDLESS, "a value"),
+        let results = [
+            text(HUGE, "a value").map(drop),
+            list::<u8>(HUGE, "a value").map(drop),
+            list::<u64>(HUGE, "a value").map(drop),
+            grow(&mut vec![0_u8], HUGE, "a value"),
+            room(HUGE, "a value"),
         ];
-        for error in endless.map(|result| result.expect_err("endless")) {
+        for error in results.map(|result| result.expect_err("endless")) {
             assert_eq!(error.status(), Status::NoMemory);
             assert!(error.message().contains("bytes of a value"), "{error}");
         }

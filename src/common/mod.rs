@@ -1,4 +1,13 @@
-//! TODO
+//! Building blocks for all other folders: errors, fallible allocation, percent-encoding, logging and the redaction of
+//! secrets. Nothing here does I/O or imports another folder.
+//!
+//! Main types: `Error` (a failure, with its endpoint and the outcome of a write), `Status` (the code that C sees) and
+//! `Log` (the application's log hook).
+//!
+//! Start reading at `error.rs`, which also defines `Effect`: whether a request is safe to send again. `status.rs` lists
+//! every status. `memory.rs` turns a failed allocation into an error. `secrets.rs` and `redacted_url.rs` keep passwords
+//! and tokens out of messages. `backoff.rs` computes the pauses between retries, and `faults.rs` injects panics for
+//! tests.
 #![forbid(unsafe_code)]
 
 pub mod backoff;

@@ -7,7 +7,7 @@ use super::{memory, sort};
 
 const UPPER_HEX: &[u8; 16] = b"0123456789ABCDEF";
 
-/// What `URL.EscapedPath` leaves as it is. Without branches, as below, so that many bytes are looked at at once.
+/// Whether `URL.EscapedPath` leaves `byte` unescaped. Branch-free, so that the compiler can vectorize it.
 #[inline(always)]
 const fn is_literal_in_path(byte: u8) -> bool {
     let is_sign = (byte == b'$') | (byte == b'&') | (byte == b'+') | (byte == b',') | (byte == b'/');
@@ -15,7 +15,7 @@ const fn is_literal_in_path(byte: u8) -> bool {
     is_literal_in_query(byte) | is_sign | is_mark
 }
 
-/// What `url.QueryEscape` leaves as it is.
+/// Whether `url.QueryEscape` leaves `byte` unescaped. Also branch-free.
 #[inline(always)]
 const fn is_literal_in_query(byte: u8) -> bool {
     let is_letter = (byte | 0x20).wrapping_sub(b'a') < 26;
@@ -23,18 +23,18 @@ const fn is_literal_in_query(byte: u8) -> bool {
     is_letter | is_digit | (byte == b'-') | (byte == b'_') | (byte == b'.') | (byte == b'~')
 }
 
-/// The same for one byte at a time, which is quicker by a table.
+/// The same predicates as lookup tables, which are faster for single bytes.
 type Table = [bool; 256];
 
 static LITERAL_IN_PATH: Table = table(true);
 static LITERAL_IN_QUERY: Table = table(false);
 
-#[allow(clippy::indexing_slicing)] // While it is compiled.
-const fn table(of_path: bool) -> Table {
+#[allow(clippy::indexing_slicing)] // Evaluated at compile time.
+const fn table(for_path: bool) -> Table {
     let mut table = [false; 256];
     let mut byte = 0;
     while byte < 256 {
-        table[byte] = if of_path { is_literal_in_path(byte as u8) } else { is_literal_in_query(byte as u8) };
+        table[byte] = if for_path { is_literal_in_path(byte as u8) } else { is_literal_in_query(byte as u8) };
         byte += 1;
     }
     table
@@ -45,26 +45,26 @@ fn append_percent(into: &mut Vec<u8>, byte: u8) {
     into.extend_from_slice(&[b'%', digit(byte >> 4), digit(byte & 15)]);
 }
 
-/// Most texts are literal for the most part: they are looked at and copied in such blocks.
+/// Most text needs little escaping, so it is checked and copied in blocks of this size.
 const BLOCK: usize = 16;
 
 #[inline(always)]
 fn append(into: &mut Vec<u8>, text: &[u8], is_literal: impl Fn(u8) -> bool, table: &Table, space: &[u8]) {
     let mut rest = text;
-    while let Some((block, behind)) = rest.split_first_chunk::<BLOCK>() {
+    while let Some((block, tail)) = rest.split_first_chunk::<BLOCK>() {
         match block.iter().fold(true, |all, byte| all & is_literal(*byte)) {
             true => into.extend_from_slice(block),
-            false => append_one_by_one(into, block, table, space),
+            false => append_bytewise(into, block, table, space),
         }
-        rest = behind;
+        rest = tail;
     }
     match rest.iter().all(|byte| table.get(usize::from(*byte)) == Some(&true)) {
         true => into.extend_from_slice(rest),
-        false => append_one_by_one(into, rest, table, space),
+        false => append_bytewise(into, rest, table, space),
     }
 }
 
-fn append_one_by_one(into: &mut Vec<u8>, bytes: &[u8], table: &Table, space: &[u8]) {
+fn append_bytewise(into: &mut Vec<u8>, bytes: &[u8], table: &Table, space: &[u8]) {
     for byte in bytes {
         match byte {
             literal if table.get(usize::from(*literal)) == Some(&true) => into.push(*literal),
@@ -74,17 +74,17 @@ fn append_one_by_one(into: &mut Vec<u8>, bytes: &[u8], table: &Table, space: &[u
     }
 }
 
-/// Appends `text` as part of a URL path; what it makes of it is ASCII.
+/// Appends `text` as part of a URL path. The output is ASCII.
 pub fn append_path(into: &mut Vec<u8>, text: &[u8]) {
     append(into, text, is_literal_in_path, &LITERAL_IN_PATH, b"%20");
 }
 
-/// Appends `text` as a name or value of a query or form: space becomes `+`. What it makes of it is ASCII.
+/// Appends `text` as a name or value of a query or form, where a space becomes `+`. The output is ASCII.
 pub fn append_query(into: &mut Vec<u8>, text: &[u8]) {
     append(into, text, is_literal_in_query, &LITERAL_IN_QUERY, b"+");
 }
 
-/// What v2 can carry; another text is refused by the name of its argument.
+/// Checks that `bytes` is UTF-8, as v2 requires. The error names `argument`.
 pub fn utf8<'a>(argument: &str, bytes: &'a [u8]) -> Result<&'a str> {
     std::str::from_utf8(bytes).map_err(|error| {
         let offset = error.valid_up_to();
@@ -96,24 +96,24 @@ pub fn utf8<'a>(argument: &str, bytes: &'a [u8]) -> Result<&'a str> {
     })
 }
 
-/// What was made of ASCII only.
+/// Converts the encoder's output, which is always ASCII, to a string.
 pub fn ascii(bytes: Vec<u8>) -> String {
     String::from_utf8(bytes).unwrap_or_default()
 }
 
-/// As `append_path`.
+/// Like `append_path`, for a `String`.
 pub fn push_path(into: &mut String, text: &str) {
     let mut encoded = std::mem::take(into).into_bytes();
     append_path(&mut encoded, text.as_bytes());
     *into = ascii(encoded);
 }
 
-/// `name=value&name=value` of those that have a value, as Go's `url.Values.Encode` gives it. The names need no encoding, and
-/// are given in their order, in which Go puts them.
+/// Encodes the pairs that have a value as `name=value&name=value`, like Go's `url.Values.Encode`. The names must be
+/// sorted, as Go sorts them, and must need no escaping.
 pub fn form(pairs: &[(&'static str, Option<&str>)]) -> Result<Vec<u8>> {
     debug_assert!(pairs.is_sorted_by_key(|(name, _)| name));
     let given = || pairs.iter().filter_map(|(name, value)| value.map(|value| (*name, value)));
-    // Just as long as it gets: it neither grows while it is written nor keeps what it does not need.
+    // Allocate the exact length, so that the buffer neither grows nor keeps unused capacity.
     let lengths = given().map(|(name, value)| name.len() + query_length(value) + 2);
     let length = lengths.sum::<usize>().saturating_sub(1);
     let mut encoded = memory::list(length, "a request")?;
@@ -128,7 +128,7 @@ pub fn form(pairs: &[(&'static str, Option<&str>)]) -> Result<Vec<u8>> {
     Ok(encoded)
 }
 
-/// As `form`, for pairs in any order that are known to be small.
+/// Like `form`, for unsorted pairs that are known to be small.
 pub fn push_form<'a>(into: &mut String, mut pairs: Vec<(&'a str, Cow<'a, str>)>) {
     sort::sort_few(&mut pairs, |left, right| left.0 < right.0);
     let mut encoded = std::mem::take(into).into_bytes();
@@ -143,13 +143,13 @@ pub fn push_form<'a>(into: &mut String, mut pairs: Vec<(&'a str, Cow<'a, str>)>)
     *into = ascii(encoded);
 }
 
-/// How long `append_query` makes a text.
+/// The number of bytes that `append_query` writes for `text`.
 pub fn query_length(text: &str) -> usize {
     let (mut rest, mut kept) = (text.as_bytes(), 0);
-    while let Some((block, behind)) = rest.split_first_chunk::<BLOCK>() {
+    while let Some((block, tail)) = rest.split_first_chunk::<BLOCK>() {
         let is_kept = |byte: u8| u8::from(is_literal_in_query(byte) | (byte == b' '));
         kept += usize::from(block.iter().fold(0, |count, byte| count + is_kept(*byte)));
-        rest = behind;
+        rest = tail;
     }
     kept +=
         rest.iter().filter(|byte| **byte == b' ' || LITERAL_IN_QUERY.get(usize::from(**byte)) == Some(&true)).count();

@@ -1,10 +1,11 @@
-//! What is left to chance: the order of endpoints, the length of pauses.
+//! Random numbers, for the order of endpoints and the jitter of pauses.
 
 use std::hash::{BuildHasher, RandomState};
 use std::time::Instant;
 
-/// A generator of its own for each use. That of the thread would draw the same in all children of one fork, who would then
-/// all call the same endpoint first; and it cannot be made in an exit handler, where the thread's memory is gone.
+/// Returns a freshly seeded generator. A thread-local one would produce the same numbers in all forked children, so
+/// they would all call the same endpoint first. It also cannot be created in an exit handler, after thread-local
+/// storage is destroyed.
 pub fn generator() -> fastrand::Rng {
     fastrand::Rng::with_seed(RandomState::new().hash_one((std::process::id(), Instant::now())))
 }

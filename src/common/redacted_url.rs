@@ -1,67 +1,70 @@
-//! A URL as a message about it shows it: with what is wrong with it, and without what may be a user name or a password.
+//! Formats possibly malformed URLs for messages. Keeps the mistake visible, but removes anything that may be a user
+//! name or password.
 
 use super::short_list;
 
-/// What takes the place of a port that is none.
-const HIDDEN: &str = ":...";
+/// Replaces a port that is not a port number.
+const REDACTED_PORT: &str = ":...";
 
-/// What a message repeats of a text that is neither a URL nor a name: nothing, where a piece of it may be one of a key. Names have no so
-/// long pieces of large and small letters.
+/// Returns `text`, or `...` if part of it may be a private key: a long run of mixed-case base64. URLs and names have no
+/// such runs.
 pub fn unless_a_key(text: &str) -> &str {
-    let may_be_one = |piece: &str| {
+    let is_plausible = |piece: &str| {
         let has = |kind: fn(&u8) -> bool| piece.bytes().any(|byte| kind(&byte));
         piece.len() >= 24 && has(u8::is_ascii_uppercase) && has(u8::is_ascii_lowercase)
     };
-    // A path has slashes too.
+    // In a URL a slash separates path segments, so it does not count as base64.
     let is_url = text.contains("://");
-    let is_of_base64 = |letter: char| letter.is_ascii_alphanumeric() || letter == '+' || (letter == '/' && !is_url);
-    if text.split(|letter| !is_of_base64(letter)).any(may_be_one) { "..." } else { text }
+    let is_base64 = |letter: char| letter.is_ascii_alphanumeric() || letter == '+' || (letter == '/' && !is_url);
+    if text.split(|letter| !is_base64(letter)).any(is_plausible) { "..." } else { text }
 }
 
-/// Whatever stands before an `@` may be a password. Where there is none, somebody may have forgotten the host, and a password stands
-/// where the port belongs.
+/// Removes everything between the scheme and the last `@`, because it may be a password. Without an `@` the host may
+/// have been left out, which puts the password in the port's position, so an implausible port is removed too.
 pub fn without_userinfo(text: &str) -> String {
     let text = unless_a_key(text);
-    let (scheme, rest) = text.split_at(length_of_scheme(text));
+    let (scheme, rest) = text.split_at(scheme_length(text));
     if let Some((_, host)) = rest.rsplit_once('@') {
         return format!("{scheme}{host}");
     }
     let (authority, path) = rest.split_at(rest.find(['/', '?', '#']).unwrap_or(rest.len()));
-    // Encoded as a whole, it is a host for whoever reads the URL.
+    // If the `@` was percent-encoded too, the user name and password appear as part of the host.
     let host = authority.rsplit_once("%40").map_or(authority, |(_, host)| host);
     match host.split_once(':') {
-        Some((name, port)) if !is_port(port) && !is_ipv6(host) => format!("{scheme}{name}{HIDDEN}"),
+        Some((name, port)) if !resembles_port(port) && !resembles_ipv6(host) => {
+            format!("{scheme}{name}{REDACTED_PORT}")
+        }
         _ => format!("{scheme}{host}{path}"),
     }
 }
 
-/// Several, as a member advertises them.
+/// Redacts and joins several URLs, such as those that a member advertises.
 pub fn list(urls: &[String]) -> String {
     short_list::in_words(&urls.iter().map(|url| without_userinfo(url)).collect::<Vec<_>>(), ", ")
 }
 
-/// With its colon and slashes; 0 where there is none. A password may have `://` in it, and is not taken for one.
-fn length_of_scheme(text: &str) -> usize {
+/// The length of the scheme with its colon and slashes, or 0 if there is none. A `://` in a password does not count.
+fn scheme_length(text: &str) -> usize {
     let Some((scheme, rest)) = text.split_once(':') else { return 0 };
     let is_known = ["http", "https", "unix", "unixs"].iter().any(|known| scheme.trim().eq_ignore_ascii_case(known));
-    let may_be_one =
+    let is_plausible =
         scheme.len() < 8 && scheme.bytes().all(|byte| byte.is_ascii_alphanumeric()) && rest.starts_with("//");
-    match is_known || may_be_one {
+    match is_known || is_plausible {
         true => text.len() - rest.trim_start_matches('/').len(),
         false => 0,
     }
 }
 
-/// Or nearly one: the number may be too large.
-fn is_port(text: &str) -> bool {
+/// Also accepts five-digit numbers that are out of range.
+fn resembles_port(text: &str) -> bool {
     text.len() <= 5 && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-/// Or nearly one: brackets may be missing, and letters wrong.
-fn is_ipv6(host: &str) -> bool {
-    let is_bracketed = host.strip_prefix('[').and_then(|host| host.split_once(']'));
-    match is_bracketed {
-        Some((_, port)) => port.strip_prefix(':').is_none_or(is_port),
+/// Also accepts missing brackets, and invalid characters between brackets.
+fn resembles_ipv6(host: &str) -> bool {
+    let bracketed = host.strip_prefix('[').and_then(|host| host.split_once(']'));
+    match bracketed {
+        Some((_, port)) => port.strip_prefix(':').is_none_or(resembles_port),
         None => {
             host.matches(':').count() > 1 && host.bytes().all(|byte| byte.is_ascii_hexdigit() || b"[:.".contains(&byte))
         }

@@ -1,5 +1,5 @@
-//! What servers are told in confidence: passwords and tokens. A server, or whoever answers in its place, may repeat them in what it says,
-//! and so all that a client says of it goes through here: its errors, and its log.
+//! Redacts passwords and tokens. A server or proxy may echo them in a response, so all of a client's errors and log
+//! messages pass through here.
 
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -8,107 +8,110 @@ use super::credentials::Credentials;
 use super::error::one_line;
 use super::memory;
 
-/// So many bytes in a row are a piece of a secret, which an answer that was cut off may end with. What is shorter would be found in ordinary
-/// words.
-const PIECE: usize = 8;
+/// Any run of this many bytes of a secret is redacted, because a truncated response may end with part of one. Shorter
+/// runs would match ordinary words.
+const FRAGMENT_LEN: usize = 8;
 
-/// A password that many use, and that stands in the messages of this library itself.
-const ORDINARY: &[u8; PIECE] = b"password";
+/// Never redacted: it is a common password, but also a word in the library's own messages.
+const COMMON_WORD: &[u8; FRAGMENT_LEN] = b"password";
 
-/// Tokens, and the passwords of users that are made or changed, come and go: so many are remembered.
-const MOST_PASSING: usize = 64;
+/// How many short-lived secrets are remembered: tokens, and the passwords of users being created or changed.
+const MAX_RECENT: usize = 64;
 
-const HIDDEN: &str = "***";
+const REDACTED: &str = "***";
 
-type Pieces = HashSet<[u8; PIECE]>;
-
-#[derive(Default)]
-pub struct Secrets(Mutex<Known>);
+type Fragments = HashSet<[u8; FRAGMENT_LEN]>;
 
 #[derive(Default)]
-struct Known {
-    /// Each with the number of secrets that have it.
-    pieces: HashMap<[u8; PIECE], usize>,
-    passing: VecDeque<Pieces>,
+pub struct Secrets(Mutex<FragmentIndex>);
+
+#[derive(Default)]
+struct FragmentIndex {
+    /// Maps each fragment to the number of secrets that contain it.
+    fragments: HashMap<[u8; FRAGMENT_LEN], usize>,
+    recent: VecDeque<Fragments>,
 }
 
 impl Secrets {
-    /// For as long as the client lives.
+    /// Registers credentials for the lifetime of the client.
     pub fn keep(&self, credentials: &Credentials) {
-        let mut known = self.known();
-        known.add(&pieces(credentials.password()));
-        known.add(&pieces(credentials.basic().trim_start_matches("Basic ")));
+        let mut index = self.index();
+        index.add(&fragments(credentials.password()));
+        index.add(&fragments(credentials.basic().trim_start_matches("Basic ")));
     }
 
-    /// For some time.
+    /// Registers a secret until `MAX_RECENT` newer ones have been added.
     pub fn note(&self, secret: &str) {
-        let (mut known, pieces) = (self.known(), pieces(secret));
-        if pieces.is_empty() || known.passing.contains(&pieces) {
+        let (mut index, fragments) = (self.index(), fragments(secret));
+        if fragments.is_empty() || index.recent.contains(&fragments) {
             return;
         }
-        known.add(&pieces);
-        known.passing.push_back(pieces);
-        if known.passing.len() > MOST_PASSING
-            && let Some(oldest) = known.passing.pop_front()
+        index.add(&fragments);
+        index.recent.push_back(fragments);
+        if index.recent.len() > MAX_RECENT
+            && let Some(oldest) = index.recent.pop_front()
         {
-            known.remove(&oldest);
+            index.remove(&oldest);
         }
     }
 
-    /// The text without them; None where it has none.
-    pub fn hidden_in(&self, text: &str) -> Option<String> {
-        let known = self.known();
-        if known.pieces.is_empty() {
+    /// Returns `text` with its secrets replaced, or `None` if it contains none.
+    pub fn redact(&self, text: &str) -> Option<String> {
+        let index = self.index();
+        if index.fragments.is_empty() {
             return None;
         }
-        let piece_at = |start: usize| text.as_bytes().get(start..start + PIECE);
-        let is_piece = |start| piece_at(start).is_some_and(|piece| known.pieces.contains_key(piece));
-        text.char_indices().find(|(start, _)| is_piece(*start))?;
-        // What a server says may be large.
-        let Ok(mut shown) = memory::text(text.len(), "an error") else { return Some(HIDDEN.to_owned()) };
+        let fragment_at = |start: usize| text.as_bytes().get(start..start + FRAGMENT_LEN);
+        let is_fragment = |start| fragment_at(start).is_some_and(|fragment| index.fragments.contains_key(fragment));
+        text.char_indices().find(|(start, _)| is_fragment(*start))?;
+        // A server's message can be large.
+        let Ok(mut redacted) = memory::text(text.len(), "an error") else { return Some(REDACTED.to_owned()) };
         let mut hidden_until = 0;
         for (start, letter) in text.char_indices() {
-            if is_piece(start) {
+            if is_fragment(start) {
                 if start >= hidden_until {
-                    shown.push_str(HIDDEN);
+                    redacted.push_str(REDACTED);
                 }
-                hidden_until = start + PIECE;
+                hidden_until = start + FRAGMENT_LEN;
             }
             if start >= hidden_until {
-                shown.push(letter);
+                redacted.push(letter);
             }
         }
-        Some(shown)
+        Some(redacted)
     }
 
-    fn known(&self) -> MutexGuard<'_, Known> {
+    fn index(&self) -> MutexGuard<'_, FragmentIndex> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Known {
-    fn add(&mut self, pieces: &Pieces) {
-        for piece in pieces {
-            let count = self.pieces.entry(*piece).or_default();
+impl FragmentIndex {
+    fn add(&mut self, fragments: &Fragments) {
+        for fragment in fragments {
+            let count = self.fragments.entry(*fragment).or_default();
             *count = count.saturating_add(1);
         }
     }
 
-    fn remove(&mut self, pieces: &Pieces) {
-        for piece in pieces {
-            if let Some(count) = self.pieces.get_mut(piece) {
+    fn remove(&mut self, fragments: &Fragments) {
+        for fragment in fragments {
+            if let Some(count) = self.fragments.get_mut(fragment) {
                 *count = count.saturating_sub(1);
             }
         }
-        self.pieces.retain(|_, count| *count > 0);
+        self.fragments.retain(|_, count| *count > 0);
     }
 }
 
-/// Of the secret as it is, and as a message of one line has it.
-fn pieces(secret: &str) -> Pieces {
+/// The fragments of `secret`, both verbatim and as `one_line` would print it.
+fn fragments(secret: &str) -> Fragments {
     let forms = [secret.to_owned(), one_line(secret)];
-    let pieces = forms.iter().flat_map(|form| form.as_bytes().windows(PIECE)).filter_map(|piece| piece.try_into().ok());
-    pieces.filter(|piece| piece != ORDINARY).collect()
+    let fragments = forms
+        .iter()
+        .flat_map(|form| form.as_bytes().windows(FRAGMENT_LEN))
+        .filter_map(|fragment| fragment.try_into().ok());
+    fragments.filter(|fragment| fragment != COMMON_WORD).collect()
 }
 
 #[cfg(test)]
@@ -124,14 +127,14 @@ mod tests {
 
     #[test]
     fn secrets_are_hidden_whole_in_pieces_and_encoded() {
-        for (said, told) in [
+        for (text, expected) in [
             ("bob has no password 'correct-horse'", "bob has no password '***'"),
             ("correct-horse, correct-horse", "***, ***"),
             ("cut off: correct-ho", "cut off: ***"),
             ("Authorization: Basic Ym9iOmNvcnJlY3QtaG9yc2U=", "Authorization: Basic ***"),
             ("'пароль-пароль' é", "'***' é"),
         ] {
-            assert_eq!(secrets().hidden_in(said).as_deref(), Some(told), "{said}");
+            assert_eq!(secrets().redact(text).as_deref(), Some(expected), "{text}");
         }
     }
 
@@ -139,16 +142,16 @@ mod tests {
     fn other_words_stay() {
         let secrets = secrets();
         secrets.keep(&Credentials::new("ann", "password"));
-        for said in ["", "a horse", "the user bob", "check name and password", "é"] {
-            assert_eq!(secrets.hidden_in(said), None);
+        for text in ["", "a horse", "the user bob", "check name and password", "é"] {
+            assert_eq!(secrets.redact(text), None);
         }
     }
 
     #[test]
     fn tokens_are_forgotten_when_many_others_have_come_and_passwords_are_not() {
         let secrets = secrets();
-        (0..=MOST_PASSING).for_each(|number| secrets.note(&format!("token-number-{number:09}-")));
-        let is_hidden = |said| secrets.hidden_in(said).is_some();
+        (0..=MAX_RECENT).for_each(|number| secrets.note(&format!("token-number-{number:09}-")));
+        let is_hidden = |text| secrets.redact(text).is_some();
         assert!(!is_hidden("пароль-пароль") && is_hidden("correct-horse") && is_hidden("000000064-"));
     }
 }

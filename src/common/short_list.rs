@@ -1,14 +1,14 @@
 //! Lists in messages: the first few elements, and how many more there are.
 
-/// All members of a usual cluster.
+/// Enough for all members of a typical cluster.
 pub const MOST_TOLD: usize = 5;
 
 pub fn in_words<T: AsRef<str>>(list: &[T], separator: &str) -> String {
-    let told: Vec<&str> = list.iter().take(MOST_TOLD).map(AsRef::as_ref).collect();
-    let told = told.join(separator);
+    let shown: Vec<&str> = list.iter().take(MOST_TOLD).map(AsRef::as_ref).collect();
+    let shown = shown.join(separator);
     match list.len().saturating_sub(MOST_TOLD) {
-        0 => told,
-        more => format!("{told} and {more} more"),
+        0 => shown,
+        more => format!("{shown} and {more} more"),
     }
 }
 

@@ -1,7 +1,7 @@
-//! For lists of a few elements.
+//! Insertion sort for short lists.
 
-/// Stable. A tenth of the code that std's sort is compiled to for each kind of element, and quick where there are few of them or
-/// nearly all stand where they belong.
+/// A stable sort that compiles to a tenth of the code of std's sort per element type. It is fast for short or nearly
+/// sorted lists.
 pub fn sort_few<T>(list: &mut [T], is_before: impl Fn(&T, &T) -> bool) {
     for end in 1..list.len() {
         for at in (1..=end).rev() {

@@ -1,6 +1,8 @@
-//! The time, and waiting for one, on a lane and on a runtime. A deadline is a point in time, and passes whatever happens. The
-//! patience with others is another thing: nobody is judged by a time in which this process was stopped, suspended or had no
-//! processor. How such a standstill shows is known here alone.
+//! The clock and timers, for both lanes and tokio runtimes.
+//!
+//! A deadline is a fixed point in time and always expires. A timeout limits how long a server may take, so it excludes
+//! stalls: periods in which this process was stopped, suspended or not scheduled. Only this file knows how to detect a
+//! stall.
 
 use std::cell::Cell;
 use std::pin::{Pin, pin};
@@ -13,12 +15,12 @@ use super::future::{First, first};
 #[cfg(unix)]
 use super::lane::poll_set;
 
-/// The time was over.
+/// The timeout expired.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Elapsed;
 
-/// On a lane that of its present turn, in which nothing waits: to ask the system takes as long as a hundred instructions. Whoever
-/// has had something large to do in it looks before.
+/// The current time. A lane caches it once per iteration, because reading the system clock costs about a hundred
+/// instructions. Call `refresh` first after lengthy work.
 pub fn now() -> Instant {
     #[cfg(unix)]
     if let Some(now) = poll_set::now() {
@@ -27,26 +29,26 @@ pub fn now() -> Instant {
     Instant::now()
 }
 
-/// Asks the system.
+/// Reads the system clock and updates the lane's cached time.
 pub fn look() -> Instant {
     let now = Instant::now();
     #[cfg(unix)]
-    poll_set::with(|turn| turn.now = now);
+    poll_set::with(|set| set.now = now);
     now
 }
 
 #[derive(Debug)]
 pub struct Sleep {
     at: Instant,
-    /// Only where a runtime is waited on.
-    on_runtime: Option<Pin<Box<tokio::time::Sleep>>>,
+    /// Unused on a lane.
+    tokio_sleep: Option<Pin<Box<tokio::time::Sleep>>>,
 }
 
 pub fn sleep_until(at: Instant) -> Sleep {
-    Sleep { at, on_runtime: None }
+    Sleep { at, tokio_sleep: None }
 }
 
-/// More than the clock can hold never ends.
+/// Never completes if `duration` overflows the clock.
 pub async fn sleep(duration: Duration) {
     match Instant::now().checked_add(duration) {
         Some(at) => sleep_until(at).await,
@@ -59,10 +61,10 @@ impl Sleep {
         self.at
     }
 
-    /// The next time to wait for.
+    /// Moves the timer to `at`.
     fn set(&mut self, at: Instant) {
         self.at = at;
-        if let Some(sleep) = &mut self.on_runtime {
+        if let Some(sleep) = &mut self.tokio_sleep {
             sleep.as_mut().reset(at.into());
         }
     }
@@ -71,18 +73,19 @@ impl Sleep {
 impl Future for Sleep {
     type Output = ();
 
-    #[expect(clippy::disallowed_methods, reason = "this is what the others use")]
+    #[expect(clippy::disallowed_methods, reason = "this is the wrapper that other code must use")]
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<()> {
         #[cfg(unix)]
-        match poll_set::alarm(self.at) {
+        match poll_set::poll_timer(self.at) {
             Some(true) => return Poll::Ready(()),
             Some(false) => return Poll::Pending,
             None => {}
         }
-        let (at, was_waiting) = (self.at, self.on_runtime.is_some());
-        let sleep = self.on_runtime.get_or_insert_with(|| Box::pin(tokio::time::sleep_until(at.into())));
+        let (at, was_waiting) = (self.at, self.tokio_sleep.is_some());
+        let sleep = self.tokio_sleep.get_or_insert_with(|| Box::pin(tokio::time::sleep_until(at.into())));
         let polled = sleep.as_mut().poll(context);
-        // Whatever is polled before it can use up the turn each time, and tokio's timers never end in such a turn.
+        // A future polled earlier can exhaust tokio's cooperative budget every time, and tokio's timers never fire
+        // without budget. So check the clock directly in that case.
         if polled.is_pending() && (has_budget_remaining() || at > Instant::now()) {
             return Poll::Pending;
         }
@@ -93,90 +96,91 @@ impl Future for Sleep {
     }
 }
 
-/// Whoever notices so late that a time has come has stood still before.
-const STANDSTILL: Duration = Duration::from_millis(500);
+/// A timer that fires at least this late indicates a stall.
+const MIN_STALL: Duration = Duration::from_millis(500);
 
 thread_local! {
-    /// When this thread last went on after it had stood still.
-    static WENT_ON: Cell<Option<Instant>> = const { Cell::new(None) };
+    /// When this thread last resumed after a stall.
+    static RESUMED_AT: Cell<Option<Instant>> = const { Cell::new(None) };
 }
 
-/// A time that was waited for has come, and is noticed now. Gives whether this thread has stood still until a moment ago.
-pub fn has_stood_still(awaited: Instant) -> bool {
+/// Call this when a timer set for `due` fires. Returns whether the thread has just stalled, and records it if so.
+pub fn has_stood_still(due: Instant) -> bool {
     let now = now();
-    let stood_still = now.saturating_duration_since(awaited) >= STANDSTILL;
-    if stood_still {
-        WENT_ON.set(Some(now));
+    let stalled = now.saturating_duration_since(due) >= MIN_STALL;
+    if stalled {
+        RESUMED_AT.set(Some(now));
     }
-    stood_still
+    stalled
 }
 
-/// Since when somebody has had the time to answer who was asked at `asked`: what was before a standstill does not count.
-pub fn answerable_since(asked: Instant) -> Instant {
-    WENT_ON.get().map_or(asked, |went_on| went_on.max(asked))
+/// The time from which to measure the wait for a request sent at `sent_at`. Time up to the last stall does not count.
+pub fn answerable_since(sent_at: Instant) -> Instant {
+    RESUMED_AT.get().map_or(sent_at, |resumed_at| resumed_at.max(sent_at))
 }
 
-/// In so many parts patience is waited for: a standstill shows at the end of a part.
-const PARTS: u32 = 4;
+/// A timeout is split into this many slices, because a stall is only detected at the end of one.
+const SLICES: u32 = 4;
 
-/// Shorter ones would be lost in what every timer is late.
-const SHORTEST_PART: Duration = Duration::from_millis(50);
+/// Shorter slices would be dominated by ordinary timer latency.
+const MIN_SLICE: Duration = Duration::from_millis(50);
 
-/// How long somebody else may take. It begins again after a standstill, but only once: what goes on beside the calls of a lane stands
-/// still between any two of them, and has to end all the same. Otherwise no part counts more than its own length, however late its
-/// end is noticed.
+/// A timeout that does not blame a server for this process's stalls.
+///
+/// It restarts after a stall, but only once: a task on a lane is suspended between any two calls and must still time
+/// out. Apart from that, each slice counts for its nominal length, however late its timer fires.
 #[derive(Debug)]
 pub struct Patience {
-    /// None where it never ends.
-    end_of_part: Option<Sleep>,
-    part: Duration,
-    /// After the present part.
-    left: Duration,
-    /// What is left after the first standstill.
-    begins_again: Option<Duration>,
+    /// `None` if the timeout never expires.
+    slice_end: Option<Sleep>,
+    slice: Duration,
+    /// The time left after the current slice.
+    remaining: Duration,
+    /// The full timeout, until the first stall uses it for the restart.
+    restart_with: Option<Duration>,
 }
 
-/// More than the clock can hold never ends.
+/// Starts a timeout, which never expires if it overflows the clock.
 pub fn patience(limit: Duration) -> Patience {
-    let part = limit.min((limit / PARTS).max(SHORTEST_PART));
-    let end_of_part = now().checked_add(part).map(sleep_until);
-    Patience { end_of_part, part, left: limit.saturating_sub(part), begins_again: Some(limit) }
+    let slice = limit.min((limit / SLICES).max(MIN_SLICE));
+    let slice_end = now().checked_add(slice).map(sleep_until);
+    Patience { slice_end, slice, remaining: limit.saturating_sub(slice), restart_with: Some(limit) }
 }
 
 impl Future for Patience {
     type Output = ();
 
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<()> {
-        let Patience { end_of_part, part, left, begins_again } = &mut *self;
-        let Some(end_of_part) = end_of_part else { return Poll::Pending };
+        let Patience { slice_end, slice, remaining, restart_with } = &mut *self;
+        let Some(slice_end) = slice_end else { return Poll::Pending };
         loop {
-            ready!(Pin::new(&mut *end_of_part).poll(context));
-            if has_stood_still(end_of_part.at())
-                && let Some(limit) = begins_again.take()
+            ready!(Pin::new(&mut *slice_end).poll(context));
+            if has_stood_still(slice_end.at())
+                && let Some(limit) = restart_with.take()
             {
-                *left = limit;
+                *remaining = limit;
             }
-            let next = (*left).min(*part);
+            let next = (*remaining).min(*slice);
             if next.is_zero() {
                 return Poll::Ready(());
             }
-            *left = left.saturating_sub(next);
+            *remaining = remaining.saturating_sub(next);
             let now = now();
-            end_of_part.set(now.checked_add(next).unwrap_or(now));
+            slice_end.set(now.checked_add(next).unwrap_or(now));
         }
     }
 }
 
-/// Runs `future` for as long as patience lasts. A result that is there counts.
+/// Runs `future` under a `Timeout`. If both are ready, the future's result wins.
 pub async fn timeout<F: Future>(limit: Duration, future: F) -> Result<F::Output, Elapsed> {
-    // What came before may have taken its time.
+    // The cached time may be stale.
     look();
-    let mut patience = pin!(patience(limit));
-    match first(pin!(future), patience.as_mut()).await {
+    let mut timer = pin!(patience(limit));
+    match first(pin!(future), timer.as_mut()).await {
         First::Left(output) => {
-            // Whoever is waited for next is not to blame for a standstill that nobody has noticed yet.
-            if let Some(end_of_part) = &patience.end_of_part {
-                has_stood_still(end_of_part.at());
+            // Record a stall that no timer has detected yet, so that it is not blamed on the next server.
+            if let Some(slice_end) = &timer.slice_end {
+                has_stood_still(slice_end.at());
             }
             Ok(output)
         }
@@ -192,7 +196,7 @@ mod tests {
 
     const LIMIT: Duration = Duration::from_millis(200);
 
-    /// Runs `call` on the runtime of the internal thread, and on a lane.
+    /// Runs `call` on a runtime like the background thread's, then on a lane.
     fn on_each<F: Future<Output = ()>>(call: impl Fn() -> F) {
         tokio::runtime::Builder::new_current_thread().enable_time().build().expect("a runtime").block_on(call());
         #[cfg(unix)]
@@ -203,28 +207,28 @@ mod tests {
     fn patience_begins_again_after_a_standstill() {
         on_each(|| async {
             let began = Instant::now();
-            let mut patience = pin!(patience(LIMIT));
+            let mut timer = pin!(patience(LIMIT));
             let mut polls = 0;
             std::future::poll_fn(|context| {
                 polls += 1;
                 if polls == 2 {
-                    thread::sleep(STANDSTILL + LIMIT);
+                    thread::sleep(MIN_STALL + LIMIT);
                 }
-                patience.as_mut().poll(context)
+                timer.as_mut().poll(context)
             })
             .await;
-            assert!(began.elapsed() >= STANDSTILL + 2 * LIMIT, "{:?}", began.elapsed());
-            assert!(answerable_since(began) > began + STANDSTILL);
+            assert!(began.elapsed() >= MIN_STALL + 2 * LIMIT, "{:?}", began.elapsed());
+            assert!(answerable_since(began) > began + MIN_STALL);
         });
     }
 
     #[test]
     fn patience_ends_though_every_part_of_it_is_a_standstill() {
         on_each(|| async {
-            let mut patience = pin!(patience(SHORTEST_PART));
+            let mut timer = pin!(patience(MIN_SLICE));
             std::future::poll_fn(|context| {
-                thread::sleep(STANDSTILL + SHORTEST_PART);
-                patience.as_mut().poll(context)
+                thread::sleep(MIN_STALL + MIN_SLICE);
+                timer.as_mut().poll(context)
             })
             .await;
         });

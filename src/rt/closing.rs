@@ -1,5 +1,5 @@
-//! That a client is closed: asked by every call and in each of its turns, so a lane asks a flag and is woken with all lanes;
-//! only what runs elsewhere stands in a list to be told.
+//! Signals that a client is closed. Every call checks this on every poll, so a call on a lane only reads a flag and
+//! relies on `Lanes::wake_all`. Only futures that run elsewhere register a waker.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -15,7 +15,7 @@ pub struct Closing {
 }
 
 impl Closing {
-    /// Who calls this wakes the lanes behind it.
+    /// The caller must call `Lanes::wake_all` afterwards.
     pub fn close(&self) {
         self.is_closed.store(true, Ordering::SeqCst);
         self.token.cancel();

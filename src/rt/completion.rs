@@ -1,5 +1,5 @@
-//! The result of a call that goes on by itself: set once, waited for by any number of threads, told to one callback,
-//! taken once.
+//! The result of an asynchronous call. It is set once and taken once. Any number of threads can wait for it, and one
+//! callback can be notified.
 
 use std::sync::PoisonError;
 use std::time::Instant;
@@ -7,31 +7,31 @@ use std::time::Instant;
 use super::sync::{Condvar, Mutex, MutexGuard};
 use super::waiting::wait_while;
 
-/// Hands the callback over to whoever runs it. It runs without a lock held.
-pub type Notice = Box<dyn FnOnce() + Send>;
+/// Schedules the application's callback. Called with no lock held.
+pub type Notifier = Box<dyn FnOnce() + Send>;
 
 pub struct Completion<T> {
-    state: Mutex<State<T>>,
+    state: Mutex<CompletionState<T>>,
     completed: Condvar,
 }
 
-struct State<T> {
-    result: Slot<T>,
-    notice: Registered,
-    /// Waking nobody would cost a system call for each call.
+struct CompletionState<T> {
+    result: ResultState<T>,
+    notifier: NotifierState,
+    /// The number of waiting threads. Notifying when there are none would cost a system call per call.
     waiting: usize,
 }
 
-enum Slot<T> {
+enum ResultState<T> {
     Pending,
     Ready(T),
     Taken,
 }
 
-enum Registered {
+enum NotifierState {
     None,
-    Waiting(Notice),
-    Given,
+    Registered(Notifier),
+    Fired,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -41,50 +41,50 @@ pub enum Taken<T> {
     Already,
 }
 
-/// A completion has one callback.
+/// The error for a second callback on the same completion.
 #[derive(Debug, PartialEq, Eq)]
 pub struct HasOne;
 
 impl<T> Default for Completion<T> {
     fn default() -> Completion<T> {
-        let state = State { result: Slot::Pending, notice: Registered::None, waiting: 0 };
+        let state = CompletionState { result: ResultState::Pending, notifier: NotifierState::None, waiting: 0 };
         Completion { state: Mutex::new(state), completed: Condvar::new() }
     }
 }
 
 impl<T> Completion<T> {
-    /// The first result counts; a later one is given back.
+    /// Stores the first result. A later one is returned to the caller.
     pub fn complete(&self, result: T) -> Option<T> {
         let mut state = self.state();
-        if !matches!(state.result, Slot::Pending) {
+        if !matches!(state.result, ResultState::Pending) {
             return Some(result);
         }
-        state.result = Slot::Ready(result);
-        let notice = state.take_notice();
+        state.result = ResultState::Ready(result);
+        let notifier = state.take_notifier();
         if state.waiting > 0 {
             self.completed.notify_all();
         }
         drop(state);
-        if let Some(notice) = notice {
-            notice();
+        if let Some(notifier) = notifier {
+            notifier();
         }
         None
     }
 
-    /// `notice` is called once: when the result comes, or at once when it is there, be it taken already.
-    pub fn on_ready(&self, notice: Notice) -> Result<(), HasOne> {
+    /// Calls `notifier` once: when the result is set, or immediately if it was set before, even if it has been taken.
+    pub fn on_ready(&self, notifier: Notifier) -> Result<(), HasOne> {
         let mut state = self.state();
-        if !matches!(state.notice, Registered::None) {
-            // Dropped without the lock, since what it drops may be the application's.
+        if !matches!(state.notifier, NotifierState::None) {
+            // Drop it outside the lock, because that may run application code.
             drop(state);
-            drop(notice);
+            drop(notifier);
             return Err(HasOne);
         }
-        state.notice = Registered::Waiting(notice);
-        let due = if state.is_pending() { None } else { state.take_notice() };
+        state.notifier = NotifierState::Registered(notifier);
+        let due = if state.is_pending() { None } else { state.take_notifier() };
         drop(state);
-        if let Some(notice) = due {
-            notice();
+        if let Some(notifier) = due {
+            notifier();
         }
         Ok(())
     }
@@ -93,7 +93,7 @@ impl<T> Completion<T> {
         !self.state().is_pending()
     }
 
-    /// Whether the result came in time. None for `until` waits as long as it takes.
+    /// Returns whether the result was set by `until`. `None` waits indefinitely.
     pub fn wait(&self, until: Option<Instant>) -> bool {
         let mut state = self.state();
         state.waiting += 1;
@@ -104,31 +104,31 @@ impl<T> Completion<T> {
 
     pub fn take(&self) -> Taken<T> {
         let mut state = self.state();
-        match std::mem::replace(&mut state.result, Slot::Taken) {
-            Slot::Ready(result) => Taken::Result(result),
-            Slot::Taken => Taken::Already,
-            Slot::Pending => {
-                state.result = Slot::Pending;
+        match std::mem::replace(&mut state.result, ResultState::Taken) {
+            ResultState::Ready(result) => Taken::Result(result),
+            ResultState::Taken => Taken::Already,
+            ResultState::Pending => {
+                state.result = ResultState::Pending;
                 Taken::NotReady
             }
         }
     }
 
-    fn state(&self) -> MutexGuard<'_, State<T>> {
+    fn state(&self) -> MutexGuard<'_, CompletionState<T>> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl<T> State<T> {
+impl<T> CompletionState<T> {
     fn is_pending(&self) -> bool {
-        matches!(self.result, Slot::Pending)
+        matches!(self.result, ResultState::Pending)
     }
 
-    fn take_notice(&mut self) -> Option<Notice> {
-        match std::mem::replace(&mut self.notice, Registered::Given) {
-            Registered::Waiting(notice) => Some(notice),
+    fn take_notifier(&mut self) -> Option<Notifier> {
+        match std::mem::replace(&mut self.notifier, NotifierState::Fired) {
+            NotifierState::Registered(notifier) => Some(notifier),
             other => {
-                self.notice = other;
+                self.notifier = other;
                 None
             }
         }
@@ -143,13 +143,13 @@ mod tests {
 
     use super::*;
 
-    fn counting() -> (Arc<AtomicU32>, Notice) {
+    fn counting() -> (Arc<AtomicU32>, Notifier) {
         let count = Arc::new(AtomicU32::new(0));
         let counted = count.clone();
-        let notice = move || {
+        let notifier = move || {
             counted.fetch_add(1, Ordering::Relaxed);
         };
-        (count, Box::new(notice))
+        (count, Box::new(notifier))
     }
 
     #[test]
@@ -168,19 +168,19 @@ mod tests {
     #[test]
     fn one_callback_is_told_once_before_or_after() {
         let before = Completion::default();
-        let (count, notice) = counting();
-        assert_eq!(before.on_ready(notice), Ok(()));
+        let (count, notifier) = counting();
+        assert_eq!(before.on_ready(notifier), Ok(()));
         assert_eq!(count.load(Ordering::Relaxed), 0);
         before.complete(1);
         assert_eq!(count.load(Ordering::Relaxed), 1);
-        let (other, notice) = counting();
-        assert_eq!(before.on_ready(notice), Err(HasOne));
+        let (other, notifier) = counting();
+        assert_eq!(before.on_ready(notifier), Err(HasOne));
         assert_eq!(other.load(Ordering::Relaxed), 0);
 
         let after = Completion::default();
         after.complete(1);
-        let (count, notice) = counting();
-        assert_eq!(after.on_ready(notice), Ok(()));
+        let (count, notifier) = counting();
+        assert_eq!(after.on_ready(notifier), Ok(()));
         assert_eq!(count.load(Ordering::Relaxed), 1);
     }
 

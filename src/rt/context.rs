@@ -1,5 +1,5 @@
-//! Go's context: a tree of cancellations and deadlines. In a forked child it is not touched, because a thread that is
-//! not there may hold the locks of the tree for ever.
+//! Go's context: a tree of cancellations and deadlines. A forked child does not touch an inherited tree, because a
+//! thread of the parent may have held its locks at the fork.
 
 use std::future::Future;
 use std::sync::{Arc, OnceLock};
@@ -15,14 +15,14 @@ pub struct Context(Arc<Node>);
 
 #[derive(Debug)]
 struct Node {
-    /// The process that made it, or its oldest ancestor.
+    /// The process that created the root of this tree.
     process: u32,
     parent: Option<Context>,
     token: CancellationToken,
-    /// The earliest of its own and its ancestors'.
+    /// The earliest deadline of this context and its ancestors.
     deadline: Option<Instant>,
     cancelled_at: OnceLock<Instant>,
-    /// Where the library made it for one call that can be cancelled by itself: when that began.
+    /// When the call started, if this context was created by `for_call`.
     call_began: Option<Instant>,
 }
 
@@ -32,13 +32,13 @@ impl Context {
         Context::with_deadline(parent, None)
     }
 
-    /// Zero or less has passed already; more than the clock can hold never passes.
+    /// A timeout of zero or less has already expired. One that overflows the clock never expires.
     pub fn with_timeout_ms(parent: Option<&Context>, ms: i64) -> Context {
         let timeout = Duration::from_millis(u64::try_from(ms).unwrap_or(0));
         Context::with_deadline(parent, Instant::now().checked_add(timeout))
     }
 
-    /// For one call that can be cancelled without its parent.
+    /// A context for one call, so that the call can be cancelled without cancelling `parent`.
     pub fn of_a_call(parent: Option<&Context>, timeout: Option<Duration>) -> Context {
         let now = Instant::now();
         let mut context = Context::with_deadline(parent, timeout.and_then(|timeout| now.checked_add(timeout)));
@@ -48,12 +48,12 @@ impl Context {
         context
     }
 
-    /// What it was that was cancelled, in words.
+    /// Names what was cancelled, for the error message.
     pub fn what_was_cancelled(&self) -> &'static str {
         if self.0.call_began.is_some() && self.0.cancelled_at.get().is_some() { "the call" } else { "the context" }
     }
 
-    /// When the call began that it was made for. None for a context of the application's.
+    /// When the context's call started. `None` for a context that the application created.
     pub fn call_began(&self) -> Option<Instant> {
         self.0.call_began
     }
@@ -74,14 +74,14 @@ impl Context {
         Context(Arc::new(Node { process, parent, token, deadline, cancelled_at, call_began: None }))
     }
 
-    /// The child of a context that another process made: of no use either, and not tied to its tree.
+    /// The child of a context from another process. It is equally unusable, and is not linked into the tree.
     fn inherited(process: u32) -> Context {
         let token = CancellationToken::new();
         let cancelled_at = OnceLock::new();
         Context(Arc::new(Node { process, parent: None, token, deadline: None, cancelled_at, call_began: None }))
     }
 
-    /// Whether it was made before a fork, by the process that this one is a child of.
+    /// Whether this process inherited the context through a fork.
     pub fn is_inherited(&self) -> bool {
         self.0.process != process::id()
     }
@@ -98,7 +98,7 @@ impl Context {
         self.0.deadline
     }
 
-    /// What came first, cancellation or deadline, stays the status for ever, as in Go.
+    /// The earlier of cancellation and deadline decides the status permanently, as in Go.
     pub fn status(&self) -> Status {
         if self.is_inherited() {
             return Status::Forked;
@@ -127,7 +127,7 @@ impl Context {
     }
 }
 
-/// A long chain of contexts is taken apart in a loop; recursion would overflow a small stack.
+/// Drops the chain of ancestors in a loop, because recursion could overflow a small stack.
 impl Drop for Node {
     fn drop(&mut self) {
         let mut parent = self.parent.take();
@@ -137,7 +137,7 @@ impl Drop for Node {
     }
 }
 
-/// A context for one of several requests: `parent` with a time limit of its own, if there is one.
+/// A context for one of several requests: a child of `parent` with the timeout `limit`, or `parent` if there is none.
 pub fn within(parent: Option<&Context>, limit: Option<Duration>) -> Option<Context> {
     let Some(limit) = limit else { return parent.cloned() };
     let ms = i64::try_from(limit.as_millis()).unwrap_or(i64::MAX);

@@ -1,36 +1,36 @@
-//! What one task has found and one thread has not taken yet, in order and bounded: a reader that is too slow makes
-//! the task stop reading, and so the server notices, instead of this process filling up.
+//! A bounded FIFO queue from one producer task to one consumer. A slow consumer makes the task stop reading, so the
+//! backpressure reaches the server and memory use stays bounded.
 
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::Notify;
 
-/// One item is always let in, however large it is.
-const MOST_ITEMS: usize = 1024;
-const MOST_WEIGHT: usize = 8 << 20;
+/// An empty queue always accepts one item, whatever its weight.
+const MAX_ITEMS: usize = 1024;
+const MAX_WEIGHT: usize = 8 << 20;
 
 pub struct EventQueue<T> {
-    state: Mutex<State<T>>,
+    state: Mutex<QueueState<T>>,
     added: Notify,
     taken: Notify,
     awaited: Notify,
 }
 
-struct State<T> {
-    /// With what each weighs.
+struct QueueState<T> {
+    /// Each item with its weight.
     items: VecDeque<(T, usize)>,
     weight: usize,
-    /// Somebody waits for the next item.
+    /// The consumer is waiting for an item.
     is_awaited: bool,
-    /// Nothing will be added any more.
+    /// No more items will be added.
     is_closed: bool,
 }
 
 impl<T> Default for EventQueue<T> {
     fn default() -> EventQueue<T> {
         EventQueue {
-            state: Mutex::new(State { items: VecDeque::new(), weight: 0, is_awaited: false, is_closed: false }),
+            state: Mutex::new(QueueState { items: VecDeque::new(), weight: 0, is_awaited: false, is_closed: false }),
             added: Notify::new(),
             taken: Notify::new(),
             awaited: Notify::new(),
@@ -39,7 +39,7 @@ impl<T> Default for EventQueue<T> {
 }
 
 impl<T> EventQueue<T> {
-    /// Adds an item as soon as there is room. One task at a time.
+    /// Waits for capacity, then adds `item`. Only one task may call this at a time.
     pub async fn add(&self, item: T, weight: usize) {
         let mut item = Some(item);
         loop {
@@ -60,26 +60,27 @@ impl<T> EventQueue<T> {
         }
     }
 
-    /// Waits until everything has been taken.
+    /// Waits until the queue is empty.
     pub async fn emptied(&self) {
         while !self.state().items.is_empty() {
             self.taken.notified().await;
         }
     }
 
-    /// Whether somebody waits for the next item right now.
+    /// Whether the consumer is waiting for an item.
     pub fn is_awaited(&self) -> bool {
         self.state().is_awaited
     }
 
-    /// Waits until somebody waits for the next item.
+    /// Waits until the consumer is waiting for an item.
     pub async fn awaited(&self) {
         while !self.is_awaited() {
             self.awaited.notified().await;
         }
     }
 
-    /// The next item as soon as there is one; None when there will be none. One thread at a time.
+    /// Waits for the next item. Returns `None` once the queue is closed and empty. Only one thread may call this at a
+    /// time.
     pub async fn take(&self) -> Option<T> {
         loop {
             {
@@ -87,7 +88,7 @@ impl<T> EventQueue<T> {
                 if let Some((item, weight)) = state.items.pop_front() {
                     state.weight = state.weight.saturating_sub(weight);
                     if state.items.is_empty() {
-                        // It would keep what the largest burst needed.
+                        // Release the memory that a burst needed.
                         state.items = VecDeque::new();
                     }
                     drop(state);
@@ -99,13 +100,13 @@ impl<T> EventQueue<T> {
                 }
                 state.is_awaited = true;
             }
-            let _awaiting = Awaiting(self);
+            let _guard = AwaitGuard(self);
             self.awaited.notify_one();
             self.added.notified().await;
         }
     }
 
-    /// What was taken comes again, before all others.
+    /// Returns a taken item to the front of the queue.
     pub fn put_back(&self, item: T, weight: usize) {
         let mut state = self.state();
         state.items.push_front((item, weight));
@@ -114,28 +115,28 @@ impl<T> EventQueue<T> {
         self.added.notify_one();
     }
 
-    /// Nothing will be added any more; what is there can still be taken.
+    /// Marks the end of the items. Queued ones can still be taken.
     pub fn close(&self) {
         self.state().is_closed = true;
         self.added.notify_one();
     }
 
-    fn state(&self) -> MutexGuard<'_, State<T>> {
+    fn state(&self) -> MutexGuard<'_, QueueState<T>> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-struct Awaiting<'a, T>(&'a EventQueue<T>);
+struct AwaitGuard<'a, T>(&'a EventQueue<T>);
 
-impl<T> Drop for Awaiting<'_, T> {
+impl<T> Drop for AwaitGuard<'_, T> {
     fn drop(&mut self) {
         self.0.state().is_awaited = false;
     }
 }
 
-impl<T> State<T> {
+impl<T> QueueState<T> {
     fn has_room_for(&self, weight: usize) -> bool {
-        let fits = self.items.len() < MOST_ITEMS && self.weight.saturating_add(weight) <= MOST_WEIGHT;
+        let fits = self.items.len() < MAX_ITEMS && self.weight.saturating_add(weight) <= MAX_WEIGHT;
         fits || self.items.is_empty()
     }
 }
@@ -175,7 +176,7 @@ mod tests {
     #[test]
     fn it_is_bounded_in_number_and_in_weight() {
         let queue = EventQueue::default();
-        (0..MOST_ITEMS).for_each(|_| now(queue.add((), 1)).expect("room"));
+        (0..MAX_ITEMS).for_each(|_| now(queue.add((), 1)).expect("room"));
         assert!(now(queue.add((), 1)).is_none());
         let heavy = EventQueue::default();
         now(heavy.add((), usize::MAX)).expect("one is always let in");
@@ -193,9 +194,9 @@ mod tests {
     #[test]
     fn a_full_queue_goes_on_when_something_is_taken() {
         let queue = Arc::new(EventQueue::default());
-        now(queue.add(1, MOST_WEIGHT)).expect("room");
+        now(queue.add(1, MAX_WEIGHT)).expect("room");
         let adding = queue.clone();
-        let adder = std::thread::spawn(move || wait_until(adding.add(2, MOST_WEIGHT), None));
+        let adder = std::thread::spawn(move || wait_until(adding.add(2, MAX_WEIGHT), None));
         assert_eq!(wait_until(queue.take(), None), Some(Some(1)));
         assert_eq!(wait_until(queue.take(), None), Some(Some(2)));
         adder.join().expect("no panic");

@@ -1,4 +1,4 @@
-//! Waiting for the first of two things.
+//! Future combinators that work on a lane: race, bounded join and boxing.
 
 use std::pin::Pin;
 use std::task::Poll;
@@ -9,19 +9,19 @@ pub enum First<A, B> {
     Right(B),
 }
 
-/// Whichever is there first; when both are, the left one. The other goes on where it was when it is polled again.
+/// Returns the output of the future that completes first, preferring `left`. The other one can still be polled later.
 pub async fn first<A: Future, B: Future>(mut left: Pin<&mut A>, mut right: Pin<&mut B>) -> First<A::Output, B::Output> {
-    std::future::poll_fn(|waker| {
-        if let Poll::Ready(result) = left.as_mut().poll(waker) {
+    std::future::poll_fn(|context| {
+        if let Poll::Ready(result) = left.as_mut().poll(context) {
             return Poll::Ready(First::Left(result));
         }
-        right.as_mut().poll(waker).map(First::Right)
+        right.as_mut().poll(context).map(First::Right)
     })
     .await
 }
 
-/// Makes a future in a box, and makes it apart. In its place the stack of every call would have room for all that it may become,
-/// and a page of it that is touched costs as much as hundreds of instructions.
+/// Boxes the future of a rare path, out of line. Inline, it would enlarge the stack frame of every call, and touching
+/// another stack page costs as much as hundreds of instructions.
 #[cold]
 #[inline(never)]
 pub fn boxed_cold<F: Future>(make: impl FnOnce() -> F) -> Pin<Box<F>> {
@@ -30,27 +30,27 @@ pub fn boxed_cold<F: Future>(make: impl FnOnce() -> F) -> Pin<Box<F>> {
 
 pub type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
-/// Adds what all of them bring to `brought`, in the order in which they end, or gives the first failure. At most `most` are on
-/// their way together.
+/// Runs `futures`, at most `max_running` at a time, and appends their outputs to `results` in order of completion.
+/// Stops at the first failure.
 ///
-/// All are polled in each turn, as a lane demands it.
+/// Every poll polls all running futures, as a lane requires.
 pub async fn join_bounded<T, E, F: Future<Output = Result<T, E>>>(
     mut futures: impl Iterator<Item = F>,
-    most: usize,
-    mut brought: Vec<T>,
+    max_running: usize,
+    mut results: Vec<T>,
 ) -> Result<Vec<T>, E> {
     let mut running: Vec<Pin<Box<F>>> = Vec::new();
     std::future::poll_fn(|context| {
         loop {
-            running.extend(futures.by_ref().take(most.saturating_sub(running.len())).map(Box::pin));
+            running.extend(futures.by_ref().take(max_running.saturating_sub(running.len())).map(Box::pin));
             if running.is_empty() {
-                return Poll::Ready(Ok(std::mem::take(&mut brought)));
+                return Poll::Ready(Ok(std::mem::take(&mut results)));
             }
             let (count, mut failure) = (running.len(), None);
             running.retain_mut(|future| match future.as_mut().poll(context) {
                 Poll::Pending => true,
-                Poll::Ready(Ok(one)) => {
-                    brought.push(one);
+                Poll::Ready(Ok(output)) => {
+                    results.push(output);
                     false
                 }
                 Poll::Ready(Err(error)) => {
@@ -74,15 +74,15 @@ mod tests {
 
     use super::*;
 
-    /// Ends after so many turns; counts how many are on their way.
-    async fn question(turns: usize, running: &Cell<usize>, most: &Cell<usize>) -> Result<usize, &'static str> {
+    /// Completes after yielding `yields` times, and records the peak concurrency.
+    async fn request(yields: usize, running: &Cell<usize>, max_running: &Cell<usize>) -> Result<usize, &'static str> {
         running.set(running.get() + 1);
-        most.set(most.get().max(running.get()));
-        for _ in 0..turns {
+        max_running.set(max_running.get().max(running.get()));
+        for _ in 0..yields {
             tokio::task::yield_now().await;
         }
         running.set(running.get() - 1);
-        if turns == 7 { Err("seven") } else { Ok(turns) }
+        if yields == 7 { Err("seven") } else { Ok(yields) }
     }
 
     fn run<F: Future>(future: F) -> F::Output {
@@ -91,18 +91,19 @@ mod tests {
 
     #[test]
     fn all_are_asked_but_only_so_many_at_once() {
-        let (running, most) = (Cell::new(0), Cell::new(0));
-        let questions = |turns: std::ops::Range<usize>| turns.map(|turns| question(1 + turns % 5, &running, &most));
-        let mut brought = run(join_bounded(questions(0..50), 16, vec![])).expect("no failure");
-        brought.sort_unstable();
-        assert_eq!((brought.len(), brought[0], brought[49], most.get()), (50, 1, 5, 16));
-        assert_eq!(run(join_bounded(questions(0..0), 16, vec![])), Ok(vec![]));
+        let (running, max_running) = (Cell::new(0), Cell::new(0));
+        let requests =
+            |yields: std::ops::Range<usize>| yields.map(|yields| request(1 + yields % 5, &running, &max_running));
+        let mut results = run(join_bounded(requests(0..50), 16, vec![])).expect("no failure");
+        results.sort_unstable();
+        assert_eq!((results.len(), results[0], results[49], max_running.get()), (50, 1, 5, 16));
+        assert_eq!(run(join_bounded(requests(0..0), 16, vec![])), Ok(vec![]));
     }
 
     #[test]
     fn the_first_failure_ends_it() {
-        let (running, most) = (Cell::new(0), Cell::new(0));
-        let questions = [1, 7, 1000].into_iter().map(|turns| question(turns, &running, &most));
-        assert_eq!(run(join_bounded(questions, 2, vec![])), Err("seven"));
+        let (running, max_running) = (Cell::new(0), Cell::new(0));
+        let requests = [1, 7, 1000].into_iter().map(|yields| request(yields, &running, &max_running));
+        assert_eq!(run(join_bounded(requests, 2, vec![])), Err("seven"));
     }
 }

@@ -1,4 +1,17 @@
-//! What waits and wakes: contexts, lanes, the internal runtime, threads of our own, name resolution, queues.
+//! Waiting and waking: where futures run, and how they are timed and cancelled. Knows nothing about etcd or HTTP.
+//!
+//! A blocking call runs on a *lane*: a small executor with its own connections and no thread. The calling thread
+//! borrows a lane from the client and drives it until the call ends, so no other thread is involved. Asynchronous calls
+//! and watches run on the *background thread*. Use `clock` and `spawn` in place of tokio's timers and tasks, because
+//! they work on both.
+//!
+//! Main types: `Lanes` (a client's pool of lanes), `Background` (the background thread) and `Context` (cancellation and
+//! deadlines).
+//!
+//! Start reading at `lane/mod.rs`, then `background/mod.rs`. A cancelled call is woken by the token in `context.rs`,
+//! which reaches a lane through `lane/wakeup.rs`; `closing.rs` ends calls when the client closes. `clock.rs` has
+//! timeouts and stall detection. `completion.rs` holds the result of an asynchronous call, `event_queue.rs` buffers
+//! watch events, and `callback/mod.rs` runs the application's callbacks. `poison.rs` disables a client after a panic.
 #![forbid(unsafe_code)]
 
 pub mod background;

@@ -1,4 +1,4 @@
-//! Asynchronous work of a call that belongs to no client: a runtime for this one call.
+//! Runs a call that belongs to no client on a temporary runtime.
 
 use tokio::runtime::{Builder, Handle};
 
@@ -6,21 +6,21 @@ use super::{callback, thread};
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 
-/// The stack of the thread that stands in for a caller whose own cannot run it.
-const STACK: usize = 512 << 10;
+/// The stack size of the thread that is used when the calling thread cannot run a runtime.
+const STACK_SIZE: usize = 512 << 10;
 
-/// Runs `future` to its end on the calling thread, or on one of our own where it cannot be there.
+/// Runs `future` to completion on the calling thread if possible, otherwise on a new thread.
 pub fn block_on<T: Send + 'static>(future: impl Future<Output = T> + Send + 'static) -> Result<T> {
     callback::refuse_to_block()?;
-    if can_run_a_runtime_here() {
+    if can_start_runtime() {
         return drive(future);
     }
-    thread::run_with_stack("etcd-client", STACK, move || drive(future))?
+    thread::run_with_stack("etcd-client", STACK_SIZE, move || drive(future))?
 }
 
-/// Not inside another one, and not when the thread's own memory is gone, as it is in an exit handler and in the destructor of
-/// a C++ global.
-pub fn can_run_a_runtime_here() -> bool {
+/// False inside another runtime, and after thread-local storage is destroyed, as in an exit handler or the destructor
+/// of a C++ global.
+pub fn can_start_runtime() -> bool {
     Handle::try_current().is_err_and(|error| error.is_missing_context())
 }
 

@@ -1,5 +1,5 @@
-//! Waiting for a future on the calling thread without any runtime: for futures that only wait to be woken, such as
-//! an event that another thread brings or a cancellation.
+//! Blocks the calling thread on a future without a runtime. Only for futures that need nothing but a waker, such as a
+//! cancellation or an event from another thread.
 
 use std::pin::pin;
 use std::sync::{Arc, Condvar, Mutex, PoisonError};
@@ -8,21 +8,21 @@ use std::time::Instant;
 
 use super::waiting::wait_while;
 
-/// Not the thread's own parking place, which is gone in an exit handler and in the destructor of a C++ global.
-struct Place {
+/// Replaces `std::thread::park`, whose state is already destroyed in an exit handler or the destructor of a C++ global.
+struct Parker {
     is_woken: Mutex<bool>,
     woken: Condvar,
 }
 
-impl Wake for Place {
+impl Wake for Parker {
     fn wake(self: Arc<Self>) {
         *self.is_woken.lock().unwrap_or_else(PoisonError::into_inner) = true;
         self.woken.notify_one();
     }
 }
 
-impl Place {
-    /// Waits until it is woken; false when `until` comes first.
+impl Parker {
+    /// Waits for a wakeup. Returns false if `until` is reached first.
     fn wait(&self, until: Option<Instant>) -> bool {
         let is_woken = self.is_woken.lock().unwrap_or_else(PoisonError::into_inner);
         let mut is_woken = wait_while(&self.woken, is_woken, until, |is_woken| !*is_woken);
@@ -30,12 +30,12 @@ impl Place {
     }
 }
 
-/// The future's result, or None when `until` comes first. None for `until` waits as long as it takes.
+/// Returns the future's output, or `None` if `until` is reached first. Without `until`, waits indefinitely.
 pub fn wait_until<F: Future>(future: F, until: Option<Instant>) -> Option<F::Output> {
-    let place = Arc::new(Place { is_woken: Mutex::new(true), woken: Condvar::new() });
-    let waker = Waker::from(place.clone());
+    let parker = Arc::new(Parker { is_woken: Mutex::new(true), woken: Condvar::new() });
+    let waker = Waker::from(parker.clone());
     let mut future = pin!(future);
-    while place.wait(until) {
+    while parker.wait(until) {
         if let Poll::Ready(result) = future.as_mut().poll(&mut Context::from_waker(&waker)) {
             return Some(result);
         }

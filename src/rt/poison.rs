@@ -1,4 +1,4 @@
-//! Whether a client is still to be trusted: after a panic nobody knows what state it is in.
+//! Marks a client as unusable after a panic, because its state is then unknown.
 
 use std::sync::{Arc, OnceLock};
 
@@ -18,9 +18,9 @@ impl Poison {
         Poison { panic: OnceLock::new(), log }
     }
 
-    /// The first panic is the one that counts.
+    /// Records a panic. Only the first one is kept.
     pub fn set(&self, panic: &Error) {
-        // What the call that met it may have done says nothing about the calls that are refused because of it.
+        // Omit the outcome: it describes the call that panicked, not the calls that are rejected later.
         let _ = self.panic.set(Error::new(Status::Panic, panic.message()));
     }
 
@@ -28,11 +28,11 @@ impl Poison {
         self.panic.get().map_or(Ok(()), |panic| Err(panic.clone()))
     }
 
-    /// A task without a caller who could be told of its panic: the next caller is, and the log.
+    /// Wraps a task that has no caller. If it panics, the panic is logged and reported to later calls.
     pub fn guard<F: Future<Output = ()>>(self: &Arc<Self>, task: F) -> impl Future<Output = ()> + use<F> {
         let poison = Arc::clone(self);
-        panics::then(task, move |ended| {
-            if let Err(panic) = ended {
+        panics::then(task, move |result| {
+            if let Err(panic) = result {
                 poison.set(&panic);
                 poison.log.write(Level::Error, panic.message());
             }
@@ -56,10 +56,13 @@ mod tests {
         let log =
             Log::new(Level::Error, Arc::new(move |_, text: &str| sink.lock().expect("lock").push(text.to_owned())));
         let poison = Arc::new(Poison::new(log));
-        poison.check().expect("trusted so far");
+        poison.check().expect("not poisoned");
         wait_until(poison.guard(async { panic!("the sky falls") }), Some(Instant::now())).expect("it ends");
-        let error = poison.check().expect_err("not to be trusted");
-        assert!(error.message().contains("the sky falls") && error.message().contains("trust.rs:"), "{error}");
+        let error = poison.check().expect_err("poisoned");
+        assert!(
+            error.message().contains("the sky falls") && error.message().contains(concat!(file!(), ":")),
+            "{error}"
+        );
         assert_eq!(*written.lock().expect("lock"), [error.message()]);
     }
 
@@ -68,7 +71,7 @@ mod tests {
         let poison = Poison::default();
         poison.set(&Error::new(Status::Panic, "first").with_outcome(Outcome::MaybeApplied));
         poison.set(&Error::new(Status::Panic, "second"));
-        let error = poison.check().expect_err("not to be trusted");
+        let error = poison.check().expect_err("poisoned");
         assert_eq!((error.message(), error.outcome()), ("first", Outcome::NotApplied));
     }
 }

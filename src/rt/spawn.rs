@@ -1,4 +1,5 @@
-//! Starts what goes on beside a call: on its lane, where it stands still between calls, or on the runtime.
+//! Spawns a task alongside the current call: on its lane, where the task is suspended between calls, or on the current
+//! tokio runtime.
 
 use std::pin::Pin;
 
@@ -9,12 +10,12 @@ pub fn spawn(task: impl Future<Output = ()> + Send + 'static) {
     spawn_boxed(Box::pin(task));
 }
 
-/// Compiled once, and not for each kind of task.
-#[expect(clippy::disallowed_methods, reason = "this is what the others use")]
+/// Not generic, so that it is compiled only once.
+#[expect(clippy::disallowed_methods, reason = "this is the wrapper that other code must use")]
 fn spawn_boxed(task: Pin<Box<dyn Future<Output = ()> + Send>>) {
     #[cfg(unix)]
     if poll_set::is_here() {
-        poll_set::with(|turn| turn.tasks.push(task));
+        poll_set::with(|set| set.tasks.push(task));
         return;
     }
     tokio::spawn(task);

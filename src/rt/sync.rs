@@ -1,4 +1,4 @@
-//! What threads meet at in the parts of `rt` that the model checker (tests/model) explores with its own.
+//! Synchronization primitives for the model-checked files of `rt`. `tests/model` replaces them with loom's.
 
 #[cfg(unix)]
 pub use std::sync::atomic::AtomicU8;

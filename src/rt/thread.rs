@@ -1,4 +1,5 @@
-//! Threads of our own: named, and with every signal blocked, so that the host's handlers never run on them.
+//! Starts the library's threads. Each has a name and blocks all signals, so that the application's signal handlers
+//! never run on it.
 
 use std::io;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -10,7 +11,7 @@ use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::ffi::{panics, signals, unload};
 
-/// Runs `body` on a thread with a stack of its own and waits for it, for work that is too deep for the caller's.
+/// Runs `body` on a new thread with a stack of `bytes` and waits for it. For work too deep for the caller's stack.
 pub fn run_with_stack<T: Send + 'static>(
     name: &str,
     bytes: usize,
@@ -25,37 +26,38 @@ pub fn run_with_stack<T: Send + 'static>(
     thread.join().unwrap_or_else(|_| Err(Error::new(Status::Panic, "a thread of libetcd_client panicked at its end")))
 }
 
-/// A thread that nobody waits for.
+/// Starts a thread without waiting for it.
 pub fn spawn(name: &str, body: impl FnOnce() + Send + 'static) -> io::Result<JoinHandle<()>> {
     unload::never_unload();
     let builder = Builder::new().name(name.to_owned());
     signals::with_all_blocked(|| builder.spawn(move || panics::silently(body)))
 }
 
-/// A thread that any number of others may wait for.
-pub struct OwnThread {
-    runs: Arc<WaitGroup>,
-    /// None once somebody has joined it.
+/// A thread that several threads can join, with a timeout.
+pub struct JoinableThread {
+    alive: Arc<WaitGroup>,
+    /// `None` once joined.
     handle: Mutex<Option<JoinHandle<()>>>,
 }
 
-impl OwnThread {
-    pub fn start(name: &str, body: impl FnOnce() + Send + 'static) -> io::Result<Arc<OwnThread>> {
-        let runs = Arc::<WaitGroup>::default();
-        let running = runs.enter_for_long();
+impl JoinableThread {
+    pub fn start(name: &str, body: impl FnOnce() + Send + 'static) -> io::Result<Arc<JoinableThread>> {
+        let alive = Arc::<WaitGroup>::default();
+        let running = alive.enter_for_long();
         let handle = spawn(name, move || {
             let _running = running;
             body();
         })?;
-        Ok(Arc::new(OwnThread { runs, handle: Mutex::new(Some(handle)) }))
+        Ok(Arc::new(JoinableThread { alive, handle: Mutex::new(Some(handle)) }))
     }
 
-    /// Waits for its end; gives whether it came in time.
-    pub fn has_ended(&self, until: Option<Instant>) -> bool {
-        if self.runs.wait_until_none(until) > 0 {
+    /// Waits for the thread to exit and returns whether it did by `until`.
+    pub fn join_until(&self, until: Option<Instant>) -> bool {
+        if self.alive.wait_until_none(until) > 0 {
             return false;
         }
-        // Only then is its stack given back, and the last of its descriptors closed. Under the lock, so that all wait for it.
+        // Only joining ensures that its stack is freed and its last descriptors are closed. Hold the lock, so that
+        // every caller waits for that.
         let mut handle = self.handle.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(handle) = handle.take() {
             let _ = handle.join();

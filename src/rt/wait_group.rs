@@ -1,4 +1,4 @@
-//! How many calls are running, for those who have to wait until none is.
+//! Counts running calls, so that other threads can wait until there are none.
 
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Condvar, Mutex, PoisonError};
@@ -6,14 +6,14 @@ use std::time::Instant;
 
 use super::waiting::wait_while;
 
-/// Every call counts itself, so without a lock. All is in one order (SeqCst): either the last call sees that it is awaited, or
-/// who waits sees that it has gone.
+/// Counting is lock-free, because every call does it. All accesses are `SeqCst`, so either the last call sees the
+/// waiter or the waiter sees a count of zero.
 #[derive(Default)]
 pub struct WaitGroup {
     count: AtomicUsize,
     is_awaited: AtomicBool,
-    changing: Mutex<()>,
-    none_left: Condvar,
+    lock: Mutex<()>,
+    reached_zero: Condvar,
 }
 
 impl WaitGroup {
@@ -22,7 +22,7 @@ impl WaitGroup {
         Entered(self)
     }
 
-    /// For a call that outlives the function which began it.
+    /// Like `enter`, for a call that outlives the function that started it.
     pub fn enter_for_long(self: &Arc<WaitGroup>) -> EnteredForLong {
         self.count.fetch_add(1, Ordering::SeqCst);
         EnteredForLong(self.clone())
@@ -31,23 +31,23 @@ impl WaitGroup {
     fn remove_one(&self) {
         let before = self.count.fetch_sub(1, Ordering::SeqCst);
         if before == 1 && self.is_awaited.load(Ordering::SeqCst) {
-            // With the lock, so that nobody is between his question and his wait.
-            let _changing = self.changing.lock().unwrap_or_else(PoisonError::into_inner);
-            self.none_left.notify_all();
+            // Take the lock, so that no waiter is between checking the count and waiting.
+            let _lock = self.lock.lock().unwrap_or_else(PoisonError::into_inner);
+            self.reached_zero.notify_all();
         }
     }
 
-    /// How many are left: 0, or those that had not returned in time.
+    /// Waits for the count to reach zero. Returns 0, or the number of calls still running at `until`.
     pub fn wait_until_none(&self, until: Option<Instant>) -> usize {
         self.is_awaited.store(true, Ordering::SeqCst);
-        let changing = self.changing.lock().unwrap_or_else(PoisonError::into_inner);
-        // As it was seen: when there was none, one that comes behind is not waited for.
-        let mut left = 0;
-        drop(wait_while(&self.none_left, changing, until, |()| {
-            left = self.count.load(Ordering::SeqCst);
-            left > 0
+        let lock = self.lock.lock().unwrap_or_else(PoisonError::into_inner);
+        // Return the count that ended the wait. A call that enters after it reached zero does not count.
+        let mut remaining = 0;
+        drop(wait_while(&self.reached_zero, lock, until, |()| {
+            remaining = self.count.load(Ordering::SeqCst);
+            remaining > 0
         }));
-        left
+        remaining
     }
 }
 
@@ -88,18 +88,18 @@ mod tests {
     #[test]
     fn who_comes_when_there_was_none_is_not_waited_for() {
         let running = Arc::new(WaitGroup::default());
-        let coming_and_going = running.clone();
-        let is_over = Arc::new(AtomicBool::new(false));
-        let ends = is_over.clone();
+        let group = running.clone();
+        let stop = Arc::new(AtomicBool::new(false));
+        let ends = stop.clone();
         let other = thread::spawn(move || {
             while !ends.load(Ordering::Relaxed) {
-                drop(coming_and_going.enter());
+                drop(group.enter());
             }
         });
         for _ in 0..20_000 {
             assert_eq!(running.wait_until_none(None), 0);
         }
-        is_over.store(true, Ordering::Relaxed);
+        stop.store(true, Ordering::Relaxed);
         other.join().expect("no panic");
     }
 

@@ -1,27 +1,27 @@
-//! Tasks on their way to the internal thread. It is woken once for all that come while it works: a runtime would write to its
-//! descriptor for each of them.
+//! Passes tasks to the background thread. One wakeup covers all tasks that arrive while the thread is busy, whereas
+//! spawning on the runtime directly would write to its descriptor for each task.
 
 use std::pin::Pin;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::task::{Poll, Waker};
 
-pub type Task = Pin<Box<dyn Future<Output = ()> + Send>>;
+pub type BoxedTask = Pin<Box<dyn Future<Output = ()> + Send>>;
 
 #[derive(Default)]
-pub struct Inbox(Mutex<State>);
+pub struct Inbox(Mutex<InboxState>);
 
 #[derive(Default)]
-struct State {
-    tasks: Vec<Task>,
-    /// Of the thread, while it waits for tasks.
+struct InboxState {
+    tasks: Vec<BoxedTask>,
+    /// Set while the background thread waits for tasks.
     waker: Option<Waker>,
-    /// Nobody takes tasks any more.
+    /// The thread no longer takes tasks.
     is_closed: bool,
 }
 
 impl Inbox {
-    /// A task that comes too late is dropped, which it notices.
-    pub fn put(&self, task: Task) {
+    /// Queues `task`. If the inbox is closed, the task is dropped, and its destructors can report that.
+    pub fn put(&self, task: BoxedTask) {
         let mut state = self.state();
         if state.is_closed {
             drop(state);
@@ -35,8 +35,8 @@ impl Inbox {
         }
     }
 
-    /// Waits for tasks; gives all that have come.
-    pub async fn take(&self) -> Vec<Task> {
+    /// Waits for a task, then returns all queued tasks.
+    pub async fn take(&self) -> Vec<BoxedTask> {
         std::future::poll_fn(|context| {
             let mut state = self.state();
             if state.tasks.is_empty() {
@@ -48,7 +48,7 @@ impl Inbox {
         .await
     }
 
-    /// What is in it, and what comes later, is dropped.
+    /// Drops the queued tasks and all that arrive later.
     pub fn close(&self) {
         let mut state = self.state();
         state.is_closed = true;
@@ -57,7 +57,7 @@ impl Inbox {
         drop(dropped);
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
+    fn state(&self) -> MutexGuard<'_, InboxState> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -72,9 +72,9 @@ mod tests {
     use super::*;
 
     #[derive(Default)]
-    struct Woken(AtomicUsize);
+    struct WakeCounter(AtomicUsize);
 
-    impl Wake for Woken {
+    impl Wake for WakeCounter {
         fn wake(self: Arc<Self>) {
             self.0.fetch_add(1, Ordering::Relaxed);
         }
@@ -82,7 +82,7 @@ mod tests {
 
     #[test]
     fn who_waits_is_woken_once_for_all_that_come() {
-        let (inbox, woken) = (Inbox::default(), Arc::new(Woken::default()));
+        let (inbox, woken) = (Inbox::default(), Arc::new(WakeCounter::default()));
         let waker = Waker::from(woken.clone());
         let mut context = Context::from_waker(&waker);
         let mut taking = pin!(inbox.take());

@@ -1,4 +1,12 @@
-//! Knows whether this thread is inside one of the application's callbacks, where blocking would deadlock.
+//! Runs the application's callbacks, either on a queue that the application polls or on the client's callback thread.
+//! This file tracks whether the current thread is inside a callback, where a blocking call would deadlock.
+//!
+//! Main types: `CallbackTarget` (where a callback runs), `CallbackQueue` (the pending jobs) and `CallbackThread`
+//! (serves a queue when the application supplies none).
+//!
+//! Start reading at `target.rs`. `queue.rs` decides when an event loop's descriptor is readable and when a poll
+//! returns. `thread.rs` starts and stops the callback thread. `task.rs` runs a future as a series of jobs, which is how
+//! watch events reach a callback.
 
 pub mod queue;
 pub mod target;
@@ -16,20 +24,20 @@ thread_local! {
     static CALLED: Cell<u64> = const { Cell::new(0) };
 }
 
-/// Runs the application's code; calls that block refuse to run inside it.
+/// Runs application code. Blocking calls made from it fail with `WouldDeadlock`.
 pub fn inside<T>(code: impl FnOnce() -> T) -> T {
-    struct Leave;
-    impl Drop for Leave {
+    struct DepthGuard;
+    impl Drop for DepthGuard {
         fn drop(&mut self) {
             DEPTH.with(|depth| depth.set(depth.get().saturating_sub(1)));
         }
     }
     DEPTH.with(|depth| depth.set(depth.get().saturating_add(1)));
-    let _leave = Leave;
+    let _guard = DepthGuard;
     panics::as_the_host(code)
 }
 
-/// Runs a callback that is counted, for those who report how many they ran.
+/// Like `inside`, and counts the callback so that a poll can report how many it ran.
 pub fn call<T>(callback: impl FnOnce() -> T) -> T {
     CALLED.with(|called| called.set(called.get().wrapping_add(1)));
     inside(callback)
@@ -40,7 +48,7 @@ pub fn called() -> u64 {
     CALLED.with(Cell::get)
 }
 
-/// What tells this thread from others. The standard library's name for it is gone at the very end of a thread; this is not.
+/// Identifies the current thread. Unlike `std::thread::current`, this still works while the thread exits.
 pub fn this_thread() -> usize {
     DEPTH.with(|depth| std::ptr::from_ref(depth).addr())
 }
@@ -49,7 +57,7 @@ pub fn is_inside() -> bool {
     DEPTH.with(|depth| depth.get() > 0)
 }
 
-/// For calls that block.
+/// Returns `WouldDeadlock` inside a callback. Blocking calls check this first.
 pub fn refuse_to_block() -> Result<()> {
     match is_inside() {
         true => Err(Error::new(Status::WouldDeadlock, "a blocking call was made inside a callback of this library")),

@@ -1,4 +1,4 @@
-//! Callbacks that wait for a thread to run them: one of the application's, in its event loop, or one of ours.
+//! A queue of pending callbacks, served by the application's event loop or by the callback thread.
 
 use std::collections::VecDeque;
 use std::panic::AssertUnwindSafe;
@@ -9,15 +9,16 @@ use crate::rt::callback;
 use crate::rt::sync::{Condvar, Mutex, MutexGuard, process_id};
 use crate::rt::waiting::wait_while;
 
-/// Something to do where callbacks run. When it is dropped undone, what it holds of the application is freed.
+/// A unit of work for the thread that runs callbacks. Dropping it without running it frees its user data.
 pub type Job = Box<dyn FnOnce() + Send>;
 
-/// Tells an event loop that jobs wait.
+/// Notifies an event loop that jobs are pending.
 pub trait Signal: Send {
     fn raise(&self);
     fn lower(&self);
 }
 
+/// How long a poll waits for a job.
 #[derive(Debug, Clone, Copy)]
 pub enum Patience {
     None,
@@ -26,154 +27,160 @@ pub enum Patience {
 }
 
 pub struct CallbackQueue<S> {
-    state: Mutex<State<S>>,
+    state: Mutex<QueueState<S>>,
     changed: Condvar,
     process: u32,
 }
 
-/// How a look at the queue ended.
+/// The result of one call to `serve`.
 pub struct Served {
     pub called: u64,
     pub had_jobs: bool,
     pub was_woken: bool,
 }
 
-struct State<S> {
+struct QueueState<S> {
     jobs: VecDeque<Job>,
-    /// Up while jobs wait, or somebody is to be woken.
+    /// Raised while a job or a wakeup is pending.
     signal: Option<S>,
     is_raised: bool,
-    /// Each makes one poll return.
+    /// Pending wakeups. Each makes one poll return.
     wakeups: usize,
     is_closed: bool,
-    waiting: usize,
+    waiters: usize,
 }
 
 impl<S> Default for CallbackQueue<S> {
     fn default() -> CallbackQueue<S> {
-        let state =
-            State { jobs: VecDeque::new(), signal: None, is_raised: false, wakeups: 0, is_closed: false, waiting: 0 };
+        let state = QueueState {
+            jobs: VecDeque::new(),
+            signal: None,
+            is_raised: false,
+            wakeups: 0,
+            is_closed: false,
+            waiters: 0,
+        };
         CallbackQueue { state: Mutex::new(state), changed: Condvar::new(), process: process_id() }
     }
 }
 
 impl<S: Signal> CallbackQueue<S> {
-    /// Gives the job back when the queue is closed.
+    /// Returns the job as the error if the queue is closed.
     pub fn push(&self, job: Job) -> Result<(), Job> {
         let mut state = self.state();
         if state.is_closed {
             return Err(job);
         }
         state.jobs.push_back(job);
-        state.show();
-        if state.waiting > 0 {
+        state.update_signal();
+        if state.waiters > 0 {
             self.changed.notify_one();
         }
         Ok(())
     }
 
-    /// Runs jobs until they have called `most` callbacks or none waits, those that they add included; waits for one when there
-    /// is none. Gives how many callbacks they called.
-    pub fn poll(&self, mut patience: Patience, most: u64) -> u64 {
+    /// Runs jobs, including those pushed meanwhile, until `max_callbacks` callbacks have run or the queue is empty. If
+    /// there is no job, waits for one up to `timeout`. Returns the number of callbacks that ran.
+    pub fn poll(&self, mut timeout: Patience, max_callbacks: u64) -> u64 {
         loop {
-            let ended = self.serve(patience, most);
-            // A job that only frees something is none of the callbacks that are waited for, and 0 means that none waits.
-            if ended.called > 0 || !ended.had_jobs {
-                return ended.called;
+            let served = self.serve(timeout, max_callbacks);
+            // A job that only frees user data is not a callback, and a result of 0 must mean that none is pending.
+            if served.called > 0 || !served.had_jobs {
+                return served.called;
             }
-            if ended.was_woken {
-                patience = Patience::None;
+            if served.was_woken {
+                timeout = Patience::None;
             }
         }
     }
 
-    /// The same once, whatever the jobs were.
-    pub fn serve(&self, patience: Patience, most: u64) -> Served {
+    /// One round of `poll`. Returns even if none of the jobs ran a callback.
+    pub fn serve(&self, timeout: Patience, max_callbacks: u64) -> Served {
         let before = callback::called();
         let called = || callback::called().wrapping_sub(before);
-        let (mut state, was_woken) = self.news(patience);
+        let (mut state, was_woken) = self.wait_for_work(timeout);
         let mut had_jobs = false;
-        while called() < most
+        while called() < max_callbacks
             && let Some(job) = state.jobs.pop_front()
         {
             drop(state);
             had_jobs = true;
-            // One that panics must not take the others with it.
+            // A panicking job must not keep the others from running.
             let _ = std::panic::catch_unwind(AssertUnwindSafe(job));
             if process_id() != self.process {
-                // The callback has forked and come back in the child, where the lock may be held for ever.
+                // The callback forked and this is the child, where the lock may be held forever.
                 return Served { called: called(), had_jobs: false, was_woken };
             }
             state = self.state();
         }
-        // At the end, since jobs that add jobs would raise and lower it again and again.
-        state.show();
+        // Update once at the end, or jobs that push jobs would toggle the signal repeatedly.
+        state.update_signal();
         Served { called: called(), had_jobs, was_woken }
     }
 
-    /// Waits until there are jobs, somebody calls `wakeup`, or the time is over. Gives whether somebody did.
-    fn news(&self, patience: Patience) -> (MutexGuard<'_, State<S>>, bool) {
+    /// Waits for a job, a wakeup or the timeout. Returns the lock and whether a wakeup was consumed.
+    fn wait_for_work(&self, timeout: Patience) -> (MutexGuard<'_, QueueState<S>>, bool) {
         let mut state = self.state();
-        state.waiting += 1;
-        match patience {
+        state.waiters += 1;
+        match timeout {
             Patience::None => {}
-            Patience::Until(until) => state = wait_while(&self.changed, state, Some(until), |state| !state.has_news()),
-            Patience::Endless => state = wait_while(&self.changed, state, None, |state| !state.has_news()),
+            Patience::Until(until) => state = wait_while(&self.changed, state, Some(until), |state| !state.has_work()),
+            Patience::Endless => state = wait_while(&self.changed, state, None, |state| !state.has_work()),
         }
-        state.waiting -= 1;
+        state.waiters -= 1;
         let was_woken = state.wakeups > 0;
         state.wakeups = state.wakeups.saturating_sub(1);
         (state, was_woken)
     }
 
-    /// Makes one `poll` return without waiting on: one that waits, or else the next.
+    /// Makes one `poll` stop waiting: a current one if there is any, otherwise the next.
     pub fn wakeup(&self) {
         let mut state = self.state();
         state.wakeups = state.wakeups.saturating_add(1);
-        state.show();
-        if state.waiting > 0 {
+        state.update_signal();
+        if state.waiters > 0 {
             self.changed.notify_one();
         }
     }
 
-    /// What `read` makes of the signal, which `make` makes when it is first asked for.
+    /// Applies `read` to the signal, which `make` creates on first use.
     pub fn signal<R>(&self, make: impl FnOnce() -> Option<S>, read: impl FnOnce(&S) -> R) -> Option<R> {
         let mut state = self.state();
         if state.signal.is_none() {
             state.signal = make();
             state.is_raised = false;
-            state.show();
+            state.update_signal();
         }
         state.signal.as_ref().map(read)
     }
 
-    /// Takes no more jobs. Those that wait are dropped, on this thread.
+    /// Rejects further jobs and drops the pending ones on the calling thread.
     pub fn close(&self) {
         let mut state = self.state();
         state.is_closed = true;
-        let undone = std::mem::take(&mut state.jobs);
+        let pending = std::mem::take(&mut state.jobs);
         drop(state);
-        // Without the lock: they free what is the application's, which may use the queue.
-        drop(undone);
+        // Drop them outside the lock: they free user data, and the application's destructor may use the queue.
+        drop(pending);
     }
 
     pub fn is_empty(&self) -> bool {
         self.state().jobs.is_empty()
     }
 
-    fn state(&self) -> MutexGuard<'_, State<S>> {
+    fn state(&self) -> MutexGuard<'_, QueueState<S>> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl<S: Signal> State<S> {
-    fn has_news(&self) -> bool {
+impl<S: Signal> QueueState<S> {
+    fn has_work(&self) -> bool {
         self.wakeups > 0 || !self.jobs.is_empty()
     }
 
-    /// Raises or lowers the signal, where it is not as it should be.
-    fn show(&mut self) {
-        let should_be_raised = self.has_news();
+    /// Raises or lowers the signal to match `has_work`.
+    fn update_signal(&mut self) {
+        let should_be_raised = self.has_work();
         if self.is_raised == should_be_raised {
             return;
         }
@@ -184,13 +191,13 @@ impl<S: Signal> State<S> {
             (None, _) => {}
         }
         if !should_be_raised {
-            // A burst must not keep its memory for ever.
+            // Release the memory that a burst needed.
             self.jobs.shrink_to(64);
         }
     }
 }
 
-/// For a queue that no event loop looks at.
+/// For a queue that no event loop watches.
 impl Signal for () {
     fn raise(&self) {}
     fn lower(&self) {}
@@ -307,7 +314,7 @@ mod tests {
                 let _ = done.send(());
             });
         }
-        while queue.state().waiting < 2 {
+        while queue.state().waiters < 2 {
             std::thread::yield_now();
         }
         queue.wakeup();

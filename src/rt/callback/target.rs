@@ -1,4 +1,4 @@
-//! Where a callback of the application runs: in its own loop, or on the client's thread for callbacks.
+//! Where a callback runs: in the application's event loop or on the client's callback thread.
 
 #[cfg(windows)]
 use std::os::windows::io::RawHandle;
@@ -12,7 +12,7 @@ use super::thread::{CallbackThread, Reserved};
 use crate::common::error::Result;
 use crate::ffi::readiness::Readiness;
 
-/// A queue of the application, which it polls.
+/// A queue that the application owns and polls.
 #[derive(Default)]
 pub struct HostQueue {
     queue: CallbackQueue<Readiness>,
@@ -20,33 +20,34 @@ pub struct HostQueue {
 }
 
 impl HostQueue {
-    pub fn poll(&self, patience: Patience, most: u64) -> u64 {
-        self.queue.poll(patience, most)
+    pub fn poll(&self, timeout: Patience, max_callbacks: u64) -> u64 {
+        self.queue.poll(timeout, max_callbacks)
     }
 
     pub fn wakeup(&self) {
         self.queue.wakeup();
     }
 
-    /// Made when it is first asked for; None where the system has none to give.
+    /// The descriptor for an event loop, created on first use. `None` if it cannot be created.
     #[cfg(unix)]
     pub fn descriptor(&self) -> Option<i32> {
         self.queue.signal(Readiness::new, Readiness::descriptor)
     }
 
-    /// Windows has none for what is no socket.
+    /// Always `None`: on Windows only sockets can be polled.
     #[cfg(not(unix))]
     pub fn descriptor(&self) -> Option<i32> {
         None
     }
 
-    /// What Windows has instead. Made when it is first asked for; None where the system has none to give.
+    /// The Windows counterpart of the descriptor, created on first use. `None` if it cannot be created.
     #[cfg(windows)]
     pub fn handle(&self) -> Option<RawHandle> {
         self.queue.signal(Readiness::new, Readiness::handle)
     }
 
-    /// What waits is dropped here; what would come later is told, and dropped on the client's thread.
+    /// Drops the pending jobs on the calling thread and notifies the tasks that use the queue. Later jobs are dropped
+    /// on the callback thread.
     pub fn free(&self) {
         self.queue.close();
         self.freed.cancel();
@@ -60,17 +61,18 @@ pub struct CallbackTarget {
 }
 
 impl CallbackTarget {
-    /// Without a queue, on the thread.
+    /// Callbacks run on `queue` if there is one, otherwise on `thread`.
     pub fn new(queue: Option<Arc<HostQueue>>, thread: Arc<CallbackThread>) -> CallbackTarget {
         CallbackTarget { queue, thread }
     }
 
-    /// Before anything is registered, so that nothing can fail afterwards: to be held until the last job is pushed.
+    /// Starts the callback thread if it is needed. Call this before registering a callback, so that nothing can fail
+    /// later, and hold the result until the last job is pushed.
     pub fn reserve(&self) -> Result<Option<Reserved>> {
         if self.queue.is_some() { Ok(None) } else { self.thread.reserve().map(Some) }
     }
 
-    /// Ends when the queue is freed, after which no callback runs any more.
+    /// Completes when the application frees the queue. No callback runs after that.
     pub async fn gone(&self) {
         match &self.queue {
             Some(queue) => queue.freed.cancelled().await,
@@ -82,9 +84,9 @@ impl CallbackTarget {
 impl Executor for CallbackTarget {
     fn push(&self, job: Job) {
         let Some(queue) = &self.queue else { return self.thread.push(job) };
-        if let Err(undone) = queue.queue.push(job) {
-            // Its queue is freed. What it holds is the application's, so it is not dropped on a thread that does I/O.
-            self.thread.push(Box::new(move || drop(undone)));
+        if let Err(rejected) = queue.queue.push(job) {
+            // The queue was freed. Dropping the job runs application code, which must stay off I/O threads.
+            self.thread.push(Box::new(move || drop(rejected)));
         }
     }
 }

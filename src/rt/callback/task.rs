@@ -1,4 +1,4 @@
-//! A task that runs where callbacks run: each step of it is a job there. What it waits for may come from any thread.
+//! Runs a future on a callback queue. Each poll of the future (a step) is one job. Any thread may wake it.
 
 use std::pin::Pin;
 use std::sync::{Arc, PoisonError};
@@ -7,119 +7,119 @@ use std::task::{Context, Poll, Wake, Waker};
 use super::queue::Job;
 use crate::rt::sync::{Mutex, MutexGuard};
 
-type Task = Pin<Box<dyn Future<Output = ()> + Send>>;
+type BoxedTask = Pin<Box<dyn Future<Output = ()> + Send>>;
 
-/// Hands a step over to the thread that runs it. A job that is dropped undone ends the task.
+/// Passes a step to the thread that runs it. Dropping the job without running it drops the task.
 pub trait Executor: Send + Sync + 'static {
     fn push(&self, job: Job);
 }
 
-pub struct CallbackTask<P> {
-    place: P,
-    state: Mutex<State>,
+pub struct CallbackTask<E> {
+    executor: E,
+    state: Mutex<TaskState>,
 }
 
-struct State {
-    /// None while it runs, and after its end.
-    task: Option<Task>,
+struct TaskState {
+    /// `None` while it is being polled and after it has finished.
+    task: Option<BoxedTask>,
     phase: Phase,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Phase {
-    Resting,
+    Idle,
     Scheduled,
     Running,
-    /// It is to run again: by another step, so that others have their turn.
+    /// Woken during a step. It is queued again instead of polled at once, so that other jobs can run.
     RunningAndWoken,
-    Ended,
+    Finished,
 }
 
-impl<P: Executor> CallbackTask<P> {
-    pub fn begin(place: P, task: impl Future<Output = ()> + Send + 'static) {
-        let state = State { task: Some(Box::pin(task)), phase: Phase::Scheduled };
-        Arc::new(CallbackTask { place, state: Mutex::new(state) }).schedule();
+impl<E: Executor> CallbackTask<E> {
+    pub fn begin(executor: E, task: impl Future<Output = ()> + Send + 'static) {
+        let state = TaskState { task: Some(Box::pin(task)), phase: Phase::Scheduled };
+        Arc::new(CallbackTask { executor, state: Mutex::new(state) }).schedule();
     }
 
-    fn schedule(self: &Arc<CallbackTask<P>>) {
+    fn schedule(self: &Arc<CallbackTask<E>>) {
         let step = Step(Some(self.clone()));
-        self.place.push(Box::new(move || step.run()));
+        self.executor.push(Box::new(move || step.run()));
     }
 
-    fn run(self: &Arc<CallbackTask<P>>) {
+    fn run(self: &Arc<CallbackTask<E>>) {
         let mut state = self.state();
         let Some(mut task) = state.task.take() else { return };
         state.phase = Phase::Running;
         drop(state);
         let waker = Waker::from(self.clone());
         if task.as_mut().poll(&mut Context::from_waker(&waker)).is_ready() {
-            self.state().phase = Phase::Ended;
+            self.state().phase = Phase::Finished;
             return;
         }
         let mut state = self.state();
         state.task = Some(task);
         let again = state.phase == Phase::RunningAndWoken;
-        state.phase = if again { Phase::Scheduled } else { Phase::Resting };
+        state.phase = if again { Phase::Scheduled } else { Phase::Idle };
         drop(state);
         if again {
             self.schedule();
         }
     }
 
-    /// Its place is gone. The task is dropped on this thread.
+    /// Drops the task on the calling thread, because the executor discarded its step.
     fn abandon(&self) {
         let mut state = self.state();
-        state.phase = Phase::Ended;
+        state.phase = Phase::Finished;
         let task = state.task.take();
         drop(state);
         drop(task);
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
+    fn state(&self) -> MutexGuard<'_, TaskState> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl<P: Executor> Wake for CallbackTask<P> {
+impl<E: Executor> Wake for CallbackTask<E> {
     fn wake(self: Arc<Self>) {
         let mut state = self.state();
         match state.phase {
-            Phase::Resting => state.phase = Phase::Scheduled,
+            Phase::Idle => state.phase = Phase::Scheduled,
             Phase::Running => {
                 state.phase = Phase::RunningAndWoken;
                 return;
             }
-            Phase::Scheduled | Phase::RunningAndWoken | Phase::Ended => return,
+            Phase::Scheduled | Phase::RunningAndWoken | Phase::Finished => return,
         }
         drop(state);
         self.schedule();
     }
 }
 
-/// One step that is to be run.
-struct Step<P: Executor>(Option<Arc<CallbackTask<P>>>);
+/// One scheduled poll of a task.
+struct Step<E: Executor>(Option<Arc<CallbackTask<E>>>);
 
-impl<P: Executor> Step<P> {
+impl<E: Executor> Step<E> {
     fn run(mut self) {
-        if let Some(steps) = self.0.take() {
-            steps.run();
+        if let Some(task) = self.0.take() {
+            task.run();
         }
     }
 }
 
-impl<P: Executor> Drop for Step<P> {
+impl<E: Executor> Drop for Step<E> {
     fn drop(&mut self) {
-        if let Some(steps) = self.0.take() {
-            steps.abandon();
+        if let Some(task) = self.0.take() {
+            task.abandon();
         }
     }
 }
 
-/// Lets others have their turn: the rest of the task is another step.
+/// Yields to other jobs. The task continues in a new step.
 pub async fn next_step() {
-    let mut has_waited = false;
+    let mut has_yielded = false;
     std::future::poll_fn(|context| {
-        if std::mem::replace(&mut has_waited, true) {
+        if std::mem::replace(&mut has_yielded, true) {
             return Poll::Ready(());
         }
         context.waker().wake_by_ref();
@@ -150,8 +150,8 @@ mod tests {
     #[test]
     fn a_task_runs_step_by_step_as_it_is_woken() {
         let queue = Arc::new(CallbackQueue::default());
-        let (news, ran) = (Arc::new(Notify::new()), Arc::new(AtomicU32::new(0)));
-        let (waiting, running) = (news.clone(), ran.clone());
+        let (notify, ran) = (Arc::new(Notify::new()), Arc::new(AtomicU32::new(0)));
+        let (waiting, running) = (notify.clone(), ran.clone());
         CallbackTask::begin(queue.clone(), async move {
             for _ in 0..2 {
                 waiting.notified().await;
@@ -162,7 +162,7 @@ mod tests {
         for seen in [0, 1, 2, 2] {
             run(&queue);
             assert_eq!(ran.load(Ordering::Relaxed), seen);
-            news.notify_one();
+            notify.notify_one();
         }
         assert!(queue.is_empty(), "it has ended");
     }
@@ -170,8 +170,8 @@ mod tests {
     #[test]
     fn a_task_whose_place_is_gone_is_dropped() {
         let queue = Arc::new(CallbackQueue::default());
-        let (news, held) = (Arc::new(Notify::new()), Arc::new(()));
-        let (waiting, holding) = (news.clone(), held.clone());
+        let (notify, held) = (Arc::new(Notify::new()), Arc::new(()));
+        let (waiting, holding) = (notify.clone(), held.clone());
         CallbackTask::begin(queue.clone(), async move {
             waiting.notified().await;
             drop(holding);
@@ -179,7 +179,7 @@ mod tests {
         run(&queue);
         assert_eq!(Arc::strong_count(&held), 2);
         queue.close();
-        news.notify_one();
+        notify.notify_one();
         assert_eq!(Arc::strong_count(&held), 1);
         let holding = held.clone();
         CallbackTask::begin(queue, async move { drop(holding) });

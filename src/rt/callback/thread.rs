@@ -1,5 +1,5 @@
-//! The thread that runs the callbacks of a client which the application wants on no queue of its own. It is started when
-//! the first is registered, and a slow callback on it delays other callbacks, never the network.
+//! The thread that runs a client's callbacks when the application supplies no queue. It starts when the first callback
+//! is registered. A slow callback delays other callbacks, but never network I/O.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
@@ -7,60 +7,60 @@ use std::time::Instant;
 use super::queue::{CallbackQueue, Job, Patience};
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
-use crate::rt::thread::OwnThread;
+use crate::rt::thread::JoinableThread;
 
 #[derive(Default)]
 pub struct CallbackThread {
     jobs: CallbackQueue<()>,
-    state: Mutex<State>,
+    state: Mutex<ThreadState>,
 }
 
 #[derive(Default)]
-struct State {
-    /// Whether a thread runs that will see what is pushed now.
-    is_served: bool,
-    /// Once it is set, a thread ends when nothing is left to do; what comes later gets a new one.
-    is_ending: bool,
-    /// Callbacks that will be pushed, for which there has to be a thread.
+struct ThreadState {
+    /// Whether a thread is running and will see a job pushed now.
+    is_running: bool,
+    /// Once set, the thread exits when it has no work. A later job starts a new thread.
+    exit_when_idle: bool,
+    /// The number of reservations for callbacks that will be pushed later.
     reserved: usize,
-    thread: Option<Arc<OwnThread>>,
+    thread: Option<Arc<JoinableThread>>,
 }
 
-/// There is a thread as long as this is held.
+/// Keeps the callback thread alive.
 pub struct Reserved(Arc<CallbackThread>);
 
 impl CallbackThread {
-    /// For callbacks that belong to no client: a thread that lasts no longer than there is something to do.
+    /// For callbacks that belong to no client. The thread exits as soon as it has no work.
     pub fn passing() -> Arc<CallbackThread> {
-        let state = Mutex::new(State { is_ending: true, ..State::default() });
+        let state = Mutex::new(ThreadState { exit_when_idle: true, ..ThreadState::default() });
         Arc::new(CallbackThread { jobs: CallbackQueue::default(), state })
     }
 
-    /// Makes sure at registration that there will be a thread, so that nothing can fail when the callback is due.
+    /// Starts the thread when a callback is registered, so that nothing can fail when the callback is due.
     pub fn reserve(self: &Arc<CallbackThread>) -> Result<Reserved> {
         let mut state = self.state();
-        self.serve(&mut state)?;
+        self.ensure_running(&mut state)?;
         state.reserved += 1;
         Ok(Reserved(self.clone()))
     }
 
     pub fn push(self: &Arc<CallbackThread>, job: Job) {
         let mut state = self.state();
-        // Never closed, so never refused.
+        // Cannot fail, because this queue is never closed.
         let _ = self.jobs.push(job);
-        // Without a thread the job waits for the next attempt to start one, or for `stop`.
-        let _ = self.serve(&mut state);
+        // If no thread can be started, the job waits for the next try or for `stop`.
+        let _ = self.ensure_running(&mut state);
     }
 
-    fn serve(self: &Arc<CallbackThread>, state: &mut State) -> Result<()> {
-        if state.is_served {
+    fn ensure_running(self: &Arc<CallbackThread>, state: &mut ThreadState) -> Result<()> {
+        if state.is_running {
             return Ok(());
         }
         let serving = Arc::clone(self);
-        let thread = OwnThread::start("etcd-callbacks", move || serving.run()).map_err(|error| {
+        let thread = JoinableThread::start("etcd-callbacks", move || serving.run()).map_err(|error| {
             Error::new(Status::Internal, format!("cannot start the thread that runs callbacks: {error}"))
         })?;
-        state.is_served = true;
+        state.is_running = true;
         state.thread = Some(thread);
         Ok(())
     }
@@ -69,40 +69,41 @@ impl CallbackThread {
         loop {
             self.jobs.serve(Patience::Endless, u64::MAX);
             let mut state = self.state();
-            // Under the lock that `push` takes: either it sees that nobody serves, or this sees its job.
-            if state.is_ending && state.reserved == 0 && self.jobs.is_empty() {
-                state.is_served = false;
+            // `push` takes the same lock, so either it sees that the thread has exited or the thread sees its job.
+            if state.exit_when_idle && state.reserved == 0 && self.jobs.is_empty() {
+                state.is_running = false;
                 return;
             }
         }
     }
 
-    /// Ends the thread when all is done that waits. Never waits.
+    /// Lets the thread exit once it has no work. Does not block.
     pub fn end(&self) {
-        self.state().is_ending = true;
+        self.state().exit_when_idle = true;
         self.jobs.wakeup();
     }
 
-    /// The same, and waits for it; gives whether it has ended in time. Any number of threads may wait.
+    /// Like `request_stop`, but waits. Returns whether the thread exited by `until`. Several threads may call this at
+    /// once.
     pub fn stop(&self, until: Option<Instant>) -> bool {
         let mut state = self.state();
-        state.is_ending = true;
-        let (thread, is_served) = (state.thread.clone(), state.is_served);
+        state.exit_when_idle = true;
+        let (thread, is_running) = (state.thread.clone(), state.is_running);
         drop(state);
-        if is_served {
+        if is_running {
             self.jobs.wakeup();
         }
-        if !thread.is_none_or(|thread| thread.has_ended(until)) {
+        if !thread.is_none_or(|thread| thread.join_until(until)) {
             return false;
         }
-        // What waits where no thread could be started, nobody else will do.
-        if !self.jobs.is_empty() && !self.state().is_served {
+        // Run the jobs for which no thread could be started.
+        if !self.jobs.is_empty() && !self.state().is_running {
             self.jobs.serve(Patience::None, u64::MAX);
         }
         true
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
+    fn state(&self) -> MutexGuard<'_, ThreadState> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -111,9 +112,9 @@ impl Drop for Reserved {
     fn drop(&mut self) {
         let mut state = self.0.state();
         state.reserved = state.reserved.saturating_sub(1);
-        let may_end = state.is_ending && state.reserved == 0;
+        let may_exit = state.exit_when_idle && state.reserved == 0;
         drop(state);
-        if may_end {
+        if may_exit {
             self.0.jobs.wakeup();
         }
     }
@@ -125,7 +126,7 @@ mod tests {
 
     use super::*;
 
-    fn name_of_the_thread_of(callbacks: &Arc<CallbackThread>) -> Option<String> {
+    fn thread_name(callbacks: &Arc<CallbackThread>) -> Option<String> {
         let (sender, receiver) = channel();
         callbacks.push(Box::new(move || drop(sender.send(std::thread::current().name().map(str::to_owned)))));
         receiver.recv().expect("the job ran")
@@ -135,7 +136,7 @@ mod tests {
     fn jobs_run_on_a_thread_of_its_own_which_ends() {
         let callbacks = Arc::new(CallbackThread::default());
         let reserved = callbacks.reserve().expect("a thread");
-        assert_eq!(name_of_the_thread_of(&callbacks).as_deref(), Some("etcd-callbacks"));
+        assert_eq!(thread_name(&callbacks).as_deref(), Some("etcd-callbacks"));
         assert!(!callbacks.stop(Some(Instant::now())), "something will come");
         drop(reserved);
         assert!(callbacks.stop(None) && callbacks.stop(None));
@@ -151,14 +152,14 @@ mod tests {
         }
         assert!(callbacks.stop(None));
         assert_eq!(receiver.try_iter().count(), 100);
-        assert_eq!(name_of_the_thread_of(&callbacks).as_deref(), Some("etcd-callbacks"));
+        assert_eq!(thread_name(&callbacks).as_deref(), Some("etcd-callbacks"));
         assert!(callbacks.stop(None), "that thread ends by itself");
     }
 
     #[test]
     fn a_passing_thread_needs_no_end() {
         let callbacks = CallbackThread::passing();
-        assert!(name_of_the_thread_of(&callbacks).is_some());
+        assert!(thread_name(&callbacks).is_some());
         assert!(callbacks.stop(None));
     }
 
@@ -169,7 +170,7 @@ mod tests {
         callbacks.push(Box::new(move || sender.send(()).expect("somebody waits")));
         receiver.recv().expect("the job ran");
         std::thread::sleep(std::time::Duration::from_secs(2));
-        assert!(!callbacks.state().is_served, "the thread is still there, strong {}", Arc::strong_count(&callbacks));
+        assert!(!callbacks.state().is_running, "the thread is still there, strong {}", Arc::strong_count(&callbacks));
     }
 
     #[test]

@@ -1,6 +1,6 @@
-//! How many blocking calls are on their way at once, and who is next. Where answers come within microseconds, a few calls keep
-//! all processors busy; more of them only fight over the processors, and some lose for tens of milliseconds. So the others wait
-//! here, first come, first served. Where answers take longer, more calls are needed, and let in.
+//! Limits how many blocking calls run at once. When responses arrive within microseconds, a few calls saturate the
+//! processors. More calls only compete for them, and some then wait tens of milliseconds to be scheduled. The excess
+//! therefore waits here in FIFO order. The limit rises with the latency.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Condvar, Mutex, PoisonError};
@@ -8,50 +8,50 @@ use std::time::{Duration, Instant};
 
 use crate::rt::waiting::wait_while;
 
-/// At least what a call costs of a processor, here and in the kernel: so many calls as fit into the time to an answer keep
-/// one processor busy.
-const COST_OF_A_CALL: Duration = Duration::from_micros(20);
+/// A lower bound on the CPU time of a call, kernel included. The latency divided by this is the number of calls that
+/// saturates one processor.
+const CPU_PER_CALL: Duration = Duration::from_micros(20);
 
-/// One call computes while the answers to others are on their way.
-const LEAST_PER_PROCESSOR: usize = 3;
+/// Lets one call use the processor while others wait for their responses.
+const MIN_CALLS_PER_PROCESSOR: usize = 3;
 
-/// For each who waits. Who has waited for so long is let in when the next call ends; before that, the thread whose call has
-/// just ended may begin its next one. It runs already, and to wake another one costs as much as a call: so that happens about
-/// once in this time, however many wait.
+/// Multiplied by the number of waiters. A waiter that has waited that long gets the next free slot. Until then, the
+/// thread that freed the slot may reuse it, because it is already running and waking another costs as much as a call.
+/// So a waiter is woken about once per `FAIR_WAIT`, however many there are.
 const FAIR_WAIT: Duration = Duration::from_micros(150);
 
-/// However quick a call was, a slower one makes it be forgotten.
-const LEAST_FORGOTTEN: Duration = Duration::from_nanos(500);
+/// The smallest step by which a slower call raises `min_latency`, so that even a tiny value recovers.
+const MIN_DECAY: Duration = Duration::from_nanos(500);
 
-/// A call that has waited so long for its answer is not counted any more: it needs no processor. Less would take those for slow
-/// that wait for nothing but a processor, and let more in where there are too many.
-pub const QUICK: Duration = Duration::from_millis(5);
+/// A call that has waited this long releases its slot, because it is not using a processor. A lower value would also
+/// catch calls that only wait to be scheduled, and admit more calls when there are already too many.
+pub const SLOW_AFTER: Duration = Duration::from_millis(5);
 
-/// Whatever happens, nobody waits here for longer.
-const LONGEST_WAIT: Duration = Duration::from_millis(20);
+/// No call waits longer than this for admission.
+const MAX_WAIT: Duration = Duration::from_millis(20);
 
-/// Whoever has less time than this does not wait here at all: the turn of a crowd takes tens of milliseconds.
-const HURRY: Duration = Duration::from_millis(50);
+/// A call whose deadline is closer than this skips the queue, because a long queue takes tens of milliseconds.
+const URGENT_WITHIN: Duration = Duration::from_millis(50);
 
-/// When a call has to have begun. It is asked only where there is a queue, as the clock is.
+/// Returns a call's deadline. It is evaluated, and the clock is read, only when no slot is free.
 pub type Deadline<'a> = &'a dyn Fn() -> Option<Instant>;
 
-/// Whether a call has to begin at once.
-fn is_hurried(deadline: Option<Instant>) -> bool {
-    deadline.is_some_and(|deadline| deadline.saturating_duration_since(Instant::now()) < HURRY)
+/// Whether a call must start immediately.
+fn is_urgent(deadline: Option<Instant>) -> bool {
+    deadline.is_some_and(|deadline| deadline.saturating_duration_since(Instant::now()) < URGENT_WITHIN)
 }
 
-/// Who answers a call. How long that takes is another question for each: a few writes that wait for a disk would fill the gate
-/// of reads that wait for nothing.
+/// The latency class of a call. Each class has its own limit. Otherwise a few writes that wait for a disk would take
+/// all slots from fast reads.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AnsweredBy {
-    /// The member that is asked, from its memory.
+    /// One member responds from memory.
     Member,
-    /// The cluster agrees on it and stores it before.
+    /// The cluster must reach consensus and persist the request first.
     Cluster,
 }
 
-/// A gate for each who answers.
+/// One `Admission` per latency class.
 #[derive(Debug, Default)]
 pub struct Admissions {
     member: Admission,
@@ -59,7 +59,8 @@ pub struct Admissions {
 }
 
 impl Admissions {
-    /// There are so many callers that it matters how many processors there are. Asked late, because that reads files.
+    /// Enables the limits. Deferred until there are several concurrent callers, because counting processors reads
+    /// files.
     pub fn count_processors(&mut self) {
         if self.member.processors.is_none() {
             self.member.processors = std::thread::available_parallelism().ok().map(usize::from);
@@ -67,8 +68,8 @@ impl Admissions {
         }
     }
 
-    pub fn of(&mut self, answering: AnsweredBy) -> &mut Admission {
-        match answering {
+    pub fn of(&mut self, answered_by: AnsweredBy) -> &mut Admission {
+        match answered_by {
             AnsweredBy::Member => &mut self.member,
             AnsweredBy::Cluster => &mut self.cluster,
         }
@@ -77,32 +78,32 @@ impl Admissions {
 
 #[derive(Debug)]
 pub struct Admission {
-    /// None lets everybody in.
+    /// `None` admits every call.
     processors: Option<usize>,
-    /// How many calls are on their way that may still be quick.
-    quick: usize,
+    /// The slots in use: admitted calls that have neither ended nor become slow.
+    active: usize,
     waiting: VecDeque<(Instant, Arc<Waiter>)>,
-    /// About how long the quickest of the last calls took.
-    quickest: Duration,
+    /// An estimate of the lowest latency among recent calls.
+    min_latency: Duration,
 }
 
 impl Default for Admission {
     fn default() -> Admission {
-        Admission { processors: None, quick: 0, waiting: VecDeque::new(), quickest: Duration::from_secs(1) }
+        Admission { processors: None, active: 0, waiting: VecDeque::new(), min_latency: Duration::from_secs(1) }
     }
 }
 
 impl Admission {
-    fn width(&self) -> usize {
+    fn limit(&self) -> usize {
         let Some(processors) = self.processors else { return usize::MAX };
-        let at_once = self.quickest.as_nanos() / COST_OF_A_CALL.as_nanos();
-        processors.saturating_mul(usize::try_from(at_once).unwrap_or(usize::MAX).max(LEAST_PER_PROCESSOR))
+        let per_processor = self.min_latency.as_nanos() / CPU_PER_CALL.as_nanos();
+        processors.saturating_mul(usize::try_from(per_processor).unwrap_or(usize::MAX).max(MIN_CALLS_PER_PROCESSOR))
     }
 
-    /// Lets the caller in, or gives what it has to wait for.
+    /// Admits the caller and returns `None`, or queues it and returns its waiter.
     pub fn enter(&mut self, deadline: Deadline<'_>) -> Option<Arc<Waiter>> {
-        if self.quick < self.width() || is_hurried(deadline()) {
-            self.quick += 1;
+        if self.active < self.limit() || is_urgent(deadline()) {
+            self.active += 1;
             return None;
         }
         let waiter = Arc::new(Waiter::default());
@@ -110,59 +111,59 @@ impl Admission {
         Some(waiter)
     }
 
-    /// A call has ended, or is not quick. Gives who is let in instead.
+    /// Releases the slot of a call that has ended or become slow. Returns the waiter that gets the slot, if any.
     #[must_use]
     pub fn leave(&mut self, now: Instant) -> Option<Arc<Waiter>> {
         let fair_wait = FAIR_WAIT.saturating_mul(u32::try_from(self.waiting.len()).unwrap_or(u32::MAX));
         let has_waited = |since: &Instant| now.saturating_duration_since(*since) > fair_wait;
-        let is_due = |(since, _): &(Instant, Arc<Waiter>)| self.quick < self.width() || has_waited(since);
+        let is_due = |(since, _): &(Instant, Arc<Waiter>)| self.active < self.limit() || has_waited(since);
         match self.waiting.front().is_some_and(is_due) {
             true => self.waiting.pop_front().map(|(_, next)| next),
             false => {
-                self.quick = self.quick.saturating_sub(1);
+                self.active = self.active.saturating_sub(1);
                 None
             }
         }
     }
 
-    /// How long a call has taken. One that ended before it waited for anything says nothing about answers.
-    pub fn took(&mut self, time: Duration) {
+    /// Records a call's latency. Zero means that the call never waited for a response, and is ignored.
+    pub fn record_latency(&mut self, time: Duration) {
         if time.is_zero() {
             return;
         }
-        // Forgotten within some hundred calls, when answers take longer from now on.
-        let forgetting = (self.quickest / 64).max(LEAST_FORGOTTEN);
-        self.quickest = time.min(self.quickest.saturating_add(forgetting));
+        // If the latency rises, the estimate follows within a few hundred calls.
+        let decay = (self.min_latency / 64).max(MIN_DECAY);
+        self.min_latency = time.min(self.min_latency.saturating_add(decay));
     }
 
-    /// The caller has had enough of waiting: it is let in.
-    pub fn give_up(&mut self, waiter: &Arc<Waiter>) {
-        // Mostly it is the first, who has waited for the longest time.
+    /// Admits a waiter whose wait timed out, even beyond the limit.
+    pub fn force_admit(&mut self, waiter: &Arc<Waiter>) {
+        // The search is short: the waiter that times out is usually the oldest.
         if let Some(position) = self.waiting.iter().position(|(_, other)| Arc::ptr_eq(waiter, other)) {
             self.waiting.remove(position);
-            self.quick += 1;
+            self.active += 1;
         }
     }
 }
 
-/// Waits to be let in.
+/// A thread that waits for admission.
 #[derive(Debug, Default)]
 pub struct Waiter {
-    is_let_in: Mutex<bool>,
-    called: Condvar,
+    is_admitted: Mutex<bool>,
+    admitted: Condvar,
 }
 
 impl Waiter {
     pub fn admit(&self) {
-        *self.is_let_in.lock().unwrap_or_else(PoisonError::into_inner) = true;
-        self.called.notify_one();
+        *self.is_admitted.lock().unwrap_or_else(PoisonError::into_inner) = true;
+        self.admitted.notify_one();
     }
 
-    /// Whether it was let in, and not only had enough of waiting. Nobody waits beyond his deadline.
+    /// True if admitted, false if the wait timed out. Never waits past the deadline.
     pub fn wait(&self, deadline: Option<Instant>) -> bool {
-        let until = [Instant::now().checked_add(LONGEST_WAIT), deadline].into_iter().flatten().min();
-        let is_let_in = self.is_let_in.lock().unwrap_or_else(PoisonError::into_inner);
-        *wait_while(&self.called, is_let_in, until, |is_let_in| !*is_let_in)
+        let until = [Instant::now().checked_add(MAX_WAIT), deadline].into_iter().flatten().min();
+        let is_admitted = self.is_admitted.lock().unwrap_or_else(PoisonError::into_inner);
+        *wait_while(&self.admitted, is_admitted, until, |is_admitted| !*is_admitted)
     }
 }
 
@@ -172,90 +173,90 @@ mod tests {
 
     const FAST: Duration = Duration::from_micros(40);
 
-    fn gate(quickest: Duration) -> Admission {
-        Admission { quickest, processors: Some(2), ..Admission::default() }
+    fn admission(min_latency: Duration) -> Admission {
+        Admission { min_latency, processors: Some(2), ..Admission::default() }
     }
 
-    fn fill(gate: &mut Admission) -> usize {
-        std::iter::from_fn(|| gate.enter(&|| None).is_none().then_some(())).count()
+    fn fill(admission: &mut Admission) -> usize {
+        std::iter::from_fn(|| admission.enter(&|| None).is_none().then_some(())).count()
     }
 
     #[test]
     fn a_few_calls_are_enough_where_answers_come_at_once_and_many_are_let_in_where_not() {
-        for (quickest, width) in [(1, 6), (40, 6), (300, 30), (2000, 200)] {
-            assert_eq!(fill(&mut gate(Duration::from_micros(quickest))), width, "{quickest} us");
+        for (min_latency, limit) in [(1, 6), (40, 6), (300, 30), (2000, 200)] {
+            assert_eq!(fill(&mut admission(Duration::from_micros(min_latency))), limit, "{min_latency} us");
         }
     }
 
     #[test]
     fn whoever_has_waited_is_let_in_by_the_next_who_leaves_in_turn() {
-        let mut gate = gate(FAST);
-        fill(&mut gate);
-        let (first, second) = (gate.waiting[0].1.clone(), gate.enter(&|| None).expect("it waits"));
+        let mut admission = admission(FAST);
+        fill(&mut admission);
+        let (first, second) = (admission.waiting[0].1.clone(), admission.enter(&|| None).expect("it waits"));
         let later = Instant::now() + 4 * FAIR_WAIT;
         for waiter in [&first, &second] {
-            assert!(Arc::ptr_eq(waiter, &gate.leave(later).expect("the next one")));
+            assert!(Arc::ptr_eq(waiter, &admission.leave(later).expect("the next one")));
         }
-        assert_eq!((gate.leave(later).is_none(), gate.quick), (true, 5));
+        assert_eq!((admission.leave(later).is_none(), admission.active), (true, 5));
     }
 
     #[test]
     fn the_thread_that_runs_may_go_on_but_not_two_places_stay_empty() {
-        let mut gate = gate(FAST);
-        fill(&mut gate);
+        let mut admission = admission(FAST);
+        fill(&mut admission);
         let now = Instant::now();
-        assert!(gate.leave(now).is_none(), "it may come back at once");
-        assert!(gate.leave(now).is_some(), "it did not");
+        assert!(admission.leave(now).is_none(), "it may come back at once");
+        assert!(admission.leave(now).is_some(), "it did not");
     }
 
     #[test]
     fn calls_that_the_cluster_answers_take_no_place_from_those_that_one_member_answers() {
-        let mut gates = Admissions::default();
-        gates.count_processors();
-        for answering in [AnsweredBy::Cluster, AnsweredBy::Member] {
-            let gate = gates.of(answering);
-            gate.took(FAST);
-            (0..10_000).for_each(|_| drop(gate.enter(&|| None)));
-            assert!(gate.waiting.len() > 1000, "{answering:?}");
-            gate.waiting.clear();
-            assert!(gate.quick >= LEAST_PER_PROCESSOR, "{answering:?}: none was let in");
+        let mut admissions = Admissions::default();
+        admissions.count_processors();
+        for answered_by in [AnsweredBy::Cluster, AnsweredBy::Member] {
+            let admission = admissions.of(answered_by);
+            admission.record_latency(FAST);
+            (0..10_000).for_each(|_| drop(admission.enter(&|| None)));
+            assert!(admission.waiting.len() > 1000, "{answered_by:?}");
+            admission.waiting.clear();
+            assert!(admission.active >= MIN_CALLS_PER_PROCESSOR, "{answered_by:?}: none was let in");
         }
     }
 
     #[test]
     fn who_has_little_time_is_let_in_at_once() {
-        let mut gate = gate(FAST);
-        fill(&mut gate);
-        let is_let_in = |ms| gate.enter(&|| Instant::now().checked_add(Duration::from_millis(ms))).is_none();
-        assert_eq!([5, 0, 1000].map(is_let_in), [true, true, false]);
-        assert_eq!((gate.quick, gate.waiting.len()), (8, 2));
+        let mut admission = admission(FAST);
+        fill(&mut admission);
+        let is_admitted = |ms| admission.enter(&|| Instant::now().checked_add(Duration::from_millis(ms))).is_none();
+        assert_eq!([5, 0, 1000].map(is_admitted), [true, true, false]);
+        assert_eq!((admission.active, admission.waiting.len()), (8, 2));
     }
 
     #[test]
     fn the_quickest_call_is_forgotten_when_answers_take_longer() {
-        let mut gate = gate(FAST);
+        let mut admission = admission(FAST);
         let calls = (0..).take_while(|_| {
-            gate.took(Duration::from_millis(2));
-            gate.width() < 64
+            admission.record_latency(Duration::from_millis(2));
+            admission.limit() < 64
         });
         assert!((100..400).contains(&calls.count()));
         for useless in [Duration::ZERO, Duration::from_nanos(1)] {
-            gate.took(useless);
-            (0..500).for_each(|_| gate.took(Duration::from_millis(2)));
-            assert!(gate.width() >= 64, "a call that failed at once narrows the gate for good");
+            admission.record_latency(useless);
+            (0..500).for_each(|_| admission.record_latency(Duration::from_millis(2)));
+            assert!(admission.limit() >= 64, "a call that failed at once lowers the limit permanently");
         }
-        gate.took(FAST);
-        assert_eq!(gate.width(), 6);
+        admission.record_latency(FAST);
+        assert_eq!(admission.limit(), 6);
     }
 
     #[test]
     fn who_has_had_enough_is_let_in_once() {
-        let mut gate = gate(FAST);
-        fill(&mut gate);
-        let waiter = gate.waiting[0].1.clone();
-        gate.give_up(&waiter);
-        gate.give_up(&waiter);
-        assert_eq!((gate.quick, gate.waiting.len()), (7, 0));
+        let mut admission = admission(FAST);
+        fill(&mut admission);
+        let waiter = admission.waiting[0].1.clone();
+        admission.force_admit(&waiter);
+        admission.force_admit(&waiter);
+        assert_eq!((admission.active, admission.waiting.len()), (7, 0));
         assert!(!waiter.wait(None));
         waiter.admit();
         assert!(waiter.wait(None));
@@ -265,6 +266,6 @@ mod tests {
     fn nobody_waits_beyond_his_deadline() {
         let began = Instant::now();
         assert!(!Waiter::default().wait(Some(began)));
-        assert!(began.elapsed() < LONGEST_WAIT / 2, "{:?}", began.elapsed());
+        assert!(began.elapsed() < MAX_WAIT / 2, "{:?}", began.elapsed());
     }
 }

@@ -1,14 +1,15 @@
-//! Runs a call on the calling thread: what it waits for are sockets and times, and `poll` waits for all of them. A runtime
-//! would do the same with twice the instructions, and two descriptors more for each lane.
+//! Runs a call on the calling thread. Each iteration polls the call and its tasks, then waits for their sockets and
+//! timers with one `poll` system call. A tokio runtime would need twice the instructions and two more descriptors per
+//! lane.
 
 use std::pin::pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, Waker};
 use std::time::{Duration, Instant};
 
-use super::admission::QUICK;
+use super::admission::SLOW_AFTER;
 use super::poll_set;
-use super::poll_set::{PollSet, Task};
+use super::poll_set::{BoxedTask, PollSet};
 use super::wakeup::Wakeup;
 use crate::ffi::poll;
 use crate::ffi::poll::{Interest, PollFd};
@@ -17,41 +18,42 @@ use crate::rt::clock;
 pub struct Driver {
     wakeup: Arc<Wakeup>,
     waker: Waker,
-    /// Between two calls.
-    turn: Option<Box<PollSet>>,
-    /// When the call began.
-    began: Instant,
+    /// Stored here between calls. During a call it is in thread-local storage.
+    set: Option<Box<PollSet>>,
+    /// When the current or last call started.
+    started_at: Instant,
     has_waited: bool,
 }
 
-/// For so long a read may wait for its answer without hearing of anything else, such as that the call is cancelled. The system
-/// counts in ticks of up to 10 ms, and adds one.
-pub const LONGEST_READ: Duration = QUICK;
+/// How long a read may block. The lane notices nothing else meanwhile, not even a cancellation. The kernel rounds this
+/// up to ticks of up to 10 ms and adds one tick.
+pub const MAX_BLOCKING_READ: Duration = SLOW_AFTER;
 
-/// Whether the sockets of lanes wait in reads. Other systems do not promise that a write to such a socket never waits.
-pub const READS_MAY_WAIT: bool = cfg!(any(target_os = "linux", target_os = "android"));
+/// Whether lane sockets block in reads. Other systems do not guarantee non-blocking writes on a blocking socket.
+pub const READS_MAY_BLOCK: bool = cfg!(any(target_os = "linux", target_os = "android"));
 
-/// Who has something else to do sooner than this does not wait in that way.
-const SOON: Duration = Duration::from_millis(25);
+/// A read does not block if a timer is due sooner than this.
+const MIN_TIMER_DISTANCE: Duration = Duration::from_millis(25);
 
-/// Always.
+/// Always true: this driver works on any thread.
 pub fn can_run_here() -> bool {
     true
 }
 
 impl Driver {
-    /// None when the process has no descriptor left.
+    /// Returns `None` if the process is out of descriptors.
     pub fn new() -> Option<Driver> {
         let wakeup = Arc::new(Wakeup::new()?);
         let waker = Waker::from(wakeup.clone());
-        Some(Driver { wakeup, waker, turn: None, began: Instant::now(), has_waited: false })
+        Some(Driver { wakeup, waker, set: None, started_at: Instant::now(), has_waited: false })
     }
 
-    /// The future is made here, so that it need not be moved. `is_slow` is told once, when it takes longer than `QUICK`.
-    pub fn block_on<F: Future>(&mut self, call: impl FnOnce() -> F, is_slow: &mut dyn FnMut(Instant)) -> F::Output {
-        let Driver { wakeup, waker, turn, began, has_waited } = self;
-        (*began, *has_waited) = (Instant::now(), false);
-        let mut running = Running::begin(wakeup, turn, *began);
+    /// Runs a call to completion. The future is created here to avoid moving it. Calls `on_slow` once if the call takes
+    /// longer than `SLOW_AFTER`.
+    pub fn block_on<F: Future>(&mut self, call: impl FnOnce() -> F, on_slow: &mut dyn FnMut(Instant)) -> F::Output {
+        let Driver { wakeup, waker, set, started_at, has_waited } = self;
+        (*started_at, *has_waited) = (Instant::now(), false);
+        let mut active = ActiveCall::begin(wakeup, set, *started_at);
         let mut future = pin!(call());
         let mut context = Context::from_waker(waker);
         loop {
@@ -59,157 +61,158 @@ impl Driver {
                 return output;
             }
             *has_waited = true;
-            running.poll_tasks(&mut context);
-            running.wait();
-            running.notice_slowness(is_slow);
+            active.poll_tasks(&mut context);
+            active.wait();
+            active.report_if_slow(on_slow);
         }
     }
 
-    /// Wakes whoever runs it.
+    /// The waker of the thread that drives this lane.
     pub fn waker(&self) -> Option<&Waker> {
         Some(&self.waker)
     }
 
-    /// The time, as of its last turn.
+    /// The cached time of the last iteration.
     pub fn now(&self) -> Instant {
-        self.turn.as_ref().map_or(self.began, |turn| turn.now)
+        self.set.as_ref().map_or(self.started_at, |set| set.now)
     }
 
-    /// How long the last call took; nothing where it has waited for nothing.
-    pub fn took(&self) -> Duration {
-        if self.has_waited { self.now().saturating_duration_since(self.began) } else { Duration::ZERO }
+    /// How long the last call took, or zero if it never waited.
+    pub fn latency(&self) -> Duration {
+        if self.has_waited { self.now().saturating_duration_since(self.started_at) } else { Duration::ZERO }
     }
 
-    /// The descriptors beside it are closed with it.
+    /// Drops the driver, which also closes the descriptors of its tasks.
     pub fn close(self) {}
 }
 
-/// While it lives, the driver's turn is this thread's; also when a panic ends it.
-struct Running<'a> {
+/// Installs the lane's `PollSet` on the current thread, and removes it on drop, including during a panic.
+struct ActiveCall<'a> {
     wakeup: &'a Wakeup,
-    /// Where the lane's turn is between two calls.
-    rest: &'a mut Option<Box<PollSet>>,
-    before: Option<Box<PollSet>>,
-    /// Tasks that the present turn has polled.
-    tasks: Vec<Task>,
-    /// When the call is not quick any more; None when that was told.
-    quick_until: Option<Instant>,
-    /// Since when the tasks have stood still, until the sockets have been asked what has come meanwhile.
-    tasks_rest_since: Option<Instant>,
+    /// Holds the lane's `PollSet` between calls.
+    storage: &'a mut Option<Box<PollSet>>,
+    outer: Option<Box<PollSet>>,
+    /// Tasks already polled in this iteration.
+    tasks: Vec<BoxedTask>,
+    /// When the call becomes slow. `None` once that has been reported.
+    slow_at: Option<Instant>,
+    /// When the previous call left tasks suspended. Cleared once their sockets have been checked.
+    tasks_suspended_at: Option<Instant>,
 }
 
-impl<'a> Running<'a> {
-    fn begin(wakeup: &'a Wakeup, rest: &'a mut Option<Box<PollSet>>, now: Instant) -> Running<'a> {
-        wakeup.forget();
-        let mut turn = rest.take().unwrap_or_default();
-        let tasks_rest_since = (!turn.tasks.is_empty()).then_some(turn.now);
-        turn.now = now;
-        let quick_until = now.checked_add(QUICK);
-        let before = poll_set::replace(Some(turn));
-        Running { wakeup, rest, before, tasks: Vec::new(), quick_until, tasks_rest_since }
+impl<'a> ActiveCall<'a> {
+    fn begin(wakeup: &'a Wakeup, storage: &'a mut Option<Box<PollSet>>, now: Instant) -> ActiveCall<'a> {
+        wakeup.reset();
+        let mut set = storage.take().unwrap_or_default();
+        let tasks_suspended_at = (!set.tasks.is_empty()).then_some(set.now);
+        set.now = now;
+        let slow_at = now.checked_add(SLOW_AFTER);
+        let outer = poll_set::replace(Some(set));
+        ActiveCall { wakeup, storage, outer, tasks: Vec::new(), slow_at, tasks_suspended_at }
     }
 
-    /// Those that have not ended are polled in the next turn again, or in that of the next call. For those that stood still
-    /// the time goes on when they have had a chance to say what they wait for: what has come counts, as it always does.
+    /// Polls the spawned tasks. Unfinished ones are polled again in the next iteration, which may belong to the next
+    /// call. The timers of suspended tasks stay frozen until their sockets have been checked, so that a response that
+    /// arrived meanwhile wins over a timeout.
     fn poll_tasks(&mut self, context: &mut Context<'_>) {
-        if poll_set::with(|turn| turn.tasks.is_empty()).unwrap_or(true) {
+        if poll_set::with(|set| set.tasks.is_empty()).unwrap_or(true) {
             return;
         }
-        poll_set::with(|turn| turn.tasks_rest_since = self.tasks_rest_since);
+        poll_set::with(|set| set.tasks_suspended_at = self.tasks_suspended_at);
         loop {
-            let Some(mut begun) = poll_set::with(|turn| std::mem::take(&mut turn.tasks)) else { return };
-            if begun.is_empty() {
+            let Some(mut batch) = poll_set::with(|set| std::mem::take(&mut set.tasks)) else { return };
+            if batch.is_empty() {
                 break;
             }
-            begun.retain_mut(|task| task.as_mut().poll(context).is_pending());
-            self.tasks.append(&mut begun);
+            batch.retain_mut(|task| task.as_mut().poll(context).is_pending());
+            self.tasks.append(&mut batch);
         }
-        poll_set::with(|turn| {
-            turn.tasks.append(&mut self.tasks);
-            turn.tasks_rest_since = None;
+        poll_set::with(|set| {
+            set.tasks.append(&mut self.tasks);
+            set.tasks_suspended_at = None;
         });
     }
 
     fn wait(&mut self) {
-        if self.leaves_it_to_the_read() {
+        if self.delegate_wait_to_read() {
             return;
         }
         let wakeup = self.wakeup;
-        let taken = poll_set::with(|turn| (std::mem::take(&mut turn.wanted), turn.alarm.take()));
-        let Some((mut wanted, alarm)) = taken else { return };
-        let next = [alarm, self.quick_until].into_iter().flatten().min();
+        let taken = poll_set::with(|set| (std::mem::take(&mut set.interests), set.next_timer.take()));
+        let Some((mut interests, next_timer)) = taken else { return };
+        let next = [next_timer, self.slow_at].into_iter().flatten().min();
         if wakeup.begin_wait() {
-            self.tasks_rest_since = None;
-            wanted.push(PollFd::new(wakeup.descriptor(), Interest::Read));
-            // The turn itself may have taken long.
-            wait_for(&mut wanted, next.map(|next| next.saturating_duration_since(Instant::now())));
-            let woken = wanted.pop().is_some_and(|mut wakeup| wakeup.take_ready());
+            self.tasks_suspended_at = None;
+            interests.push(PollFd::new(wakeup.descriptor(), Interest::Read));
+            // The iteration may have taken a while, so the cached time is not good enough.
+            wait_for(&mut interests, next.map(|next| next.saturating_duration_since(Instant::now())));
+            let woken = interests.pop().is_some_and(|mut wakeup| wakeup.take_ready());
             wakeup.end_wait(woken);
-        } else if !wanted.is_empty() {
-            // One that is woken all the time must not keep the others from their sockets.
-            wait_for(&mut wanted, Some(Duration::ZERO));
+        } else if !interests.is_empty() {
+            // A future that is woken constantly must not starve the sockets of the others.
+            wait_for(&mut interests, Some(Duration::ZERO));
         }
         clock::look();
         if let Some(next) = next {
             clock::has_stood_still(next);
         }
-        poll_set::with(|turn| {
-            std::mem::swap(&mut turn.found, &mut wanted);
-            // The other list's memory, for the next turn.
-            wanted.clear();
-            turn.wanted = wanted;
+        poll_set::with(|set| {
+            std::mem::swap(&mut set.polled, &mut interests);
+            // Reuse the other list's allocation in the next iteration.
+            interests.clear();
+            set.interests = interests;
         });
     }
 
-    /// Whether the lane waits for one answer only: to a call that is still quick, beside which nothing goes on, and which has
-    /// nothing else to do soon.
-    fn leaves_it_to_the_read(&mut self) -> bool {
-        let (quick_until, wakeup) = (self.quick_until, self.wakeup);
-        let leave = |turn: &mut PollSet| {
-            turn.may_wait = None;
-            let reader = turn.reader.take()?;
-            let is_quick = quick_until.is_some_and(|until| turn.now < until);
-            let is_soon = |alarm: Instant| alarm.saturating_duration_since(turn.now) < SOON;
-            let is_only = turn.wanted.len() == 1 && turn.tasks.is_empty() && !turn.alarm.is_some_and(is_soon);
-            if !READS_MAY_WAIT || !is_quick || !is_only || wakeup.is_woken() {
+    /// Lets the next read block in place of `poll`, and returns true, if the lane waits for only that socket, the call
+    /// is not yet slow, there are no tasks and no timer is due soon.
+    fn delegate_wait_to_read(&mut self) -> bool {
+        let (slow_at, wakeup) = (self.slow_at, self.wakeup);
+        let delegate = |set: &mut PollSet| {
+            set.may_block = None;
+            let reader = set.reader.take()?;
+            let is_quick = slow_at.is_some_and(|until| set.now < until);
+            let is_soon = |next_timer: Instant| next_timer.saturating_duration_since(set.now) < MIN_TIMER_DISTANCE;
+            let is_only_wait = set.interests.len() == 1 && set.tasks.is_empty() && !set.next_timer.is_some_and(is_soon);
+            if !READS_MAY_BLOCK || !is_quick || !is_only_wait || wakeup.is_woken() {
                 return None;
             }
-            turn.wanted.clear();
-            turn.found.clear();
-            turn.alarm = None;
-            turn.may_wait = Some(reader);
+            set.interests.clear();
+            set.polled.clear();
+            set.next_timer = None;
+            set.may_block = Some(reader);
             Some(())
         };
-        let leaves = poll_set::with(leave).flatten().is_some();
-        if leaves {
-            self.tasks_rest_since = None;
+        let delegated = poll_set::with(delegate).flatten().is_some();
+        if delegated {
+            self.tasks_suspended_at = None;
         }
-        leaves
+        delegated
     }
 
-    fn notice_slowness(&mut self, is_slow: &mut dyn FnMut(Instant)) {
-        let Some(now) = poll_set::with(|turn| turn.now) else { return };
-        if self.quick_until.take_if(|until| *until <= now).is_some() {
-            is_slow(now);
+    fn report_if_slow(&mut self, on_slow: &mut dyn FnMut(Instant)) {
+        let Some(now) = poll_set::with(|set| set.now) else { return };
+        if self.slow_at.take_if(|until| *until <= now).is_some() {
+            on_slow(now);
         }
     }
 }
 
-fn wait_for(wanted: &mut [PollFd], timeout: Option<Duration>) {
-    if poll::wait(wanted, timeout).is_err() {
-        // The system cannot wait now, so the sockets are asked every now and then.
+fn wait_for(interests: &mut [PollFd], timeout: Option<Duration>) {
+    if poll::wait(interests, timeout).is_err() {
+        // `poll` failed. Sleep briefly, so that retrying the sockets does not spin.
         std::thread::sleep(Duration::from_millis(1));
     }
 }
 
-impl Drop for Running<'_> {
+impl Drop for ActiveCall<'_> {
     fn drop(&mut self) {
-        if let Some(mut turn) = poll_set::replace(self.before.take()) {
-            turn.wanted.clear();
-            turn.found.clear();
-            (turn.reader, turn.may_wait, turn.alarm, turn.tasks_rest_since) = (None, None, None, None);
-            turn.tasks.append(&mut self.tasks);
-            *self.rest = Some(turn);
+        if let Some(mut set) = poll_set::replace(self.outer.take()) {
+            set.interests.clear();
+            set.polled.clear();
+            (set.reader, set.may_block, set.next_timer, set.tasks_suspended_at) = (None, None, None, None);
+            set.tasks.append(&mut self.tasks);
+            *self.storage = Some(set);
         }
     }
 }
@@ -234,36 +237,36 @@ mod tests {
 
     #[test]
     fn a_time_ends_the_wait_for_it() {
-        let (mut driver, began) = (driver(), Instant::now());
+        let (mut driver, started_at) = (driver(), Instant::now());
         let timed_out = clock::timeout(PAUSE, std::future::pending::<()>());
         assert_eq!(run(&mut driver, timed_out), Err(clock::Elapsed));
-        assert!(began.elapsed() >= PAUSE && driver.took() >= PAUSE);
+        assert!(started_at.elapsed() >= PAUSE && driver.latency() >= PAUSE);
         assert_eq!(run(&mut driver, clock::timeout(Duration::MAX, async { 7 })), Ok(7));
     }
 
     #[test]
     fn a_turn_that_takes_long_does_not_put_off_the_time_that_is_waited_for() {
-        let (mut driver, began) = (driver(), Instant::now());
-        let mut turns = 0;
+        let (mut driver, started_at) = (driver(), Instant::now());
+        let mut polls = 0;
         let mut sleep = pin!(clock::sleep(PAUSE * 20));
         let busy = std::future::poll_fn(|context| {
-            turns += 1;
-            if turns == 2 {
+            polls += 1;
+            if polls == 2 {
                 thread::sleep(PAUSE * 19);
             }
             sleep.as_mut().poll(context)
         });
         run(&mut driver, busy);
-        assert!(began.elapsed() < PAUSE * 30, "{:?}", began.elapsed());
+        assert!(started_at.elapsed() < PAUSE * 30, "{:?}", started_at.elapsed());
     }
 
     #[test]
     fn a_call_that_is_not_quick_is_told_once() {
-        let (mut driver, mut told) = (driver(), 0);
-        driver.block_on(|| clock::sleep(QUICK * 4), &mut |_| told += 1);
-        assert_eq!(told, 1);
-        driver.block_on(|| async {}, &mut |_| told += 1);
-        assert_eq!(told, 1);
+        let (mut driver, mut reports) = (driver(), 0);
+        driver.block_on(|| clock::sleep(SLOW_AFTER * 4), &mut |_| reports += 1);
+        assert_eq!(reports, 1);
+        driver.block_on(|| async {}, &mut |_| reports += 1);
+        assert_eq!(reports, 1);
     }
 
     #[test]
@@ -279,15 +282,15 @@ mod tests {
         let (mut driver, mut byte) = (driver(), [0]);
         let mut socket = run(&mut driver, LaneSocket::connect_tcp(address)).expect("connected");
         let (mut theirs, _) = listener.accept().expect("accepted");
-        // An answer that comes at once, one that comes when the read has had enough, and the end.
-        for (pause, answer) in [(Duration::ZERO, "x"), (4 * LONGEST_READ, "x"), (Duration::ZERO, "")] {
-            let answering = thread::spawn(move || {
+        // An immediate response, one that arrives after the blocking read has timed out, and end of file.
+        for (pause, answer) in [(Duration::ZERO, "x"), (4 * MAX_BLOCKING_READ, "x"), (Duration::ZERO, "")] {
+            let server = thread::spawn(move || {
                 thread::sleep(pause);
                 theirs.write_all(answer.as_bytes()).expect("written");
                 (!answer.is_empty()).then_some(theirs)
             });
             assert_eq!(run(&mut driver, socket.read(&mut byte)).expect("read"), answer.len());
-            match answering.join().expect("no panic") {
+            match server.join().expect("no panic") {
                 Some(still_open) => theirs = still_open,
                 None => break,
             }
@@ -297,19 +300,19 @@ mod tests {
             (listener.accept().expect("accepted"), silent)
         };
         let (sender, receiver) = tokio::sync::oneshot::channel();
-        let began = Instant::now();
+        let started_at = Instant::now();
         let other = thread::spawn(move || {
             thread::sleep(PAUSE / 10);
             sender.send(())
         });
         run(&mut driver, async { future::first(pin!(silent.read(&mut byte)), pin!(receiver)).await });
-        assert!(began.elapsed() < Duration::from_secs(1), "{:?}", began.elapsed());
+        assert!(started_at.elapsed() < Duration::from_secs(1), "{:?}", started_at.elapsed());
         other.join().expect("no panic").expect("received");
-        // A busy machine may be late, but not always.
+        // A busy machine can be late sometimes, so one success is enough.
         let ends_in_time = |_| {
-            let began = Instant::now();
-            assert!(run(&mut driver, clock::timeout(LONGEST_READ / 5, silent.read(&mut byte))).is_err());
-            began.elapsed() < LONGEST_READ
+            let started_at = Instant::now();
+            assert!(run(&mut driver, clock::timeout(MAX_BLOCKING_READ / 5, silent.read(&mut byte))).is_err());
+            started_at.elapsed() < MAX_BLOCKING_READ
         };
         assert!((0..100).any(ends_in_time), "a time that is over soon is not waited for");
     }

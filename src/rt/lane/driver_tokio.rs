@@ -1,4 +1,5 @@
-//! Runs a call on the calling thread where the system has no `poll` (Windows): on a runtime of its own.
+//! The lane driver for systems without `poll` (Windows). Runs a call on the calling thread with the lane's own tokio
+//! runtime.
 
 use std::task::Waker;
 use std::time::{Duration, Instant};
@@ -7,16 +8,16 @@ use tokio::runtime::{Builder, Runtime};
 
 pub struct Driver(Runtime);
 
-pub use crate::rt::one_shot::can_run_a_runtime_here as can_run_here;
+pub use crate::rt::one_shot::can_start_runtime as can_run_here;
 
 impl Driver {
     pub fn new() -> Option<Driver> {
         Builder::new_current_thread().enable_io().enable_time().build().ok().map(Driver)
     }
 
-    /// The call is told to be slow at once: nobody notices here when it is.
-    pub fn block_on<F: Future>(&mut self, call: impl FnOnce() -> F, is_slow: &mut dyn FnMut(Instant)) -> F::Output {
-        is_slow(Instant::now());
+    /// Reports every call as slow, because this driver cannot measure it.
+    pub fn block_on<F: Future>(&mut self, call: impl FnOnce() -> F, on_slow: &mut dyn FnMut(Instant)) -> F::Output {
+        on_slow(Instant::now());
         self.0.block_on(call())
     }
 
@@ -24,17 +25,17 @@ impl Driver {
         Instant::now()
     }
 
-    /// A runtime wakes its tasks itself.
+    /// Always `None`: the runtime wakes its own tasks.
     pub fn waker(&self) -> Option<&Waker> {
         None
     }
 
-    /// Not known.
-    pub fn took(&self) -> Duration {
+    /// This driver does not measure latency.
+    pub fn latency(&self) -> Duration {
         Duration::MAX
     }
 
-    /// Dropping a runtime inside another one panics; this never does.
+    /// Shuts the runtime down. Unlike a plain drop, this does not panic inside another runtime.
     pub fn close(self) {
         self.0.shutdown_background();
     }

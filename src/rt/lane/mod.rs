@@ -1,5 +1,13 @@
-//! Lanes: what a blocking call runs on. A lane has no thread: whoever holds it drives it, and it has
-//! its own connections. A call handed to another thread costs 3 to 9 context switches; on a lane it costs one.
+//! Lanes run blocking calls. A lane is a small executor with its own connections and no thread: the calling thread
+//! borrows it and drives it for one call. Handing a call to another thread costs 3 to 9 context switches, while a call
+//! on a lane costs one.
+//!
+//! Main types: `Lanes` (a client's pool of lanes), `Driver` (one lane's event loop) and `PollSet` (the sockets and
+//! timers that the current call waits for).
+//!
+//! Start reading at `mod.rs` with `Lanes::run`, then `driver.rs` (`driver_tokio.rs` on Windows). `poll_set.rs` states
+//! the rule that every future on a lane must follow. `wakeup.rs` wakes a call that is cancelled from another thread.
+//! `admission.rs` limits how many calls run at once, and `socket.rs` does the I/O.
 
 pub mod admission;
 #[cfg(unix)]
@@ -30,19 +38,19 @@ use super::clock;
 use super::resources::Resources;
 
 /// Each lane holds a descriptor and a socket: 64 of them leave room in a process limited to 1024.
-const MOST_LANES: usize = 64;
+const MAX_LANES: usize = 64;
 
-/// A lane that nobody has needed for so long is closed: by the internal runtime where it runs, else when another lane comes
-/// back.
-const MAX_REST: Duration = Duration::from_secs(60);
+/// A lane that is idle this long is closed: by the background thread if it is running, otherwise when another lane is
+/// returned.
+const MAX_IDLE: Duration = Duration::from_secs(60);
 
-/// A lane in use looks so often for connections and other lanes that nobody has needed for long.
-const BETWEEN_CLEANINGS: Duration = Duration::from_secs(1);
+/// How often a busy lane checks for connections and other lanes that have been idle too long.
+const CLEANUP_INTERVAL: Duration = Duration::from_secs(1);
 
 struct Lane<R> {
     resources: Arc<R>,
     driver: Driver,
-    resting_since: Instant,
+    idle_since: Instant,
     cleaned_at: Instant,
 }
 
@@ -52,7 +60,7 @@ impl<R: Resources> Lane<R> {
         Some(Box::new(Lane {
             resources: Arc::new(R::for_lane()),
             driver: Driver::new()?,
-            resting_since: now,
+            idle_since: now,
             cleaned_at: now,
         }))
     }
@@ -63,45 +71,45 @@ impl<R: Resources> Lane<R> {
     }
 }
 
-pub struct Lanes<R: Resources>(Mutex<State<R>>);
+pub struct Lanes<R: Resources>(Mutex<LanePool<R>>);
 
 impl<R: Resources> Default for Lanes<R> {
     fn default() -> Lanes<R> {
-        Lanes(Mutex::new(State {
+        Lanes(Mutex::new(LanePool {
             idle: Vec::new(),
             wakers: Vec::new(),
             open: 0,
-            is_looked_after: false,
-            gates: Admissions::default(),
+            has_reaper: false,
+            admissions: Admissions::default(),
         }))
     }
 }
 
-struct State<R> {
+struct LanePool<R> {
     idle: Vec<Box<Lane<R>>>,
-    /// Of all lanes that are open.
+    /// The wakers of all open lanes.
     wakers: Vec<Waker>,
-    /// Idle and in use together.
+    /// The number of lanes, idle or in use.
     open: usize,
-    is_looked_after: bool,
-    gates: Admissions,
+    has_reaper: bool,
+    admissions: Admissions,
 }
 
-/// So many callers need no gate, and it need not be known how many processors there are.
-const FEW_LANES: usize = 2;
+/// Up to this many concurrent callers need no admission limit, so the processors need not be counted.
+const MAX_LANES_WITHOUT_ADMISSION: usize = 2;
 
-impl<R> State<R> {
-    /// Those that have rested for too long: the first ones, since the lane that came last is the one taken next.
-    fn take_old(&mut self, now: Instant) -> Vec<Box<Lane<R>>> {
-        let is_fresh = |since: Instant| now.saturating_duration_since(since) < MAX_REST;
-        let old = self.idle.iter().position(|lane| is_fresh(lane.resting_since)).unwrap_or(self.idle.len());
-        let old: Vec<_> = self.idle.drain(..old).collect();
-        self.forget(&old);
-        old
+impl<R> LanePool<R> {
+    /// Removes the lanes that have been idle too long. `idle` is a stack, so they are at its start.
+    fn take_expired(&mut self, now: Instant) -> Vec<Box<Lane<R>>> {
+        let is_fresh = |since: Instant| now.saturating_duration_since(since) < MAX_IDLE;
+        let expired = self.idle.iter().position(|lane| is_fresh(lane.idle_since)).unwrap_or(self.idle.len());
+        let expired: Vec<_> = self.idle.drain(..expired).collect();
+        self.unregister(&expired);
+        expired
     }
 
-    /// These lanes are closed.
-    fn forget(&mut self, lanes: &[Box<Lane<R>>]) {
+    /// Removes lanes that are about to be closed from `open` and `wakers`.
+    fn unregister(&mut self, lanes: &[Box<Lane<R>>]) {
         self.open = self.open.saturating_sub(lanes.len());
         for waker in lanes.iter().filter_map(|lane| lane.driver.waker()) {
             self.wakers.retain(|other| !other.will_wake(waker));
@@ -110,59 +118,60 @@ impl<R> State<R> {
 }
 
 impl<R: Resources> Lanes<R> {
-    /// Runs a call on the calling thread; gives the call back when no lane is left, or none can be made. It begins by its
-    /// deadline, however many are before it.
+    /// Runs a call on the calling thread. Returns `call` as the error if no lane is free and none can be created. The
+    /// call starts by its deadline, however long the admission queue is.
     pub fn run<F: Future, C: FnOnce(Arc<R>) -> F>(
         &self,
-        answering: AnsweredBy,
+        answered_by: AnsweredBy,
         deadline: Deadline<'_>,
         call: C,
     ) -> Result<F::Output, C> {
-        let Some(mut lane) = self.enter(answering, deadline) else {
-            self.leave_gate(answering, Instant::now());
+        let Some(mut lane) = self.enter(answered_by, deadline) else {
+            self.release_slot(answered_by, Instant::now());
             return Err(call);
         };
-        let (resources, mut is_quick) = (lane.resources.clone(), true);
+        let (resources, mut holds_slot) = (lane.resources.clone(), true);
         let output = lane.driver.block_on(|| call(resources), &mut |now| {
-            self.leave_gate(answering, now);
-            is_quick = false;
+            self.release_slot(answered_by, now);
+            holds_slot = false;
         });
-        self.put(lane, answering, is_quick);
+        self.put(lane, answered_by, holds_slot);
         Ok(output)
     }
 
-    /// Through the gate, to a lane. Under one lock where nobody has to wait: threads that meet at locks lose their turns there.
-    fn enter(&self, answering: AnsweredBy, deadline: Deadline<'_>) -> Option<Box<Lane<R>>> {
+    /// Waits for admission, then takes a lane. Locks only once if there is no wait, because a thread that blocks on a
+    /// lock loses its time slice.
+    fn enter(&self, answered_by: AnsweredBy, deadline: Deadline<'_>) -> Option<Box<Lane<R>>> {
         let mut state = self.state();
-        if let Some(waiter) = state.gates.of(answering).enter(deadline) {
+        if let Some(waiter) = state.admissions.of(answered_by).enter(deadline) {
             drop(state);
-            let is_let_in = waiter.wait(deadline());
+            let is_admitted = waiter.wait(deadline());
             state = self.state();
-            if !is_let_in {
-                state.gates.of(answering).give_up(&waiter);
+            if !is_admitted {
+                state.admissions.of(answered_by).force_admit(&waiter);
             }
         }
         self.take(state)
     }
 
-    fn leave_gate(&self, answering: AnsweredBy, now: Instant) {
-        let next = self.state().gates.of(answering).leave(now);
+    fn release_slot(&self, answered_by: AnsweredBy, now: Instant) {
+        let next = self.state().admissions.of(answered_by).leave(now);
         if let Some(next) = next {
             next.admit();
         }
     }
 
-    /// The lane used last has the warmest connection.
-    fn take(&self, mut state: MutexGuard<'_, State<R>>) -> Option<Box<Lane<R>>> {
+    /// Takes the most recently used lane, which has the warmest connection, or creates one.
+    fn take(&self, mut state: MutexGuard<'_, LanePool<R>>) -> Option<Box<Lane<R>>> {
         if let Some(lane) = state.idle.pop() {
             return Some(lane);
         }
-        if state.open >= MOST_LANES {
+        if state.open >= MAX_LANES {
             return None;
         }
         state.open += 1;
-        if state.open > FEW_LANES {
-            state.gates.count_processors();
+        if state.open > MAX_LANES_WITHOUT_ADMISSION {
+            state.admissions.count_processors();
         }
         drop(state);
         let lane = Lane::new();
@@ -174,21 +183,21 @@ impl<R: Resources> Lanes<R> {
         lane
     }
 
-    /// `is_quick`: whether the call has not left the gate yet.
-    fn put(&self, mut lane: Box<Lane<R>>, answering: AnsweredBy, is_quick: bool) {
+    /// Returns a lane to the pool. `holds_slot` is whether the call still holds its admission slot.
+    fn put(&self, mut lane: Box<Lane<R>>, answered_by: AnsweredBy, holds_slot: bool) {
         let now = lane.driver.now();
-        lane.resting_since = now;
-        let is_time_to_clean = now.saturating_duration_since(lane.cleaned_at) > BETWEEN_CLEANINGS;
-        if is_time_to_clean {
+        lane.idle_since = now;
+        let is_cleanup_due = now.saturating_duration_since(lane.cleaned_at) > CLEANUP_INTERVAL;
+        if is_cleanup_due {
             lane.cleaned_at = now;
             lane.resources.close_idle(now);
         }
         let mut state = self.state();
-        let gate = state.gates.of(answering);
-        gate.took(lane.driver.took());
-        let next = if is_quick { gate.leave(now) } else { None };
+        let admission = state.admissions.of(answered_by);
+        admission.record_latency(lane.driver.latency());
+        let next = if holds_slot { admission.leave(now) } else { None };
         state.idle.push(lane);
-        let closing = if is_time_to_clean { state.take_old(now) } else { Vec::new() };
+        let closing = if is_cleanup_due { state.take_expired(now) } else { Vec::new() };
         drop(state);
         if let Some(next) = next {
             next.admit();
@@ -196,29 +205,29 @@ impl<R: Resources> Lanes<R> {
         closing.into_iter().for_each(|lane| lane.close());
     }
 
-    /// Has every call look whether its client is closed.
+    /// Wakes every lane, so that its call checks whether the client is closed.
     pub fn wake_all(&self) {
         self.state().wakers.iter().for_each(Waker::wake_by_ref);
     }
 
-    /// Whether there are idle lanes that no task looks after; the caller has to start it then.
+    /// Returns true if there are idle lanes and no `reap_idle` task. The caller must then start that task.
     pub fn need_a_task(&self) -> bool {
         let mut state = self.state();
-        !state.idle.is_empty() && !std::mem::replace(&mut state.is_looked_after, true)
+        !state.idle.is_empty() && !std::mem::replace(&mut state.has_reaper, true)
     }
 
-    /// Gives when the next lane will have rested for too long; None ends the task.
-    fn close_old(&self, now: Instant) -> Option<Instant> {
+    /// Closes expired lanes and returns when the next one expires. `None` ends the `reap_idle` task.
+    fn close_expired(&self, now: Instant) -> Option<Instant> {
         let mut state = self.state();
-        let closing = state.take_old(now);
-        let next = state.idle.first().and_then(|lane| lane.resting_since.checked_add(MAX_REST));
-        state.is_looked_after = next.is_some();
+        let closing = state.take_expired(now);
+        let next = state.idle.first().and_then(|lane| lane.idle_since.checked_add(MAX_IDLE));
+        state.has_reaper = next.is_some();
         drop(state);
         closing.into_iter().for_each(|lane| lane.close());
         next
     }
 
-    fn state(&self) -> MutexGuard<'_, State<R>> {
+    fn state(&self) -> MutexGuard<'_, LanePool<R>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -226,15 +235,15 @@ impl<R: Resources> Lanes<R> {
     pub fn clear(&self) {
         let mut state = self.state();
         let closing = std::mem::take(&mut state.idle);
-        state.forget(&closing);
+        state.unregister(&closing);
         drop(state);
         closing.into_iter().for_each(|lane| lane.close());
     }
 }
 
-/// Lasts as long as there are idle lanes.
+/// Closes idle lanes as they expire. Ends when no lane is idle.
 pub async fn look_after<R: Resources>(lanes: Weak<Lanes<R>>) {
-    while let Some(next) = lanes.upgrade().and_then(|lanes| lanes.close_old(Instant::now())) {
+    while let Some(next) = lanes.upgrade().and_then(|lanes| lanes.close_expired(Instant::now())) {
         clock::sleep_until(next).await;
     }
 }
@@ -253,7 +262,7 @@ mod tests {
     fn the_lane_used_last_is_used_next_and_lanes_are_capped() {
         let lanes = Lanes::<()>::default();
         let taken: Vec<_> = std::iter::from_fn(|| lanes.take(lanes.state())).collect();
-        assert_eq!(taken.len(), MOST_LANES);
+        assert_eq!(taken.len(), MAX_LANES);
         let last = taken.last().map(|lane| Arc::as_ptr(&lane.resources));
         taken.into_iter().for_each(|lane| lanes.put(lane, AnsweredBy::Member, false));
         assert_eq!(lanes.take(lanes.state()).map(|lane| Arc::as_ptr(&lane.resources)), last);
@@ -267,8 +276,8 @@ mod tests {
         taken.into_iter().for_each(|lane| lanes.put(lane, AnsweredBy::Member, false));
         assert!(lanes.need_a_task() && !lanes.need_a_task(), "one task is enough");
         let now = Instant::now();
-        assert!(lanes.close_old(now).is_some_and(|next| next > now));
-        assert_eq!(lanes.close_old(now + MAX_REST), None);
+        assert!(lanes.close_expired(now).is_some_and(|next| next > now));
+        assert_eq!(lanes.close_expired(now + MAX_IDLE), None);
         assert_eq!(lanes.0.lock().expect("unpoisoned").open, 0);
         lanes.put(lanes.take(lanes.state()).expect("a lane"), AnsweredBy::Member, false);
         assert!(lanes.need_a_task(), "the task before has ended");
@@ -278,10 +287,10 @@ mod tests {
     #[test]
     fn a_call_that_ends_before_it_waits_says_nothing_about_answers() {
         let lanes = Lanes::<()>::default();
-        let before = format!("{:?}", lanes.state().gates);
+        let before = format!("{:?}", lanes.state().admissions);
         let called = lanes.run(AnsweredBy::Member, &|| None, |_| async { clock::look() });
         assert!(called.is_ok());
-        assert_eq!(format!("{:?}", lanes.state().gates), before);
+        assert_eq!(format!("{:?}", lanes.state().admissions), before);
     }
 
     #[test]

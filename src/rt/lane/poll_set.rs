@@ -1,6 +1,8 @@
-//! What the call on this thread's lane waits for. A lane polls everything in each turn, so whoever waits says so anew in each
-//! turn: nothing has to be registered, taken back or woken by itself. What asks only those of its parts that were woken has
-//! no place on a lane.
+//! The sockets and timers that the current thread's lane waits for.
+//!
+//! A lane polls every future in every iteration, and a pending future must state its interest again each time. So there
+//! is nothing to deregister, and sockets and timers need no wakers. Combinators that poll only their woken children,
+//! such as `FuturesUnordered`, do not work on a lane.
 
 use std::cell::RefCell;
 use std::mem::ManuallyDrop;
@@ -10,99 +12,99 @@ use std::time::Instant;
 
 use crate::ffi::poll::{Interest, PollFd};
 
-pub type Task = Pin<Box<dyn Future<Output = ()> + Send>>;
+pub type BoxedTask = Pin<Box<dyn Future<Output = ()> + Send>>;
 
 pub struct PollSet {
-    /// When it began.
+    /// The cached time of this iteration.
     pub now: Instant,
-    /// While tasks are polled that have stood still: since when.
-    pub tasks_rest_since: Option<Instant>,
-    pub wanted: Vec<PollFd>,
-    /// The sockets that the turn before has waited for.
-    pub found: Vec<PollFd>,
-    /// The last one that would be read.
+    /// Set while tasks left by the previous call are polled. Their timers use this in place of `now`.
+    pub tasks_suspended_at: Option<Instant>,
+    pub interests: Vec<PollFd>,
+    /// The sockets of the previous wait, with their readiness.
+    pub polled: Vec<PollFd>,
+    /// The last socket registered for reading.
     pub reader: Option<RawFd>,
-    /// The one whose read may wait for itself, in this turn.
-    pub may_wait: Option<RawFd>,
-    /// When something follows from the passing of time.
-    pub alarm: Option<Instant>,
-    /// What goes on beside the call.
-    pub tasks: Vec<Task>,
+    /// The socket whose read may block in this iteration.
+    pub may_block: Option<RawFd>,
+    /// When the earliest timer is due.
+    pub next_timer: Option<Instant>,
+    /// Spawned tasks, which run alongside the call.
+    pub tasks: Vec<BoxedTask>,
 }
 
 impl Default for PollSet {
     fn default() -> PollSet {
-        let (wanted, found, tasks) = (Vec::new(), Vec::new(), Vec::new());
+        let (interests, polled, tasks) = (Vec::new(), Vec::new(), Vec::new());
         PollSet {
             now: Instant::now(),
-            tasks_rest_since: None,
-            wanted,
-            found,
+            tasks_suspended_at: None,
+            interests,
+            polled,
             reader: None,
-            may_wait: None,
-            alarm: None,
+            may_block: None,
+            next_timer: None,
             tasks,
         }
     }
 }
 
 thread_local! {
-    /// Without a destructor, so that it is there to the very end of the thread; whoever puts a turn here takes it back.
-    static HERE: RefCell<ManuallyDrop<Option<Box<PollSet>>>> = const { RefCell::new(ManuallyDrop::new(None)) };
+    /// Has no destructor, so that it stays usable while the thread exits. The driver removes each set that it installs.
+    static CURRENT: RefCell<ManuallyDrop<Option<Box<PollSet>>>> = const { RefCell::new(ManuallyDrop::new(None)) };
 }
 
-/// Puts a turn in place; gives what was there.
-pub fn replace(turn: Option<Box<PollSet>>) -> Option<Box<PollSet>> {
-    HERE.with(|here| std::mem::replace(&mut **here.borrow_mut(), turn))
+/// Installs `set` on this thread and returns the previous one.
+pub fn replace(set: Option<Box<PollSet>>) -> Option<Box<PollSet>> {
+    CURRENT.with(|current| std::mem::replace(&mut **current.borrow_mut(), set))
 }
 
-/// None where no lane runs.
+/// Applies `change` to this thread's set. Returns `None` outside a lane.
 pub fn with<T>(change: impl FnOnce(&mut PollSet) -> T) -> Option<T> {
-    HERE.with(|here| here.borrow_mut().as_deref_mut().map(change))
+    CURRENT.with(|current| current.borrow_mut().as_deref_mut().map(change))
 }
 
 pub fn is_here() -> bool {
-    HERE.with(|here| here.borrow().is_some())
+    CURRENT.with(|current| current.borrow().is_some())
 }
 
-/// The time; None where no lane runs.
+/// The cached time, or `None` outside a lane.
 pub fn now() -> Option<Instant> {
-    with(|turn| turn.now)
+    with(|set| set.now)
 }
 
-/// Waits for news of a socket.
-pub fn want(descriptor: RawFd, interest: Interest) {
-    with(|turn| {
-        turn.wanted.push(PollFd::new(descriptor, interest));
+/// Adds a socket to the next wait.
+pub fn register(descriptor: RawFd, interest: Interest) {
+    with(|set| {
+        set.interests.push(PollFd::new(descriptor, interest));
         if interest == Interest::Read {
-            turn.reader = Some(descriptor);
+            set.reader = Some(descriptor);
         }
     });
 }
 
-/// Whether the read of a socket may wait for itself, because the lane has nothing else to do; it may do so once.
-pub fn may_wait(descriptor: RawFd) -> bool {
-    with(|turn| turn.may_wait.take_if(|may_wait| *may_wait == descriptor).is_some()).unwrap_or(false)
+/// Whether a read of this socket may block, because the lane has nothing else to do. True at most once per iteration.
+pub fn may_block(descriptor: RawFd) -> bool {
+    with(|set| set.may_block.take_if(|may_block| *may_block == descriptor).is_some()).unwrap_or(false)
 }
 
-/// Whether the last wait has brought news of it, which are told once.
+/// Returns whether the last wait found the socket ready, and clears that readiness.
 pub fn take_ready(descriptor: RawFd, interest: Interest) -> bool {
-    let take = |wanted: &mut PollFd| wanted.is(descriptor, interest) && wanted.take_ready();
-    with(|turn| turn.found.iter_mut().any(take)).unwrap_or(false)
+    let take = |entry: &mut PollFd| entry.is(descriptor, interest) && entry.take_ready();
+    with(|set| set.polled.iter_mut().any(take)).unwrap_or(false)
 }
 
-/// A socket that is new may have the descriptor of one that was closed in this turn.
+/// Discards stale readiness: a new socket may reuse the descriptor of one closed in this iteration.
 pub fn clear_ready(descriptor: RawFd) {
-    with(|turn| turn.found.retain(|wanted| !wanted.is_of(descriptor)));
+    with(|set| set.polled.retain(|entry| !entry.is_of(descriptor)));
 }
 
-/// Waits for a time: whether it has come; None where no lane runs.
-pub fn alarm(at: Instant) -> Option<bool> {
-    with(|turn| {
-        let has_come = at <= turn.tasks_rest_since.unwrap_or(turn.now);
-        if !has_come {
-            turn.alarm = Some(turn.alarm.map_or(at, |alarm| alarm.min(at)));
+/// Returns whether `at` has been reached, and sets a timer for it if not. Returns `None` outside a lane.
+pub fn poll_timer(at: Instant) -> Option<bool> {
+    with(|set| {
+        let is_due = at <= set.tasks_suspended_at.unwrap_or(set.now);
+        if !is_due {
+            set.next_timer = Some(set.next_timer.map_or(at, |next_timer| next_timer.min(at)));
         }
-        has_come
+        is_due
     })
 }

@@ -1,5 +1,6 @@
-//! A socket of a lane: asked directly, and waited for with all that the lane waits for. Where that is nothing else, as for nearly
-//! every answer, the read itself waits for a while: one system call does what two do otherwise.
+//! A socket on a lane. It makes its system calls directly and waits through the lane's `PollSet`. If the lane waits for
+//! nothing else, as for nearly every response, the read itself blocks briefly, which takes one system call instead of
+//! two.
 
 use std::io;
 use std::net::SocketAddr;
@@ -11,21 +12,21 @@ use std::task::{Context, Poll};
 use socket2::{Domain, Protocol, SockAddr, Socket, Type};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
-use super::driver::{LONGEST_READ, READS_MAY_WAIT};
+use super::driver::{MAX_BLOCKING_READ, READS_MAY_BLOCK};
 use super::poll_set;
 use crate::ffi::poll;
 use crate::ffi::poll::{Interest, Waiting};
 use crate::rt::clock;
 
 #[cfg(any(target_os = "linux", target_os = "android"))]
-const AT_ONCE: i32 = libc::MSG_DONTWAIT | libc::MSG_NOSIGNAL;
+const SEND_FLAGS: i32 = libc::MSG_DONTWAIT | libc::MSG_NOSIGNAL;
 #[cfg(not(any(target_os = "linux", target_os = "android")))]
-const AT_ONCE: i32 = libc::MSG_DONTWAIT;
+const SEND_FLAGS: i32 = libc::MSG_DONTWAIT;
 
-/// Where `READS_MAY_WAIT`, reads and writes would block: they say each time that they do not wait.
+/// If `READS_MAY_BLOCK`, the socket is in blocking mode, and each operation that must not block passes `MSG_DONTWAIT`.
 pub struct LaneSocket {
     socket: Socket,
-    /// Whether there may be more to read: the last read has filled all the room there was.
+    /// The last read filled the buffer, so more data may be available.
     may_have_more: bool,
 }
 
@@ -68,42 +69,42 @@ async fn connect(socket: Socket, address: &SockAddr) -> io::Result<LaneSocket> {
         }
         Err(error) => return Err(error),
     }
-    if READS_MAY_WAIT {
-        socket.set_read_timeout(Some(LONGEST_READ))?;
+    if READS_MAY_BLOCK {
+        socket.set_read_timeout(Some(MAX_BLOCKING_READ))?;
         socket.set_nonblocking(false)?;
     }
     Ok(LaneSocket { socket, may_have_more: false })
 }
 
 fn wait<T>(descriptor: RawFd, interest: Interest) -> Poll<T> {
-    poll_set::want(descriptor, interest);
+    poll_set::register(descriptor, interest);
     Poll::Pending
 }
 
 impl AsyncRead for LaneSocket {
-    /// An answer takes its time, so that the first question would be for nothing.
+    /// Waits before the first read: a response takes time, so an immediate read would be a wasted system call.
     fn poll_read(self: Pin<&mut Self>, _: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
-        let lane = self.get_mut();
-        let waiting = if poll_set::may_wait(lane.descriptor()) { Waiting::ForAWhile } else { Waiting::No };
-        let has_news = lane.may_have_more || poll_set::take_ready(lane.descriptor(), Interest::Read);
-        if waiting == Waiting::No && !has_news {
-            return wait(lane.descriptor(), Interest::Read);
+        let this = self.get_mut();
+        let waiting = if poll_set::may_block(this.descriptor()) { Waiting::ForAWhile } else { Waiting::No };
+        let is_readable = this.may_have_more || poll_set::take_ready(this.descriptor(), Interest::Read);
+        if waiting == Waiting::No && !is_readable {
+            return wait(this.descriptor(), Interest::Read);
         }
         loop {
-            let room = buffer.remaining();
-            let received = poll::receive(&lane.socket, buffer, waiting);
+            let capacity = buffer.remaining();
+            let received = poll::receive(&this.socket, buffer, waiting);
             if waiting == Waiting::ForAWhile {
                 clock::look();
             }
             match received {
                 Ok(received) => {
-                    lane.may_have_more = received == room;
+                    this.may_have_more = received == capacity;
                     return Poll::Ready(Ok(()));
                 }
                 Err(error) if error.kind() == io::ErrorKind::Interrupted && waiting == Waiting::No => {}
                 Err(error) if matches!(error.kind(), io::ErrorKind::WouldBlock | io::ErrorKind::Interrupted) => {
-                    lane.may_have_more = false;
-                    return wait(lane.descriptor(), Interest::Read);
+                    this.may_have_more = false;
+                    return wait(this.descriptor(), Interest::Read);
                 }
                 Err(error) => return Poll::Ready(Err(error)),
             }
@@ -114,7 +115,7 @@ impl AsyncRead for LaneSocket {
 impl AsyncWrite for LaneSocket {
     fn poll_write(self: Pin<&mut Self>, _: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         loop {
-            match self.socket.send_with_flags(bytes, AT_ONCE) {
+            match self.socket.send_with_flags(bytes, SEND_FLAGS) {
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
                 Err(error) if error.kind() == io::ErrorKind::WouldBlock => {
                     return wait(self.descriptor(), Interest::Write);
@@ -142,7 +143,7 @@ mod tests {
     use super::*;
     use crate::rt::lane::driver::Driver;
 
-    // A descriptor that is closed is the next one that is made.
+    // Relies on the next socket reusing the descriptor that was just closed.
     #[cfg(target_os = "linux")]
     #[test]
     fn news_of_a_closed_socket_are_not_taken_for_those_of_the_next_one() {
@@ -156,11 +157,11 @@ mod tests {
         let connecting = async {
             let descriptor = ours.as_ref().map(AsRawFd::as_raw_fd).expect("open");
             let mut has_waited = false;
-            let one_turn = std::future::poll_fn(|_| match std::mem::replace(&mut has_waited, true) {
+            let one_iteration = std::future::poll_fn(|_| match std::mem::replace(&mut has_waited, true) {
                 true => Poll::Ready(()),
                 false => wait::<()>(descriptor, Interest::Write),
             });
-            one_turn.await;
+            one_iteration.await;
             drop(ours.take());
             clock::timeout(Duration::from_millis(100), LaneSocket::connect_tcp(address)).await.is_err()
         };

@@ -1,4 +1,4 @@
-//! Wakes a lane, from whatever thread: it is polled once more, or its wait for sockets ends.
+//! Wakes a lane from any thread. A running lane polls once more, and a waiting lane returns from `poll`.
 
 use std::os::fd::RawFd;
 use std::sync::Arc;
@@ -17,40 +17,40 @@ pub struct Wakeup {
 }
 
 impl Wakeup {
-    /// None when the process has no descriptor left.
+    /// Returns `None` if the process is out of descriptors.
     pub fn new() -> Option<Wakeup> {
         Some(Wakeup { state: AtomicU8::new(IDLE), readiness: Readiness::new()? })
     }
 
-    /// Readable when somebody has woken the lane that waits.
+    /// Becomes readable when the lane is woken during a wait.
     pub fn descriptor(&self) -> RawFd {
         self.readiness.descriptor()
     }
 
-    /// What was woken before is of no interest any more.
-    pub fn forget(&self) {
-        // Whoever woke it before must be seen by what is polled next, which a store would not ensure.
+    /// Discards earlier wakeups.
+    pub fn reset(&self) {
+        // The next poll must see the writes of earlier wakers, which a plain store would not ensure.
         self.state.swap(IDLE, Ordering::AcqRel);
     }
 
-    /// Whether it was woken meanwhile: then there is nothing to wait for.
+    /// Whether a wakeup is pending, in which case the lane must not block.
     pub fn is_woken(&self) -> bool {
         self.state.load(Ordering::Acquire) == WOKEN
     }
 
-    /// False when it was woken meanwhile: then there is nothing to wait for.
+    /// Marks the lane as waiting. Returns false if a wakeup was pending, in which case the lane must not block.
     pub fn begin_wait(&self) -> bool {
         let waits = self.state.compare_exchange(IDLE, WAITING, Ordering::AcqRel, Ordering::Acquire).is_ok();
         if !waits {
-            self.forget();
+            self.reset();
         }
         waits
     }
 
-    /// `has_news`: whether the descriptor has become readable.
-    pub fn end_wait(&self, has_news: bool) {
-        self.forget();
-        if has_news {
+    /// Ends a wait. `is_readable` is whether the descriptor became readable.
+    pub fn end_wait(&self, is_readable: bool) {
+        self.reset();
+        if is_readable {
             self.readiness.lower();
         }
     }

@@ -1,4 +1,4 @@
-//! What the library's threads meet at, compiled with the locks of the model checker: the very files of `src/rt`.
+//! Compiles the synchronization code of `src/rt`, unchanged, against loom's locks and atomics.
 // Their unit tests belong to the library, and are compiled there.
 #![cfg(not(test))]
 
@@ -11,14 +11,14 @@ pub mod rt {
         pub mod wakeup;
     }
 
-    /// In place of `src/rt/sync.rs`.
+    /// Replaces `src/rt/sync.rs`.
     pub mod sync {
         pub use loom::sync::atomic::{AtomicU8, Ordering};
         pub use loom::sync::{Condvar, Mutex, MutexGuard};
         pub use std::process::id as process_id;
     }
 
-    /// In place of `src/rt/callback/mod.rs`: the model's threads are no threads of the system.
+    /// Replaces `src/rt/callback/mod.rs`, because loom's threads need loom's thread-local storage.
     pub mod callback {
         pub mod queue;
         pub mod task;
@@ -40,7 +40,7 @@ pub mod rt {
     }
 }
 
-/// In place of `src/ffi`: a descriptor that is readable, and what waits for it.
+/// Replaces `src/ffi` with a model of a readiness descriptor.
 pub mod ffi {
     pub mod readiness {
         use loom::sync::{Condvar, Mutex};
@@ -56,7 +56,7 @@ pub mod ffi {
                 Some(Readiness::default())
             }
 
-            /// The model's lanes wait at the very descriptor.
+            /// Blocks until the descriptor is readable, which stands in for `poll`.
             pub fn descriptor(&self) -> i32 {
                 let mut is_raised = self.is_raised.lock().expect("unpoisoned");
                 while !*is_raised {

@@ -1,4 +1,4 @@
-//! A task that runs where callbacks run, in every order of wakes, steps and the end of its place.
+//! Checks `CallbackTask` in every interleaving of wakeups, steps and the closing of its queue.
 
 use std::sync::Arc;
 use std::task::{Poll, Waker};
@@ -11,25 +11,25 @@ use loom::thread;
 
 type Queue = Arc<CallbackQueue<()>>;
 
-/// A closed queue gives the job back, and it is dropped here.
-struct In(Queue);
+/// Drops the jobs that a closed queue rejects.
+struct QueueExecutor(Queue);
 
-impl Executor for In {
+impl Executor for QueueExecutor {
     fn push(&self, job: Job) {
         drop(self.0.push(job));
     }
 }
 
-/// News of a number of things, as a watch has them.
+/// A count of pending events, like those of a watch.
 #[derive(Default)]
-struct News(Mutex<(usize, Option<Waker>)>);
+struct Events(Mutex<(usize, Option<Waker>)>);
 
-impl News {
-    fn bring(&self) {
+impl Events {
+    fn send(&self) {
         let waker = {
             let mut state = self.0.lock().expect("unpoisoned");
             state.0 += 1;
-            // Kept, as one who waits for several things is known to each.
+            // Keep the waker: a task that waits for several sources stays registered with each.
             state.1.clone()
         };
         waker.into_iter().for_each(Waker::wake);
@@ -49,24 +49,24 @@ impl News {
     }
 }
 
-struct Held(Arc<AtomicUsize>);
+struct DropCounter(Arc<AtomicUsize>);
 
-impl Drop for Held {
+impl Drop for DropCounter {
     fn drop(&mut self) {
         self.0.fetch_add(1, Ordering::SeqCst);
     }
 }
 
-/// A task that counts two pieces of news, and its own end.
+/// A task that takes two events, and counts them and its own drop.
 fn counting(
-    news: &Arc<News>,
+    events: &Arc<Events>,
     seen: &Arc<AtomicUsize>,
-    gone: &Arc<AtomicUsize>,
+    dropped: &Arc<AtomicUsize>,
 ) -> impl Future<Output = ()> + Send + use<> {
-    let (news, seen, held) = (news.clone(), seen.clone(), Held(gone.clone()));
+    let (events, seen, held) = (events.clone(), seen.clone(), DropCounter(dropped.clone()));
     async move {
         for _ in 0..2 {
-            news.take().await;
+            events.take().await;
             seen.fetch_add(1, Ordering::SeqCst);
             next_step().await;
         }
@@ -74,7 +74,7 @@ fn counting(
     }
 }
 
-fn number() -> Arc<AtomicUsize> {
+fn counter() -> Arc<AtomicUsize> {
     Arc::new(AtomicUsize::new(0))
 }
 
@@ -83,19 +83,19 @@ fn no_wake_is_lost_while_a_step_runs() {
     let mut model = loom::model::Builder::new();
     model.preemption_bound = Some(3);
     model.check(|| {
-        let (queue, news, seen, gone) = (Queue::default(), Arc::new(News::default()), number(), number());
-        CallbackTask::begin(In(queue.clone()), counting(&news, &seen, &gone));
-        let bringing = news.clone();
-        let bringer = thread::spawn(move || bringing.bring());
-        news.bring();
-        while gone.load(Ordering::SeqCst) == 0 {
+        let (queue, events, seen, dropped) = (Queue::default(), Arc::new(Events::default()), counter(), counter());
+        CallbackTask::begin(QueueExecutor(queue.clone()), counting(&events, &seen, &dropped));
+        let sending = events.clone();
+        let sender = thread::spawn(move || sending.send());
+        events.send();
+        while dropped.load(Ordering::SeqCst) == 0 {
             if queue.is_empty() {
                 thread::yield_now();
             }
             queue.poll(Patience::None, 1);
         }
-        bringer.join().expect("no panic");
-        assert_eq!((seen.load(Ordering::SeqCst), gone.load(Ordering::SeqCst)), (2, 1));
+        sender.join().expect("no panic");
+        assert_eq!((seen.load(Ordering::SeqCst), dropped.load(Ordering::SeqCst)), (2, 1));
     });
 }
 
@@ -104,18 +104,18 @@ fn a_task_is_dropped_once_when_its_place_goes_while_it_is_woken() {
     let mut model = loom::model::Builder::new();
     model.preemption_bound = Some(3);
     model.check(|| {
-        let (queue, news, seen, gone) = (Queue::default(), Arc::new(News::default()), number(), number());
-        CallbackTask::begin(In(queue.clone()), counting(&news, &seen, &gone));
-        let bringing = news.clone();
-        let bringer = thread::spawn(move || bringing.bring());
+        let (queue, events, seen, dropped) = (Queue::default(), Arc::new(Events::default()), counter(), counter());
+        CallbackTask::begin(QueueExecutor(queue.clone()), counting(&events, &seen, &dropped));
+        let sending = events.clone();
+        let sender = thread::spawn(move || sending.send());
         let polling = queue.clone();
         let poller = thread::spawn(move || polling.poll(Patience::None, 1));
         queue.close();
-        bringer.join().expect("no panic");
+        sender.join().expect("no panic");
         poller.join().expect("no panic");
-        // A task that rests is told when something comes, as the library tells it that its queue is freed.
-        news.bring();
-        assert_eq!(gone.load(Ordering::SeqCst), 1);
+        // An idle task notices the closed queue only when woken. The library wakes it when the queue is freed.
+        events.send();
+        assert_eq!(dropped.load(Ordering::SeqCst), 1);
         assert!(seen.load(Ordering::SeqCst) <= 1);
     });
 }

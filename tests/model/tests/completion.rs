@@ -1,4 +1,4 @@
-//! A future in every order of complete, callback, wait and take.
+//! Checks `Completion` in every interleaving of complete, callback, wait and take.
 
 use std::sync::Arc;
 
@@ -16,12 +16,12 @@ fn counting(count: &Arc<AtomicUsize>) -> Box<dyn FnOnce() + Send> {
 #[test]
 fn a_callback_is_told_once_whether_it_or_the_result_comes_first() {
     loom::model(|| {
-        let (completion, told) = (Arc::new(Completion::default()), Arc::new(AtomicUsize::new(0)));
+        let (completion, notified) = (Arc::new(Completion::default()), Arc::new(AtomicUsize::new(0)));
         let completing = completion.clone();
         let completer = thread::spawn(move || completing.complete(7));
-        assert_eq!(completion.on_ready(counting(&told)), Ok(()));
+        assert_eq!(completion.on_ready(counting(&notified)), Ok(()));
         assert_eq!(completer.join().expect("no panic"), None);
-        assert_eq!(told.load(Ordering::SeqCst), 1);
+        assert_eq!(notified.load(Ordering::SeqCst), 1);
         assert_eq!(completion.take(), Taken::Result(7));
     });
 }
@@ -29,15 +29,15 @@ fn a_callback_is_told_once_whether_it_or_the_result_comes_first() {
 #[test]
 fn of_two_results_one_counts_and_the_callback_is_told_once() {
     loom::model(|| {
-        let (completion, told) = (Arc::new(Completion::default()), Arc::new(AtomicUsize::new(0)));
+        let (completion, notified) = (Arc::new(Completion::default()), Arc::new(AtomicUsize::new(0)));
         let completing = completion.clone();
         let other = thread::spawn(move || completing.complete(1).is_none());
-        let registering = (completion.clone(), counting(&told));
+        let registering = (completion.clone(), counting(&notified));
         let registrar = thread::spawn(move || registering.0.on_ready(registering.1));
         let mine = completion.complete(2).is_none();
         assert!(mine ^ other.join().expect("no panic"));
         assert_eq!(registrar.join().expect("no panic"), Ok(()));
-        assert_eq!(told.load(Ordering::SeqCst), 1);
+        assert_eq!(notified.load(Ordering::SeqCst), 1);
         assert_eq!(completion.take(), Taken::Result(if mine { 2 } else { 1 }));
     });
 }
@@ -45,14 +45,14 @@ fn of_two_results_one_counts_and_the_callback_is_told_once() {
 #[test]
 fn of_two_callbacks_one_is_registered() {
     loom::model(|| {
-        let (completion, told) = (Arc::new(Completion::default()), Arc::new(AtomicUsize::new(0)));
-        let registering = (completion.clone(), counting(&told));
+        let (completion, notified) = (Arc::new(Completion::default()), Arc::new(AtomicUsize::new(0)));
+        let registering = (completion.clone(), counting(&notified));
         let registrar = thread::spawn(move || registering.0.on_ready(registering.1));
-        let mine = completion.on_ready(counting(&told));
+        let mine = completion.on_ready(counting(&notified));
         completion.complete(7);
         let other = registrar.join().expect("no panic");
         assert_ne!(mine, other, "one of the two");
-        assert_eq!(told.load(Ordering::SeqCst), 1);
+        assert_eq!(notified.load(Ordering::SeqCst), 1);
     });
 }
 

@@ -1,4 +1,4 @@
-//! A queue in every order of push, poll, wakeup and close.
+//! Checks `CallbackQueue` in every interleaving of push, poll, wakeup and close.
 
 use std::sync::Arc;
 
@@ -27,16 +27,16 @@ fn queue() -> (Queue, Flag) {
     (queue, flag)
 }
 
-/// Counts in one place that it ran, in another that it is gone.
+/// Counts how many jobs ran and how many were dropped.
 #[derive(Clone)]
 struct Counts {
     ran: Arc<AtomicUsize>,
-    gone: Arc<AtomicUsize>,
+    dropped: Arc<AtomicUsize>,
 }
 
-struct Held(Arc<AtomicUsize>);
+struct DropCounter(Arc<AtomicUsize>);
 
-impl Drop for Held {
+impl Drop for DropCounter {
     fn drop(&mut self) {
         self.0.fetch_add(1, Ordering::SeqCst);
     }
@@ -44,19 +44,19 @@ impl Drop for Held {
 
 impl Counts {
     fn new() -> Counts {
-        Counts { ran: Arc::new(AtomicUsize::new(0)), gone: Arc::new(AtomicUsize::new(0)) }
+        Counts { ran: Arc::new(AtomicUsize::new(0)), dropped: Arc::new(AtomicUsize::new(0)) }
     }
 
     fn job(&self) -> Job {
-        let (ran, held) = (self.ran.clone(), Held(self.gone.clone()));
+        let (ran, held) = (self.ran.clone(), DropCounter(self.dropped.clone()));
         Box::new(move || {
             callback::call(|| ran.fetch_add(1, Ordering::SeqCst));
             drop(held);
         })
     }
 
-    fn now(&self) -> (usize, usize) {
-        (self.ran.load(Ordering::SeqCst), self.gone.load(Ordering::SeqCst))
+    fn get(&self) -> (usize, usize) {
+        (self.ran.load(Ordering::SeqCst), self.dropped.load(Ordering::SeqCst))
     }
 }
 
@@ -76,7 +76,7 @@ fn no_job_is_lost_and_nobody_waits_for_ever() {
         assert!(queue.push(counts.job()).is_ok());
         poll_until(&queue, 2);
         pusher.join().expect("no panic");
-        assert_eq!(counts.now(), (2, 2));
+        assert_eq!(counts.get(), (2, 2));
         assert!(!flag.0.load(Ordering::SeqCst), "nothing waits, and the event loop may sleep");
     });
 }
@@ -97,7 +97,7 @@ fn two_threads_that_poll_get_a_job_each() {
         poll_until(&queue, 1);
         poller.join().expect("no panic");
         pusher.join().expect("no panic");
-        assert_eq!(counts.now(), (2, 2));
+        assert_eq!(counts.get(), (2, 2));
         assert!(!flag.0.load(Ordering::SeqCst));
     });
 }
@@ -127,7 +127,7 @@ fn a_job_is_run_or_dropped_once_when_the_queue_closes_meanwhile() {
         queue.close();
         pusher.join().expect("no panic");
         let ran = poller.join().expect("no panic");
-        assert_eq!(counts.now(), (usize::try_from(ran).expect("small"), 1));
+        assert_eq!(counts.get(), (usize::try_from(ran).expect("small"), 1));
     });
 }
 

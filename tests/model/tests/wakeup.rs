@@ -1,4 +1,4 @@
-//! Waking a lane: whatever was said before it was woken is seen by what it polls then, or it is woken once more.
+//! Checks that a lane loses no wakeup: its next poll sees every write made before the wakeup, or it is woken again.
 
 use std::sync::Arc;
 use std::task::Wake;
@@ -9,27 +9,27 @@ use loom::thread;
 
 #[test]
 fn a_lane_does_not_wait_for_what_it_was_woken_for() {
-    // With more there are thousands of orders, and none that shows anything else.
+    // A higher bound adds thousands of interleavings but no new behaviour.
     let mut model = loom::model::Builder::new();
     model.preemption_bound = Some(2);
     model.check(|| {
         let wakeup = Arc::new(Wakeup::new().expect("a descriptor"));
-        let told = Arc::new([AtomicBool::new(false), AtomicBool::new(false)]);
-        let telling: Vec<_> = (0..2)
-            .map(|teller| {
-                let (wakeup, told) = (wakeup.clone(), told.clone());
+        let flags = Arc::new([AtomicBool::new(false), AtomicBool::new(false)]);
+        let writers: Vec<_> = (0..2)
+            .map(|writer| {
+                let (wakeup, flags) = (wakeup.clone(), flags.clone());
                 thread::spawn(move || {
-                    told[teller].store(true, Ordering::Release);
+                    flags[writer].store(true, Ordering::Release);
                     wakeup.wake_by_ref();
                 })
             })
             .collect();
-        while !told.iter().all(|told| told.load(Ordering::Acquire)) {
+        while !flags.iter().all(|flag| flag.load(Ordering::Acquire)) {
             if wakeup.begin_wait() {
                 wakeup.descriptor();
                 wakeup.end_wait(true);
             }
         }
-        telling.into_iter().for_each(|teller| teller.join().expect("no panic"));
+        writers.into_iter().for_each(|writer| writer.join().expect("no panic"));
     });
 }
