@@ -11,45 +11,44 @@ use crate::common::status::Status;
 use crate::net::grpc::status::Refusal;
 use crate::types::member::Member;
 use crate::types::value::Value;
-use crate::v3;
-use crate::v3::Api;
 use crate::v3::endpoint_session::{EndpointSession, Interrupted};
 use crate::v3::messages::{
     MemberAddRequest, MemberAddResponse, MemberListRequest, MemberListResponse, MemberRemoveRequest,
     MemberRemoveResponse, MemberUpdateRequest, MemberUpdateResponse, StatusRequest, StatusResponse,
 };
 use crate::v3::procedure::{BoxedAnswer, Procedure};
+use crate::v3::{Api, messages, method};
 
 pub async fn list(api: Api) -> Result<Vec<Member>> {
     let answered = list_at(&api, &api.caller.all_endpoints()).await?;
     memory::collected(answered.answer.members.into_iter().map(member), "a list of members")
 }
 
-/// What one member knows, as in v2: where the quorum is lost, the list is wanted most.
+/// Reads one member's local list, as v2 does, because the list is needed most when the quorum is lost.
 pub async fn list_at(api: &Api, destination: &Destination) -> Result<Answered<MemberListResponse>> {
     let request = MemberListRequest { linearizable: false };
-    unary::run_at(api, destination, v3::method::MEMBER_LIST, &request, Effect::Read, refusals(&|_| None)).await
+    unary::run_at(api, destination, method::MEMBER_LIST, &request, Effect::Read, refusals(&|_| None)).await
 }
 
 pub async fn add(api: Api, peer_urls: Vec<String>) -> Result<Member> {
     let request = MemberAddRequest { peer_urls, is_learner: false };
-    let asked = unary::run(&api, v3::method::MEMBER_ADD, &request, Effect::OneShotWrite, refusals(&explain));
-    let answer: MemberAddResponse = asked.await?;
-    Ok(member(answer.member.unwrap_or_default()))
+    let call = unary::run(&api, method::MEMBER_ADD, &request, Effect::OneShotWrite, refusals(&explain));
+    let response: MemberAddResponse = call.await?;
+    Ok(member(response.member.unwrap_or_default()))
 }
 
 pub async fn remove(api: Api, id: String) -> Result<()> {
-    let request = MemberRemoveRequest { id: number(&id)? };
+    let request = MemberRemoveRequest { id: parse_id(&id)? };
     let explain = |refusal: &Refusal| explain_with_id(refusal, &id);
-    let asked = unary::run(&api, v3::method::MEMBER_REMOVE, &request, Effect::OneShotWrite, refusals(&explain));
-    asked.await.map(|_: MemberRemoveResponse| ())
+    let call = unary::run(&api, method::MEMBER_REMOVE, &request, Effect::OneShotWrite, refusals(&explain));
+    call.await.map(|_: MemberRemoveResponse| ())
 }
 
 pub async fn update(api: Api, id: String, peer_urls: Vec<String>) -> Result<()> {
-    let request = MemberUpdateRequest { id: number(&id)?, peer_urls };
+    let request = MemberUpdateRequest { id: parse_id(&id)?, peer_urls };
     let explain = |refusal: &Refusal| explain_with_id(refusal, &id);
-    let asked = unary::run(&api, v3::method::MEMBER_UPDATE, &request, Effect::OneShotWrite, refusals(&explain));
-    asked.await.map(|_: MemberUpdateResponse| ())
+    let call = unary::run(&api, method::MEMBER_UPDATE, &request, Effect::OneShotWrite, refusals(&explain));
+    call.await.map(|_: MemberUpdateResponse| ())
 }
 
 pub async fn leader(api: &Api, destination: &Destination) -> Result<Member> {
@@ -60,13 +59,13 @@ pub async fn leader(api: &Api, destination: &Destination) -> Result<Member> {
     .ok_or_else(|| Error::new(Status::Internal, "the question for the leader has brought no member"))
 }
 
-/// In lower-case hexadecimal, as v2 writes it.
-fn member(member: v3::messages::Member) -> Member {
-    let v3::messages::Member { id, name, peer_urls, client_urls, .. } = member;
+/// Formats the id in lower-case hexadecimal, as v2 does.
+fn member(member: messages::Member) -> Member {
+    let messages::Member { id, name, peer_urls, client_urls, .. } = member;
     Member { id: format!("{id:x}"), name, peer_urls, client_urls }
 }
 
-fn number(id: &str) -> Result<u64> {
+fn parse_id(id: &str) -> Result<u64> {
     let digits = id.bytes().all(|byte| byte.is_ascii_hexdigit()).then_some(id);
     let number = digits.and_then(|digits| u64::from_str_radix(digits, 16).ok());
     number.ok_or_else(|| {
@@ -81,15 +80,15 @@ fn refusals<'a>(explain: &'a (dyn Fn(&Refusal) -> Option<V2Error> + Sync)) -> Re
 }
 
 fn explain(refusal: &Refusal) -> Option<V2Error> {
-    let says = |part: &str| refusal.message.contains(part);
+    let contains = |part: &str| refusal.message.contains(part);
     let conflict = |message: &str| {
         let advice = "etcd_members_list shows which member has it";
         Some(V2Error { http_status: 409, message: message.to_owned(), advice })
     };
     match () {
-        () if says("Peer URLs already exists") => conflict("membership: peerURL exists"),
-        () if says("member ID already exist") => conflict("membership: ID exists"),
-        () if says("unhealthy cluster") || says("not enough started members") => Some(V2Error {
+        () if contains("Peer URLs already exists") => conflict("membership: peerURL exists"),
+        () if contains("member ID already exist") => conflict("membership: ID exists"),
+        () if contains("unhealthy cluster") || contains("not enough started members") => Some(V2Error {
             http_status: 500,
             message: refusal.message.clone(),
             advice: "the change would cost the cluster its quorum, or its members have met a moment ago: start those \
@@ -109,29 +108,29 @@ fn no_such_member(id: &str) -> V2Error {
     V2Error { http_status: 404, message: format!("No such member: {id}"), advice }
 }
 
-/// Whom a member takes for the leader, and what it knows of it.
+/// Asks one member for the leader's id, then finds the leader in its member list.
 struct Leader;
 
 impl Procedure for Leader {
-    fn refused_as(&self) -> Status {
+    fn refusal_status(&self) -> Status {
         Status::Members
     }
 
     fn run<'a>(&'a self, session: EndpointSession<'a>) -> BoxedAnswer<'a> {
         Box::pin(async move {
-            let status: StatusResponse = match session.send_auxiliary(v3::method::STATUS, &StatusRequest {}).await {
-                // The security fixes of March 2026 asked for it, and the next versions did not any more.
+            let status: StatusResponse = match session.send_auxiliary(method::STATUS, &StatusRequest {}).await {
+                // The security releases of March 2026 require the root role for this; later versions do not.
                 Err(Interrupted::Refused(refusal)) if refusal.message.contains("permission denied") => {
                     return Err(needs_root(refusal, session.endpoint).into());
                 }
-                answer => answer?,
+                result => result?,
             };
             if status.leader == 0 {
                 return Err(Interrupted::Failed(Failed::Unknown(no_leader(session.endpoint))));
             }
             let request = MemberListRequest { linearizable: false };
-            let list: MemberListResponse = session.send_auxiliary(v3::method::MEMBER_LIST, &request).await?;
-            // etcd's grpc-proxy tells itself, and others of its kind, in place of the members. They have no ids.
+            let list: MemberListResponse = session.send_auxiliary(method::MEMBER_LIST, &request).await?;
+            // etcd's grpc-proxy lists itself and other proxies instead of the members. They have no ids.
             if list.members.first().is_some_and(|member| member.id == 0) {
                 return Err(without_members(session.endpoint).into());
             }
@@ -146,8 +145,8 @@ impl Procedure for Leader {
 fn needs_root(refusal: Refusal, endpoint: &Endpoint) -> Error {
     let advice =
         "this version of etcd tells the leader to users with the role root alone; 3.5.32 and 3.6.12 tell everybody";
-    let told = V2Error { http_status: 401, message: "Insufficient credentials".to_owned(), advice };
-    told.error(Status::Members, endpoint.url(), refusal.message)
+    let v2_error = V2Error { http_status: 401, message: "Insufficient credentials".to_owned(), advice };
+    v2_error.error(Status::Members, endpoint.url(), refusal.message)
 }
 
 fn without_members(endpoint: &Endpoint) -> Error {

@@ -1,4 +1,12 @@
-//! TODO
+//! v2's calls on an etcd that serves only v3. This folder emulates the key tree, TTLs, watch events, members, users and
+//! roles, and reports failures with v2's codes and texts. Native v3 operations belong in the v3 folder.
+//!
+//! Main types: `State` (a client's state between calls), `TreeKey` (a v2 key among v3's flat keys) and `V3Follower`
+//! (the task of a watcher).
+//!
+//! Start reading at `members.rs`, the simplest API, and `unary.rs`, which runs calls of one request. `keys/mod.rs` is
+//! the entry point of get, set and delete. `watch/follower.rs` resumes a watch after a reconnect. `auth/roles.rs` and
+//! `auth/key_range.rs` translate v2's permissions for v3.
 #![forbid(unsafe_code)]
 
 pub mod auth;

@@ -1,4 +1,4 @@
-//! What a client keeps between keys calls on v3.
+//! The state that a client keeps between keys calls on v3.
 
 use std::sync::atomic::AtomicBool;
 
@@ -12,5 +12,5 @@ pub struct State {
     pub overwrite_hint: OverwriteHint,
     pub spare_leases: SpareLeases,
     /// Set once etcd has refused to show this user keys without a leading slash.
-    pub is_kept_inside: AtomicBool,
+    pub is_outside_forbidden: AtomicBool,
 }

@@ -1,4 +1,4 @@
-//! A call of one request, as all APIs but that of the keys make them.
+//! Runs a call of a single request and translates its refusal. The members and auth APIs use it.
 
 use bytes::Bytes;
 use prost::Message;
@@ -10,43 +10,42 @@ use crate::common::status::Status;
 use crate::net::grpc::message::encode;
 use crate::net::grpc::status::Refusal;
 use crate::types::value::Value;
-use crate::v3;
-use crate::v3::Api;
 use crate::v3::decode::Decode;
 use crate::v3::endpoint_session::{EndpointSession, Interrupted, decode};
 use crate::v3::procedure::{BoxedAnswer, Procedure};
+use crate::v3::{Api, refusal};
 
-/// How v2 refuses the same.
+/// The v2 equivalent of a v3 refusal.
 #[derive(Debug)]
 pub struct V2Error {
     pub http_status: u16,
     pub message: String,
-    /// What to do next; empty where the words say it all.
+    /// Advice for the user; empty if the message is enough.
     pub advice: &'static str,
 }
 
-/// What an API makes of refusals.
+/// How an API converts refusals to errors.
 #[derive(Clone, Copy)]
 pub struct Refusals<'a> {
     pub status: Status,
-    /// None for those that v2 does not know.
+    /// Returns None for a refusal that has no v2 equivalent.
     pub explain: &'a (dyn Fn(&Refusal) -> Option<V2Error> + Sync),
 }
 
 impl Refusals<'_> {
     pub fn error(&self, refusal: Refusal, endpoint: &Endpoint) -> Error {
-        if v3::refusal::is_for_rights(&refusal) {
-            return v3::refusal::refused(refusal, endpoint, self.status);
+        if refusal::is_auth_failure(&refusal) {
+            return refusal::refused(refusal, endpoint, self.status);
         }
         match (self.explain)(&refusal) {
-            Some(told) => told.error(self.status, endpoint.url(), refusal.message),
-            None => v3::refusal::refused(refusal, endpoint, self.status),
+            Some(v2_error) => v2_error.error(self.status, endpoint.url(), refusal.message),
+            None => refusal::refused(refusal, endpoint, self.status),
         }
     }
 }
 
 impl V2Error {
-    /// The cause is in the words of v3, where there are any.
+    /// `cause` is v3's text, if there is one.
     pub fn error(self, status: Status, endpoint: &str, cause: String) -> Error {
         let V2Error { http_status, message, advice } = self;
         let separator = if advice.is_empty() { "" } else { "; " };
@@ -56,19 +55,19 @@ impl V2Error {
     }
 }
 
-struct OneRequest<'a> {
+struct UnaryProcedure<'a> {
     method: &'static str,
     message: Bytes,
     effect: Effect,
     refusals: Refusals<'a>,
 }
 
-impl Procedure for OneRequest<'_> {
+impl Procedure for UnaryProcedure<'_> {
     fn effect(&self) -> Effect {
         self.effect
     }
 
-    fn refused_as(&self) -> Status {
+    fn refusal_status(&self) -> Status {
         self.refusals.status
     }
 
@@ -77,13 +76,13 @@ impl Procedure for OneRequest<'_> {
             match session.send_encoded(self.method, self.message.clone(), self.effect).await {
                 Ok(answer) => Ok(Value::Message(answer)),
                 Err(Interrupted::Refused(refusal)) => Err(self.refusals.error(refusal, session.endpoint).into()),
-                Err(stop) => Err(stop),
+                Err(interrupted) => Err(interrupted),
             }
         })
     }
 }
 
-/// The answer of v3, or the error that a refusal is.
+/// Runs the call at the client's endpoints and decodes the response.
 pub async fn run<A: Decode>(
     api: &Api,
     method: &'static str,
@@ -96,7 +95,7 @@ pub async fn run<A: Decode>(
     Ok(answered.answer)
 }
 
-/// The same at other endpoints than those of the client, with the one that has answered.
+/// Like `run`, but at the given endpoints. Also returns the endpoint that responded.
 pub async fn run_at<A: Decode>(
     api: &Api,
     destination: &Destination,
@@ -105,7 +104,7 @@ pub async fn run_at<A: Decode>(
     effect: Effect,
     refusals: Refusals<'_>,
 ) -> Result<Answered<A>> {
-    let procedure = OneRequest { method, message: encode(request)?, effect, refusals };
+    let procedure = UnaryProcedure { method, message: encode(request)?, effect, refusals };
     let Answered { answer, endpoint, outcome, errors } = api.run_at(destination, &procedure).await?;
     let message: Bytes = answer.try_into()?;
     let answer = decode(&endpoint, method, message, effect, api.config().max_body)?;

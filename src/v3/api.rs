@@ -1,4 +1,4 @@
-//! The entry to the v3 API: every call over gRPC starts at `Api`.
+//! The entry point of the v3 API: every call over gRPC starts at `Api`.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use crate::common::error::{Outcome, Result};
 use crate::rt::context::Context;
 use crate::types::value::Value;
 
-/// What a client keeps for v3. It has no pointer to the cluster, which would form a cycle through the cluster's probe.
+/// A client's v3 state. It has no pointer to the cluster, which would form a cycle through the cluster's probe.
 #[derive(Default)]
 pub struct State {
     pub logins: Logins,
@@ -37,7 +37,7 @@ impl Api {
         self.caller.config()
     }
 
-    /// See `Caller::for_several`.
+    /// See `Caller::with_shared_deadline`.
     pub fn with_shared_deadline(self) -> Api {
         Api { caller: self.caller.with_shared_deadline(), ..self }
     }
@@ -48,7 +48,7 @@ impl Api {
         Api { caller, state: self.state.clone() }
     }
 
-    /// Carries a procedure out at one of the endpoints.
+    /// Runs a procedure at the client's endpoints, with failover.
     pub async fn run(&self, procedure: &dyn Procedure) -> Result<Value> {
         let answered = self.run_at(&self.caller.all_endpoints(), procedure).await?;
         let was_resent = answered.outcome != Outcome::NotApplied;
@@ -58,14 +58,14 @@ impl Api {
         })
     }
 
-    /// As `run` at any endpoints, with the one that has answered.
+    /// Like `run`, but at the given endpoints. Also returns the endpoint that responded.
     pub async fn run_at(&self, destination: &Destination, procedure: &dyn Procedure) -> Result<Answered<Value>> {
         let Destination { endpoints, with_credentials } = destination;
         let with_credentials = *with_credentials;
         let attempt = GrpcAttempt { api: self, procedure, with_credentials };
-        let subject = CallInfo { effect: procedure.effect(), text: procedure.subject() };
-        let asking = call::run(&self.caller, &attempt, subject, endpoints);
-        let Answered { answer, endpoint, outcome, errors } = Box::pin(asking).await?;
+        let info = CallInfo { effect: procedure.effect(), text: procedure.subject() };
+        let running = call::run(&self.caller, &attempt, info, endpoints);
+        let Answered { answer, endpoint, outcome, errors } = Box::pin(running).await?;
         match answer {
             Ok(answer) => Ok(Answered { answer, endpoint, outcome, errors }),
             Err(error) => Err(error.with_outcome(outcome).with_list(errors)),

@@ -1,14 +1,14 @@
-//! Which cluster a server belongs to, asked on a connection that has carried no call. The answer to a watch tells it to everybody:
-//! a list of the members is for users alone where auth is enabled.
+//! Fetches a server's cluster id on a connection that no call has used yet. It uses a watch, whose response has the id
+//! even without a login; the member list needs one when auth is enabled.
 
 use bytes::Bytes;
 use prost::Message;
 
-use super::maintenance::ABSENT;
+use super::maintenance::ABSENT_KEY;
 use super::messages::WatchResponse;
 use super::method;
-use super::watch::connect::LEAST_LIMIT;
-use super::watch::requests::question;
+use super::watch::connect::MIN_RESPONSE_LIMIT;
+use super::watch::requests::probe;
 use super::watch::unanswered::FIRST_ID;
 use crate::common::error::Effect;
 use crate::net::cluster_id::ClusterId;
@@ -17,21 +17,21 @@ use crate::net::grpc::exchange::{GrpcRequest, head};
 use crate::net::grpc::message::encode;
 use crate::net::message::Target;
 
-/// None where the server does not tell.
-pub async fn fetch(channel: &mut Channel, hop: &Target) -> Result<Option<ClusterId>, ConnectionError> {
+/// Returns None if the server reports no id.
+pub async fn fetch(channel: &mut Channel, target: &Target) -> Result<Option<ClusterId>, ConnectionError> {
     let call =
         GrpcRequest { method: method::WATCH, message: Bytes::new(), effect: Effect::Read, token: None, goes_on: true };
-    let (mut request, mut answering) = channel.send_head(head(&call, hop)?).await?;
-    channel.send_message(&mut request, encode(&question(FIRST_ID, ABSENT.into()))?)?;
-    let mut answer = answering.head(channel).await?;
-    // Dropped behind that, the stream ends.
-    match answer.next(channel, LEAST_LIMIT).await? {
-        Next::Message(message) => Ok(WatchResponse::decode(message).ok().as_ref().and_then(of_watch)),
+    let (mut request, mut pending_response) = channel.send_head(head(&call, target)?).await?;
+    channel.send_message(&mut request, encode(&probe(FIRST_ID, ABSENT_KEY.into()))?)?;
+    let mut response = pending_response.head(channel).await?;
+    // The stream is dropped after the first message, which ends it.
+    match response.next(channel, MIN_RESPONSE_LIMIT).await? {
+        Next::Message(message) => Ok(WatchResponse::decode(message).ok().as_ref().and_then(from_watch_response)),
         Next::End(_) => Ok(None),
     }
 }
 
-/// The id that the answer to a watch tells.
-pub fn of_watch(answer: &WatchResponse) -> Option<ClusterId> {
-    answer.header.as_ref().and_then(|header| ClusterId::new(header.cluster_id))
+/// The cluster id in the header of a watch response.
+pub fn from_watch_response(response: &WatchResponse) -> Option<ClusterId> {
+    response.header.as_ref().and_then(|header| ClusterId::new(header.cluster_id))
 }

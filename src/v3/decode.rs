@@ -1,5 +1,6 @@
-//! Answers of etcd as messages. What an answer can make large, its lists and its texts, is allocated by `memory`, and counted. prost,
-//! which reads the rest, does neither: an entry of two bytes takes a hundred in memory.
+//! Decodes etcd's responses within a memory limit. Lists and strings, which can be large, are allocated through
+//! `memory` and counted. prost decodes the other fields. It does neither, although a two-byte list entry can take a
+//! hundred bytes of memory.
 
 use bytes::Bytes;
 use prost::Message;
@@ -15,156 +16,160 @@ use crate::common::error::Error;
 use crate::common::memory;
 use crate::common::memory::Small;
 
-/// Whatever is in a message of this length is small.
+/// A message of up to this length cannot decode to anything large.
 const SMALL: usize = 512;
 
-/// As prost has it. Ours are in each other only where one transaction is a part of another one.
-const DEEPEST: usize = 100;
+/// The same limit as prost's. Among our messages only transactions nest recursively.
+const MAX_DEPTH: usize = 100;
 
-const ANSWER: &str = "an answer";
+const RESPONSE: &str = "an answer";
 
-/// Why there is no message.
+/// Why a message could not be decoded.
 #[derive(Debug)]
-pub enum Unreadable {
-    /// The bytes are to blame.
+pub enum DecodeError {
+    /// The bytes are not a valid message.
     Malformed(String),
-    /// Its lists would take more memory than an answer may.
+    /// Its lists would exceed the memory limit for a response.
     TooLarge,
-    /// It could not be read here.
+    /// A local failure, such as a lack of memory.
     Failed(Error),
 }
 
-type Taken = Result<bool, Unreadable>;
+type Handled = Result<bool, DecodeError>;
 
-/// A message that is an answer, or a part of one.
+/// A response message, or a part of one.
 pub trait Decode: Message + Default {
-    /// Takes a field that can be large, and gives whether it was one.
-    fn take(&mut self, _number: u64, _field: Bytes, _room: &mut Room) -> Taken {
+    /// Decodes the field if it is one that can be large. Returns false to leave it to prost.
+    fn decode_field(&mut self, _number: u64, _field: Bytes, _decoder: &mut Decoder) -> Handled {
         Ok(false)
     }
 }
 
-/// Reads an answer whose lists may take so many bytes.
-pub fn read<A: Decode>(message: Bytes, most: usize) -> Result<A, Unreadable> {
-    if message.len() <= SMALL { whole(message) } else { Room { left: most, ..Room::default() }.read(message) }
+/// Decodes a response whose lists may take up to `limit` bytes.
+pub fn read<A: Decode>(message: Bytes, limit: usize) -> Result<A, DecodeError> {
+    if message.len() <= SMALL {
+        decode_with_prost(message)
+    } else {
+        Decoder { remaining: limit, ..Decoder::default() }.read(message)
+    }
 }
 
-/// By prost alone.
-fn whole<M: Message + Default>(message: Bytes) -> Result<M, Unreadable> {
-    M::decode(message).map_err(|why| Unreadable::Malformed(why.to_string()))
+fn decode_with_prost<M: Message + Default>(message: Bytes) -> Result<M, DecodeError> {
+    M::decode(message).map_err(|why| DecodeError::Malformed(why.to_string()))
 }
 
-/// What the lists of an answer may still take.
+/// Tracks the memory that the lists of a response may still take, and the nesting depth.
 #[derive(Default)]
-pub struct Room {
-    left: usize,
+pub struct Decoder {
+    remaining: usize,
     depth: usize,
     texts: Small,
 }
 
-impl Room {
-    fn read<A: Decode>(&mut self, mut rest: Bytes) -> Result<A, Unreadable> {
+impl Decoder {
+    fn read<A: Decode>(&mut self, mut rest: Bytes) -> Result<A, DecodeError> {
         self.depth += 1;
-        if self.depth > DEEPEST {
-            return Err(Unreadable::Malformed(format!("more than {DEEPEST} messages in each other")));
+        if self.depth > MAX_DEPTH {
+            return Err(DecodeError::Malformed(format!("more than {MAX_DEPTH} messages in each other")));
         }
-        let mut answer = A::default();
+        let mut response = A::default();
         while !rest.is_empty() {
-            let field = Field::first(&rest).ok_or_else(|| Unreadable::Malformed("a field that is none".to_owned()))?;
-            let byte_counts = rest.split_to(field.end);
-            let is_taken = field.is_delimited && answer.take(field.number, byte_counts.slice(field.begin..), self)?;
-            if !is_taken {
-                answer.merge(byte_counts).map_err(|why| Unreadable::Malformed(why.to_string()))?;
+            let field = Field::first(&rest).ok_or_else(|| DecodeError::Malformed("a field that is none".to_owned()))?;
+            let encoded = rest.split_to(field.end);
+            let is_handled =
+                field.is_delimited && response.decode_field(field.number, encoded.slice(field.begin..), self)?;
+            if !is_handled {
+                response.merge(encoded).map_err(|why| DecodeError::Malformed(why.to_string()))?;
             }
         }
         self.depth -= 1;
-        Ok(answer)
+        Ok(response)
     }
 
-    fn push<T>(&mut self, list: &mut Vec<T>, entry: T) -> Taken {
-        self.left = self.left.checked_sub(size_of::<T>()).ok_or(Unreadable::TooLarge)?;
-        memory::grow(list, 1, ANSWER).map_err(Unreadable::Failed)?;
+    fn push<T>(&mut self, list: &mut Vec<T>, entry: T) -> Handled {
+        self.remaining = self.remaining.checked_sub(size_of::<T>()).ok_or(DecodeError::TooLarge)?;
+        memory::grow(list, 1, RESPONSE).map_err(DecodeError::Failed)?;
         list.push(entry);
         Ok(true)
     }
 
-    /// One more entry of a list, that has neither lists nor texts in it.
-    fn plain<M: Message + Default>(&mut self, list: &mut Vec<M>, field: Bytes) -> Taken {
-        self.push(list, whole(field)?)
+    /// Appends an entry that contains neither lists nor strings.
+    fn plain<M: Message + Default>(&mut self, list: &mut Vec<M>, field: Bytes) -> Handled {
+        self.push(list, decode_with_prost(field)?)
     }
 
-    /// One that may have them.
-    fn answers<A: Decode>(&mut self, list: &mut Vec<A>, field: Bytes) -> Taken {
+    /// Appends an entry that may contain lists or strings.
+    fn messages<A: Decode>(&mut self, list: &mut Vec<A>, field: Bytes) -> Handled {
         let entry = self.read(field)?;
         self.push(list, entry)
     }
 
-    fn answer<A: Decode>(&mut self, into: &mut Option<A>, field: Bytes) -> Taken {
+    fn message<A: Decode>(&mut self, into: &mut Option<A>, field: Bytes) -> Handled {
         *into = Some(self.read(field)?);
         Ok(true)
     }
 
-    fn texts(&mut self, list: &mut Vec<String>, field: Bytes) -> Taken {
+    fn texts(&mut self, list: &mut Vec<String>, field: Bytes) -> Handled {
         let mut entry = String::new();
         self.text(&mut entry, field)?;
         self.push(list, entry)
     }
 
-    fn text(&mut self, into: &mut String, field: Bytes) -> Taken {
+    fn text(&mut self, into: &mut String, field: Bytes) -> Handled {
         let text = std::str::from_utf8(&field);
-        self.texts.add(field.len(), ANSWER).map_err(Unreadable::Failed)?;
-        let text = text.map_err(|why| Unreadable::Malformed(format!("a text that is none: {why}")))?;
-        *into = memory::copy(text, ANSWER).map_err(Unreadable::Failed)?;
+        self.texts.add(field.len(), RESPONSE).map_err(DecodeError::Failed)?;
+        let text = text.map_err(|why| DecodeError::Malformed(format!("a text that is none: {why}")))?;
+        *into = memory::copy(text, RESPONSE).map_err(DecodeError::Failed)?;
         Ok(true)
     }
 }
 
-/// The first field of a message, as it lies on the wire.
+/// The position and type of an encoded field.
 struct Field {
     number: u64,
-    /// Whether its length stands before it, as that of texts, bytes and messages.
+    /// Whether it has a length prefix, as strings, bytes and messages do.
     is_delimited: bool,
-    /// Where its content begins and ends.
+    /// The bounds of its content.
     begin: usize,
     end: usize,
 }
 
 impl Field {
-    /// None where it is cut off, or of a kind that etcd does not use.
-    fn first(byte_counts: &[u8]) -> Option<Field> {
-        let (key, mut begin) = number(byte_counts)?;
-        let behind = byte_counts.get(begin..)?;
+    /// Parses the first field. Returns None if it is truncated or has a wire type that etcd does not use.
+    fn first(encoded: &[u8]) -> Option<Field> {
+        let (key, mut begin) = varint(encoded)?;
+        let rest = encoded.get(begin..)?;
         let length = match key & 7 {
-            0 => number(behind)?.1,
+            0 => varint(rest)?.1,
             1 => 8,
             2 => {
-                let (length, bytes) = number(behind)?;
+                let (length, bytes) = varint(rest)?;
                 begin += bytes;
                 usize::try_from(length).ok()?
             }
             5 => 4,
             _ => return None,
         };
-        let end = begin.checked_add(length).filter(|end| *end <= byte_counts.len())?;
+        let end = begin.checked_add(length).filter(|end| *end <= encoded.len())?;
         Some(Field { number: key >> 3, is_delimited: key & 7 == 2, begin, end })
     }
 }
 
-/// A number of variable length, and how many bytes it has.
-fn number(byte_counts: &[u8]) -> Option<(u64, usize)> {
-    const LONGEST: usize = 10;
-    let length = byte_counts.iter().take(LONGEST).position(|byte| *byte < 0x80)? + 1;
-    let bytes = byte_counts.get(..length)?;
+/// Returns the value of a varint and its length in bytes.
+fn varint(encoded: &[u8]) -> Option<(u64, usize)> {
+    const MAX_LENGTH: usize = 10;
+    let length = encoded.iter().take(MAX_LENGTH).position(|byte| *byte < 0x80)? + 1;
+    let bytes = encoded.get(..length)?;
     Some((bytes.iter().rev().fold(0, |number, byte| number << 7 | u64::from(byte & 0x7f)), length))
 }
 
-/// The fields that can be large, by their numbers in etcd.proto, and how they are taken.
-macro_rules! answers {
-    ($($answer:ident { $($number:literal => $take:ident($field:ident)),* })*) => {$(
-        impl Decode for $answer {
-            fn take(&mut self, number: u64, field: Bytes, room: &mut Room) -> Taken {
+/// Implements `Decode`. Each entry maps the number of a large field in etcd.proto to a method of `Decoder`.
+macro_rules! impl_decode {
+    ($($message:ident { $($number:literal => $method:ident($field:ident)),* })*) => {$(
+        impl Decode for $message {
+            fn decode_field(&mut self, number: u64, field: Bytes, decoder: &mut Decoder) -> Handled {
                 match number {
-                    $($number => room.$take(&mut self.$field, field),)*
+                    $($number => decoder.$method(&mut self.$field, field),)*
                     _ => Ok(false),
                 }
             }
@@ -172,18 +177,18 @@ macro_rules! answers {
     )*};
 }
 
-answers! {
+impl_decode! {
     RangeResponse { 2 => plain(kvs) }
     DeleteRangeResponse { 3 => plain(prev_kvs) }
-    TxnResponse { 3 => answers(responses) }
+    TxnResponse { 3 => messages(responses) }
     WatchResponse { 6 => text(cancel_reason), 11 => plain(events) }
     LeaseGrantResponse { 4 => text(error) }
     LeaseTimeToLiveResponse { 5 => push(keys) }
     Member { 2 => text(name), 3 => texts(peer_urls), 4 => texts(client_urls) }
-    MemberAddResponse { 2 => answer(member), 3 => answers(members) }
-    MemberRemoveResponse { 2 => answers(members) }
-    MemberUpdateResponse { 2 => answers(members) }
-    MemberListResponse { 2 => answers(members) }
+    MemberAddResponse { 2 => message(member), 3 => messages(members) }
+    MemberRemoveResponse { 2 => messages(members) }
+    MemberUpdateResponse { 2 => messages(members) }
+    MemberListResponse { 2 => messages(members) }
     StatusResponse { 2 => text(version), 8 => texts(errors), 11 => text(storage_version) }
     AuthenticateResponse { 2 => text(token) }
     AuthNamesResponse { 2 => texts(names) }
@@ -196,21 +201,22 @@ impl Decode for AuthDoneResponse {}
 impl Decode for AuthStatusResponse {}
 
 impl Decode for ResponseOp {
-    fn take(&mut self, number: u64, field: Bytes, room: &mut Room) -> Taken {
+    fn decode_field(&mut self, number: u64, field: Bytes, decoder: &mut Decoder) -> Handled {
         self.response = Some(match number {
-            1 => Response::ResponseRange(room.read(field)?),
-            3 => Response::ResponseDeleteRange(room.read(field)?),
-            4 => Response::ResponseTxn(room.read(field)?),
+            1 => Response::ResponseRange(decoder.read(field)?),
+            3 => Response::ResponseDeleteRange(decoder.read(field)?),
+            4 => Response::ResponseTxn(decoder.read(field)?),
             _ => return Ok(false),
         });
         Ok(true)
     }
 }
 
-#[cfg(test)]
-#[path = "decode_tests.rs"]
-mod tests;
-
+/// Converts a revision to the unsigned index that the library reports.
 pub fn index(revision: i64) -> u64 {
     u64::try_from(revision).unwrap_or(0)
 }
+
+#[cfg(test)]
+#[path = "decode_tests.rs"]
+mod tests;

@@ -1,11 +1,11 @@
-//! Answers mean what prost reads in them, and their lists have an end.
+//! The decoder agrees with prost, and limits the size of lists.
 
 use std::any::type_name;
 
 use super::*;
 use crate::v3::messages::{Event, KeyValue, Permission, PutResponse, ResponseHeader};
 
-const MUCH: usize = 1 << 20;
+const LIMIT: usize = 1 << 20;
 
 fn header() -> Option<ResponseHeader> {
     Some(ResponseHeader { revision: 7, ..ResponseHeader::default() })
@@ -19,16 +19,16 @@ fn texts() -> Vec<String> {
     (0..100).map(|number| format!("text {number}")).collect()
 }
 
-/// Read here as by prost; and `has_lists` says whether its lists are counted.
-fn check<A: Decode + PartialEq>(answer: &A, has_lists: bool) {
-    let (byte_counts, kind) = (Bytes::from(answer.encode_to_vec()), type_name::<A>());
-    assert!(byte_counts.len() > SMALL, "{kind}");
-    assert!(read::<A>(byte_counts.clone(), MUCH).is_ok_and(|read| read == *answer), "{kind}");
-    assert_eq!(matches!(read::<A>(byte_counts.clone(), 0), Err(Unreadable::TooLarge)), has_lists, "{kind}");
-    for length in (1..byte_counts.len()).step_by(97) {
+/// Checks that `read` and prost agree. `has_lists` says whether the response counts against the limit.
+fn check<A: Decode + PartialEq>(response: &A, has_lists: bool) {
+    let (encoded, kind) = (Bytes::from(response.encode_to_vec()), type_name::<A>());
+    assert!(encoded.len() > SMALL, "{kind}");
+    assert!(read::<A>(encoded.clone(), LIMIT).is_ok_and(|read| read == *response), "{kind}");
+    assert_eq!(matches!(read::<A>(encoded.clone(), 0), Err(DecodeError::TooLarge)), has_lists, "{kind}");
+    for length in (1..encoded.len()).step_by(97) {
         assert_eq!(
-            read::<A>(byte_counts.slice(..length), MUCH).is_ok(),
-            A::decode(byte_counts.slice(..length)).is_ok(),
+            read::<A>(encoded.slice(..length), LIMIT).is_ok(),
+            A::decode(encoded.slice(..length)).is_ok(),
             "{length}"
         );
     }
@@ -73,26 +73,26 @@ fn every_answer_is_read_as_prost_reads_it() {
     check(&AuthRoleGetResponse { header, perm: vec![permission] }, true);
 }
 
-/// `{ ... }` of two bytes each, which would be a hundred bytes of memory.
+/// Each empty entry takes two bytes on the wire and a hundred in memory.
 #[test]
 fn empty_entries_are_counted_by_what_they_take() {
-    let many = Bytes::from([2 << 3 | 2, 0].repeat(MUCH / size_of::<KeyValue>() + 1));
-    assert!(many.len() < MUCH / 10);
-    assert!(matches!(read::<RangeResponse>(many.clone(), MUCH), Err(Unreadable::TooLarge)));
-    assert!(read::<RangeResponse>(many, 2 * MUCH).is_ok());
+    let many = Bytes::from([2 << 3 | 2, 0].repeat(LIMIT / size_of::<KeyValue>() + 1));
+    assert!(many.len() < LIMIT / 10);
+    assert!(matches!(read::<RangeResponse>(many.clone(), LIMIT), Err(DecodeError::TooLarge)));
+    assert!(read::<RangeResponse>(many, 2 * LIMIT).is_ok());
 }
 
 #[test]
 fn messages_in_each_other_have_an_end() {
-    let mut byte_counts = Vec::new();
+    let mut encoded = Vec::new();
     for _ in 0..10_000 {
         for number in [4, 3] {
             let mut outer = vec![number << 3 | 2];
-            prost::encode_length_delimiter(byte_counts.len(), &mut outer).expect("room");
-            outer.append(&mut byte_counts);
-            byte_counts = outer;
+            prost::encode_length_delimiter(encoded.len(), &mut outer).expect("room");
+            outer.append(&mut encoded);
+            encoded = outer;
         }
     }
-    let why = read::<TxnResponse>(byte_counts.into(), MUCH).expect_err("too deep");
-    assert!(matches!(&why, Unreadable::Malformed(why) if why.contains("in each other")), "{why:?}");
+    let why = read::<TxnResponse>(encoded.into(), LIMIT).expect_err("too deep");
+    assert!(matches!(&why, DecodeError::Malformed(why) if why.contains("in each other")), "{why:?}");
 }

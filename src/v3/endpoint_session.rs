@@ -1,11 +1,12 @@
-//! What a call says to one endpoint: one request or several, of which at most one may change what the call is about.
+//! Sends the requests of one attempt to one endpoint. At most one of them, the main request, may apply the call's
+//! write.
 
 use bytes::Bytes;
 use http::HeaderValue;
 use prost::Message;
 
-use super::decode::{Decode, Unreadable};
-use super::refusal::Judged;
+use super::decode::{Decode, DecodeError};
+use super::refusal::RefusalKind;
 use super::{Api, decode, login, method, refusal};
 use crate::cluster::attempt::Failed;
 use crate::cluster::endpoint::Endpoint;
@@ -21,37 +22,38 @@ use crate::net::grpc::status::Refusal;
 use crate::net::message::Target;
 use crate::net::progress::Progress;
 
-/// One follows another only where the cluster is in trouble.
-const MOST_ELECTIONS: u32 = 3;
+/// How often a request is resent after a leader change. Elections follow each other only in an unhealthy cluster.
+const MAX_ELECTIONS: u32 = 3;
 
-/// How often a request goes out again with the same token. A change of users and roles while it is on its way is over soon.
-const MOST_RACES: u32 = 5;
+/// How often a request is resent with the same token after it raced with a change of users or roles. Such races are
+/// brief.
+const MAX_RACES: u32 = 5;
 
-/// How often it does with a new one.
-const MOST_RENEWALS: u32 = 2;
+/// How often a request is resent with a new token.
+const MAX_RENEWALS: u32 = 2;
 
-/// Why a call goes no further at this endpoint.
+/// Why an attempt ends early.
 #[derive(Debug)]
 pub enum Interrupted {
-    /// The server refuses the request: an answer, which says that nothing was done.
+    /// The server refused the request and applied nothing.
     Refused(Refusal),
-    /// The server refuses a write, and may have carried it out all the same.
-    LeftOpen(Refusal),
-    /// The call knows what the answer means: an error that every endpoint would give.
+    /// The server refused a write, but may have applied it.
+    MaybeApplied(Refusal),
+    /// The response amounts to an error that every endpoint would return.
     Answered(Error),
-    /// There is no answer.
+    /// The endpoint gave no usable response.
     Failed(Failed),
 }
 
 impl Interrupted {
-    /// Whether a write that has ended so is certainly not in the store, and will not be.
-    pub fn excludes_the_write(&self) -> bool {
+    /// Whether the write is certainly not in the store, and never will be.
+    pub fn is_not_applied(&self) -> bool {
         match self {
             Interrupted::Refused(_) => true,
             Interrupted::Answered(error) => {
                 error.outcome() == Outcome::NotApplied && error.status() != Status::InvalidResponse
             }
-            Interrupted::LeftOpen(_) | Interrupted::Failed(_) => false,
+            Interrupted::MaybeApplied(_) | Interrupted::Failed(_) => false,
         }
     }
 }
@@ -68,48 +70,49 @@ pub type Result<T> = std::result::Result<T, Interrupted>;
 pub struct EndpointSession<'a> {
     pub api: &'a Api,
     pub endpoint: &'a Endpoint,
-    /// Who the client is there, if anybody.
+    /// The credentials for this endpoint, if any.
     pub credentials: Option<&'a Credentials>,
     pub budget: &'a Budget,
-    /// That of the request which decides.
+    /// The progress of the main request.
     pub progress: &'a Progress,
 }
 
 impl EndpointSession<'_> {
-    /// The request that the call is about. When it breaks off, what it may have done decides whether another endpoint is asked.
+    /// Sends the call's main request. If it fails midway, `effect` decides whether another endpoint is tried.
     pub async fn send<A: Decode>(&self, method: &'static str, request: &impl Message, effect: Effect) -> Result<A> {
-        let answer = self.send_encoded(method, encode(request)?, effect).await?;
-        self.decode(method, answer, effect)
+        let response = self.send_encoded(method, encode(request)?, effect).await?;
+        self.decode(method, response, effect)
     }
 
-    /// The same for a message that is encoded already, and an answer that is not decoded yet.
+    /// Like `send`, but takes and returns encoded messages.
     pub async fn send_encoded(&self, method: &'static str, message: Bytes, effect: Effect) -> Result<Bytes> {
         self.send_logged_in(method, message, effect, self.progress).await
     }
 
-    /// A request on the way to that one, or behind it. Whatever becomes of it, the call has not been carried out by it.
+    /// Sends a request that precedes or follows the main one. It never counts as having applied the call.
     pub async fn send_auxiliary<A: Decode>(&self, method: &'static str, request: &impl Message) -> Result<A> {
-        let answer = self.send_logged_in(method, encode(request)?, Effect::Read, &Progress::default()).await;
-        self.decode(method, answer.map_err(not_decided)?, Effect::Read)
+        let response = self.send_logged_in(method, encode(request)?, Effect::Read, &Progress::default()).await;
+        self.decode(method, response.map_err(as_not_sent)?, Effect::Read)
     }
 
-    /// The same with this token or without one, for which nobody logs in.
+    /// Like `send_auxiliary`, but with the given token or none. Never logs in.
     pub async fn send_with_token<A: Decode>(
         &self,
         method: &'static str,
         request: &impl Message,
         token: Option<HeaderValue>,
     ) -> Result<A> {
-        let call = GrpcRequest { method, message: encode(request)?, effect: Effect::Read, token, goes_on: false };
-        let answer = self.send_request(&call, &Progress::default()).await.map_err(not_decided)?;
-        self.decode(method, answer, Effect::Read)
+        let request = GrpcRequest { method, message: encode(request)?, effect: Effect::Read, token, goes_on: false };
+        let response = self.send_request(&request, &Progress::default()).await.map_err(as_not_sent)?;
+        self.decode(method, response, Effect::Read)
     }
 
-    fn decode<A: Decode>(&self, method: &str, answer: Bytes, effect: Effect) -> Result<A> {
-        Ok(decode(self.endpoint.url(), method, answer, effect, self.api.config().max_body)?)
+    fn decode<A: Decode>(&self, method: &str, response: Bytes, effect: Effect) -> Result<A> {
+        Ok(decode(self.endpoint.url(), method, response, effect, self.api.config().max_body)?)
     }
 
-    /// Compiled once, and not for each kind of message. What is refused for an old login has done nothing, and goes out again.
+    /// Resends a request that was refused for an outdated login, since it had no effect. Not generic, so that it is
+    /// compiled once.
     async fn send_logged_in(
         &self,
         method: &'static str,
@@ -127,89 +130,95 @@ impl EndpointSession<'_> {
         loop {
             let token = login.as_ref().and_then(|login| login.token()).cloned();
             let goes_on = method == method::LEASE_KEEP_ALIVE;
-            let call = GrpcRequest { method, message: message.clone(), effect, token, goes_on };
-            match (self.send_request(&call, progress).await, &login) {
+            let request = GrpcRequest { method, message: message.clone(), effect, token, goes_on };
+            match (self.send_request(&request, progress).await, &login) {
                 (Err(Interrupted::Refused(refusal)), Some(_))
-                    if races < MOST_RACES && login::has_lost_a_race(&refusal) =>
+                    if races < MAX_RACES && login::is_auth_revision_old(&refusal) =>
                 {
                     races += 1;
                 }
                 (Err(Interrupted::Refused(refusal)), Some(outdated))
-                    if renewals < MOST_RENEWALS && outdated.is_outdated(&refusal) =>
+                    if renewals < MAX_RENEWALS && outdated.is_outdated(&refusal) =>
                 {
                     renewals += 1;
                     login = self.login(Some(outdated)).await?;
                 }
-                (answer, _) => return answer,
+                (response, _) => return response,
             }
         }
     }
 
-    async fn send_request(&self, call: &GrpcRequest, progress: &Progress) -> Result<Bytes> {
+    async fn send_request(&self, request: &GrpcRequest, progress: &Progress) -> Result<Bytes> {
         let session = self.api.caller.session();
-        let (hop, mut elections) = (grpc_target(self.endpoint, call.method), 0);
-        let answer = loop {
-            match session.send_grpc(call, &hop, self.budget, progress).await {
-                Ok(Err(refusal)) if elections < MOST_ELECTIONS && refusal::has_elected(&refusal) => elections += 1,
-                answer => break answer,
+        let (target, mut elections) = (grpc_target(self.endpoint, request.method), 0);
+        let response = loop {
+            match session.send_grpc(request, &target, self.budget, progress).await {
+                Ok(Err(refusal)) if elections < MAX_ELECTIONS && refusal::is_leader_change(&refusal) => elections += 1,
+                response => break response,
             }
         };
-        match answer {
-            Ok(Ok(answer)) => Ok(answer),
+        match response {
+            Ok(Ok(response)) => Ok(response),
             Ok(Err(refusal)) => {
-                let refusal = refusal::with_its_code(refusal);
-                Err(match refusal::judge(&refusal) {
-                    Judged::LeftOpen if call.effect.is_write() => Interrupted::LeftOpen(refusal),
-                    Judged::Refused | Judged::LeftOpen => Interrupted::Refused(refusal),
-                    Judged::NotTaken => Interrupted::Failed(Failed::NotSent(refusal::failure(refusal, self.endpoint))),
-                    Judged::Undecided => Interrupted::Failed(Failed::Pending(refusal::failure(refusal, self.endpoint))),
-                    Judged::Unknown => Interrupted::Failed(Failed::Unknown(refusal::failure(refusal, self.endpoint))),
+                let refusal = refusal::restore_code(refusal);
+                Err(match refusal::classify(&refusal) {
+                    RefusalKind::MaybeApplied if request.effect.is_write() => Interrupted::MaybeApplied(refusal),
+                    RefusalKind::Refused | RefusalKind::MaybeApplied => Interrupted::Refused(refusal),
+                    RefusalKind::NotStarted => {
+                        Interrupted::Failed(Failed::NotSent(refusal::failure(refusal, self.endpoint)))
+                    }
+                    RefusalKind::Undecided => {
+                        Interrupted::Failed(Failed::Pending(refusal::failure(refusal, self.endpoint)))
+                    }
+                    RefusalKind::Unknown => {
+                        Interrupted::Failed(Failed::Unknown(refusal::failure(refusal, self.endpoint)))
+                    }
                 })
             }
             Err(failure) => {
                 let explained = Box::pin(session.connector.explained(failure, self.endpoint.origin())).await;
-                Err(Interrupted::Failed(Failed::of(explained, call.effect)))
+                Err(Interrupted::Failed(Failed::of(explained, request.effect)))
             }
         }
     }
 }
 
-/// Where a request to an endpoint goes.
+/// The target of a gRPC method at an endpoint.
 pub fn grpc_target(endpoint: &Endpoint, method: &'static str) -> Target {
     endpoint.request_target(method.to_owned())
 }
 
-/// `most` is what an answer may take.
+/// Decodes a response whose lists may take up to `limit` bytes.
 pub fn decode<A: Decode>(
     endpoint: &str,
     method: &str,
-    answer: Bytes,
+    response: Bytes,
     effect: Effect,
-    most: usize,
+    limit: usize,
 ) -> std::result::Result<A, Error> {
-    decode::read(answer, most).map_err(|why| unreadable(endpoint, method, why, effect, most))
+    decode::read(response, limit).map_err(|why| decode_error(endpoint, method, why, effect, limit))
 }
 
 #[cold]
-fn unreadable(endpoint: &str, method: &str, why: Unreadable, effect: Effect, most: usize) -> Error {
+fn decode_error(endpoint: &str, method: &str, why: DecodeError, effect: Effect, limit: usize) -> Error {
     let error = match why {
-        Unreadable::Malformed(why) => {
+        DecodeError::Malformed(why) => {
             let text =
                 format!("the answer of {endpoint} to {method} makes no sense ({why}); is it an etcd client port?");
             Error::new(Status::InvalidResponse, text)
         }
-        Unreadable::TooLarge => {
-            let text = format!("what the answer of {endpoint} to {method} lists is {}", over_the_limit(most));
+        DecodeError::TooLarge => {
+            let text = format!("what the answer of {endpoint} to {method} lists is {}", over_the_limit(limit));
             Error::new(Status::TooLarge, text)
         }
-        Unreadable::Failed(error) => error,
+        DecodeError::Failed(error) => error,
     };
     error.at(endpoint).with_outcome(effect.outcome_if_unanswered())
 }
 
-/// Of a request by which the call has not been carried out, whatever became of it.
-fn not_decided(stop: Interrupted) -> Interrupted {
-    match stop {
+/// Marks the failure of an auxiliary request as not sent, because that request cannot have applied the call.
+fn as_not_sent(interrupted: Interrupted) -> Interrupted {
+    match interrupted {
         Interrupted::Failed(Failed::Unknown(error) | Failed::Pending(error)) => {
             Interrupted::Failed(Failed::NotSent(error))
         }

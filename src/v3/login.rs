@@ -1,5 +1,5 @@
-//! Who the client is in the eyes of etcd v3: a login with name and password brings a token, which goes along with each request
-//! until the server does not know it any more.
+//! Login on etcd v3. A user name and password are exchanged for a token, which is sent with each request until the
+//! server rejects it.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Instant;
@@ -16,10 +16,10 @@ use crate::common::status::Status;
 use crate::net::grpc::status::{Code, Refusal};
 use crate::net::url::Origin;
 
-/// What a login has brought.
+/// The result of a login.
 #[derive(Debug)]
 pub struct Login {
-    /// None where auth is not enabled, and nobody has to log in.
+    /// None if auth is disabled.
     token: Option<HeaderValue>,
 }
 
@@ -28,27 +28,28 @@ impl Login {
         self.token.as_ref()
     }
 
-    /// Whether the refusal may be over with another login. It has done nothing then.
+    /// Whether a new login may resolve the refusal. If so, the refused request had no effect.
     pub fn is_outdated(&self, refusal: &Refusal) -> bool {
-        let says = |part: &str| refusal.message.contains(part);
+        let contains = |part: &str| refusal.message.contains(part);
         match refusal.code {
             Code::UNAUTHENTICATED => true,
-            _ if says("invalid auth token") || has_lost_a_race(refusal) => true,
-            // Auth has been enabled since. A client certificate may have made the request somebody else's.
-            Code::INVALID_ARGUMENT => self.token.is_none() && says("user name is empty"),
+            _ if contains("invalid auth token") || is_auth_revision_old(refusal) => true,
+            // Auth was enabled after the login. With a client certificate, the request may have run as another user.
+            Code::INVALID_ARGUMENT => self.token.is_none() && contains("user name is empty"),
             Code::PERMISSION_DENIED => self.token.is_none(),
             _ => false,
         }
     }
 }
 
-/// Users or roles were changed while the request was on its way, or since a token was signed.
-pub fn has_lost_a_race(refusal: &Refusal) -> bool {
-    let says = |part: &str| refusal.message.contains(part);
-    says("revision of auth store is old") || says("revision in header is old")
+/// Whether users or roles changed while the request was in flight, or after its token was signed.
+pub fn is_auth_revision_old(refusal: &Refusal) -> bool {
+    let contains = |part: &str| refusal.message.contains(part);
+    contains("revision of auth store is old") || contains("revision in header is old")
 }
 
-/// The last login of each user that a client is: nearly always one. Every member of a cluster knows its tokens.
+/// The latest login for each of a client's users, of which there is nearly always one. A token is valid on every
+/// member.
 #[derive(Debug, Default)]
 pub struct Logins {
     last: Mutex<Vec<(Credentials, Arc<Login>)>>,
@@ -61,7 +62,7 @@ impl Logins {
         self.list().iter().find(|(user, _)| user == credentials).map(|(_, login)| login.clone())
     }
 
-    fn keep(&self, credentials: &Credentials, login: &Arc<Login>) {
+    fn store(&self, credentials: &Credentials, login: &Arc<Login>) {
         let mut list = self.list();
         match list.iter_mut().find(|(user, _)| user == credentials) {
             Some((_, last)) => *last = login.clone(),
@@ -91,7 +92,7 @@ impl Logins {
 /// lock, so a silent server does not delay a login at another one.
 type LoginLock = tokio::sync::Mutex<Option<FailedLogin>>;
 
-/// A login that was refused, for those who were waiting for it.
+/// A refused login, kept for the calls that were waiting for it.
 #[derive(Debug)]
 struct FailedLogin {
     began: Instant,
@@ -99,18 +100,18 @@ struct FailedLogin {
 }
 
 impl EndpointSession<'_> {
-    /// How requests and streams of the client's user are authorised at this endpoint; None for a client without a user. `outdated` is
-    /// the login with which the server has just refused one, if that is why.
+    /// Returns the login for requests and streams at this endpoint, logging in if necessary; None if the client has no
+    /// credentials. `outdated` is a login that the server has just rejected.
     pub async fn login(&self, outdated: Option<&Arc<Login>>) -> Result<Option<Arc<Login>>> {
         let Some(credentials) = self.credentials else { return Ok(None) };
         match self.last_login(credentials, outdated) {
             Some(login) => Ok(Some(login)),
-            // Boxed, as everything that is rare.
+            // Boxed so that this rare path does not enlarge every call's future.
             None => Box::pin(self.log_in(credentials, outdated)).await.map(Some),
         }
     }
 
-    /// For a request that must not wait for a login.
+    /// The latest token, for a request that must not wait for a login.
     pub fn last_token(&self) -> Option<HeaderValue> {
         self.api.state.logins.last(self.credentials?)?.token().cloned()
     }
@@ -127,27 +128,27 @@ impl EndpointSession<'_> {
         if let Some(login) = self.last_login(credentials, outdated) {
             return Ok(login);
         }
-        if let Some(refused) = &*last_failure
-            && refused.began >= waiting_since
+        if let Some(failure) = &*last_failure
+            && failure.began >= waiting_since
         {
-            return Err(Interrupted::Refused(refused.refusal.clone()));
+            return Err(Interrupted::Refused(failure.refusal.clone()));
         }
         let began = Instant::now();
         let login = match self.authenticate(credentials).await {
             Ok(login) => Arc::new(login),
             Err(Interrupted::Refused(refusal)) => {
-                let refusal = self.of_this_user(refusal, credentials);
+                let refusal = self.name_user(refusal, credentials);
                 *last_failure = Some(FailedLogin { began, refusal: refusal.clone() });
                 return Err(Interrupted::Refused(refusal));
             }
-            Err(stop) => return Err(stop),
+            Err(interrupted) => return Err(interrupted),
         };
-        self.api.state.logins.keep(credentials, &login);
+        self.api.state.logins.store(credentials, &login);
         Ok(login)
     }
 
-    /// etcd does not say whose login has failed. A name that stands in a URL does not show.
-    fn of_this_user(&self, refusal: Refusal, credentials: &Credentials) -> Refusal {
+    /// Names the user whose login failed, which etcd does not. A name taken from a URL stays hidden.
+    fn name_user(&self, refusal: Refusal, credentials: &Credentials) -> Refusal {
         if !refusal.message.contains("authentication failed") {
             return refusal;
         }
@@ -165,18 +166,18 @@ impl EndpointSession<'_> {
             name: credentials.username().to_owned(),
             password: credentials.password().to_owned(),
         };
-        let answer: AuthenticateResponse = match self.send_with_token(method::AUTHENTICATE, &request, None).await {
+        let response: AuthenticateResponse = match self.send_with_token(method::AUTHENTICATE, &request, None).await {
             Err(Interrupted::Refused(refusal)) if refusal.message.contains("authentication is not enabled") => {
                 return Ok(Login { token: None });
             }
-            answer => answer?,
+            response => response?,
         };
-        let mut token = HeaderValue::from_str(&answer.token).map_err(|_| {
+        let mut token = HeaderValue::from_str(&response.token).map_err(|_| {
             let text = format!("{} has given a token that cannot be sent", self.endpoint.url());
             Error::new(Status::InvalidResponse, text).at(self.endpoint.url())
         })?;
-        self.api.cluster().secrets.note(&answer.token);
-        // Neither printed nor kept in the tables of HTTP/2.
+        self.api.cluster().secrets.note(&response.token);
+        // Keeps the token out of debug output and HTTP/2's header tables.
         token.set_sensitive(true);
         Ok(Login { token: Some(token) })
     }
@@ -192,8 +193,8 @@ mod tests {
 
     #[test]
     fn another_login_is_tried_where_it_can_help() {
-        let [nobody, somebody] = [None, Some(HeaderValue::from_static("token"))].map(|token| Login { token });
-        for (code, message, helps_nobody, helps_somebody) in [
+        let [without_token, with_token] = [None, Some(HeaderValue::from_static("token"))].map(|token| Login { token });
+        for (code, message, helps_without, helps_with) in [
             (Code::UNAUTHENTICATED, "invalid auth token", true, true),
             (Code::INVALID_ARGUMENT, "revision of auth store is old", true, true),
             (Code::INVALID_ARGUMENT, "user name is empty", true, false),
@@ -202,8 +203,8 @@ mod tests {
             (Code::FAILED_PRECONDITION, "user name not found", false, false),
         ] {
             let refusal = refusal(code, message);
-            let helps = (nobody.is_outdated(&refusal), somebody.is_outdated(&refusal));
-            assert_eq!(helps, (helps_nobody, helps_somebody), "{message}");
+            let helps = (without_token.is_outdated(&refusal), with_token.is_outdated(&refusal));
+            assert_eq!(helps, (helps_without, helps_with), "{message}");
         }
     }
 
@@ -217,8 +218,8 @@ mod tests {
             Arc::new(Login { token: Some(token) })
         };
         let [first, second] = ["first", "second"].map(login);
-        logins.keep(&ann, &first);
-        logins.keep(&ann, &second);
+        logins.store(&ann, &first);
+        logins.store(&ann, &second);
         assert!(logins.last(&ann).is_some_and(|last| Arc::ptr_eq(&last, &second)) && logins.last(&bob).is_none());
         let shown = format!("{logins:?}");
         assert!(!shown.contains("second") && !shown.contains("hush"), "{shown}");

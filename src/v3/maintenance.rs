@@ -1,4 +1,5 @@
-//! Version and health of a member that speaks gRPC alone: `--listen-client-http-urls` moves HTTP elsewhere.
+//! Procedures that query a server: its version, its health and whether it serves v3. The first two are for members that
+//! serve only gRPC because `--listen-client-http-urls` moved HTTP elsewhere.
 
 use super::endpoint_session::{EndpointSession, Interrupted};
 use super::messages::{RangeRequest, RangeResponse, StatusRequest, StatusResponse};
@@ -15,13 +16,13 @@ impl Procedure for Version {
     fn run<'a>(&'a self, session: EndpointSession<'a>) -> BoxedAnswer<'a> {
         Box::pin(async move {
             let status: StatusResponse = session.send_auxiliary(method::STATUS, &StatusRequest {}).await?;
-            // That of the storage follows the cluster's.
+            // The storage version follows the cluster version.
             Ok(Value::Version(ServerVersion { server: status.version, cluster: status.storage_version }))
         })
     }
 }
 
-/// As `/health` finds it: a leader, and a read on which the quorum agrees. To refuse a question proves the same.
+/// Checks what `/health` checks: there is a leader and a quorum read succeeds. A refusal proves as much as a response.
 pub struct Health;
 
 impl Procedure for Health {
@@ -32,9 +33,9 @@ impl Procedure for Health {
             match status.await {
                 Ok(status) if status.leader == 0 => return Ok(Value::Flag(false)),
                 Ok(_) | Err(Interrupted::Refused(_)) => {}
-                Err(stop) => return Err(stop),
+                Err(interrupted) => return Err(interrupted),
             }
-            let request = RangeRequest { key: ABSENT.into(), keys_only: true, ..Default::default() };
+            let request = RangeRequest { key: ABSENT_KEY.into(), keys_only: true, ..Default::default() };
             match session.send_with_token::<RangeResponse>(method::RANGE, &request, session.last_token()).await {
                 Ok(_) | Err(Interrupted::Refused(_)) => Ok(Value::Flag(true)),
                 Err(Interrupted::Failed(Failed::NotSent(error)))
@@ -42,7 +43,7 @@ impl Procedure for Health {
                 {
                     Ok(Value::Flag(false))
                 }
-                Err(stop) => Err(stop),
+                Err(interrupted) => Err(interrupted),
             }
         })
     }
@@ -54,15 +55,15 @@ impl Procedure for ServesV3 {
     fn run<'a>(&'a self, session: EndpointSession<'a>) -> BoxedAnswer<'a> {
         Box::pin(async move {
             let request =
-                RangeRequest { key: ABSENT.into(), serializable: true, keys_only: true, ..Default::default() };
+                RangeRequest { key: ABSENT_KEY.into(), serializable: true, keys_only: true, ..Default::default() };
             match session.send_auxiliary::<RangeResponse>(method::RANGE, &request).await {
-                // A user without rights is refused by an etcd that speaks v3.
+                // A refusal, such as for a missing permission, also proves that v3 is served.
                 Ok(_) | Err(Interrupted::Refused(_)) => Ok(Value::Nothing),
-                Err(stop) => Err(stop),
+                Err(interrupted) => Err(interrupted),
             }
         })
     }
 }
 
-/// No key of the library begins like this.
-pub const ABSENT: &str = "\0etcd_client";
+/// A key for probes. No key that the library writes begins like this.
+pub const ABSENT_KEY: &str = "\0etcd_client";

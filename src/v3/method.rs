@@ -1,4 +1,4 @@
-//! The calls of etcd's v3 API that the library makes, as HTTP/2 names them.
+//! The HTTP/2 paths of the gRPC methods that the library calls.
 
 pub const RANGE: &str = "/etcdserverpb.KV/Range";
 pub const TXN: &str = "/etcdserverpb.KV/Txn";

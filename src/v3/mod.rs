@@ -1,4 +1,17 @@
-//! The etcd v3 API over gRPC: how the calls of the library are carried out where there is no v2 any more.
+//! The etcd v3 API as the server defines it: gRPC methods, messages, login, refusals and the watch stream. The
+//! emulation of v2's calls on top of it is in the compat folder.
+//!
+//! Main types: `Api` (the entry point of every call), `Procedure` (the steps of a call at one endpoint) and
+//! `EndpointSession` (sends a procedure's requests).
+//!
+//! Start reading at `api.rs`, then `procedure.rs` and `endpoint_session.rs`. `login.rs` keeps tokens and stops two
+//! threads from logging in at once. `refusal.rs` and `known_refusals.rs` decide whether a refused request may have been
+//! applied. `decode.rs` limits the memory of a decoded response. `watch/mod.rs` explains how watches survive a
+//! reconnect.
+//!
+//! A new native operation goes here, not in compat. Write it as a `Procedure` in a file named after its etcd service:
+//! kv for a put, lease for a grant; `maintenance.rs` is an example. Add its path to `method.rs`, its messages to
+//! `etcd.proto` (`make messages` regenerates `messages.rs`) and its response to `decode.rs`.
 #![forbid(unsafe_code)]
 
 mod api;

@@ -1,14 +1,14 @@
-//! What one member and no other knows, asked by somebody who does not log in for it: a refusal for missing rights comes behind the
-//! read, and proves as much as an answer.
+//! Probes one member directly, without logging in. etcd checks permissions after the read, so a refusal proves as much
+//! as a response.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::endpoint_session::{decode, grpc_target};
 use super::login::Login;
-use super::maintenance::ABSENT;
+use super::maintenance::ABSENT_KEY;
 use super::messages::{RangeRequest, RangeResponse};
-use super::refusal::Judged;
+use super::refusal::RefusalKind;
 use super::{Api, method, refusal};
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Effect, Error, Result};
@@ -21,33 +21,33 @@ use crate::net::message::Failure;
 use crate::net::progress::Progress;
 use crate::rt::clock;
 
-/// The revision that the member has reached with the quorum's agreement; 0 when it does not tell.
-pub async fn read_with_quorum(api: &Api, endpoint: &Endpoint, patience: Duration) -> Result<u64> {
-    match read(api, endpoint, question(false, last_login(api, endpoint).as_deref())?, patience).await? {
-        Ok(answer) => {
-            let header = answer.header.unwrap_or_default();
+/// Returns the member's revision after a quorum read, or 0 if it reports none.
+pub async fn read_with_quorum(api: &Api, endpoint: &Endpoint, timeout: Duration) -> Result<u64> {
+    match read(api, endpoint, probe_request(false, last_login(api, endpoint).as_deref())?, timeout).await? {
+        Ok(response) => {
+            let header = response.header.unwrap_or_default();
             Ok(u64::try_from(header.revision).unwrap_or(0))
         }
-        Err(refusal) if refusal::judge(&refusal) == Judged::Refused => Ok(0),
+        Err(refusal) if refusal::classify(&refusal) == RefusalKind::Refused => Ok(0),
         Err(refusal) => Err(refusal::failure(refusal, endpoint)),
     }
 }
 
-/// Whether it answers a question that needs no other member.
-pub async fn is_alive(api: &Api, endpoint: &Endpoint, patience: Duration) -> Result<()> {
-    let question = question(true, last_login(api, endpoint).as_deref())?;
-    read(api, endpoint, question, patience).await.map(|_| ())
+/// Checks that the member responds to a read that needs no other member.
+pub async fn is_alive(api: &Api, endpoint: &Endpoint, timeout: Duration) -> Result<()> {
+    let request = probe_request(true, last_login(api, endpoint).as_deref())?;
+    read(api, endpoint, request, timeout).await.map(|_| ())
 }
 
-/// Whether it still knows who has logged in so.
-pub async fn knows(api: &Api, endpoint: &Endpoint, login: &Login, patience: Duration) -> Result<bool> {
-    let answer = read(api, endpoint, question(true, Some(login))?, patience).await?;
-    Ok(answer.err().is_none_or(|refusal| !login.is_outdated(&refusal)))
+/// Whether the member still accepts this login.
+pub async fn accepts_login(api: &Api, endpoint: &Endpoint, login: &Login, timeout: Duration) -> Result<bool> {
+    let response = read(api, endpoint, probe_request(true, Some(login))?, timeout).await?;
+    Ok(response.err().is_none_or(|refusal| !login.is_outdated(&refusal)))
 }
 
-/// A read of nothing, to which the quorum has to agree unless it is `serializable`.
-pub fn question(serializable: bool, login: Option<&Login>) -> Result<GrpcRequest> {
-    let request = RangeRequest { key: ABSENT.into(), serializable, keys_only: true, ..Default::default() };
+/// A read of an absent key. It needs the quorum unless it is `serializable`.
+pub fn probe_request(serializable: bool, login: Option<&Login>) -> Result<GrpcRequest> {
+    let request = RangeRequest { key: ABSENT_KEY.into(), serializable, keys_only: true, ..Default::default() };
     let token = login.and_then(|login| login.token().cloned());
     Ok(GrpcRequest { method: method::RANGE, message: encode(&request)?, effect: Effect::Read, token, goes_on: false })
 }
@@ -59,18 +59,19 @@ fn last_login(api: &Api, endpoint: &Endpoint) -> Option<Arc<Login>> {
 async fn read(
     api: &Api,
     endpoint: &Endpoint,
-    call: GrpcRequest,
-    patience: Duration,
+    request: GrpcRequest,
+    timeout: Duration,
 ) -> Result<std::result::Result<RangeResponse, Refusal>> {
-    let budget = Budget::for_one_member(patience);
+    let budget = Budget::for_one_member(timeout);
     let session = api.caller.session();
-    let (hop, progress, url) = (grpc_target(endpoint, method::RANGE), Progress::default(), endpoint.url());
-    let asked = clock::timeout(patience, session.send_grpc(&call, &hop, &budget, &progress)).await.map_err(|_| {
-        let text = format!("{url} did not answer within {} ms", patience.as_millis());
-        Error::new(Status::Timeout, text).at(url)
-    })?;
-    match asked {
-        Ok(Ok(answer)) => Ok(Ok(decode(url, method::RANGE, answer, Effect::Read, api.config().max_body)?)),
+    let (target, progress, url) = (grpc_target(endpoint, method::RANGE), Progress::default(), endpoint.url());
+    let result =
+        clock::timeout(timeout, session.send_grpc(&request, &target, &budget, &progress)).await.map_err(|_| {
+            let text = format!("{url} did not answer within {} ms", timeout.as_millis());
+            Error::new(Status::Timeout, text).at(url)
+        })?;
+    match result {
+        Ok(Ok(response)) => Ok(Ok(decode(url, method::RANGE, response, Effect::Read, api.config().max_body)?)),
         Ok(Err(refusal)) => Ok(Err(refusal)),
         Err(Failure::NotSent(error) | Failure::Unknown(error)) => Err(error),
     }

@@ -1,4 +1,4 @@
-//! An attempt over gRPC: a procedure, which may take several requests, at one endpoint.
+//! An attempt over gRPC: runs a procedure, which may send several requests, at one endpoint.
 
 use std::pin::Pin;
 use std::time::Duration;
@@ -15,32 +15,32 @@ use crate::net::deadline::Budget;
 use crate::net::progress::Progress;
 use crate::types::value::Value;
 
-/// In a box, so that the engine is compiled once, and not for each call.
+/// Boxed so that the failover code is compiled once, not for each procedure.
 pub type BoxedAnswer<'a> = Pin<Box<dyn Future<Output = Result<Value>> + Send + 'a>>;
 
-/// How a call is carried out at one endpoint, whichever it is. One that says nothing else about itself only reads.
+/// The steps of a call at one endpoint. The default methods describe a read.
 pub trait Procedure: Send + Sync {
     fn effect(&self) -> Effect {
         Effect::Read
     }
 
-    /// For the tests of panics.
+    /// Identifies the call to the tests that inject panics.
     fn subject(&self) -> &[u8] {
         b""
     }
 
-    /// Whether the quorum has to agree on the answer.
-    fn asks_the_quorum(&self) -> bool {
+    /// Whether the quorum has to agree on the response.
+    fn needs_quorum(&self) -> bool {
         self.effect().is_write()
     }
 
-    /// A read of keys to which every member answers by itself.
+    /// Whether this is a read of keys that a member serves locally.
     fn is_plain_read(&self) -> bool {
         false
     }
 
-    /// What a refusal is told as that the procedure does not explain itself.
-    fn refused_as(&self) -> Status {
+    /// The status for refusals that the procedure does not convert itself.
+    fn refusal_status(&self) -> Status {
         Status::Api
     }
 
@@ -50,12 +50,12 @@ pub trait Procedure: Send + Sync {
 pub struct GrpcAttempt<'a> {
     pub api: &'a Api,
     pub procedure: &'a dyn Procedure,
-    /// Whether the client's user may log in there.
+    /// Whether the client's credentials may be sent to these endpoints.
     pub with_credentials: bool,
 }
 
 impl Attempt for GrpcAttempt<'_> {
-    /// An error is an answer too: that of a server which has decided.
+    /// An error that the server has decided on also completes the attempt.
     type Answer = std::result::Result<Value, Error>;
 
     async fn run(
@@ -75,10 +75,10 @@ impl Attempt for GrpcAttempt<'_> {
             Ok(value) => Ok(Ok(value)),
             Err(Interrupted::Answered(error)) => Ok(Err(error)),
             Err(Interrupted::Refused(refusal)) => {
-                Ok(Err(refusal::refused(refusal, endpoint, self.procedure.refused_as())))
+                Ok(Err(refusal::refused(refusal, endpoint, self.procedure.refusal_status())))
             }
-            Err(Interrupted::LeftOpen(refusal)) => {
-                let error = refusal::refused(refusal, endpoint, self.procedure.refused_as());
+            Err(Interrupted::MaybeApplied(refusal)) => {
+                let error = refusal::refused(refusal, endpoint, self.procedure.refusal_status());
                 Ok(Err(error.with_outcome(Outcome::MaybeApplied)))
             }
             Err(Interrupted::Failed(failed)) => Err(failed),
@@ -86,10 +86,10 @@ impl Attempt for GrpcAttempt<'_> {
     }
 
     fn proof(&self, _: &Self::Answer) -> Proof {
-        if self.procedure.asks_the_quorum() { Proof::Quorum } else { Proof::Alive }
+        if self.procedure.needs_quorum() { Proof::Quorum } else { Proof::Alive }
     }
 
-    async fn is_alive(&self, endpoint: &Endpoint, patience: Duration) -> std::result::Result<(), Error> {
-        member_check::is_alive(&self.api.caller, endpoint, patience).await
+    async fn is_alive(&self, endpoint: &Endpoint, timeout: Duration) -> std::result::Result<(), Error> {
+        member_check::is_alive(&self.api.caller, endpoint, timeout).await
     }
 }

@@ -1,7 +1,7 @@
-//! What etcd says in place of an answer, and what follows from it.
+//! Classifies etcd's refusals and converts them to errors.
 
 use super::known_refusals;
-use super::known_refusals::Known;
+use super::known_refusals::KnownRefusal;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Error, ServerError};
 use crate::common::status::Status;
@@ -10,52 +10,52 @@ use crate::types::api_code;
 use crate::types::api_code::{LEADER_ELECT, NEEDS_ROOT, RAFT_INTERNAL, UNAUTHORIZED};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Judged {
-    /// The server has decided: nothing was done, and every other would say the same.
+pub enum RefusalKind {
+    /// Nothing was applied, and every other member would refuse too.
     Refused,
-    /// The server refuses, perhaps after it has carried the request out.
-    LeftOpen,
-    /// This server cannot act on requests now, and has not begun to.
-    NotTaken,
-    /// The server itself does not know, and the cluster may carry the request out later.
+    /// The server refused, possibly after applying the request.
+    MaybeApplied,
+    /// This server cannot process requests now and did not start on this one.
+    NotStarted,
+    /// The server does not know the outcome, and the cluster may still apply the request.
     Undecided,
-    /// Whatever happened, the server is in no state to tell.
+    /// The server is in no state to report the outcome.
     Unknown,
 }
 
-pub fn judge(refusal: &Refusal) -> Judged {
+pub fn classify(refusal: &Refusal) -> RefusalKind {
     if let Some(known) = known_refusals::find(&refusal.message) {
-        return known.judged;
+        return known.kind;
     }
-    // Of a newer etcd, or of somebody on the way.
+    // The text comes from a newer etcd or an intermediary.
     match refusal.code {
-        // The service itself: this is no etcd, or an old one.
-        Code::UNIMPLEMENTED => Judged::NotTaken,
-        Code::DEADLINE_EXCEEDED => Judged::Undecided,
-        // A limit can be met by the request, and by the answer to a write.
-        Code::RESOURCE_EXHAUSTED => Judged::LeftOpen,
+        // The service is missing: the server is an old etcd, or not etcd at all.
+        Code::UNIMPLEMENTED => RefusalKind::NotStarted,
+        Code::DEADLINE_EXCEEDED => RefusalKind::Undecided,
+        // Either the request or the response to a write may have exceeded a limit.
+        Code::RESOURCE_EXHAUSTED => RefusalKind::MaybeApplied,
         Code::INVALID_ARGUMENT
         | Code::NOT_FOUND
         | Code::PERMISSION_DENIED
         | Code::FAILED_PRECONDITION
         | Code::OUT_OF_RANGE
-        | Code::UNAUTHENTICATED => Judged::Refused,
-        _ => Judged::Unknown,
+        | Code::UNAUTHENTICATED => RefusalKind::Refused,
+        _ => RefusalKind::Unknown,
     }
 }
 
-/// The refusal with the code that etcd gives it: etcd's `grpc-proxy` passes the words on alone.
-pub fn with_its_code(refusal: Refusal) -> Refusal {
+/// Restores the code that etcd gave the refusal. etcd's `grpc-proxy` forwards only the text.
+pub fn restore_code(refusal: Refusal) -> Refusal {
     let known = known_refusals::find(&refusal.message).filter(|_| refusal.code == Code::UNKNOWN);
-    Refusal { code: known.map_or(refusal.code, Known::code), ..refusal }
+    Refusal { code: known.map_or(refusal.code, KnownRefusal::code), ..refusal }
 }
 
-/// A read that was under way when a new leader was elected, which is there now: asked again, the server answers.
-pub fn has_elected(refusal: &Refusal) -> bool {
+/// Whether a read failed because a new leader was elected meanwhile. The same server can serve it now.
+pub fn is_leader_change(refusal: &Refusal) -> bool {
     refusal.message.contains("etcdserver: leader changed")
 }
 
-/// A server that does not act on requests, or cannot say what it did: as a member says it that serves v2.
+/// The error for a server that cannot process requests or report an outcome, in the form that a v2 member uses.
 pub fn failure(refusal: Refusal, endpoint: &Endpoint) -> Error {
     let url = endpoint.url();
     let Refusal { code, message, .. } = refusal;
@@ -67,34 +67,34 @@ pub fn failure(refusal: Refusal, endpoint: &Endpoint) -> Error {
     let (status, code) =
         if has_leader { (Status::HttpStatus, RAFT_INTERNAL) } else { (Status::NoLeader, LEADER_ELECT) };
     let server = ServerError { code, message: api_code::message(code).to_owned(), cause: message, index: 0 };
-    // What v2 answers then.
+    // v2 responds with this HTTP status.
     Error::new(status, text).at(url).with_http_status(500).with_server(server)
 }
 
-/// Whether the server objects to who asks: nobody, somebody whom it does not know, or somebody without the rights.
-pub fn is_for_rights(refusal: &Refusal) -> bool {
+/// Whether the user is missing, unknown or lacks a permission.
+pub fn is_auth_failure(refusal: &Refusal) -> bool {
     match refusal.code {
         Code::UNAUTHENTICATED | Code::PERMISSION_DENIED => true,
-        _ => OBJECTIONS.iter().any(|objection| refusal.message.contains(objection)),
+        _ => AUTH_FAILURES.iter().any(|text| refusal.message.contains(text)),
     }
 }
 
-const OBJECTIONS: [&str; 4] =
+const AUTH_FAILURES: [&str; 4] =
     ["user name is empty", "authentication failed", "invalid auth token", "revision of auth store is old"];
 
-/// What v2 answers to somebody without the rights; the cause is in the words of v3.
+/// The error that v2 returns for a missing permission, with v3's text as its cause.
 fn unauthorized(refusal: Refusal, endpoint: &Endpoint, status: Status) -> Error {
     let (code, message, advice) = match status {
         Status::Api => (UNAUTHORIZED, api_code::message(UNAUTHORIZED), api_code::advice(UNAUTHORIZED)),
         _ => (0, "Insufficient credentials", NEEDS_ROOT),
     };
-    let text = cause_first(&refusal, endpoint.url(), advice);
+    let text = auth_failure_message(&refusal, endpoint.url(), advice);
     let server = ServerError { code, message: message.to_owned(), cause: refusal.message, index: 0 };
     Error::new(status, text).with_server(server).at(endpoint.url()).with_http_status(401)
 }
 
-/// How a refusal for rights is told: v2's words for all of them say less than those of v3.
-pub fn cause_first(refusal: &Refusal, endpoint: &str, advice: &str) -> String {
+/// The message for an auth failure. It starts with v3's reason, because v2 has one vague text for all of them.
+pub fn auth_failure_message(refusal: &Refusal, endpoint: &str, advice: &str) -> String {
     match &refusal.meaning {
         Some(meaning) => format!("{meaning} at {endpoint} ({})", refusal.message),
         None if refusal.message.contains("user name is empty") => {
@@ -104,9 +104,9 @@ pub fn cause_first(refusal: &Refusal, endpoint: &str, advice: &str) -> String {
     }
 }
 
-/// A refusal that has no meaning of its own in the API that was called.
+/// The error for a refusal that has no specific meaning in the called API.
 pub fn refused(refusal: Refusal, endpoint: &Endpoint, status: Status) -> Error {
-    if is_for_rights(&refusal) {
+    if is_auth_failure(&refusal) {
         return unauthorized(refusal, endpoint, status);
     }
     let url = endpoint.url();

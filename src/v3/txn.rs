@@ -1,4 +1,4 @@
-//! Transactions as they are written down here, and their answers as they are read.
+//! Builds the comparisons and operations of a transaction, and reads its responses.
 
 use bytes::Bytes;
 
@@ -25,17 +25,17 @@ pub fn exists(key: Bytes) -> Compare {
     compare(key, CompareResult::Greater, CompareTarget::Version, TargetUnion::Version(0))
 }
 
-/// The server looks at all that is there: only for what is nearly always empty.
+/// The server scans the whole range, so use this only for ranges that are nearly always empty.
 pub fn is_empty(from: Bytes, end: Bytes) -> Compare {
     let union = TargetUnion::CreateRevision(0);
     Compare { range_end: end, ..compare(from, CompareResult::Equal, CompareTarget::Create, union) }
 }
 
-pub fn holds(key: Bytes, value: Bytes) -> Compare {
+pub fn has_value(key: Bytes, value: Bytes) -> Compare {
     compare(key, CompareResult::Equal, CompareTarget::Value, TargetUnion::Value(value))
 }
 
-/// 0 is that of a missing key.
+/// A missing key has revision 0.
 pub fn was_changed_at(key: Bytes, revision: i64) -> Compare {
     compare(key, CompareResult::Equal, CompareTarget::Mod, TargetUnion::ModRevision(revision))
 }
@@ -48,7 +48,7 @@ pub fn read_one(key: Bytes) -> RequestOp {
     read(RangeRequest { key, ..Default::default() })
 }
 
-/// The first key there, without its value.
+/// Reads the first key of the range, without its value.
 pub fn read_first(from: Bytes, end: Bytes) -> RequestOp {
     read(RangeRequest { key: from, range_end: end, limit: 1, keys_only: true, ..Default::default() })
 }
@@ -57,13 +57,13 @@ pub fn put(request: PutRequest) -> RequestOp {
     RequestOp { request: Some(Request::RequestPut(request)) }
 }
 
-/// Its answer has what was there.
+/// The response contains the deleted key and value.
 pub fn delete(key: Bytes) -> RequestOp {
     let request = DeleteRangeRequest { key, prev_kv: true, ..Default::default() };
     RequestOp { request: Some(Request::RequestDeleteRange(request)) }
 }
 
-/// Its answer has their number alone.
+/// The response contains only the number of deleted keys.
 pub fn delete_all(from: Bytes, end: Bytes) -> RequestOp {
     let request = DeleteRangeRequest { key: from, range_end: end, prev_kv: false };
     RequestOp { request: Some(Request::RequestDeleteRange(request)) }
@@ -73,18 +73,18 @@ pub fn nested(request: TxnRequest) -> RequestOp {
     RequestOp { request: Some(Request::RequestTxn(request)) }
 }
 
-/// The answers to the requests of a transaction, in their order.
-pub struct Answers(std::vec::IntoIter<ResponseOp>);
+/// The responses to the operations of a transaction, in order.
+pub struct Responses(std::vec::IntoIter<ResponseOp>);
 
-impl Answers {
-    pub fn of(response: TxnResponse) -> Answers {
-        Answers(response.responses.into_iter())
+impl Responses {
+    pub fn new(response: TxnResponse) -> Responses {
+        Responses(response.responses.into_iter())
     }
 
     pub fn read(&mut self) -> Result<RangeResponse> {
         match self.next() {
-            Some(Response::ResponseRange(answer)) => Ok(answer),
-            other => Err(unlike("a range", other)),
+            Some(Response::ResponseRange(response)) => Ok(response),
+            other => Err(unexpected("a range", other)),
         }
     }
 
@@ -94,32 +94,32 @@ impl Answers {
 
     pub fn put(&mut self) -> Result<PutResponse> {
         match self.next() {
-            Some(Response::ResponsePut(answer)) => Ok(answer),
-            other => Err(unlike("a put", other)),
+            Some(Response::ResponsePut(response)) => Ok(response),
+            other => Err(unexpected("a put", other)),
         }
     }
 
     pub fn delete(&mut self) -> Result<DeleteRangeResponse> {
         match self.next() {
-            Some(Response::ResponseDeleteRange(answer)) => Ok(answer),
-            other => Err(unlike("a delete", other)),
+            Some(Response::ResponseDeleteRange(response)) => Ok(response),
+            other => Err(unexpected("a delete", other)),
         }
     }
 
     pub fn nested(&mut self) -> Result<TxnResponse> {
         match self.next() {
-            Some(Response::ResponseTxn(answer)) => Ok(answer),
-            other => Err(unlike("a transaction", other)),
+            Some(Response::ResponseTxn(response)) => Ok(response),
+            other => Err(unexpected("a transaction", other)),
         }
     }
 
     fn next(&mut self) -> Option<Response> {
-        self.0.next().and_then(|answer| answer.response)
+        self.0.next().and_then(|response| response.response)
     }
 }
 
-fn unlike(expected: &str, other: Option<Response>) -> Error {
-    let came = if other.is_some() { "something else" } else { "nothing" };
-    let text = format!("the answer to a transaction has {came} where that to {expected} belongs; is it etcd?");
+fn unexpected(expected: &str, other: Option<Response>) -> Error {
+    let found = if other.is_some() { "something else" } else { "nothing" };
+    let text = format!("the answer to a transaction has {found} where that to {expected} belongs; is it etcd?");
     Error::new(Status::InvalidResponse, text)
 }

@@ -1,4 +1,11 @@
-//! Whether etcd v3 asks for users.
+//! The auth API on v3: users, roles and permissions with v2's rules and error texts. This file enables, disables and
+//! queries authentication. v3 makes one change per request and accepts some that v2 refuses, so many calls read first
+//! and then send several requests.
+//!
+//! Main types: `Subject` (the user and role of a request) and `KeyRange` (the keys of a permission).
+//!
+//! Start reading at `users.rs`. `roles.rs` translates v2's read and write permissions for v3, `key_range.rs` translates
+//! their key patterns, and `subject.rs` translates refusals. Logging in is in `v3/login.rs`.
 
 mod key_range;
 pub mod roles;
@@ -10,16 +17,15 @@ use crate::cluster::attempt::Failed;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::types::value::Value;
-use crate::v3;
-use crate::v3::Api;
 use crate::v3::endpoint_session::{EndpointSession, Interrupted};
 use crate::v3::messages::{
     AuthEmptyRequest, AuthNamesResponse, AuthStatusResponse, AuthUserGrantRoleRequest, AuthenticateRequest,
     AuthenticateResponse,
 };
 use crate::v3::procedure::{BoxedAnswer, Procedure};
+use crate::v3::{Api, endpoint_session, method, refusal};
 
-/// The user and the role that may do everything.
+/// The name of the user and of the role that have every permission.
 pub const ROOT: &str = "root";
 
 pub async fn enable(api: Api) -> Result<()> {
@@ -28,14 +34,14 @@ pub async fn enable(api: Api) -> Result<()> {
         return Err(refuse(&api, "auth: already enabled").await);
     }
     let root = Subject { user: ROOT, role: ROOT };
-    match root.write(&api, v3::method::AUTH_ENABLE, &AuthEmptyRequest {}).await {
-        // In v2 the user root has it from the beginning.
+    match root.write(&api, method::AUTH_ENABLE, &AuthEmptyRequest {}).await {
+        // In v2 the user root has the root role from the start.
         Err(error) if error.server().is_some_and(|server| server.message.contains("does not have root role")) => {}
         enabled => return enabled,
     }
     let request = AuthUserGrantRoleRequest { user: ROOT.to_owned(), role: ROOT.to_owned() };
-    root.write(&api, v3::method::USER_GRANT_ROLE, &request).await?;
-    root.write(&api, v3::method::AUTH_ENABLE, &AuthEmptyRequest {}).await
+    root.write(&api, method::USER_GRANT_ROLE, &request).await?;
+    root.write(&api, method::AUTH_ENABLE, &AuthEmptyRequest {}).await
 }
 
 pub async fn disable(api: Api) -> Result<()> {
@@ -43,13 +49,14 @@ pub async fn disable(api: Api) -> Result<()> {
     if !is_enabled(&api).await? {
         return Err(refuse(&api, "auth: already disabled").await);
     }
-    Subject::default().write(&api, v3::method::AUTH_DISABLE, &AuthEmptyRequest {}).await
+    Subject::default().write(&api, method::AUTH_DISABLE, &AuthEmptyRequest {}).await
 }
 
-/// Where nothing would change, v3 says yes to anybody, and v2 no to those who may ask.
+/// The error for a call that would change nothing. v3 accepts it from any user; v2 checks the permission and then
+/// refuses it.
 async fn refuse(api: &Api, why: &str) -> Error {
-    match Subject::default().read::<AuthNamesResponse>(api, v3::method::USER_LIST, &AuthEmptyRequest {}).await {
-        Ok(looked) => Subject::default().refuse(&looked.endpoint, 409, why.to_owned(), ""),
+    match Subject::default().read::<AuthNamesResponse>(api, method::USER_LIST, &AuthEmptyRequest {}).await {
+        Ok(fetched) => Subject::default().refuse(&fetched.endpoint, 409, why.to_owned(), ""),
         Err(error) => error,
     }
 }
@@ -58,36 +65,35 @@ pub async fn is_enabled(api: &Api) -> Result<bool> {
     api.run(&IsEnabled).await?.try_into()
 }
 
-/// Asked by nobody, so that it needs no rights: to refuse that is an answer too.
+/// Sent without a token, so it needs no permission: an auth failure also shows that auth is enabled.
 struct IsEnabled;
 
 impl Procedure for IsEnabled {
-    fn refused_as(&self) -> Status {
+    fn refusal_status(&self) -> Status {
         Status::Auth
     }
 
     fn run<'a>(&'a self, session: EndpointSession<'a>) -> BoxedAnswer<'a> {
         Box::pin(async move {
-            let asked =
-                session.send_with_token::<AuthStatusResponse>(v3::method::AUTH_STATUS, &AuthEmptyRequest {}, None);
-            match asked.await {
-                Ok(answer) => Ok(Value::Flag(answer.enabled)),
-                Err(Interrupted::Refused(refusal)) if v3::refusal::is_for_rights(&refusal) => Ok(Value::Flag(true)),
-                // Before etcd 3.5.
+            let status = session.send_with_token::<AuthStatusResponse>(method::AUTH_STATUS, &AuthEmptyRequest {}, None);
+            match status.await {
+                Ok(response) => Ok(Value::Flag(response.enabled)),
+                Err(Interrupted::Refused(refusal)) if refusal::is_auth_failure(&refusal) => Ok(Value::Flag(true)),
+                // The method does not exist before etcd 3.5.
                 Err(Interrupted::Failed(Failed::NotSent(error))) if error.status() == Status::ApiNotServed => {
                     refuses_logins(session).await.map(Value::Flag)
                 }
-                Err(stop) => Err(stop),
+                Err(interrupted) => Err(interrupted),
             }
         })
     }
 }
 
-/// Whether a login fails for its user, who cannot exist, and not because nobody has to log in.
-async fn refuses_logins(session: EndpointSession<'_>) -> v3::endpoint_session::Result<bool> {
-    let nobody = AuthenticateRequest::default();
-    match session.send_with_token::<AuthenticateResponse>(v3::method::AUTHENTICATE, &nobody, None).await {
+/// Logs in as a user that cannot exist. The reason for the refusal shows whether auth is enabled.
+async fn refuses_logins(session: EndpointSession<'_>) -> endpoint_session::Result<bool> {
+    let request = AuthenticateRequest::default();
+    match session.send_with_token::<AuthenticateResponse>(method::AUTHENTICATE, &request, None).await {
         Err(Interrupted::Refused(refusal)) => Ok(!refusal.message.contains("authentication is not enabled")),
-        answer => answer.map(|_| true),
+        response => response.map(|_| true),
     }
 }

@@ -1,80 +1,79 @@
-//! Users of v3.
+//! Users and their roles.
 
 use super::roles;
-use super::subject::{Subject, in_part};
+use super::subject::{Subject, with_partial_changes};
 use crate::cluster::call::Answered;
 use crate::common::error::Result;
-use crate::v3;
-use crate::v3::Api;
 use crate::v3::messages::{
     AuthEmptyRequest, AuthNameRequest, AuthNamesResponse, AuthUserGrantRoleRequest, AuthUserPasswordRequest,
     AuthUserRevokeRoleRequest,
 };
+use crate::v3::{Api, method};
 
-/// One request, which the server refuses when there is such a user.
+/// Needs only one request, because the server refuses an existing user.
 pub async fn add(api: Api, user: String, password: String) -> Result<()> {
     let request = AuthUserPasswordRequest { name: user, password };
-    Subject { user: &request.name, role: "" }.write(&api, v3::method::USER_ADD, &request).await
+    Subject { user: &request.name, role: "" }.write(&api, method::USER_ADD, &request).await
 }
 
 pub async fn change_password(api: Api, user: String, password: String) -> Result<()> {
     let request = AuthUserPasswordRequest { name: user, password };
-    Subject { user: &request.name, role: "" }.write(&api, v3::method::USER_CHANGE_PASSWORD, &request).await
+    Subject { user: &request.name, role: "" }.write(&api, method::USER_CHANGE_PASSWORD, &request).await
 }
 
 pub async fn remove(api: Api, user: String) -> Result<()> {
     let request = AuthNameRequest { name: user };
-    Subject { user: &request.name, role: "" }.write(&api, v3::method::USER_DELETE, &request).await
+    Subject { user: &request.name, role: "" }.write(&api, method::USER_DELETE, &request).await
 }
 
 /// The names of the user's roles.
 pub async fn get(api: Api, user: String) -> Result<Vec<String>> {
-    Ok(look(&api, &user).await?.answer.names)
+    Ok(fetch(&api, &user).await?.answer.names)
 }
 
-async fn look(api: &Api, user: &str) -> Result<Answered<AuthNamesResponse>> {
+async fn fetch(api: &Api, user: &str) -> Result<Answered<AuthNamesResponse>> {
     let request = AuthNameRequest { name: user.to_owned() };
-    Subject { user, role: "" }.read(api, v3::method::USER_GET, &request).await
+    Subject { user, role: "" }.read(api, method::USER_GET, &request).await
 }
 
 pub async fn list(api: Api) -> Result<Vec<String>> {
-    let looked = Subject::default().read::<AuthNamesResponse>(&api, v3::method::USER_LIST, &AuthEmptyRequest {});
-    Ok(looked.await?.answer.names)
+    let fetching = Subject::default().read::<AuthNamesResponse>(&api, method::USER_LIST, &AuthEmptyRequest {});
+    Ok(fetching.await?.answer.names)
 }
 
-/// v3 grants one role at a time, and one that the user has already without a word: both are looked for first.
+/// Checks for unknown and duplicate roles first, because v3 grants one role at a time and silently accepts a duplicate.
 pub async fn grant(api: Api, user: String, roles: Vec<String>) -> Result<()> {
     let api = api.with_shared_deadline();
-    let Answered { answer, endpoint, .. } = look(&api, &user).await?;
+    let Answered { answer, endpoint, .. } = fetch(&api, &user).await?;
     let (mut granted, known) = (answer.names, roles::list(api.clone()).await?);
     for role in &roles {
-        let about = Subject { user: &user, role };
+        let subject = Subject { user: &user, role };
         if !known.contains(role) {
             let advice = "add it with etcd_auth_role_add";
-            return Err(about.refuse(&endpoint, 404, format!("auth: Role {role} does not exist."), advice));
+            return Err(subject.refuse(&endpoint, 404, format!("auth: Role {role} does not exist."), advice));
         }
         if granted.contains(role) {
             let message = format!("auth: Granting duplicate role {role} for user {user}");
-            return Err(about.refuse(&endpoint, 409, message, ""));
+            return Err(subject.refuse(&endpoint, 409, message, ""));
         }
         granted.push(role.clone());
     }
     for (done, role) in roles.iter().enumerate() {
         let request = AuthUserGrantRoleRequest { user: user.clone(), role: role.clone() };
-        let granting = Subject { user: &user, role }.write(&api, v3::method::USER_GRANT_ROLE, &request);
-        granting.await.map_err(|error| in_part(error, roles.get(..done)))?;
+        let granting = Subject { user: &user, role }.write(&api, method::USER_GRANT_ROLE, &request);
+        granting.await.map_err(|error| with_partial_changes(error, roles.get(..done)))?;
     }
     Ok(())
 }
 
-/// v3 revokes one role at a time, so that those which were not granted are looked for first.
+/// Checks first that all roles are granted, because v3 revokes one at a time.
 pub async fn revoke(api: Api, user: String, roles: Vec<String>) -> Result<()> {
     let api = api.with_shared_deadline();
-    let Answered { answer, endpoint, .. } = look(&api, &user).await?;
+    let Answered { answer, endpoint, .. } = fetch(&api, &user).await?;
     let mut granted = answer.names;
     for role in &roles {
         let Some(position) = granted.iter().position(|granted| granted == role) else {
-            // Users may look at themselves, and change nothing.
+            // Report a missing permission first: users may read their own account but not change it.
             roles::list(api.clone()).await?;
             let message = format!("auth: Revoking ungranted role {role} for user {user}");
             return Err(Subject { user: &user, role }.refuse(&endpoint, 409, message, ""));
@@ -83,8 +82,8 @@ pub async fn revoke(api: Api, user: String, roles: Vec<String>) -> Result<()> {
     }
     for (done, role) in roles.iter().enumerate() {
         let request = AuthUserRevokeRoleRequest { name: user.clone(), role: role.clone() };
-        let revoking = Subject { user: &user, role }.write(&api, v3::method::USER_REVOKE_ROLE, &request);
-        revoking.await.map_err(|error| in_part(error, roles.get(..done)))?;
+        let revoking = Subject { user: &user, role }.write(&api, method::USER_REVOKE_ROLE, &request);
+        revoking.await.map_err(|error| with_partial_changes(error, roles.get(..done)))?;
     }
     Ok(())
 }

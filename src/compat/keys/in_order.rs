@@ -1,32 +1,33 @@
-//! Creates whose names rise in the order in which they were made.
+//! In-order create: creates keys whose names increase in the order of creation.
 
 use std::time::Duration;
 
 use bytes::Bytes;
 
 use super::call::{Change, KeysCall};
+use super::conditions::{no_directory, no_files_above};
 use super::lease::{Lease, Reason};
 use super::lifetimes::Lifetimes;
 use super::lookup::Found;
 use super::refused::StoreError;
-use super::set::{make_directories, marker, no_directory, no_files_above};
+use super::set::{make_directories, marker};
 use super::tree_key::TreeKey;
 use super::{lease, lookup};
 use crate::rt::clock;
 use crate::types::keys::CreateInOrderOptions;
 use crate::types::value::Value;
-use crate::v3;
 use crate::v3::endpoint_session::Result;
 use crate::v3::messages::{KeyValue, PutRequest, RangeRequest, RangeResponse, ResponseHeader, TxnRequest};
-use crate::v3::txn::{Answers, is_missing, put, was_changed_at};
+use crate::v3::method;
+use crate::v3::txn::{Responses, is_missing, put, was_changed_at};
 
-/// So often others may have been faster before they are let ahead.
+/// How many conflicts with other clients are retried without a pause.
 const QUICK_TRIES: u32 = 3;
-const LONGEST_PAUSE_MS: u64 = 20;
+const MAX_PAUSE_MS: u64 = 20;
 
-/// The directory as it was seen last: whoever creates in it changes its marker, so that only one of those who saw the same can.
+/// The directory as last read. Every create modifies its marker, so only one create per snapshot can succeed.
 #[derive(Clone, Copy)]
-struct Seen {
+struct Snapshot {
     revision: i64,
     marker_changed_at: i64,
 }
@@ -36,68 +37,72 @@ pub async fn create(call: KeysCall<'_>, value: &Bytes, options: &CreateInOrderOp
         Some(ttl) => Some(lease::grant(call.session, &call.state.spare_leases, ttl, Reason::Value).await?),
         None => None,
     };
-    let created = create_with(call, value, lease).await;
-    if let (Err(stop), Some(lease)) = (&created, lease)
-        && stop.excludes_the_write()
+    let created = create_with_lease(call, value, lease).await;
+    if let (Err(interrupted), Some(lease)) = (&created, lease)
+        && interrupted.is_not_applied()
     {
-        lease::give_back_unused(call.session, &call.state.spare_leases, lease);
+        lease::release_unused(call.session, &call.state.spare_leases, lease);
     }
     let (header, node) = created?;
     let change = Change { action: "create", node: Some(node), was_removed: false, previous: None };
-    call.report(&header, change, lease.map(Lifetimes::of_new).unwrap_or_default()).await
+    call.report(&header, change, lease.map(Lifetimes::from_granted).unwrap_or_default()).await
 }
 
-async fn create_with(call: KeysCall<'_>, value: &Bytes, lease: Option<Lease>) -> Result<(ResponseHeader, KeyValue)> {
+async fn create_with_lease(
+    call: KeysCall<'_>,
+    value: &Bytes,
+    lease: Option<Lease>,
+) -> Result<(ResponseHeader, KeyValue)> {
     call.refuse_too_deep().await?;
-    let mut seen = look(call).await?;
+    let mut snapshot = fetch_snapshot(call).await?;
     for tries in 1_u32.. {
-        // Above all that was ever created there, since each creation made the revision rise.
-        let child = call.place.child(&format!("{:020}", seen.revision.saturating_add(1)));
+        // Greater than every name created there before, since each create raised the revision.
+        let child = call.tree_key.child(&format!("{:020}", snapshot.revision.saturating_add(1)));
         let node = PutRequest {
             key: child.file(),
             value: value.clone(),
             lease: lease.map_or(0, |lease| lease.id),
             ..Default::default()
         };
-        let (header, answer) = call.send_txn(&creation(call.place, &child, node.clone(), seen)).await?;
-        if answer.succeeded {
+        let (header, response) = call.send_txn(&create_txn(call.tree_key, &child, node.clone(), snapshot)).await?;
+        if response.succeeded {
             let PutRequest { key, value, lease, .. } = node;
             let (create_revision, mod_revision) = (header.revision, header.revision);
             return Ok((header, KeyValue { key, value, lease, create_revision, mod_revision, version: 1 }));
         }
-        let marker_changed_at = match lookup::found(call.place, &mut Answers::of(answer))? {
-            Found::Directory(inside) => changed_at(call.place, &inside),
-            Found::File(_) => return Err(call.refuse(StoreError::not_a_directory(call.place), &header)),
-            Found::Nothing(refused) if refused.is_not_found() => 0,
-            Found::Nothing(refused) => return Err(call.refuse(refused, &header)),
+        let marker_changed_at = match lookup::found(call.tree_key, &mut Responses::new(response))? {
+            Found::Directory(inside) => changed_at(call.tree_key, &inside),
+            Found::File(_) => return Err(call.refuse(StoreError::not_a_directory(call.tree_key), &header)),
+            Found::Nothing(store_error) if store_error.is_not_found() => 0,
+            Found::Nothing(store_error) => return Err(call.refuse(store_error, &header)),
         };
-        seen = Seen { revision: header.revision, marker_changed_at };
+        snapshot = Snapshot { revision: header.revision, marker_changed_at };
         if tries > QUICK_TRIES {
-            clock::sleep(Duration::from_millis(fastrand::u64(..LONGEST_PAUSE_MS))).await;
+            clock::sleep(Duration::from_millis(fastrand::u64(..MAX_PAUSE_MS))).await;
         }
     }
-    Err(call.refuse(StoreError::exists(call.place), &ResponseHeader::default()))
+    Err(call.refuse(StoreError::exists(call.tree_key), &ResponseHeader::default()))
 }
 
-async fn look(call: KeysCall<'_>) -> Result<Seen> {
-    let request = RangeRequest { key: call.place.directory(), keys_only: true, ..Default::default() };
-    let answer: RangeResponse = call.session.send_auxiliary(v3::method::RANGE, &request).await?;
-    let marker_changed_at = changed_at(call.place, &answer);
-    Ok(Seen { revision: answer.header.unwrap_or_default().revision, marker_changed_at })
+async fn fetch_snapshot(call: KeysCall<'_>) -> Result<Snapshot> {
+    let request = RangeRequest { key: call.tree_key.directory(), keys_only: true, ..Default::default() };
+    let response: RangeResponse = call.session.send_auxiliary(method::RANGE, &request).await?;
+    let marker_changed_at = changed_at(call.tree_key, &response);
+    Ok(Snapshot { revision: response.header.unwrap_or_default().revision, marker_changed_at })
 }
 
-/// 0 where the directory has no marker, or is not there.
-fn changed_at(place: &TreeKey, inside: &RangeResponse) -> i64 {
-    inside.kvs.first().filter(|first| first.key == place.directory()).map_or(0, |marker| marker.mod_revision)
+/// The revision of the marker's last change; 0 if there is no marker.
+fn changed_at(tree_key: &TreeKey, inside: &RangeResponse) -> i64 {
+    inside.kvs.first().filter(|first| first.key == tree_key.directory()).map_or(0, |marker| marker.mod_revision)
 }
 
-fn creation(directory: &TreeKey, child: &TreeKey, node: PutRequest, seen: Seen) -> TxnRequest {
+fn create_txn(directory: &TreeKey, child: &TreeKey, node: PutRequest, snapshot: Snapshot) -> TxnRequest {
     let mut compare = no_files_above(child);
-    compare.push(was_changed_at(directory.directory(), seen.marker_changed_at));
+    compare.push(was_changed_at(directory.directory(), snapshot.marker_changed_at));
     compare.push(is_missing(child.file()));
     compare.extend(no_directory(child));
-    let ignore_lease = seen.marker_changed_at != 0;
+    let ignore_lease = snapshot.marker_changed_at != 0;
     let mut success = vec![put(node), put(PutRequest { ignore_lease, ..marker(directory) })];
     success.extend(make_directories(directory.ancestors().collect()));
-    TxnRequest { compare, success, failure: lookup::requests_of_existence(directory) }
+    TxnRequest { compare, success, failure: lookup::existence_requests(directory) }
 }

@@ -1,4 +1,4 @@
-//! A key with a time to live has a lease of its own.
+//! Grants, renews and releases leases. Each key with a TTL has a lease of its own.
 
 use std::time::Duration;
 
@@ -6,27 +6,27 @@ use super::spare_leases::SpareLeases;
 use crate::cluster::endpoint::Endpoint;
 use crate::net::deadline::Budget;
 use crate::net::progress::Progress;
+use crate::rt;
 use crate::rt::clock;
 use crate::types::keys::Ttl;
-use crate::v3::Api;
 use crate::v3::endpoint_session::{EndpointSession, Interrupted, Result};
 use crate::v3::messages::{
     LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseRevokeRequest,
     LeaseRevokeResponse, LeaseTimeToLiveResponse,
 };
-use crate::{rt, v3};
+use crate::v3::{Api, method};
 
-/// The first bytes of the ids of our leases: "v2k". Of others nobody here knows what else they hold.
+/// The ids of the library's leases start with "v2k". Any other lease may hold keys that the library does not know of.
 const TAG: i64 = 0x0076_326b;
-const BITS_BELOW: u32 = 40;
+const TAG_SHIFT: u32 = 40;
 
-/// In the id of a lease that a refresh has given to a key: by that watches know a refresh, which is no event.
-const OF_A_REFRESH: i64 = 1 << (BITS_BELOW - 1);
+/// Set in the id of a lease granted for a refresh, so that watches can recognize the refresh and report no event.
+const REFRESH_BIT: i64 = 1 << (TAG_SHIFT - 1);
 
-/// For more than this nobody waits to be rid of a lease, which ends by itself.
-const PATIENCE: Duration = Duration::from_secs(3);
+/// A revoke is abandoned after this time, since the lease expires anyway.
+const REVOKE_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// What a key gets it for.
+/// Why a key gets a lease.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Reason {
     Value,
@@ -36,24 +36,24 @@ pub enum Reason {
 #[derive(Debug, Clone, Copy)]
 pub struct Lease {
     pub id: i64,
-    /// In seconds, and perhaps more than what was asked for: etcd grants no less than an election takes.
+    /// In seconds. It may exceed the requested TTL, because etcd grants no less than an election takes.
     pub ttl: i64,
-    /// Whether another key had it before, of whose end a watch may still be told.
+    /// Whether it belonged to a deleted key, whose event a watch may not have processed yet.
     pub is_spare: bool,
 }
 
 pub fn is_ours(id: i64) -> bool {
-    id >> BITS_BELOW == TAG
+    id >> TAG_SHIFT == TAG
 }
 
-/// Whether a key that has this lease, and had the other one, was refreshed.
+/// Whether a put that changed a key's lease from `before` to `id` was a refresh.
 pub fn is_refreshed(id: i64, before: Option<i64>) -> bool {
-    is_ours(id) && (id & OF_A_REFRESH != 0 || before == Some(id))
+    is_ours(id) && (id & REFRESH_BIT != 0 || before == Some(id))
 }
 
 fn new_id(reason: Reason) -> i64 {
-    let random = fastrand::i64(0..OF_A_REFRESH);
-    TAG << BITS_BELOW | random | if reason == Reason::Refresh { OF_A_REFRESH } else { 0 }
+    let random = fastrand::i64(0..REFRESH_BIT);
+    TAG << TAG_SHIFT | random | if reason == Reason::Refresh { REFRESH_BIT } else { 0 }
 }
 
 pub async fn grant(session: EndpointSession<'_>, spares: &SpareLeases, ttl: Ttl, reason: Reason) -> Result<Lease> {
@@ -63,63 +63,64 @@ pub async fn grant(session: EndpointSession<'_>, spares: &SpareLeases, ttl: Ttl,
         match renew(session, spare.id, ttl).await {
             Ok(Some(lease)) => return Ok(Lease { is_spare: true, ..lease }),
             Ok(None) | Err(Interrupted::Refused(_)) => {}
-            Err(stop) => return Err(stop),
+            Err(interrupted) => return Err(interrupted),
         }
     }
     let ttl = i64::try_from(ttl.seconds()).unwrap_or(i64::MAX);
     loop {
         let request = LeaseGrantRequest { ttl, id: new_id(reason) };
-        match session.send_auxiliary::<LeaseGrantResponse>(v3::method::LEASE_GRANT, &request).await {
+        match session.send_auxiliary::<LeaseGrantResponse>(method::LEASE_GRANT, &request).await {
             Ok(granted) => return Ok(Lease { id: granted.id, ttl: granted.ttl, is_spare: false }),
-            // One in a million millions.
+            // Two random ids collide about once in 10^12.
             Err(Interrupted::Refused(refusal)) if refusal.message.contains("lease already exists") => {}
-            Err(stop) => return Err(stop),
+            Err(interrupted) => return Err(interrupted),
         }
     }
 }
 
-/// Lets a lease begin again. None where it has ended, or has another TTL.
+/// Restarts a lease. Returns None if it has expired or has a different TTL.
 pub async fn renew(session: EndpointSession<'_>, id: i64, ttl: Ttl) -> Result<Option<Lease>> {
-    let kept: LeaseKeepAliveResponse =
-        session.send_auxiliary(v3::method::LEASE_KEEP_ALIVE, &LeaseKeepAliveRequest { id }).await?;
-    // The TTL that it was granted, which counts from now on; 0 where it has ended.
-    let is_as_wanted = u64::try_from(kept.ttl).ok() == Some(ttl.seconds());
-    Ok(is_as_wanted.then_some(Lease { id, ttl: kept.ttl, is_spare: false }))
+    let renewed: LeaseKeepAliveResponse =
+        session.send_auxiliary(method::LEASE_KEEP_ALIVE, &LeaseKeepAliveRequest { id }).await?;
+    // The response has the granted TTL, which counts from now, or 0 if the lease has expired.
+    let has_same_ttl = u64::try_from(renewed.ttl).ok() == Some(ttl.seconds());
+    Ok(has_same_ttl.then_some(Lease { id, ttl: renewed.ttl, is_spare: false }))
 }
 
-/// What becomes of a lease that a key has left. The question with its keys has shown whether other programs have given it to some of
-/// theirs: then it is left to them.
-pub fn leave(session: EndpointSession<'_>, spares: &SpareLeases, told: &LeaseTimeToLiveResponse, was_deleted: bool) {
-    let Ok(left @ 1..) = u64::try_from(told.ttl) else { return };
-    if !is_ours(told.id) || !told.keys.is_empty() {
+/// Revokes a lease that a key no longer uses, or keeps it as a spare. It is left alone if `info` shows that other
+/// programs have attached keys to it.
+pub fn release(session: EndpointSession<'_>, spares: &SpareLeases, info: &LeaseTimeToLiveResponse, was_deleted: bool) {
+    let Ok(left @ 1..) = u64::try_from(info.ttl) else { return };
+    if !is_ours(info.id) || !info.keys.is_empty() {
         return;
     }
     match was_deleted {
-        false => give_back(session, told.id),
-        true if told.id & OF_A_REFRESH != 0 => {}
+        false => spawn_revoke(session, info.id),
+        true if info.id & REFRESH_BIT != 0 => {}
         true => {
-            let lease = Lease { id: told.id, ttl: told.granted_ttl, is_spare: true };
+            let lease = Lease { id: info.id, ttl: info.granted_ttl, is_spare: true };
             spares.keep(lease, Duration::from_secs(left));
         }
     }
 }
 
-/// Ends a lease of ours that holds nothing any more. The call does not wait for it.
-fn give_back(session: EndpointSession<'_>, id: i64) {
+/// Revokes an empty lease of the library. The call does not wait for the result.
+fn spawn_revoke(session: EndpointSession<'_>, id: i64) {
     if is_ours(id) {
         let revoking = revoke(session.api.with_context(None), session.endpoint.clone(), id);
         rt::spawn(session.api.cluster().poison.guard(revoking));
     }
 }
 
-/// The same for a lease whose request has been refused. Where an earlier copy of that got no answer, the key may have it.
-pub fn give_back_unused(session: EndpointSession<'_>, spares: &SpareLeases, lease: Lease) {
+/// Releases the lease of a refused write, unless an earlier copy of the request got no response and may have attached
+/// it.
+pub fn release_unused(session: EndpointSession<'_>, spares: &SpareLeases, lease: Lease) {
     match session.progress.was_sent_before() {
         true => {}
         false if lease.is_spare => {
             spares.keep(lease, Duration::from_secs(u64::try_from(lease.ttl).unwrap_or(0)));
         }
-        false => give_back(session, lease.id),
+        false => spawn_revoke(session, lease.id),
     }
 }
 
@@ -130,11 +131,10 @@ async fn revoke(api: Api, endpoint: Endpoint, id: i64) {
     let (api, endpoint) = (&api, &endpoint);
     let session = EndpointSession { api, endpoint, credentials, budget: &budget, progress: &progress };
     let request = LeaseRevokeRequest { id };
-    // Who may stand still on the way does not log in: others would wait for it.
-    let revoking =
-        session.send_with_token::<LeaseRevokeResponse>(v3::method::LEASE_REVOKE, &request, session.last_token());
-    // Where it fails, the lease ends when its time is over.
-    drop(clock::timeout(PATIENCE, revoking).await);
+    // Does not log in: this task can be suspended, and other calls would wait for its login.
+    let revoking = session.send_with_token::<LeaseRevokeResponse>(method::LEASE_REVOKE, &request, session.last_token());
+    // If this fails, the lease expires on its own.
+    drop(clock::timeout(REVOKE_TIMEOUT, revoking).await);
 }
 
 #[cfg(test)]
@@ -149,8 +149,8 @@ mod tests {
             assert_eq!(is_refreshed(id, Some(7)), reason == Reason::Refresh);
             assert!(is_refreshed(id, Some(id)), "the same lease as before, and a value brings a new one");
         }
-        for stranger in [0, 1, -1, i64::MAX, 0x694d_7b01_2345_6789] {
-            assert!(!is_ours(stranger) && !is_refreshed(stranger, Some(stranger)));
+        for foreign in [0, 1, -1, i64::MAX, 0x694d_7b01_2345_6789] {
+            assert!(!is_ours(foreign) && !is_refreshed(foreign, Some(foreign)));
         }
     }
 }

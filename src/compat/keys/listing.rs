@@ -1,24 +1,25 @@
-//! What is in a directory, page by page. v3 knows no directories: a listing of the children alone jumps over what is below them
-//! where a page ends inside of it.
+//! Reads a directory page by page. v3 has no directories, so a non-recursive listing also receives deeper keys. When a
+//! page ends inside a subdirectory, the next one skips the remainder of it.
 
 use bytes::Bytes;
 
 use super::tree::Tree;
-use super::tree_key::{TreeKey, shown};
+use super::tree_key::{TreeKey, node_key};
 use crate::common::error::Result;
 use crate::common::memory;
 use crate::v3::messages::{KeyValue, RangeRequest, RangeResponse};
 
-/// Of keys. A page that brought little is followed by a small one, which may end sooner inside the next large directory.
+/// Page sizes, in keys. A page with few children is followed by a small one, which reads less of the next large
+/// subdirectory.
 const FIRST_PAGE: usize = 1024;
-const SMALLEST_PAGE: usize = 100;
-const LARGEST_PAGE: usize = 10_000;
+const MIN_PAGE: usize = 100;
+const MAX_PAGE: usize = 10_000;
 
-/// What a page is meant to have at most, going by the one before it.
-const BYTES_OF_A_PAGE: usize = 8 << 20;
+/// The intended maximum size of a page, estimated from the previous page.
+const MAX_PAGE_BYTES: usize = 8 << 20;
 
 pub struct Listing {
-    /// `/a/`
+    /// The directory's prefix, such as `/a/`.
     directory: Bytes,
     end: Bytes,
     /// Where the next page begins.
@@ -27,24 +28,24 @@ pub struct Listing {
     page: usize,
     /// The directory's own marker, or the first key in it.
     itself: Option<KeyValue>,
-    /// Files, and the markers of directories, which are made up where there are none.
+    /// Files and directory markers. Missing markers are synthesized.
     kept: Vec<KeyValue>,
 }
 
 impl Listing {
-    pub fn new(place: &TreeKey, is_recursive: bool) -> Listing {
-        let (directory, end) = (place.directory(), place.end());
+    pub fn new(tree_key: &TreeKey, is_recursive: bool) -> Listing {
+        let (directory, end) = (tree_key.directory(), tree_key.end());
         let next = directory.clone();
         Listing { directory, end, next, is_recursive, page: FIRST_PAGE, itself: None, kept: Vec::new() }
     }
 
-    /// At 0 the newest revision is read. A whole subtree comes as one answer, as in v2.
+    /// Revision 0 means the latest. A recursive listing is read in one response, as in v2.
     pub fn next_page(&self, revision: i64) -> RangeRequest {
         let limit = if self.is_recursive { 0 } else { i64::try_from(self.page).unwrap_or(i64::MAX) };
         RangeRequest { key: self.next.clone(), range_end: self.end.clone(), limit, revision, ..Default::default() }
     }
 
-    /// Whether there is more to read.
+    /// Adds a page. Returns whether there is more to read.
     pub fn add(&mut self, page: RangeResponse) -> Result<bool> {
         let Some(last) = page.kvs.last().map(|last| last.key.clone()) else { return Ok(false) };
         let (count, before) = (page.kvs.len(), self.kept.len());
@@ -58,9 +59,9 @@ impl Listing {
             return Ok(false);
         }
         let kept = self.kept.len().saturating_sub(before);
-        let of_their_size = BYTES_OF_A_PAGE / (bytes / count.max(1)).max(1);
-        self.page = kept.saturating_mul(8).min(of_their_size).clamp(SMALLEST_PAGE, LARGEST_PAGE);
-        self.next = self.behind(&last);
+        let fitting = MAX_PAGE_BYTES / (bytes / count.max(1)).max(1);
+        self.page = kept.saturating_mul(8).min(fitting).clamp(MIN_PAGE, MAX_PAGE);
+        self.next = self.next_start(&last);
         Ok(self.next < self.end)
     }
 
@@ -79,25 +80,25 @@ impl Listing {
             }
             _ => kv,
         };
-        // A child directory is known by the first key in it.
+        // The first key in a subdirectory represents it.
         if self.kept.last().is_none_or(|last| last.key != child.key) {
             self.kept.push(child);
         }
     }
 
-    /// The first key behind `last` that can tell of another child.
-    fn behind(&self, last: &Bytes) -> Bytes {
+    /// The first key after `last` that can belong to another child.
+    fn next_start(&self, last: &Bytes) -> Bytes {
         let below = last.get(self.directory.len()..).unwrap_or_default();
         match below.iter().position(|byte| *byte == b'/') {
-            // What follows the slash: `/a/b/...` ends where `/a/b0` begins.
+            // `0` is the byte after the slash, so `/a/b/...` ends where `/a/b0` begins.
             Some(slash) => [&self.directory, below.get(..slash).unwrap_or_default(), b"0"].concat().into(),
             None => [last, &b"\0"[..]].concat().into(),
         }
     }
 
-    /// In the order of v2, without what has no place there.
+    /// Sorts the keys in v2's order and drops those that are not valid in its tree.
     pub fn finish(mut self, root: &str) -> Tree {
-        self.kept.retain(|kv| shown(root, &kv.key).is_some());
+        self.kept.retain(|kv| node_key(root, &kv.key).is_some());
         Tree::new(self.itself.unwrap_or_default(), self.kept)
     }
 }

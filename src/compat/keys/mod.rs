@@ -1,6 +1,16 @@
-//! The keys API on v3: v2's tree of files and directories, its conditions and its codes, in transactions on flat keys.
+//! The keys API on v3: v2's tree of files and directories, its conditions and its error codes, implemented as
+//! transactions on v3's flat keys.
+//!
+//! Main types: `KeysProcedure` (a keys call as a `Procedure`), `KeysCall` (that call at one endpoint) and `TreeKey` (a
+//! v2 key and its flat keys).
+//!
+//! Start reading at `tree_key.rs`, which defines how the tree is stored. The operations are in `get.rs`, `set.rs`,
+//! `refresh.rs`, `in_order.rs` and `delete.rs`. `conditions.rs` translates v2's conditions, `lookup.rs` finds out why
+//! one failed, and `refused.rs` has the error codes and advice. TTLs are in `lease.rs` and `lifetimes.rs`. `depth.rs`
+//! limits the depth of a key.
 
 mod call;
+mod conditions;
 mod delete;
 mod depth;
 pub mod directory_locks;
@@ -31,14 +41,14 @@ use crate::common::status::Status;
 use crate::types::keys::{KeysSettings, Operation, OwnedOperation};
 use crate::types::value::Value;
 use crate::v3::Api;
-use crate::v3::endpoint_session::{EndpointSession, Interrupted, Result as Spoken};
+use crate::v3::endpoint_session::{EndpointSession, Interrupted, Result as SessionResult};
 use crate::v3::procedure::{BoxedAnswer, Procedure};
 
 /// Runs a keys call on v3.
 pub async fn run(api: Api, state: &State, operation: Arc<OwnedOperation>) -> Result<Value> {
     let procedure = KeysProcedure::new(state, &api.config().keys, operation)?;
-    let Some(directory) = procedure.queue() else { return api.run(&procedure).await };
-    // The wait for the lock counts against the time of the call.
+    let Some(directory) = procedure.directory_to_lock() else { return api.run(&procedure).await };
+    // The wait for the lock counts against the call's deadline.
     let api = api.with_shared_deadline();
     let locking = state.directory_locks.lock(directory);
     let _lock = unless_interrupted(api.caller.context.as_ref(), &api.cluster().closed, locking).await?;
@@ -48,11 +58,11 @@ pub async fn run(api: Api, state: &State, operation: Arc<OwnedOperation>) -> Res
 struct KeysProcedure<'s> {
     state: &'s State,
     operation: Arc<OwnedOperation>,
-    place: TreeKey,
-    /// What the flat keys begin with.
+    tree_key: TreeKey,
+    /// The prefix of all flat keys.
     root: String,
     effect: Effect,
-    /// Whether the quorum has to agree on what is read.
+    /// Whether this is a get that needs the quorum.
     is_quorum_read: bool,
 }
 
@@ -65,7 +75,7 @@ impl<'s> KeysProcedure<'s> {
         };
         Ok(KeysProcedure {
             state,
-            place: TreeKey::new(argument, settings, operation.key())?,
+            tree_key: TreeKey::new(argument, settings, operation.key())?,
             root: settings.root.clone(),
             effect: operation.borrowed().effect(settings),
             is_quorum_read,
@@ -73,21 +83,21 @@ impl<'s> KeysProcedure<'s> {
         })
     }
 
-    /// Where it creates in order.
-    fn queue(&self) -> Option<&TreeKey> {
-        matches!(*self.operation, OwnedOperation::CreateInOrder { .. }).then_some(&self.place)
+    /// The directory of an in-order create.
+    fn directory_to_lock(&self) -> Option<&TreeKey> {
+        matches!(*self.operation, OwnedOperation::CreateInOrder { .. }).then_some(&self.tree_key)
     }
 
-    async fn run_operation(&self, call: KeysCall<'_>) -> Spoken<Value> {
+    async fn run_operation(&self, call: KeysCall<'_>) -> SessionResult<Value> {
         match self.operation.borrowed() {
             Operation::Get { key, options } => {
-                let wanted = get::Wanted {
+                let read_options = get::ReadOptions {
                     recursive: options.recursive,
-                    // Who wants no answer of a member that is cut off gets one on which the majority has agreed.
+                    // A quorum read also ensures that an isolated member does not respond.
                     serializable: !self.is_quorum_read && !call.session.api.config().refuse_isolated,
                     is_directory: key.ends_with('/'),
                 };
-                get::get(call, &wanted).await
+                get::get(call, &read_options).await
             }
             Operation::Set { options, .. } => set::set(call, self.operation.value(), options).await,
             Operation::CreateInOrder { options, .. } => in_order::create(call, &self.operation.value(), options).await,
@@ -102,35 +112,42 @@ impl Procedure for KeysProcedure<'_> {
     }
 
     fn subject(&self) -> &[u8] {
-        self.place.key().as_bytes()
+        self.tree_key.key().as_bytes()
     }
 
-    fn asks_the_quorum(&self) -> bool {
+    fn needs_quorum(&self) -> bool {
         self.effect.is_write() || self.is_quorum_read
     }
 
     fn is_plain_read(&self) -> bool {
-        !self.asks_the_quorum()
+        !self.needs_quorum()
     }
 
     fn run<'a>(&'a self, session: EndpointSession<'a>) -> BoxedAnswer<'a> {
         Box::pin(async move {
-            let call =
-                KeysCall { session, state: self.state, place: &self.place, root: &self.root, effect: self.effect };
+            let call = KeysCall {
+                session,
+                state: self.state,
+                tree_key: &self.tree_key,
+                root: &self.root,
+                effect: self.effect,
+            };
             match self.run_operation(call).await {
                 Err(Interrupted::Refused(refusal)) => {
-                    Err(Interrupted::Answered(match refused::lacks_rights(&refusal) {
-                        // As v2 says it, without an index.
-                        Some(refused) => refused::with_a_hint(refused.at(session.endpoint, 0), &refusal),
-                        None => refused::limited(refusal, session.endpoint, &self.place),
+                    Err(Interrupted::Answered(match refused::unauthorized(&refusal) {
+                        // v2 reports this error without an index.
+                        Some(store_error) => {
+                            refused::with_permission_hint(store_error.at(session.endpoint, 0), &refusal)
+                        }
+                        None => refused::with_limit_advice(refusal, session.endpoint, &self.tree_key),
                     }))
                 }
-                Err(Interrupted::LeftOpen(refusal)) => {
-                    let error = refused::limited(refusal, session.endpoint, &self.place);
+                Err(Interrupted::MaybeApplied(refusal)) => {
+                    let error = refused::with_limit_advice(refusal, session.endpoint, &self.tree_key);
                     let text = format!("{}; this write may be in the store all the same", error.message());
                     Err(Interrupted::Answered(error.with_message(text).with_outcome(Outcome::MaybeApplied)))
                 }
-                // Whether it came from etcd, nobody can say, nor what became of the write.
+                // A malformed response may not be from etcd, so the outcome of the write is unknown.
                 Err(Interrupted::Answered(error))
                     if self.effect.is_write() && error.status() == Status::InvalidResponse =>
                 {

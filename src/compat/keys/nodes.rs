@@ -1,27 +1,27 @@
-//! A flat key of v3 as a node of v2: a file, or a directory told by its marker.
+//! Converts a flat v3 key to a v2 node: a file, or a directory if the key is a marker.
 
 use super::lifetimes::Lifetimes;
-use super::tree_key::{Shown, shown};
+use super::tree_key::{NodeKey, node_key};
 use crate::common::error::Result;
 use crate::types::response::{Builder, Node};
 use crate::v3::decode::index;
 use crate::v3::messages::KeyValue;
 
-/// Puts nodes into a response.
+/// Adds nodes to a response.
 #[derive(Clone, Copy)]
 pub struct Nodes<'a> {
-    /// What the flat keys begin with (`KeysSettings.root`).
+    /// The prefix of all flat keys (`KeysSettings.root`).
     pub root: &'a str,
-    /// When those with a lease end.
+    /// The lifetimes of the keys that have a lease.
     pub lifetimes: &'a Lifetimes,
 }
 
 impl Nodes<'_> {
-    /// None for what has no place in v2's tree.
+    /// Returns None for a key that is not valid in v2's tree.
     pub fn add(&self, builder: &mut Builder, kv: &KeyValue) -> Result<Option<Node>> {
-        match shown(self.root, &kv.key) {
-            Some(Shown { key, is_directory: true }) => self.add_directory(builder, key, kv).map(Some),
-            Some(Shown { key, is_directory: false }) => self.add_file(builder, key, kv).map(Some),
+        match node_key(self.root, &kv.key) {
+            Some(NodeKey { key, is_directory: true }) => self.add_directory(builder, key, kv).map(Some),
+            Some(NodeKey { key, is_directory: false }) => self.add_file(builder, key, kv).map(Some),
             None => Ok(None),
         }
     }
@@ -38,7 +38,8 @@ impl Nodes<'_> {
         })
     }
 
-    /// A directory was never changed since it was made, as in v2: what is put at its marker later is for other reasons.
+    /// As in v2, a directory's modified index equals its created index. Later puts of its marker do not count as
+    /// changes.
     pub fn add_directory(&self, builder: &mut Builder, key: &str, marker: &KeyValue) -> Result<Node> {
         let created_index = index(marker.create_revision);
         Ok(Node {
@@ -52,7 +53,7 @@ impl Nodes<'_> {
     }
 }
 
-/// What is gone has no value, and its end is the change.
+/// A removed node has no value or lifetime, and its modified index is that of the removal.
 pub fn removed(node: Node, revision: i64) -> Node {
     Node { value: Default::default(), has_value: false, lifetime: Default::default(), ..node }.changed_at(revision)
 }
@@ -94,7 +95,7 @@ mod tests {
         let marker = KeyValue { key: "/team/a/".into(), create_revision: 3, mod_revision: 7, ..KeyValue::default() };
         let node = nodes.add(&mut builder, &marker).expect("room").expect("a place");
         assert_eq!((node.created_index, node.modified_index, node.is_dir, node.has_value), (3, 3, true, false));
-        let stranger = KeyValue { key: "/other".into(), ..KeyValue::default() };
-        assert!(nodes.add(&mut builder, &stranger).expect("room").is_none());
+        let foreign = KeyValue { key: "/other".into(), ..KeyValue::default() };
+        assert!(nodes.add(&mut builder, &foreign).expect("room").is_none());
     }
 }

@@ -1,4 +1,5 @@
-//! Keys that are in no directory, since no slash begins them: `etcdctl put foo bar` makes one, and a get of `foo` asks for `/foo`.
+//! A hint about keys that are outside the tree because they have no leading slash. `etcdctl put foo bar` creates one,
+//! but a get of `foo` reads `/foo`.
 
 use std::sync::atomic::Ordering;
 
@@ -10,16 +11,16 @@ use super::tree_key::TreeKey;
 use crate::net::grpc::status::{Code, Refusal};
 use crate::v3::endpoint_session::Interrupted;
 use crate::v3::messages::{RangeRequest, RequestOp, ResponseHeader};
-use crate::v3::txn::{Answers, read, read_first};
+use crate::v3::txn::{Responses, read, read_first};
 
-/// A key below many directories leaves no room in the transaction.
-const LONGEST: usize = 256;
+/// Longer or deeper keys get no hint, because their lookup leaves no room in the transaction.
+const MAX_KEY_LENGTH: usize = 256;
 
-/// They go along with the question what there is at the key, after all others.
+/// The reads for the hint. They are appended to the lookup's transaction.
 pub fn requests(call: KeysCall<'_>) -> Vec<RequestOp> {
-    let key = call.place.without_slash().filter(|key| key.len() <= LONGEST && key.matches('/').count() < 16);
+    let key = call.tree_key.without_slash().filter(|key| key.len() <= MAX_KEY_LENGTH && key.matches('/').count() < 16);
     match key {
-        Some(key) if !call.state.is_kept_inside.load(Ordering::Relaxed) => {
+        Some(key) if !call.state.is_outside_forbidden.load(Ordering::Relaxed) => {
             let itself =
                 RangeRequest { key: Bytes::copy_from_slice(key.as_bytes()), keys_only: true, ..Default::default() };
             vec![read(itself), read_first(format!("{key}/").into(), format!("{key}0").into())]
@@ -28,29 +29,34 @@ pub fn requests(call: KeysCall<'_>) -> Vec<RequestOp> {
     }
 }
 
-/// Whether the transaction was refused for a user who may see a part of the tree alone: it goes without them from then on.
+/// Whether the transaction was refused for a missing permission. If so, the client omits these reads from now on.
 pub fn is_forbidden(call: KeysCall<'_>, refusal: &Refusal) -> bool {
     let is_forbidden = refusal.code == Code::PERMISSION_DENIED;
     if is_forbidden {
-        call.state.is_kept_inside.store(true, Ordering::Relaxed);
+        call.state.is_outside_forbidden.store(true, Ordering::Relaxed);
     }
     is_forbidden
 }
 
-/// What whoever finds nothing in the tree is told, with a hint where there is something without the slash.
-pub fn refuse(call: KeysCall<'_>, refused: StoreError, header: &ResponseHeader, answers: &mut Answers) -> Interrupted {
-    let hint = if refused.is_not_found() { hint(call.place, answers) } else { None };
-    match (call.refuse(refused, header), hint) {
+/// The error of a failed lookup, with a hint if the key exists without its leading slash.
+pub fn refuse(
+    call: KeysCall<'_>,
+    store_error: StoreError,
+    header: &ResponseHeader,
+    responses: &mut Responses,
+) -> Interrupted {
+    let hint = if store_error.is_not_found() { hint(call.tree_key, responses) } else { None };
+    match (call.refuse(store_error, header), hint) {
         (Interrupted::Answered(error), Some(hint)) => {
             Interrupted::Answered(error.with_message(format!("{}; {hint}", error.message())))
         }
-        (stop, _) => stop,
+        (interrupted, _) => interrupted,
     }
 }
 
-fn hint(place: &TreeKey, answers: &mut Answers) -> Option<String> {
-    let key = place.without_slash()?;
-    let (itself, below) = (answers.read_one().ok()?, answers.read_one().ok()?);
+fn hint(tree_key: &TreeKey, responses: &mut Responses) -> Option<String> {
+    let key = tree_key.without_slash()?;
+    let (itself, below) = (responses.read_one().ok()?, responses.read_one().ok()?);
     let (what, command) = match (itself, below) {
         (Some(_), _) => (format!("a key '{key}'"), format!("etcdctl get {key}")),
         (None, Some(_)) => (format!("keys that begin with '{key}/'"), format!("etcdctl get --prefix {key}/")),

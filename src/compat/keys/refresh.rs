@@ -1,29 +1,30 @@
-//! A refresh: the key keeps its value and lives longer, with a new index, and nobody who watches hears of it.
+//! Refresh: extends a key's TTL. The key keeps its value and gets a new index, and watchers see no event.
 
 use super::call::{Change, KeysCall};
+use super::conditions::{SetKind, directory_ttl_error, mismatch};
 use super::lease::{Lease, Reason};
 use super::lifetimes::Lifetimes;
 use super::lookup::Found;
 use super::refused::StoreError;
-use super::set::{Kind, differs, no_ttl_of_directories};
 use super::{lease, lookup};
 use crate::types::keys::{SetOptions, Ttl};
 use crate::types::value::Value;
-use crate::v3;
 use crate::v3::endpoint_session::Result;
 use crate::v3::messages::{KeyValue, PutRequest, ResponseHeader, TxnRequest, TxnResponse};
-use crate::v3::txn::{Answers, put, was_changed_at};
+use crate::v3::method;
+use crate::v3::txn::{Responses, put, was_changed_at};
 
-pub async fn refresh(call: KeysCall<'_>, kind: Kind, ttl: Ttl, options: &SetOptions) -> Result<Value> {
+pub async fn refresh(call: KeysCall<'_>, kind: SetKind, ttl: Ttl, options: &SetOptions) -> Result<Value> {
     loop {
-        let file = find(call, kind, options).await?;
-        let kept = if lease::is_ours(file.lease) { lease::renew(call.session, file.lease, ttl).await? } else { None };
-        let lease = match kept {
+        let file = fetch_file(call, kind, options).await?;
+        let renewed =
+            if lease::is_ours(file.lease) { lease::renew(call.session, file.lease, ttl).await? } else { None };
+        let lease = match renewed {
             Some(lease) => lease,
             None => lease::grant(call.session, &call.state.spare_leases, ttl, Reason::Refresh).await?,
         };
-        // Otherwise the key has changed since it was looked at.
-        if let Some((header, node)) = change(call, &file, lease).await? {
+        // Retry if the key has changed since it was read.
+        if let Some((header, node)) = attach_lease(call, &file, lease).await? {
             let wants_nodes = !options.no_value_on_success;
             let change = Change {
                 action: kind.action(),
@@ -31,51 +32,51 @@ pub async fn refresh(call: KeysCall<'_>, kind: Kind, ttl: Ttl, options: &SetOpti
                 was_removed: false,
                 previous: wants_nodes.then_some(file),
             };
-            return call.report(&header, change, Lifetimes::of_new(lease)).await;
+            return call.report(&header, change, Lifetimes::from_granted(lease)).await;
         }
     }
 }
 
-/// The file that is to be refreshed.
-async fn find(call: KeysCall<'_>, kind: Kind, options: &SetOptions) -> Result<KeyValue> {
-    let place = call.place;
+/// Reads the file to refresh and checks the conditions.
+async fn fetch_file(call: KeysCall<'_>, kind: SetKind, options: &SetOptions) -> Result<KeyValue> {
+    let tree_key = call.tree_key;
     call.refuse_too_deep().await?;
-    let request = TxnRequest { success: lookup::requests_of_existence(place), ..Default::default() };
-    let mut answer: TxnResponse = call.session.send_auxiliary(v3::method::TXN, &request).await?;
-    let header = answer.header.take().unwrap_or_default();
-    let refused = match lookup::found(place, &mut Answers::of(answer))? {
-        Found::Nothing(refused) => refused,
-        Found::Directory(_) if kind == Kind::Update => return Err(no_ttl_of_directories(place)),
-        Found::Directory(_) => StoreError::not_a_file(place),
+    let request = TxnRequest { success: lookup::existence_requests(tree_key), ..Default::default() };
+    let mut response: TxnResponse = call.session.send_auxiliary(method::TXN, &request).await?;
+    let header = response.header.take().unwrap_or_default();
+    let store_error = match lookup::found(tree_key, &mut Responses::new(response))? {
+        Found::Nothing(store_error) => store_error,
+        Found::Directory(_) if kind == SetKind::Update => return Err(directory_ttl_error(tree_key)),
+        Found::Directory(_) => StoreError::not_a_file(tree_key),
         Found::File(file) => {
             let (value, index) = (options.prev_value.as_deref(), options.prev_index);
-            match differs(&file, value.filter(|_| !options.dir), index)? {
-                Some(refused) => refused,
+            match mismatch(&file, value.filter(|_| !options.dir), index)? {
+                Some(store_error) => store_error,
                 None => return Ok(file),
             }
         }
     };
-    Err(call.refuse(refused, &header))
+    Err(call.refuse(store_error, &header))
 }
 
-/// Gives the key its lease, which raises its index, by which others know that somebody cares for it. None where the key has changed
-/// meanwhile.
-async fn change(call: KeysCall<'_>, file: &KeyValue, lease: Lease) -> Result<Option<(ResponseHeader, KeyValue)>> {
+/// Attaches the lease to the key. That raises its index, which shows other clients that it is kept alive. Returns None
+/// if the key has changed meanwhile.
+async fn attach_lease(call: KeysCall<'_>, file: &KeyValue, lease: Lease) -> Result<Option<(ResponseHeader, KeyValue)>> {
     let key = file.key.clone();
     let request = TxnRequest {
         compare: vec![was_changed_at(key.clone(), file.mod_revision)],
         success: vec![put(PutRequest { key, lease: lease.id, ignore_value: true, ..Default::default() })],
         failure: Vec::new(),
     };
-    let decided = call.send_txn(&request).await;
-    let is_in_vain = match &decided {
-        Ok((_, answer)) => !answer.succeeded,
-        Err(stop) => stop.excludes_the_write(),
+    let result = call.send_txn(&request).await;
+    let was_refused = match &result {
+        Ok((_, response)) => !response.succeeded,
+        Err(interrupted) => interrupted.is_not_applied(),
     };
-    if is_in_vain && lease.id != file.lease {
-        lease::give_back_unused(call.session, &call.state.spare_leases, lease);
+    if was_refused && lease.id != file.lease {
+        lease::release_unused(call.session, &call.state.spare_leases, lease);
     }
-    let (header, answer) = decided?;
+    let (header, response) = result?;
     let node = KeyValue { mod_revision: header.revision, lease: lease.id, ..file.clone() };
-    Ok(answer.succeeded.then_some((header, node)))
+    Ok(response.succeeded.then_some((header, node)))
 }

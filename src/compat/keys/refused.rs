@@ -1,4 +1,4 @@
-//! What v2's store refuses, in its codes and with its causes.
+//! The errors of keys calls: v2's store errors with their codes and causes, and advice on v3's limits and permissions.
 
 use std::borrow::Cow;
 
@@ -9,8 +9,8 @@ use crate::common::error::{Error, ServerError};
 use crate::common::status::Status;
 use crate::net::grpc::status::Refusal;
 use crate::types::api_code;
-use crate::v3;
-use crate::v3::refusal::is_for_rights;
+use crate::v3::refusal;
+use crate::v3::refusal::is_auth_failure;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StoreError {
@@ -19,48 +19,48 @@ pub struct StoreError {
 }
 
 impl StoreError {
-    pub fn not_found(place: &TreeKey) -> StoreError {
-        StoreError::with(100, place.key())
+    pub fn not_found(tree_key: &TreeKey) -> StoreError {
+        StoreError::new(100, tree_key.key())
     }
 
-    pub fn not_as_compared(cause: String) -> StoreError {
+    pub fn compare_failed(cause: String) -> StoreError {
         StoreError { code: 101, cause }
     }
 
-    pub fn not_a_file(place: &TreeKey) -> StoreError {
-        StoreError::with(102, place.key())
+    pub fn not_a_file(tree_key: &TreeKey) -> StoreError {
+        StoreError::new(102, tree_key.key())
     }
 
-    pub fn not_a_directory(place: &TreeKey) -> StoreError {
-        StoreError::with(104, place.key())
+    pub fn not_a_directory(tree_key: &TreeKey) -> StoreError {
+        StoreError::new(104, tree_key.key())
     }
 
-    pub fn exists(place: &TreeKey) -> StoreError {
-        StoreError::with(105, place.key())
+    pub fn exists(tree_key: &TreeKey) -> StoreError {
+        StoreError::new(105, tree_key.key())
     }
 
-    pub fn is_the_root() -> StoreError {
-        StoreError::with(107, "/")
+    pub fn root_is_read_only() -> StoreError {
+        StoreError::new(107, "/")
     }
 
-    pub fn not_empty(place: &TreeKey) -> StoreError {
-        StoreError::with(108, place.key())
+    pub fn not_empty(tree_key: &TreeKey) -> StoreError {
+        StoreError::new(108, tree_key.key())
     }
 
-    /// v2 names no cause then.
-    pub fn root_is_no_file() -> StoreError {
-        StoreError::with(102, "")
+    /// v2 gives no cause for this error.
+    pub fn root_is_not_a_file() -> StoreError {
+        StoreError::new(102, "")
     }
 
     pub fn refresh_with_a_value() -> StoreError {
-        StoreError::with(211, "A value was provided on a refresh")
+        StoreError::new(211, "A value was provided on a refresh")
     }
 
     pub fn refresh_without_ttl() -> StoreError {
-        StoreError::with(212, "No TTL value set")
+        StoreError::new(212, "No TTL value set")
     }
 
-    /// History that a watch wanted, which begins at `first`.
+    /// A watch needs index `wanted`, but the history begins at `first`.
     pub fn cleared(first: u64, wanted: u64) -> StoreError {
         StoreError { code: 401, cause: format!("the requested history has been cleared [{first}/{wanted}]") }
     }
@@ -69,11 +69,11 @@ impl StoreError {
         self.code == 100
     }
 
-    fn with(code: i32, cause: &str) -> StoreError {
+    fn new(code: i32, cause: &str) -> StoreError {
         StoreError { code, cause: cause.to_owned() }
     }
 
-    /// What whoever called gets. `index` is that of the store.
+    /// Converts to the caller's error. `index` is the store's index.
     pub fn at(self, endpoint: &Endpoint, index: u64) -> Error {
         self.at_url(endpoint.url(), index)
     }
@@ -85,48 +85,50 @@ impl StoreError {
     }
 }
 
-/// What v3 refuses and v2 would not have: the server's words, and what to do.
-pub fn limited(refusal: Refusal, endpoint: &Endpoint, place: &TreeKey) -> Error {
-    let says = |part: &str| refusal.message.contains(part);
+/// The error for a request that v3 refuses and v2 would have accepted: the server's text, with advice for known limits.
+pub fn with_limit_advice(refusal: Refusal, endpoint: &Endpoint, tree_key: &TreeKey) -> Error {
+    let contains = |part: &str| refusal.message.contains(part);
     let advice: Cow<'_, str> = if is_too_deep(&refusal.message) {
-        let depth = place.depth();
+        let depth = tree_key.depth();
         format!("the key lies in {depth} directories; etcd takes some 42, unless its --max-txn-ops allows more").into()
-    } else if let Some(most) = most_bytes(&refusal.message) {
-        format!("this server takes {most} bytes in one request, as its --max-request-bytes says").into()
-    } else if says("request is too large") {
+    } else if let Some(limit) = max_request_bytes(&refusal.message) {
+        format!("this server takes {limit} bytes in one request, as its --max-request-bytes says").into()
+    } else if contains("request is too large") {
         "etcd v3 takes 1.5 MiB in one request, unless its --max-request-bytes says otherwise".into()
-    } else if says("database space exceeded") {
+    } else if contains("database space exceeded") {
         "the store is full: compact and defragment it, then disarm its alarm (etcdctl alarm disarm)".into()
     } else {
-        return v3::refusal::refused(refusal, endpoint, Status::Api);
+        return refusal::refused(refusal, endpoint, Status::Api);
     };
-    let error = v3::refusal::refused(refusal, endpoint, Status::Api);
+    let error = refusal::refused(refusal, endpoint, Status::Api);
     error.with_message(format!("{}; {advice}", error.message()))
 }
 
-/// The --max-request-bytes of a server that refuses a longer message: `received message larger than max (9000000 vs. 2097152)`.
-fn most_bytes(refusal: &str) -> Option<usize> {
-    /// What etcd allows for the rest of a message.
+/// Derives the server's --max-request-bytes from `received message larger than max (9000000 vs. 2097152)`.
+fn max_request_bytes(refusal: &str) -> Option<usize> {
+    /// etcd's allowance for the rest of a message.
     const OVERHEAD: usize = 512 << 10;
     let (_, numbers) = refusal.split_once("message larger than max (")?;
-    let most: usize = numbers.split_once(" vs. ")?.1.trim_end_matches(')').parse().ok()?;
-    most.checked_sub(OVERHEAD)
+    let limit: usize = numbers.split_once(" vs. ")?.1.trim_end_matches(')').parse().ok()?;
+    limit.checked_sub(OVERHEAD)
 }
 
-/// v3 tells more than v2, and asks for more: a call looks at the directories above its key.
-pub fn with_a_hint(refused: Error, refusal: &Refusal) -> Error {
+/// Adds v3's more specific reason, and advice: a call needs wider permissions than on v2, because it reads the key's
+/// ancestors.
+pub fn with_permission_hint(error: Error, refusal: &Refusal) -> Error {
     let hint = "check user name, password and the role's permissions; where they end at a prefix, name it by \
                 etcd_config_set_v3_root, and the keys as seen from there";
-    refused.with_message(v3::refusal::cause_first(refusal, refused.endpoint().unwrap_or_default(), hint))
+    error.with_message(refusal::auth_failure_message(refusal, error.endpoint().unwrap_or_default(), hint))
 }
 
-/// A user without the right to do it: v2 says it in one way, whether the user is missing, unknown or weak.
-pub fn lacks_rights(refusal: &Refusal) -> Option<StoreError> {
-    is_for_rights(refusal).then(|| StoreError::with(110, "Insufficient credentials"))
+/// v2's single error for a user that is missing, unknown or lacks a permission. None for other refusals.
+pub fn unauthorized(refusal: &Refusal) -> Option<StoreError> {
+    is_auth_failure(refusal).then(|| StoreError::new(110, "Insufficient credentials"))
 }
 
-/// The error of a refused watch. Missing rights are reported as v2 reports them, without an index.
-pub fn of_watch(refusal: &Refusal, error: &Error) -> Error {
-    let Some(refused) = lacks_rights(refusal) else { return error.clone() };
-    with_a_hint(refused.at_url(error.endpoint().unwrap_or_default(), 0), refusal).with_list(error.list().to_vec())
+/// The error of a refused watch. A missing permission is reported as on v2, without an index.
+pub fn watch_error(refusal: &Refusal, error: &Error) -> Error {
+    let Some(store_error) = unauthorized(refusal) else { return error.clone() };
+    with_permission_hint(store_error.at_url(error.endpoint().unwrap_or_default(), 0), refusal)
+        .with_list(error.list().to_vec())
 }

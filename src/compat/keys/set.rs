@@ -3,100 +3,62 @@
 use bytes::Bytes;
 
 use super::call::{Change, KeysCall};
+use super::conditions::{
+    SetKind, comparisons, directory_ttl_error, expected_value, mismatch, no_directory, no_files_above,
+};
 use super::lease::{Lease, Reason};
 use super::lifetimes::Lifetimes;
 use super::lookup::Found;
 use super::refused::StoreError;
 use super::tree_key::TreeKey;
 use super::{lease, lookup, refresh};
-use crate::common::error::Error;
-use crate::common::status::Status;
-use crate::common::{error, memory};
 use crate::net::grpc::status::Code;
-use crate::types::keys::{COMPARED, PrevExist, SetOptions};
+use crate::types::keys::SetOptions;
 use crate::types::value::Value;
-use crate::v3;
 use crate::v3::endpoint_session::{Interrupted, Result};
 use crate::v3::messages::{Compare, KeyValue, PutRequest, RequestOp, ResponseHeader, TxnRequest, TxnResponse};
-use crate::v3::txn::{Answers, delete, exists, holds, is_empty, is_missing, nested, put, was_changed_at};
+use crate::v3::txn::{Responses, delete, exists, is_missing, nested, put};
 
-/// A plain set that does not know whether its key is there says its value for that case, and once more for the other one.
-const LARGEST_SENT_TWICE: usize = 1024;
-
-/// What v2 makes of a set, by its conditions.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Kind {
-    Set,
-    Create,
-    Update,
-    CompareAndSwap,
-}
-
-impl Kind {
-    fn of(options: &SetOptions) -> Kind {
-        // A directory has no value to compare with.
-        let compares = options.prev_index != 0 || (options.prev_value.is_some() && !options.dir);
-        match options.prev_exist {
-            PrevExist::NoExist => Kind::Create,
-            _ if compares => Kind::CompareAndSwap,
-            PrevExist::Exist => Kind::Update,
-            PrevExist::Ignore => Kind::Set,
-        }
-    }
-
-    pub fn action(self) -> &'static str {
-        match self {
-            Kind::Set => "set",
-            Kind::Create => "create",
-            Kind::Update => "update",
-            Kind::CompareAndSwap => "compareAndSwap",
-        }
-    }
-}
+/// A plain set sends a value of up to this size twice in one transaction: for an existing key and for a missing one.
+const MAX_SENT_TWICE: usize = 1024;
 
 pub async fn set(call: KeysCall<'_>, value: Bytes, options: &SetOptions) -> Result<Value> {
     let value = if options.dir { Bytes::new() } else { value };
-    let kind = Kind::of(options);
+    let kind = SetKind::of(options);
     if options.refresh {
-        let refused = match options.ttl {
+        let store_error = match options.ttl {
             _ if !value.is_empty() => Some(StoreError::refresh_with_a_value()),
             None => Some(StoreError::refresh_without_ttl()),
             Some(_) => None,
         };
-        if let Some(refused) = refused {
-            return Err(call.refuse(refused, &ResponseHeader::default()));
+        if let Some(store_error) = store_error {
+            return Err(call.refuse(store_error, &ResponseHeader::default()));
         }
     }
-    if call.place.is_root() {
-        return Err(call.refuse_at_the_root(StoreError::is_the_root()).await);
+    if call.tree_key.is_root() {
+        return Err(call.refuse_root(StoreError::root_is_read_only()).await);
     }
     match options.ttl {
-        Some(_) if options.dir && matches!(kind, Kind::Set | Kind::Create) => Err(no_ttl_of_directories(call.place)),
-        Some(ttl) if options.refresh && kind != Kind::Create => refresh::refresh(call, kind, ttl, options).await,
+        Some(_) if options.dir && matches!(kind, SetKind::Set | SetKind::Create) => {
+            Err(directory_ttl_error(call.tree_key))
+        }
+        Some(ttl) if options.refresh && kind != SetKind::Create => refresh::refresh(call, kind, ttl, options).await,
         _ => {
-            let compared = compared(options.prev_value.as_deref().filter(|_| !options.dir))?;
-            Write { call, kind, options, value, compared }.run().await
+            let expected_value = expected_value(options.prev_value.as_deref().filter(|_| !options.dir))?;
+            Write { call, kind, options, value, expected_value }.run().await
         }
     }
 }
 
-pub fn no_ttl_of_directories(place: &TreeKey) -> Interrupted {
-    let text = format!(
-        "directories have no TTL on etcd v3, and {} is one; give the TTL to the keys in it, which a directory outlives",
-        place.key()
-    );
-    Interrupted::Answered(Error::new(Status::Unsupported, text))
-}
-
-type Decided = (ResponseHeader, TxnResponse);
+type TxnReply = (ResponseHeader, TxnResponse);
 
 struct Write<'a> {
     call: KeysCall<'a>,
-    kind: Kind,
+    kind: SetKind,
     options: &'a SetOptions,
     value: Bytes,
-    /// What the value that is there has to be.
-    compared: Option<Bytes>,
+    /// The value that the key must have.
+    expected_value: Option<Bytes>,
 }
 
 impl Write<'_> {
@@ -107,131 +69,137 @@ impl Write<'_> {
             }
             None => None,
         };
-        let decided = self.decide(lease).await;
-        let was_refused = match &decided {
-            Ok((_, answer)) => !answer.succeeded,
-            Err(stop) => stop.excludes_the_write(),
+        let result = self.send(lease).await;
+        let was_refused = match &result {
+            Ok((_, response)) => !response.succeeded,
+            Err(interrupted) => interrupted.is_not_applied(),
         };
         if let Some(lease) = lease.filter(|_| was_refused) {
-            lease::give_back_unused(self.call.session, &self.call.state.spare_leases, lease);
+            lease::release_unused(self.call.session, &self.call.state.spare_leases, lease);
         }
-        let (header, answer) = decided?;
-        let succeeded = answer.succeeded;
-        let mut answers = Answers::of(answer);
+        let (header, response) = result?;
+        let succeeded = response.succeeded;
+        let mut responses = Responses::new(response);
         if succeeded {
-            self.done(&header, &mut answers, lease).await
+            self.on_success(&header, &mut responses, lease).await
         } else {
-            self.refused(&header, &mut answers).await
+            self.on_failure(&header, &mut responses).await
         }
     }
 
-    async fn decide(&self, lease: Option<Lease>) -> Result<Decided> {
-        if self.kind != Kind::Set || self.options.dir {
+    async fn send(&self, lease: Option<Lease>) -> Result<TxnReply> {
+        if self.kind != SetKind::Set || self.options.dir {
             self.call.refuse_too_deep().await?;
-            return self.call.send_txn(&self.in_the_tree(lease)).await;
+            return self.call.send_txn(&self.checked_txn(lease)).await;
         }
-        let is_small = self.value.len() <= LARGEST_SENT_TWICE;
+        let is_small = self.value.len() <= MAX_SENT_TWICE;
         let expects_the_key = is_small && self.call.state.overwrite_hint.is_likely();
-        if expects_the_key && let Some(decided) = self.overwrite(lease).await? {
-            return Ok(decided);
+        if expects_the_key && let Some(result) = self.overwrite(lease).await? {
+            return Ok(result);
         }
-        // Where an earlier copy of the request got no answer, nothing more is sent.
+        // Send nothing more if an earlier copy of the request got no response.
         let may_overwrite = || !expects_the_key && !self.call.session.progress.was_sent_before();
-        match self.set_in_any_case(lease).await {
-            // Who has no rights above the key may write it all the same where it is there, whatever was expected.
+        match self.create_or_overwrite(lease).await {
+            // A user without permission for the ancestors may still overwrite an existing key, whatever the hint
+            // predicted.
             Err(Interrupted::Refused(refusal)) if refusal.code == Code::PERMISSION_DENIED && may_overwrite() => {
                 self.overwrite(lease).await?.ok_or(Interrupted::Refused(refusal))
             }
-            decided => decided,
+            result => result,
         }
     }
 
-    /// None where the key is not there. The directories above a file are there with it, unless another program made it, which then
-    /// had its way: so etcd has to look at nothing else.
-    async fn overwrite(&self, lease: Option<Lease>) -> Result<Option<Decided>> {
-        let (header, answer) = self.call.send_txn(&self.put_if_there(lease, None)).await?;
-        self.call.state.overwrite_hint.note(answer.succeeded);
-        Ok(answer.succeeded.then_some((header, answer)))
+    /// Overwrites the key; returns None if it is missing. No other check is needed: the ancestors of a file exist,
+    /// unless another program created it without them, which is accepted.
+    async fn overwrite(&self, lease: Option<Lease>) -> Result<Option<TxnReply>> {
+        let (header, response) = self.call.send_txn(&self.put_if_exists(lease, None)).await?;
+        self.call.state.overwrite_hint.record(response.succeeded);
+        Ok(response.succeeded.then_some((header, response)))
     }
 
-    async fn set_in_any_case(&self, lease: Option<Lease>) -> Result<Decided> {
+    async fn create_or_overwrite(&self, lease: Option<Lease>) -> Result<TxnReply> {
         self.call.refuse_too_deep().await?;
-        let request = self.in_the_tree(lease);
-        if self.value.len() > LARGEST_SENT_TWICE {
+        let request = self.checked_txn(lease);
+        if self.value.len() > MAX_SENT_TWICE {
             return self.call.send_txn(&request).await;
         }
-        let (header, answer) = self.call.send_txn(&self.put_if_there(lease, Some(request))).await?;
-        self.call.state.overwrite_hint.note(answer.succeeded);
-        let answer = if answer.succeeded { answer } else { Answers::of(answer).nested()? };
-        Ok((header, answer))
+        let (header, response) = self.call.send_txn(&self.put_if_exists(lease, Some(request))).await?;
+        self.call.state.overwrite_hint.record(response.succeeded);
+        let response = if response.succeeded { response } else { Responses::new(response).nested()? };
+        Ok((header, response))
     }
 
-    fn put_if_there(&self, lease: Option<Lease>, otherwise: Option<TxnRequest>) -> TxnRequest {
-        let compare = vec![exists(self.call.place.file())];
+    fn put_if_exists(&self, lease: Option<Lease>, otherwise: Option<TxnRequest>) -> TxnRequest {
+        let compare = vec![exists(self.call.tree_key.file())];
         TxnRequest { compare, success: vec![self.put(lease)], failure: otherwise.into_iter().map(nested).collect() }
     }
 
-    /// With all that v2 looks at.
-    fn in_the_tree(&self, lease: Option<Lease>) -> TxnRequest {
-        let failure = lookup::requests_of_existence(self.call.place);
+    /// The transaction with all of v2's checks.
+    fn checked_txn(&self, lease: Option<Lease>) -> TxnRequest {
+        let failure = lookup::existence_requests(self.call.tree_key);
         TxnRequest { compare: self.conditions(), success: self.changes(lease), failure }
     }
 
     fn makes_a_directory(&self) -> bool {
-        self.options.dir && matches!(self.kind, Kind::Set | Kind::Create)
+        self.options.dir && matches!(self.kind, SetKind::Set | SetKind::Create)
     }
 
     fn conditions(&self) -> Vec<Compare> {
-        let place = self.call.place;
+        let tree_key = self.call.tree_key;
         let mut conditions = match self.kind {
-            Kind::Set | Kind::Create => {
-                let mut conditions = no_files_above(place);
-                conditions.extend(no_directory(place));
+            SetKind::Set | SetKind::Create => {
+                let mut conditions = no_files_above(tree_key);
+                conditions.extend(no_directory(tree_key));
                 conditions
             }
-            Kind::Update | Kind::CompareAndSwap => vec![exists(place.file())],
+            SetKind::Update | SetKind::CompareAndSwap => vec![exists(tree_key.file())],
         };
         match self.kind {
-            Kind::Create => conditions.push(is_missing(place.file())),
-            Kind::CompareAndSwap => {
-                conditions.extend(comparisons(place, self.compared.clone(), self.options.prev_index));
+            SetKind::Create => conditions.push(is_missing(tree_key.file())),
+            SetKind::CompareAndSwap => {
+                conditions.extend(comparisons(tree_key, self.expected_value.clone(), self.options.prev_index));
             }
-            Kind::Set | Kind::Update => {}
+            SetKind::Set | SetKind::Update => {}
         }
         conditions
     }
 
-    /// The first answer has what was there.
+    /// The response to the first operation contains the previous node.
     fn changes(&self, lease: Option<Lease>) -> Vec<RequestOp> {
-        let place = self.call.place;
+        let tree_key = self.call.tree_key;
         let mut changes = match self.makes_a_directory() {
-            true => vec![delete(place.file()), put(marker(place))],
+            true => vec![delete(tree_key.file()), put(marker(tree_key))],
             false => vec![self.put(lease)],
         };
-        if matches!(self.kind, Kind::Set | Kind::Create) {
-            changes.extend(make_directories(place.ancestors().collect()));
+        if matches!(self.kind, SetKind::Set | SetKind::Create) {
+            changes.extend(make_directories(tree_key.ancestors().collect()));
         }
         changes
     }
 
     fn put(&self, lease: Option<Lease>) -> RequestOp {
         put(PutRequest {
-            key: self.call.place.file(),
+            key: self.call.tree_key.file(),
             value: self.value.clone(),
             lease: lease.map_or(0, |lease| lease.id),
-            // Who wants no values gets none; a lease that was overwritten then ends by itself.
+            // Without the previous node its lease is unknown, and is left to expire.
             prev_kv: !self.options.no_value_on_success,
             ..Default::default()
         })
     }
 
-    async fn done(self, header: &ResponseHeader, answers: &mut Answers, lease: Option<Lease>) -> Result<Value> {
+    async fn on_success(
+        self,
+        header: &ResponseHeader,
+        responses: &mut Responses,
+        lease: Option<Lease>,
+    ) -> Result<Value> {
         let Write { call, kind, .. } = &self;
         let previous = match self.makes_a_directory() {
-            true => answers.delete()?.prev_kvs.into_iter().next(),
-            false => answers.put()?.prev_kv,
+            true => responses.delete()?.prev_kvs.into_iter().next(),
+            false => responses.put()?.prev_kv,
         };
-        let key = if self.makes_a_directory() { call.place.directory() } else { call.place.file() };
+        let key = if self.makes_a_directory() { call.tree_key.directory() } else { call.tree_key.file() };
         let created = previous.as_ref().filter(|_| !self.makes_a_directory()).map(|previous| previous.create_revision);
         let node = KeyValue {
             key,
@@ -248,50 +216,51 @@ impl Write<'_> {
             was_removed: false,
             previous: previous.filter(|_| wants_nodes),
         };
-        call.report(header, change, lease.map(Lifetimes::of_new).unwrap_or_default()).await
+        call.report(header, change, lease.map(Lifetimes::from_granted).unwrap_or_default()).await
     }
 
-    async fn refused(self, header: &ResponseHeader, answers: &mut Answers) -> Result<Value> {
-        let place = self.call.place;
-        let refused = match (self.kind, lookup::found(place, answers)?) {
-            (_, Found::Nothing(refused)) => refused,
-            (Kind::Create, _) => StoreError::exists(place),
-            (Kind::CompareAndSwap, Found::File(file)) => {
+    async fn on_failure(self, header: &ResponseHeader, responses: &mut Responses) -> Result<Value> {
+        let tree_key = self.call.tree_key;
+        let store_error = match (self.kind, lookup::found(tree_key, responses)?) {
+            (_, Found::Nothing(store_error)) => store_error,
+            (SetKind::Create, _) => StoreError::exists(tree_key),
+            (SetKind::CompareAndSwap, Found::File(file)) => {
                 let value = self.options.prev_value.as_deref().filter(|_| !self.options.dir);
-                differs(&file, value, self.options.prev_index)?
-                    .unwrap_or_else(|| StoreError::not_as_compared(String::new()))
+                mismatch(&file, value, self.options.prev_index)?
+                    .unwrap_or_else(|| StoreError::compare_failed(String::new()))
             }
-            (Kind::Update, Found::Directory(inside)) if self.value.is_empty() => {
+            (SetKind::Update, Found::Directory(inside)) if self.value.is_empty() => {
                 return self.update_directory(inside.kvs.into_iter().next()).await;
             }
-            (Kind::Set | Kind::Update | Kind::CompareAndSwap, _) => StoreError::not_a_file(place),
+            (SetKind::Set | SetKind::Update | SetKind::CompareAndSwap, _) => StoreError::not_a_file(tree_key),
         };
-        Err(self.call.refuse(refused, header))
+        Err(self.call.refuse(store_error, header))
     }
 
-    /// Of a directory only the TTL can be updated, and it has none: the update takes an index and changes nothing.
+    /// Only a directory's TTL can be updated, and on v3 it has none. So the update uses up an index and changes
+    /// nothing.
     async fn update_directory(self, first: Option<KeyValue>) -> Result<Value> {
-        let place = self.call.place;
+        let tree_key = self.call.tree_key;
         if self.options.ttl.is_some() {
-            return Err(no_ttl_of_directories(place));
+            return Err(directory_ttl_error(tree_key));
         }
         let first = first.unwrap_or_default();
         let request = TxnRequest {
-            compare: vec![is_missing(place.file()), exists(first.key.clone())],
-            success: vec![put(marker(place))],
-            failure: lookup::requests_of_existence(place),
+            compare: vec![is_missing(tree_key.file()), exists(first.key.clone())],
+            success: vec![put(marker(tree_key))],
+            failure: lookup::existence_requests(tree_key),
         };
-        let (header, answer) = self.call.send_txn(&request).await?;
-        if !answer.succeeded {
-            // It was deleted or replaced between the two transactions: then that is what the update has met.
-            let found = lookup::found(place, &mut Answers::of(answer))?;
-            let refused = match found {
-                Found::Nothing(refused) => refused,
-                Found::File(_) | Found::Directory(_) => StoreError::not_found(place),
+        let (header, response) = self.call.send_txn(&request).await?;
+        if !response.succeeded {
+            // The directory was deleted or replaced between the two transactions. Report that state.
+            let found = lookup::found(tree_key, &mut Responses::new(response))?;
+            let store_error = match found {
+                Found::Nothing(store_error) => store_error,
+                Found::File(_) | Found::Directory(_) => StoreError::not_found(tree_key),
             };
-            return Err(self.call.refuse(refused, &header));
+            return Err(self.call.refuse(store_error, &header));
         }
-        let before = KeyValue { key: place.directory(), value: Bytes::new(), ..first };
+        let before = KeyValue { key: tree_key.directory(), value: Bytes::new(), ..first };
         let node = KeyValue { mod_revision: header.revision, ..before.clone() };
         let wants_nodes = !self.options.no_value_on_success;
         let change = Change {
@@ -304,56 +273,17 @@ impl Write<'_> {
     }
 }
 
-pub fn marker(place: &TreeKey) -> PutRequest {
-    PutRequest { key: place.directory(), ..Default::default() }
+pub fn marker(tree_key: &TreeKey) -> PutRequest {
+    PutRequest { key: tree_key.directory(), ..Default::default() }
 }
 
-pub fn no_files_above(place: &TreeKey) -> Vec<Compare> {
-    place.ancestors().map(|above| is_missing(above.file())).collect()
-}
-
-/// The marker first: the server need not look at what is in a directory that has one.
-pub fn no_directory(place: &TreeKey) -> [Compare; 2] {
-    [is_missing(place.directory()), is_empty(place.directory(), place.end())]
-}
-
-/// A value to compare with, as requests have it.
-pub fn compared(value: Option<&[u8]>) -> error::Result<Option<Bytes>> {
-    value.map(|value| memory::copy_bytes(value, COMPARED).map(Bytes::from)).transpose()
-}
-
-pub fn comparisons(place: &TreeKey, value: Option<Bytes>, index: u64) -> Vec<Compare> {
-    let value = value.map(|value| holds(place.file(), value));
-    // No key was ever changed at an index that v3 cannot count.
-    let revision = (index != 0).then(|| i64::try_from(index).unwrap_or(i64::MAX));
-    value.into_iter().chain(revision.map(|revision| was_changed_at(place.file(), revision))).collect()
-}
-
-/// Makes those of the directories that are missing. Where the lowest is there, nobody looks at the others.
+/// Creates the missing directories. If the deepest one exists, the others are not checked.
 pub fn make_directories(directories: Vec<TreeKey>) -> Option<RequestOp> {
-    let lowest = directories.last()?.directory();
+    let deepest = directories.last()?.directory();
     let make = |directory: &TreeKey| {
         let compare = vec![is_missing(directory.directory())];
         nested(TxnRequest { compare, success: vec![put(marker(directory))], failure: Vec::new() })
     };
     let success = directories.iter().map(make).collect();
-    Some(v3::txn::nested(TxnRequest { compare: vec![is_missing(lowest)], success, failure: Vec::new() }))
-}
-
-/// Why a comparison fails, in v2's words; None where it does not.
-pub fn differs(file: &KeyValue, value: Option<&[u8]>, index: u64) -> error::Result<Option<StoreError>> {
-    const CAUSE: &str = "the two values that differ";
-    let modified = crate::v3::decode::index(file.mod_revision);
-    let of_value = value.filter(|value| *value != file.value);
-    let of_index = (index != 0 && index != modified).then(|| format!("[{index} != {modified}]"));
-    let cause = match (of_value, of_index) {
-        (None, None) => return Ok(None),
-        (None, Some(of_index)) => of_index,
-        (Some(value), of_index) => {
-            let (wanted, found) = (memory::lossy(value, CAUSE)?, memory::lossy(&file.value, CAUSE)?);
-            let separator = if of_index.is_some() { " " } else { "" };
-            memory::joined(&["[", &wanted, " != ", &found, "]", separator, &of_index.unwrap_or_default()], CAUSE)?
-        }
-    };
-    Ok(Some(StoreError::not_as_compared(cause)))
+    Some(nested(TxnRequest { compare: vec![is_missing(deepest)], success, failure: Vec::new() }))
 }

@@ -1,5 +1,6 @@
-//! Leases whose last key was deleted. They stay until their time is over, because a watch tells by them that the key was deleted and
-//! has not expired; until then the next key with the same TTL can have one. So a lock that is taken and released all day long needs one.
+//! Leases whose last key was deleted. They are not revoked, because watches use them to distinguish a delete from an
+//! expiry. Until one expires, the next key with the same TTL can reuse it, so a lock that is taken and released all day
+//! needs only one lease.
 
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -7,8 +8,8 @@ use std::time::{Duration, Instant};
 use super::lease::Lease;
 use crate::types::keys::Ttl;
 
-/// Who deletes more at once leaves the others to their end.
-const MOST: usize = 1024;
+/// Further leases are left to expire.
+const MAX_SPARES: usize = 1024;
 
 #[derive(Debug, Default)]
 pub struct SpareLeases(Mutex<Vec<Spare>>);
@@ -16,28 +17,28 @@ pub struct SpareLeases(Mutex<Vec<Spare>>);
 #[derive(Debug, Clone, Copy)]
 struct Spare {
     lease: Lease,
-    ends: Instant,
+    expires_at: Instant,
 }
 
 impl SpareLeases {
-    /// One that nothing uses any more, and that ends after `left`.
-    pub fn keep(&self, lease: Lease, left: Duration) {
+    /// Keeps an unused lease that expires after `remaining`.
+    pub fn keep(&self, lease: Lease, remaining: Duration) {
         let now = Instant::now();
-        let Some(ends) = now.checked_add(left) else { return };
+        let Some(expires_at) = now.checked_add(remaining) else { return };
         let mut spares = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if spares.len() >= MOST {
-            spares.retain(|spare| spare.ends > now);
+        if spares.len() >= MAX_SPARES {
+            spares.retain(|spare| spare.expires_at > now);
         }
-        if spares.len() < MOST {
-            spares.push(Spare { lease, ends });
+        if spares.len() < MAX_SPARES {
+            spares.push(Spare { lease, expires_at });
         }
     }
 
-    /// The one that was kept last, so that the others end.
+    /// Takes the newest lease with this TTL, so that the older ones expire.
     pub fn take(&self, ttl: Ttl) -> Option<Lease> {
         let now = Instant::now();
         let mut spares = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let fits = |spare: &Spare| u64::try_from(spare.lease.ttl).ok() == Some(ttl.seconds()) && spare.ends > now;
+        let fits = |spare: &Spare| u64::try_from(spare.lease.ttl).ok() == Some(ttl.seconds()) && spare.expires_at > now;
         let position = spares.iter().rposition(fits)?;
         Some(spares.remove(position).lease)
     }
@@ -51,13 +52,13 @@ mod tests {
     fn a_lease_is_taken_once_for_the_same_ttl_and_never_after_its_end() {
         let spares = SpareLeases::default();
         let minute = Ttl::from_ms(60_000).expect("a TTL");
-        let keep = |id, ttl, left| spares.keep(Lease { id, ttl, is_spare: false }, Duration::from_secs(left));
+        let keep = |id, ttl, remaining| spares.keep(Lease { id, ttl, is_spare: false }, Duration::from_secs(remaining));
         keep(1, 60, 30);
         keep(2, 90, 30);
         keep(3, 60, 0);
         assert_eq!(spares.take(minute).map(|lease| lease.id), Some(1));
         assert!(spares.take(minute).is_none());
         (0..5000).for_each(|id| keep(id, 60, 60));
-        assert_eq!(spares.0.lock().expect("no panic").len(), MOST);
+        assert_eq!(spares.0.lock().expect("no panic").len(), MAX_SPARES);
     }
 }

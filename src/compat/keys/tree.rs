@@ -1,9 +1,9 @@
-//! Flat keys as a tree of nodes.
+//! Builds a tree of nodes from flat keys.
 
 use std::cmp::Ordering;
 
 use super::nodes::Nodes;
-use super::tree_key::{TreeKey, shown};
+use super::tree_key::{TreeKey, node_key};
 use crate::common::error::Result;
 use crate::common::memory;
 use crate::types::response::{Builder, Node};
@@ -12,13 +12,13 @@ use crate::v3::messages::KeyValue;
 pub struct Tree {
     /// The marker of the directory, or the first key in it.
     itself: KeyValue,
-    /// Files and markers, each directory before what is in it, and siblings by their names.
+    /// Files and markers. A directory precedes its contents, and siblings are sorted by name.
     keys: Vec<KeyValue>,
 }
 
 /// A directory whose children are being added.
-struct Open<'a> {
-    /// What the flat keys in it begin with.
+struct OpenDirectory<'a> {
+    /// The prefix of the flat keys in it.
     directory: &'a [u8],
     node: Node,
     /// Where its children begin.
@@ -39,37 +39,39 @@ impl Tree {
         self.keys.iter().map(|kv| kv.key.len().saturating_add(kv.value.len()).saturating_add(2)).sum()
     }
 
-    /// The directory, with all that is in the tree.
-    pub fn add(&self, builder: &mut Builder, nodes: Nodes<'_>, place: &TreeKey) -> Result<Node> {
-        let node = match place.is_root() {
+    /// Adds the whole tree to a response and returns its top directory.
+    pub fn add(&self, builder: &mut Builder, nodes: Nodes<'_>, tree_key: &TreeKey) -> Result<Node> {
+        let node = match tree_key.is_root() {
             // v2's root has neither a name nor indexes.
             true => Node { is_dir: true, ..Node::default() },
             false => {
-                let has_marker = self.itself.key == place.directory();
+                let has_marker = self.itself.key == tree_key.directory();
                 let lease = if has_marker { self.itself.lease } else { 0 };
-                nodes.add_directory(builder, place.key(), &KeyValue { lease, ..self.itself.clone() })?
+                nodes.add_directory(builder, tree_key.key(), &KeyValue { lease, ..self.itself.clone() })?
             }
         };
         let begin = builder.begin_children();
         builder.expect_children(self.keys.len());
-        let directory = place.directory();
-        let mut open: Vec<Open<'_>> = Vec::new();
+        let directory = tree_key.directory();
+        let mut open: Vec<OpenDirectory<'_>> = Vec::new();
         let mut file: &[u8] = b"";
         for kv in &self.keys {
             while let Some(innermost) = open.pop_if(|innermost| !kv.key.starts_with(innermost.directory)) {
                 innermost.close(builder)?;
             }
-            // Programs that speak v3 can make a file and a directory of the same name: v2 shows the file.
+            // A v3 program can create a file and a directory with the same name. Only the file is shown.
             if !file.is_empty() && kv.key.strip_prefix(file).is_some_and(|rest| rest.starts_with(b"/")) {
                 continue;
             }
-            let mut known = open.last().map_or(directory.len(), |innermost| innermost.directory.len());
-            while let Some(slash) = kv.key.get(known..).and_then(|rest| rest.iter().position(|byte| *byte == b'/')) {
-                known += slash + 1;
+            let mut prefix_length = open.last().map_or(directory.len(), |innermost| innermost.directory.len());
+            while let Some(slash) =
+                kv.key.get(prefix_length..).and_then(|rest| rest.iter().position(|byte| *byte == b'/'))
+            {
+                prefix_length += slash + 1;
                 memory::grow(&mut open, 1, "the directories of an answer")?;
-                open.push(Open::new(builder, nodes, kv, known)?);
+                open.push(OpenDirectory::new(builder, nodes, kv, prefix_length)?);
             }
-            if known < kv.key.len()
+            if prefix_length < kv.key.len()
                 && let Some(node) = nodes.add(builder, kv)?
             {
                 builder.add_child(node)?;
@@ -83,15 +85,15 @@ impl Tree {
     }
 }
 
-impl<'a> Open<'a> {
-    /// The directory that is the first `length` bytes of a key in it, or of its marker.
-    fn new(builder: &mut Builder, nodes: Nodes<'_>, kv: &'a KeyValue, length: usize) -> Result<Open<'a>> {
+impl<'a> OpenDirectory<'a> {
+    /// Opens the directory named by the first `length` bytes of `kv`'s key, which is its marker or a key in it.
+    fn new(builder: &mut Builder, nodes: Nodes<'_>, kv: &'a KeyValue, length: usize) -> Result<OpenDirectory<'a>> {
         let directory = kv.key.get(..length).unwrap_or_default();
         let is_marker = length == kv.key.len();
         let lease = if is_marker { kv.lease } else { 0 };
-        let key = shown(nodes.root, directory).map_or("", |shown| shown.key);
+        let key = node_key(nodes.root, directory).map_or("", |node_key| node_key.key);
         let node = nodes.add_directory(builder, key, &KeyValue { lease, ..kv.clone() })?;
-        Ok(Open { directory, node, begin: builder.begin_children() })
+        Ok(OpenDirectory { directory, node, begin: builder.begin_children() })
     }
 
     fn close(self, builder: &mut Builder) -> Result<()> {
@@ -100,7 +102,7 @@ impl<'a> Open<'a> {
     }
 }
 
-/// As if the slash came before everything else: `/a/b` before `/a-b`.
+/// Sorts the slash before every other byte: `/a/b` precedes `/a-b`.
 fn by_names(left: &[u8], right: &[u8]) -> Ordering {
     let rank = |byte: u8| if byte == b'/' { 0 } else { u16::from(byte) + 1 };
     match left.iter().zip(right).find(|(left, right)| left != right) {
@@ -118,18 +120,18 @@ mod tests {
 
     fn tree(flat: &[&str]) -> Response {
         let keys = flat.iter().map(|key| KeyValue { key: key.to_string().into(), ..KeyValue::default() }).collect();
-        let place = TreeKey::new("key", &KeysSettings::default(), "/").expect("the root");
+        let tree_key = TreeKey::new("key", &KeysSettings::default(), "/").expect("the root");
         let mut builder = Builder::with_text_capacity(0).expect("room");
         let nodes = Nodes { root: "", lifetimes: &Lifetimes::default() };
-        let node = Tree::new(KeyValue::default(), keys).add(&mut builder, nodes, &place).expect("room");
+        let node = Tree::new(KeyValue::default(), keys).add(&mut builder, nodes, &tree_key).expect("room");
         builder.set_node(node);
         builder.finish(1, b"").expect("room")
     }
 
     /// `/a(/a/b /a/c)` for a directory with two children.
-    fn written(response: &Response, node: &Node) -> String {
+    fn render(response: &Response, node: &Node) -> String {
         let below: Vec<_> =
-            response.nodes()[response.children(node)].iter().map(|node| written(response, node)).collect();
+            response.nodes()[response.children(node)].iter().map(|node| render(response, node)).collect();
         let key = String::from_utf8_lossy(response.text(node.key));
         if node.is_dir { format!("{key}({})", below.join(" ")) } else { key.into() }
     }
@@ -145,19 +147,19 @@ mod tests {
         ];
         for (flat, expected) in cases {
             let response = tree(flat);
-            assert_eq!(written(&response, response.node().expect("a node")), expected, "{flat:?}");
+            assert_eq!(render(&response, response.node().expect("a node")), expected, "{flat:?}");
         }
     }
 
-    /// A program that speaks v3 may have such a key, of which v2 would show each directory with its whole name.
+    /// A v3 program can create such a key, and a listing would repeat the full name of each of its directories.
     #[test]
     fn the_names_of_directories_do_not_fill_the_memory() {
         let key = KeyValue { key: "/a".repeat(100_000).into(), ..KeyValue::default() };
-        let place = TreeKey::new("key", &KeysSettings::default(), "/").expect("the root");
+        let tree_key = TreeKey::new("key", &KeysSettings::default(), "/").expect("the root");
         let mut builder = Builder::with_text_capacity_and_more(200_000, 1 << 20).expect("room");
         let nodes = Nodes { root: "", lifetimes: &Lifetimes::default() };
-        let told = Tree::new(KeyValue::default(), vec![key]).add(&mut builder, nodes, &place);
-        assert_eq!(told.expect_err("too much").status(), crate::common::status::Status::TooLarge);
+        let result = Tree::new(KeyValue::default(), vec![key]).add(&mut builder, nodes, &tree_key);
+        assert_eq!(result.expect_err("too much").status(), crate::common::status::Status::TooLarge);
     }
 
     #[test]

@@ -1,5 +1,5 @@
-//! Where a key of v2's tree lies among the flat keys of v3: the file `/a/b` is the key `/a/b`; the directory `/a` is the key
-//! `/a/`, its marker, and whatever begins with it. So `etcdctl get --prefix /a/` shows what is in the directory.
+//! Maps v2's tree to v3's flat keys. The file `/a/b` is the key `/a/b`. The directory `/a` is the key `/a/`, called its
+//! marker, and all keys with that prefix. So `etcdctl get --prefix /a/` lists the directory.
 
 use bytes::Bytes;
 
@@ -9,25 +9,26 @@ use crate::common::status::Status;
 use crate::types::key_path;
 use crate::types::keys::KeysSettings;
 
-/// What the HTTP paths of v2's keys begin with; a prefix behind it is a directory in which all keys of a client lie.
-const OF_V2: &str = "/v2/keys";
+/// The HTTP path of v2's keys. Any further part of a client's prefix is a directory that holds all its keys.
+const V2_KEYS_PATH: &str = "/v2/keys";
 
-/// A key as v2 sees it, below the root that the client was given.
+/// A v2 key below the client's configured root.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TreeKey {
-    /// With the root in front, and without a slash at its end.
+    /// Includes the root and has no trailing slash.
     path: String,
-    /// How much of it is the root.
+    /// The length of the root in `path`.
     root: usize,
 }
 
 impl TreeKey {
-    /// Resolves empty segments, `.` and `..` as v2 does; refuses keys that climb out.
+    /// Resolves empty segments, `.` and `..` as v2 does. Refuses keys that escape the tree.
     pub fn new(argument: &str, settings: &KeysSettings, key: &str) -> Result<TreeKey> {
         let encoded = key_path::encoded(argument, &settings.prefix, key)?;
-        let Some(below) = encoded.strip_prefix(OF_V2).filter(|below| below.is_empty() || below.starts_with('/')) else {
+        let Some(below) = encoded.strip_prefix(V2_KEYS_PATH).filter(|below| below.is_empty() || below.starts_with('/'))
+        else {
             let why = format!(
-                "the keys prefix '{}' is a place of the v2 API alone, which no endpoint serves there: begin it with {OF_V2}, or leave it unset",
+                "the keys prefix '{}' is a place of the v2 API alone, which no endpoint serves there: begin it with {V2_KEYS_PATH}, or leave it unset",
                 settings.prefix
             );
             return Err(Error::new(Status::Unsupported, why));
@@ -37,12 +38,12 @@ impl TreeKey {
         Ok(TreeKey { path: format!("{}{key}", settings.root), root })
     }
 
-    /// The root of the tree, which can be listed but neither written nor deleted.
+    /// Whether this is the root of the tree, which can be listed but neither written nor deleted.
     pub fn is_root(&self) -> bool {
         self.path.len() == self.root
     }
 
-    /// As v2 names it.
+    /// The key's name in v2.
     pub fn key(&self) -> &str {
         self.path.get(self.root..).filter(|key| !key.is_empty()).unwrap_or("/")
     }
@@ -52,22 +53,22 @@ impl TreeKey {
         Bytes::copy_from_slice(self.path.as_bytes())
     }
 
-    /// What a program means that forgets the slash at the beginning; None below a root, where no such key can be.
+    /// The key without its leading slash. None below a configured root, where no such key can exist.
     pub fn without_slash(&self) -> Option<&str> {
         if self.root == 0 { self.path.strip_prefix('/').filter(|key| !key.is_empty()) } else { None }
     }
 
-    /// The flat key of the directory itself, and the first of all that lies in it.
+    /// The directory's marker, which is also the start of its key range.
     pub fn directory(&self) -> Bytes {
         Bytes::from(format!("{}/", self.path))
     }
 
-    /// The end of what lies in the directory: the key behind the last one that begins like it.
+    /// The exclusive end of the directory's key range.
     pub fn end(&self) -> Bytes {
         Bytes::from(format!("{}0", self.path))
     }
 
-    /// The directories above it, from the top; the root is none of them, since it is always there.
+    /// The directories above the key, from the top. The root is omitted, since it always exists.
     pub fn ancestors(&self) -> impl DoubleEndedIterator<Item = TreeKey> + '_ {
         let below = self.path.get(self.root..).unwrap_or_default();
         let slashes = below.match_indices('/').map(|(slash, _)| slash).filter(|slash| *slash > 0);
@@ -78,7 +79,7 @@ impl TreeKey {
         })
     }
 
-    /// How many directories are above it.
+    /// The number of ancestors.
     pub fn depth(&self) -> usize {
         self.key().matches('/').count().saturating_sub(1)
     }
@@ -90,29 +91,30 @@ impl TreeKey {
 
 /// A flat key as v2 would show it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Shown<'a> {
-    /// `/a/b`, for the directory too.
+pub struct NodeKey<'a> {
+    /// Such as `/a/b`; a directory has no trailing slash either.
     pub key: &'a str,
     /// Whether it is the marker of a directory.
     pub is_directory: bool,
 }
 
-/// None for what has no place in v2's tree, such as `a`, `/a//b` or what is no text: programs that speak v3 may have such keys.
-pub fn shown<'a>(root: &str, flat: &'a [u8]) -> Option<Shown<'a>> {
+/// Returns None for a key that is not valid in v2's tree, such as `a`, `/a//b` or invalid UTF-8. A v3 program can
+/// create such keys.
+pub fn node_key<'a>(root: &str, flat: &'a [u8]) -> Option<NodeKey<'a>> {
     let below = std::str::from_utf8(flat).ok()?.strip_prefix(root)?;
     let is_directory = below.ends_with('/');
     let key = if is_directory { below.get(..below.len() - 1)? } else { below };
-    // By bytes: names are short, and a listing has many.
+    // Splits bytes for speed: names are short, and a listing has many.
     let mut segments = key.strip_prefix('/')?.as_bytes().split(|byte| *byte == b'/');
-    let has_place = segments.all(|segment| !matches!(segment, b"" | b"." | b".."));
-    has_place.then_some(Shown { key, is_directory })
+    let is_valid = segments.all(|segment| !matches!(segment, b"" | b"." | b".."));
+    is_valid.then_some(NodeKey { key, is_directory })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn place(root: &str, key: &str) -> TreeKey {
+    fn tree_key(root: &str, key: &str) -> TreeKey {
         let settings = KeysSettings { root: root.into(), ..KeysSettings::default() };
         TreeKey::new("key", &settings, key).expect(key)
     }
@@ -120,54 +122,57 @@ mod tests {
     #[test]
     fn a_key_is_itself_and_a_directory_is_all_that_begins_with_it() {
         for (root, key, file) in [("", "a/b", "/a/b"), ("", "//a/./x/../b c/", "/a/b c"), ("/team", "/a", "/team/a")] {
-            let place = place(root, key);
-            assert_eq!(place.file(), file);
-            assert_eq!((place.directory(), place.end()), (format!("{file}/").into(), format!("{file}0").into()));
-            assert_eq!(place.key(), file.strip_prefix(root).expect("below the root"));
+            let tree_key = tree_key(root, key);
+            assert_eq!(tree_key.file(), file);
+            assert_eq!((tree_key.directory(), tree_key.end()), (format!("{file}/").into(), format!("{file}0").into()));
+            assert_eq!(tree_key.key(), file.strip_prefix(root).expect("below the root"));
         }
     }
 
     #[test]
     fn the_root_is_the_root_wherever_it_lies() {
         for root in ["", "/team/app"] {
-            let place = place(root, "a/..");
-            assert!(place.is_root() && place.ancestors().next().is_none());
-            assert_eq!((place.key(), place.directory()), ("/", format!("{root}/").into()));
+            let tree_key = tree_key(root, "a/..");
+            assert!(tree_key.is_root() && tree_key.ancestors().next().is_none());
+            assert_eq!((tree_key.key(), tree_key.directory()), ("/", format!("{root}/").into()));
         }
     }
 
     #[test]
     fn the_directories_above_a_key_come_from_the_top() {
         let above = |root: &str| {
-            let place = place(root, "/a/b/c");
-            place.ancestors().map(|above| above.key().to_owned()).collect::<Vec<_>>()
+            let tree_key = tree_key(root, "/a/b/c");
+            tree_key.ancestors().map(|above| above.key().to_owned()).collect::<Vec<_>>()
         };
         assert_eq!(above(""), ["/a", "/a/b"]);
         assert_eq!(above("/team/app"), ["/a", "/a/b"]);
-        assert_eq!(place("/team", "/a").child("b"), place("/team", "/a/b"));
-        assert_eq!((place("", "a/b").without_slash(), place("", "/").without_slash()), (Some("a/b"), None));
-        assert_eq!(place("/team", "/a").without_slash(), None);
+        assert_eq!(tree_key("/team", "/a").child("b"), tree_key("/team", "/a/b"));
+        assert_eq!((tree_key("", "a/b").without_slash(), tree_key("", "/").without_slash()), (Some("a/b"), None));
+        assert_eq!(tree_key("/team", "/a").without_slash(), None);
     }
 
     #[test]
     fn a_prefix_of_v2_is_a_directory_and_another_one_is_refused() {
-        let with = |prefix: &str| KeysSettings { prefix: prefix.into(), ..KeysSettings::default() };
-        assert_eq!(TreeKey::new("key", &with("/v2/keys/app%20one"), "/a").expect("a place").file(), "/app one/a");
+        let with_prefix = |prefix: &str| KeysSettings { prefix: prefix.into(), ..KeysSettings::default() };
+        assert_eq!(
+            TreeKey::new("key", &with_prefix("/v2/keys/app%20one"), "/a").expect("a place").file(),
+            "/app one/a"
+        );
         for prefix in ["/v2/keysx", "/other", ""] {
-            let error = TreeKey::new("key", &with(prefix), "/a").expect_err(prefix);
+            let error = TreeKey::new("key", &with_prefix(prefix), "/a").expect_err(prefix);
             assert_eq!(error.status(), Status::Unsupported);
         }
     }
 
     #[test]
     fn flat_keys_are_shown_as_v2_would_name_them() {
-        let file = |key| Some(Shown { key, is_directory: false });
-        assert_eq!(shown("", b"/a/b"), file("/a/b"));
-        assert_eq!(shown("", b"/a/b/"), Some(Shown { key: "/a/b", is_directory: true }));
-        assert_eq!(shown("/team", b"/team/a"), file("/a"));
-        for stranger in [&b"a"[..], b"/", b"", b"/a//b", b"/a/../b", b"/./a", b"/a//", b"\xff"] {
-            assert_eq!(shown("", stranger), None, "{stranger:?}");
+        let file = |key| Some(NodeKey { key, is_directory: false });
+        assert_eq!(node_key("", b"/a/b"), file("/a/b"));
+        assert_eq!(node_key("", b"/a/b/"), Some(NodeKey { key: "/a/b", is_directory: true }));
+        assert_eq!(node_key("/team", b"/team/a"), file("/a"));
+        for foreign in [&b"a"[..], b"/", b"", b"/a//b", b"/a/../b", b"/./a", b"/a//", b"\xff"] {
+            assert_eq!(node_key("", foreign), None, "{foreign:?}");
         }
-        assert_eq!(shown("/team", b"/teamwork"), None);
+        assert_eq!(node_key("/team", b"/teamwork"), None);
     }
 }

@@ -1,4 +1,5 @@
-//! What has happened to v2's tree: a transaction of v3 changes several flat keys at one revision, and most of them are no news.
+//! Converts v3 events to changes of v2's tree. A transaction changes several flat keys at one revision, and most of
+//! them are not events in v2.
 
 use std::collections::BTreeSet;
 
@@ -7,7 +8,7 @@ use crate::common::memory;
 use crate::compat::keys::lease::is_refreshed;
 use crate::compat::keys::nodes;
 use crate::compat::keys::nodes::Nodes;
-use crate::compat::keys::tree_key::{Shown, TreeKey, shown};
+use crate::compat::keys::tree_key::{NodeKey, TreeKey, node_key};
 use crate::types::response::{Builder, Node, Response};
 use crate::v3::decode::index;
 use crate::v3::messages::event::EventType;
@@ -24,44 +25,44 @@ pub struct Change<'a> {
 
 /// A flat key that has changed.
 #[derive(Clone, Copy)]
-struct Changed<'a> {
-    shown: Shown<'a>,
+struct FlatChange<'a> {
+    node_key: NodeKey<'a>,
     flat: &'a [u8],
     kv: &'a KeyValue,
     previous: Option<&'a KeyValue>,
     is_removal: bool,
 }
 
-/// The changes of one revision as v2 would tell them. Left out are
+/// The changes of one revision as v2 would report them. This omits:
 /// - refreshes;
-/// - markers that are put because of what is made below them;
-/// - what goes with its directory;
-/// - the file that a directory replaces, or the other way round, which is what was there before.
-pub fn of_revision<'a>(root: &str, events: &'a [Event]) -> Result<Vec<Change<'a>>> {
+/// - markers that are put because a key is created below them;
+/// - keys that are removed with their directory;
+/// - a file replaced by a directory or the reverse, which becomes the previous node.
+pub fn changes_in_revision<'a>(root: &str, events: &'a [Event]) -> Result<Vec<Change<'a>>> {
     const CHANGES: &str = "the changes of one moment";
-    let changed = memory::collected(events.iter().filter_map(|event| Changed::new(root, event)), CHANGES)?;
+    let changed = memory::collected(events.iter().filter_map(|event| FlatChange::new(root, event)), CHANGES)?;
     if let [only] = changed.as_slice() {
-        return Ok(vec![only.told(None)]);
+        return Ok(vec![only.to_change(None)]);
     }
     let flat = |is_removal: bool| {
         let of_kind = changed.iter().filter(move |changed| changed.is_removal == is_removal);
         of_kind.map(|changed| changed.flat).collect::<BTreeSet<_>>()
     };
     let (put, removed) = (flat(false), flat(true));
-    let told = changed.iter().filter_map(|one| {
+    let reported = changed.iter().filter_map(|one| {
         let other = one.other_kind();
         if one.is_removal {
-            let has_gone_with_another = directories_above(one.flat).any(|directory| removed.contains(directory));
-            return (!has_gone_with_another && !put.contains(&*other)).then(|| one.told(None));
+            let is_ancestor_removed = directories_above(one.flat).any(|directory| removed.contains(directory));
+            return (!is_ancestor_removed && !put.contains(&*other)).then(|| one.to_change(None));
         }
         let replaced = removed.contains(&*other).then(|| changed.iter().find(|changed| changed.flat == other));
-        let is_because_of_another = one.shown.is_directory && has_another_below(&put, one.flat);
-        (!is_because_of_another).then(|| one.told(replaced.flatten()))
+        let is_implicit = one.node_key.is_directory && has_another_below(&put, one.flat);
+        (!is_implicit).then(|| one.to_change(replaced.flatten()))
     });
-    memory::collected(told, CHANGES)
+    memory::collected(reported, CHANGES)
 }
 
-/// The flat keys of the directories in which it lies.
+/// The markers of the key's ancestors.
 fn directories_above(flat: &[u8]) -> impl Iterator<Item = &[u8]> {
     let inside = flat.get(..flat.len().saturating_sub(1)).unwrap_or_default();
     let slashes = inside.iter().enumerate().filter(|(_, byte)| **byte == b'/').map(|(position, _)| position);
@@ -69,21 +70,21 @@ fn directories_above(flat: &[u8]) -> impl Iterator<Item = &[u8]> {
 }
 
 fn has_another_below(flat: &BTreeSet<&[u8]>, directory: &[u8]) -> bool {
-    let mut behind = flat.range::<[u8], _>((std::ops::Bound::Excluded(directory), std::ops::Bound::Unbounded));
-    behind.next().is_some_and(|next| next.starts_with(directory))
+    let mut after = flat.range::<[u8], _>((std::ops::Bound::Excluded(directory), std::ops::Bound::Unbounded));
+    after.next().is_some_and(|next| next.starts_with(directory))
 }
 
-impl<'a> Changed<'a> {
-    fn new(root: &str, event: &'a Event) -> Option<Changed<'a>> {
+impl<'a> FlatChange<'a> {
+    fn new(root: &str, event: &'a Event) -> Option<FlatChange<'a>> {
         let kv = event.kv.as_ref()?;
         let (previous, is_removal) = (event.prev_kv.as_ref(), event.r#type() == EventType::Delete);
         if !is_removal && is_refreshed(kv.lease, previous.map(|kv| kv.lease)) {
             return None;
         }
-        Some(Changed { shown: shown(root, &kv.key)?, flat: &kv.key, kv, previous, is_removal })
+        Some(FlatChange { node_key: node_key(root, &kv.key)?, flat: &kv.key, kv, previous, is_removal })
     }
 
-    /// The flat key of the directory in the place of the file, or the other way round.
+    /// For a file, the marker of a directory with the same name, and the reverse.
     fn other_kind(&self) -> Vec<u8> {
         match self.flat.strip_suffix(b"/") {
             Some(file) => file.to_vec(),
@@ -91,33 +92,34 @@ impl<'a> Changed<'a> {
         }
     }
 
-    fn told(&self, replaced: Option<&Changed<'a>>) -> Change<'a> {
+    fn to_change(&self, replaced: Option<&FlatChange<'a>>) -> Change<'a> {
         let previous = self.previous.or_else(|| replaced?.previous);
-        Change { key: self.shown.key, kv: self.kv, previous, is_removal: self.is_removal }
+        Change { key: self.node_key.key, kv: self.kv, previous, is_removal: self.is_removal }
     }
 }
 
 impl Change<'_> {
-    /// Whether a watch of `place` sees it: its own key, and everything below in a recursive one but what is hidden.
-    pub fn is_meant_for(&self, place: &TreeKey, recursive: bool) -> bool {
-        let Some(below) = self.key.strip_prefix(place.key().trim_end_matches('/')) else { return false };
+    /// Whether a watch of `tree_key` sees this change: its own key, and if recursive all keys below that are not
+    /// hidden.
+    pub fn is_visible_to(&self, tree_key: &TreeKey, recursive: bool) -> bool {
+        let Some(below) = self.key.strip_prefix(tree_key.key().trim_end_matches('/')) else { return false };
         below.is_empty() || (recursive && below.starts_with('/') && !below.contains("/_"))
     }
 
-    /// v3 does not say with which conditions a key was set, so that what is new was created and everything else was set.
+    /// v3 events do not include a write's conditions, so a new key is a create and every other put is a set.
     fn action(&self, nodes: &Nodes<'_>) -> &'static str {
         match (self.is_removal, self.previous) {
-            (true, Some(previous)) if nodes.lifetimes.is_over(previous.lease) => "expire",
+            (true, Some(previous)) if nodes.lifetimes.has_expired(previous.lease) => "expire",
             (true, _) => "delete",
             (false, None) if self.kv.version == 1 => "create",
             (false, _) => "set",
         }
     }
 
-    /// How many bytes of text it has.
+    /// The size of its keys and values in bytes.
     pub fn size(&self) -> usize {
-        let of = |kv: &KeyValue| kv.key.len().saturating_add(kv.value.len());
-        of(self.kv).saturating_add(self.previous.map_or(0, of))
+        let length = |kv: &KeyValue| kv.key.len().saturating_add(kv.value.len());
+        length(self.kv).saturating_add(self.previous.map_or(0, length))
     }
 
     pub fn event(&self, nodes: &Nodes<'_>, cluster_id: u64) -> Result<Response> {
@@ -140,7 +142,7 @@ impl Change<'_> {
         if !self.is_removal {
             return Ok(nodes.add(builder, self.kv)?.map(|node| node.changed_at(revision)));
         }
-        // What was removed has a key and nothing else; when it was made is told by what was there.
+        // A delete event has only the key. The create revision comes from the previous node.
         let removed = KeyValue { create_revision: self.previous.map_or(0, |kv| kv.create_revision), ..self.kv.clone() };
         Ok(nodes.add(builder, &removed)?.map(|node| nodes::removed(node, revision)))
     }
@@ -163,9 +165,9 @@ mod tests {
         flat.iter().map(event).collect()
     }
 
-    fn told(flat: &[&str]) -> Vec<String> {
+    fn reported(flat: &[&str]) -> Vec<String> {
         let events = events(flat);
-        let changes = of_revision("", &events).expect("room");
+        let changes = changes_in_revision("", &events).expect("room");
         let show = |change: &Change<'_>| format!("{}{}", if change.is_removal { "-" } else { "" }, change.key);
         changes.iter().map(show).collect()
     }
@@ -185,29 +187,29 @@ mod tests {
             ("a delete of all that is in a directory", &["-/a/", "-/a/b", "-/a/c/", "-/a/c/d"], "-/a"),
             ("a directory in the place of a file", &["-/a", "/a/"], "/a"),
         ] {
-            assert_eq!(told(flat), [change], "{what}");
+            assert_eq!(reported(flat), [change], "{what}");
         }
     }
 
     #[test]
     fn what_others_do_in_one_transaction_is_told_one_by_one() {
-        assert_eq!(told(&["/b", "/a-x", "-/a", "/a.b/", "stranger"]), ["/b", "/a-x", "-/a", "/a.b"]);
-        assert_eq!(told(&["-/a/b", "-/a/c"]), ["-/a/b", "-/a/c"], "a directory without a marker");
+        assert_eq!(reported(&["/b", "/a-x", "-/a", "/a.b/", "stranger"]), ["/b", "/a-x", "-/a", "/a.b"]);
+        assert_eq!(reported(&["-/a/b", "-/a/c"]), ["-/a/b", "-/a/c"], "a directory without a marker");
     }
 
     #[test]
     fn what_a_directory_has_replaced_is_what_was_there() {
         let events = events(&["-/a", "/a/"]);
-        let changes = of_revision("", &events).expect("room");
+        let changes = changes_in_revision("", &events).expect("room");
         assert_eq!(changes[0].previous.map(|previous| &previous.key[..]), Some(&b"/a"[..]));
     }
 
     #[test]
     fn a_watch_sees_its_key_and_a_recursive_one_what_is_below_and_not_hidden() {
         let sees = |watched: &str, recursive: bool, changed: &str| {
-            let place = TreeKey::new("key", &Default::default(), watched).expect("a place");
+            let tree_key = TreeKey::new("key", &Default::default(), watched).expect("a place");
             let events = events(&[changed]);
-            of_revision("", &events).expect("room")[0].is_meant_for(&place, recursive)
+            changes_in_revision("", &events).expect("room")[0].is_visible_to(&tree_key, recursive)
         };
         assert!(
             sees("/a", false, "/a") && sees("/a", false, "/a/") && sees("/a", true, "/a/b/c") && sees("/", true, "/a")

@@ -1,4 +1,5 @@
-//! The task behind a watcher on v3: takes what the stream has brought, and puts v2's events into the queue of the reader.
+//! The task of a watcher on v3. It turns the stream's responses into v2 events for the reader's queue. When its slot
+//! ends, as after a reconnect, it registers a new one from its position.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -6,7 +7,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-use super::changes::of_revision;
+use super::changes::changes_in_revision;
 use super::lifetimes;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::member_check;
@@ -28,53 +29,53 @@ use crate::v3;
 use crate::v3::Api;
 use crate::v3::decode::index;
 use crate::v3::messages::{Event, ResponseHeader, WatchResponse};
-use crate::v3::refusal::is_for_rights;
+use crate::v3::refusal::is_auth_failure;
 use crate::v3::watch::keeper::register;
-use crate::v3::watch::serving::patience;
-use crate::v3::watch::slot::{News, SlotEnd, WatchSlot};
+use crate::v3::watch::serving::response_timeout;
+use crate::v3::watch::slot::{SlotEnd, SlotUpdate, WatchSlot};
 
-/// Of one answer, or of one revision.
+/// Names the allocation in out-of-memory errors.
 const EVENTS: &str = "the events of a watch";
 
 pub struct V3Follower {
     pub(super) api: Api,
     pub(super) state: Arc<State>,
-    /// As the application names it.
+    /// The key as the application gave it.
     pub(super) key: String,
-    pub(super) place: TreeKey,
+    pub(super) tree_key: TreeKey,
     pub(super) options: WatchOptions,
     pub(super) events: Arc<Events>,
     pub(super) position: Position,
-    /// Whether the user may see no more than what is watched.
-    pub(super) has_few_rights: bool,
-    /// The watch means nothing on another cluster.
+    /// Set after an auth failure: the user may be permitted to see only the watched keys themselves.
+    pub(super) is_restricted: bool,
+    /// The cluster on which the watch began. Its position is meaningless on another one.
     pub(super) cluster_id: Option<u64>,
     pub(super) pauses: Backoff,
 }
 
-/// A place on the stream, which is given up with it.
-struct Registered {
+/// Holds a slot on the stream and releases it when dropped.
+struct SlotGuard {
     v3: Arc<v3::State>,
-    registration: Arc<WatchSlot>,
-    /// Where the watch is, and the revision of the store when it began there.
-    begun: Option<(Arc<Endpoint>, u64)>,
-    /// Events of a revision of which more may come.
+    slot: Arc<WatchSlot>,
+    /// The endpoint of the watch, and the store's revision when the watch was created there.
+    created: Option<(Arc<Endpoint>, u64)>,
+    /// The events of a revision that the next fragment may continue.
     unfinished: Vec<Event>,
 }
 
-impl Drop for Registered {
+impl Drop for SlotGuard {
     fn drop(&mut self) {
-        self.v3.watches.leave(self.registration.clone());
+        self.v3.watches.remove(self.slot.clone());
     }
 }
 
-/// Why a watch does not simply register anew.
+/// Why a watch cannot simply register again.
 enum Stopped {
-    /// Its place in the history means nothing any more.
+    /// Its position in the history is no longer valid.
     Lost(Error),
     Failed(Error),
-    /// Nobody opens a stream any more: the client is being closed, or a panic has struck it.
-    Over,
+    /// The keeper is gone: the client is closing, or was poisoned by a panic.
+    Closed,
 }
 
 impl From<Error> for Stopped {
@@ -91,18 +92,18 @@ impl V3Follower {
         options: WatchOptions,
         events: Arc<Events>,
     ) -> Result<V3Follower> {
-        let place = TreeKey::new("key", &api.config().keys, &key)?;
+        let tree_key = TreeKey::new("key", &api.config().keys, &key)?;
         let position = Position::after(options.after_index);
-        let (has_few_rights, cluster_id, pauses) = (false, None, PAUSES);
-        Ok(V3Follower { api, state, key, place, options, events, position, has_few_rights, cluster_id, pauses })
+        let (is_restricted, cluster_id, pauses) = (false, None, PAUSES);
+        Ok(V3Follower { api, state, key, tree_key, options, events, position, is_restricted, cluster_id, pauses })
     }
 
-    /// Ends only where nobody opens a stream any more. What is rare is in a box: a watch is quiet for most of its life.
+    /// Runs until the keeper is gone. Rare paths are boxed to keep the future small, since a watch is mostly idle.
     pub async fn run(&mut self) {
         loop {
             let error = match self.follow_once().await {
                 Ok(()) => continue,
-                Err(Stopped::Over) => return,
+                Err(Stopped::Closed) => return,
                 Err(Stopped::Lost(error)) if self.options.resync => match Box::pin(self.resync(&error)).await {
                     Ok(()) => continue,
                     Err(error) => error,
@@ -113,43 +114,43 @@ impl V3Follower {
         }
     }
 
-    /// From its registration to the end of that.
+    /// Registers a slot at the current position and follows it until it ends.
     async fn follow_once(&mut self) -> std::result::Result<(), Stopped> {
-        faults::here(faults::Site::Follower, self.place.key().as_bytes());
-        let mut registered = self.register();
+        faults::here(faults::Site::Follower, self.tree_key.key().as_bytes());
+        let mut guard = self.register();
         loop {
-            match registered.registration.next().await {
-                News::Begun(header, endpoint) => {
-                    Box::pin(self.begun(&header, &endpoint)).await?;
-                    registered.begun = Some((endpoint, index(header.revision)));
+            match guard.slot.next().await {
+                SlotUpdate::Created(header, endpoint) => {
+                    Box::pin(self.on_created(&header, &endpoint)).await?;
+                    guard.created = Some((endpoint, index(header.revision)));
                 }
-                News::Events(answer) => self.take(answer, &mut registered).await?,
-                News::Ended(ending) => return Box::pin(self.ended(ending, &registered)).await,
+                SlotUpdate::Events(response) => self.on_events(response, &mut guard).await?,
+                SlotUpdate::Ended(ending) => return Box::pin(self.on_end(ending, &guard)).await,
             }
         }
     }
 
-    fn register(&self) -> Registered {
-        let registration = WatchSlot::new(self.keys(), self.position.wait_index(), self.options.idle_timeout);
-        let registration = Arc::new(registration);
-        register(&self.api, registration.clone());
-        Registered { v3: self.api.state.clone(), registration, begun: None, unfinished: Vec::new() }
+    fn register(&self) -> SlotGuard {
+        let slot = WatchSlot::new(self.keys(), self.position.wait_index(), self.options.idle_timeout);
+        let slot = Arc::new(slot);
+        register(&self.api, slot.clone());
+        SlotGuard { v3: self.api.state.clone(), slot, created: None, unfinished: Vec::new() }
     }
 
-    /// What changes below a directory tells whether it was changed itself: so a watch of the key alone hears of it too, where the
-    /// user may.
+    /// The range to watch. If permitted, even a non-recursive watch includes the keys below a directory: their events
+    /// show whether a put of the marker changed the directory itself.
     fn keys(&self) -> Range<Bytes> {
-        let place = &self.place;
-        match (self.has_few_rights, self.options.recursive) {
-            (true, false) => place.file()..Bytes::new(),
-            (false, _) if !place.is_root() => place.file()..place.end(),
-            _ => place.directory()..place.end(),
+        let tree_key = &self.tree_key;
+        match (self.is_restricted, self.options.recursive) {
+            (true, false) => tree_key.file()..Bytes::new(),
+            (false, _) if !tree_key.is_root() => tree_key.file()..tree_key.end(),
+            _ => tree_key.directory()..tree_key.end(),
         }
     }
 
-    async fn begun(&mut self, header: &ResponseHeader, endpoint: &Endpoint) -> std::result::Result<(), Stopped> {
+    async fn on_created(&mut self, header: &ResponseHeader, endpoint: &Endpoint) -> std::result::Result<(), Stopped> {
         let (id, revision) = (header.cluster_id, index(header.revision));
-        // A grpc-proxy does not always tell it.
+        // A grpc-proxy does not always report the cluster id.
         if id != 0 {
             let began_on = *self.cluster_id.get_or_insert(id);
             if began_on != id {
@@ -157,10 +158,10 @@ impl V3Follower {
                 return Err(Stopped::Lost(malformed(endpoint, &text)));
             }
         }
-        // A member that lags behind, which a read through the quorum tells, or a cluster that was set up anew with the same name.
+        // Either the member lags or the cluster was recreated with the same name. A quorum read distinguishes the two.
         if self.position.is_ahead_of_all(revision) {
-            let patience = patience(self.options.idle_timeout);
-            let check = member_check::check(&self.api.caller, endpoint, Duration::ZERO, patience).await;
+            let timeout = response_timeout(self.options.idle_timeout);
+            let check = member_check::check(&self.api.caller, endpoint, Duration::ZERO, timeout).await;
             let revision = check.result?;
             if self.position.is_ahead_of_all(revision) {
                 let text = format!("a store at index {revision}, which is less than it had");
@@ -171,23 +172,23 @@ impl V3Follower {
         Ok(())
     }
 
-    async fn take(&mut self, answer: WatchResponse, registered: &mut Registered) -> Result<()> {
-        let mut events = std::mem::take(&mut registered.unfinished);
-        memory::grow(&mut events, answer.events.len(), EVENTS)?;
-        events.extend(answer.events);
-        if answer.fragment {
-            // More of the last revision may be in the next answer.
+    async fn on_events(&mut self, response: WatchResponse, guard: &mut SlotGuard) -> Result<()> {
+        let mut events = std::mem::take(&mut guard.unfinished);
+        memory::grow(&mut events, response.events.len(), EVENTS)?;
+        events.extend(response.events);
+        if response.fragment {
+            // The next response may continue the last revision.
             let last = events.last().map_or(0, revision);
             let begin = events.partition_point(|event| revision(event) < last);
-            registered.unfinished = memory::collected(events.drain(begin..), EVENTS)?;
+            guard.unfinished = memory::collected(events.drain(begin..), EVENTS)?;
         }
-        let lifetimes = lifetimes::of(&self.api, &events).await;
+        let lifetimes = lifetimes::fetch(&self.api, &events).await;
         let cluster = self.api.caller.cluster.clone();
         let nodes = Nodes { root: &cluster.config.keys.root, lifetimes: &lifetimes };
-        let cluster_id = answer.header.map_or(0, |header| header.cluster_id);
+        let cluster_id = response.header.map_or(0, |header| header.cluster_id);
         for events in events.chunk_by(|left, right| revision(left) == revision(right)) {
             let delivered = self.deliver(events, &nodes, cluster_id).await;
-            delivered.map_err(|error| match &registered.begun {
+            delivered.map_err(|error| match &guard.created {
                 Some((endpoint, _)) => error.at(endpoint.url()),
                 None => error,
             })?;
@@ -195,62 +196,62 @@ impl V3Follower {
         Ok(())
     }
 
-    /// The events of one revision. Only behind the last of them the watch has left it.
+    /// Delivers the events of one revision. The position advances only after the last of them.
     async fn deliver(&mut self, events: &[Event], nodes: &Nodes<'_>, cluster_id: u64) -> Result<()> {
         let revision = events.first().map_or(0, revision);
-        // Something may happen between the registration and its answer, which is no part of a watch from now on.
+        // A watch that starts now excludes events between its create request and the response.
         if self.position.is_past(revision) {
             return Ok(());
         }
-        let mut changes = of_revision(nodes.root, events)?;
-        changes.retain(|change| change.is_meant_for(&self.place, self.options.recursive));
+        let mut changes = changes_in_revision(nodes.root, events)?;
+        changes.retain(|change| change.is_visible_to(&self.tree_key, self.options.recursive));
         let count = changes.len();
         for (number, change) in (1..).zip(changes) {
-            let most = self.api.config().max_body;
-            if change.size() > most {
-                let text = format!("an event of {} is {}", self.place.key(), over_the_limit(most));
+            let limit = self.api.config().max_body;
+            if change.size() > limit {
+                let text = format!("an event of {} is {}", self.tree_key.key(), over_the_limit(limit));
                 return Err(Error::new(Status::TooLarge, text));
             }
             let event = change.event(nodes, cluster_id)?.followed(number < count);
             let weight = event.weight();
             self.events.add(Ok(event), weight).await;
         }
-        // It is not past, and whether it is history means nothing here.
+        // The result is not needed: the revision is not past, and it does not matter whether it is history.
         let _ = self.position.event(revision);
         self.pauses.reset();
         Ok(())
     }
 
-    async fn ended(&mut self, ending: SlotEnd, registered: &Registered) -> std::result::Result<(), Stopped> {
-        let complete_until = registered.registration.complete_until();
+    async fn on_end(&mut self, ending: SlotEnd, guard: &SlotGuard) -> std::result::Result<(), Stopped> {
+        let complete_until = guard.slot.complete_until();
         if complete_until > 0 {
             self.position.nothing_before(complete_until.saturating_add(1));
         }
         match ending {
             SlotEnd::Interrupted => Ok(()),
             SlotEnd::TooSlow => {
-                // Or it would lose its place again at once.
+                // Wait for the reader, or the new slot would overflow at once.
                 self.events.emptied().await;
                 Ok(())
             }
             SlotEnd::Compacted(first) => {
                 let refused = StoreError::cleared(first, self.position.wait_index());
-                let Some((endpoint, revision)) = &registered.begun else { return Ok(()) };
+                let Some((endpoint, revision)) = &guard.created else { return Ok(()) };
                 Err(Stopped::Lost(refused.at(endpoint, *revision)))
             }
-            SlotEnd::Refused(refused) if is_for_rights(&refused.0) && !self.has_few_rights => {
-                self.has_few_rights = true;
+            SlotEnd::Refused(refused) if is_auth_failure(&refused.0) && !self.is_restricted => {
+                self.is_restricted = true;
                 Ok(())
             }
             SlotEnd::Refused(refused) => {
-                self.has_few_rights = false;
-                Err(Stopped::Failed(refused::of_watch(&refused.0, &refused.1)))
+                self.is_restricted = false;
+                Err(Stopped::Failed(refused::watch_error(&refused.0, &refused.1)))
             }
             SlotEnd::Failed(error) => {
-                self.has_few_rights = false;
+                self.is_restricted = false;
                 Err(Stopped::Failed((*error).clone()))
             }
-            SlotEnd::Over => Err(Stopped::Over),
+            SlotEnd::Closed => Err(Stopped::Closed),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Whether the leases of keys that were removed have ended: then the keys have expired, which events do not tell.
+//! Checks whether the leases of removed keys have expired. v3 events do not distinguish an expiry from a delete.
 
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
@@ -12,24 +12,24 @@ use crate::v3::messages::event::EventType;
 use crate::v3::messages::{Event, KeyValue};
 use crate::v3::procedure::{BoxedAnswer, Procedure};
 
-/// Events do not wait for longer: they are told without what nobody knows.
-const PATIENCE: Duration = Duration::from_secs(2);
+/// After this time the events are delivered without the lease information.
+const TIMEOUT: Duration = Duration::from_secs(2);
 
-struct Question<'a> {
+struct FetchLifetimes<'a> {
     events: &'a [Event],
-    answer: Mutex<Lifetimes>,
+    result: Mutex<Lifetimes>,
 }
 
-/// Asks for the leases that keys had when they were removed. When those will end that were put is no part of an event: it would
-/// cost a question for each heartbeat of a service.
-pub async fn of(api: &Api, events: &[Event]) -> Lifetimes {
+/// Fetches the lifetimes of the removed keys' leases. Events of puts carry no TTL, because that would cost a request
+/// for each heartbeat of a service.
+pub async fn fetch(api: &Api, events: &[Event]) -> Lifetimes {
     if removed(events).all(|kv| kv.lease == 0) {
         return Lifetimes::default();
     }
-    let question = Question { events, answer: Mutex::default() };
-    let context = Context::with_timeout_ms(None, i64::try_from(PATIENCE.as_millis()).unwrap_or(i64::MAX));
-    drop(api.with_context(Some(context)).run(&question).await);
-    question.answer.into_inner().unwrap_or_else(PoisonError::into_inner)
+    let procedure = FetchLifetimes { events, result: Mutex::default() };
+    let context = Context::with_timeout_ms(None, i64::try_from(TIMEOUT.as_millis()).unwrap_or(i64::MAX));
+    drop(api.with_context(Some(context)).run(&procedure).await);
+    procedure.result.into_inner().unwrap_or_else(PoisonError::into_inner)
 }
 
 fn removed(events: &[Event]) -> impl Iterator<Item = &KeyValue> {
@@ -37,11 +37,11 @@ fn removed(events: &[Event]) -> impl Iterator<Item = &KeyValue> {
     removals.filter_map(|event| event.prev_kv.as_ref())
 }
 
-impl Procedure for Question<'_> {
+impl Procedure for FetchLifetimes<'_> {
     fn run<'a>(&'a self, session: EndpointSession<'a>) -> BoxedAnswer<'a> {
         Box::pin(async move {
-            let lifetimes = Lifetimes::ask(session, removed(self.events)).await?;
-            *self.answer.lock().unwrap_or_else(PoisonError::into_inner) = lifetimes;
+            let lifetimes = Lifetimes::fetch(session, removed(self.events)).await?;
+            *self.result.lock().unwrap_or_else(PoisonError::into_inner) = lifetimes;
             Ok(Value::Nothing)
         })
     }

@@ -1,4 +1,4 @@
-//! What a watch on v3 does where its history is gone: it hands over the whole state, and goes on behind it.
+//! Recovers a v3 watch whose history is gone: delivers the whole state, then continues from its index.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use crate::v3::Api;
 
 impl V3Follower {
     pub(super) async fn resync(&mut self, why: &Error) -> Result<()> {
-        // In front, because what happens behind it must still be in the history when the watch goes on.
+        // Pause before the read, because the events after it must still be in the history when the watch resumes.
         clock::sleep(self.pauses.next_pause()).await;
         let key = self.key.clone();
         let text = format!("watch of {key}: reading the whole state, because of: {}", why.message());
@@ -28,7 +28,7 @@ impl V3Follower {
             }
             Err(error) => return Err(error),
         }?;
-        // Only now: until the state is known, the position is one of the cluster before.
+        // Reset only now: until the state is read, the position belongs to the previous cluster.
         self.cluster_id = None;
         self.position.state_at(state.index());
         let weight = state.weight();

@@ -1,10 +1,11 @@
-//! The task that keeps the watch stream of a client open somewhere in the cluster, for as long as there are watchers.
+//! The task that keeps a client's watch stream open while there are watchers. It reconnects when the stream ends, at
+//! another endpoint if necessary.
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use super::connect::{OpenStream, StreamAttempt};
-use super::serving::{Serving, StreamEnd, shortest};
+use super::serving::{StreamEnd, StreamLoop, shortest_idle_timeout};
 use super::slot::{SlotEnd, WatchSlot};
 use super::stream::Stream;
 use crate::cluster::attempts::run_attempts;
@@ -22,40 +23,41 @@ use crate::rt::clock;
 use crate::v3::Api;
 use crate::v3::login::Login;
 
-/// Between streams that lead nowhere. Watchers whose reader waits come back at once.
+/// The pauses between streams that make no progress. A watcher whose reader is waiting registers again at once.
 const PAUSES: Backoff = Backoff::between(Duration::from_millis(50), Duration::from_secs(1));
 
-/// Logins without a stream between them that was worth it. One is enough, unless users and roles are being changed.
-const MOST_RENEWALS: u32 = 3;
+/// The limit of new logins in a row without progress on a stream. One is enough unless users or roles are being
+/// changed.
+const MAX_RENEWALS: u32 = 3;
 
 pub struct Keeper {
     api: Api,
-    /// Those that have no place on a stream.
+    /// The slots that are not on a stream yet.
     waiting: Vec<Arc<WatchSlot>>,
     failures: Failures,
     pauses: Backoff,
-    /// The login that a member did not know any more, and how often that happened in a row.
+    /// The login that a member rejected. `renewals` counts such rejections in a row.
     outdated: Option<Arc<Login>>,
     renewals: u32,
     /// Set if the last stream could not be opened because etcd refused the login.
     login_refusal: OnceLock<Refusal>,
-    /// Another one may have taken its place.
+    /// Set on a normal exit, after which another keeper may be running.
     has_ended: bool,
 }
 
-/// Gives a watcher its place on the stream, and opens one where there is none.
-pub fn register(api: &Api, registration: Arc<WatchSlot>) {
-    if api.state.watches.add(registration) {
-        rt::spawn(api.cluster().poison.guard(Keeper::new(api.clone()).keep()));
+/// Adds a slot to the stream, and starts a keeper if none is running.
+pub fn register(api: &Api, slot: Arc<WatchSlot>) {
+    if api.state.watches.add(slot) {
+        rt::spawn(api.cluster().poison.guard(Keeper::new(api.clone()).run()));
     }
 }
 
-/// Whatever ends the task before its time, no watcher is left waiting for it.
+/// If the task ends early, no watcher is left waiting for it.
 impl Drop for Keeper {
     fn drop(&mut self) {
         if !self.has_ended {
-            self.waiting.extend(self.api.state.watches.abandon().come);
-            self.waiting.iter().for_each(|registration| registration.end(SlotEnd::Over));
+            self.waiting.extend(self.api.state.watches.abandon().added);
+            self.waiting.iter().for_each(|slot| slot.end(SlotEnd::Closed));
         }
     }
 }
@@ -74,18 +76,18 @@ impl Keeper {
         }
     }
 
-    async fn keep(mut self) {
+    async fn run(mut self) {
         loop {
-            self.waiting.extend(self.api.state.watches.take().come);
-            self.waiting.retain(|registration| !registration.is_left());
+            self.waiting.extend(self.api.state.watches.take().added);
+            self.waiting.retain(|slot| !slot.is_released());
             if self.waiting.is_empty() {
-                self.has_ended = self.api.state.watches.end_where_nobody_comes();
+                self.has_ended = self.api.state.watches.try_stop_keeper();
                 if self.has_ended {
                     return;
                 }
                 continue;
             }
-            let told = match self.stream_once().await {
+            let slot_end = match self.stream_once().await {
                 Ok(true) => continue,
                 Ok(false) => None,
                 Err(error) => Some(match self.login_refusal.take() {
@@ -93,7 +95,7 @@ impl Keeper {
                     None => SlotEnd::Failed(Arc::new(error)),
                 }),
             };
-            if let Some(ending) = told {
+            if let Some(ending) = slot_end {
                 self.failures.clear();
                 self.waiting.drain(..).for_each(|waiting| waiting.end(ending.clone()));
             }
@@ -101,16 +103,17 @@ impl Keeper {
         }
     }
 
-    /// One stream, from its opening to its end. Gives whether the next one may follow at once, or that every endpoint has failed.
+    /// Opens one stream and serves it until it ends. Returns whether the next may be opened at once, or an error if
+    /// every endpoint has failed.
     async fn stream_once(&mut self) -> Result<bool> {
         let (open, endpoint) = Box::pin(self.open()).await?;
-        // The opening has heard of them, and nobody else would.
-        self.waiting.extend(self.api.state.watches.take().come);
-        let mut stream = Stream::new(open, endpoint, self.renewals < MOST_RENEWALS);
+        // Opening consumed the notification for the slots added meanwhile, so take them now.
+        self.waiting.extend(self.api.state.watches.take().added);
+        let mut stream = Stream::new(open, endpoint, self.renewals < MAX_RENEWALS);
         let (ended, progressed, was_trusted) = {
-            let mut serving = Serving::new(&self.api, &mut stream);
-            let ended = serving.serve(std::mem::take(&mut self.waiting)).await;
-            (ended, serving.has_progressed(), serving.was_trusted())
+            let mut stream_loop = StreamLoop::new(&self.api, &mut stream);
+            let ended = stream_loop.serve(std::mem::take(&mut self.waiting)).await;
+            (ended, stream_loop.has_progressed(), stream_loop.was_trusted())
         };
         if was_trusted {
             self.failures.clear();
@@ -122,7 +125,7 @@ impl Keeper {
         let endpoint = stream.endpoint.clone();
         let failed = match ended {
             StreamEnd::Unneeded => return Ok(true),
-            StreamEnd::Outdated => {
+            StreamEnd::OutdatedLogin => {
                 self.outdated = stream.open.login.clone();
                 self.renewals += 1;
                 Ok(())
@@ -131,12 +134,12 @@ impl Keeper {
                 self.log(&error);
                 Ok(())
             }
-            // One endpoint may lead to several members, and the next connection to another one.
+            // A single endpoint may lead to several members, so the next connection may reach another one.
             StreamEnd::Distrusted(error) if was_trusted && self.api.cluster().ring.current().list().len() == 1 => {
                 self.log(&error);
                 Ok(())
             }
-            StreamEnd::Broken(error) | StreamEnd::Distrusted(error) => self.go_elsewhere(error, &endpoint),
+            StreamEnd::Broken(error) | StreamEnd::Distrusted(error) => self.fail_over(error, &endpoint),
         };
         stream.end(&match &failed {
             Ok(()) => SlotEnd::Interrupted,
@@ -147,7 +150,7 @@ impl Keeper {
 
     async fn open(&mut self) -> Result<(OpenStream, Arc<Endpoint>)> {
         let config = self.api.config();
-        let idle_timeout = shortest(self.waiting.iter());
+        let idle_timeout = shortest_idle_timeout(self.waiting.iter());
         let outdated = self.outdated.take();
         let key = self.waiting.first().map(|waiting| waiting.keys.start.clone()).unwrap_or_default();
         let (api, login_refusal) = (&self.api, &self.login_refusal);
@@ -155,9 +158,9 @@ impl Keeper {
         let connect_timeout = [config.connect_timeout, idle_timeout].into_iter().flatten().min();
         let limits = Limits { deadline: None, header_timeout: None, connect_timeout, may_overtake: false };
         let endpoints = self.api.cluster().ring.current();
-        let mut history = CallLog::new(Effect::Read);
-        let opened = run_attempts(&attempt, &mut endpoints.round(), &limits, &mut history, &config.log).await?;
-        history.take_errors(Status::Timeout, "").into_iter().for_each(|error| self.failures.note(error));
+        let mut call_log = CallLog::new(Effect::Read);
+        let opened = run_attempts(&attempt, &mut endpoints.round(), &limits, &mut call_log, &config.log).await?;
+        call_log.take_errors(Status::Timeout, "").into_iter().for_each(|error| self.failures.note(error));
         Ok(opened)
     }
 
@@ -165,7 +168,7 @@ impl Keeper {
         self.api.config().log.write(Level::Warn, &format!("watch stream: {}", error.message()));
     }
 
-    fn go_elsewhere(&mut self, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
+    fn fail_over(&mut self, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
         self.log(&error);
         self.failures.go_elsewhere(self.api.cluster(), error, endpoint)
     }

@@ -1,5 +1,13 @@
-//! Watches on v3. All watchers of a client share one stream, which a task keeps open somewhere in the cluster; the task behind each
-//! watcher takes what has come for it, makes v2's events of it, and registers anew where it was when the stream has ended.
+//! The watch stream. All watchers of a client share one gRPC stream, which a task keeps open at one of the members.
+//! Each watcher has a slot, in which the stream queues its responses.
+//!
+//! Main types: `Keeper` (the task), `Stream` (routes responses to slots) and `WatchSlot`.
+//!
+//! Start reading at `keeper.rs`, which reconnects. `connect.rs` opens a stream, `serving.rs` runs its event loop and
+//! checks a silent member, and `slot.rs` limits the queue of a slow watcher.
+//!
+//! The keeper does not restore watches after a reconnect. When a stream ends, so do all its slots, and each watcher
+//! registers a new slot from its own position: see `compat/watch/follower.rs`.
 
 pub mod connect;
 pub mod keeper;

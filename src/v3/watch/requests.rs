@@ -1,4 +1,4 @@
-//! What a client says on a watch stream.
+//! The requests that a client sends on a watch stream.
 
 use std::ops::Range;
 
@@ -8,8 +8,8 @@ use crate::v3::messages::watch_create_request::FilterType;
 use crate::v3::messages::watch_request::RequestUnion;
 use crate::v3::messages::{WatchCancelRequest, WatchCreateRequest, WatchProgressRequest, WatchRequest};
 
-/// A watch of these keys, which is to have that id.
-pub fn creation(watch_id: i64, keys: Range<Bytes>, start_revision: u64) -> WatchRequest {
+/// Creates a watch of `keys` with the given id.
+pub fn create(watch_id: i64, keys: Range<Bytes>, start_revision: u64) -> WatchRequest {
     request(RequestUnion::CreateRequest(WatchCreateRequest {
         key: keys.start,
         range_end: keys.end,
@@ -22,17 +22,17 @@ pub fn creation(watch_id: i64, keys: Range<Bytes>, start_revision: u64) -> Watch
     }))
 }
 
-/// A watch of which nothing but the answer is wanted. The key is one that the user may watch.
-pub fn question(watch_id: i64, key: Bytes) -> WatchRequest {
+/// Creates a watch that filters out all events, only to get a response. The user should be permitted to watch `key`.
+pub fn probe(watch_id: i64, key: Bytes) -> WatchRequest {
     let filters = vec![FilterType::Noput.into(), FilterType::Nodelete.into()];
     request(RequestUnion::CreateRequest(WatchCreateRequest { key, filters, watch_id, ..Default::default() }))
 }
 
-pub fn cancellation(watch_id: i64) -> WatchRequest {
+pub fn cancel(watch_id: i64) -> WatchRequest {
     request(RequestUnion::CancelRequest(WatchCancelRequest { watch_id }))
 }
 
-/// Asks how far the store is.
+/// Requests the store's current revision.
 pub fn progress() -> WatchRequest {
     request(RequestUnion::ProgressRequest(WatchProgressRequest {}))
 }

@@ -1,5 +1,5 @@
-//! What happens while a watch stream is open: watchers come and go, answers come, and a member that says nothing is asked
-//! whether it still belongs to its cluster.
+//! The event loop of an open watch stream. It adds and removes watchers, dispatches responses, and checks whether a
+//! silent member still has a quorum.
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
-use super::connect::{LEAST_LIMIT, explain, is_known};
+use super::connect::{MIN_RESPONSE_LIMIT, accepts_login, explain};
 use super::slot::WatchSlot;
 use super::slots::Changes;
-use super::stream::{Shows, Stream};
+use super::stream::{Evidence, Stream};
 use crate::cluster::member_check;
 use crate::cluster::watch::silence::{MIN_CHECK_TIMEOUT, check_timeout};
 use crate::common::error::Error;
@@ -22,142 +22,141 @@ use crate::net::grpc::side_call::SideCall;
 use crate::net::grpc::status::Refusal;
 use crate::rt::clock;
 use crate::types::watch::DEFAULT_IDLE_TIMEOUT;
-use crate::v3::refusal::Judged;
+use crate::v3::refusal::RefusalKind;
 use crate::v3::{Api, endpoint_session, method, one_member, refusal};
 
-/// Of the time within which a bad member is noticed, so much is silence; in the rest it can answer.
-const SILENT_PART: f64 = 0.7;
+/// The fraction of the idle timeout for which a member may be silent. The remainder is for checking it.
+const SILENCE_FRACTION: f64 = 0.7;
 
-/// A question that a dying leader had in hand is never answered: after this part of the patience it is asked again.
-const LOST_PART: f64 = 0.5;
+/// A check is resent after this fraction of its timeout, because a request held by a dying leader never gets a
+/// response.
+const RESEND_FRACTION: f64 = 0.5;
 
-/// A stream that has lasted for so long was worth its opening.
-pub const AMPLE: Duration = Duration::from_secs(1);
+/// A stream that lasts this long counts as progress.
+pub const STABLE_AFTER: Duration = Duration::from_secs(1);
 
-/// Whoever makes a watcher for each event need not open a stream for each.
-const LINGERS: Duration = Duration::from_secs(1);
+/// How long an unused stream stays open, so that a program that creates a watcher per event can reuse it.
+const LINGER: Duration = Duration::from_secs(1);
 
-/// After so many bytes the watchers have their turn to take them: one that reads must not seem too slow. A small answer counts for
-/// more than it has.
-const BYTES_IN_A_TURN: usize = 256 << 10;
-const LEAST_OF_AN_ANSWER: usize = 4 << 10;
+/// The loop yields to the watchers after this many bytes, so that one that keeps reading does not appear too slow. Each
+/// response counts as at least `MIN_RESPONSE_WEIGHT`.
+const YIELD_AFTER_BYTES: usize = 256 << 10;
+const MIN_RESPONSE_WEIGHT: usize = 4 << 10;
 
-/// How a stream has ended.
+/// Why a stream ended.
 pub enum StreamEnd {
-    /// Nobody watches any more.
+    /// No watchers are left.
     Unneeded,
     Broken(Error),
-    /// The member is not to be trusted.
+    /// The member failed a check or ended the stream with an error.
     Distrusted(Error),
-    /// It does not know any more who the client is, and a stream cannot log in again.
-    Outdated,
+    /// The member no longer accepts the login, and a stream cannot log in again.
+    OutdatedLogin,
 }
 
-pub struct Serving<'a> {
+pub struct StreamLoop<'a> {
     api: &'a Api,
     stream: &'a mut Stream,
     opened_at: Instant,
-    /// When something has last shown that the member follows its cluster.
+    /// When the member last proved that it follows its cluster.
     proved_at: Instant,
-    /// How long a silence may be before the member is asked: short behind an event, and longer with each silence that was none
-    /// of its making.
+    /// The silence allowed before a check. It is short after an event and doubles with each check that passes.
     trusted_for: Duration,
-    /// When the stream was last asked how far it is.
-    asked_at: Instant,
-    /// The same for a sign of life.
-    asked_for_life_at: Instant,
-    /// The shortest of all watchers; None trusts every silence.
+    /// When the last progress request was sent.
+    progress_requested_at: Instant,
+    /// When the last probe was sent on the stream.
+    probed_at: Instant,
+    /// The shortest idle timeout of all watchers. None disables the checks.
     idle_timeout: Option<Duration>,
-    /// Since when nobody watches.
+    /// When the last watcher left.
     unneeded_since: Option<Instant>,
-    /// The question to the member, while it is silent.
-    look: Option<Look>,
-    /// Bytes since the watchers had their turn.
-    came_in_turn: usize,
-    has_brought: bool,
+    /// The check in progress.
+    check: Option<QuorumCheck>,
+    bytes_since_yield: usize,
+    has_delivered: bool,
     was_trusted: bool,
 }
 
-/// Whether the quorum is with the member. That is asked over the connection of the stream: where something stands between, such as a
-/// balancer, another one may lead to another member, and this one may lead nowhere.
-struct Look {
-    question: SideCall,
+/// A check that the member has a quorum. It uses the stream's connection: through a load balancer, another connection
+/// could reach another member while this one is dead.
+struct QuorumCheck {
+    request: SideCall,
     began_at: Instant,
-    /// When it is asked again, or given up.
+    /// When the request is resent or the check fails.
     next: Instant,
 }
 
 enum Event {
-    Came(std::result::Result<Next, ConnectionError>),
-    /// Watchers have come or gone.
+    Received(std::result::Result<Next, ConnectionError>),
+    /// Watchers were added or removed.
     Changed,
-    Looked(std::result::Result<std::result::Result<Bytes, Refusal>, ConnectionError>),
-    Alarm,
+    Checked(std::result::Result<std::result::Result<Bytes, Refusal>, ConnectionError>),
+    Timer,
 }
 
-impl<'a> Serving<'a> {
-    pub fn new(api: &'a Api, stream: &'a mut Stream) -> Serving<'a> {
+impl<'a> StreamLoop<'a> {
+    pub fn new(api: &'a Api, stream: &'a mut Stream) -> StreamLoop<'a> {
         let now = Instant::now();
-        Serving {
+        StreamLoop {
             api,
             stream,
             opened_at: now,
             proved_at: now,
-            trusted_for: AMPLE,
-            asked_at: now,
-            asked_for_life_at: now,
+            trusted_for: STABLE_AFTER,
+            progress_requested_at: now,
+            probed_at: now,
             idle_timeout: None,
             unneeded_since: None,
-            look: None,
-            came_in_turn: 0,
-            has_brought: false,
+            check: None,
+            bytes_since_yield: 0,
+            has_delivered: false,
             was_trusted: false,
         }
     }
 
-    /// Whether it was worth its opening.
+    /// Whether the stream has delivered events or lasted for `STABLE_AFTER`.
     pub fn has_progressed(&self) -> bool {
-        self.has_brought || self.opened_at.elapsed() >= AMPLE
+        self.has_delivered || self.opened_at.elapsed() >= STABLE_AFTER
     }
 
     /// Whether the member has shown that it follows its cluster.
     pub fn was_trusted(&self) -> bool {
-        self.has_brought || self.was_trusted
+        self.has_delivered || self.was_trusted
     }
 
-    /// `come` are the first watchers.
-    pub async fn serve(&mut self, come: Vec<Arc<WatchSlot>>) -> StreamEnd {
-        let mut changes = Changes { come, left: Vec::new() };
+    /// Runs until the stream ends. `added` holds the initial watchers.
+    pub async fn serve(&mut self, added: Vec<Arc<WatchSlot>>) -> StreamEnd {
+        let mut changes = Changes { added, removed: Vec::new() };
         loop {
-            let happened = match self.change(changes) {
+            let event = match self.apply_changes(changes) {
                 Ok(()) => self.next().await,
-                Err(broken) => Event::Came(Err(broken)),
+                Err(error) => Event::Received(Err(error)),
             };
-            if let Err(ended) = self.happened(happened) {
+            if let Err(ended) = self.handle(event) {
                 return ended;
             }
-            if self.stream.is_in_doubt() {
-                if !self.is_known().await {
-                    return StreamEnd::Outdated;
+            if self.stream.needs_login_check() {
+                if !self.accepts_login().await {
+                    return StreamEnd::OutdatedLogin;
                 }
-                self.stream.dispel_doubt();
+                self.stream.confirm_refusal();
             }
-            if self.came_in_turn >= BYTES_IN_A_TURN {
-                self.came_in_turn = 0;
+            if self.bytes_since_yield >= YIELD_AFTER_BYTES {
+                self.bytes_since_yield = 0;
                 tokio::task::yield_now().await;
             }
             changes = self.api.state.watches.take();
         }
     }
 
-    fn change(&mut self, changes: Changes) -> std::result::Result<(), ConnectionError> {
-        let idle_timeout = [self.idle_timeout, shortest(changes.come.iter())].into_iter().flatten().min();
-        if idle_timeout != self.idle_timeout && self.look.is_some() {
-            // Whoever is less patient does not wait for the answer as long as the others would: the member is asked anew.
-            (self.look, self.asked_for_life_at) = (None, Instant::now());
+    fn apply_changes(&mut self, changes: Changes) -> std::result::Result<(), ConnectionError> {
+        let idle_timeout = [self.idle_timeout, shortest_idle_timeout(changes.added.iter())].into_iter().flatten().min();
+        if idle_timeout != self.idle_timeout && self.check.is_some() {
+            // A new watcher has a shorter timeout than the running check allows for, so restart the check.
+            (self.check, self.probed_at) = (None, Instant::now());
         }
         self.idle_timeout = idle_timeout;
-        self.stream.change(changes)?;
+        self.stream.apply_changes(changes)?;
         self.unneeded_since = match self.stream.has_watchers() {
             true => None,
             false => self.unneeded_since.or_else(|| Some(Instant::now())),
@@ -165,29 +164,29 @@ impl<'a> Serving<'a> {
         Ok(())
     }
 
-    async fn is_known(&self) -> bool {
-        let (stream, patience) = (&*self.stream, patience(self.idle_timeout));
+    async fn accepts_login(&self) -> bool {
+        let (stream, timeout) = (&*self.stream, response_timeout(self.idle_timeout));
         let Some(login) = &stream.open.login else { return true };
-        is_known(self.api, &stream.endpoint, login, patience).await
+        accepts_login(self.api, &stream.endpoint, login, timeout).await
     }
 
     async fn next(&mut self) -> Event {
-        let largest = self.api.config().max_body.max(LEAST_LIMIT);
-        let mut alarm = pin!(clock::sleep_until(self.alarm()));
+        let limit = self.api.config().max_body.max(MIN_RESPONSE_LIMIT);
+        let mut timer = pin!(clock::sleep_until(self.next_timer()));
         let mut changed = pin!(self.api.state.watches.changed());
-        let (stream, look) = (&mut *self.stream, &mut self.look);
+        let (stream, check) = (&mut *self.stream, &mut self.check);
         std::future::poll_fn(|context| {
             loop {
-                if let Poll::Ready(came) = pin!(stream.next(largest)).poll(context) {
-                    return Poll::Ready(Event::Came(came));
+                if let Poll::Ready(received) = pin!(stream.next(limit)).poll(context) {
+                    return Poll::Ready(Event::Received(received));
                 }
-                let Some(look) = look else { break };
+                let Some(check) = check else { break };
                 let channel = &mut stream.open.channel;
                 let read = channel.byte_counts().read();
-                if let Poll::Ready(looked) = pin!(look.question.answer(channel, largest)).poll(context) {
-                    return Poll::Ready(Event::Looked(looked));
+                if let Poll::Ready(result) = pin!(check.request.answer(channel, limit)).poll(context) {
+                    return Poll::Ready(Event::Checked(result));
                 }
-                // What has come meanwhile may be for the stream, which nobody would wake for it.
+                // Bytes read while polling the check may be for the stream, and would not wake it.
                 if channel.byte_counts().read() == read {
                     break;
                 }
@@ -195,174 +194,177 @@ impl<'a> Serving<'a> {
             if changed.as_mut().poll(context).is_ready() {
                 return Poll::Ready(Event::Changed);
             }
-            alarm.as_mut().poll(context).map(|()| Event::Alarm)
+            timer.as_mut().poll(context).map(|()| Event::Timer)
         })
         .await
     }
 
-    fn happened(&mut self, event: Event) -> std::result::Result<(), StreamEnd> {
+    fn handle(&mut self, event: Event) -> std::result::Result<(), StreamEnd> {
         match event {
-            Event::Came(Ok(Next::Message(message))) => {
-                self.came_in_turn = self.came_in_turn.saturating_add(message.len().max(LEAST_OF_AN_ANSWER));
-                match self.stream.take(message, self.api.config().max_body.max(LEAST_LIMIT)) {
-                    Ok(Shows::Life) => Ok(()),
-                    Ok(Shows::OldLogin) => Err(StreamEnd::Outdated),
-                    Ok(Shows::Events) => {
-                        self.has_brought = true;
-                        self.trusted_for = AMPLE;
-                        self.proved();
+            Event::Received(Ok(Next::Message(message))) => {
+                self.bytes_since_yield = self.bytes_since_yield.saturating_add(message.len().max(MIN_RESPONSE_WEIGHT));
+                match self.stream.dispatch(message, self.api.config().max_body.max(MIN_RESPONSE_LIMIT)) {
+                    Ok(Evidence::Alive) => Ok(()),
+                    Ok(Evidence::OutdatedLogin) => Err(StreamEnd::OutdatedLogin),
+                    Ok(Evidence::Events) => {
+                        self.has_delivered = true;
+                        self.trusted_for = STABLE_AFTER;
+                        self.record_proof();
                         Ok(())
                     }
-                    Err(broken) => Err(self.broken(broken)),
+                    Err(error) => Err(self.on_error(error)),
                 }
             }
-            Event::Came(Ok(Next::End(ended))) => Err(self.ended(ended)),
-            Event::Came(Err(broken)) => Err(self.broken(broken)),
+            Event::Received(Ok(Next::End(ended))) => Err(self.on_end(ended)),
+            Event::Received(Err(error)) => Err(self.on_error(error)),
             Event::Changed => Ok(()),
-            Event::Looked(Ok(answer)) => self.looked(answer),
-            Event::Looked(Err(broken)) => Err(self.broken(broken)),
-            Event::Alarm => self.alarmed(),
+            Event::Checked(Ok(response)) => self.on_check_response(response),
+            Event::Checked(Err(error)) => Err(self.on_error(error)),
+            Event::Timer => self.on_timer(),
         }
     }
 
-    fn looked(&mut self, answer: std::result::Result<Bytes, Refusal>) -> std::result::Result<(), StreamEnd> {
+    fn on_check_response(
+        &mut self,
+        response: std::result::Result<Bytes, Refusal>,
+    ) -> std::result::Result<(), StreamEnd> {
         let endpoint = &self.stream.endpoint;
-        // Missing rights are found out behind the read.
-        let failure = answer.err().filter(|refusal| refusal::judge(refusal) != Judged::Refused);
+        // etcd checks permissions after the read, so such a refusal also proves the quorum.
+        let failure = response.err().filter(|refusal| refusal::classify(refusal) != RefusalKind::Refused);
         let failure = failure.map(|refusal| refusal::failure(refusal, endpoint));
-        self.note(failure.as_ref());
+        self.record_check(failure.as_ref());
         if let Some(error) = failure {
-            return Err(self.silent(&error));
+            return Err(self.distrust(&error));
         }
         self.was_trusted = true;
         self.trusted_for = self.trusted_for.saturating_mul(2);
-        self.proved();
+        self.record_proof();
         Ok(())
     }
 
-    fn note(&self, failure: Option<&Error>) {
-        if let Some(look) = &self.look {
-            member_check::note(&self.stream.endpoint, look.began_at, failure);
+    fn record_check(&self, failure: Option<&Error>) {
+        if let Some(check) = &self.check {
+            member_check::note(&self.stream.endpoint, check.began_at, failure);
         }
     }
 
-    fn proved(&mut self) {
+    fn record_proof(&mut self) {
         self.proved_at = Instant::now();
-        self.look = None;
+        self.check = None;
     }
 
-    /// When something follows from the passing of time.
-    fn alarm(&self) -> Instant {
-        let silence_is_over = match &self.look {
-            Some(look) => Some(look.next),
+    /// When the next timer expires.
+    fn next_timer(&self) -> Instant {
+        let next_check = match &self.check {
+            Some(check) => Some(check.next),
             None => self.idle_timeout.map(|limit| self.proved_at + self.silence(limit)),
         };
-        let has_lingered = self.unneeded_since.map(|since| since + LINGERS);
-        let question = self.asked_at + self.between_questions();
-        [silence_is_over, has_lingered].into_iter().flatten().fold(question, Instant::min)
+        let linger_end = self.unneeded_since.map(|since| since + LINGER);
+        let next_progress = self.progress_requested_at + self.progress_interval();
+        [next_check, linger_end].into_iter().flatten().fold(next_progress, Instant::min)
     }
 
     fn silence(&self, limit: Duration) -> Duration {
         silence(limit).min(self.trusted_for)
     }
 
-    fn between_questions(&self) -> Duration {
+    fn progress_interval(&self) -> Duration {
         silence(self.idle_timeout.unwrap_or(DEFAULT_IDLE_TIMEOUT))
     }
 
-    fn alarmed(&mut self) -> std::result::Result<(), StreamEnd> {
+    fn on_timer(&mut self) -> std::result::Result<(), StreamEnd> {
         let now = Instant::now();
-        if self.unneeded_since.is_some_and(|since| now >= since + LINGERS) {
+        if self.unneeded_since.is_some_and(|since| now >= since + LINGER) {
             return Err(StreamEnd::Unneeded);
         }
-        self.idle_timeout = shortest(self.stream.watchers());
+        self.idle_timeout = shortest_idle_timeout(self.stream.watchers());
         let is_silent = self.idle_timeout.is_some_and(|limit| now >= self.proved_at + self.silence(limit));
-        if self.look.as_ref().is_some_and(|look| now >= look.next) {
-            self.look_again(now)
-        } else if is_silent && self.look.is_none() {
-            self.look()
-        } else if now >= self.asked_at + self.between_questions() {
-            self.asked_at = now;
-            self.stream.ask_for_progress().map_err(|broken| self.broken(broken))
+        if self.check.as_ref().is_some_and(|check| now >= check.next) {
+            self.resend_or_fail_check(now)
+        } else if is_silent && self.check.is_none() {
+            self.start_check()
+        } else if now >= self.progress_requested_at + self.progress_interval() {
+            self.progress_requested_at = now;
+            self.stream.request_progress().map_err(|error| self.on_error(error))
         } else {
             Ok(())
         }
     }
 
-    /// The member is asked whether the quorum is with it, and on the stream for a sign of life.
-    fn look(&mut self) -> std::result::Result<(), StreamEnd> {
+    /// Starts a quorum check, and probes the stream itself.
+    fn start_check(&mut self) -> std::result::Result<(), StreamEnd> {
         let now = Instant::now();
-        if !self.stream.owes_a_sign_of_life() {
-            (self.asked_at, self.asked_for_life_at) = (now, now);
-            self.stream.ask_for_life().map_err(|broken| self.broken(broken))?;
-        } else if now >= clock::answerable_since(self.asked_for_life_at) + self.between_questions() {
+        if !self.stream.is_probe_pending() {
+            (self.progress_requested_at, self.probed_at) = (now, now);
+            self.stream.send_probe().map_err(|error| self.on_error(error))?;
+        } else if now >= clock::answerable_since(self.probed_at) + self.progress_interval() {
             let text = format!("{} answers, but no longer on its watch stream", self.stream.endpoint.url());
             return Err(StreamEnd::Distrusted(Error::new(Status::Timeout, text)));
         }
-        let (question, next) = (self.question()?, now + self.patience_of_look().mul_f64(LOST_PART));
-        self.look = Some(Look { question, began_at: now, next });
+        let (request, next) = (self.check_request()?, now + self.quorum_check_timeout().mul_f64(RESEND_FRACTION));
+        self.check = Some(QuorumCheck { request, began_at: now, next });
         Ok(())
     }
 
-    /// The rest is for the next connection: the watches go on within the limit.
-    fn patience_of_look(&self) -> Duration {
-        patience(self.idle_timeout).mul_f64(0.8).max(MIN_CHECK_TIMEOUT)
+    /// Leaves time to reconnect, so that the watches resume within their idle timeout.
+    fn quorum_check_timeout(&self) -> Duration {
+        response_timeout(self.idle_timeout).mul_f64(0.8).max(MIN_CHECK_TIMEOUT)
     }
 
-    fn question(&self) -> std::result::Result<SideCall, StreamEnd> {
+    fn check_request(&self) -> std::result::Result<SideCall, StreamEnd> {
         let Stream { open, endpoint, .. } = &*self.stream;
-        let call = one_member::question(false, open.login.as_deref()).map_err(StreamEnd::Broken)?;
+        let call = one_member::probe_request(false, open.login.as_deref()).map_err(StreamEnd::Broken)?;
         let head = exchange::head(&call, &endpoint_session::grpc_target(endpoint, method::RANGE))
             .map_err(StreamEnd::Broken)?;
         Ok(SideCall::new(head, call.message))
     }
 
-    fn look_again(&mut self, now: Instant) -> std::result::Result<(), StreamEnd> {
-        let (question, patience) = (self.question()?, self.patience_of_look());
-        if let Some(look) = &mut self.look {
-            // A time in which this process stood still is no time to answer.
-            let until = clock::answerable_since(look.began_at) + patience;
+    fn resend_or_fail_check(&mut self, now: Instant) -> std::result::Result<(), StreamEnd> {
+        let (request, timeout) = (self.check_request()?, self.quorum_check_timeout());
+        if let Some(check) = &mut self.check {
+            // A stall of this process does not count against the member.
+            let until = clock::answerable_since(check.began_at) + timeout;
             if now < until {
-                (look.question, look.next) = (question, until);
+                (check.request, check.next) = (request, until);
                 return Ok(());
             }
         }
         let url = self.stream.endpoint.url();
-        let text = format!("it did not answer within {} ms", patience.as_millis());
+        let text = format!("it did not answer within {} ms", timeout.as_millis());
         let error = Error::new(Status::Timeout, text).at(url);
-        self.note(Some(&error));
-        Err(self.silent(&error))
+        self.record_check(Some(&error));
+        Err(self.distrust(&error))
     }
 
-    fn silent(&self, error: &Error) -> StreamEnd {
+    fn distrust(&self, error: &Error) -> StreamEnd {
         let url = self.stream.endpoint.url();
         let text = format!("{url} has been silent and cannot speak for its cluster: {}", error.message());
         StreamEnd::Distrusted(Error::new(Status::Timeout, text).at(url).with_http_status(error.http_status()))
     }
 
-    fn broken(&self, broken: ConnectionError) -> StreamEnd {
-        StreamEnd::Broken(explain(self.api, broken, &self.stream.open.hop))
+    fn on_error(&self, error: ConnectionError) -> StreamEnd {
+        StreamEnd::Broken(explain(self.api, error, &self.stream.open.target))
     }
 
-    /// A member that has lost its leader says so, and one that shuts down too.
-    fn ended(&self, ended: std::result::Result<(), Refusal>) -> StreamEnd {
+    /// A member ends the stream with a refusal when it loses its leader or shuts down.
+    fn on_end(&self, ended: std::result::Result<(), Refusal>) -> StreamEnd {
         match ended {
-            Ok(()) => self.broken(ConnectionError::Socket(std::io::ErrorKind::UnexpectedEof.into())),
+            Ok(()) => self.on_error(ConnectionError::Socket(std::io::ErrorKind::UnexpectedEof.into())),
             Err(refused) => StreamEnd::Distrusted(refusal::failure(refused, &self.stream.endpoint)),
         }
     }
 }
 
 fn silence(idle_timeout: Duration) -> Duration {
-    idle_timeout.mul_f64(SILENT_PART)
+    idle_timeout.mul_f64(SILENCE_FRACTION)
 }
 
-/// How long a member may take to answer.
-pub fn patience(idle_timeout: Option<Duration>) -> Duration {
-    check_timeout(idle_timeout, SILENT_PART)
+/// How long a member may take to respond.
+pub fn response_timeout(idle_timeout: Option<Duration>) -> Duration {
+    check_timeout(idle_timeout, SILENCE_FRACTION)
 }
 
-/// Of those who still watch.
-pub fn shortest<'a>(watchers: impl Iterator<Item = &'a Arc<WatchSlot>>) -> Option<Duration> {
-    watchers.filter(|watcher| !watcher.is_left()).filter_map(|watcher| watcher.idle_timeout).min()
+/// The shortest idle timeout of the slots that are not released.
+pub fn shortest_idle_timeout<'a>(watchers: impl Iterator<Item = &'a Arc<WatchSlot>>) -> Option<Duration> {
+    watchers.filter(|watcher| !watcher.is_released()).filter_map(|watcher| watcher.idle_timeout).min()
 }

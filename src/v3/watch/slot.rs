@@ -1,4 +1,4 @@
-//! What a watcher wants of the watch stream of its client, and what has come for it.
+//! One watcher's slot on the watch stream: the keys it watches and the queue of its updates.
 
 use std::collections::VecDeque;
 use std::ops::Range;
@@ -14,136 +14,136 @@ use crate::common::memory;
 use crate::net::grpc::status::Refusal;
 use crate::v3::messages::{ResponseHeader, WatchResponse};
 
-/// What may wait for a watcher. A slow one loses its place on the stream then, so that the others need not wait for it; etcd sends
-/// it anew what it did not take, so that this is not small. One answer is always let in, however large it is.
-const MOST_NEWS: usize = 1024;
-const MOST_WEIGHT: usize = 16 << 20;
+/// The limits of a slot's queue. A watcher that exceeds them loses its slot, so that it does not delay the others. They
+/// are generous because etcd then has to resend what was dropped. An empty queue accepts a response of any size.
+const MAX_UPDATES: usize = 1024;
+const MAX_WEIGHT: usize = 16 << 20;
 
-const MOST_TOGETHER: usize = 64;
+const MAX_MERGED_EVENTS: usize = 64;
 
-/// etcd takes so many revisions at once out of its history for a watch: one that gets fewer has got all.
-const MOST_OF_HISTORY: usize = 1000;
+/// etcd sends a watch at most this many revisions of history at once, so a smaller batch is the last.
+const HISTORY_BATCH: usize = 1000;
 
-/// A member goes through a history that is no longer in less time than lies between two questions how far the store is.
+/// A member reads this many revisions of history in less than the interval between two progress requests.
 const SHORT_HISTORY: u64 = 100_000;
 
-/// Lasts until the stream ends, or the watcher loses its place there: then it registers anew, from where it is.
+/// A slot lasts until the stream ends or drops the watch. The watcher then registers a new one from its position.
 pub struct WatchSlot {
-    /// Of the flat keys.
+    /// The range of v3 keys to watch.
     pub keys: Range<Bytes>,
     /// 0 means from now on.
     pub start_revision: u64,
-    /// Within which a member that has stopped is to be noticed; None trusts every silence.
+    /// The time within which a stopped member must be noticed. None disables the checks.
     pub idle_timeout: Option<Duration>,
-    state: Mutex<State>,
-    came: Notify,
+    state: Mutex<SlotState>,
+    notify: Notify,
 }
 
 #[derive(Default)]
-struct State {
-    news: VecDeque<News>,
+struct SlotState {
+    queue: VecDeque<SlotUpdate>,
     weight: usize,
-    /// Under which the stream has it.
+    /// The watch id on the stream.
     id: Option<i64>,
-    /// The revision of the store when the stream was last asked how far it is.
-    seen: u64,
-    /// Whatever happened up to this revision has come.
+    /// The store's revision at the last progress request.
+    store_revision: u64,
+    /// All events up to this revision have arrived.
     complete: u64,
-    /// The member had nothing more to tell when it last spoke to this watch. Nobody knows how far one is that still reads its history.
+    /// Whether the member had no more history to send at its last response. Until then the watch's position is unknown.
     has_caught_up: bool,
-    /// Events of an answer of which the rest is still to come.
-    of_unfinished: usize,
-    /// The watcher has gone.
-    is_left: bool,
+    /// The number of events so far in a fragmented response.
+    fragment_events: usize,
+    /// Set once the watcher has given the slot up.
+    is_released: bool,
 }
 
-/// What the stream brings.
-pub enum News {
-    /// A member has registered the watch. What happens behind the revision of this header will come.
-    Begun(ResponseHeader, Arc<Endpoint>),
+/// A message from the stream to a watcher.
+pub enum SlotUpdate {
+    /// A member has created the watch. Events after the header's revision will follow.
+    Created(ResponseHeader, Arc<Endpoint>),
     Events(WatchResponse),
-    /// Nothing more will come.
+    /// The last update of the slot.
     Ended(SlotEnd),
 }
 
 #[derive(Clone)]
 pub enum SlotEnd {
-    /// The stream is gone, or has lost its member.
+    /// The stream broke or lost its member.
     Interrupted,
-    /// More has come than may wait.
+    /// The queue overflowed.
     TooSlow,
-    /// What comes next is gone. The history begins at this revision.
+    /// The next events were compacted. The history begins at this revision.
     Compacted(u64),
-    /// The reader has to know why. Shared, because thousands may hear of it.
+    /// An error for the reader. Shared, because thousands of watchers may receive it.
     Failed(Arc<Error>),
     /// etcd has refused the watch, or the login for it. The watcher may word the error for its own API.
     Refused(Arc<(Refusal, Error)>),
-    /// There is nobody any more who could register it.
-    Over,
+    /// The keeper is gone, so the watch cannot be registered again.
+    Closed,
 }
 
-/// The watcher did not take what had come.
+/// The watcher's queue is full.
 #[derive(Debug, PartialEq, Eq)]
 pub struct TooSlow;
 
 impl WatchSlot {
     pub fn new(keys: Range<Bytes>, start_revision: u64, idle_timeout: Option<Duration>) -> WatchSlot {
-        let (state, came) = (Mutex::default(), Notify::new());
-        WatchSlot { keys, start_revision, idle_timeout, state, came }
+        let (state, notify) = (Mutex::default(), Notify::new());
+        WatchSlot { keys, start_revision, idle_timeout, state, notify }
     }
 
-    /// What has come next. For the watcher alone.
-    pub async fn next(&self) -> News {
+    /// Waits for the next update. Only the watcher calls this.
+    pub async fn next(&self) -> SlotUpdate {
         loop {
-            if let Some(news) = self.take() {
-                return news;
+            if let Some(update) = self.pop() {
+                return update;
             }
-            self.came.notified().await;
+            self.notify.notified().await;
         }
     }
 
-    fn take(&self) -> Option<News> {
+    fn pop(&self) -> Option<SlotUpdate> {
         let mut state = self.state();
-        let mut news = state.news.pop_front()?;
-        // What has come one by one in a burst is taken together, and asked about together.
-        while let (News::Events(first), Some(News::Events(next))) = (&mut news, state.news.front_mut())
-            && first.events.len() < MOST_TOGETHER
+        let mut update = state.queue.pop_front()?;
+        // Merge a burst of responses, so that the watcher can query their leases together.
+        while let (SlotUpdate::Events(first), Some(SlotUpdate::Events(next))) = (&mut update, state.queue.front_mut())
+            && first.events.len() < MAX_MERGED_EVENTS
             && memory::grow(&mut first.events, next.events.len(), "events").is_ok()
         {
             first.events.append(&mut next.events);
             first.fragment = next.fragment;
-            state.news.pop_front();
+            state.queue.pop_front();
         }
-        state.weight = state.weight.saturating_sub(news.weight());
-        if state.news.is_empty() {
-            // It would keep what the largest burst needed.
-            state.news = VecDeque::new();
+        state.weight = state.weight.saturating_sub(update.weight());
+        if state.queue.is_empty() {
+            // Otherwise the queue would keep the capacity of its largest burst.
+            state.queue = VecDeque::new();
         }
-        Some(news)
+        Some(update)
     }
 
-    /// The watch has an id from now on.
-    pub fn begun(&self, id: i64, header: ResponseHeader, endpoint: &Arc<Endpoint>) {
+    /// Records that the member has created the watch with this id.
+    pub fn on_created(&self, id: i64, header: ResponseHeader, endpoint: &Arc<Endpoint>) {
         let mut state = self.state();
         state.id = Some(id);
         let now = u64::try_from(header.revision).unwrap_or(0);
         state.has_caught_up = self.start_revision == 0 || now.saturating_sub(self.start_revision) < SHORT_HISTORY;
         drop(state);
-        self.put(News::Begun(header, endpoint.clone()));
+        self.push(SlotUpdate::Created(header, endpoint.clone()));
     }
 
-    /// Where more waits already than may wait, the watcher hears of that in place of the events.
-    pub fn events(&self, answer: WatchResponse) -> Result<(), TooSlow> {
-        let (count, is_unfinished) = (answer.events.len(), answer.fragment);
-        let news = News::Events(answer);
+    /// Queues events. If the queue is full, ends the slot with `SlotEnd::TooSlow` instead.
+    pub fn push_events(&self, response: WatchResponse) -> Result<(), TooSlow> {
+        let (count, is_unfinished) = (response.events.len(), response.fragment);
+        let update = SlotUpdate::Events(response);
         let mut state = self.state();
-        let count = state.of_unfinished.saturating_add(count);
-        state.of_unfinished = if is_unfinished { count } else { 0 };
-        state.has_caught_up = !is_unfinished && count < MOST_OF_HISTORY;
-        let has_room = state.has_room_for(news.weight());
+        let count = state.fragment_events.saturating_add(count);
+        state.fragment_events = if is_unfinished { count } else { 0 };
+        state.has_caught_up = !is_unfinished && count < HISTORY_BATCH;
+        let has_room = state.has_room_for(update.weight());
         drop(state);
         if has_room {
-            self.put(news);
+            self.push(update);
             return Ok(());
         }
         self.end(SlotEnd::TooSlow);
@@ -151,73 +151,75 @@ impl WatchSlot {
     }
 
     pub fn end(&self, ending: SlotEnd) {
-        self.put(News::Ended(ending));
+        self.push(SlotUpdate::Ended(ending));
     }
 
-    fn put(&self, news: News) {
+    fn push(&self, update: SlotUpdate) {
         let mut state = self.state();
-        state.weight = state.weight.saturating_add(news.weight());
-        state.news.push_back(news);
+        state.weight = state.weight.saturating_add(update.weight());
+        state.queue.push_back(update);
         drop(state);
-        self.came.notify_one();
+        self.notify.notify_one();
     }
 
-    /// The stream has said, in its order, that everything up to `revision` has come.
-    pub fn is_complete_until(&self, revision: u64) {
+    /// Records a progress notification for this watch, which is ordered with its events: all up to `revision` have
+    /// arrived.
+    pub fn on_watch_progress(&self, revision: u64) {
         let mut state = self.state();
         state.complete = state.complete.max(revision);
         state.has_caught_up = true;
     }
 
-    /// The store was at `revision` just now. Until etcd 3.4.25 and 3.5.8 that is said out of order, and to those too that still read
-    /// their history: for the others, what was there when the stream was asked before has come since.
-    pub fn store_is_at(&self, revision: u64) {
+    /// Records the response to a progress request. Before etcd 3.4.25 and 3.5.8 it can precede earlier events, and is
+    /// sent even while a watch still reads history. So only a watch that has caught up advances, and only to the
+    /// revision of the previous response.
+    pub fn on_stream_progress(&self, revision: u64) {
         let mut state = self.state();
         if state.has_caught_up {
-            state.complete = state.complete.max(state.seen);
+            state.complete = state.complete.max(state.store_revision);
         }
-        state.seen = revision;
+        state.store_revision = revision;
     }
 
-    /// Up to which revision nothing is missing behind what was taken.
+    /// The revision up to which all events have arrived.
     pub fn complete_until(&self) -> u64 {
         self.state().complete
     }
 
-    /// Nobody will take anything any more.
-    pub fn leave(&self) {
+    /// Gives the slot up and discards its queue.
+    pub fn release(&self) {
         let mut state = self.state();
-        state.is_left = true;
-        (state.news, state.weight) = (VecDeque::new(), 0);
+        state.is_released = true;
+        (state.queue, state.weight) = (VecDeque::new(), 0);
     }
 
-    pub fn is_left(&self) -> bool {
-        self.state().is_left
+    pub fn is_released(&self) -> bool {
+        self.state().is_released
     }
 
     pub fn id(&self) -> Option<i64> {
         self.state().id
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
+    fn state(&self) -> MutexGuard<'_, SlotState> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl State {
-    /// With room for the word that there was none.
+impl SlotState {
+    /// Also reserves room for a later `SlotEnd::TooSlow`.
     fn has_room_for(&mut self, weight: usize) -> bool {
-        let fits = self.news.len() < MOST_NEWS && self.weight.saturating_add(weight) <= MOST_WEIGHT;
-        (fits || self.news.is_empty()) && self.news.try_reserve(2).is_ok()
+        let fits = self.queue.len() < MAX_UPDATES && self.weight.saturating_add(weight) <= MAX_WEIGHT;
+        (fits || self.queue.is_empty()) && self.queue.try_reserve(2).is_ok()
     }
 }
 
-impl News {
+impl SlotUpdate {
     fn weight(&self) -> usize {
-        let News::Events(answer) = self else { return 0 };
-        let of = |bytes: &Bytes| bytes.len();
-        let kvs = answer.events.iter().flat_map(|event| [&event.kv, &event.prev_kv]).flatten();
-        kvs.map(|kv| of(&kv.key).saturating_add(of(&kv.value)).saturating_add(200)).sum()
+        let SlotUpdate::Events(response) = self else { return 0 };
+        let length = |bytes: &Bytes| bytes.len();
+        let kvs = response.events.iter().flat_map(|event| [&event.kv, &event.prev_kv]).flatten();
+        kvs.map(|kv| length(&kv.key).saturating_add(length(&kv.value)).saturating_add(200)).sum()
     }
 }
 
@@ -230,7 +232,7 @@ mod tests {
     use crate::rt::park::wait_until;
     use crate::v3::messages::{Event, KeyValue};
 
-    fn registration() -> WatchSlot {
+    fn slot() -> WatchSlot {
         WatchSlot::new(Bytes::new()..Bytes::new(), 0, None)
     }
 
@@ -239,66 +241,66 @@ mod tests {
         WatchResponse { events: vec![Event { kv: Some(kv), ..Default::default() }], ..Default::default() }
     }
 
-    fn next(registration: &WatchSlot) -> Option<News> {
-        wait_until(registration.next(), Some(Instant::now()))
+    fn next(slot: &WatchSlot) -> Option<SlotUpdate> {
+        wait_until(slot.next(), Some(Instant::now()))
     }
 
     #[test]
     fn a_watcher_that_takes_nothing_hears_behind_all_that_waits_that_it_was_too_slow() {
-        for (bytes, most) in [(0, MOST_NEWS), (MOST_WEIGHT / 2, 1), (2 * MOST_WEIGHT, 1)] {
-            let registration = registration();
-            let taken = std::iter::from_fn(|| registration.events(events(bytes)).ok()).count();
-            assert_eq!(taken, most, "of {bytes} bytes");
+        for (bytes, limit) in [(0, MAX_UPDATES), (MAX_WEIGHT / 2, 1), (2 * MAX_WEIGHT, 1)] {
+            let slot = slot();
+            let taken = std::iter::from_fn(|| slot.push_events(events(bytes)).ok()).count();
+            assert_eq!(taken, limit, "of {bytes} bytes");
             let mut events = 0;
             let ending = loop {
-                match next(&registration) {
-                    Some(News::Events(answer)) => events += answer.events.len(),
+                match next(&slot) {
+                    Some(SlotUpdate::Events(response)) => events += response.events.len(),
                     ending => break ending,
                 }
             };
-            assert!(events == taken && matches!(ending, Some(News::Ended(SlotEnd::TooSlow))));
-            assert!(next(&registration).is_none());
+            assert!(events == taken && matches!(ending, Some(SlotUpdate::Ended(SlotEnd::TooSlow))));
+            assert!(next(&slot).is_none());
         }
     }
 
-    fn begun(start_revision: u64, now: i64) -> WatchSlot {
-        let registration = WatchSlot::new(Bytes::new()..Bytes::new(), start_revision, None);
+    fn created_slot(start_revision: u64, now: i64) -> WatchSlot {
+        let slot = WatchSlot::new(Bytes::new()..Bytes::new(), start_revision, None);
         let endpoint = Arc::new(Url::parse("http://127.0.0.1:1").map(Endpoint::new).expect("an endpoint"));
-        registration.begun(7, ResponseHeader { revision: now, ..Default::default() }, &endpoint);
-        registration
+        slot.on_created(7, ResponseHeader { revision: now, ..Default::default() }, &endpoint);
+        slot
     }
 
-    /// How far a watch is that is told twice how far the store is.
-    fn complete_until(registration: &WatchSlot) -> u64 {
-        [500_000, 600_000].into_iter().for_each(|revision| registration.store_is_at(revision));
-        registration.complete_until()
+    /// The position of a watch after two progress responses.
+    fn complete_until(slot: &WatchSlot) -> u64 {
+        [500_000, 600_000].into_iter().for_each(|revision| slot.on_stream_progress(revision));
+        slot.complete_until()
     }
 
     #[test]
     fn a_quiet_watch_moves_to_where_the_store_was_one_question_ago() {
         for start_revision in [0, 399_000, 400_001] {
-            let registration = begun(start_revision, 400_000);
-            registration.store_is_at(400_010);
-            assert_eq!(registration.complete_until(), 0, "an event of before may still be on its way");
-            assert_eq!(complete_until(&registration), 500_000);
-            registration.is_complete_until(650_000);
-            registration.is_complete_until(640_000);
-            assert_eq!(registration.complete_until(), 650_000);
+            let slot = created_slot(start_revision, 400_000);
+            slot.on_stream_progress(400_010);
+            assert_eq!(slot.complete_until(), 0, "an event of before may still be on its way");
+            assert_eq!(complete_until(&slot), 500_000);
+            slot.on_watch_progress(650_000);
+            slot.on_watch_progress(640_000);
+            assert_eq!(slot.complete_until(), 650_000);
         }
     }
 
     #[test]
     fn a_watch_moves_only_when_it_has_read_its_history() {
-        let registration = begun(1, 400_000);
-        assert_eq!(complete_until(&registration), 0, "the first events may take a while to be found");
-        let answer = |count, fragment| WatchResponse { events: vec![Event::default(); count], fragment, ..events(0) };
-        for answer in [answer(MOST_OF_HISTORY, false), answer(900, true)] {
-            registration.events(answer).expect("room");
-            assert_eq!(complete_until(&registration), 0);
+        let slot = created_slot(1, 400_000);
+        assert_eq!(complete_until(&slot), 0, "the first events may take a while to be found");
+        let response = |count, fragment| WatchResponse { events: vec![Event::default(); count], fragment, ..events(0) };
+        for response in [response(HISTORY_BATCH, false), response(900, true)] {
+            slot.push_events(response).expect("room");
+            assert_eq!(complete_until(&slot), 0);
         }
-        registration.events(answer(100, false)).expect("room");
-        assert_eq!(complete_until(&registration), 0, "1000 in two parts");
-        registration.events(answer(999, false)).expect("room");
-        assert_eq!(complete_until(&registration), 600_000);
+        slot.push_events(response(100, false)).expect("room");
+        assert_eq!(complete_until(&slot), 0, "1000 in two parts");
+        slot.push_events(response(999, false)).expect("room");
+        assert_eq!(complete_until(&slot), 600_000);
     }
 }

@@ -1,50 +1,50 @@
-//! The watchers of a client that want a place on its watch stream, or have given theirs up.
+//! Passes added and removed watch slots from a client's watchers to its keeper.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use tokio::sync::Notify;
 
-use super::serving::shortest;
+use super::serving::shortest_idle_timeout;
 use super::slot::WatchSlot;
 
 #[derive(Default)]
 pub struct WatchSlots {
-    state: Mutex<State>,
+    state: Mutex<SlotsState>,
     changed: Notify,
 }
 
 #[derive(Default)]
-struct State {
+struct SlotsState {
     changes: Changes,
-    /// Whether a task looks after them.
-    are_kept: bool,
+    /// Whether a keeper task is running.
+    has_keeper: bool,
 }
 
-/// Since they were last taken.
+/// The changes since the last `WatchSlots::take`.
 #[derive(Default)]
 pub struct Changes {
-    pub come: Vec<Arc<WatchSlot>>,
-    pub left: Vec<Arc<WatchSlot>>,
+    pub added: Vec<Arc<WatchSlot>>,
+    pub removed: Vec<Arc<WatchSlot>>,
 }
 
 impl WatchSlots {
-    /// Gives whether a task has to be started that looks after them.
+    /// Returns true if the caller has to start a keeper.
     #[must_use]
-    pub fn add(&self, registration: Arc<WatchSlot>) -> bool {
+    pub fn add(&self, slot: Arc<WatchSlot>) -> bool {
         let mut state = self.state();
-        state.changes.come.push(registration);
-        let is_first = !std::mem::replace(&mut state.are_kept, true);
+        state.changes.added.push(slot);
+        let is_first = !std::mem::replace(&mut state.has_keeper, true);
         drop(state);
         self.changed.notify_one();
         is_first
     }
 
-    pub fn leave(&self, registration: Arc<WatchSlot>) {
-        registration.leave();
+    pub fn remove(&self, slot: Arc<WatchSlot>) {
+        slot.release();
         let mut state = self.state();
-        if state.are_kept {
-            state.changes.left.push(registration);
+        if state.has_keeper {
+            state.changes.removed.push(slot);
             drop(state);
             self.changed.notify_one();
         }
@@ -54,31 +54,31 @@ impl WatchSlots {
         std::mem::take(&mut self.state().changes)
     }
 
-    /// Of those who have come and were not taken yet.
+    /// The shortest idle timeout of the added slots that the keeper has not taken yet.
     pub fn shortest_idle_timeout(&self) -> Option<Duration> {
-        shortest(self.state().changes.come.iter())
+        shortest_idle_timeout(self.state().changes.added.iter())
     }
 
-    /// Waits until somebody has come or gone.
+    /// Waits until a slot is added or removed.
     pub async fn changed(&self) {
         self.changed.notified().await;
     }
 
-    /// Gives whether the task may end that looks after them, which has nobody left.
-    pub fn end_where_nobody_comes(&self) -> bool {
+    /// Called by a keeper that has no slots. Returns true if none was added meanwhile, so that it may exit.
+    pub fn try_stop_keeper(&self) -> bool {
         let mut state = self.state();
-        state.are_kept = !state.changes.come.is_empty();
-        !state.are_kept
+        state.has_keeper = !state.changes.added.is_empty();
+        !state.has_keeper
     }
 
-    /// The task has ended, whyever. Gives those that nobody looks after.
+    /// Records that the keeper ended early. Returns the changes that it did not take.
     pub fn abandon(&self) -> Changes {
         let mut state = self.state();
-        state.are_kept = false;
+        state.has_keeper = false;
         std::mem::take(&mut state.changes)
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
+    fn state(&self) -> MutexGuard<'_, SlotsState> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -87,34 +87,35 @@ impl WatchSlots {
 mod tests {
     use super::*;
 
-    fn registration() -> Arc<WatchSlot> {
+    fn slot() -> Arc<WatchSlot> {
         Arc::new(WatchSlot::new(bytes::Bytes::new()..bytes::Bytes::new(), 0, None))
     }
 
     #[test]
     fn whoever_has_left_already_hurries_nobody() {
-        let registrations = WatchSlots::default();
-        let of = |idle_timeout| Arc::new(WatchSlot::new(bytes::Bytes::new()..bytes::Bytes::new(), 0, idle_timeout));
-        let [hasty, patient] = [1, 2].map(|seconds| of(Some(Duration::from_secs(seconds))));
-        assert!(registrations.add(hasty.clone()) && !registrations.add(patient));
-        assert_eq!(registrations.shortest_idle_timeout(), Some(Duration::from_secs(1)));
-        registrations.leave(hasty);
-        assert_eq!(registrations.shortest_idle_timeout(), Some(Duration::from_secs(2)));
+        let slots = WatchSlots::default();
+        let with_timeout =
+            |idle_timeout| Arc::new(WatchSlot::new(bytes::Bytes::new()..bytes::Bytes::new(), 0, idle_timeout));
+        let [short, long] = [1, 2].map(|seconds| with_timeout(Some(Duration::from_secs(seconds))));
+        assert!(slots.add(short.clone()) && !slots.add(long));
+        assert_eq!(slots.shortest_idle_timeout(), Some(Duration::from_secs(1)));
+        slots.remove(short);
+        assert_eq!(slots.shortest_idle_timeout(), Some(Duration::from_secs(2)));
     }
 
     #[test]
     fn the_first_watcher_starts_a_task_and_the_last_one_ends_it() {
-        let registrations = WatchSlots::default();
-        let first = registration();
-        assert!(registrations.add(first.clone()));
-        assert!(!registrations.end_where_nobody_comes(), "one has come");
-        assert!(!registrations.add(registration()));
-        assert_eq!(registrations.take().come.len(), 2);
-        registrations.leave(first.clone());
-        assert!(first.is_left() && registrations.take().left.len() == 1);
-        assert!(registrations.end_where_nobody_comes());
-        registrations.leave(registration());
-        assert!(registrations.take().left.is_empty(), "nobody would take it");
-        assert!(registrations.add(registration()), "another task");
+        let slots = WatchSlots::default();
+        let first = slot();
+        assert!(slots.add(first.clone()));
+        assert!(!slots.try_stop_keeper(), "one has come");
+        assert!(!slots.add(slot()));
+        assert_eq!(slots.take().added.len(), 2);
+        slots.remove(first.clone());
+        assert!(first.is_released() && slots.take().removed.len() == 1);
+        assert!(slots.try_stop_keeper());
+        slots.remove(slot());
+        assert!(slots.take().removed.is_empty(), "nobody would take it");
+        assert!(slots.add(slot()), "another task");
     }
 }

@@ -1,4 +1,4 @@
-//! The watches on an open stream: what is said there for them, and for whom something has come.
+//! The watches on an open stream: sends their requests and routes each response to its slot.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -6,7 +6,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use prost::Message;
 
-use super::connect::{OpenStream, is_vague, refused_for};
+use super::connect::{OpenStream, is_ambiguous, parse_refusal};
 use super::requests;
 use super::slot::{SlotEnd, WatchSlot};
 use super::slots::Changes;
@@ -17,42 +17,42 @@ use crate::common::memory::over_the_limit;
 use crate::common::status::Status;
 use crate::net::grpc::connection::{ConnectionError, Next};
 use crate::net::grpc::status::Refusal;
-use crate::v3::decode::{Unreadable, index};
+use crate::v3::decode::{DecodeError, index};
 use crate::v3::messages::WatchResponse;
 use crate::v3::{decode, refusal};
 
-/// What etcd says about all watches of a stream together has this in place of an id.
-const ALL: i64 = -1;
+/// The watch id of a response that applies to all watches on the stream.
+const ALL_WATCHES: i64 = -1;
 
 pub struct Stream {
     pub open: OpenStream,
     pub endpoint: Arc<Endpoint>,
-    /// By the ids that they have here.
+    /// The created watches, by watch id.
     registered: HashMap<i64, Arc<WatchSlot>>,
-    /// None stands for the question whether the stream is alive.
+    /// None stands for a probe.
     unanswered: Unanswered<Option<Arc<WatchSlot>>>,
-    owes_a_sign_of_life: bool,
-    /// A watch that was refused, perhaps for an old login alone.
-    doubtful: Option<(Arc<WatchSlot>, Refusal)>,
+    is_probe_pending: bool,
+    /// A refused watch for which an outdated login may be the only cause.
+    ambiguous: Option<(Arc<WatchSlot>, Refusal)>,
     may_log_in_again: bool,
 }
 
-/// What an answer shows of the member.
+/// What a response shows about the member.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Shows {
-    /// That the stream is alive.
-    Life,
-    /// Something that has happened just now, or in the past.
+pub enum Evidence {
+    /// The stream is alive.
+    Alive,
+    /// The member delivers events, new or from its history.
     Events,
-    /// That it does not know any more who the client is.
-    OldLogin,
+    /// The member no longer accepts the login.
+    OutdatedLogin,
 }
 
 impl Stream {
     pub fn new(open: OpenStream, endpoint: Arc<Endpoint>, may_log_in_again: bool) -> Stream {
-        let (registered, unanswered) = (HashMap::new(), Unanswered::new(open.gives_named_ids));
-        let (owes_a_sign_of_life, doubtful) = (false, None);
-        Stream { open, endpoint, registered, unanswered, owes_a_sign_of_life, doubtful, may_log_in_again }
+        let (registered, unanswered) = (HashMap::new(), Unanswered::new(open.uses_requested_ids));
+        let (is_probe_pending, ambiguous) = (false, None);
+        Stream { open, endpoint, registered, unanswered, is_probe_pending, ambiguous, may_log_in_again }
     }
 
     pub fn has_watchers(&self) -> bool {
@@ -63,73 +63,73 @@ impl Stream {
         self.registered.values().chain(self.unanswered.iter().flatten())
     }
 
-    /// Takes the watchers in that have come, and lets go of those that have left.
-    pub fn change(&mut self, changes: Changes) -> std::result::Result<(), ConnectionError> {
-        // Also where the stream has broken meanwhile: whoever is on it hears of that.
-        for registration in changes.come.into_iter().filter(|registration| !registration.is_left()) {
-            self.unanswered.add(Some(registration));
+    /// Creates watches for the added slots and cancels those of the removed ones.
+    pub fn apply_changes(&mut self, changes: Changes) -> std::result::Result<(), ConnectionError> {
+        // Add them all before sending, so that they are notified even if the stream has broken.
+        for slot in changes.added.into_iter().filter(|slot| !slot.is_released()) {
+            self.unanswered.add(Some(slot));
         }
-        let mut said = self.ask();
-        for registration in changes.left {
-            // One that is not answered yet is cancelled when it has its id.
-            if let Some(id) = registration.id().filter(|id| self.has(*id, &registration)) {
+        let mut sent = self.send_pending();
+        for slot in changes.removed {
+            // A watch that is not created yet is cancelled when its id arrives.
+            if let Some(id) = slot.id().filter(|id| self.is_registered(*id, &slot)) {
                 self.registered.remove(&id);
-                said = said.and_then(|()| self.open.send(&requests::cancellation(id)));
+                sent = sent.and_then(|()| self.open.send(&requests::cancel(id)));
             }
         }
-        said
+        sent
     }
 
-    /// An id of an earlier stream may be that of another watch here.
-    fn has(&self, id: i64, registration: &Arc<WatchSlot>) -> bool {
-        self.registered.get(&id).is_some_and(|registered| Arc::ptr_eq(registered, registration))
+    /// Compares the slot too, because an id from an earlier stream may belong to another watch on this one.
+    fn is_registered(&self, id: i64, slot: &Arc<WatchSlot>) -> bool {
+        self.registered.get(&id).is_some_and(|registered| Arc::ptr_eq(registered, slot))
     }
 
-    /// Sends the requests for watches that may go out now.
-    fn ask(&mut self) -> std::result::Result<(), ConnectionError> {
-        while let Some((id, asked)) = self.unanswered.next_to_send() {
-            let request = match asked {
-                Some(watch) => requests::creation(id, watch.keys.clone(), watch.start_revision),
-                None => requests::question(id, self.open.key.clone()),
+    /// Sends the create requests that may be sent now.
+    fn send_pending(&mut self) -> std::result::Result<(), ConnectionError> {
+        while let Some((id, pending)) = self.unanswered.next_to_send() {
+            let request = match pending {
+                Some(watch) => requests::create(id, watch.keys.clone(), watch.start_revision),
+                None => requests::probe(id, self.open.key.clone()),
             };
             self.open.send(&request)?;
         }
         Ok(())
     }
 
-    /// Asks how far the store is, and whether the stream is alive: every answer to a request for a watch shows that.
-    pub fn ask_for_life(&mut self) -> std::result::Result<(), ConnectionError> {
-        self.owes_a_sign_of_life = true;
+    /// Probes the stream and requests progress. The response to any create request shows that the stream is alive.
+    pub fn send_probe(&mut self) -> std::result::Result<(), ConnectionError> {
+        self.is_probe_pending = true;
         if self.unanswered.is_empty() {
             self.unanswered.add(None);
         }
-        self.ask()?;
-        self.ask_for_progress()
+        self.send_pending()?;
+        self.request_progress()
     }
 
-    /// A grpc-proxy does not know the question.
-    pub fn ask_for_progress(&mut self) -> std::result::Result<(), ConnectionError> {
-        if self.unanswered.gives_named_ids() { self.open.send(&requests::progress()) } else { Ok(()) }
+    /// Does nothing at a grpc-proxy, which does not support the request.
+    pub fn request_progress(&mut self) -> std::result::Result<(), ConnectionError> {
+        if self.unanswered.uses_requested_ids() { self.open.send(&requests::progress()) } else { Ok(()) }
     }
 
-    pub fn owes_a_sign_of_life(&self) -> bool {
-        self.owes_a_sign_of_life
+    pub fn is_probe_pending(&self) -> bool {
+        self.is_probe_pending
     }
 
-    /// The next answer, or how the stream has ended. A message that is too large, for the limit or for the memory, is
-    /// left out, and whose it is hears of it.
-    pub async fn next(&mut self, largest: usize) -> std::result::Result<Next, ConnectionError> {
+    /// Returns the next response or the end of the stream. A message that exceeds the limit or the available memory is
+    /// skipped, and its watch fails.
+    pub async fn next(&mut self, limit: usize) -> std::result::Result<Next, ConnectionError> {
         loop {
-            let OpenStream { channel, answer, .. } = &mut self.open;
-            match answer.next(channel, largest).await {
+            let OpenStream { channel, response, .. } = &mut self.open;
+            match response.next(channel, limit).await {
                 Err(ConnectionError::TooLarge) => {
-                    let id = whose(answer.begun());
-                    answer.skip();
-                    self.fail(id, self.too_large(largest))?;
+                    let id = peek_watch_id(response.begun());
+                    response.skip();
+                    self.fail(id, self.too_large(limit))?;
                 }
                 Err(ConnectionError::Failed(error)) if error.status() == Status::NoMemory => {
-                    let id = whose(answer.begun());
-                    answer.skip();
+                    let id = peek_watch_id(response.begun());
+                    response.skip();
                     self.fail(id, error)?;
                 }
                 next => return next,
@@ -137,95 +137,96 @@ impl Stream {
         }
     }
 
-    fn too_large(&self, largest: usize) -> Error {
-        let text = format!("an event of {} is {}", self.endpoint.url(), over_the_limit(largest));
+    fn too_large(&self, limit: usize) -> Error {
+        let text = format!("an event of {} is {}", self.endpoint.url(), over_the_limit(limit));
         Error::new(Status::TooLarge, text)
     }
 
-    /// Ends the watch with that id alone.
+    /// Ends one watch with an error.
     fn fail(&mut self, id: i64, error: Error) -> std::result::Result<(), ConnectionError> {
-        let Some(registration) = self.registered.remove(&id) else { return Ok(()) };
-        registration.end(SlotEnd::Failed(Arc::new(error.at(self.endpoint.url()))));
-        self.open.send(&requests::cancellation(id))
+        let Some(slot) = self.registered.remove(&id) else { return Ok(()) };
+        slot.end(SlotEnd::Failed(Arc::new(error.at(self.endpoint.url()))));
+        self.open.send(&requests::cancel(id))
     }
 
-    /// What an answer lists may take `largest` bytes of memory.
-    pub fn take(&mut self, message: Bytes, largest: usize) -> std::result::Result<Shows, ConnectionError> {
-        let answer: WatchResponse = match decode::read(message.clone(), largest) {
-            Ok(answer) => answer,
-            Err(Unreadable::Malformed(why)) => {
+    /// Decodes a response, whose lists may take up to `limit` bytes, and routes it to its slot.
+    pub fn dispatch(&mut self, message: Bytes, limit: usize) -> std::result::Result<Evidence, ConnectionError> {
+        let response: WatchResponse = match decode::read(message.clone(), limit) {
+            Ok(response) => response,
+            Err(DecodeError::Malformed(why)) => {
                 return Err(ConnectionError::Malformed(format!("an answer to a watch that is none: {why}")));
             }
             Err(why) => {
-                let error = if let Unreadable::Failed(error) = why { error } else { self.too_large(largest) };
-                self.fail(whose(&message), error)?;
-                return Ok(Shows::Events);
+                let error = if let DecodeError::Failed(error) = why { error } else { self.too_large(limit) };
+                self.fail(peek_watch_id(&message), error)?;
+                return Ok(Evidence::Events);
             }
         };
-        if answer.created {
-            return self.answered(answer);
+        if response.created {
+            return self.on_created(response);
         }
-        let revision = answer.header.as_ref().map_or(0, |header| index(header.revision));
-        if answer.watch_id == ALL {
-            self.registered.values().for_each(|registration| registration.store_is_at(revision));
-            return Ok(Shows::Life);
+        let revision = response.header.as_ref().map_or(0, |header| index(header.revision));
+        if response.watch_id == ALL_WATCHES {
+            self.registered.values().for_each(|slot| slot.on_stream_progress(revision));
+            return Ok(Evidence::Alive);
         }
-        // A watcher may have left while something was on its way to it.
-        let Some(registration) = self.registered.get(&answer.watch_id) else { return Ok(Shows::Life) };
-        if answer.canceled {
-            registration.end(match answer.compact_revision {
+        // The watcher may have left while the response was in flight.
+        let Some(slot) = self.registered.get(&response.watch_id) else { return Ok(Evidence::Alive) };
+        if response.canceled {
+            slot.end(match response.compact_revision {
                 0 => SlotEnd::Interrupted,
                 first => SlotEnd::Compacted(index(first)),
             });
-            self.registered.remove(&answer.watch_id);
-            return Ok(Shows::Life);
+            self.registered.remove(&response.watch_id);
+            return Ok(Evidence::Alive);
         }
-        if answer.events.is_empty() {
-            registration.is_complete_until(revision);
-            return Ok(Shows::Life);
+        if response.events.is_empty() {
+            slot.on_watch_progress(revision);
+            return Ok(Evidence::Alive);
         }
-        let id = answer.watch_id;
-        if registration.events(answer).is_err() {
+        let id = response.watch_id;
+        if slot.push_events(response).is_err() {
             self.registered.remove(&id);
-            self.open.send(&requests::cancellation(id))?;
+            self.open.send(&requests::cancel(id))?;
         }
-        Ok(Shows::Events)
+        Ok(Evidence::Events)
     }
 
-    /// A request for a watch is answered.
-    fn answered(&mut self, answer: WatchResponse) -> std::result::Result<Shows, ConnectionError> {
-        self.owes_a_sign_of_life = false;
-        let id = answer.watch_id;
-        let asked = self.unanswered.answered(id);
-        let asked = asked.ok_or_else(|| ConnectionError::Malformed("a watch that nobody has asked for".to_owned()))?;
-        self.ask()?;
-        if answer.canceled {
-            return Ok(asked.map_or(Shows::Life, |registration| self.refused(registration, id, &answer.cancel_reason)));
+    /// Handles the response to a create request.
+    fn on_created(&mut self, response: WatchResponse) -> std::result::Result<Evidence, ConnectionError> {
+        self.is_probe_pending = false;
+        let id = response.watch_id;
+        let pending = self.unanswered.resolve(id);
+        let pending =
+            pending.ok_or_else(|| ConnectionError::Malformed("a watch that nobody has asked for".to_owned()))?;
+        self.send_pending()?;
+        if response.canceled {
+            return Ok(pending.map_or(Evidence::Alive, |slot| self.on_refused(slot, id, &response.cancel_reason)));
         }
-        match asked.filter(|registration| !registration.is_left()) {
-            Some(registration) => {
-                registration.begun(id, answer.header.unwrap_or_default(), &self.endpoint);
-                self.registered.insert(id, registration);
+        match pending.filter(|slot| !slot.is_released()) {
+            Some(slot) => {
+                slot.on_created(id, response.header.unwrap_or_default(), &self.endpoint);
+                self.registered.insert(id, slot);
             }
-            None => self.open.send(&requests::cancellation(id))?,
+            None => self.open.send(&requests::cancel(id))?,
         }
-        Ok(Shows::Life)
+        Ok(Evidence::Alive)
     }
 
-    fn refused(&mut self, registration: Arc<WatchSlot>, id: i64, reason: &str) -> Shows {
-        let refusal = refused_for(reason);
+    fn on_refused(&mut self, slot: Arc<WatchSlot>, id: i64, reason: &str) -> Evidence {
+        let refusal = parse_refusal(reason);
         if let Some(login) = self.open.login.as_ref().filter(|_| self.may_log_in_again) {
             if login.is_outdated(&refusal) {
-                registration.end(SlotEnd::Interrupted);
-                return Shows::OldLogin;
+                slot.end(SlotEnd::Interrupted);
+                return Evidence::OutdatedLogin;
             }
-            if is_vague(id, login) {
-                self.doubtful = Some((registration, refusal));
-                return Shows::Life;
+            if is_ambiguous(id, login) {
+                self.ambiguous = Some((slot, refusal));
+                return Evidence::Alive;
             }
         }
-        registration.end(self.refused_ending(refusal));
-        Shows::Life
+        slot.end(self.refused_ending(refusal));
+        Evidence::Alive
     }
 
     fn refused_ending(&self, refusal: Refusal) -> SlotEnd {
@@ -233,38 +234,38 @@ impl Stream {
         SlotEnd::Refused(Arc::new((refusal, error)))
     }
 
-    /// Whether somebody has to find out if the login is an old one, before anything else is taken.
-    pub fn is_in_doubt(&self) -> bool {
-        self.doubtful.is_some()
+    /// Whether the caller must check if the login is outdated before it dispatches another response.
+    pub fn needs_login_check(&self) -> bool {
+        self.ambiguous.is_some()
     }
 
-    /// The refusal was meant as it was said.
-    pub fn dispel_doubt(&mut self) {
-        if let Some((registration, refusal)) = self.doubtful.take() {
-            registration.end(self.refused_ending(refusal));
+    /// Reports the ambiguous refusal to its watcher, once the login is found not to be the cause.
+    pub fn confirm_refusal(&mut self) {
+        if let Some((slot, refusal)) = self.ambiguous.take() {
+            slot.end(self.refused_ending(refusal));
         }
     }
 
-    /// Whoever was on the stream hears how it has ended.
+    /// Ends every slot on the stream.
     pub fn end(&mut self, ending: &SlotEnd) {
-        let registered = self.registered.drain().map(|(_, registration)| registration);
-        let doubtful = self.doubtful.take().map(|(registration, _)| registration);
-        let others = self.unanswered.drain().flatten().chain(doubtful);
-        registered.chain(others).for_each(|registration| registration.end(ending.clone()));
+        let registered = self.registered.drain().map(|(_, slot)| slot);
+        let ambiguous = self.ambiguous.take().map(|(slot, _)| slot);
+        let others = self.unanswered.drain().flatten().chain(ambiguous);
+        registered.chain(others).for_each(|slot| slot.end(ending.clone()));
     }
 }
 
-/// The id of the watch that an answer is for, which stands at its beginning: what is missing behind it is missing.
-fn whose(answer: &[u8]) -> i64 {
-    const BEGINNING: usize = 256;
-    let mut begun = WatchResponse::default();
-    drop(begun.merge(answer.get(..BEGINNING).unwrap_or(answer)));
-    begun.watch_id
+/// Reads the watch id from the start of a response, which may be truncated.
+fn peek_watch_id(response: &[u8]) -> i64 {
+    const PREFIX_LENGTH: usize = 256;
+    let mut partial = WatchResponse::default();
+    drop(partial.merge(response.get(..PREFIX_LENGTH).unwrap_or(response)));
+    partial.watch_id
 }
 
-/// Whatever ends the task, no watcher is left waiting for it.
+/// However the task ends, no watcher is left waiting for it.
 impl Drop for Stream {
     fn drop(&mut self) {
-        self.end(&SlotEnd::Over);
+        self.end(&SlotEnd::Closed);
     }
 }

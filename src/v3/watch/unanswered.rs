@@ -1,33 +1,33 @@
-//! The requests for watches that are not answered yet, and which of them an answer is for.
+//! Matches responses to the pending create requests of a watch stream.
 //!
-//! etcd gives a watch the id that its request names, and answers in the order of the requests: thousands can be asked for at once. Its
-//! grpc-proxy gives ids of its own, in any order: there each request waits for the answer to the one before it.
+//! etcd gives a watch the requested id and responds in order, so thousands of requests can be in flight. Its grpc-proxy
+//! assigns its own ids in any order, so there each request waits for the previous response.
 
 use std::collections::{BTreeMap, VecDeque};
 
-/// No server comes to such ids by itself: they count from 0.
+/// Far above the ids that a server assigns, which count from 0.
 pub const FIRST_ID: i64 = 1 << 40;
 
-/// In place of the id of a watch that was refused. Until 3.4.21 and 3.5.5 etcd names the request there.
-pub const NOBODY: i64 = -1;
+/// The watch id of a refusal. Up to 3.4.21 and 3.5.5 etcd sends the requested id instead.
+pub const NO_WATCH_ID: i64 = -1;
 
 pub struct Unanswered<T> {
-    /// By the ids that they name, which is the order of their sending.
+    /// By requested id, which is also the order of sending.
     sent: BTreeMap<i64, T>,
     waiting: VecDeque<T>,
     next_id: i64,
-    /// Whether the server has given a watch the id that its request named.
-    gives_named_ids: bool,
+    /// Whether the server has given a watch the requested id.
+    uses_requested_ids: bool,
 }
 
 impl<T> Unanswered<T> {
-    /// Behind a first request, which named `FIRST_ID`.
-    pub fn new(gives_named_ids: bool) -> Unanswered<T> {
-        Unanswered { sent: BTreeMap::new(), waiting: VecDeque::new(), next_id: FIRST_ID + 1, gives_named_ids }
+    /// The request that opened the stream has already used `FIRST_ID`.
+    pub fn new(uses_requested_ids: bool) -> Unanswered<T> {
+        Unanswered { sent: BTreeMap::new(), waiting: VecDeque::new(), next_id: FIRST_ID + 1, uses_requested_ids }
     }
 
-    pub fn gives_named_ids(&self) -> bool {
-        self.gives_named_ids
+    pub fn uses_requested_ids(&self) -> bool {
+        self.uses_requested_ids
     }
 
     pub fn iter(&self) -> impl Iterator<Item = &T> {
@@ -42,9 +42,9 @@ impl<T> Unanswered<T> {
         self.waiting.push_back(request);
     }
 
-    /// The next request that may go out, and the id that it names.
+    /// The next request that may be sent, with the id to request.
     pub fn next_to_send(&mut self) -> Option<(i64, &T)> {
-        if !self.gives_named_ids && !self.sent.is_empty() {
+        if !self.uses_requested_ids && !self.sent.is_empty() {
             return None;
         }
         let request = self.waiting.pop_front()?;
@@ -53,13 +53,13 @@ impl<T> Unanswered<T> {
         Some((id, self.sent.entry(id).or_insert(request)))
     }
 
-    /// Takes the request out that an answer with this id is for; None where nobody has asked for it.
-    pub fn answered(&mut self, id: i64) -> Option<T> {
+    /// Removes and returns the request that a response with this id belongs to, if any.
+    pub fn resolve(&mut self, id: i64) -> Option<T> {
         if let Some(request) = self.sent.remove(&id) {
-            self.gives_named_ids = true;
+            self.uses_requested_ids = true;
             return Some(request);
         }
-        let is_next = id == NOBODY || !self.gives_named_ids;
+        let is_next = id == NO_WATCH_ID || !self.uses_requested_ids;
         self.sent.pop_first().filter(|_| is_next).map(|(_, request)| request)
     }
 
@@ -76,44 +76,44 @@ mod tests {
         std::iter::from_fn(|| unanswered.next_to_send().map(|(id, _)| id)).collect()
     }
 
-    fn with(gives_named_ids: bool, waiting: &[&'static str]) -> Unanswered<&'static str> {
-        let mut unanswered = Unanswered::new(gives_named_ids);
+    fn pending(uses_requested_ids: bool, waiting: &[&'static str]) -> Unanswered<&'static str> {
+        let mut unanswered = Unanswered::new(uses_requested_ids);
         waiting.iter().copied().for_each(|request| unanswered.add(request));
         unanswered
     }
 
     #[test]
     fn a_server_that_gives_the_ids_that_are_named_is_asked_for_many_watches_at_once() {
-        let mut unanswered = with(true, &["a", "b", "c"]);
+        let mut unanswered = pending(true, &["a", "b", "c"]);
         let ids = sent(&mut unanswered);
         assert_eq!(ids, [1, 2, 3].map(|number| FIRST_ID + number));
-        assert_eq!(unanswered.answered(ids[0]), Some("a"));
-        assert_eq!(unanswered.answered(NOBODY), Some("b"), "a refusal comes in its turn");
-        assert_eq!(unanswered.answered(ids[2]), Some("c"));
-        assert!(unanswered.is_empty() && unanswered.answered(NOBODY).is_none());
+        assert_eq!(unanswered.resolve(ids[0]), Some("a"));
+        assert_eq!(unanswered.resolve(NO_WATCH_ID), Some("b"), "a refusal comes in its turn");
+        assert_eq!(unanswered.resolve(ids[2]), Some("c"));
+        assert!(unanswered.is_empty() && unanswered.resolve(NO_WATCH_ID).is_none());
     }
 
     #[test]
     fn an_id_that_nobody_has_named_is_nobodys() {
-        let mut unanswered = with(true, &["a", "b"]);
+        let mut unanswered = pending(true, &["a", "b"]);
         sent(&mut unanswered);
-        assert_eq!(unanswered.answered(0), None);
+        assert_eq!(unanswered.resolve(0), None);
     }
 
     #[test]
     fn one_that_gives_its_own_ids_is_asked_for_one_at_a_time() {
-        let mut unanswered = with(false, &["a", "b", "c"]);
-        for (id, request) in [(7, "a"), (NOBODY, "b"), (0, "c")] {
+        let mut unanswered = pending(false, &["a", "b", "c"]);
+        for (id, request) in [(7, "a"), (NO_WATCH_ID, "b"), (0, "c")] {
             assert_eq!(sent(&mut unanswered).len(), 1, "before the answer to {request}");
-            assert_eq!(unanswered.answered(id), Some(request));
+            assert_eq!(unanswered.resolve(id), Some(request));
         }
     }
 
     #[test]
     fn what_the_server_does_is_known_from_the_first_watch_that_it_gives() {
-        let mut unanswered = with(false, &["a", "b", "c"]);
+        let mut unanswered = pending(false, &["a", "b", "c"]);
         let ids = sent(&mut unanswered);
-        assert_eq!(unanswered.answered(ids[0]), Some("a"));
+        assert_eq!(unanswered.resolve(ids[0]), Some("a"));
         assert_eq!(sent(&mut unanswered).len(), 2);
     }
 }
