@@ -1,7 +1,8 @@
 //! libetcd_client: the etcd client for native programs, behind the C API of `include/etcd_client.h`.
 //!
-//! Data flows one way: `capi` converts what C gives and asks `core`, `core` speaks to etcd, and the response comes
-//! back the same way. `rt` holds what waits and wakes; `ffi` holds every unsafe idiom.
+//! Each folder imports only the folders before it: `common`, `ffi`, `rt`, `types`, `net`, `cluster`, `v2`, `v3`,
+//! `compat`, `client`, `capi`. CONTRIBUTING.md says what each one knows, and follows a call through them.
+//! Only `capi` and `testing` are public.
 
 #![deny(
     clippy::unwrap_used,

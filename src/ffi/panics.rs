@@ -113,10 +113,16 @@ fn record(info: &PanicHookInfo<'_>) {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Instant;
+    use std::task::{Context, Poll, Waker};
 
     use super::*;
-    use crate::rt::park::wait_until;
+
+    fn poll_once<F: Future>(future: F) -> Option<F::Output> {
+        match std::pin::pin!(future).poll(&mut Context::from_waker(Waker::noop())) {
+            Poll::Ready(output) => Some(output),
+            Poll::Pending => None,
+        }
+    }
 
     fn caught<F: Future>(future: F) -> impl Future<Output = Result<F::Output, Error>> {
         then(future, |result| result)
@@ -141,7 +147,7 @@ mod tests {
     #[test]
     fn what_does_not_panic_is_passed_on() {
         assert_eq!(catch(|| 7).ok(), Some(7));
-        assert_eq!(wait_until(caught(async { 7 }), None).and_then(Result::ok), Some(7));
+        assert_eq!(poll_once(caught(async { 7 })).and_then(Result::ok), Some(7));
     }
 
     #[test]
@@ -151,9 +157,9 @@ mod tests {
             let _ = receiver.await;
             panic!("the sky falls");
         }));
-        assert!(wait_until(future.as_mut(), Some(Instant::now())).is_none(), "it waits first");
+        assert!(poll_once(future.as_mut()).is_none(), "it waits first");
         drop(sender);
-        let error = wait_until(future, None).expect("an end").expect_err("a panic");
+        let error = poll_once(future).expect("an end").expect_err("a panic");
         assert!(error.message().contains("the sky falls") && error.message().contains("panics.rs:"), "{error}");
     }
 
