@@ -84,8 +84,8 @@ pub(super) unsafe fn change_critical(
     body: impl FnOnce(&mut Config) -> Result<()>,
 ) -> etcd_status {
     let apply = |config: &mut Config| {
-        config.mention(setting);
-        if is_given { config.decide(setting, body) } else { body(config) }
+        config.note_tls_intent(setting);
+        if is_given { config.apply(setting, body) } else { body(config) }
     };
     change(config, apply)
 }

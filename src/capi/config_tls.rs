@@ -48,7 +48,7 @@ pub unsafe extern "C" fn etcd_config_add_ca_pem(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_system_roots(config: *mut etcd_config, on: c_int) -> etcd_status {
     let body = |config: &mut Config| {
-        config.tls.mention();
+        config.tls.mark_configured();
         config.tls.set_system_roots(on != 0);
         Ok(())
     };
@@ -117,7 +117,7 @@ pub unsafe extern "C" fn etcd_config_set_server_name(config: *mut etcd_config, n
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_insecure_skip_verify(config: *mut etcd_config, on: c_int) -> etcd_status {
     let body = |config: &mut Config| {
-        config.tls.mention();
+        config.tls.mark_configured();
         config.tls.set_insecure_skip_verify(on != 0);
         Ok(())
     };

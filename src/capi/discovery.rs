@@ -37,7 +37,7 @@ pub unsafe extern "C" fn etcd_discover_srv(
     endpoints: *mut *mut etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    discover(context, NameServers::of_the_system, domain, service_name, endpoints, error)
+    discover(context, NameServers::from_system, domain, service_name, endpoints, error)
 }
 
 /// Like etcd_discover_srv, but queries the given name servers instead of the system's, in order, until one responds.
@@ -59,7 +59,7 @@ pub unsafe extern "C" fn etcd_discover_srv_at(
 ) -> etcd_status {
     let servers = || {
         let list = guard::required("name_servers", name_servers)?;
-        NameServers::at(list.iter().map(|server| server.to_str().unwrap_or_default()))
+        NameServers::from_addresses(list.iter().map(|server| server.to_str().unwrap_or_default()))
     };
     discover(context, servers, domain, service_name, endpoints, error)
 }

@@ -21,11 +21,11 @@ use crate::ffi::counted::Counted;
 use crate::ffi::handle::Handle;
 use crate::ffi::{counted, handle, process};
 use crate::rt::callback;
-use crate::rt::callback::queue::Patience;
+use crate::rt::callback::queue::PollTimeout;
 use crate::rt::callback::target::CallbackTarget;
 use crate::rt::callback::task::Executor;
 use crate::rt::callback::thread::CallbackThread;
-use crate::rt::completion::{HasOne, Taken};
+use crate::rt::completion::{AlreadyRegistered, Taken};
 use crate::rt::context::Context;
 use crate::types::value::{Kind, Output, Value};
 
@@ -61,7 +61,7 @@ pub struct FutureHandle {
     kind: Kind,
     completed: Arc<PendingResult>,
     cancel: Context,
-    /// `None` if the call failed to start.
+    /// `Zero` if the call failed to start.
     client: Option<Arc<ClientHandle>>,
     callbacks: Arc<CallbackThread>,
     /// The outcome to report when the result cannot be taken.
@@ -80,7 +80,7 @@ impl FutureHandle {
     fn failed(kind: Kind, error: Error) -> FutureHandle {
         let completed = Arc::<PendingResult>::default();
         completed.complete(Err(error));
-        let (cancel, callbacks) = (Context::new(None), CallbackThread::passing());
+        let (cancel, callbacks) = (Context::new(None), CallbackThread::transient());
         let outcome = Outcome::NotApplied;
         FutureHandle { kind, completed, cancel, client: None, callbacks, outcome, process: process::id() }
     }
@@ -100,14 +100,14 @@ impl FutureHandle {
         }
     }
 
-    fn wait(&self, patience: Patience) -> Result<()> {
+    fn wait(&self, patience: PollTimeout) -> Result<()> {
         self.reject_if_inherited()?;
         let is_ready = match patience {
             _ if self.completed.is_ready() => true,
-            Patience::None => false,
-            Patience::Until(_) | Patience::Endless => {
-                callback::refuse_to_block()?;
-                self.completed.wait(if let Patience::Until(until) = patience { Some(until) } else { None })
+            PollTimeout::Zero => false,
+            PollTimeout::Until(_) | PollTimeout::Infinite => {
+                callback::check_may_block()?;
+                self.completed.wait(if let PollTimeout::Until(until) = patience { Some(until) } else { None })
             }
         };
         if is_ready { Ok(()) } else { Err(not_ready()) }
@@ -121,7 +121,7 @@ impl FutureHandle {
         }
     }
 
-    /// Takes the result; `None` accepts any kind. A failure to take it says whether the write may have been applied, so
+    /// Takes the result; `Zero` accepts any kind. A failure to take it says whether the write may have been applied, so
     /// that the application does not repeat it by mistake.
     pub(super) fn take(&self, wanted: Option<Kind>) -> Result<Value> {
         let with_outcome = |error: Error| error.with_outcome(self.outcome);
@@ -201,7 +201,7 @@ unsafe fn start_dyn(
         let context = guard::optional("context", context)?;
         let mut started = None;
         handle.call(|client| {
-            let (cancel, completed) = (client.cancellation(context), Arc::<PendingResult>::default());
+            let (cancel, completed) = (client.call_context(context), Arc::<PendingResult>::default());
             let outcome = body(client, &cancel, &completed)?;
             started = Some((cancel, completed, outcome, client.callbacks().clone()));
             Ok(())
@@ -294,7 +294,7 @@ pub unsafe extern "C" fn etcd_future_on_ready(
             place.push(job);
             std::mem::drop(reserved);
         }));
-        registered.map_err(|HasOne| Error::new(Status::Busy, "the future has a callback"))
+        registered.map_err(|AlreadyRegistered| Error::new(Status::Busy, "the future has a callback"))
     })
 }
 

@@ -86,7 +86,7 @@ pub unsafe extern "C" fn etcd_future_take_response(
 pub unsafe extern "C" fn etcd_future_take(future: *mut etcd_future, error: *mut *mut etcd_error) -> etcd_status {
     let body = |value, is_write| match value {
         // A malformed response is an error even if the caller discards it.
-        Value::Unread(parse) => client::mark_write_after_panic(|| is_write, panics::catch(|| parse().map(drop))),
+        Value::Unparsed(parse) => client::mark_write_after_panic(|| is_write, panics::catch(|| parse().map(drop))),
         _ => Ok(()),
     };
     take_dyn(future, None, error, &body)

@@ -58,7 +58,7 @@ impl MemberText {
 }
 
 pub(super) fn give(members: &[Member]) -> Result<*mut etcd_members> {
-    let mut texts = memory::list(members.len(), "a list of members")?;
+    let mut texts = memory::vec_with_capacity(members.len(), "a list of members")?;
     for member in members {
         texts.push(Object::borrowed::<etcd_member>(MemberText::new(member)?));
     }

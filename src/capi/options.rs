@@ -8,7 +8,9 @@ use crate::common::error::{Error, Result};
 use crate::common::memory;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, strings};
-use crate::types::keys::{COMPARED, CreateInOrderOptions, DeleteOptions, GetOptions, PrevExist, SetOptions, Ttl};
+use crate::types::keys::{
+    CreateInOrderOptions, DeleteOptions, GetOptions, PREV_VALUE_LABEL, PrevExist, SetOptions, Ttl,
+};
 
 /// Whether a key must exist before it is set: ETCD_PREV_IGNORE, ETCD_PREV_EXIST or ETCD_PREV_NO_EXIST.
 pub type etcd_prev_exist = i32;
@@ -86,7 +88,7 @@ unsafe fn prev_value(value: *const c_char, len: usize) -> Result<Option<Vec<u8>>
             "is empty, and etcd cannot compare with an empty value; compare with prev_index instead",
         ));
     }
-    memory::copy_bytes(value, COMPARED).map(Some)
+    memory::copy_bytes(value, PREV_VALUE_LABEL).map(Some)
 }
 
 /// Creates options with default values. The caller frees them with etcd_get_options_free. Returns NULL only when out of

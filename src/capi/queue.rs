@@ -12,7 +12,7 @@ use crate::common::status::Status;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, process};
 use crate::rt::callback;
-use crate::rt::callback::queue::Patience;
+use crate::rt::callback::queue::PollTimeout;
 use crate::rt::callback::target::HostQueue;
 
 /// A queue of callbacks that the application runs on its own thread with etcd_queue_poll. While the queue exists, no
@@ -129,7 +129,7 @@ pub unsafe extern "C" fn etcd_queue_poll(queue: *mut etcd_queue, timeout_ms: i64
     let poll = || {
         // Cloned because a callback may free the queue.
         let queue = Arc::clone(guard::required("queue", queue.cast_const())?.unless_inherited()?);
-        callback::refuse_to_block()?;
+        callback::check_may_block()?;
         let most = u64::try_from(max).ok().filter(|max| *max > 0).unwrap_or(DEFAULT_MAX_CALLBACKS);
         let ran = queue.poll(patience(timeout_ms), most);
         Ok(i32::try_from(ran).unwrap_or(i32::MAX))
@@ -138,11 +138,13 @@ pub unsafe extern "C" fn etcd_queue_poll(queue: *mut etcd_queue, timeout_ms: i64
 }
 
 /// Interprets a timeout like poll(2): 0 does not wait, and a negative value waits indefinitely.
-pub(super) fn patience(timeout_ms: i64) -> Patience {
+pub(super) fn patience(timeout_ms: i64) -> PollTimeout {
     match u64::try_from(timeout_ms) {
-        Ok(0) => Patience::None,
-        Ok(ms) => Instant::now().checked_add(Duration::from_millis(ms)).map_or(Patience::Endless, Patience::Until),
-        Err(_) => Patience::Endless,
+        Ok(0) => PollTimeout::Zero,
+        Ok(ms) => {
+            Instant::now().checked_add(Duration::from_millis(ms)).map_or(PollTimeout::Infinite, PollTimeout::Until)
+        }
+        Err(_) => PollTimeout::Infinite,
     }
 }
 

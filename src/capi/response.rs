@@ -86,7 +86,7 @@ impl ResponseObject {
     pub(super) fn new(response: Response) -> std::result::Result<Arc<ResponseObject>, (Error, Response)> {
         faults::here(Site::Give, response.node().map(|node| response.text(node.key)).unwrap_or_default());
         let count = response.nodes().len();
-        let children = match memory::list(count, "the nodes of a response") {
+        let children = match memory::vec_with_capacity(count, "the nodes of a response") {
             Ok(children) => children,
             Err(error) => return Err((error, response)),
         };
@@ -388,7 +388,7 @@ mod tests {
 
     #[test]
     fn a_response_without_nodes_has_none() {
-        let nothing = Response::resync_of_nothing(1, b"id").expect("room");
+        let nothing = Response::empty_resync(1, b"id").expect("room");
         let response = give(nothing).expect("room");
         // SAFETY: the response is freed at the end.
         unsafe {

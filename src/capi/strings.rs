@@ -28,9 +28,12 @@ pub(super) fn give<T: AsRef<str>>(texts: &[T]) -> Result<*mut etcd_strings> {
 }
 
 pub(super) fn c_strings<T: AsRef<str>>(texts: &[T]) -> Result<Vec<CString>> {
-    let mut list = memory::list(texts.len(), "a list of strings")?;
+    let mut list = memory::vec_with_capacity(texts.len(), "a list of strings")?;
     // Many small strings can add up to a large amount.
-    memory::room(texts.iter().map(|text| text.as_ref().len() + ALLOCATION_OVERHEAD).sum(), "a list of strings")?;
+    memory::check_available(
+        texts.iter().map(|text| text.as_ref().len() + ALLOCATION_OVERHEAD).sum(),
+        "a list of strings",
+    )?;
     for text in texts {
         list.push(strings::large_c_string(text.as_ref(), "a string of a list")?);
     }
@@ -43,7 +46,7 @@ const ALLOCATION_OVERHEAD: usize = 48;
 /// Borrows the strings of a list argument that must not be NULL.
 pub(super) unsafe fn texts<'a>(argument: &str, list: *const etcd_strings) -> Result<Vec<&'a str>> {
     let list = guard::required(argument, list)?;
-    let mut texts = memory::list(list.len(), "a list of strings")?;
+    let mut texts = memory::vec_with_capacity(list.len(), "a list of strings")?;
     // They were UTF-8 when they were added.
     texts.extend(list.iter().map(|text| text.to_str().unwrap_or_default()));
     Ok(texts)
@@ -52,8 +55,8 @@ pub(super) unsafe fn texts<'a>(argument: &str, list: *const etcd_strings) -> Res
 /// Like `texts`, but copies them, for a call that may outlive the list.
 pub(super) unsafe fn owned(argument: &str, list: *const etcd_strings) -> Result<Vec<String>> {
     let texts = texts(argument, list)?;
-    memory::room(texts.iter().map(|text| text.len() + ALLOCATION_OVERHEAD).sum(), "a list of strings")?;
-    memory::collected(texts.into_iter().map(str::to_owned), "a list of strings")
+    memory::check_available(texts.iter().map(|text| text.len() + ALLOCATION_OVERHEAD).sum(), "a list of strings")?;
+    memory::collect(texts.into_iter().map(str::to_owned), "a list of strings")
 }
 
 /// Creates an empty list. The caller frees it with etcd_strings_free. Returns NULL only when out of memory.
@@ -70,8 +73,8 @@ pub extern "C" fn etcd_strings_new() -> *mut etcd_strings {
 pub unsafe extern "C" fn etcd_strings_add(strings: *mut etcd_strings, text: *const c_char) -> etcd_status {
     guard::status(|| {
         let (list, text) = (guard::required_mut("strings", strings)?, strings::text("text", text)?);
-        memory::spare("a list of strings")?;
-        memory::grow(list, 1, "a list of strings")?;
+        memory::check_headroom("a list of strings")?;
+        memory::reserve(list, 1, "a list of strings")?;
         list.push(strings::large_c_string(text, "a string of a list")?);
         Ok(())
     })

@@ -3,11 +3,11 @@
 
 use tokio::sync::{Semaphore, SemaphorePermit};
 
-use crate::net::slots::SLOTS;
+use crate::net::slots::SLOTS_PER_ORIGIN;
 use crate::rt::lane::admission::AnsweredBy;
 
 /// Calls that need a quorum leave some slots free, because a member can still serve plain reads without one.
-const MAX_QUORUM_CALLS: usize = SLOTS - SLOTS / 8;
+const MAX_QUORUM_CALLS: usize = SLOTS_PER_ORIGIN - SLOTS_PER_ORIGIN / 8;
 
 pub struct AsyncAdmission {
     calls: Semaphore,
@@ -22,7 +22,7 @@ pub struct Admitted<'a> {
 
 impl Default for AsyncAdmission {
     fn default() -> AsyncAdmission {
-        AsyncAdmission { calls: Semaphore::new(SLOTS), quorum_calls: Semaphore::new(MAX_QUORUM_CALLS) }
+        AsyncAdmission { calls: Semaphore::new(SLOTS_PER_ORIGIN), quorum_calls: Semaphore::new(MAX_QUORUM_CALLS) }
     }
 }
 
@@ -57,7 +57,7 @@ mod tests {
         let all = |answered_by| std::iter::from_fn(|| admission.try_admit(answered_by)).collect::<Vec<_>>();
         let quorum_calls = all(AnsweredBy::Cluster);
         let others = all(AnsweredBy::Member);
-        assert_eq!((quorum_calls.len(), others.len()), (MAX_QUORUM_CALLS, SLOTS - MAX_QUORUM_CALLS));
+        assert_eq!((quorum_calls.len(), others.len()), (MAX_QUORUM_CALLS, SLOTS_PER_ORIGIN - MAX_QUORUM_CALLS));
         drop(quorum_calls);
         assert_eq!(all(AnsweredBy::Member).len(), MAX_QUORUM_CALLS, "the others may have all places");
     }

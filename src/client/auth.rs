@@ -10,12 +10,12 @@ use crate::v2::{auth_request as request, auth_response as response, user_add};
 /// Arguments are validated by v2's rules, whichever protocol is used.
 impl Dispatcher {
     pub async fn auth_enable(self) -> Result<()> {
-        let v2 = |caller| run_and_decode(caller, request::enable(), response::done);
+        let v2 = |caller| run_and_decode(caller, request::enable(), response::expect_success);
         self.dispatch(v2, |api| Box::pin(compat::auth::enable(api))).await
     }
 
     pub async fn auth_disable(self) -> Result<()> {
-        let v2 = |caller| run_and_decode(caller, request::disable(), response::done);
+        let v2 = |caller| run_and_decode(caller, request::disable(), response::expect_success);
         self.dispatch(v2, |api| Box::pin(compat::auth::disable(api))).await
     }
 
@@ -25,7 +25,7 @@ impl Dispatcher {
     }
 
     pub async fn auth_user_add(self, user: String, password: String) -> Result<()> {
-        self.cluster().secrets.note(&password);
+        self.cluster().secrets.add_temporary(&password);
         let (get, put) = (request::user_get(&user)?, request::user_put(&user, &password)?);
         let name = user.clone();
         self.dispatch(
@@ -37,7 +37,7 @@ impl Dispatcher {
 
     /// Sends one request, which the server refuses if the user does not exist.
     pub async fn auth_user_change_password(self, user: String, password: String) -> Result<()> {
-        self.cluster().secrets.note(&password);
+        self.cluster().secrets.add_temporary(&password);
         let (request, name) = (request::user_change_password(&user, &password)?, user.clone());
         let v2 = |caller| {
             run_and_decode(caller, request, move |response, info| response::user_changed(response, info, &name))
@@ -47,7 +47,7 @@ impl Dispatcher {
 
     pub async fn auth_user_remove(self, user: String) -> Result<()> {
         let request = request::user_remove(&user)?;
-        let v2 = |caller| run_and_decode(caller, request, response::done);
+        let v2 = |caller| run_and_decode(caller, request, response::expect_success);
         self.dispatch(v2, |api| Box::pin(compat::auth::users::remove(api, user))).await
     }
 
@@ -81,14 +81,15 @@ impl Dispatcher {
 
     pub async fn auth_role_add(self, role: String) -> Result<()> {
         let (request, name) = (request::role_add(&role)?, role.clone());
-        let v2 =
-            |caller| run_and_decode(caller, request, move |response, info| response::role_made(response, info, &name));
+        let v2 = |caller| {
+            run_and_decode(caller, request, move |response, info| response::role_created(response, info, &name))
+        };
         self.dispatch(v2, |api| Box::pin(compat::auth::roles::add(api, role))).await
     }
 
     pub async fn auth_role_remove(self, role: String) -> Result<()> {
         let request = request::role_remove(&role)?;
-        let v2 = |caller| run_and_decode(caller, request, response::done);
+        let v2 = |caller| run_and_decode(caller, request, response::expect_success);
         self.dispatch(v2, |api| Box::pin(compat::auth::roles::remove(api, role))).await
     }
 

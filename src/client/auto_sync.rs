@@ -43,7 +43,7 @@ impl Client {
     /// Syncs at once and then every interval, until a sync fails, the context ends or the client is closed.
     pub fn auto_sync(&self, context: Option<&Context>, interval_ms: i64) -> Result<()> {
         let interval = positive_interval(interval_ms)?;
-        callback::refuse_to_block()?;
+        callback::check_may_block()?;
         let _running = self.enter()?;
         loop {
             let limited = within(context, self.cluster().config.request_timeout);

@@ -32,17 +32,17 @@ impl Client {
     ) -> Result<Outcome> {
         let answered_by = answered_by(operation, &self.cluster().config.keys);
         let outcome = if operation.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
-        if self.cluster().protocol.now() != Protocol::V2 {
-            let operation = operation.kept()?;
+        if self.cluster().protocol.get() != Protocol::V2 {
+            let operation = operation.try_to_owned()?;
             return self.spawn_call(answered_by, cancel, outcome, pending, |dispatcher| dispatcher.keys(operation));
         }
         let request = v2::keys::request::for_cluster(self.cluster(), operation)?;
         let effect = request.effect;
         self.spawn_call(answered_by, cancel, outcome, pending, move |dispatcher| async move {
             let answered = v2::call::run(&dispatcher.caller, request).await?;
-            let answer = answered.answer.detached();
-            let answered = Answered { answer, ..answered };
-            Ok(Value::Unread(Box::new(move || v2::keys::response::from_answered(answered, effect))))
+            let answer = answered.response.detached();
+            let answered = Answered { response: answer, ..answered };
+            Ok(Value::Unparsed(Box::new(move || v2::keys::response::decode_call(answered, effect))))
         })
     }
 
@@ -114,9 +114,9 @@ impl Client {
 
     /// Creates the context of an asynchronous call. It ends when it is cancelled or its parent ends. Without a parent
     /// it uses the client's request timeout.
-    pub fn cancellation(&self, parent: Option<&Context>) -> Context {
+    pub fn call_context(&self, parent: Option<&Context>) -> Context {
         let timeout = if parent.is_some() { None } else { self.cluster().config.request_timeout };
-        Context::of_a_call(parent, timeout)
+        Context::for_call(parent, timeout)
     }
 }
 

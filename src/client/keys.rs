@@ -26,7 +26,7 @@ fn is_small(operation: &OwnedOperation) -> bool {
 impl Dispatcher {
     /// Runs a keys call when the protocol is v3 or still unknown.
     pub async fn keys(self, operation: OwnedOperation) -> Result<Value> {
-        if self.cluster().protocol.now() == Protocol::Auto && !(is_small(&operation) && operation.is_text()) {
+        if self.cluster().protocol.get() == Protocol::Auto && !(is_small(&operation) && operation.is_text()) {
             let argument = if matches!(operation, OwnedOperation::CreateInOrder { .. }) { "dir" } else { "key" };
             key_path::encoded(argument, &self.cluster().config.keys.prefix, operation.key())?;
             // This operation is invalid on v2 or too large to waste, so a small read detects the protocol. Both share
@@ -35,7 +35,7 @@ impl Dispatcher {
             let probe = OwnedOperation::Get { key: ABSENT_KEY.to_owned(), options: GetOptions::default() };
             return match Box::pin(dispatcher.clone().dispatch_keys(probe)).await {
                 // Detection failed, and the operation would fail in the same way.
-                Err(error) if dispatcher.cluster().protocol.now() == Protocol::Auto => Err(error),
+                Err(error) if dispatcher.cluster().protocol.get() == Protocol::Auto => Err(error),
                 _ => dispatcher.dispatch_keys(operation).await,
             };
         }
@@ -51,7 +51,9 @@ impl Dispatcher {
         };
         let call = self.dispatch_with_effect(effect, |caller| run_over_v2(caller, operation), v3);
         match call.await? {
-            (Value::Response(response), Outcome::MaybeApplied) => Ok(Value::Response(Box::new(response.resent(true)))),
+            (Value::Response(response), Outcome::MaybeApplied) => {
+                Ok(Value::Response(Box::new(response.with_resent(true))))
+            }
             (value, _) => Ok(value),
         }
     }
@@ -63,6 +65,6 @@ fn run_over_v2(caller: Caller, operation: Arc<OwnedOperation>) -> Boxed<Value> {
         let effect = request.effect;
         let answered = v2::call::run(&caller, request).await?;
         // Decoded immediately, because the response decides the client's protocol.
-        Ok(Value::Response(Box::new(v2::keys::response::from_answered(answered, effect)?)))
+        Ok(Value::Response(Box::new(v2::keys::response::decode_call(answered, effect)?)))
     })
 }

@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use super::dispatcher::Dispatcher;
-use crate::cluster::call::{Answered, Destination};
+use crate::cluster::call::Answered;
+use crate::cluster::caller::Destination;
 use crate::cluster::protocol::Protocol;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
@@ -30,7 +31,8 @@ impl MemberList {
 impl Dispatcher {
     pub async fn member_list_at(&self, protocol: Protocol, destination: Destination) -> Result<MemberList> {
         if protocol == Protocol::V3 {
-            let Answered { answer, endpoint, .. } = compat::members::list_at(&self.v3(), &destination).await?;
+            let Answered { response: answer, endpoint, .. } =
+                compat::members::list_at(&self.v3(), &destination).await?;
             // A learner refuses almost all requests.
             let members = answer.members.into_iter().filter(|member| !member.is_learner);
             let client_urls = client_urls(members.map(|member| member.client_urls), &endpoint)?;
@@ -38,12 +40,12 @@ impl Dispatcher {
             return Ok(MemberList { endpoint, client_urls, cluster });
         }
         let answered = v2::call::run_at(&self.caller, destination, v2::members_request::list()).await?;
-        let members = match v2::members_response::list(&answered.answer, request_info(&answered)) {
+        let members = match v2::members_response::list(&answered.response, request_info(&answered)) {
             Ok(members) => members,
-            Err(error) => return Err(answered.explain(error)),
+            Err(error) => return Err(answered.annotate(error)),
         };
         let client_urls = client_urls(members.into_iter().map(|member| member.client_urls), &answered.endpoint)?;
-        let cluster = ClusterId::of(&answered.answer.headers);
+        let cluster = ClusterId::from_headers(&answered.response.headers);
         Ok(MemberList { endpoint: answered.endpoint, client_urls, cluster })
     }
 
@@ -53,8 +55,8 @@ impl Dispatcher {
             return Ok(compat::members::leader(&self.v3(), &destination).await?.client_urls);
         }
         let answered = v2::call::run_at(&self.caller, destination, v2::members_request::leader()).await?;
-        let leader = v2::members_response::leader(&answered.answer, request_info(&answered));
-        leader.map(|leader| leader.client_urls).map_err(|error| answered.explain(error))
+        let leader = v2::members_response::leader(&answered.response, request_info(&answered));
+        leader.map(|leader| leader.client_urls).map_err(|error| answered.annotate(error))
     }
 }
 

@@ -47,7 +47,7 @@ use crate::rt::context::Context;
 use crate::rt::lane::Lanes;
 use crate::rt::lane::admission::AnsweredBy;
 use crate::rt::poison::Poison;
-use crate::rt::wait_group::{Entered, EnteredForLong, WaitGroup};
+use crate::rt::wait_group::{OwnedWaitGuard, WaitGroup, WaitGuard};
 use crate::rt::{callback, lane};
 use crate::types::keys::Operation;
 use crate::types::response::Response;
@@ -93,7 +93,7 @@ impl Client {
 
     /// Has the background thread close unused lanes, if that thread is running.
     fn start_lane_cleanup(&self) {
-        let task = || self.lanes.need_a_task().then(|| lane::look_after(Arc::downgrade(&self.lanes)));
+        let task = || self.lanes.claim_reaper().then(|| lane::reap_idle(Arc::downgrade(&self.lanes)));
         self.background.spawn_if_running(task);
     }
 
@@ -113,7 +113,7 @@ impl Client {
 
     /// Removes passwords and tokens from an error before the application sees it.
     pub fn redact(&self, error: Error) -> Error {
-        error.without(&self.cluster.secrets)
+        error.redacted(&self.cluster.secrets)
     }
 
     /// Like `poison`, for tasks that must not hold the client.
@@ -127,7 +127,7 @@ impl Client {
 
     /// Returns `Auto` until the protocol is detected.
     pub fn protocol(&self) -> Protocol {
-        self.cluster.protocol.now()
+        self.cluster.protocol.get()
     }
 
     /// The endpoints in the shuffled order in which they are tried.
@@ -142,19 +142,21 @@ impl Client {
         for url in urls {
             list.extend(self.cluster.config.endpoints_from("endpoints", url)?);
         }
-        list.iter().filter_map(|endpoint| endpoint.own_credentials()).for_each(|user| self.cluster.secrets.keep(user));
+        list.iter()
+            .filter_map(|endpoint| endpoint.own_credentials())
+            .for_each(|user| self.cluster.secrets.add_credentials(user));
         self.cluster.ring.replace(list)?;
         self.cluster
             .config
             .log
-            .write(Level::Info, &format!("endpoints are now {}", short_list::in_words(&self.endpoints(), ", ")));
+            .write(Level::Info, &format!("endpoints are now {}", short_list::join(&self.endpoints(), ", ")));
         Ok(())
     }
 
     /// Runs a blocking keys call. A client that is known to speak v2 bypasses the dispatcher.
     pub fn keys(&self, operation: &Operation<'_>, context: Option<&Context>) -> Result<Response> {
-        if self.cluster.protocol.now() != Protocol::V2 {
-            let operation = operation.kept()?;
+        if self.cluster.protocol.get() != Protocol::V2 {
+            let operation = operation.try_to_owned()?;
             return self.run(context, |dispatcher| dispatcher.keys(operation))?.into_response();
         }
         let request = v2::keys::request::for_cluster(&self.cluster, operation)?;
@@ -167,7 +169,7 @@ impl Client {
             let destination = caller.all_endpoints();
             v2::call::run_unboxed(caller, destination, request)
         })??;
-        v2::keys::response::from_answered(answered, effect)
+        v2::keys::response::decode_call(answered, effect)
     }
 
     /// Runs a blocking call through the dispatcher, on the calling thread if possible.
@@ -218,7 +220,7 @@ impl Client {
         deadline: Option<Instant>,
         call: impl FnOnce(Arc<Pool>) -> F,
     ) -> Result<T> {
-        callback::refuse_to_block()?;
+        callback::check_may_block()?;
         let _running = self.enter()?;
         if !lane::can_run_here() {
             return self.background.run(call);
@@ -235,7 +237,7 @@ impl Client {
     }
 
     /// Registers a blocking call. `close` waits until the guard is dropped.
-    fn enter(&self) -> Result<Entered<'_>> {
+    fn enter(&self) -> Result<WaitGuard<'_>> {
         // Entered before the check, so that either `close` waits for this call or the call sees the close.
         let entered = self.running.enter();
         self.ensure_open()?;
@@ -243,8 +245,8 @@ impl Client {
     }
 
     /// Like `enter`, for an asynchronous call.
-    fn enter_async(&self) -> Result<EnteredForLong> {
-        let entered = self.running.enter_for_long();
+    fn enter_async(&self) -> Result<OwnedWaitGuard> {
+        let entered = self.running.enter_owned();
         self.ensure_open()?;
         Ok(entered)
     }
@@ -265,7 +267,7 @@ impl Client {
         let until = timeout.and_then(|timeout| Instant::now().checked_add(timeout));
         self.cluster.closed.close();
         self.lanes.wake_all();
-        let left = self.running.wait_until_none(until);
+        let left = self.running.wait_for_zero(until);
         self.lanes.clear();
         // The callback thread stops last, so that it still delivers the results of the calls that have just ended.
         let has_stopped = left == 0 && self.background.stop(until) && self.callbacks.stop(until);
@@ -286,6 +288,6 @@ impl Drop for Client {
     /// Never blocks: the lanes and the background thread shut down on their own.
     fn drop(&mut self) {
         self.cluster.closed.close();
-        self.callbacks.end();
+        self.callbacks.request_stop();
     }
 }

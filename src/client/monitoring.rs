@@ -4,8 +4,7 @@ use std::sync::Arc;
 
 use super::dispatcher::Dispatcher;
 use super::sync::no_leader;
-use crate::cluster::call::Destination;
-use crate::cluster::caller::Boxed;
+use crate::cluster::caller::{Boxed, Destination};
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::protocol::Protocol;
 use crate::cluster::ring::Endpoints;
@@ -23,9 +22,9 @@ impl Dispatcher {
     /// Fetches the versions of the responding server and of its cluster.
     pub async fn version(self) -> Result<ServerVersion> {
         let error = match v2::call::run(&self.caller, v2::version::request()).await {
-            Ok(answered) => match v2::version::decode(&answered.answer, &answered.endpoint) {
+            Ok(answered) => match v2::version::decode(&answered.response, &answered.endpoint) {
                 Ok(version) => return Ok(version),
-                Err(error) => answered.explain(error),
+                Err(error) => answered.annotate(error),
             },
             Err(error) => error,
         };
@@ -55,10 +54,10 @@ impl Dispatcher {
         let may_serve_grpc =
             |error: &Error| speaks_something_else(error.status()) && matches!(error.http_status(), 0 | 404);
         let mut errors = std::iter::once(&error).chain(error.list());
-        if self.cluster().protocol.now() == Protocol::V2 || !errors.any(may_serve_grpc) {
+        if self.cluster().protocol.get() == Protocol::V2 || !errors.any(may_serve_grpc) {
             return Err(error);
         }
-        self.v3().run_at(at, procedure).await.map(|answered| answered.answer).map_err(|_| error)
+        self.v3().run_at(at, procedure).await.map(|answered| answered.response).map_err(|_| error)
     }
 
     /// A destination with just this URL. It gets the client's credentials only if it is one of the client's endpoints.
@@ -68,7 +67,7 @@ impl Dispatcher {
             return Err(Error::invalid_argument("endpoint", "names several; one is asked"));
         };
         let current = self.cluster().ring.current();
-        let known = current.list().iter().find(|known| known.is_same_place(&parsed)).cloned();
+        let known = current.list().iter().find(|known| known.is_same_endpoint(&parsed)).cloned();
         let with_credentials = known.is_some();
         let endpoints = Endpoints::in_order(vec![known.unwrap_or(parsed)], Vec::new());
         Ok(Destination { endpoints: Arc::new(endpoints), with_credentials })
@@ -95,7 +94,7 @@ impl Dispatcher {
                 return Err(no_leader(Error::new(Status::NoLeader, text).at(&answered.endpoint)));
             }
         }
-        v2::stats::decode(&answered).map_err(|error| answered.explain(error))
+        v2::stats::decode(&answered).map_err(|error| answered.annotate(error))
     }
 
     /// Finds the client's endpoints that belong to the leader.
@@ -103,7 +102,7 @@ impl Dispatcher {
         let urls = self.leader_at(Protocol::V2, self.caller.all_endpoints()).await.map_err(no_leader)?;
         let leader_urls: Vec<Url> = urls.iter().filter_map(|url| Url::parse(url).ok()).collect();
         let current = self.cluster().ring.current();
-        let is_leader = |endpoint: &&Arc<Endpoint>| leader_urls.iter().any(|url| url.is_same_place(endpoint));
+        let is_leader = |endpoint: &&Arc<Endpoint>| leader_urls.iter().any(|url| url.is_same_endpoint(endpoint));
         let found: Vec<_> = current.list().iter().filter(is_leader).cloned().collect();
         if found.is_empty() {
             let text = format!(

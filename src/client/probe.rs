@@ -9,7 +9,8 @@ use crate::cluster::member_check::Probe;
 use crate::cluster::protocol::Protocol;
 use crate::common::error::Result;
 use crate::common::status::Status;
-use crate::net::cluster_id::{ClusterId, ClusterIdQuery};
+use crate::net::cluster_id::ClusterId;
+use crate::net::cluster_id_query::ClusterIdQuery;
 use crate::net::grpc::connection::{Channel, ConnectionError};
 use crate::net::message::{Request, Target};
 use crate::rt::future::BoxFuture;
@@ -25,7 +26,7 @@ pub struct MemberProbe {
 impl MemberProbe {
     /// None unless the client speaks v3.
     fn v3(&self, caller: &Caller) -> Option<v3::Api> {
-        let is_v3 = caller.cluster.protocol.now() == Protocol::V3;
+        let is_v3 = caller.cluster.protocol.get() == Protocol::V3;
         is_v3.then(|| v3::Api { caller: caller.clone(), state: self.v3.clone() })
     }
 }

@@ -30,7 +30,7 @@ impl Dispatcher {
         v3: impl FnOnce(Api) -> Boxed<T>,
     ) -> Result<(T, Outcome)> {
         let sent_once = |value: T| (value, Outcome::NotApplied);
-        match self.cluster().protocol.now() {
+        match self.cluster().protocol.get() {
             Protocol::V2 => v2(self.caller).await.map(sent_once),
             Protocol::V3 => v3(self.into_v3()).await.map(sent_once),
             Protocol::Auto => {
@@ -59,16 +59,16 @@ impl Dispatcher {
         let not_served = match error {
             Some(error) if error.status() == Status::ApiNotServed && may_retry(error) => error,
             Some(error) if !is_v2_refusal(error) => return Ok(Protocol::Auto),
-            _ => return Ok(protocol.settle(Protocol::V2)),
+            _ => return Ok(protocol.decide(Protocol::V2)),
         };
-        if protocol.now() != Protocol::Auto {
-            return Ok(protocol.now());
+        if protocol.get() != Protocol::Auto {
+            return Ok(protocol.get());
         }
         match self.v3().run(&ServesV3).await {
             Err(error) if !is_v3_refusal(&error) => return Err(neither_api_served(not_served, error)),
             _ => {}
         }
-        let settled = protocol.settle(Protocol::V3);
+        let settled = protocol.decide(Protocol::V3);
         self.restore_health(not_served);
         let text = format!("this client speaks etcd v3 from now on: {}", not_served.message());
         self.cluster().config.log.write(Level::Info, &text);
@@ -125,9 +125,9 @@ mod tests {
     #[test]
     fn the_first_word_counts() {
         let undecided = Decision::new(Protocol::Auto);
-        assert_eq!(undecided.now(), Protocol::Auto);
-        assert_eq!(undecided.settle(Protocol::V3), Protocol::V3);
-        assert_eq!(undecided.settle(Protocol::V2), Protocol::V3);
-        assert_eq!(Decision::new(Protocol::V2).settle(Protocol::V3), Protocol::V2, "as it was configured");
+        assert_eq!(undecided.get(), Protocol::Auto);
+        assert_eq!(undecided.decide(Protocol::V3), Protocol::V3);
+        assert_eq!(undecided.decide(Protocol::V2), Protocol::V3);
+        assert_eq!(Decision::new(Protocol::V2).decide(Protocol::V3), Protocol::V2, "as it was configured");
     }
 }

@@ -6,8 +6,7 @@ use std::time::{Duration, Instant};
 use super::dispatcher::Dispatcher;
 use super::member_list::MemberList;
 use crate::cluster::call;
-use crate::cluster::call::Destination;
-use crate::cluster::caller::Boxed;
+use crate::cluster::caller::{Boxed, Destination};
 use crate::cluster::config::SelectionMode;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::protocol::Protocol;
@@ -67,7 +66,7 @@ impl Dispatcher {
         let urls = self.leader_at(protocol, destination).await.map_err(no_leader)?;
         let leader_urls = urls.iter().filter_map(|url| Url::parse(url).ok());
         for url in leader_urls {
-            if endpoints.pin_to(|endpoint| endpoint.is_same_place(&url)) {
+            if endpoints.pin_to(|endpoint| endpoint.is_same_endpoint(&url)) {
                 return Ok(());
             }
         }
@@ -136,7 +135,7 @@ impl Advertised {
         let mut rejections = Vec::new();
         for url in &list.client_urls {
             match endpoint_for(url, list, configured, current) {
-                Ok(endpoint) if usable.iter().any(|known| known.is_same_place(&endpoint)) => {}
+                Ok(endpoint) if usable.iter().any(|known| known.is_same_endpoint(&endpoint)) => {}
                 Ok(endpoint) => usable.push(endpoint),
                 Err(why) => rejections.push(why),
             }
@@ -151,14 +150,15 @@ impl Advertised {
             };
             return Err(Error::new(Status::NoEndpoints, format!("no endpoints available: {why}; the endpoints stay")));
         }
-        let is_advertised = |endpoint: &Endpoint| usable.iter().any(|known| known.is_same_place(endpoint));
+        let is_advertised = |endpoint: &Endpoint| usable.iter().any(|known| known.is_same_endpoint(endpoint));
         let last_resort = configured.iter().filter(|endpoint| !is_advertised(endpoint)).cloned().collect();
         Ok(Advertised { usable, last_resort })
     }
 
     /// Compares without regard to order, as the Go client does. A cluster recreated at the same addresses is different.
     fn is_same_as(&self, preferred: &[Arc<Endpoint>]) -> bool {
-        let is_same = |one: &Endpoint, other: &Endpoint| one.is_same_place(other) && one.cluster() == other.cluster();
+        let is_same =
+            |one: &Endpoint, other: &Endpoint| one.is_same_endpoint(other) && one.cluster() == other.cluster();
         let is_in = |list: &[Arc<Endpoint>], endpoint: &Endpoint| list.iter().any(|known| is_same(known, endpoint));
         self.usable.len() == preferred.len() && preferred.iter().all(|endpoint| is_in(&self.usable, endpoint))
     }
@@ -183,10 +183,10 @@ fn endpoint_for(
     current: &[Arc<Endpoint>],
 ) -> std::result::Result<Arc<Endpoint>, String> {
     let is_source_encrypted = matches!(list.endpoint.split_once("://"), Some(("https" | "unixs", _)));
-    let endpoint = Url::parse_given(url)?;
-    let endpoint = if is_source_encrypted { endpoint.encrypted_unless_said() } else { endpoint };
+    let endpoint = Url::parse_lenient(url)?;
+    let endpoint = if is_source_encrypted { endpoint.default_to_https() } else { endpoint };
     let cluster = list.cluster;
-    let has_same_address = |known: &&Arc<Endpoint>| known.is_same_place(&endpoint);
+    let has_same_address = |known: &&Arc<Endpoint>| known.is_same_endpoint(&endpoint);
     if let Some(known) = configured.iter().find(has_same_address) {
         return Ok(known.clone());
     }

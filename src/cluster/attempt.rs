@@ -25,7 +25,7 @@ pub enum Failed {
 
 impl Failed {
     /// Classifies a request that got no complete response.
-    pub fn of(failure: Failure, effect: Effect) -> Failed {
+    pub fn classify(failure: Failure, effect: Effect) -> Failed {
         match failure {
             Failure::NotSent(error) if error.status() == Status::InvalidArgument => Failed::Final(error),
             Failure::NotSent(error) => Failed::NotSent(error),
@@ -48,17 +48,17 @@ impl Failed {
 /// Runs a call at one endpoint. Each protocol implements this.
 pub trait Attempt: Sync {
     /// The endpoint's response, which may be a refusal.
-    type Answer: Send;
+    type Response: Send;
 
     fn run<'a>(
         &'a self,
         endpoint: &'a Endpoint,
         budget: &'a Budget,
         progress: &'a Progress,
-    ) -> impl Future<Output = Result<Self::Answer, Failed>> + Send + 'a;
+    ) -> impl Future<Output = Result<Self::Response, Failed>> + Send + 'a;
 
     /// What the response proves about the endpoint's health.
-    fn proof(&self, _answer: &Self::Answer) -> Proof {
+    fn proof(&self, _answer: &Self::Response) -> Proof {
         Proof::Alive
     }
 

@@ -7,7 +7,7 @@ use std::task::Poll;
 use std::time::Instant;
 
 use super::attempt::Attempt;
-use super::attempts::run_attempts;
+use super::attempt_loop::run_attempts;
 use super::call_log::CallLog;
 use super::caller::Caller;
 use super::failover::Limits;
@@ -25,7 +25,7 @@ use crate::rt::context::Context;
 /// A response, with the details that are needed to report an error about it.
 #[derive(Debug)]
 pub struct Answered<T = HttpResponse> {
-    pub answer: T,
+    pub response: T,
     pub endpoint: Arc<str>,
     /// The outcome of the call's other attempts.
     pub outcome: Outcome,
@@ -34,24 +34,16 @@ pub struct Answered<T = HttpResponse> {
 
 impl<T> Answered<T> {
     /// Adds the outcome and errors of the other attempts to an error decoded from this response.
-    pub fn explain(self, error: Error) -> Error {
+    pub fn annotate(self, error: Error) -> Error {
         error.with_outcome(self.outcome).with_list(self.errors)
     }
-}
-
-/// The endpoints that a call may use.
-#[derive(Debug, Clone)]
-pub struct Destination {
-    pub endpoints: Arc<Endpoints>,
-    /// Whether the client's user name and password may be sent there.
-    pub with_credentials: bool,
 }
 
 /// The protocol-independent description of a call.
 pub struct CallInfo<'a> {
     pub effect: Effect,
     /// The text that tests match to inject a panic.
-    pub text: &'a [u8],
+    pub fault_text: &'a [u8],
 }
 
 /// Tries `endpoints` in turn until one responds, the call fails or it is interrupted.
@@ -60,10 +52,10 @@ pub async fn run<A: Attempt>(
     attempt: &A,
     info: CallInfo<'_>,
     endpoints: &Endpoints,
-) -> Result<Answered<A::Answer>> {
+) -> Result<Answered<A::Response>> {
     let (config, context) = (caller.config(), caller.context.as_ref());
     // Refreshes the cached time, because building a large request can be slow.
-    let started = clock::look();
+    let started = clock::refresh();
     let deadline = match context {
         Some(context) => context.deadline(),
         None => config.request_timeout.and_then(|timeout| started.checked_add(timeout)),
@@ -72,7 +64,7 @@ pub async fn run<A: Attempt>(
         deadline,
         header_timeout: config.header_timeout,
         connect_timeout: config.connect_timeout,
-        may_overtake: true,
+        may_hedge: true,
     };
     let mut round = endpoints.round();
     let mut call_log = CallLog::new(info.effect);
@@ -81,7 +73,7 @@ pub async fn run<A: Attempt>(
     if let Poll::Ready(status) = poll_once(interruption.as_mut()).await {
         return Err(interrupted(status, describe_interruption(status, started, context), &round, call_log, false));
     }
-    faults::here(Site::Call, info.text);
+    faults::here(Site::Call, info.fault_text);
     start_due_checks(caller, endpoints);
     let result = {
         let mut attempts = pin!(run_attempts(attempt, &mut round, &limits, &mut call_log, &config.log));
@@ -98,7 +90,7 @@ pub async fn run<A: Attempt>(
         Ok(Ok((answer, endpoint))) => {
             let outcome = call_log.outcome();
             let errors = call_log.take_errors(Status::Timeout, "overtaken by another endpoint");
-            Ok(Answered { answer, endpoint: endpoint.shared_url().clone(), outcome, errors })
+            Ok(Answered { response: answer, endpoint: endpoint.shared_url().clone(), outcome, errors })
         }
         // An interruption takes precedence over the errors of the attempts.
         Ok(Err(error)) => match poll_once(interruption.as_mut()).await {
@@ -108,7 +100,7 @@ pub async fn run<A: Attempt>(
             Poll::Pending => Err(error),
         },
         Err(status) => {
-            let stalled = deadline.is_some_and(clock::has_stood_still);
+            let stalled = deadline.is_some_and(clock::detect_stall);
             Err(interrupted(status, describe_interruption(status, started, context), &round, call_log, !stalled))
         }
     }
@@ -120,7 +112,7 @@ pub async fn unless_interrupted<T>(
     closed: &Closing,
     future: impl Future<Output = T>,
 ) -> Result<T> {
-    let started = clock::look();
+    let started = clock::refresh();
     let mut interruption = pin!(interruption(context, closed, context.and_then(Context::deadline)));
     // As in `run`: nothing starts after an interruption, and a ready result wins.
     if let Poll::Ready(status) = poll_once(interruption.as_mut()).await {
@@ -172,11 +164,11 @@ async fn interruption(context: Option<&Context>, closed: &Closing, deadline: Opt
 
 fn describe_interruption(status: Status, started: Instant, context: Option<&Context>) -> String {
     // Includes the time that an asynchronous call waited for admission.
-    let began = context.and_then(Context::call_began).unwrap_or(started);
+    let began = context.and_then(Context::call_started_at).unwrap_or(started);
     let after = began.elapsed().as_millis();
     match status {
         Status::Canceled => {
-            let what = context.map_or("the context", Context::what_was_cancelled);
+            let what = context.map_or("the context", Context::cancelled_subject);
             format!("{what} was cancelled after {after} ms")
         }
         Status::Closed => format!("the client was closed after {after} ms"),

@@ -173,7 +173,7 @@ impl<'a> CallLog<'a> {
 
 impl Visit<'_> {
     fn waited(&self) -> Duration {
-        clock::now().saturating_duration_since(clock::answerable_since(self.started))
+        clock::now().saturating_duration_since(clock::wait_start(self.started))
     }
 
     fn can_resend(&self) -> bool {

@@ -5,8 +5,8 @@ use std::pin::Pin;
 use std::sync::Arc;
 
 use super::Cluster;
-use super::call::Destination;
 use super::config::Config;
+use super::ring::Endpoints;
 use crate::common::error::Result;
 use crate::net::exchange::Session;
 use crate::net::pool::Pool;
@@ -45,7 +45,7 @@ impl Caller {
             connector: &self.cluster.connector,
             pool: &self.pool,
             max_body: self.config().max_body,
-            body_lasts: false,
+            long_lived_body: false,
         }
     }
 
@@ -59,4 +59,12 @@ impl Caller {
     pub fn all_endpoints(&self) -> Destination {
         Destination { endpoints: self.cluster.ring.current(), with_credentials: true }
     }
+}
+
+/// The endpoints that a call may use.
+#[derive(Debug, Clone)]
+pub struct Destination {
+    pub endpoints: Arc<Endpoints>,
+    /// Whether the client's user name and password may be sent there.
+    pub with_credentials: bool,
 }

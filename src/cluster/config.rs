@@ -104,7 +104,7 @@ impl Default for Config {
 
 impl Config {
     /// Changes a setting and records whether the value was rejected.
-    pub fn decide(&mut self, setting: Setting, change: impl FnOnce(&mut Config) -> Result<()>) -> Result<()> {
+    pub fn apply(&mut self, setting: Setting, change: impl FnOnce(&mut Config) -> Result<()>) -> Result<()> {
         let changed = change(self);
         self.rejected.retain(|(rejected, _)| *rejected != setting);
         if let Err(error) = &changed {
@@ -115,9 +115,9 @@ impl Config {
     }
 
     /// Notes an attempt to change a setting. Any TLS setting, even an invalid one, shows that TLS is intended.
-    pub fn mention(&mut self, setting: Setting) {
+    pub fn note_tls_intent(&mut self, setting: Setting) {
         if matches!(setting, Setting::Authority | Setting::ClientCertificate | Setting::ServerName) {
-            self.tls.mention();
+            self.tls.mark_configured();
         }
     }
 
@@ -143,7 +143,7 @@ impl Config {
         }
         let endpoints = std::mem::take(&mut self.endpoints);
         if endpoints.iter().any(|endpoint| endpoint.origin().scheme.is_encrypted()) {
-            self.tls.mention();
+            self.tls.mark_configured();
         }
         self.endpoints =
             endpoints.into_iter().map(|endpoint| self.resolve_url("url", endpoint)).collect::<Result<_>>()?;
@@ -159,9 +159,9 @@ impl Config {
     /// Applies the other settings to a URL. Without a scheme it uses TLS if TLS is configured. Its path must not repeat
     /// the API's path, which is appended to it.
     fn resolve_url(&self, argument: &str, endpoint: Url) -> Result<Url> {
-        match endpoint.repeats_the_api(&self.keys.prefix) {
+        match endpoint.api_path_error(&self.keys.prefix) {
             Some(why) => Err(Error::invalid_argument(argument, why)),
-            None if self.tls.is_mentioned() => Ok(endpoint.encrypted_unless_said()),
+            None if self.tls.is_configured() => Ok(endpoint.default_to_https()),
             None => Ok(endpoint),
         }
     }
@@ -240,7 +240,7 @@ mod tests {
         let endpoints: fn(&mut Config) -> Result<()> = |config| config.add_endpoints("a:1,http://c:3");
         let encrypted = ["https://a:1", "http://c:3", "https://b:2"];
         let mention: fn(&mut Config) -> Result<()> = |config| {
-            config.tls.mention();
+            config.tls.mark_configured();
             Ok(())
         };
         assert_eq!(urls_with([endpoints, mention]), encrypted);
@@ -263,21 +263,21 @@ mod tests {
     #[test]
     fn what_was_refused_is_told_until_it_is_set() {
         let mut config = Config::default();
-        let mut set = |url: &str| config.decide(Setting::Proxy, |config| config.set_proxy(Some(url)));
+        let mut set = |url: &str| config.apply(Setting::Proxy, |config| config.set_proxy(Some(url)));
         set("http://p:1").expect("valid");
         set("proxy").expect_err("no URL");
         let rejected = config.clone().complete().expect_err("past the proxy");
         assert!(rejected.message().starts_with("proxy: url: 'proxy': "), "{rejected}");
-        config.decide(Setting::Proxy, |config| config.set_proxy(None)).expect("none");
+        config.apply(Setting::Proxy, |config| config.set_proxy(None)).expect("none");
         config.complete().expect("without a proxy");
     }
 
     #[test]
     fn an_endpoint_or_authority_that_was_refused_matters_where_there_is_no_other() {
         let mut config = Config::default();
-        let add = |config: &mut Config, url: &str| config.decide(Setting::Endpoint, |config| config.add_endpoints(url));
+        let add = |config: &mut Config, url: &str| config.apply(Setting::Endpoint, |config| config.add_endpoints(url));
         let add_ca =
-            |config: &mut Config, pem: &[u8]| config.decide(Setting::Authority, |config| config.tls.add_ca_pem(pem));
+            |config: &mut Config, pem: &[u8]| config.apply(Setting::Authority, |config| config.tls.add_ca_pem(pem));
         add(&mut config, "ftp://a").expect_err("no scheme of ours");
         assert!(config.clone().complete().expect_err("no endpoint").message().starts_with("url: 'ftp://a': "));
         add(&mut config, "http://a:1").expect("valid");

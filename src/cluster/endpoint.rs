@@ -65,7 +65,7 @@ impl Deref for Endpoint {
 /// A member check: when it started, and either the member's store index (0 if not reported) or the error.
 #[derive(Debug, Clone)]
 pub struct Check {
-    pub asked_at: Instant,
+    pub started_at: Instant,
     pub result: Result<u64, Error>,
 }
 

@@ -14,7 +14,7 @@ use super::unavailable::cluster_unavailable;
 use crate::common::error::{Error, Result};
 use crate::common::log::{Level, Log};
 use crate::common::status::Status;
-use crate::net::deadline::{Budget, LONGEST_SHARE, SHORTEST_SECOND_TRY, fair_share};
+use crate::net::deadline::{Budget, MAX_SHARE, MIN_RETRY_TIME, fair_share};
 use crate::net::progress::Progress;
 use crate::rt::clock;
 
@@ -31,7 +31,7 @@ pub struct Limits {
     pub header_timeout: Option<Duration>,
     pub connect_timeout: Option<Duration>,
     /// Whether a slow endpoint is hedged. False for watches, which are expected to wait.
-    pub may_overtake: bool,
+    pub may_hedge: bool,
 }
 
 /// An attempt to start.
@@ -122,7 +122,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     fn resend(&mut self) -> Option<NextAttempt<'r>> {
         let remaining = self.limits.deadline.map(|deadline| deadline.saturating_duration_since(clock::now()));
         // Without a deadline, the call can wait for etcd to report the lost request.
-        if !self.call_log.effect().may_resend() || remaining.is_none_or(|left| left < SHORTEST_SECOND_TRY) {
+        if !self.call_log.effect().may_resend() || remaining.is_none_or(|left| left < MIN_RETRY_TIME) {
             return None;
         }
         let (number, endpoint, progress) = self.call_log.begin_resend()?;
@@ -145,7 +145,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     }
 
     fn share_end(&self, left: usize, spare: bool) -> Option<Instant> {
-        if !self.limits.may_overtake {
+        if !self.limits.may_hedge {
             return None;
         }
         let now = clock::now();
@@ -156,7 +156,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     pub fn budget(&self) -> Budget {
         Budget {
             deadline: self.limits.deadline,
-            share: self.share,
+            share_end: self.share,
             header_timeout: self.limits.header_timeout,
             connect_timeout: self.limits.connect_timeout,
             may_resend: self.call_log.effect().may_resend(),
@@ -164,7 +164,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     }
 
     /// Records an attempt's result and decides whether to retry. An error ends the call.
-    pub fn on_result(&mut self, finished: AttemptResult<A::Answer>) -> Result<OnResult<'r, A::Answer>> {
+    pub fn on_result(&mut self, finished: AttemptResult<A::Response>) -> Result<OnResult<'r, A::Response>> {
         let AttemptResult { number, progress, result } = finished;
         let Some(endpoint) = self.call_log.endpoint(number) else { return Ok(OnResult::Wait) };
         self.call_log.record_end(number, &progress);
@@ -198,11 +198,11 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         Ok(self.after_failure(number))
     }
 
-    fn after_failure(&mut self, number: VisitNumber) -> OnResult<'r, A::Answer> {
+    fn after_failure(&mut self, number: VisitNumber) -> OnResult<'r, A::Response> {
         if self.newest != Some(number) {
             if self.share.is_none() && self.limits.deadline.is_none() {
                 // The failed endpoint may have been under a liveness check. Rearm the alarm to check the others.
-                self.share = clock::now().checked_add(LONGEST_SHARE);
+                self.share = clock::now().checked_add(MAX_SHARE);
             }
             return OnResult::Wait;
         }
@@ -302,7 +302,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     pub fn on_alive_check(&mut self, number: VisitNumber, alive: Result<()>) -> Result<Alive> {
         let Err(why) = alive else {
             // Wait for a live endpoint until the deadline. Without a deadline, check it again later.
-            self.share = if self.limits.deadline.is_none() { clock::now().checked_add(LONGEST_SHARE) } else { None };
+            self.share = if self.limits.deadline.is_none() { clock::now().checked_add(MAX_SHARE) } else { None };
             return Ok(Alive::Yes);
         };
         if let Some(endpoint) = self.call_log.endpoint(number) {

@@ -8,7 +8,7 @@ use super::endpoint::{Check, Endpoint};
 use super::health::{Proof, Symptom};
 use crate::common::error::Error;
 use crate::common::status::Status;
-use crate::net::deadline::{Budget, LONGEST_SHARE};
+use crate::net::deadline::{Budget, MAX_SHARE};
 use crate::rt::clock;
 use crate::rt::future::BoxFuture;
 use crate::rt::resources::Resources;
@@ -46,26 +46,26 @@ pub async fn check(caller: &Caller, endpoint: &Endpoint, max_age: Duration, time
     // Another watch may be running a check with a longer timeout.
     let Ok(mut last) = clock::timeout(timeout, endpoint.last_check().lock()).await else {
         let text = format!("no answer to the question of another watch after {} ms", timeout.as_millis());
-        return Check { asked_at, result: Err(Error::new(Status::Timeout, text).at(endpoint.url())) };
+        return Check { started_at: asked_at, result: Err(Error::new(Status::Timeout, text).at(endpoint.url())) };
     };
     if let Some(check) = &*last
-        && check.asked_at.elapsed() < max_age
+        && check.started_at.elapsed() < max_age
     {
         return check.clone();
     }
     // On the background thread, nothing else closes the idle connections that a burst leaves.
     caller.pool.close_idle(Instant::now());
     // Boxed, because one task runs the probe while thousands may wait.
-    let check = Check { asked_at: Instant::now(), result: Box::pin(run_probe(caller, endpoint, timeout)).await };
+    let check = Check { started_at: Instant::now(), result: Box::pin(run_probe(caller, endpoint, timeout)).await };
     *last = Some(check.clone());
     check
 }
 
 /// Runs a new check without holding the lock, because this task can be suspended between calls.
 pub async fn check_without_lock(caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<u64, Error> {
-    let check = Check { asked_at: Instant::now(), result: Box::pin(run_probe(caller, endpoint, timeout)).await };
+    let check = Check { started_at: Instant::now(), result: Box::pin(run_probe(caller, endpoint, timeout)).await };
     if let Ok(mut last) = endpoint.last_check().try_lock()
-        && last.as_ref().is_none_or(|last| last.asked_at < check.asked_at)
+        && last.as_ref().is_none_or(|last| last.started_at < check.started_at)
     {
         *last = Some(check.clone());
     }
@@ -76,12 +76,12 @@ pub async fn check_without_lock(caller: &Caller, endpoint: &Endpoint, timeout: D
 async fn run_probe(caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<u64, Error> {
     let started = Instant::now();
     let result = caller.cluster.probe.read_with_quorum(caller, endpoint, timeout).await;
-    note(endpoint, started, result.as_ref().err());
+    record_result(endpoint, started, result.as_ref().err());
     result
 }
 
 /// Updates the endpoint's health after a quorum request. `error` is None if the request succeeded.
-pub fn note(endpoint: &Endpoint, asked_at: Instant, error: Option<&Error>) {
+pub fn record_result(endpoint: &Endpoint, asked_at: Instant, error: Option<&Error>) {
     match error {
         None => endpoint.health().record_response(Proof::Quorum),
         // The member is down or cut off. Only a quorum response rules out both.
@@ -93,8 +93,8 @@ pub fn note(endpoint: &Endpoint, asked_at: Instant, error: Option<&Error>) {
 /// Fails unless the member recently belonged to the majority. This limits how stale its plain reads can be.
 pub async fn require_majority(caller: &Caller, endpoint: &Endpoint, budget: &Budget) -> Result<(), Error> {
     // Finishes within the share, so that a cluster without a majority yields this error and not an expired deadline.
-    let share = budget.share.and_then(|share| share.checked_duration_since(Instant::now()));
-    let timeout = share.unwrap_or(LONGEST_SHARE).mul_f64(0.8);
+    let share = budget.share_end.and_then(|share| share.checked_duration_since(Instant::now()));
+    let timeout = share.unwrap_or(MAX_SHARE).mul_f64(0.8);
     let check = check(&caller.unbounded(), endpoint, MAX_PROOF_AGE, timeout).await;
     check.result.map(|_| ()).map_err(|error| {
         let (url, why) = (endpoint.url(), error.message());

@@ -5,34 +5,14 @@
 //! call) and `Attempt` (the trait that runs a call at one endpoint).
 //!
 //! Start reading at `call.rs`: it applies the deadline and wakes a call that is cancelled. `failover.rs` decides
-//! whether a failed write or read is sent again and when to hedge; `attempts.rs` runs those decisions. `call_log.rs`
+//! whether a failed write or read is sent again and when to hedge; `attempt_loop.rs` runs those decisions. `call_log.rs`
 //! tracks whether a write may have been applied. `ring.rs` orders the endpoints, `health.rs` marks the failing ones,
 //! and `recheck.rs` detects their recovery. `config.rs` has the default timeouts and the size limit of a response.
 //! `watch/mod.rs` has the parts that v2 and v3 watches share.
 #![forbid(unsafe_code)]
 
-use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
-
-use self::config::Config;
-use self::endpoint::Endpoint;
-use self::member_check::Probe;
-use self::protocol::Decision;
-use self::ring::Ring;
-use crate::common::error::Result;
-use crate::common::log::Log;
-use crate::common::secrets::Secrets;
-use crate::net::cluster_id::ClusterIdQuery;
-use crate::net::connector::Connector;
-use crate::net::proxy::Proxies;
-use crate::net::tls::Tls;
-use crate::net::url::Url;
-use crate::rt::clock;
-use crate::rt::closing::Closing;
-use crate::rt::poison::Poison;
-
 pub mod attempt;
-pub mod attempts;
+pub mod attempt_loop;
 pub mod call;
 pub mod call_log;
 pub mod caller;
@@ -47,12 +27,32 @@ pub mod ring;
 mod unavailable;
 pub mod watch;
 
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+
+use self::config::Config;
+use self::endpoint::Endpoint;
+use self::member_check::Probe;
+use self::protocol::Decision;
+use self::ring::Ring;
+use crate::common::error::Result;
+use crate::common::log::Log;
+use crate::common::secrets::Secrets;
+use crate::net::cluster_id_query::ClusterIdQuery;
+use crate::net::connector::Connector;
+use crate::net::proxy::Proxies;
+use crate::net::tls::Tls;
+use crate::net::url::Url;
+use crate::rt::clock;
+use crate::rt::closing::Closing;
+use crate::rt::poison::Poison;
+
 /// The state that all calls of a client share, whichever protocol they use.
 pub struct Cluster {
     pub config: Config,
     pub protocol: Decision,
     /// Set once a server has reported a version that supports TTL refresh. Before etcd 2.3 a refresh empties the key.
-    pub knows_refreshes: AtomicBool,
+    pub supports_refresh: AtomicBool,
     pub ring: Ring,
     pub connector: Connector,
     /// The passwords and tokens to remove from errors and from the log.
@@ -73,13 +73,18 @@ impl Cluster {
         let proxies = Proxies::new(&config.proxy);
         let secrets = Arc::new(Secrets::default());
         let in_urls = config.endpoints.iter().filter_map(Url::own_credentials);
-        config.credentials.iter().chain(in_urls).chain(proxies.credentials()).for_each(|user| secrets.keep(user));
-        config.log = with_clock_update(config.log.without(&secrets));
+        config
+            .credentials
+            .iter()
+            .chain(in_urls)
+            .chain(proxies.credentials())
+            .for_each(|user| secrets.add_credentials(user));
+        config.log = with_clock_update(config.log.redacted(&secrets));
         let ring = Ring::new(config.endpoints.iter().cloned().map(Endpoint::new).map(Arc::new).collect())?;
         let tls = Tls::new(config.tls.clone(), config.log.clone())?;
         Ok(Cluster {
             protocol: Decision::new(config.protocol),
-            knows_refreshes: AtomicBool::new(false),
+            supports_refresh: AtomicBool::new(false),
             ring,
             connector: Connector::new(proxies, tls, cluster_id_query),
             secrets,
@@ -94,7 +99,7 @@ impl Cluster {
 /// The time that the application's log callback takes must not count against the next server.
 fn with_clock_update(log: Log) -> Log {
     log.followed_by(|| {
-        clock::look();
+        clock::refresh();
     })
 }
 

@@ -20,7 +20,7 @@ impl Decision {
     }
 
     /// Returns `Auto` until the protocol is decided.
-    pub fn now(&self) -> Protocol {
+    pub fn get(&self) -> Protocol {
         match self.0.load(Ordering::Relaxed) {
             2 => Protocol::V2,
             3 => Protocol::V3,
@@ -29,9 +29,9 @@ impl Decision {
     }
 
     /// Sets the protocol unless it is already decided. Returns the protocol in effect.
-    pub fn settle(&self, protocol: Protocol) -> Protocol {
+    pub fn decide(&self, protocol: Protocol) -> Protocol {
         let undecided = Protocol::Auto as u8;
         let _ = self.0.compare_exchange(undecided, protocol as u8, Ordering::Relaxed, Ordering::Relaxed);
-        self.now()
+        self.get()
     }
 }

@@ -120,7 +120,7 @@ impl<'a> Round<'a> {
             let is_healthy = |position: &usize| {
                 self.endpoints.list.get(*position).is_some_and(|endpoint| endpoint.health().is_healthy())
             };
-            sort::sort_few(untried, |left, right| is_healthy(left) && !is_healthy(right));
+            sort::insertion_sort(untried, |left, right| is_healthy(left) && !is_healthy(right));
         }
         order
     }

@@ -29,8 +29,8 @@ pub fn cluster_unavailable(list: Vec<Error>) -> Error {
 
 /// Joins the messages. A long list is grouped by reason, because many endpoints usually fail in the same way.
 fn summarize(list: &[Error]) -> String {
-    if list.len() <= short_list::MOST_TOLD {
-        return short_list::in_words(&list.iter().map(Error::message).collect::<Vec<_>>(), "; ");
+    if list.len() <= short_list::MAX_SHOWN {
+        return short_list::join(&list.iter().map(Error::message).collect::<Vec<_>>(), "; ");
     }
     let mut reasons: Vec<(String, &str, Vec<&str>)> = Vec::new();
     for error in list {
@@ -42,9 +42,9 @@ fn summarize(list: &[Error]) -> String {
     }
     let summaries = reasons.iter().map(|(_, message, others)| match others.is_empty() {
         true => (*message).to_owned(),
-        false => format!("{message} (the same from {})", short_list::in_words(others, ", ")),
+        false => format!("{message} (the same from {})", short_list::join(others, ", ")),
     });
-    short_list::in_words(&summaries.collect::<Vec<_>>(), "; ")
+    short_list::join(&summaries.collect::<Vec<_>>(), "; ")
 }
 
 /// The message without the parts that vary by endpoint: its URL and numbers such as durations.

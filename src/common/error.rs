@@ -80,7 +80,7 @@ impl Error {
     }
 
     /// Redacts passwords and tokens in the message, the server's fields and the nested errors.
-    pub fn without(mut self, secrets: &Secrets) -> Error {
+    pub fn redacted(mut self, secrets: &Secrets) -> Error {
         let parts = &mut *self.0;
         if let Some(message) = secrets.redact(&parts.message) {
             parts.message = message;
@@ -93,7 +93,7 @@ impl Error {
                 Arc::make_mut(server).cause = cause;
             }
         }
-        parts.list = std::mem::take(&mut parts.list).into_iter().map(|error| error.without(secrets)).collect();
+        parts.list = std::mem::take(&mut parts.list).into_iter().map(|error| error.redacted(secrets)).collect();
         self
     }
 

@@ -30,7 +30,7 @@ impl Log {
     }
 
     /// Wraps the sink so that passwords and tokens are redacted in every message.
-    pub fn without(self, secrets: &Arc<Secrets>) -> Log {
+    pub fn redacted(self, secrets: &Arc<Secrets>) -> Log {
         Log(self.0.map(|(max_level, sink)| {
             let secrets = Arc::clone(secrets);
             let sink: Sink = Arc::new(move |level, message| {

@@ -15,24 +15,24 @@ pub const LARGE: usize = 64 << 10;
 const HEADROOM: usize = 1 << 20;
 
 /// The error for a failed allocation.
-pub fn lacking(bytes: usize, what: &str) -> Error {
+pub fn out_of_memory(bytes: usize, what: &str) -> Error {
     Error::new(Status::NoMemory, format!("there is no memory for {bytes} bytes of {what}"))
 }
 
 /// Returns an empty string with a capacity of exactly `bytes`.
-pub fn text(bytes: usize, what: &str) -> Result<String> {
+pub fn string_with_capacity(bytes: usize, what: &str) -> Result<String> {
     if bytes <= LARGE {
         return Ok(String::with_capacity(bytes));
     }
     let mut text = String::new();
     match text.try_reserve_exact(bytes).is_ok() && has_headroom_after(bytes) {
         true => Ok(text),
-        false => Err(lacking(bytes, what)),
+        false => Err(out_of_memory(bytes, what)),
     }
 }
 
 /// Returns an empty vector with a capacity of exactly `elements`.
-pub fn list<T>(elements: usize, what: &str) -> Result<Vec<T>> {
+pub fn vec_with_capacity<T>(elements: usize, what: &str) -> Result<Vec<T>> {
     let bytes = elements.saturating_mul(size_of::<T>());
     if bytes <= LARGE {
         return Ok(Vec::with_capacity(elements));
@@ -40,13 +40,13 @@ pub fn list<T>(elements: usize, what: &str) -> Result<Vec<T>> {
     let mut list = Vec::new();
     match list.try_reserve_exact(elements).is_ok() && has_headroom_after(bytes) {
         true => Ok(list),
-        false => Err(lacking(bytes, what)),
+        false => Err(out_of_memory(bytes, what)),
     }
 }
 
 /// Reserves capacity for at least `additional` more elements. Growth is amortized, as in `Vec::reserve`.
 #[inline]
-pub fn grow<T>(list: &mut Vec<T>, additional: usize, what: &str) -> Result<()> {
+pub fn reserve<T>(list: &mut Vec<T>, additional: usize, what: &str) -> Result<()> {
     if list.capacity() - list.len() >= additional { Ok(()) } else { grow_cold(list, additional, what) }
 }
 
@@ -54,14 +54,14 @@ pub fn grow<T>(list: &mut Vec<T>, additional: usize, what: &str) -> Result<()> {
 fn grow_cold<T>(list: &mut Vec<T>, additional: usize, what: &str) -> Result<()> {
     let bytes = list.len().saturating_add(additional).saturating_mul(size_of::<T>());
     let grown = list.try_reserve(additional).is_ok();
-    if grown && has_headroom_after(bytes) { Ok(()) } else { Err(lacking(bytes, what)) }
+    if grown && has_headroom_after(bytes) { Ok(()) } else { Err(out_of_memory(bytes, what)) }
 }
 
 /// A fallible `Iterator::collect`.
-pub fn collected<T>(elements: impl Iterator<Item = T>, what: &str) -> Result<Vec<T>> {
-    let mut collected = list(elements.size_hint().0, what)?;
+pub fn collect<T>(elements: impl Iterator<Item = T>, what: &str) -> Result<Vec<T>> {
+    let mut collected = vec_with_capacity(elements.size_hint().0, what)?;
     for element in elements {
-        grow(&mut collected, 1, what)?;
+        reserve(&mut collected, 1, what)?;
         collected.push(element);
     }
     Ok(collected)
@@ -71,7 +71,7 @@ pub fn collected<T>(elements: impl Iterator<Item = T>, what: &str) -> Result<Vec
 pub fn append(buffer: &mut BytesMut, piece: &[u8], what: &str) -> Result<()> {
     let length = buffer.len().saturating_add(piece.len());
     if length > buffer.capacity() {
-        let mut larger = list(length.saturating_mul(2), what)?;
+        let mut larger = vec_with_capacity(length.saturating_mul(2), what)?;
         larger.extend_from_slice(buffer);
         // The bytes have a single owner, so the conversion does not copy them.
         *buffer = Bytes::from(larger).into();
@@ -88,43 +88,43 @@ pub fn lossy<'a>(bytes: &'a [u8], what: &str) -> Result<Cow<'a, str>> {
     }
     let parts =
         || bytes.utf8_chunks().map(|part| [part.valid(), if part.invalid().is_empty() { "" } else { REPLACEMENT }]);
-    let mut text = text(parts().flatten().map(str::len).sum(), what)?;
+    let mut text = string_with_capacity(parts().flatten().map(str::len).sum(), what)?;
     text.extend(parts().flatten());
     Ok(text.into())
 }
 
 pub fn copy(text: &str, what: &str) -> Result<String> {
-    joined(&[text], what)
+    concat(&[text], what)
 }
 
 pub fn copy_bytes(bytes: &[u8], what: &str) -> Result<Vec<u8>> {
-    let mut copy = list(bytes.len(), what)?;
+    let mut copy = vec_with_capacity(bytes.len(), what)?;
     copy.extend_from_slice(bytes);
     Ok(copy)
 }
 
 /// Concatenates `parts`.
-pub fn joined(parts: &[&str], what: &str) -> Result<String> {
-    let mut joined = text(parts.iter().map(|part| part.len()).sum(), what)?;
+pub fn concat(parts: &[&str], what: &str) -> Result<String> {
+    let mut joined = string_with_capacity(parts.iter().map(|part| part.len()).sum(), what)?;
     parts.iter().for_each(|part| joined.push_str(part));
     Ok(joined)
 }
 
 /// Checks that `bytes` can be allocated right now. Call it before a dependency allocates that much infallibly.
-pub fn room(bytes: usize, what: &str) -> Result<()> {
-    if bytes <= LARGE { Ok(()) } else { list::<u8>(bytes, what).map(drop) }
+pub fn check_available(bytes: usize, what: &str) -> Result<()> {
+    if bytes <= LARGE { Ok(()) } else { vec_with_capacity::<u8>(bytes, what).map(drop) }
 }
 
 /// Checks that the headroom for small allocations is still free.
-pub fn spare(what: &str) -> Result<()> {
-    room(HEADROOM, what)
+pub fn check_headroom(what: &str) -> Result<()> {
+    check_available(HEADROOM, what)
 }
 
 /// Adds up small allocations and checks the headroom at intervals, because their sum can be large.
 #[derive(Debug, Default)]
-pub struct Small(usize);
+pub struct SmallAllocations(usize);
 
-impl Small {
+impl SmallAllocations {
     pub fn add(&mut self, bytes: usize, what: &str) -> Result<()> {
         /// Allows for the allocator's bookkeeping and the structure that holds a string.
         const OVERHEAD: usize = 128;
@@ -133,7 +133,7 @@ impl Small {
             return Ok(());
         }
         self.0 = 0;
-        spare(what)
+        check_headroom(what)
     }
 }
 
@@ -142,12 +142,12 @@ fn has_headroom_after(bytes: usize) -> bool {
 }
 
 /// The message for a body larger than `max_body`, with advice on raising the limit.
-pub fn over_the_limit(max_body: usize) -> String {
+pub fn over_limit_message(max_body: usize) -> String {
     format!("over the limit of {max_body} bytes; etcd_config_set_max_response_bytes sets another one")
 }
 
 /// The most memory that is reserved for a body before it arrives.
-pub const LARGEST_GUESS: usize = 16 << 20;
+pub const MAX_PREALLOCATION: usize = 16 << 20;
 
 #[cfg(test)]
 mod tests {
@@ -159,11 +159,11 @@ mod tests {
     #[test]
     fn what_is_not_there_is_an_error_with_its_size_and_purpose() {
         let results = [
-            text(HUGE, "a value").map(drop),
-            list::<u8>(HUGE, "a value").map(drop),
-            list::<u64>(HUGE, "a value").map(drop),
-            grow(&mut vec![0_u8], HUGE, "a value"),
-            room(HUGE, "a value"),
+            string_with_capacity(HUGE, "a value").map(drop),
+            vec_with_capacity::<u8>(HUGE, "a value").map(drop),
+            vec_with_capacity::<u64>(HUGE, "a value").map(drop),
+            reserve(&mut vec![0_u8], HUGE, "a value"),
+            check_available(HUGE, "a value"),
         ];
         for error in results.map(|result| result.expect_err("endless")) {
             assert_eq!(error.status(), Status::NoMemory);
@@ -197,16 +197,16 @@ mod tests {
     #[test]
     fn all_that_an_iterator_brings_is_collected() {
         let odd = (0..100_000_u64).filter(|number| number % 2 == 1);
-        assert_eq!(collected(odd.clone(), "numbers").expect("room"), odd.collect::<Vec<_>>());
+        assert_eq!(collect(odd.clone(), "numbers").expect("room"), odd.collect::<Vec<_>>());
     }
 
     #[test]
     fn what_is_there_is_given_and_no_more() {
-        assert_eq!(text(LARGE + 1, "a value").expect("room").capacity(), LARGE + 1);
-        assert_eq!(joined(&["a", "", "bc"], "a value").expect("room"), "abc");
+        assert_eq!(string_with_capacity(LARGE + 1, "a value").expect("room").capacity(), LARGE + 1);
+        assert_eq!(concat(&["a", "", "bc"], "a value").expect("room"), "abc");
         let mut list = vec![1, 2];
-        grow(&mut list, 1, "a list").expect("room");
+        reserve(&mut list, 1, "a list").expect("room");
         assert!(list.capacity() >= 3);
-        room(LARGE, "anything").expect("a small one is always there");
+        check_available(LARGE, "anything").expect("a small one is always there");
     }
 }

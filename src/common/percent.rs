@@ -116,7 +116,7 @@ pub fn form(pairs: &[(&'static str, Option<&str>)]) -> Result<Vec<u8>> {
     // Allocate the exact length, so that the buffer neither grows nor keeps unused capacity.
     let lengths = given().map(|(name, value)| name.len() + query_length(value) + 2);
     let length = lengths.sum::<usize>().saturating_sub(1);
-    let mut encoded = memory::list(length, "a request")?;
+    let mut encoded = memory::vec_with_capacity(length, "a request")?;
     for (name, value) in given() {
         if !encoded.is_empty() {
             encoded.push(b'&');
@@ -130,7 +130,7 @@ pub fn form(pairs: &[(&'static str, Option<&str>)]) -> Result<Vec<u8>> {
 
 /// Like `form`, for unsorted pairs that are known to be small.
 pub fn push_form<'a>(into: &mut String, mut pairs: Vec<(&'a str, Cow<'a, str>)>) {
-    sort::sort_few(&mut pairs, |left, right| left.0 < right.0);
+    sort::insertion_sort(&mut pairs, |left, right| left.0 < right.0);
     let mut encoded = std::mem::take(into).into_bytes();
     for (name, value) in pairs {
         if !encoded.is_empty() {

@@ -8,7 +8,7 @@ const REDACTED_PORT: &str = ":...";
 
 /// Returns `text`, or `...` if part of it may be a private key: a long run of mixed-case base64. URLs and names have no
 /// such runs.
-pub fn unless_a_key(text: &str) -> &str {
+pub fn redact_private_key(text: &str) -> &str {
     let is_plausible = |piece: &str| {
         let has = |kind: fn(&u8) -> bool| piece.bytes().any(|byte| kind(&byte));
         piece.len() >= 24 && has(u8::is_ascii_uppercase) && has(u8::is_ascii_lowercase)
@@ -22,7 +22,7 @@ pub fn unless_a_key(text: &str) -> &str {
 /// Removes everything between the scheme and the last `@`, because it may be a password. Without an `@` the host may
 /// have been left out, which puts the password in the port's position, so an implausible port is removed too.
 pub fn without_userinfo(text: &str) -> String {
-    let text = unless_a_key(text);
+    let text = redact_private_key(text);
     let (scheme, rest) = text.split_at(scheme_length(text));
     if let Some((_, host)) = rest.rsplit_once('@') {
         return format!("{scheme}{host}");
@@ -40,7 +40,7 @@ pub fn without_userinfo(text: &str) -> String {
 
 /// Redacts and joins several URLs, such as those that a member advertises.
 pub fn list(urls: &[String]) -> String {
-    short_list::in_words(&urls.iter().map(|url| without_userinfo(url)).collect::<Vec<_>>(), ", ")
+    short_list::join(&urls.iter().map(|url| without_userinfo(url)).collect::<Vec<_>>(), ", ")
 }
 
 /// The length of the scheme with its colon and slashes, or 0 if there is none. A `://` in a password does not count.

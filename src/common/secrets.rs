@@ -34,14 +34,14 @@ struct FragmentIndex {
 
 impl Secrets {
     /// Registers credentials for the lifetime of the client.
-    pub fn keep(&self, credentials: &Credentials) {
+    pub fn add_credentials(&self, credentials: &Credentials) {
         let mut index = self.index();
         index.add(&fragments(credentials.password()));
         index.add(&fragments(credentials.basic().trim_start_matches("Basic ")));
     }
 
     /// Registers a secret until `MAX_RECENT` newer ones have been added.
-    pub fn note(&self, secret: &str) {
+    pub fn add_temporary(&self, secret: &str) {
         let (mut index, fragments) = (self.index(), fragments(secret));
         if fragments.is_empty() || index.recent.contains(&fragments) {
             return;
@@ -55,7 +55,7 @@ impl Secrets {
         }
     }
 
-    /// Returns `text` with its secrets replaced, or `None` if it contains none.
+    /// Returns `string_with_capacity` with its secrets replaced, or `None` if it contains none.
     pub fn redact(&self, text: &str) -> Option<String> {
         let index = self.index();
         if index.fragments.is_empty() {
@@ -65,7 +65,9 @@ impl Secrets {
         let is_fragment = |start| fragment_at(start).is_some_and(|fragment| index.fragments.contains_key(fragment));
         text.char_indices().find(|(start, _)| is_fragment(*start))?;
         // A server's message can be large.
-        let Ok(mut redacted) = memory::text(text.len(), "an error") else { return Some(REDACTED.to_owned()) };
+        let Ok(mut redacted) = memory::string_with_capacity(text.len(), "an error") else {
+            return Some(REDACTED.to_owned());
+        };
         let mut hidden_until = 0;
         for (start, letter) in text.char_indices() {
             if is_fragment(start) {
@@ -120,8 +122,8 @@ mod tests {
 
     fn secrets() -> Secrets {
         let secrets = Secrets::default();
-        secrets.keep(&Credentials::new("bob", "correct-horse"));
-        secrets.note("пароль-пароль");
+        secrets.add_credentials(&Credentials::new("bob", "correct-horse"));
+        secrets.add_temporary("пароль-пароль");
         secrets
     }
 
@@ -141,7 +143,7 @@ mod tests {
     #[test]
     fn other_words_stay() {
         let secrets = secrets();
-        secrets.keep(&Credentials::new("ann", "password"));
+        secrets.add_credentials(&Credentials::new("ann", "password"));
         for text in ["", "a horse", "the user bob", "check name and password", "é"] {
             assert_eq!(secrets.redact(text), None);
         }
@@ -150,7 +152,7 @@ mod tests {
     #[test]
     fn tokens_are_forgotten_when_many_others_have_come_and_passwords_are_not() {
         let secrets = secrets();
-        (0..=MAX_RECENT).for_each(|number| secrets.note(&format!("token-number-{number:09}-")));
+        (0..=MAX_RECENT).for_each(|number| secrets.add_temporary(&format!("token-number-{number:09}-")));
         let is_hidden = |text| secrets.redact(text).is_some();
         assert!(!is_hidden("пароль-пароль") && is_hidden("correct-horse") && is_hidden("000000064-"));
     }

@@ -2,7 +2,7 @@
 
 /// A stable sort that compiles to a tenth of the code of std's sort per element type. It is fast for short or nearly
 /// sorted lists.
-pub fn sort_few<T>(list: &mut [T], is_before: impl Fn(&T, &T) -> bool) {
+pub fn insertion_sort<T>(list: &mut [T], is_before: impl Fn(&T, &T) -> bool) {
     for end in 1..list.len() {
         for at in (1..=end).rev() {
             let Some([left, right]) = list.get_mut(at - 1..=at) else { break };
@@ -24,7 +24,7 @@ mod tests {
             let mut list: Vec<(u32, usize)> = (0..round % 17).map(|at| (fastrand::u32(0..5), at)).collect();
             let mut expected = list.clone();
             expected.sort_by_key(|element| element.0);
-            sort_few(&mut list, |left, right| left.0 < right.0);
+            insertion_sort(&mut list, |left, right| left.0 < right.0);
             assert_eq!(list, expected);
         }
     }

@@ -3,7 +3,8 @@
 use super::unary;
 use super::unary::{Refusals, V2Error};
 use crate::cluster::attempt::Failed;
-use crate::cluster::call::{Answered, Destination};
+use crate::cluster::call::Answered;
+use crate::cluster::caller::Destination;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Effect, Error, Result, ServerError};
 use crate::common::memory;
@@ -16,12 +17,12 @@ use crate::v3::messages::{
     MemberAddRequest, MemberAddResponse, MemberListRequest, MemberListResponse, MemberRemoveRequest,
     MemberRemoveResponse, MemberUpdateRequest, MemberUpdateResponse, StatusRequest, StatusResponse,
 };
-use crate::v3::procedure::{BoxedAnswer, Procedure};
+use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::{Api, messages, method};
 
 pub async fn list(api: Api) -> Result<Vec<Member>> {
     let answered = list_at(&api, &api.caller.all_endpoints()).await?;
-    memory::collected(answered.answer.members.into_iter().map(member), "a list of members")
+    memory::collect(answered.response.members.into_iter().map(member), "a list of members")
 }
 
 /// Reads one member's local list, as v2 does, because the list is needed most when the quorum is lost.
@@ -52,7 +53,7 @@ pub async fn update(api: Api, id: String, peer_urls: Vec<String>) -> Result<()> 
 }
 
 pub async fn leader(api: &Api, destination: &Destination) -> Result<Member> {
-    match api.run_at(destination, &Leader).await?.answer {
+    match api.run_at(destination, &Leader).await?.response {
         Value::Members(members) => members.into_iter().next(),
         _ => None,
     }
@@ -116,7 +117,7 @@ impl Procedure for Leader {
         Status::Members
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> BoxedAnswer<'a> {
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let status: StatusResponse = match session.send_auxiliary(method::STATUS, &StatusRequest {}).await {
                 // The security releases of March 2026 require the root role for this; later versions do not.

@@ -3,7 +3,8 @@
 use bytes::Bytes;
 use prost::Message;
 
-use crate::cluster::call::{Answered, Destination};
+use crate::cluster::call::Answered;
+use crate::cluster::caller::Destination;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Effect, Error, Result, ServerError};
 use crate::common::status::Status;
@@ -12,7 +13,7 @@ use crate::net::grpc::status::Refusal;
 use crate::types::value::Value;
 use crate::v3::decode::Decode;
 use crate::v3::endpoint_session::{EndpointSession, Interrupted, decode};
-use crate::v3::procedure::{BoxedAnswer, Procedure};
+use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::{Api, refusal};
 
 /// The v2 equivalent of a v3 refusal.
@@ -71,7 +72,7 @@ impl Procedure for UnaryProcedure<'_> {
         self.refusals.status
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> BoxedAnswer<'a> {
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             match session.send_encoded(self.method, self.message.clone(), self.effect).await {
                 Ok(answer) => Ok(Value::Message(answer)),
@@ -92,7 +93,7 @@ pub async fn run<A: Decode>(
 ) -> Result<A> {
     let destination = api.caller.all_endpoints();
     let answered = run_at(api, &destination, method, request, effect, refusals).await?;
-    Ok(answered.answer)
+    Ok(answered.response)
 }
 
 /// Like `run`, but at the given endpoints. Also returns the endpoint that responded.
@@ -105,8 +106,8 @@ pub async fn run_at<A: Decode>(
     refusals: Refusals<'_>,
 ) -> Result<Answered<A>> {
     let procedure = UnaryProcedure { method, message: encode(request)?, effect, refusals };
-    let Answered { answer, endpoint, outcome, errors } = api.run_at(destination, &procedure).await?;
+    let Answered { response: answer, endpoint, outcome, errors } = api.run_at(destination, &procedure).await?;
     let message: Bytes = answer.try_into()?;
     let answer = decode(&endpoint, method, message, effect, api.config().max_body)?;
-    Ok(Answered { answer, endpoint, outcome, errors })
+    Ok(Answered { response: answer, endpoint, outcome, errors })
 }

@@ -85,7 +85,7 @@ pub fn c_string(text: &str) -> CString {
 pub fn large_c_string(text: &str, what: &str) -> Result<CString> {
     const REPLACEMENT: &str = "\u{fffd}";
     let nuls = text.bytes().filter(|byte| *byte == 0).count();
-    let mut bytes = memory::list(text.len() + nuls * REPLACEMENT.len() + 1, what)?;
+    let mut bytes = memory::vec_with_capacity(text.len() + nuls * REPLACEMENT.len() + 1, what)?;
     for (number, part) in text.split('\0').enumerate() {
         bytes.extend_from_slice(if number > 0 { REPLACEMENT.as_bytes() } else { b"" });
         bytes.extend_from_slice(part.as_bytes());

@@ -17,7 +17,7 @@ use super::pool::Pool;
 use super::url::Origin;
 use crate::common::error::Error;
 use crate::common::memory;
-use crate::common::memory::{LARGEST_GUESS, over_the_limit};
+use crate::common::memory::{MAX_PREALLOCATION, over_limit_message};
 use crate::common::status::Status;
 
 pub struct StreamingResponse {
@@ -44,7 +44,7 @@ impl StreamingResponse {
     ) -> StreamingResponse {
         let Head { http_status, headers, framing, may_be_reused } = head;
         let is_long_lived = long_lived_body && (200..300).contains(&http_status);
-        let framing = if is_long_lived { framing.that_lasts() } else { framing };
+        let framing = if is_long_lived { framing.into_streaming() } else { framing };
         StreamingResponse {
             http_status,
             headers,
@@ -64,12 +64,12 @@ impl StreamingResponse {
     }
 
     /// Releases the slot when the response turns out to need an unbounded wait. Slots are for short requests.
-    pub fn leave_place(&mut self) {
-        self.connection.hold(None);
+    pub fn release_slot(&mut self) {
+        self.connection.hold_slot(None);
     }
 
     /// Waits for the first piece of the body, or for the end of an empty body.
-    pub async fn begin(&mut self, target: &Target) -> Result<(), Error> {
+    pub async fn wait_for_body(&mut self, target: &Target) -> Result<(), Error> {
         self.first_piece = self.next_piece(target).await?;
         Ok(())
     }
@@ -90,20 +90,20 @@ impl StreamingResponse {
                 Piece::NeedsMore => {}
             }
             if self.read_more().await? == 0 {
-                return self.framing.closed().map(|()| None);
+                return self.framing.on_eof().map(|()| None);
             }
         }
     }
 
     async fn read_more(&mut self) -> io::Result<usize> {
-        if self.is_long_lived { self.connection.read_in_rest().await } else { self.connection.read().await }
+        if self.is_long_lived { self.connection.read_streaming().await } else { self.connection.read().await }
     }
 
     /// Returns the connection to the pool if the body was read to its end.
-    pub fn give_back(self, pool: &Pool, target: &Target) {
+    pub fn return_to_pool(self, pool: &Pool, target: &Target) {
         let mut connection = self.connection;
         // A watch may be abandoned in the middle of its body.
-        if self.may_be_reused && self.framing.has_ended() && connection.rest() {
+        if self.may_be_reused && self.framing.has_ended() && connection.mark_idle() {
             pool.put(self.proxy.as_ref().unwrap_or(&target.origin), connection);
         }
     }
@@ -112,7 +112,7 @@ impl StreamingResponse {
     pub async fn complete(mut self, pool: &Pool, target: &Target, max_body: usize) -> Result<HttpResponse, Error> {
         let body = self.read_to_end(target, max_body).await?;
         let (http_status, headers) = (self.http_status, std::mem::take(&mut self.headers));
-        self.give_back(pool, target);
+        self.return_to_pool(pool, target);
         Ok(HttpResponse { http_status, headers, body })
     }
 
@@ -121,7 +121,7 @@ impl StreamingResponse {
         let mut first = self.first_piece.take().unwrap_or_default();
         let mut joined = Vec::new();
         loop {
-            let announced = self.framing.announced(self.connection.incoming());
+            let announced = self.framing.announced_length(self.connection.incoming());
             let announced = announced.map_err(|error| self.read_error(target, &error))?;
             let received = first.len().max(joined.len());
             if announced.saturating_add(received as u64) > max_body as u64 {
@@ -130,7 +130,7 @@ impl StreamingResponse {
             let announced = usize::try_from(announced).unwrap_or(usize::MAX);
             if announced > memory::LARGE || (announced > 0 && received > 0) {
                 // Read directly into the result. The announced size is untrusted, so cap the allocation.
-                self.reserve(&mut joined, announced.min(LARGEST_GUESS).saturating_add(first.len()), target)?;
+                self.reserve(&mut joined, announced.min(MAX_PREALLOCATION).saturating_add(first.len()), target)?;
                 joined.extend_from_slice(&std::mem::take(&mut first));
                 self.read_announced(&mut joined, announced, target).await?;
                 continue;
@@ -154,35 +154,35 @@ impl StreamingResponse {
 
     /// Waits until the whole announced piece is buffered.
     async fn read_small(&mut self, bytes: usize) -> io::Result<Bytes> {
-        self.connection.make_room(bytes);
+        self.connection.ensure_capacity(bytes);
         while self.connection.incoming().len() < bytes {
             if self.connection.read().await? == 0 {
-                self.framing.closed()?;
+                self.framing.on_eof()?;
             }
         }
-        Ok(framing::whole(self.connection.incoming(), &mut self.framing, bytes))
+        Ok(framing::take_buffered(self.connection.incoming(), &mut self.framing, bytes))
     }
 
     async fn read_announced(&mut self, joined: &mut Vec<u8>, bytes: usize, target: &Target) -> Result<(), Error> {
         let buffered = self.connection.incoming().len().min(bytes);
-        joined.extend_from_slice(&framing::whole(self.connection.incoming(), &mut self.framing, buffered));
+        joined.extend_from_slice(&framing::take_buffered(self.connection.incoming(), &mut self.framing, buffered));
         let mut left = bytes.saturating_sub(buffered);
         while left > 0 {
             if joined.len() == joined.capacity() {
-                self.reserve(joined, left.min(LARGEST_GUESS), target)?;
+                self.reserve(joined, left.min(MAX_PREALLOCATION), target)?;
             }
             let room = left.min(joined.capacity() - joined.len());
             let read = self.connection.read_into((&mut *joined).limit(room)).await;
-            let read = read.and_then(|read| if read == 0 { self.framing.closed().map(|()| 0) } else { Ok(read) });
+            let read = read.and_then(|read| if read == 0 { self.framing.on_eof().map(|()| 0) } else { Ok(read) });
             let read = read.map_err(|error| self.read_error(target, &error))?;
-            self.framing.took(read);
+            self.framing.consume(read);
             left = left.saturating_sub(read);
         }
         Ok(())
     }
 
     fn reserve(&self, joined: &mut Vec<u8>, more: usize, target: &Target) -> Result<(), Error> {
-        memory::grow(joined, more, "an answer")
+        memory::reserve(joined, more, "an answer")
             .map_err(|error| error.at(&target.origin.to_string()).with_http_status(self.http_status))
     }
 
@@ -191,7 +191,7 @@ impl StreamingResponse {
     }
 
     fn too_large(&self, target: &Target, max_body: usize) -> Error {
-        let text = format!("the answer of {} is {}", target.url(), over_the_limit(max_body));
+        let text = format!("the answer of {} is {}", target.url(), over_limit_message(max_body));
         Error::new(Status::TooLarge, text).at(&target.origin.to_string()).with_http_status(self.http_status)
     }
 }

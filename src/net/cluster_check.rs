@@ -31,14 +31,14 @@ impl Session<'_> {
             // Another cluster must not see the credentials.
             let anonymous =
                 Target { path_and_query: request.path.clone(), credentials: None, cluster: None, ..target.clone() };
-            let session = Session { body_lasts: false, ..*self };
+            let session = Session { long_lived_body: false, ..*self };
             let reported = match session.send(&request, &anonymous, budget, &Progress::default()).await {
-                Ok(response) => ClusterId::of(&response.headers),
+                Ok(response) => ClusterId::from_headers(&response.headers),
                 Err(Failure::NotSent(error) | Failure::Unknown(error)) => return Err(error),
             };
             let reported =
                 if reported.is_some() { reported } else { session.fetch_cluster_id_by_grpc(target, budget).await };
-            cluster.expect(reported, &target.origin)
+            cluster.verify(reported, &target.origin)
         })
     }
 
@@ -63,10 +63,10 @@ impl Session<'_> {
         let result =
             within(budget.header_limit(started), self.connector.cluster_id_query.send_grpc(&mut channel, target)).await;
         let result = result.map_err(|limit| timeout(target, limit, started, "waiting for the id of its cluster"))?;
-        let reported = result.map_err(|error| self.explain_call(error, target, "before the answer"))?;
-        cluster.expect(reported, &target.origin)?;
+        let reported = result.map_err(|error| self.explain_grpc_error(error, target, "before the answer"))?;
+        cluster.verify(reported, &target.origin)?;
         channel.cluster = Some(cluster);
-        if channel.rest() {
+        if channel.mark_idle() {
             self.pool.put(&target.origin, channel);
         }
         Ok(())

@@ -4,13 +4,10 @@
 use std::fmt;
 use std::num::NonZeroU64;
 
-use super::grpc::connection::{Channel, ConnectionError};
 use super::http1::headers::{Headers, Name};
-use super::message::{Request, Target};
 use super::url::Origin;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
-use crate::rt::future::BoxFuture;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ClusterId(NonZeroU64);
@@ -22,13 +19,13 @@ impl ClusterId {
     }
 
     /// Parses the hexadecimal id that v2 sends with every response about members or keys.
-    pub fn of(headers: &Headers) -> Option<ClusterId> {
+    pub fn from_headers(headers: &Headers) -> Option<ClusterId> {
         let id = headers.text(Name::EtcdClusterId)?;
         u64::from_str_radix(id, 16).ok().and_then(ClusterId::new)
     }
 
     /// Fails if the server reported a different id. A server that reports none is an etcd proxy, or not etcd.
-    pub fn expect(self, reported: Option<ClusterId>, origin: &Origin) -> Result<()> {
+    pub fn verify(self, reported: Option<ClusterId>, origin: &Origin) -> Result<()> {
         reported.filter(|reported| *reported != self).map_or(Ok(()), |other| Err(self.mismatch_error(other, origin)))
     }
 
@@ -46,17 +43,4 @@ impl fmt::Display for ClusterId {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "{:x}", self.0)
     }
-}
-
-/// How to ask a server for the id of its cluster. The requests belong to etcd's APIs, so the client supplies them.
-pub trait ClusterIdQuery: Sync {
-    /// A request whose response has the id in a header.
-    fn http_request(&self) -> Request;
-
-    /// Returns None if the server reports no id.
-    fn send_grpc<'a>(
-        &self,
-        channel: &'a mut Channel,
-        target: &'a Target,
-    ) -> BoxFuture<'a, std::result::Result<Option<ClusterId>, ConnectionError>>;
 }

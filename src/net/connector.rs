@@ -8,7 +8,7 @@ use tokio::net::TcpStream;
 #[cfg(unix)]
 use tokio::net::UnixStream;
 
-use super::cluster_id::ClusterIdQuery;
+use super::cluster_id_query::ClusterIdQuery;
 use super::grpc::connection::Channel;
 use super::http1::connection::Connection;
 use super::message::Failure;
@@ -88,11 +88,11 @@ impl Connector {
 
     /// Returns the TLS explanation of a connection error, if there is one.
     pub fn tls_failure(&self, origin: &Origin, error: &io::Error) -> Option<Error> {
-        alerts::broken(origin, error, self.tls.settings())
+        alerts::connection_failure(origin, error, self.tls.settings())
     }
 
     /// A plain request that got no response may have reached a TLS port. Probes for that, and if so replaces the error.
-    pub async fn explained(&self, unexplained: Failure, origin: &Origin) -> Failure {
+    pub async fn explain_failure(&self, unexplained: Failure, origin: &Origin) -> Failure {
         let (Failure::NotSent(error) | Failure::Unknown(error)) = &unexplained;
         let got_no_response = error.status() == Status::Io && error.http_status() == 0;
         let is_direct = !origin.scheme.is_encrypted() && matches!(self.via(origin), Ok(None));
@@ -100,14 +100,14 @@ impl Connector {
             return unexplained;
         }
         match unexplained {
-            Failure::NotSent(_) => Failure::NotSent(alerts::wants_tls(origin)),
-            Failure::Unknown(_) => Failure::Unknown(alerts::wants_tls(origin)),
+            Failure::NotSent(_) => Failure::NotSent(alerts::tls_required(origin)),
+            Failure::Unknown(_) => Failure::Unknown(alerts::tls_required(origin)),
         }
     }
 
     /// Whether the server negotiates only HTTP/2 over TLS. Some such servers refuse a handshake that offers HTTP/1.1.
     /// Go's gRPC servers accept it and then close the connection silently.
-    pub async fn speaks_http2_alone(&self, origin: &Origin) -> bool {
+    pub async fn speaks_only_http2(&self, origin: &Origin) -> bool {
         let negotiates = async |alpn| {
             let transport = self.tunnel(origin, None).await.ok()?;
             let stream = self.tls.connect(origin, transport, alpn).await.ok()?;
@@ -201,7 +201,7 @@ fn set_socket_options(socket: &socket2::SockRef<'_>) -> io::Result<()> {
 /// Uses a lane's socket if this thread is running a lane, and a tokio socket otherwise.
 async fn connect_to(address: SocketAddr) -> io::Result<Transport> {
     #[cfg(unix)]
-    if poll_set::is_here() {
+    if poll_set::is_on_lane() {
         return LaneSocket::connect_tcp(address).await.map(Transport::from);
     }
     TcpStream::connect(address).await.map(Transport::from)
@@ -209,7 +209,7 @@ async fn connect_to(address: SocketAddr) -> io::Result<Transport> {
 
 #[cfg(unix)]
 async fn connect_unix(origin: &Origin, path: &str) -> Result<Transport> {
-    let connected = match poll_set::is_here() {
+    let connected = match poll_set::is_on_lane() {
         true => LaneSocket::connect_unix(path.as_ref()).await.map(Transport::from),
         false => UnixStream::connect(path).await.map(Transport::from),
     };

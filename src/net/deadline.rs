@@ -23,7 +23,7 @@ pub enum Reason {
 pub struct Budget {
     pub deadline: Option<Instant>,
     /// When this attempt's share of the time ends and another endpoint is tried, if there is one.
-    pub share: Option<Instant>,
+    pub share_end: Option<Instant>,
     pub header_timeout: Option<Duration>,
     pub connect_timeout: Option<Duration>,
     /// Whether the request may be sent again after it has been sent.
@@ -34,7 +34,7 @@ impl Budget {
     /// The budget of a read from one member, which its caller abandons after `timeout`.
     pub fn for_one_member(timeout: Duration) -> Budget {
         let share = Instant::now().checked_add(timeout);
-        Budget { deadline: None, share, header_timeout: None, connect_timeout: None, may_resend: true }
+        Budget { deadline: None, share_end: share, header_timeout: None, connect_timeout: None, may_resend: true }
     }
 
     /// The limit for getting a connection.
@@ -47,7 +47,7 @@ impl Budget {
     /// covers connecting, TLS, sending and the headers, but not the body.
     pub fn header_limit(&self, request_started: Instant) -> Option<Limit> {
         self.header_timeout?;
-        limit(clock::answerable_since(request_started), self.header_timeout, Reason::HeaderTimeout)
+        limit(clock::wait_start(request_started), self.header_timeout, Reason::HeaderTimeout)
     }
 }
 
@@ -56,22 +56,22 @@ fn limit(from: Instant, after: Option<Duration>, reason: Reason) -> Option<Limit
 }
 
 /// The longest wait for one endpoint before the call is hedged, with or without a deadline.
-pub const LONGEST_SHARE: Duration = Duration::from_secs(5);
+pub const MAX_SHARE: Duration = Duration::from_secs(5);
 
 /// The least time that makes a retry worthwhile.
-pub const SHORTEST_SECOND_TRY: Duration = Duration::from_millis(250);
+pub const MIN_RETRY_TIME: Duration = Duration::from_millis(250);
 
 /// Divides the `remaining` time among `left` endpoints. With `spare`, one more share is reserved for a retry, because
 /// etcd silently loses a request that it has forwarded to a leader that dies.
 pub fn fair_share(remaining: Option<Duration>, left: usize, spare: bool) -> Duration {
-    let Some(remaining) = remaining else { return LONGEST_SHARE };
+    let Some(remaining) = remaining else { return MAX_SHARE };
     let left = u32::try_from(left.max(1)).unwrap_or(u32::MAX);
     let with_spare = remaining.checked_div(left.saturating_add(1)).unwrap_or_default();
-    let share = match spare && with_spare >= SHORTEST_SECOND_TRY {
+    let share = match spare && with_spare >= MIN_RETRY_TIME {
         true => with_spare,
         false => remaining.checked_div(left).unwrap_or_default(),
     };
-    share.min(LONGEST_SHARE)
+    share.min(MAX_SHARE)
 }
 
 #[cfg(test)]
@@ -93,8 +93,8 @@ mod tests {
 
     #[test]
     fn a_share_is_never_longer_than_patience_lasts() {
-        assert_eq!(fair_share(None, 3, true), LONGEST_SHARE);
-        assert_eq!(fair_share(Some(1000 * SECOND), 1, false), LONGEST_SHARE);
+        assert_eq!(fair_share(None, 3, true), MAX_SHARE);
+        assert_eq!(fair_share(Some(1000 * SECOND), 1, false), MAX_SHARE);
     }
 
     #[test]
@@ -102,7 +102,7 @@ mod tests {
         let started = Instant::now();
         let budget = Budget {
             deadline: None,
-            share: None,
+            share_end: None,
             header_timeout: Some(SECOND),
             connect_timeout: None,
             may_resend: true,

@@ -7,7 +7,7 @@ use super::body::StreamingResponse;
 use super::connector;
 use super::connector::Connector;
 use super::deadline::{Budget, Limit};
-use super::explain::{broken_head, timeout};
+use super::explain::{head_error, timeout};
 use super::http1::ConnectionError;
 use super::http1::connection::Connection;
 use super::http1::head::Head;
@@ -28,7 +28,7 @@ pub struct Session<'a> {
     pub pool: &'a Pool,
     pub max_body: usize,
     /// Whether the body of a successful response is an open-ended stream, which should hold only its socket while idle.
-    pub body_lasts: bool,
+    pub long_lived_body: bool,
 }
 
 impl Session<'_> {
@@ -59,25 +59,32 @@ impl Session<'_> {
         loop {
             let connected = self.connection(peer, target, budget, started).await;
             let mut connection: Box<Connection> = connected.map_err(|error| failure(error, progress))?;
-            if let Some(cluster) = target.cluster.filter(|cluster| !connection.is_known_of(*cluster, &target.origin)) {
+            if let Some(cluster) =
+                target.cluster.filter(|cluster| !connection.is_verified_for(*cluster, &target.origin))
+            {
                 if !is_cluster_checked {
                     // The pool is a stack, so the check takes this connection and then leaves it for the request.
-                    if connection.rest() {
+                    if connection.mark_idle() {
                         self.pool.put(peer, connection);
                     }
                     self.check_cluster_id(cluster, target, budget).await.map_err(|error| failure(error, progress))?;
                     is_cluster_checked = true;
                     continue;
                 }
-                connection.belongs_to(cluster, &target.origin);
+                connection.set_cluster(cluster, &target.origin);
             }
             let (written, read) = (connection.byte_counts().written(), connection.byte_counts().read());
-            progress.sending(connection.byte_counts());
+            progress.start_sending(connection.byte_counts());
             connection.prepare(request, target, via.as_ref()).map_err(|error| failure(error, progress))?;
             let (error, timed_out) = match self.head(&mut connection, target, budget, started).await {
                 Ok(head) => {
-                    progress.reading();
-                    return Ok(StreamingResponse::new(head, connection, via.map(|via| via.origin), self.body_lasts));
+                    progress.start_reading();
+                    return Ok(StreamingResponse::new(
+                        head,
+                        connection,
+                        via.map(|via| via.origin),
+                        self.long_lived_body,
+                    ));
                 }
                 Err(failed) => failed,
             };
@@ -127,7 +134,7 @@ impl Session<'_> {
             return Ok(connection);
         }
         let limit = limit();
-        let until = [limit.map(|limit| limit.at), budget.share, budget.deadline].into_iter().flatten().min();
+        let until = [limit.map(|limit| limit.at), budget.share_end, budget.deadline].into_iter().flatten().min();
         let connecting = boxed_cold(|| C::connect(self.connector, peer, until));
         let connected =
             within(limit, connecting).await.unwrap_or_else(|limit| Err(timeout(target, limit, started, "connecting")));
@@ -159,9 +166,9 @@ impl Session<'_> {
     fn explain(&self, cause: &ConnectionError, target: &Target) -> Error {
         let tls_error = match cause {
             ConnectionError::Socket(error) => self.connector.tls_failure(&target.origin, error),
-            ConnectionError::Malformed(_) | ConnectionError::EndlessHead | ConnectionError::Http2 => None,
+            ConnectionError::Malformed(_) | ConnectionError::HeadTooLarge | ConnectionError::Http2 => None,
         };
-        tls_error.unwrap_or_else(|| broken_head(target, cause))
+        tls_error.unwrap_or_else(|| head_error(target, cause))
     }
 }
 

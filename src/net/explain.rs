@@ -5,7 +5,7 @@ use std::io;
 use std::time::Instant;
 
 use super::deadline::{Limit, Reason};
-use super::http1::{ConnectionError, MOST_HEAD_BYTES, MOST_HEADERS};
+use super::http1::{ConnectionError, MAX_HEAD_BYTES, MAX_HEADERS};
 use super::message::Target;
 use super::tls::alerts;
 use crate::common::error::Error;
@@ -25,10 +25,10 @@ pub fn timeout(target: &Target, limit: Limit, started: Instant, activity: &str) 
 const SNIFFED_BYTES: usize = 4096;
 
 /// The error for a failure before the response head was complete.
-pub fn broken_head(target: &Target, cause: &ConnectionError) -> Error {
+pub fn head_error(target: &Target, cause: &ConnectionError) -> Error {
     match cause {
-        ConnectionError::EndlessHead => head_too_large(target),
-        ConnectionError::Http2 => by_grpc(target),
+        ConnectionError::HeadTooLarge => head_too_large(target),
+        ConnectionError::Http2 => grpc_only_error(target),
         ConnectionError::Malformed(why) => not_http(target, why),
         ConnectionError::Socket(error) => socket_error(target, error, "before the answer"),
     }
@@ -62,7 +62,7 @@ fn connection_broke(target: &Target, cause: &str, phase: &str) -> Error {
 fn head_too_large(target: &Target) -> Error {
     let origin = target.origin.to_string();
     let text = format!(
-        "the head of the answer of {origin} is larger than {MOST_HEAD_BYTES} bytes or {MOST_HEADERS} headers; \
+        "the head of the answer of {origin} is larger than {MAX_HEAD_BYTES} bytes or {MAX_HEADERS} headers; \
          is it an etcd client port?"
     );
     Error::new(Status::InvalidResponse, text).at(&origin)
@@ -71,7 +71,8 @@ fn head_too_large(target: &Target) -> Error {
 /// Whether chunks are malformed, or have oversized extensions or trailers. A socket reports these error kinds only for
 /// TLS failures.
 fn is_bad_framing(error: &io::Error) -> bool {
-    matches!(error.kind(), io::ErrorKind::InvalidData | io::ErrorKind::InvalidInput) && alerts::of_io(error).is_none()
+    matches!(error.kind(), io::ErrorKind::InvalidData | io::ErrorKind::InvalidInput)
+        && alerts::from_io_error(error).is_none()
 }
 
 fn root_cause(error: &dyn StdError) -> String {
@@ -83,7 +84,7 @@ fn root_cause(error: &dyn StdError) -> String {
 }
 
 /// The error for a port that serves gRPC but not HTTP/1.1.
-pub fn by_grpc(target: &Target) -> Error {
+pub fn grpc_only_error(target: &Target) -> Error {
     let origin = target.origin.to_string();
     let text = format!(
         "v2 API is not served by {origin}: it speaks gRPC alone; where etcd serves HTTP at all, it is at the URLs of its \

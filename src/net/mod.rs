@@ -14,6 +14,7 @@
 pub mod body;
 mod cluster_check;
 pub mod cluster_id;
+pub mod cluster_id_query;
 pub mod connector;
 pub mod deadline;
 pub mod exchange;

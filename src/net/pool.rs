@@ -111,7 +111,7 @@ impl Pool {
     }
 
     /// Registers a bulk reader, which could use all slots of `origin` and must share them with other readers.
-    pub fn reader(&self, origin: &Arc<Origin>) -> SlotShare {
+    pub fn register_reader(&self, origin: &Arc<Origin>) -> SlotShare {
         self.inner.slots.register_reader(origin)
     }
 

@@ -32,11 +32,11 @@ impl Pooled for Connection {
     }
 
     fn hold_slot(&mut self, slot: Option<Slot>) {
-        self.hold(slot);
+        self.hold_slot(slot);
     }
 
     fn idle_since(&self) -> Instant {
-        self.resting_since()
+        self.idle_since()
     }
 
     fn idle_list(idle: &mut IdleConnections) -> &mut IdleList<Connection> {
@@ -50,11 +50,11 @@ impl Pooled for Channel {
     }
 
     fn hold_slot(&mut self, slot: Option<Slot>) {
-        self.hold(slot);
+        self.hold_slot(slot);
     }
 
     fn idle_since(&self) -> Instant {
-        self.resting_since()
+        self.idle_since()
     }
 
     fn idle_list(idle: &mut IdleConnections) -> &mut IdleList<Channel> {

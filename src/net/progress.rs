@@ -71,7 +71,7 @@ impl Progress {
     }
 
     /// Records that the request is about to be sent on the connection with these counters.
-    pub fn sending(&self, byte_counts: &Arc<ByteCounts>) {
+    pub fn start_sending(&self, byte_counts: &Arc<ByteCounts>) {
         let mark = ConnectionMark {
             byte_counts: byte_counts.clone(),
             written: byte_counts.written(),
@@ -83,12 +83,12 @@ impl Progress {
 
     /// Records that the server has applied the operation, so no other endpoint may repeat it. Further requests only
     /// fetch details of the result.
-    pub fn carried_out(&self) {
+    pub fn mark_applied(&self) {
         self.state().was_applied = true;
     }
 
     /// Records that the response head has arrived.
-    pub fn reading(&self) {
+    pub fn start_reading(&self) {
         self.state().phase = Phase::Body;
     }
 

@@ -9,7 +9,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use super::url::Origin;
 
 /// Equal to the number of lanes.
-pub const SLOTS: usize = 64;
+pub const SLOTS_PER_ORIGIN: usize = 64;
 
 /// Redirects can add any number of origins, so unused entries are dropped once the map is larger than this.
 const MAX_UNUSED_ORIGINS: usize = 64;
@@ -26,7 +26,7 @@ struct OriginSlots {
 
 impl Default for OriginSlots {
     fn default() -> OriginSlots {
-        OriginSlots { slots: Arc::new(Semaphore::new(SLOTS)), readers: Arc::default() }
+        OriginSlots { slots: Arc::new(Semaphore::new(SLOTS_PER_ORIGIN)), readers: Arc::default() }
     }
 }
 
@@ -49,7 +49,7 @@ impl SlotShare {
     /// wait long and then receive a burst.
     pub fn share(&self) -> usize {
         let readers = Arc::strong_count(&self.0).saturating_sub(1).max(1);
-        (SLOTS / 2 / readers).max(1)
+        (SLOTS_PER_ORIGIN / 2 / readers).max(1)
     }
 }
 
@@ -96,7 +96,8 @@ mod tests {
     #[test]
     fn places_are_counted_for_each_origin_and_given_back() {
         let slots = Slots::default();
-        let mut taken: Vec<_> = (0..SLOTS).map(|_| poll_once(slots.take(&origin(1))).expect("a place")).collect();
+        let mut taken: Vec<_> =
+            (0..SLOTS_PER_ORIGIN).map(|_| poll_once(slots.take(&origin(1))).expect("a place")).collect();
         assert!(poll_once(slots.take(&origin(1))).is_none(), "one more has to wait");
         assert!(poll_once(slots.take(&origin(2))).is_some(), "another endpoint has its own");
         taken.pop();
@@ -107,12 +108,12 @@ mod tests {
     fn readers_share_alike() {
         let slots = Slots::default();
         let first = slots.register_reader(&origin(1));
-        assert_eq!(first.share(), SLOTS / 2);
+        assert_eq!(first.share(), SLOTS_PER_ORIGIN / 2);
         let others: Vec<_> = (0..3).map(|_| slots.register_reader(&origin(1))).collect();
         let _elsewhere = slots.register_reader(&origin(2));
-        assert_eq!(first.share(), SLOTS / 8);
+        assert_eq!(first.share(), SLOTS_PER_ORIGIN / 8);
         drop(others);
-        assert_eq!(first.share(), SLOTS / 2);
+        assert_eq!(first.share(), SLOTS_PER_ORIGIN / 2);
         let _many: Vec<_> = (0..1000).map(|_| slots.register_reader(&origin(1))).collect();
         assert_eq!(first.share(), 1, "everybody gets on");
     }
@@ -120,7 +121,7 @@ mod tests {
     #[test]
     fn origins_without_use_are_forgotten_and_others_are_not() {
         let slots = Slots::default();
-        let _taken: Vec<_> = (0..SLOTS).map(|_| poll_once(slots.take(&origin(1)))).collect();
+        let _taken: Vec<_> = (0..SLOTS_PER_ORIGIN).map(|_| poll_once(slots.take(&origin(1)))).collect();
         (2..1000).for_each(|port| drop(poll_once(slots.take(&origin(port)))));
         assert!(slots.0.lock().expect("unpoisoned").len() <= MAX_UNUSED_ORIGINS + 2);
         assert!(poll_once(slots.take(&origin(1))).is_none(), "its places are in use");

@@ -47,7 +47,7 @@ impl ByteCounts {
     }
 
     /// Marks everything as unsent: the server rejected the connection, so it cannot have understood a request.
-    pub fn nothing_was_received(&self) {
+    pub fn mark_unsent(&self) {
         self.written.store(0, Ordering::Relaxed);
     }
 }
@@ -320,9 +320,9 @@ impl Socket {
         let is_first = self.byte_counts.read() == 0 && session.tls13_tickets_received() == 0;
         if is_first
             && session.protocol_version() == Some(ProtocolVersion::TLSv1_3)
-            && alerts::of_io(&error).is_some_and(alerts::refuses_the_client)
+            && alerts::from_io_error(&error).is_some_and(alerts::is_client_rejected)
         {
-            self.byte_counts.nothing_was_received();
+            self.byte_counts.mark_unsent();
         }
         if error.kind() == io::ErrorKind::UnexpectedEof {
             return io::Error::new(io::ErrorKind::UnexpectedEof, "it was cut off without TLS's word that it ends");
@@ -399,8 +399,8 @@ impl AsyncRead for Socket {
         ByteCounts::count(&socket.byte_counts.read, received.len());
         if is_first && received.starts_with(TLS_ALERT) {
             // The server parsed the request as a TLS record and rejected it.
-            socket.byte_counts.nothing_was_received();
-            return Poll::Ready(Err(io::Error::new(io::ErrorKind::InvalidData, alerts::AnsweredInTls)));
+            socket.byte_counts.mark_unsent();
+            return Poll::Ready(Err(io::Error::new(io::ErrorKind::InvalidData, alerts::UnexpectedTlsRecord)));
         }
         Poll::Ready(result.map_err(|error| socket.classify_tls_error(error)))
     }
@@ -436,7 +436,7 @@ impl AsyncWrite for Socket {
 
 /// A connection that has been idle for longer is checked for an unread FIN before its next use. The check costs a
 /// system call, so back-to-back calls make it only for requests that could not be sent again.
-pub const REST_WITHOUT_A_LOOK: Duration = Duration::from_millis(1);
+pub const MAX_UNCHECKED_IDLE: Duration = Duration::from_millis(1);
 
 #[cfg(test)]
 #[cfg(unix)]

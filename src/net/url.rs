@@ -83,7 +83,7 @@ impl Url {
 
     /// Like `parse`, for a URL from the application or a member, which may omit the scheme. The default is http;
     /// `default_to_https` changes it.
-    pub fn parse_given(text: &str) -> Result<Url, String> {
+    pub fn parse_lenient(text: &str) -> Result<Url, String> {
         Url::parse_shown_as(text, &without_userinfo(text))
     }
 
@@ -232,7 +232,7 @@ impl Url {
     }
 
     /// Switches to https if the URL had no scheme.
-    pub fn encrypted_unless_said(self) -> Url {
+    pub fn default_to_https(self) -> Url {
         if self.has_scheme {
             return self;
         }
@@ -242,7 +242,7 @@ impl Url {
     }
 
     /// Returns an error text if the URL ends in the API's path, which requests with `keys_prefix` would add again.
-    pub fn repeats_the_api(&self, keys_prefix: &str) -> Option<String> {
+    pub fn api_path_error(&self, keys_prefix: &str) -> Option<String> {
         let api = match self.path.as_str() {
             path if path.ends_with("/v2/keys") && keys_prefix.starts_with("/v2") => "/v2/keys",
             "/v2" if keys_prefix.starts_with("/v2") => "/v2",
@@ -257,7 +257,7 @@ impl Url {
     }
 
     /// Whether both URLs name the same endpoint, however they are spelled.
-    pub fn is_same_place(&self, other: &Url) -> bool {
+    pub fn is_same_endpoint(&self, other: &Url) -> bool {
         (&self.origin, &self.path, &self.query) == (&other.origin, &other.path, &other.query)
     }
 
@@ -389,14 +389,14 @@ mod tests {
     #[test]
     fn whoever_gives_an_endpoint_may_leave_the_scheme_out() {
         for text in ["localhost:2379", "127.0.0.1:2379", "[::1]:2379", "etcd.example:2379", "etcd.example:2379/path"] {
-            let plain = Url::parse_given(text).expect(text);
+            let plain = Url::parse_lenient(text).expect(text);
             assert_eq!(plain.url(), format!("http://{text}"));
             assert_eq!(plain.origin().to_string(), format!("http://{}", text.trim_end_matches("/path")));
-            let encrypted = plain.encrypted_unless_said();
+            let encrypted = plain.default_to_https();
             assert_eq!(encrypted.url(), format!("https://{text}"));
             assert!(encrypted.origin().scheme.is_encrypted());
         }
-        let explicit = Url::parse_given("http://localhost:2379").expect("valid").encrypted_unless_said();
+        let explicit = Url::parse_lenient("http://localhost:2379").expect("valid").default_to_https();
         assert_eq!(explicit.url(), "http://localhost:2379");
     }
 
@@ -439,14 +439,14 @@ mod tests {
         ] {
             let endpoint = Url::parse(&format!("http://u:p@h:1{path}")).expect(path);
             let corrected = format!("http://h:1{}", path.trim_end_matches('/').trim_end_matches(api));
-            let why = endpoint.repeats_the_api(prefix).expect(path);
+            let why = endpoint.api_path_error(prefix).expect(path);
             assert!(why.ends_with(&format!("write it as {corrected}")), "{why}");
         }
         for (path, prefix) in
             [("", "/v2/keys"), ("/etcd", "/v2/keys"), ("/etcd/v2", "/v2/keys"), ("/v2/keys", ""), ("/v2", "/keys")]
         {
             let endpoint = Url::parse(&format!("http://h:1{path}")).expect(path);
-            assert_eq!(endpoint.repeats_the_api(prefix), None, "{path} with {prefix}");
+            assert_eq!(endpoint.api_path_error(prefix), None, "{path} with {prefix}");
         }
     }
 

@@ -30,7 +30,7 @@ pub fn now() -> Instant {
 }
 
 /// Reads the system clock and updates the lane's cached time.
-pub fn look() -> Instant {
+pub fn refresh() -> Instant {
     let now = Instant::now();
     #[cfg(unix)]
     poll_set::with(|set| set.now = now);
@@ -90,7 +90,7 @@ impl Future for Sleep {
             return Poll::Pending;
         }
         if was_waiting {
-            has_stood_still(at);
+            detect_stall(at);
         }
         Poll::Ready(())
     }
@@ -105,7 +105,7 @@ thread_local! {
 }
 
 /// Call this when a timer set for `due` fires. Returns whether the thread has just stalled, and records it if so.
-pub fn has_stood_still(due: Instant) -> bool {
+pub fn detect_stall(due: Instant) -> bool {
     let now = now();
     let stalled = now.saturating_duration_since(due) >= MIN_STALL;
     if stalled {
@@ -115,7 +115,7 @@ pub fn has_stood_still(due: Instant) -> bool {
 }
 
 /// The time from which to measure the wait for a request sent at `sent_at`. Time up to the last stall does not count.
-pub fn answerable_since(sent_at: Instant) -> Instant {
+pub fn wait_start(sent_at: Instant) -> Instant {
     RESUMED_AT.get().map_or(sent_at, |resumed_at| resumed_at.max(sent_at))
 }
 
@@ -130,7 +130,7 @@ const MIN_SLICE: Duration = Duration::from_millis(50);
 /// It restarts after a stall, but only once: a task on a lane is suspended between any two calls and must still time
 /// out. Apart from that, each slice counts for its nominal length, however late its timer fires.
 #[derive(Debug)]
-pub struct Patience {
+pub struct Timeout {
     /// `None` if the timeout never expires.
     slice_end: Option<Sleep>,
     slice: Duration,
@@ -141,21 +141,21 @@ pub struct Patience {
 }
 
 /// Starts a timeout, which never expires if it overflows the clock.
-pub fn patience(limit: Duration) -> Patience {
+pub fn start_timeout(limit: Duration) -> Timeout {
     let slice = limit.min((limit / SLICES).max(MIN_SLICE));
     let slice_end = now().checked_add(slice).map(sleep_until);
-    Patience { slice_end, slice, remaining: limit.saturating_sub(slice), restart_with: Some(limit) }
+    Timeout { slice_end, slice, remaining: limit.saturating_sub(slice), restart_with: Some(limit) }
 }
 
-impl Future for Patience {
+impl Future for Timeout {
     type Output = ();
 
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<()> {
-        let Patience { slice_end, slice, remaining, restart_with } = &mut *self;
+        let Timeout { slice_end, slice, remaining, restart_with } = &mut *self;
         let Some(slice_end) = slice_end else { return Poll::Pending };
         loop {
             ready!(Pin::new(&mut *slice_end).poll(context));
-            if has_stood_still(slice_end.at())
+            if detect_stall(slice_end.at())
                 && let Some(limit) = restart_with.take()
             {
                 *remaining = limit;
@@ -174,13 +174,13 @@ impl Future for Patience {
 /// Runs `future` under a `Timeout`. If both are ready, the future's result wins.
 pub async fn timeout<F: Future>(limit: Duration, future: F) -> Result<F::Output, Elapsed> {
     // The cached time may be stale.
-    look();
-    let mut timer = pin!(patience(limit));
+    refresh();
+    let mut timer = pin!(start_timeout(limit));
     match first(pin!(future), timer.as_mut()).await {
         First::Left(output) => {
             // Record a stall that no timer has detected yet, so that it is not blamed on the next server.
             if let Some(slice_end) = &timer.slice_end {
-                has_stood_still(slice_end.at());
+                detect_stall(slice_end.at());
             }
             Ok(output)
         }
@@ -207,7 +207,7 @@ mod tests {
     fn patience_begins_again_after_a_standstill() {
         on_each(|| async {
             let began = Instant::now();
-            let mut timer = pin!(patience(LIMIT));
+            let mut timer = pin!(start_timeout(LIMIT));
             let mut polls = 0;
             std::future::poll_fn(|context| {
                 polls += 1;
@@ -218,14 +218,14 @@ mod tests {
             })
             .await;
             assert!(began.elapsed() >= MIN_STALL + 2 * LIMIT, "{:?}", began.elapsed());
-            assert!(answerable_since(began) > began + MIN_STALL);
+            assert!(wait_start(began) > began + MIN_STALL);
         });
     }
 
     #[test]
     fn patience_ends_though_every_part_of_it_is_a_standstill() {
         on_each(|| async {
-            let mut timer = pin!(patience(MIN_SLICE));
+            let mut timer = pin!(start_timeout(MIN_SLICE));
             std::future::poll_fn(|context| {
                 thread::sleep(MIN_STALL + MIN_SLICE);
                 timer.as_mut().poll(context)

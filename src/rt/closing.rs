@@ -32,7 +32,7 @@ impl Closing {
 
     pub async fn closed(&self) {
         #[cfg(unix)]
-        if poll_set::is_here() {
+        if poll_set::is_on_lane() {
             return std::future::poll_fn(|_| {
                 if self.is_closed() { std::task::Poll::Ready(()) } else { std::task::Poll::Pending }
             })

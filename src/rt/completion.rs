@@ -43,7 +43,7 @@ pub enum Taken<T> {
 
 /// The error for a second callback on the same completion.
 #[derive(Debug, PartialEq, Eq)]
-pub struct HasOne;
+pub struct AlreadyRegistered;
 
 impl<T> Default for Completion<T> {
     fn default() -> Completion<T> {
@@ -72,13 +72,13 @@ impl<T> Completion<T> {
     }
 
     /// Calls `notifier` once: when the result is set, or immediately if it was set before, even if it has been taken.
-    pub fn on_ready(&self, notifier: Notifier) -> Result<(), HasOne> {
+    pub fn on_ready(&self, notifier: Notifier) -> Result<(), AlreadyRegistered> {
         let mut state = self.state();
         if !matches!(state.notifier, NotifierState::None) {
             // Drop it outside the lock, because that may run application code.
             drop(state);
             drop(notifier);
-            return Err(HasOne);
+            return Err(AlreadyRegistered);
         }
         state.notifier = NotifierState::Registered(notifier);
         let due = if state.is_pending() { None } else { state.take_notifier() };
@@ -174,7 +174,7 @@ mod tests {
         before.complete(1);
         assert_eq!(count.load(Ordering::Relaxed), 1);
         let (other, notifier) = counting();
-        assert_eq!(before.on_ready(notifier), Err(HasOne));
+        assert_eq!(before.on_ready(notifier), Err(AlreadyRegistered));
         assert_eq!(other.load(Ordering::Relaxed), 0);
 
         let after = Completion::default();

@@ -39,7 +39,7 @@ impl Context {
     }
 
     /// A context for one call, so that the call can be cancelled without cancelling `parent`.
-    pub fn of_a_call(parent: Option<&Context>, timeout: Option<Duration>) -> Context {
+    pub fn for_call(parent: Option<&Context>, timeout: Option<Duration>) -> Context {
         let now = Instant::now();
         let mut context = Context::with_deadline(parent, timeout.and_then(|timeout| now.checked_add(timeout)));
         if let Some(node) = Arc::get_mut(&mut context.0) {
@@ -49,12 +49,12 @@ impl Context {
     }
 
     /// Names what was cancelled, for the error message.
-    pub fn what_was_cancelled(&self) -> &'static str {
+    pub fn cancelled_subject(&self) -> &'static str {
         if self.0.call_began.is_some() && self.0.cancelled_at.get().is_some() { "the call" } else { "the context" }
     }
 
     /// When the context's call started. `None` for a context that the application created.
-    pub fn call_began(&self) -> Option<Instant> {
+    pub fn call_started_at(&self) -> Option<Instant> {
         self.0.call_began
     }
 

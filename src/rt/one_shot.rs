@@ -11,7 +11,7 @@ const STACK_SIZE: usize = 512 << 10;
 
 /// Runs `future` to completion on the calling thread if possible, otherwise on a new thread.
 pub fn block_on<T: Send + 'static>(future: impl Future<Output = T> + Send + 'static) -> Result<T> {
-    callback::refuse_to_block()?;
+    callback::check_may_block()?;
     if can_start_runtime() {
         return drive(future);
     }

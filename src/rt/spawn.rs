@@ -14,7 +14,7 @@ pub fn spawn(task: impl Future<Output = ()> + Send + 'static) {
 #[expect(clippy::disallowed_methods, reason = "this is the wrapper that other code must use")]
 fn spawn_boxed(task: Pin<Box<dyn Future<Output = ()> + Send>>) {
     #[cfg(unix)]
-    if poll_set::is_here() {
+    if poll_set::is_on_lane() {
         poll_set::with(|set| set.tasks.push(task));
         return;
     }

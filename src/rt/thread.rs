@@ -43,7 +43,7 @@ pub struct JoinableThread {
 impl JoinableThread {
     pub fn start(name: &str, body: impl FnOnce() + Send + 'static) -> io::Result<Arc<JoinableThread>> {
         let alive = Arc::<WaitGroup>::default();
-        let running = alive.enter_for_long();
+        let running = alive.enter_owned();
         let handle = spawn(name, move || {
             let _running = running;
             body();
@@ -53,7 +53,7 @@ impl JoinableThread {
 
     /// Waits for the thread to exit and returns whether it did by `until`.
     pub fn join_until(&self, until: Option<Instant>) -> bool {
-        if self.alive.wait_until_none(until) > 0 {
+        if self.alive.wait_for_zero(until) > 0 {
             return false;
         }
         // Only joining ensures that its stack is freed and its last descriptors are closed. Hold the lock, so that

@@ -17,15 +17,15 @@ pub struct WaitGroup {
 }
 
 impl WaitGroup {
-    pub fn enter(&self) -> Entered<'_> {
+    pub fn enter(&self) -> WaitGuard<'_> {
         self.count.fetch_add(1, Ordering::SeqCst);
-        Entered(self)
+        WaitGuard(self)
     }
 
     /// Like `enter`, for a call that outlives the function that started it.
-    pub fn enter_for_long(self: &Arc<WaitGroup>) -> EnteredForLong {
+    pub fn enter_owned(self: &Arc<WaitGroup>) -> OwnedWaitGuard {
         self.count.fetch_add(1, Ordering::SeqCst);
-        EnteredForLong(self.clone())
+        OwnedWaitGuard(self.clone())
     }
 
     fn remove_one(&self) {
@@ -38,7 +38,7 @@ impl WaitGroup {
     }
 
     /// Waits for the count to reach zero. Returns 0, or the number of calls still running at `until`.
-    pub fn wait_until_none(&self, until: Option<Instant>) -> usize {
+    pub fn wait_for_zero(&self, until: Option<Instant>) -> usize {
         self.is_awaited.store(true, Ordering::SeqCst);
         let lock = self.lock.lock().unwrap_or_else(PoisonError::into_inner);
         // Return the count that ended the wait. A call that enters after it reached zero does not count.
@@ -51,17 +51,17 @@ impl WaitGroup {
     }
 }
 
-pub struct Entered<'a>(&'a WaitGroup);
+pub struct WaitGuard<'a>(&'a WaitGroup);
 
-impl Drop for Entered<'_> {
+impl Drop for WaitGuard<'_> {
     fn drop(&mut self) {
         self.0.remove_one();
     }
 }
 
-pub struct EnteredForLong(Arc<WaitGroup>);
+pub struct OwnedWaitGuard(Arc<WaitGroup>);
 
-impl Drop for EnteredForLong {
+impl Drop for OwnedWaitGuard {
     fn drop(&mut self) {
         self.0.remove_one();
     }
@@ -78,9 +78,9 @@ mod tests {
     fn who_waits_is_told_when_the_last_one_goes() {
         for _ in 0..200 {
             let running = Arc::new(WaitGroup::default());
-            let calls: Vec<_> = (0..3).map(|_| running.enter_for_long()).collect();
+            let calls: Vec<_> = (0..3).map(|_| running.enter_owned()).collect();
             let threads: Vec<_> = calls.into_iter().map(|call| thread::spawn(move || drop(call))).collect();
-            assert_eq!(running.wait_until_none(None), 0);
+            assert_eq!(running.wait_for_zero(None), 0);
             threads.into_iter().for_each(|thread| thread.join().expect("no panic"));
         }
     }
@@ -97,7 +97,7 @@ mod tests {
             }
         });
         for _ in 0..20_000 {
-            assert_eq!(running.wait_until_none(None), 0);
+            assert_eq!(running.wait_for_zero(None), 0);
         }
         stop.store(true, Ordering::Relaxed);
         other.join().expect("no panic");
@@ -107,6 +107,6 @@ mod tests {
     fn those_that_do_not_go_in_time_are_counted() {
         let running = WaitGroup::default();
         let _calls = (running.enter(), running.enter());
-        assert_eq!(running.wait_until_none(Some(Instant::now() + Duration::from_millis(5))), 2);
+        assert_eq!(running.wait_for_zero(Some(Instant::now() + Duration::from_millis(5))), 2);
     }
 }

@@ -62,22 +62,22 @@ pub fn advice(code: i32) -> &'static str {
 }
 
 /// The error for a refusal by the key store, over either API.
-pub fn refused_by_the_store(server: ServerError, endpoint: &str) -> Error {
+pub fn store_refusal(server: ServerError, endpoint: &str) -> Error {
     Error::new(Status::Api, api_message(&server, endpoint)).with_server(server).at(endpoint)
 }
 
 /// The advice for "Insufficient credentials", which etcd reports for missing, unknown and unprivileged users alike.
-pub const NEEDS_ROOT: &str = "auth is enabled and this call needs a user with the role root: \
+pub const NEEDS_ROOT_ADVICE: &str = "auth is enabled and this call needs a user with the role root: \
                               check name and password that etcd_config_set_credentials got";
 
 fn api_message(server: &ServerError, endpoint: &str) -> String {
     let advice = advice(server.code);
     let separator = if advice.is_empty() { "" } else { "; " };
-    format!("{} at {endpoint}{separator}{advice}", words(server))
+    format!("{} at {endpoint}{separator}{advice}", format_server_error(server))
 }
 
 /// Formats an etcd error as Go does: `100: Key not found (/foo) [18]`.
-pub fn words(server: &ServerError) -> String {
+pub fn format_server_error(server: &ServerError) -> String {
     let code = if server.code == 0 { String::new() } else { format!("{}: ", server.code) };
     let cause = if server.cause.is_empty() { String::new() } else { format!(" ({})", truncated(&server.cause)) };
     let index = if server.code == 0 { String::new() } else { format!(" [{}]", server.index) };

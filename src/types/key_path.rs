@@ -4,14 +4,14 @@ use crate::common::error::{Error, Result};
 use crate::common::percent;
 
 /// The HTTP libraries of clients and servers do not support longer request targets.
-pub const LONGEST: usize = 60_000;
+pub const MAX_PATH_BYTES: usize = 60_000;
 
 /// Joins `prefix` and `key` into an encoded URL path. Resolves empty segments, `.` and `..` within the key as Go does,
 /// but rejects a key that would escape the prefix (in Go, "../members" reaches `/v2/members`).
 pub fn encoded(argument: &str, prefix: &str, key: &str) -> Result<String> {
     // Reject an oversized key before allocating for it.
-    if key.len() > LONGEST {
-        let why = format_args!("has {} bytes; at most {LONGEST} can be sent", key.len());
+    if key.len() > MAX_PATH_BYTES {
+        let why = format_args!("has {} bytes; at most {MAX_PATH_BYTES} can be sent", key.len());
         return Err(Error::invalid_argument(argument, why));
     }
     let mut path = Vec::with_capacity(prefix.len() + key.len() + 8);
@@ -32,8 +32,8 @@ pub fn encoded(argument: &str, prefix: &str, key: &str) -> Result<String> {
     if key.ends_with('/') {
         path.push(b'/');
     }
-    if path.len() > LONGEST {
-        let why = format_args!("has {} bytes as a URL path; at most {LONGEST} can be sent", path.len());
+    if path.len() > MAX_PATH_BYTES {
+        let why = format_args!("has {} bytes as a URL path; at most {MAX_PATH_BYTES} can be sent", path.len());
         return Err(Error::invalid_argument(argument, why));
     }
     Ok(percent::ascii(path))

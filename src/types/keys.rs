@@ -8,7 +8,7 @@ use crate::common::error::{Effect, Error, Result};
 use crate::common::memory;
 
 /// Names `prev_value` in out-of-memory errors.
-pub const COMPARED: &str = "a value to compare with";
+pub const PREV_VALUE_LABEL: &str = "a value to compare with";
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum PrevExist {
@@ -186,11 +186,12 @@ impl OwnedOperation {
 
 impl Operation<'_> {
     /// Copies the arguments. Fails if memory runs out.
-    pub fn kept(&self) -> Result<OwnedOperation> {
+    pub fn try_to_owned(&self) -> Result<OwnedOperation> {
         let copy_key = |key: &str| memory::copy(key, "a key");
         let copy_value = |value: &[u8]| memory::copy_bytes(value, "a value");
-        let copy_prev_value =
-            |value: &Option<Vec<u8>>| value.as_deref().map(|value| memory::copy_bytes(value, COMPARED)).transpose();
+        let copy_prev_value = |value: &Option<Vec<u8>>| {
+            value.as_deref().map(|value| memory::copy_bytes(value, PREV_VALUE_LABEL)).transpose()
+        };
         Ok(match *self {
             Operation::Get { key, options } => OwnedOperation::Get { key: copy_key(key)?, options: *options },
             Operation::Set { key, value, options } => {

@@ -105,7 +105,7 @@ impl Response {
         self.was_resent
     }
 
-    pub fn resent(self, was_resent: bool) -> Response {
+    pub fn with_resent(self, was_resent: bool) -> Response {
         Response { was_resent, ..self }
     }
 
@@ -114,7 +114,7 @@ impl Response {
         self.more_follow
     }
 
-    pub fn followed(self, more_follow: bool) -> Response {
+    pub fn with_more_follow(self, more_follow: bool) -> Response {
         Response { more_follow, ..self }
     }
 
@@ -191,7 +191,7 @@ impl Response {
     }
 
     /// The resync event for a watched key that does not exist.
-    pub fn resync_of_nothing(index: u64, cluster_id: &[u8]) -> Result<Response> {
+    pub fn empty_resync(index: u64, cluster_id: &[u8]) -> Result<Response> {
         Builder::with_text_capacity(RESYNC.len())?.finish(index, cluster_id).and_then(Response::into_resync)
     }
 
@@ -232,7 +232,7 @@ impl Builder {
     /// The size of the server's response is enough for `bytes`, because the text in it is never longer.
     pub fn with_text_capacity(bytes: usize) -> Result<Builder> {
         // The first byte is the empty text that absent spans point to.
-        let mut text = memory::list(bytes.saturating_add(64), "the text of an answer")?;
+        let mut text = memory::vec_with_capacity(bytes.saturating_add(64), "the text of an answer")?;
         text.push(0);
         let response = Response { text, ..Response::default() };
         Ok(Builder { response, children_left: usize::MAX, max_text_bytes: usize::MAX, pending: Vec::new() })
@@ -240,7 +240,7 @@ impl Builder {
 
     /// Like `with_text_capacity`, but allows at most `additional` more bytes, for directory names that the client
     /// derives.
-    pub fn with_text_capacity_and_more(bytes: usize, additional: usize) -> Result<Builder> {
+    pub fn with_text_limit(bytes: usize, additional: usize) -> Result<Builder> {
         Ok(Builder { max_text_bytes: bytes.saturating_add(additional), ..Builder::with_text_capacity(bytes)? })
     }
 
@@ -286,7 +286,7 @@ impl Builder {
             let text = "the names of all directories in an answer are together longer than an answer may be";
             return Err(Error::new(Status::TooLarge, text));
         }
-        memory::grow(&mut self.response.text, additional, "the text of an answer")
+        memory::reserve(&mut self.response.text, additional, "the text of an answer")
     }
 
     /// Removes the last `bytes` bytes of an unfinished text.
@@ -311,7 +311,7 @@ impl Builder {
     }
 
     pub fn add_lifetime(&mut self, ttl: i64, expiration: Option<Expiration>) -> Result<Lifetime> {
-        memory::grow(&mut self.response.lifetimes, 1, NODES)?;
+        memory::reserve(&mut self.response.lifetimes, 1, NODES)?;
         self.response.lifetimes.push((ttl, expiration));
         checked_u32(self.response.lifetimes.len()).map(Lifetime)
     }
@@ -322,13 +322,13 @@ impl Builder {
     }
 
     /// Reserves space for `count` more children. The count is an estimate, so a failed allocation is ignored.
-    pub fn expect_children(&mut self, count: usize) {
-        drop(memory::grow(&mut self.pending, count, NODES));
+    pub fn reserve_children(&mut self, count: usize) {
+        drop(memory::reserve(&mut self.pending, count, NODES));
     }
 
     #[inline]
     pub fn add_child(&mut self, node: Node) -> Result<()> {
-        memory::grow(&mut self.pending, 1, NODES)?;
+        memory::reserve(&mut self.pending, 1, NODES)?;
         self.children_left = self.children_left.checked_sub(1).ok_or_else(too_many_nodes)?;
         self.pending.push(node);
         Ok(())
@@ -342,7 +342,7 @@ impl Builder {
             // A flat listing. Swapping avoids holding two copies of it.
             std::mem::swap(&mut self.pending, &mut self.response.nodes);
         } else {
-            memory::grow(&mut self.response.nodes, self.pending.len() - begin, NODES)?;
+            memory::reserve(&mut self.response.nodes, self.pending.len() - begin, NODES)?;
             self.response.nodes.extend(self.pending.drain(begin..));
         }
         Ok(Children { start, count })

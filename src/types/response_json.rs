@@ -16,7 +16,7 @@ use crate::common::memory;
 pub fn json(response: &Response) -> Option<Vec<u8>> {
     let mut json = Json(Vec::new());
     push_response(&mut json, response).ok()?;
-    memory::grow(&mut json.0, 1, JSON).ok()?;
+    memory::reserve(&mut json.0, 1, JSON).ok()?;
     Some(json.0)
 }
 
@@ -33,7 +33,7 @@ impl Json {
 
 impl Write for Json {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        memory::grow(&mut self.0, bytes.len(), JSON).map_err(|_| io::ErrorKind::OutOfMemory)?;
+        memory::reserve(&mut self.0, bytes.len(), JSON).map_err(|_| io::ErrorKind::OutOfMemory)?;
         self.0.extend_from_slice(bytes);
         Ok(bytes.len())
     }
@@ -86,7 +86,7 @@ fn push_node(json: &mut Json, response: &Response, node: &Node) -> io::Result<()
         }
         push_name(json, "nodes")?;
         json.push_str("[")?;
-        memory::grow(&mut steps, children.len() + 1, JSON).map_err(|_| io::ErrorKind::OutOfMemory)?;
+        memory::reserve(&mut steps, children.len() + 1, JSON).map_err(|_| io::ErrorKind::OutOfMemory)?;
         steps.push(Step::End(node));
         let begin = |(position, node)| Step::Begin { node, is_first: position == 0 };
         steps.extend(children.iter().enumerate().rev().map(begin));

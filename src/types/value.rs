@@ -12,7 +12,7 @@ use crate::common::status::Status;
 pub enum Value {
     /// A raw response. The thread that takes it parses it, to spare the background thread, which serves all
     /// connections.
-    Unread(Box<dyn FnOnce() -> Result<Response> + Send>),
+    Unparsed(Box<dyn FnOnce() -> Result<Response> + Send>),
     /// A result from v3, possibly assembled from several responses.
     Response(Box<Response>),
     /// A v3 response that is not decoded yet.
@@ -31,7 +31,7 @@ pub enum Value {
 impl Value {
     pub fn into_response(self) -> Result<Response> {
         match self {
-            Value::Unread(parse) => parse(),
+            Value::Unparsed(parse) => parse(),
             Value::Response(response) => Ok(*response),
             other => Err(wrong_type(other)),
         }

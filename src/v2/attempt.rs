@@ -42,7 +42,7 @@ pub struct HttpAttempt<'a> {
 }
 
 impl Attempt for HttpAttempt<'_> {
-    type Answer = HttpResponse;
+    type Response = HttpResponse;
 
     async fn run(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<HttpResponse, Failed> {
         if self.caller.config().refuse_isolated && self.request.is_plain_read() {
@@ -50,7 +50,7 @@ impl Attempt for HttpAttempt<'_> {
                 .await
                 .map_err(Failed::NotSent)?;
         }
-        if keys::refresh::is_refresh(self.request) && !self.caller.cluster.knows_refreshes.load(Ordering::Relaxed) {
+        if keys::refresh::is_refresh(self.request) && !self.caller.cluster.supports_refresh.load(Ordering::Relaxed) {
             boxed_cold(|| self.require_refresh_support(endpoint, budget)).await?;
         }
         let (streaming, target) = self.send_streaming(endpoint, budget, progress).await?;
@@ -89,7 +89,7 @@ impl<'a> HttpAttempt<'a> {
 
     /// Marks the body of a successful response as an open-ended stream of events.
     pub fn with_streaming_body(self) -> HttpAttempt<'a> {
-        HttpAttempt { session: Session { body_lasts: true, ..self.session }, ..self }
+        HttpAttempt { session: Session { long_lived_body: true, ..self.session }, ..self }
     }
 
     /// Sends the request and follows redirects. Returns once the head of the final response has arrived.
@@ -109,7 +109,8 @@ impl<'a> HttpAttempt<'a> {
             let streaming = match sent {
                 Ok(streaming) => streaming,
                 Err(failure) => {
-                    let explained = boxed_cold(|| self.session.connector.explained(failure, &target.origin)).await;
+                    let explained =
+                        boxed_cold(|| self.session.connector.explain_failure(failure, &target.origin)).await;
                     return Err(boxed_cold(|| self.classify_send_failure(explained, &target, endpoint, budget)).await);
                 }
             };
@@ -117,7 +118,7 @@ impl<'a> HttpAttempt<'a> {
                 return Ok((streaming, target));
             }
             let completed = self.session.read_body(streaming, &target, progress).await;
-            let response = completed.map_err(|failure| Failed::of(failure, self.request.effect))?;
+            let response = completed.map_err(|failure| Failed::classify(failure, self.request.effect))?;
             // A redirect means that this server did not act on the request.
             let next =
                 redirect::next_target(&target, &response, followed, self.caller.config().max_redirects, |origin| {
@@ -139,7 +140,7 @@ impl<'a> HttpAttempt<'a> {
         progress: &Progress,
     ) -> Result<HttpResponse, Failed> {
         let completed = self.session.read_body(streaming, target, progress).await;
-        let response = completed.map_err(|failure| Failed::of(failure, self.request.effect))?;
+        let response = completed.map_err(|failure| Failed::classify(failure, self.request.effect))?;
         if response.http_status < 400 {
             return Ok(response);
         }
@@ -165,7 +166,7 @@ impl<'a> HttpAttempt<'a> {
     fn expected_cluster(&self, origin: &Origin, from: &Target, redirect: &HttpResponse) -> Option<ClusterId> {
         match self.endpoints.list().iter().find(|endpoint| **endpoint.origin() == *origin) {
             Some(known) => known.cluster(),
-            None => from.cluster.or_else(|| ClusterId::of(&redirect.headers)),
+            None => from.cluster.or_else(|| ClusterId::from_headers(&redirect.headers)),
         }
     }
 
@@ -195,7 +196,7 @@ impl<'a> HttpAttempt<'a> {
             Ok(response) => match keys::refresh::unsupported_error(&response, endpoint) {
                 Some(error) => Err(Failed::Final(error)),
                 None => {
-                    self.caller.cluster.knows_refreshes.store(response.http_status < 500, Ordering::Relaxed);
+                    self.caller.cluster.supports_refresh.store(response.http_status < 500, Ordering::Relaxed);
                     Ok(())
                 }
             },
@@ -242,8 +243,10 @@ impl<'a> HttpAttempt<'a> {
             let pending = error.server().is_some_and(|server| server.code == failure::RAFT_INTERNAL);
             return Err(if pending { Failed::Pending(error) } else { Failed::Unknown(error) });
         }
-        if tls::alerts::is_refusal_of_plain_text(&response) {
-            return Err(Failed::NotSent(tls::alerts::wants_tls(&target.origin).with_http_status(response.http_status)));
+        if tls::alerts::is_plaintext_rejected(&response) {
+            return Err(Failed::NotSent(
+                tls::alerts::tls_required(&target.origin).with_http_status(response.http_status),
+            ));
         }
         if self.request.path != version::PATH && not_served::is_not_served(&response) {
             return Err(boxed_cold(|| self.diagnose_missing_v2(endpoint, target, budget)).await);
@@ -259,12 +262,12 @@ impl<'a> HttpAttempt<'a> {
         budget: &Budget,
     ) -> Failed {
         let (Failure::NotSent(error) | Failure::Unknown(error)) = &failure;
-        let is_cut_off = error.status() == Status::Io || tls::alerts::refuses_the_protocol(error);
-        let may_be_grpc = is_cut_off && self.caller.cluster.protocol.now() == Protocol::Auto;
-        if may_be_grpc && self.session.connector.speaks_http2_alone(&target.origin).await {
-            return self.not_served(explain::by_grpc(target), endpoint, budget).await;
+        let is_cut_off = error.status() == Status::Io || tls::alerts::is_alpn_rejected(error);
+        let may_be_grpc = is_cut_off && self.caller.cluster.protocol.get() == Protocol::Auto;
+        if may_be_grpc && self.session.connector.speaks_only_http2(&target.origin).await {
+            return self.not_served(explain::grpc_only_error(target), endpoint, budget).await;
         }
-        match Failed::of(failure, self.request.effect) {
+        match Failed::classify(failure, self.request.effect) {
             Failed::NotSent(error) if error.status() == Status::ApiNotServed => {
                 self.not_served(error, endpoint, budget).await
             }
@@ -275,11 +278,12 @@ impl<'a> HttpAttempt<'a> {
     /// Decides whether to fail over, since another member may serve the API. While the protocol is undecided, all other
     /// endpoints are checked at once: if none serves v2, failover would only wait for the unresponsive ones.
     async fn not_served(&self, error: Error, endpoint: &Endpoint, budget: &Budget) -> Failed {
-        let protocol = self.caller.cluster.protocol.now();
+        let protocol = self.caller.cluster.protocol.get();
         if protocol == Protocol::V2 && self.caller.config().protocol == Protocol::Auto {
             return Failed::NotSent(not_served::no_longer_served(&error));
         }
-        let others = || self.endpoints.list().iter().filter(|other| !other.is_same_place(endpoint)).cloned().collect();
+        let others =
+            || self.endpoints.list().iter().filter(|other| !other.is_same_endpoint(endpoint)).cloned().collect();
         match protocol == Protocol::Auto && !served_elsewhere::is_served(self.session, others(), budget.deadline).await
         {
             true => Failed::Final(error),

@@ -71,7 +71,7 @@ fn user_update(user: &str, verb: &str, roles: &[impl AsRef<str>]) -> Result<Requ
     reject_empty("roles", roles)?;
     let (name, roles) = (json_writer::string(user)?, json_writer::list(roles.iter().map(AsRef::as_ref))?);
     let parts = ["{\"user\":", &name, ",\"roles\":null,\"", verb, "\":", &roles, "}"];
-    Ok(Request::write(Method::PUT, path, Some(memory::joined(&parts, "a request")?)))
+    Ok(Request::write(Method::PUT, path, Some(memory::concat(&parts, "a request")?)))
 }
 
 pub fn role_add(role: &str) -> Result<Request> {
@@ -113,7 +113,7 @@ fn role_put(path: String, role: &str, change: &[&str]) -> Result<Request> {
     let name = json_writer::string(role)?;
     let none = "{\"kv\":{\"read\":null,\"write\":null}}";
     let parts = [&["{\"role\":", &name, ",\"permissions\":", none], change, &["}"]].concat();
-    Ok(Request::write(Method::PUT, path, Some(memory::joined(&parts, "a request")?)))
+    Ok(Request::write(Method::PUT, path, Some(memory::concat(&parts, "a request")?)))
 }
 
 fn require_password(password: &str) -> Result<&str> {

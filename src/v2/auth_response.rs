@@ -10,7 +10,7 @@ use crate::types::api_code;
 use crate::types::role::RolePrefixes;
 
 /// Decodes a success that needs no body. A body that is not JSON does not come from etcd.
-pub fn done(response: &HttpResponse, info: RequestInfo<'_>) -> Result<()> {
+pub fn expect_success(response: &HttpResponse, info: RequestInfo<'_>) -> Result<()> {
     expect_status(response, info, &[200, 201])?;
     if response.body.trim_ascii().is_empty() {
         return Ok(());
@@ -49,7 +49,7 @@ pub fn user_changed(response: &HttpResponse, info: RequestInfo<'_>, user: &str) 
     expect_name(response, info, "user", user)
 }
 
-pub fn role_made(response: &HttpResponse, info: RequestInfo<'_>, role: &str) -> Result<()> {
+pub fn role_created(response: &HttpResponse, info: RequestInfo<'_>, role: &str) -> Result<()> {
     expect_status(response, info, &[200, 201])?;
     expect_name(response, info, "role", role)
 }
@@ -113,7 +113,7 @@ fn expect_status(response: &HttpResponse, info: RequestInfo<'_>, success: &[u16]
 fn advice(http_status: u16, server: &ServerError) -> &'static str {
     let mentions = |text: &str| server.message.contains(text);
     match http_status {
-        401 => api_code::NEEDS_ROOT,
+        401 => api_code::NEEDS_ROOT_ADVICE,
         _ if mentions("No root user") => "call etcd_auth_user_add for the user root first",
         _ if mentions("delete root user") => "disable auth first",
         _ if mentions("is root role") => "the role root may do everything and cannot be changed or removed",

@@ -3,8 +3,8 @@
 use super::attempt::HttpAttempt;
 use super::failure::RequestInfo;
 use crate::cluster::call;
-use crate::cluster::call::{Answered, CallInfo, Destination};
-use crate::cluster::caller::{Boxed, Caller};
+use crate::cluster::call::{Answered, CallInfo};
+use crate::cluster::caller::{Boxed, Caller, Destination};
 use crate::common::error::Result;
 use crate::net::message::{HttpResponse, Request};
 
@@ -23,7 +23,7 @@ pub async fn run_unboxed(caller: Caller, destination: Destination, request: Requ
     let Destination { endpoints, with_credentials } = destination;
     let attempt = HttpAttempt::new(&caller, &request, &endpoints);
     let attempt = if with_credentials { attempt } else { attempt.without_credentials() };
-    let info = CallInfo { effect: request.effect, text: request.path.as_bytes() };
+    let info = CallInfo { effect: request.effect, fault_text: request.path.as_bytes() };
     call::run(&caller, &attempt, info, &endpoints).await
 }
 
@@ -36,7 +36,7 @@ pub fn run_and_decode<T: Send + 'static>(
     Box::pin(async move {
         let effect = request.effect;
         let answered = run(&caller, request).await?;
-        let result = decode(&answered.answer, RequestInfo { endpoint: &answered.endpoint, effect });
-        result.map_err(|error| answered.explain(error))
+        let result = decode(&answered.response, RequestInfo { endpoint: &answered.endpoint, effect });
+        result.map_err(|error| answered.annotate(error))
     })
 }

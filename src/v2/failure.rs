@@ -9,7 +9,7 @@ use crate::common::status::Status;
 use crate::net::message::{HttpResponse, Target};
 use crate::types::api_code;
 pub use crate::types::api_code::RAFT_INTERNAL;
-use crate::types::api_code::{refused_by_the_store, words};
+use crate::types::api_code::{format_server_error, store_refusal};
 
 /// The error for an unsuccessful response with a status below 500.
 pub fn refusal(response: &HttpResponse, endpoint: &str, effect: Effect) -> Error {
@@ -21,7 +21,7 @@ pub fn refusal(response: &HttpResponse, endpoint: &str, effect: Effect) -> Error
             // With any HTTP status, this code means that the cluster had not decided yet.
             let pending = server.code == RAFT_INTERNAL && effect.is_write();
             let outcome = if pending { Outcome::MaybeApplied } else { Outcome::NotApplied };
-            refused_by_the_store(server, endpoint).with_outcome(outcome)
+            store_refusal(server, endpoint).with_outcome(outcome)
         }
         _ => {
             let text = format!(
@@ -53,7 +53,11 @@ pub fn refusal_without_code(
         Ok(Some(server)) if server.code == 0 && response.http_status >= 400 => {
             let advice = advice(response.http_status, &server);
             let separator = if advice.is_empty() { "" } else { "; " };
-            let text = format!("{} at {}{separator}{advice}", words(&server).trim_end_matches('.'), info.endpoint);
+            let text = format!(
+                "{} at {}{separator}{advice}",
+                format_server_error(&server).trim_end_matches('.'),
+                info.endpoint
+            );
             Error::new(status, text).with_server(server).at(info.endpoint).with_http_status(response.http_status)
         }
         _ => refusal(response, info.endpoint, info.effect),
@@ -106,7 +110,7 @@ pub fn server_failure(response: &HttpResponse, target: &Target) -> Error {
         Err(error) => return error.at(&endpoint).with_http_status(response.http_status),
     };
     let detail = match &server {
-        Some(server) => format!(": {}", words(server)),
+        Some(server) => format!(": {}", format_server_error(server)),
         None if response.body.is_empty() => String::new(),
         None => format!(": {}", excerpt(&response.body)),
     };
@@ -168,6 +172,13 @@ pub fn excerpt(body: &[u8]) -> String {
     let line = one_line(&start);
     let more = if body.len() > MAX_BYTES { "..." } else { "" };
     format!("'{}{more}'", line.trim())
+}
+
+const EVENT_INDEX_CLEARED: i32 = 401;
+
+/// True if the requested index has dropped out of the history.
+pub fn is_history_cleared(refusal: &Error) -> bool {
+    refusal.server().is_some_and(|server| server.code == EVENT_INDEX_CLEARED)
 }
 
 #[cfg(test)]

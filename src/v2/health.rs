@@ -31,7 +31,7 @@ fn healthy(response: &HttpResponse) -> Option<bool> {
 }
 
 pub fn decode(answered: &Answered) -> Result<bool> {
-    let (response, endpoint) = (&answered.answer, &answered.endpoint);
+    let (response, endpoint) = (&answered.response, &answered.endpoint);
     // The body decides, but "healthy" counts only with status 200.
     match (response.http_status, healthy(response)) {
         (200, Some(healthy)) => Ok(healthy),

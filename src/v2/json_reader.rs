@@ -5,7 +5,7 @@ use std::iter;
 
 use crate::common::error::Error;
 use crate::common::memory;
-use crate::common::memory::Small;
+use crate::common::memory::SmallAllocations;
 use crate::common::status::Status;
 
 /// Maximum nesting of objects and lists. etcd uses four levels.
@@ -27,7 +27,7 @@ const MAX_LIST_BYTES: usize = 64 << 20;
 
 /// Decodes each entry of a list with `read`. A missing list counts as empty, as in Go.
 pub fn list<'a, T>(list: Option<Value<'a>>, read: impl Fn(Value<'a>) -> ReadResult<T>) -> ReadResult<Vec<T>> {
-    let (mut items, mut small) = (Vec::new(), Small::default());
+    let (mut items, mut small) = (Vec::new(), SmallAllocations::default());
     let Some(list) = list.filter(|list| !list.is_null()) else { return Ok(items) };
     for entry in list.entries().ok_or(ReadError::Missing)? {
         if items.len() >= MAX_LIST_BYTES / size_of::<T>() {
@@ -36,7 +36,7 @@ pub fn list<'a, T>(list: Option<Value<'a>>, read: impl Fn(Value<'a>) -> ReadResu
         }
         small.add(entry.0.len(), ALLOCATION_LABEL).map_err(ReadError::Failed)?;
         let entry = read(entry)?;
-        memory::grow(&mut items, 1, ALLOCATION_LABEL).map_err(ReadError::Failed)?;
+        memory::reserve(&mut items, 1, ALLOCATION_LABEL).map_err(ReadError::Failed)?;
         items.push(entry);
     }
     Ok(items)
@@ -119,7 +119,7 @@ impl<'a> Value<'a> {
     pub fn text(self) -> ReadResult<String> {
         let mut raw = self.inside(b'"').ok_or(ReadError::Missing)?;
         // Unescaping never makes a string longer.
-        let mut text = memory::list(raw.0.len(), ALLOCATION_LABEL).map_err(ReadError::Failed)?;
+        let mut text = memory::vec_with_capacity(raw.0.len(), ALLOCATION_LABEL).map_err(ReadError::Failed)?;
         raw.string(&mut |piece| text.extend_from_slice(piece)).ok_or(ReadError::Missing)?;
         String::from_utf8(text).map_err(|_| ReadError::Missing)
     }

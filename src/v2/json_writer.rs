@@ -3,7 +3,7 @@
 use crate::common::error::Result;
 use crate::common::memory;
 
-/// Appends `text` as a JSON string. Beyond what JSON requires, Go escapes `<`, `>`, `&`, U+2028 and U+2029.
+/// Appends `string_with_capacity` as a JSON string. Beyond what JSON requires, Go escapes `<`, `>`, `&`, U+2028 and U+2029.
 pub fn push_string(into: &mut String, text: &str) {
     into.push('"');
     for character in text.chars() {
@@ -23,14 +23,14 @@ pub fn push_string(into: &mut String, text: &str) {
 }
 
 pub fn string(text: &str) -> Result<String> {
-    let mut json = memory::text(max_encoded_len(text), "a request")?;
+    let mut json = memory::string_with_capacity(max_encoded_len(text), "a request")?;
     push_string(&mut json, text);
     Ok(json)
 }
 
 pub fn list<'a>(texts: impl IntoIterator<Item = &'a str> + Clone) -> Result<String> {
     let length = texts.clone().into_iter().map(|text| max_encoded_len(text) + 1).sum::<usize>() + 2;
-    let mut json = memory::text(length, "a request")?;
+    let mut json = memory::string_with_capacity(length, "a request")?;
     json.push('[');
     for text in texts {
         if json.len() > 1 {
@@ -42,7 +42,7 @@ pub fn list<'a>(texts: impl IntoIterator<Item = &'a str> + Clone) -> Result<Stri
     Ok(json)
 }
 
-/// An upper bound on the length of `text` as a JSON string.
+/// An upper bound on the length of `string_with_capacity` as a JSON string.
 fn max_encoded_len(text: &str) -> usize {
     let max_len = |byte: u8| match byte {
         // An escape takes up to six bytes. U+2028 and U+2029 have three bytes each, hence two per byte.

@@ -34,6 +34,6 @@ pub fn update(id: &str, peer_urls: &[impl AsRef<str>]) -> Result<Request> {
 
 fn write(method: Method, path: String, peer_urls: Option<&[String]>) -> Result<Request> {
     let list = peer_urls.map(|urls| json_writer::list(urls.iter().map(String::as_str))).transpose()?;
-    let body = list.map(|list| memory::joined(&["{\"peerURLs\":", &list, "}"], "a request")).transpose()?;
+    let body = list.map(|list| memory::concat(&["{\"peerURLs\":", &list, "}"], "a request")).transpose()?;
     Ok(Request::write(method, path, body))
 }

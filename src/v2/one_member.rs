@@ -63,7 +63,7 @@ async fn send_and_wait(
     let progress = Progress::default();
     let sending = clock::timeout(timeout, attempt.send_streaming(endpoint, &budget, &progress));
     let (mut streaming, target) = sending.await.map_err(timed_out)?.map_err(Failed::into_error)?;
-    match clock::timeout(body_timeout, streaming.begin(&target)).await {
+    match clock::timeout(body_timeout, streaming.wait_for_body(&target)).await {
         Ok(begun) => begun?,
         Err(_) => return Ok(WatchReply::Pending(Box::new((streaming, target)))),
     }

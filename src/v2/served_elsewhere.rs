@@ -42,10 +42,10 @@ async fn is_served_by(session: Session<'_>, endpoint: &Endpoint, timeout: Durati
     let target = endpoint.request_target(endpoint.path_and_query(&request.path, &request.query));
     let limit = Some(timeout);
     let budget =
-        Budget { deadline: None, share: None, header_timeout: limit, connect_timeout: limit, may_resend: true };
+        Budget { deadline: None, share_end: None, header_timeout: limit, connect_timeout: limit, may_resend: true };
     // Separate progress: this request does not affect the call's outcome.
     let progress = Progress::default();
-    let session = Session { body_lasts: false, ..session };
+    let session = Session { long_lived_body: false, ..session };
     let response = session.send(&request, &target, &budget, &progress).await;
     response.is_ok_and(|response| !not_served::is_not_served(&response))
 }

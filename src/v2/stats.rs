@@ -34,12 +34,12 @@ pub fn request(kind: Kind) -> Request {
 
 /// Only the leader has the leader statistics: a follower responds with 403 "not current leader".
 pub fn is_not_leader(kind: Kind, answered: &Answered) -> bool {
-    kind == Kind::Leader && answered.answer.http_status == 403
+    kind == Kind::Leader && answered.response.http_status == 403
 }
 
 /// Returns the server's JSON as it is, after checking only that it is one valid document.
 pub fn decode(answered: &Answered) -> Result<String> {
-    let (response, endpoint) = (&answered.answer, &answered.endpoint);
+    let (response, endpoint) = (&answered.response, &answered.endpoint);
     if response.http_status != 200 {
         return Err(failure::refusal(response, endpoint, Effect::Read));
     }

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use super::login::Logins;
 use super::procedure::{GrpcAttempt, Procedure};
 use super::watch::slots::WatchSlots;
-use crate::cluster::call::{Answered, CallInfo, Destination};
-use crate::cluster::caller::Caller;
+use crate::cluster::call::{Answered, CallInfo};
+use crate::cluster::caller::{Caller, Destination};
 use crate::cluster::config::Config;
 use crate::cluster::{Cluster, call};
 use crate::common::error::{Outcome, Result};
@@ -52,8 +52,8 @@ impl Api {
     pub async fn run(&self, procedure: &dyn Procedure) -> Result<Value> {
         let answered = self.run_at(&self.caller.all_endpoints(), procedure).await?;
         let was_resent = answered.outcome != Outcome::NotApplied;
-        Ok(match answered.answer {
-            Value::Response(response) => Value::Response(Box::new(response.resent(was_resent))),
+        Ok(match answered.response {
+            Value::Response(response) => Value::Response(Box::new(response.with_resent(was_resent))),
             value => value,
         })
     }
@@ -63,11 +63,11 @@ impl Api {
         let Destination { endpoints, with_credentials } = destination;
         let with_credentials = *with_credentials;
         let attempt = GrpcAttempt { api: self, procedure, with_credentials };
-        let info = CallInfo { effect: procedure.effect(), text: procedure.subject() };
+        let info = CallInfo { effect: procedure.effect(), fault_text: procedure.subject() };
         let running = call::run(&self.caller, &attempt, info, endpoints);
-        let Answered { answer, endpoint, outcome, errors } = Box::pin(running).await?;
+        let Answered { response: answer, endpoint, outcome, errors } = Box::pin(running).await?;
         match answer {
-            Ok(answer) => Ok(Answered { answer, endpoint, outcome, errors }),
+            Ok(answer) => Ok(Answered { response: answer, endpoint, outcome, errors }),
             Err(error) => Err(error.with_outcome(outcome).with_list(errors)),
         }
     }

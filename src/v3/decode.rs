@@ -14,7 +14,7 @@ use super::messages::{
 };
 use crate::common::error::Error;
 use crate::common::memory;
-use crate::common::memory::Small;
+use crate::common::memory::SmallAllocations;
 
 /// A message of up to this length cannot decode to anything large.
 const SMALL: usize = 512;
@@ -63,7 +63,7 @@ fn decode_with_prost<M: Message + Default>(message: Bytes) -> Result<M, DecodeEr
 pub struct Decoder {
     remaining: usize,
     depth: usize,
-    texts: Small,
+    texts: SmallAllocations,
 }
 
 impl Decoder {
@@ -88,7 +88,7 @@ impl Decoder {
 
     fn push<T>(&mut self, list: &mut Vec<T>, entry: T) -> Handled {
         self.remaining = self.remaining.checked_sub(size_of::<T>()).ok_or(DecodeError::TooLarge)?;
-        memory::grow(list, 1, RESPONSE).map_err(DecodeError::Failed)?;
+        memory::reserve(list, 1, RESPONSE).map_err(DecodeError::Failed)?;
         list.push(entry);
         Ok(true)
     }

@@ -13,7 +13,7 @@ use crate::cluster::endpoint::Endpoint;
 use crate::common::credentials::Credentials;
 use crate::common::error::{Effect, Error, Outcome};
 use crate::common::log::Level;
-use crate::common::memory::over_the_limit;
+use crate::common::memory::over_limit_message;
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
 use crate::net::grpc::exchange::GrpcRequest;
@@ -102,7 +102,8 @@ impl EndpointSession<'_> {
         request: &impl Message,
         token: Option<HeaderValue>,
     ) -> Result<A> {
-        let request = GrpcRequest { method, message: encode(request)?, effect: Effect::Read, token, goes_on: false };
+        let request =
+            GrpcRequest { method, message: encode(request)?, effect: Effect::Read, token, is_streaming: false };
         let response = self.send_request(&request, &Progress::default()).await.map_err(as_not_sent)?;
         self.decode(method, response, Effect::Read)
     }
@@ -130,7 +131,7 @@ impl EndpointSession<'_> {
         loop {
             let token = login.as_ref().and_then(|login| login.token()).cloned();
             let goes_on = method == method::LEASE_KEEP_ALIVE;
-            let request = GrpcRequest { method, message: message.clone(), effect, token, goes_on };
+            let request = GrpcRequest { method, message: message.clone(), effect, token, is_streaming: goes_on };
             match (self.send_request(&request, progress).await, &login) {
                 (Err(Interrupted::Refused(refusal)), Some(_))
                     if races < MAX_RACES && login::is_auth_revision_old(&refusal) =>
@@ -176,8 +177,8 @@ impl EndpointSession<'_> {
                 })
             }
             Err(failure) => {
-                let explained = Box::pin(session.connector.explained(failure, self.endpoint.origin())).await;
-                Err(Interrupted::Failed(Failed::of(explained, request.effect)))
+                let explained = Box::pin(session.connector.explain_failure(failure, self.endpoint.origin())).await;
+                Err(Interrupted::Failed(Failed::classify(explained, request.effect)))
             }
         }
     }
@@ -208,7 +209,7 @@ fn decode_error(endpoint: &str, method: &str, why: DecodeError, effect: Effect, 
             Error::new(Status::InvalidResponse, text)
         }
         DecodeError::TooLarge => {
-            let text = format!("what the answer of {endpoint} to {method} lists is {}", over_the_limit(limit));
+            let text = format!("what the answer of {endpoint} to {method} lists is {}", over_limit_message(limit));
             Error::new(Status::TooLarge, text)
         }
         DecodeError::Failed(error) => error,

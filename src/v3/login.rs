@@ -156,7 +156,7 @@ impl EndpointSession<'_> {
             Some(_) => format!("for '{}'", one_line(credentials.username())),
             None => "in the endpoint's URL".to_owned(),
         };
-        Refusal { meaning: Some(format!("wrong user name or password {user}")), ..refusal }
+        Refusal { explanation: Some(format!("wrong user name or password {user}")), ..refusal }
     }
 
     async fn authenticate(&self, credentials: &Credentials) -> Result<Login> {
@@ -176,7 +176,7 @@ impl EndpointSession<'_> {
             let text = format!("{} has given a token that cannot be sent", self.endpoint.url());
             Error::new(Status::InvalidResponse, text).at(self.endpoint.url())
         })?;
-        self.api.cluster().secrets.note(&response.token);
+        self.api.cluster().secrets.add_temporary(&response.token);
         // Keeps the token out of debug output and HTTP/2's header tables.
         token.set_sensitive(true);
         Ok(Login { token: Some(token) })

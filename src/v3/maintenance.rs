@@ -4,7 +4,7 @@
 use super::endpoint_session::{EndpointSession, Interrupted};
 use super::messages::{RangeRequest, RangeResponse, StatusRequest, StatusResponse};
 use super::method;
-use super::procedure::{BoxedAnswer, Procedure};
+use super::procedure::{Procedure, ProcedureFuture};
 use crate::cluster::attempt::Failed;
 use crate::common::status::Status;
 use crate::types::value::Value;
@@ -13,7 +13,7 @@ use crate::types::version::ServerVersion;
 pub struct Version;
 
 impl Procedure for Version {
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> BoxedAnswer<'a> {
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let status: StatusResponse = session.send_auxiliary(method::STATUS, &StatusRequest {}).await?;
             // The storage version follows the cluster version.
@@ -26,7 +26,7 @@ impl Procedure for Version {
 pub struct Health;
 
 impl Procedure for Health {
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> BoxedAnswer<'a> {
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let status =
                 session.send_with_token::<StatusResponse>(method::STATUS, &StatusRequest {}, session.last_token());
@@ -52,7 +52,7 @@ impl Procedure for Health {
 pub struct ServesV3;
 
 impl Procedure for ServesV3 {
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> BoxedAnswer<'a> {
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let request =
                 RangeRequest { key: ABSENT_KEY.into(), serializable: true, keys_only: true, ..Default::default() };

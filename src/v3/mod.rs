@@ -15,20 +15,22 @@
 #![forbid(unsafe_code)]
 
 mod api;
-mod login;
-pub mod method;
-pub mod one_member;
-pub mod refusal;
-#[rustfmt::skip]
-#[allow(clippy::all, clippy::pedantic, unreachable_pub)]
-pub mod messages;
 pub mod cluster_id;
 pub mod decode;
 pub mod endpoint_session;
 pub mod known_refusals;
+mod login;
 pub mod maintenance;
+pub mod messages;
+pub mod method;
+pub mod one_member;
 pub mod procedure;
+pub mod refusal;
 pub mod txn;
 pub mod watch;
 
-pub use self::api::{Api, State};
+#[rustfmt::skip]
+#[allow(clippy::all, clippy::pedantic, unreachable_pub)]
+
+pub use self::api::Api;
+pub use self::api::State;

@@ -49,7 +49,13 @@ pub async fn accepts_login(api: &Api, endpoint: &Endpoint, login: &Login, timeou
 pub fn probe_request(serializable: bool, login: Option<&Login>) -> Result<GrpcRequest> {
     let request = RangeRequest { key: ABSENT_KEY.into(), serializable, keys_only: true, ..Default::default() };
     let token = login.and_then(|login| login.token().cloned());
-    Ok(GrpcRequest { method: method::RANGE, message: encode(&request)?, effect: Effect::Read, token, goes_on: false })
+    Ok(GrpcRequest {
+        method: method::RANGE,
+        message: encode(&request)?,
+        effect: Effect::Read,
+        token,
+        is_streaming: false,
+    })
 }
 
 fn last_login(api: &Api, endpoint: &Endpoint) -> Option<Arc<Login>> {

@@ -16,7 +16,7 @@ use crate::net::progress::Progress;
 use crate::types::value::Value;
 
 /// Boxed so that the failover code is compiled once, not for each procedure.
-pub type BoxedAnswer<'a> = Pin<Box<dyn Future<Output = Result<Value>> + Send + 'a>>;
+pub type ProcedureFuture<'a> = Pin<Box<dyn Future<Output = Result<Value>> + Send + 'a>>;
 
 /// The steps of a call at one endpoint. The default methods describe a read.
 pub trait Procedure: Send + Sync {
@@ -44,7 +44,7 @@ pub trait Procedure: Send + Sync {
         Status::Api
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> BoxedAnswer<'a>;
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a>;
 }
 
 pub struct GrpcAttempt<'a> {
@@ -56,14 +56,14 @@ pub struct GrpcAttempt<'a> {
 
 impl Attempt for GrpcAttempt<'_> {
     /// An error that the server has decided on also completes the attempt.
-    type Answer = std::result::Result<Value, Error>;
+    type Response = std::result::Result<Value, Error>;
 
     async fn run(
         &self,
         endpoint: &Endpoint,
         budget: &Budget,
         progress: &Progress,
-    ) -> std::result::Result<Self::Answer, Failed> {
+    ) -> std::result::Result<Self::Response, Failed> {
         if self.api.config().refuse_isolated && self.procedure.is_plain_read() {
             Box::pin(member_check::require_majority(&self.api.caller, endpoint, budget))
                 .await
@@ -85,7 +85,7 @@ impl Attempt for GrpcAttempt<'_> {
         }
     }
 
-    fn proof(&self, _: &Self::Answer) -> Proof {
+    fn proof(&self, _: &Self::Response) -> Proof {
         if self.procedure.needs_quorum() { Proof::Quorum } else { Proof::Alive }
     }
 

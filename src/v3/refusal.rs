@@ -7,7 +7,7 @@ use crate::common::error::{Error, ServerError};
 use crate::common::status::Status;
 use crate::net::grpc::status::{Code, Refusal};
 use crate::types::api_code;
-use crate::types::api_code::{LEADER_ELECT, NEEDS_ROOT, RAFT_INTERNAL, UNAUTHORIZED};
+use crate::types::api_code::{LEADER_ELECT, NEEDS_ROOT_ADVICE, RAFT_INTERNAL, UNAUTHORIZED};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RefusalKind {
@@ -86,7 +86,7 @@ const AUTH_FAILURES: [&str; 4] =
 fn unauthorized(refusal: Refusal, endpoint: &Endpoint, status: Status) -> Error {
     let (code, message, advice) = match status {
         Status::Api => (UNAUTHORIZED, api_code::message(UNAUTHORIZED), api_code::advice(UNAUTHORIZED)),
-        _ => (0, "Insufficient credentials", NEEDS_ROOT),
+        _ => (0, "Insufficient credentials", NEEDS_ROOT_ADVICE),
     };
     let text = auth_failure_message(&refusal, endpoint.url(), advice);
     let server = ServerError { code, message: message.to_owned(), cause: refusal.message, index: 0 };
@@ -95,7 +95,7 @@ fn unauthorized(refusal: Refusal, endpoint: &Endpoint, status: Status) -> Error 
 
 /// The message for an auth failure. It starts with v3's reason, because v2 has one vague text for all of them.
 pub fn auth_failure_message(refusal: &Refusal, endpoint: &str, advice: &str) -> String {
-    match &refusal.meaning {
+    match &refusal.explanation {
         Some(meaning) => format!("{meaning} at {endpoint} ({})", refusal.message),
         None if refusal.message.contains("user name is empty") => {
             format!("a user name and a password are wanted at {endpoint}; etcd_config_set_credentials takes them")

@@ -22,7 +22,7 @@ pub struct NameServers {
 
 impl NameServers {
     /// Accepts addresses like `127.0.0.1:5353`, `127.0.0.1`, `[::1]:53` and `::1`.
-    pub fn at<'a>(servers: impl Iterator<Item = &'a str>) -> Result<NameServers> {
+    pub fn from_addresses<'a>(servers: impl Iterator<Item = &'a str>) -> Result<NameServers> {
         let addresses = servers.map(parse_address).collect::<Result<Vec<_>>>()?;
         if addresses.is_empty() {
             return Err(Error::invalid_argument("name_servers", "is empty"));
@@ -36,14 +36,14 @@ impl NameServers {
 
     /// Reads /etc/resolv.conf on every call. Like other resolvers, uses localhost if the file lists no server.
     #[cfg(unix)]
-    pub fn of_the_system() -> Result<NameServers> {
+    pub fn from_system() -> Result<NameServers> {
         Ok(NameServers::parse(&std::fs::read("/etc/resolv.conf").unwrap_or_default()))
     }
 
     /// Reads the network adapters' name servers on every call. Ignores the search lists of Windows and their rules, so
     /// the domain must be fully qualified.
     #[cfg(windows)]
-    pub fn of_the_system() -> Result<NameServers> {
+    pub fn from_system() -> Result<NameServers> {
         use super::network_adapters;
         use crate::common::status::Status;
 
@@ -115,13 +115,14 @@ mod tests {
 
     #[test]
     fn addresses_may_leave_the_port_out() {
-        let servers = NameServers::at(["127.0.0.1:5353", "10.0.0.1", "::1", "[::1]:54"].into_iter()).expect("valid");
+        let servers =
+            NameServers::from_addresses(["127.0.0.1:5353", "10.0.0.1", "::1", "[::1]:54"].into_iter()).expect("valid");
         let shown: Vec<String> = servers.addresses.iter().map(ToString::to_string).collect();
         assert_eq!(shown, ["127.0.0.1:5353", "10.0.0.1:53", "[::1]:53", "[::1]:54"]);
         for bad in ["", "localhost", "1.2.3.4:x", "http://1.2.3.4"] {
-            assert!(NameServers::at([bad].into_iter()).is_err(), "{bad}");
+            assert!(NameServers::from_addresses([bad].into_iter()).is_err(), "{bad}");
         }
-        assert!(NameServers::at(std::iter::empty()).is_err());
+        assert!(NameServers::from_addresses(std::iter::empty()).is_err());
     }
 
     #[cfg(unix)]

@@ -7,7 +7,7 @@ use crate::common::{random, sort};
 pub(super) fn ordered(mut records: Vec<Record>) -> Vec<Record> {
     records.retain(|record| !record.target.is_empty());
     // Records of weight 0 come first within a priority, which gives them a small chance of being drawn.
-    sort::sort_few(&mut records, |left, right| (left.priority, left.weight) < (right.priority, right.weight));
+    sort::insertion_sort(&mut records, |left, right| (left.priority, left.weight) < (right.priority, right.weight));
     let mut result = Vec::with_capacity(records.len());
     while let Some(first) = records.first() {
         let priority = first.priority;

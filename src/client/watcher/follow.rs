@@ -5,18 +5,18 @@ use std::sync::Arc;
 use crate::client::dispatcher::Dispatcher;
 use crate::cluster::protocol::Protocol;
 use crate::cluster::watch::Events;
-use crate::cluster::watch::report::{PAUSES, report};
+use crate::cluster::watch::report::{RETRY_BACKOFF, report};
 use crate::common::error::{Effect, Error};
 use crate::common::status::Status;
 use crate::compat;
 use crate::types::watch::WatchOptions;
 use crate::v2::watch::follower::V2Follower;
-use crate::v2::watch::request::Watched;
+use crate::v2::watch::request::WatchedKey;
 
 pub struct WatchTask {
     pub dispatcher: Dispatcher,
     pub key: String,
-    pub watched: Watched,
+    pub watched: WatchedKey,
     pub options: WatchOptions,
     pub events: Arc<Events>,
 }
@@ -25,7 +25,7 @@ impl WatchTask {
     /// Runs until it is dropped. Each API's future is boxed separately, so that a watch allocates only what it needs.
     pub async fn run(self) {
         let WatchTask { dispatcher, key, watched, options, events } = self;
-        if dispatcher.cluster().protocol.now() != Protocol::V3 {
+        if dispatcher.cluster().protocol.get() != Protocol::V3 {
             let (caller, state) = (dispatcher.caller.clone(), dispatcher.state.v2_watches.clone());
             let mut follower = V2Follower::new(caller, state, &key, watched, options.clone(), events.clone());
             let dispatcher = &dispatcher;
@@ -43,7 +43,7 @@ impl WatchTask {
             Ok(mut follower) => Box::pin(async move { follower.run().await }).await,
             // The keys prefix is valid only on v2.
             Err(error) => {
-                let mut pauses = PAUSES;
+                let mut pauses = RETRY_BACKOFF;
                 loop {
                     report(&events, &mut pauses, error.clone()).await;
                 }
@@ -54,7 +54,7 @@ impl WatchTask {
 
 /// Learns from the error of a v2 watch which API the cluster serves. Returns None if the watch continues on v3.
 async fn detect_protocol(dispatcher: &Dispatcher, error: Error) -> Option<Error> {
-    match dispatcher.cluster().protocol.now() {
+    match dispatcher.cluster().protocol.get() {
         Protocol::Auto => {}
         // Another call or watch has detected v3 meanwhile.
         Protocol::V3 if error.status() == Status::ApiNotServed => return None,

@@ -26,12 +26,12 @@ use crate::rt::wait_group::WaitGroup;
 use crate::rt::{callback, park};
 use crate::types::response::Response;
 use crate::types::watch::WatchOptions;
-use crate::v2::watch::request::Watched;
+use crate::v2::watch::request::WatchedKey;
 
 pub struct Watcher {
     client: Arc<Client>,
     key: String,
-    watched: Watched,
+    watched: WatchedKey,
     options: WatchOptions,
     events: Arc<Events>,
     /// Cancelled when the watcher is stopped or freed, or the client is closed.
@@ -60,7 +60,7 @@ impl Watcher {
     pub fn new(client: Arc<Client>, key: &str, options: WatchOptions) -> Result<Watcher> {
         client.ensure_open()?;
         let cluster = client.cluster();
-        let watched = Watched::new(&cluster.config.keys.prefix, key, options.recursive)?;
+        let watched = WatchedKey::new(&cluster.config.keys.prefix, key, options.recursive)?;
         let stopped = cluster.closed.token().child_token();
         Ok(Watcher {
             client,
@@ -79,7 +79,7 @@ impl Watcher {
 
     /// Waits for the next event. An error ends only this call; the next call resumes at the same position.
     pub fn next(&self, context: Option<&Context>) -> Result<Response> {
-        callback::refuse_to_block()?;
+        callback::check_may_block()?;
         let _reading = self.reading.enter();
         let _running = self.client.running().enter();
         let started = Instant::now();
@@ -177,13 +177,13 @@ impl Watcher {
     /// is called from that callback.
     pub fn stop(&self, timeout: Option<Duration>) -> Result<()> {
         self.end();
-        if self.callback_thread() == Some(callback::this_thread()) {
+        if self.callback_thread() == Some(callback::thread_id()) {
             return Ok(());
         }
         let now = Instant::now();
         let until =
             if callback::is_inside() { Some(now) } else { timeout.and_then(|timeout| now.checked_add(timeout)) };
-        match self.reading.wait_until_none(until) {
+        match self.reading.wait_for_zero(until) {
             0 => Ok(()),
             _ if callback::is_inside() => {
                 let text = "the watcher is stopped, but to wait for a call to it inside a callback could take for ever";
@@ -199,7 +199,7 @@ impl Watcher {
 
     /// Marks this thread as inside the watcher's callback until the guard is dropped.
     fn enter_callback(&self) -> CallbackGuard<'_> {
-        self.set_callback_thread(Some(callback::this_thread()));
+        self.set_callback_thread(Some(callback::thread_id()));
         CallbackGuard(self)
     }
 

@@ -15,7 +15,7 @@ use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::rt::callback::target::CallbackTarget;
 use crate::rt::callback::task::{CallbackTask, next_step};
-use crate::rt::callback::thread::Reserved;
+use crate::rt::callback::thread::Reservation;
 use crate::rt::clock;
 use crate::types::response::Response;
 
@@ -97,7 +97,7 @@ const NO_MEMORY_DELAY: Duration = Duration::from_secs(1);
 async fn deliver(
     watcher: Arc<Watcher>,
     target: CallbackTarget,
-    _reserved: Option<Reserved>,
+    _reserved: Option<Reservation>,
     mut callback: impl Callback,
 ) {
     let _guard = StopOnDrop(watcher.clone());
@@ -105,7 +105,7 @@ async fn deliver(
         let event = {
             // Polled side by side, because nested futures are larger and thousands of idle watches wait here.
             let mut event = pin!(watcher.events.take());
-            let (mut stopped, mut gone) = (pin!(watcher.stopped.cancelled()), pin!(target.gone()));
+            let (mut stopped, mut gone) = (pin!(watcher.stopped.cancelled()), pin!(target.queue_freed()));
             poll_fn(|waker| match event.as_mut().poll(waker) {
                 Poll::Ready(event) => Poll::Ready(event),
                 Poll::Pending if stopped.as_mut().poll(waker).is_ready() => Poll::Ready(None),

@@ -19,20 +19,20 @@ impl Failures {
     }
 
     /// Records an error, replacing any earlier one from the same endpoint.
-    pub fn note(&mut self, error: Error) {
+    pub fn record(&mut self, error: Error) {
         self.0.retain(|failure| failure.endpoint() != error.endpoint());
         self.0.push(error);
     }
 
     /// Marks the endpoint as failed and moves the pin past it. Returns an error only once every endpoint has failed.
-    pub fn go_elsewhere(&mut self, cluster: &Cluster, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
+    pub fn fail_over(&mut self, cluster: &Cluster, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
         let endpoints = cluster.ring.current();
         // Keep the symptom that a member check may already have recorded.
         if endpoint.health().is_healthy() {
             endpoint.health().record_failure(Symptom::of(&error, Duration::ZERO));
         }
         endpoints.pin_after(endpoint);
-        self.note(error.at(endpoint.url()));
+        self.record(error.at(endpoint.url()));
         if self.0.len() < endpoints.list().len() {
             return Ok(());
         }

@@ -34,7 +34,7 @@ pub enum EventSource {
 
 /// The server returned an event from before the requested position.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Past {
+pub struct StaleEvent {
     pub wanted: u64,
 }
 
@@ -51,7 +51,7 @@ impl Position {
     }
 
     /// Records that a request was registered at store index `index` (0 if the server reported none).
-    pub fn registered(&mut self, index: u64) {
+    pub fn on_registered(&mut self, index: u64) {
         self.highest = self.highest.max(index);
         self.registered = index;
         self.after_gap = None;
@@ -70,7 +70,7 @@ impl Position {
     }
 
     /// Like `is_ahead_of`, for an index that a quorum has confirmed. Such an index cannot lag, so any decrease counts.
-    pub fn is_ahead_of_all(&self, index: u64) -> bool {
+    pub fn is_ahead_of_quorum(&self, index: u64) -> bool {
         index > 0 && index < self.highest
     }
 
@@ -80,9 +80,9 @@ impl Position {
     }
 
     /// Advances the position past the event at `index`.
-    pub fn event(&mut self, index: u64) -> Result<EventSource, Past> {
+    pub fn on_event(&mut self, index: u64) -> Result<EventSource, StaleEvent> {
         if self.is_past(index) {
-            return Err(Past { wanted: self.lowest });
+            return Err(StaleEvent { wanted: self.lowest });
         }
         self.next = index.checked_add(1);
         self.lowest = index.saturating_add(1);
@@ -93,12 +93,12 @@ impl Position {
     }
 
     /// The index after which the current request, or its parallel stream, delivers live events.
-    pub fn live_from(&self) -> u64 {
+    pub fn live_after(&self) -> u64 {
         self.registered
     }
 
     /// Records that the watch has no undelivered event before `index`.
-    pub fn nothing_before(&mut self, index: u64) {
+    pub fn skip_to(&mut self, index: u64) {
         self.next = self.next.max(Some(index));
     }
 
@@ -114,19 +114,19 @@ impl Position {
     }
 
     /// The index at which a history check starts, or 0 if it is not known yet.
-    pub fn look_from(&self) -> u64 {
+    pub fn check_from(&self) -> u64 {
         self.after_gap.unwrap_or(self.wait_index())
     }
 
     /// Whether to check the history for a missed event, now that the store has reached `index`. `is_due` means that the
     /// last check was long ago.
-    pub fn needs_a_look(&self, index: u64, is_due: bool) -> bool {
-        let from = self.look_from();
+    pub fn needs_history_check(&self, index: u64, is_due: bool) -> bool {
+        let from = self.check_from();
         from > 0 && (is_due && index > self.registered && index >= from || index.saturating_sub(from) > MAX_LAG)
     }
 
     /// Records that the history has no event for the watch from `check_from` up to and including `index`.
-    pub fn nothing_until(&mut self, index: u64) {
+    pub fn skip_through(&mut self, index: u64) {
         let next = index.saturating_add(1);
         match &mut self.after_gap {
             Some(from) => *from = next.max(*from),
@@ -136,8 +136,8 @@ impl Position {
 
     /// Records that the history at `check_from` was discarded and the store has reached `index`. Only the current
     /// request can still deliver the events in between.
-    pub fn forgotten(&mut self, index: u64) {
-        self.after_gap = Some(index.saturating_add(1).max(self.look_from()));
+    pub fn on_history_lost(&mut self, index: u64) {
+        self.after_gap = Some(index.saturating_add(1).max(self.check_from()));
     }
 
     /// Whether there may be events that only the current request can deliver.
@@ -146,7 +146,7 @@ impl Position {
     }
 
     /// Restarts the position after a snapshot at `index` has been delivered.
-    pub fn state_at(&mut self, index: u64) {
+    pub fn on_snapshot(&mut self, index: u64) {
         let next = index.checked_add(1);
         *self = Position { next, lowest: self.lowest, registered: index, after_gap: None, highest: index };
     }
@@ -160,9 +160,9 @@ mod tests {
     fn a_watch_from_now_on_starts_behind_the_index_of_the_first_answer() {
         let mut position = Position::after(0);
         assert_eq!(position.wait_index(), 0);
-        position.registered(41);
+        position.on_registered(41);
         assert_eq!((position.wait_index(), position.has_history_to_read()), (42, false));
-        position.registered(50);
+        position.on_registered(50);
         assert_eq!(position.wait_index(), 42, "a second request must not skip 42 to 50");
     }
 
@@ -174,85 +174,87 @@ mod tests {
     #[test]
     fn an_event_from_the_history_is_told_from_a_live_one() {
         let mut position = Position::after(10);
-        position.registered(20);
-        assert_eq!(position.event(15), Ok(EventSource::History));
+        position.on_registered(20);
+        assert_eq!(position.on_event(15), Ok(EventSource::History));
         assert!(position.has_history_to_read());
-        assert_eq!(position.event(20), Ok(EventSource::History));
+        assert_eq!(position.on_event(20), Ok(EventSource::History));
         assert!(!position.has_history_to_read());
-        assert_eq!(position.event(21), Ok(EventSource::Live));
+        assert_eq!(position.on_event(21), Ok(EventSource::Live));
         assert_eq!(position.wait_index(), 22);
     }
 
     #[test]
     fn the_history_to_read_ends_where_the_store_was() {
         let mut position = Position::after(10);
-        position.registered(20);
+        position.on_registered(20);
         assert_eq!(position.history_to_read(4), 11..=14);
         assert_eq!(position.history_to_read(400), 11..=20);
-        position.event(20).expect("in front");
+        position.on_event(20).expect("in front");
         assert!(position.history_to_read(4).is_empty() && Position::after(0).history_to_read(4).is_empty());
     }
 
     #[test]
     fn an_event_from_before_the_position_is_refused_and_the_position_stays() {
         let mut position = Position::after(10);
-        assert_eq!(position.event(10), Err(Past { wanted: 11 }));
+        assert_eq!(position.on_event(10), Err(StaleEvent { wanted: 11 }));
         assert_eq!(position.wait_index(), 11);
     }
 
     #[test]
     fn a_store_that_has_gone_back_is_noticed_and_what_the_caller_asked_for_is_no_proof_of_it() {
         let mut position = Position::after(1000);
-        position.registered(50);
+        position.on_registered(50);
         assert!(!position.is_ahead_of(50), "the caller may wait for the future");
-        position.event(1001).expect("in front");
+        position.on_event(1001).expect("in front");
         assert!(position.is_ahead_of(499) && !position.is_ahead_of(1000) && !position.is_ahead_of(0));
-        assert!(position.is_ahead_of_all(1000) && !position.is_ahead_of_all(1001) && !position.is_ahead_of_all(0));
-        position.state_at(7);
+        assert!(
+            position.is_ahead_of_quorum(1000) && !position.is_ahead_of_quorum(1001) && !position.is_ahead_of_quorum(0)
+        );
+        position.on_snapshot(7);
         assert!(!position.is_ahead_of(7), "a new beginning");
     }
 
     #[test]
     fn what_the_store_does_elsewhere_moves_nothing_but_a_look_into_the_history_does() {
         let mut position = Position::after(10);
-        position.registered(20);
-        assert!(!position.needs_a_look(20, true), "nothing has happened since then");
-        assert!(position.needs_a_look(21, true) && !position.needs_a_look(21, false));
-        assert!(position.needs_a_look(400, false), "or the history forgets the place");
+        position.on_registered(20);
+        assert!(!position.needs_history_check(20, true), "nothing has happened since then");
+        assert!(position.needs_history_check(21, true) && !position.needs_history_check(21, false));
+        assert!(position.needs_history_check(400, false), "or the history forgets the place");
         assert_eq!(position.wait_index(), 11);
-        position.nothing_until(400);
-        assert_eq!((position.wait_index(), position.needs_a_look(400, true)), (401, false));
-        position.nothing_until(50);
+        position.skip_through(400);
+        assert_eq!((position.wait_index(), position.needs_history_check(400, true)), (401, false));
+        position.skip_through(50);
         assert_eq!(position.wait_index(), 401, "a member that lags behind does not move it back");
     }
 
     #[test]
     fn a_late_event_from_the_history_is_still_taken() {
         let mut position = Position::after(10);
-        position.registered(20);
-        position.nothing_until(20);
+        position.on_registered(20);
+        position.skip_through(20);
         assert_eq!(position.wait_index(), 21);
-        assert_eq!(position.event(12), Ok(EventSource::History));
+        assert_eq!(position.on_event(12), Ok(EventSource::History));
         assert_eq!((position.wait_index(), position.is_past(12), position.is_past(13)), (13, true, false));
     }
 
     #[test]
     fn where_the_history_was_forgotten_a_new_request_does_not_pass_over_it_and_an_event_closes_the_gap() {
         let mut position = Position::after(10);
-        position.registered(20);
-        position.forgotten(5000);
-        position.nothing_until(5500);
-        assert_eq!((position.wait_index(), position.look_from(), position.has_gap()), (11, 5501, true));
-        position.event(6000).expect("in front");
-        assert_eq!((position.wait_index(), position.look_from(), position.has_gap()), (6001, 6001, false));
+        position.on_registered(20);
+        position.on_history_lost(5000);
+        position.skip_through(5500);
+        assert_eq!((position.wait_index(), position.check_from(), position.has_gap()), (11, 5501, true));
+        position.on_event(6000).expect("in front");
+        assert_eq!((position.wait_index(), position.check_from(), position.has_gap()), (6001, 6001, false));
     }
 
     #[test]
     fn the_last_index_of_all_does_no_harm() {
         let mut position = Position::after(u64::MAX);
-        position.registered(u64::MAX);
-        position.nothing_until(u64::MAX);
-        position.forgotten(u64::MAX);
-        assert!(position.event(u64::MAX).is_ok());
+        position.on_registered(u64::MAX);
+        position.skip_through(u64::MAX);
+        position.on_history_lost(u64::MAX);
+        assert!(position.on_event(u64::MAX).is_ok());
     }
 }

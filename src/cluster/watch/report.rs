@@ -11,7 +11,7 @@ use crate::rt::clock;
 use crate::rt::future::first;
 
 /// The delay between failed requests.
-pub const PAUSES: Backoff = Backoff::between(Duration::from_millis(50), Duration::from_secs(3));
+pub const RETRY_BACKOFF: Backoff = Backoff::between(Duration::from_millis(50), Duration::from_secs(3));
 
 /// A reader that returns during an outage cuts the backoff to this length.
 const SHORTENED_PAUSE: Duration = Duration::from_millis(200);

@@ -22,7 +22,7 @@ use crate::v3::messages::{
     AuthEmptyRequest, AuthNamesResponse, AuthStatusResponse, AuthUserGrantRoleRequest, AuthenticateRequest,
     AuthenticateResponse,
 };
-use crate::v3::procedure::{BoxedAnswer, Procedure};
+use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::{Api, endpoint_session, method, refusal};
 
 /// The name of the user and of the role that have every permission.
@@ -73,7 +73,7 @@ impl Procedure for IsEnabled {
         Status::Auth
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> BoxedAnswer<'a> {
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let status = session.send_with_token::<AuthStatusResponse>(method::AUTH_STATUS, &AuthEmptyRequest {}, None);
             match status.await {

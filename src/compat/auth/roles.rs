@@ -30,13 +30,13 @@ pub async fn remove(api: Api, role: String) -> Result<()> {
 
 /// Always includes the root role, which v3 lists only after it has been added.
 pub async fn list(api: Api) -> Result<Vec<String>> {
-    Ok(fetch_all(&api).await?.answer.names)
+    Ok(fetch_all(&api).await?.response.names)
 }
 
 async fn fetch_all(api: &Api) -> Result<Answered<AuthNamesResponse>> {
     let mut fetched: Answered<AuthNamesResponse> =
         Subject::default().read(api, method::ROLE_LIST, &AuthEmptyRequest {}).await?;
-    let names = &mut fetched.answer.names;
+    let names = &mut fetched.response.names;
     if !names.iter().any(|name| name == ROOT) {
         names.push(ROOT.to_owned());
         names.sort_unstable();
@@ -50,11 +50,11 @@ pub async fn get(api: Api, role: String) -> Result<RolePrefixes> {
         let everything = || vec!["/*".to_owned()];
         return Ok(RolePrefixes { read: everything(), write: everything() });
     }
-    let granted = Granted::fetch(&api, &role).await?.answer;
+    let granted = Granted::fetch(&api, &role).await?.response;
     let root = &api.config().keys.root;
     let permitted = |allows: fn(Permission) -> bool| {
         let ranges = granted.0.iter().filter(|(_, permission)| allows(*permission));
-        memory::collected(ranges.map(|(range, _)| range.to_v2(root)), PERMISSIONS)
+        memory::collect(ranges.map(|(range, _)| range.to_v2(root)), PERMISSIONS)
     };
     Ok(RolePrefixes { read: permitted(Permission::reads)?, write: permitted(Permission::writes)? })
 }
@@ -63,7 +63,7 @@ pub async fn grant(api: Api, role: String, prefixes: Vec<String>, permission: Pe
     let api = api.with_shared_deadline();
     refuse_root(&api, &role).await?;
     let ranges = ranges(&api, &prefixes)?;
-    let Answered { answer: mut granted, endpoint, .. } = Granted::fetch(&api, &role).await?;
+    let Answered { response: mut granted, endpoint, .. } = Granted::fetch(&api, &role).await?;
     for (range, prefix) in ranges.iter().zip(&prefixes) {
         let current = granted.permission(range);
         if let Some(what) = current.and_then(|current| overlap(current, permission)) {
@@ -81,7 +81,7 @@ pub async fn revoke(api: Api, role: String, prefixes: Vec<String>, permission: P
     let api = api.with_shared_deadline();
     refuse_root(&api, &role).await?;
     let ranges = ranges(&api, &prefixes)?;
-    let Answered { answer: mut granted, endpoint, .. } = Granted::fetch(&api, &role).await?;
+    let Answered { response: mut granted, endpoint, .. } = Granted::fetch(&api, &role).await?;
     let before = granted.clone();
     for range in &ranges {
         match granted.permission(range).and_then(|current| without(current, permission)) {
@@ -146,13 +146,13 @@ impl Granted {
         let request = AuthRoleRequest { role: role.to_owned() };
         let fetched: Answered<AuthRoleGetResponse> =
             Subject { user: "", role }.read(api, method::ROLE_GET, &request).await?;
-        let Answered { answer, endpoint, outcome, errors } = fetched;
+        let Answered { response: answer, endpoint, outcome, errors } = fetched;
         let permissions = answer.perm.into_iter().map(|permission| {
             let permitted = to_v2_permission(permission.perm_type());
             (KeyRange { key: permission.key, end: permission.range_end }, permitted)
         });
-        let granted = Granted(memory::collected(permissions, PERMISSIONS)?);
-        Ok(Answered { answer: granted, endpoint, outcome, errors })
+        let granted = Granted(memory::collect(permissions, PERMISSIONS)?);
+        Ok(Answered { response: granted, endpoint, outcome, errors })
     }
 
     fn permission(&self, range: &KeyRange) -> Option<Permission> {

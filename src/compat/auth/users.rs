@@ -28,7 +28,7 @@ pub async fn remove(api: Api, user: String) -> Result<()> {
 
 /// The names of the user's roles.
 pub async fn get(api: Api, user: String) -> Result<Vec<String>> {
-    Ok(fetch(&api, &user).await?.answer.names)
+    Ok(fetch(&api, &user).await?.response.names)
 }
 
 async fn fetch(api: &Api, user: &str) -> Result<Answered<AuthNamesResponse>> {
@@ -38,13 +38,13 @@ async fn fetch(api: &Api, user: &str) -> Result<Answered<AuthNamesResponse>> {
 
 pub async fn list(api: Api) -> Result<Vec<String>> {
     let fetching = Subject::default().read::<AuthNamesResponse>(&api, method::USER_LIST, &AuthEmptyRequest {});
-    Ok(fetching.await?.answer.names)
+    Ok(fetching.await?.response.names)
 }
 
 /// Checks for unknown and duplicate roles first, because v3 grants one role at a time and silently accepts a duplicate.
 pub async fn grant(api: Api, user: String, roles: Vec<String>) -> Result<()> {
     let api = api.with_shared_deadline();
-    let Answered { answer, endpoint, .. } = fetch(&api, &user).await?;
+    let Answered { response: answer, endpoint, .. } = fetch(&api, &user).await?;
     let (mut granted, known) = (answer.names, roles::list(api.clone()).await?);
     for role in &roles {
         let subject = Subject { user: &user, role };
@@ -69,7 +69,7 @@ pub async fn grant(api: Api, user: String, roles: Vec<String>) -> Result<()> {
 /// Checks first that all roles are granted, because v3 revokes one at a time.
 pub async fn revoke(api: Api, user: String, roles: Vec<String>) -> Result<()> {
     let api = api.with_shared_deadline();
-    let Answered { answer, endpoint, .. } = fetch(&api, &user).await?;
+    let Answered { response: answer, endpoint, .. } = fetch(&api, &user).await?;
     let mut granted = answer.names;
     for role in &roles {
         let Some(position) = granted.iter().position(|granted| granted == role) else {

@@ -84,7 +84,7 @@ impl KeysCall<'_> {
             builder.set_node(if change.was_removed {
                 nodes::removed(node, revision)
             } else {
-                node.changed_at(revision)
+                nodes::changed_at(node, revision)
             });
         }
         if let Some(kv) = &change.previous
@@ -107,7 +107,7 @@ impl KeysCall<'_> {
     /// call.
     async fn previous_lifetimes(&self, previous: Option<&KeyValue>, was_removed: bool) -> Lifetimes {
         let Some(previous) = previous.filter(|previous| previous.lease != 0) else { return Lifetimes::default() };
-        self.session.progress.carried_out();
+        self.session.progress.mark_applied();
         let left = self.session.budget.deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()) / 2);
         let timeout = left.map_or(PREVIOUS_TTL_TIMEOUT, |left| left.min(PREVIOUS_TTL_TIMEOUT));
         let fetching = Lifetimes::fetch_and_release(self.session, &self.state.spare_leases, previous, was_removed);

@@ -7,7 +7,7 @@ use super::tree_key::TreeKey;
 use crate::common::error::{Error, Result};
 use crate::common::memory;
 use crate::common::status::Status;
-use crate::types::keys::{COMPARED, PrevExist, SetOptions};
+use crate::types::keys::{PREV_VALUE_LABEL, PrevExist, SetOptions};
 use crate::v3::decode;
 use crate::v3::endpoint_session::Interrupted;
 use crate::v3::messages::{Compare, KeyValue};
@@ -55,7 +55,7 @@ pub fn no_directory(tree_key: &TreeKey) -> [Compare; 2] {
 
 /// Copies the expected value for use in a request.
 pub fn expected_value(value: Option<&[u8]>) -> Result<Option<Bytes>> {
-    value.map(|value| memory::copy_bytes(value, COMPARED).map(Bytes::from)).transpose()
+    value.map(|value| memory::copy_bytes(value, PREV_VALUE_LABEL).map(Bytes::from)).transpose()
 }
 
 pub fn comparisons(tree_key: &TreeKey, value: Option<Bytes>, index: u64) -> Vec<Compare> {
@@ -77,7 +77,7 @@ pub fn mismatch(file: &KeyValue, value: Option<&[u8]>, index: u64) -> Result<Opt
         (Some(value), wrong_index) => {
             let (wanted, found) = (memory::lossy(value, CAUSE)?, memory::lossy(&file.value, CAUSE)?);
             let separator = if wrong_index.is_some() { " " } else { "" };
-            memory::joined(&["[", &wanted, " != ", &found, "]", separator, &wrong_index.unwrap_or_default()], CAUSE)?
+            memory::concat(&["[", &wanted, " != ", &found, "]", separator, &wrong_index.unwrap_or_default()], CAUSE)?
         }
     };
     Ok(Some(StoreError::compare_failed(cause)))

@@ -17,7 +17,7 @@ impl KeysCall<'_> {
             return Ok(());
         }
         // A lookup has two operations per directory.
-        let compare = memory::collected((0..2 * self.tree_key.depth()).map(|_| Compare::default()), "a request")?;
+        let compare = memory::collect((0..2 * self.tree_key.depth()).map(|_| Compare::default()), "a request")?;
         match self
             .session
             .send_auxiliary::<TxnResponse>(method::TXN, &TxnRequest { compare, ..Default::default() })

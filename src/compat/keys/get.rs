@@ -131,7 +131,7 @@ async fn directory_response(
     }
     let found = listing.finish(call.root);
     let lifetimes = Lifetimes::fetch(call.session, found.keys()).await?;
-    let mut builder = Builder::with_text_capacity_and_more(found.text_length(), call.session.api.config().max_body)?;
+    let mut builder = Builder::with_text_limit(found.text_length(), call.session.api.config().max_body)?;
     let node = found.add(&mut builder, Nodes { root: call.root, lifetimes: &lifetimes }, call.tree_key)?;
     builder.set_node(node);
     call.finish(builder, "get", header)

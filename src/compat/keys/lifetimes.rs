@@ -45,14 +45,14 @@ impl Lifetimes {
 
     /// Fetches the lifetimes of these keys' leases.
     pub async fn fetch(session: EndpointSession<'_>, keys: impl Iterator<Item = &KeyValue>) -> Result<Lifetimes> {
-        let mut leases = memory::collected(keys.map(|key| key.lease).filter(|lease| *lease != 0), LEASES)?;
+        let mut leases = memory::collect(keys.map(|key| key.lease).filter(|lease| *lease != 0), LEASES)?;
         leases.sort_unstable();
         leases.dedup();
         let mut known = match leases.as_slice() {
             [] => Vec::new(),
             [lease] => vec![fetch_one(session, *lease).await?],
             _ => {
-                let known = memory::list(leases.len(), LEASES)?;
+                let known = memory::vec_with_capacity(leases.len(), LEASES)?;
                 future::join_bounded(leases.into_iter().map(|lease| fetch_one(session, lease)), MAX_CONCURRENT, known)
                     .await?
             }

@@ -49,7 +49,7 @@ impl Listing {
     pub fn add(&mut self, page: RangeResponse) -> Result<bool> {
         let Some(last) = page.kvs.last().map(|last| last.key.clone()) else { return Ok(false) };
         let (count, before) = (page.kvs.len(), self.kept.len());
-        memory::grow(&mut self.kept, count, "the nodes of an answer")?;
+        memory::reserve(&mut self.kept, count, "the nodes of an answer")?;
         let mut bytes = 0_usize;
         for kv in page.kvs {
             bytes = bytes.saturating_add(kv.key.len()).saturating_add(kv.value.len());

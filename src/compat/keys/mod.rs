@@ -42,7 +42,7 @@ use crate::types::keys::{KeysSettings, Operation, OwnedOperation};
 use crate::types::value::Value;
 use crate::v3::Api;
 use crate::v3::endpoint_session::{EndpointSession, Interrupted, Result as SessionResult};
-use crate::v3::procedure::{BoxedAnswer, Procedure};
+use crate::v3::procedure::{Procedure, ProcedureFuture};
 
 /// Runs a keys call on v3.
 pub async fn run(api: Api, state: &State, operation: Arc<OwnedOperation>) -> Result<Value> {
@@ -123,7 +123,7 @@ impl Procedure for KeysProcedure<'_> {
         !self.needs_quorum()
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> BoxedAnswer<'a> {
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let call = KeysCall {
                 session,

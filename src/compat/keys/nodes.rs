@@ -55,13 +55,11 @@ impl Nodes<'_> {
 
 /// A removed node has no value or lifetime, and its modified index is that of the removal.
 pub fn removed(node: Node, revision: i64) -> Node {
-    Node { value: Default::default(), has_value: false, lifetime: Default::default(), ..node }.changed_at(revision)
+    changed_at(Node { value: Default::default(), has_value: false, lifetime: Default::default(), ..node }, revision)
 }
 
-impl Node {
-    pub fn changed_at(self, revision: i64) -> Node {
-        Node { modified_index: index(revision), ..self }
-    }
+pub fn changed_at(node: Node, revision: i64) -> Node {
+    Node { modified_index: index(revision), ..node }
 }
 
 #[cfg(test)]

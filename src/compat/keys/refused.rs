@@ -81,7 +81,7 @@ impl StoreError {
     fn at_url(self, url: &str, index: u64) -> Error {
         let StoreError { code, cause } = self;
         let server = ServerError { code, message: api_code::message(code).to_owned(), cause, index };
-        api_code::refused_by_the_store(server, url).with_http_status(api_code::http_status(code))
+        api_code::store_refusal(server, url).with_http_status(api_code::http_status(code))
     }
 }
 

@@ -51,7 +51,7 @@ impl Tree {
             }
         };
         let begin = builder.begin_children();
-        builder.expect_children(self.keys.len());
+        builder.reserve_children(self.keys.len());
         let directory = tree_key.directory();
         let mut open: Vec<OpenDirectory<'_>> = Vec::new();
         let mut file: &[u8] = b"";
@@ -68,7 +68,7 @@ impl Tree {
                 kv.key.get(prefix_length..).and_then(|rest| rest.iter().position(|byte| *byte == b'/'))
             {
                 prefix_length += slash + 1;
-                memory::grow(&mut open, 1, "the directories of an answer")?;
+                memory::reserve(&mut open, 1, "the directories of an answer")?;
                 open.push(OpenDirectory::new(builder, nodes, kv, prefix_length)?);
             }
             if prefix_length < kv.key.len()
@@ -156,7 +156,7 @@ mod tests {
     fn the_names_of_directories_do_not_fill_the_memory() {
         let key = KeyValue { key: "/a".repeat(100_000).into(), ..KeyValue::default() };
         let tree_key = TreeKey::new("key", &KeysSettings::default(), "/").expect("the root");
-        let mut builder = Builder::with_text_capacity_and_more(200_000, 1 << 20).expect("room");
+        let mut builder = Builder::with_text_limit(200_000, 1 << 20).expect("room");
         let nodes = Nodes { root: "", lifetimes: &Lifetimes::default() };
         let result = Tree::new(KeyValue::default(), vec![key]).add(&mut builder, nodes, &tree_key);
         assert_eq!(result.expect_err("too much").status(), crate::common::status::Status::TooLarge);

@@ -40,7 +40,7 @@ struct FlatChange<'a> {
 /// - a file replaced by a directory or the reverse, which becomes the previous node.
 pub fn changes_in_revision<'a>(root: &str, events: &'a [Event]) -> Result<Vec<Change<'a>>> {
     const CHANGES: &str = "the changes of one moment";
-    let changed = memory::collected(events.iter().filter_map(|event| FlatChange::new(root, event)), CHANGES)?;
+    let changed = memory::collect(events.iter().filter_map(|event| FlatChange::new(root, event)), CHANGES)?;
     if let [only] = changed.as_slice() {
         return Ok(vec![only.to_change(None)]);
     }
@@ -59,7 +59,7 @@ pub fn changes_in_revision<'a>(root: &str, events: &'a [Event]) -> Result<Vec<Ch
         let is_implicit = one.node_key.is_directory && has_another_below(&put, one.flat);
         (!is_implicit).then(|| one.to_change(replaced.flatten()))
     });
-    memory::collected(reported, CHANGES)
+    memory::collect(reported, CHANGES)
 }
 
 /// The markers of the key's ancestors.
@@ -140,7 +140,7 @@ impl Change<'_> {
     fn node(&self, builder: &mut Builder, nodes: &Nodes<'_>) -> Result<Option<Node>> {
         let revision = self.kv.mod_revision;
         if !self.is_removal {
-            return Ok(nodes.add(builder, self.kv)?.map(|node| node.changed_at(revision)));
+            return Ok(nodes.add(builder, self.kv)?.map(|node| nodes::changed_at(node, revision)));
         }
         // A delete event has only the key. The create revision comes from the previous node.
         let removed = KeyValue { create_revision: self.previous.map_or(0, |kv| kv.create_revision), ..self.kv.clone() };

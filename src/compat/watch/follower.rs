@@ -13,10 +13,10 @@ use crate::cluster::endpoint::Endpoint;
 use crate::cluster::member_check;
 use crate::cluster::watch::Events;
 use crate::cluster::watch::position::Position;
-use crate::cluster::watch::report::{PAUSES, report};
+use crate::cluster::watch::report::{RETRY_BACKOFF, report};
 use crate::common::backoff::Backoff;
 use crate::common::error::{Error, Result};
-use crate::common::memory::over_the_limit;
+use crate::common::memory::over_limit_message;
 use crate::common::status::Status;
 use crate::common::{faults, memory};
 use crate::compat::State;
@@ -94,7 +94,7 @@ impl V3Follower {
     ) -> Result<V3Follower> {
         let tree_key = TreeKey::new("key", &api.config().keys, &key)?;
         let position = Position::after(options.after_index);
-        let (is_restricted, cluster_id, pauses) = (false, None, PAUSES);
+        let (is_restricted, cluster_id, pauses) = (false, None, RETRY_BACKOFF);
         Ok(V3Follower { api, state, key, tree_key, options, events, position, is_restricted, cluster_id, pauses })
     }
 
@@ -159,28 +159,28 @@ impl V3Follower {
             }
         }
         // Either the member lags or the cluster was recreated with the same name. A quorum read distinguishes the two.
-        if self.position.is_ahead_of_all(revision) {
+        if self.position.is_ahead_of_quorum(revision) {
             let timeout = response_timeout(self.options.idle_timeout);
             let check = member_check::check(&self.api.caller, endpoint, Duration::ZERO, timeout).await;
             let revision = check.result?;
-            if self.position.is_ahead_of_all(revision) {
+            if self.position.is_ahead_of_quorum(revision) {
                 let text = format!("a store at index {revision}, which is less than it had");
                 return Err(Stopped::Lost(malformed(endpoint, &text)));
             }
         }
-        self.position.registered(revision);
+        self.position.on_registered(revision);
         Ok(())
     }
 
     async fn on_events(&mut self, response: WatchResponse, guard: &mut SlotGuard) -> Result<()> {
         let mut events = std::mem::take(&mut guard.unfinished);
-        memory::grow(&mut events, response.events.len(), EVENTS)?;
+        memory::reserve(&mut events, response.events.len(), EVENTS)?;
         events.extend(response.events);
         if response.fragment {
             // The next response may continue the last revision.
             let last = events.last().map_or(0, revision);
             let begin = events.partition_point(|event| revision(event) < last);
-            guard.unfinished = memory::collected(events.drain(begin..), EVENTS)?;
+            guard.unfinished = memory::collect(events.drain(begin..), EVENTS)?;
         }
         let lifetimes = lifetimes::fetch(&self.api, &events).await;
         let cluster = self.api.caller.cluster.clone();
@@ -209,15 +209,15 @@ impl V3Follower {
         for (number, change) in (1..).zip(changes) {
             let limit = self.api.config().max_body;
             if change.size() > limit {
-                let text = format!("an event of {} is {}", self.tree_key.key(), over_the_limit(limit));
+                let text = format!("an event of {} is {}", self.tree_key.key(), over_limit_message(limit));
                 return Err(Error::new(Status::TooLarge, text));
             }
-            let event = change.event(nodes, cluster_id)?.followed(number < count);
+            let event = change.event(nodes, cluster_id)?.with_more_follow(number < count);
             let weight = event.weight();
             self.events.add(Ok(event), weight).await;
         }
         // The result is not needed: the revision is not past, and it does not matter whether it is history.
-        let _ = self.position.event(revision);
+        let _ = self.position.on_event(revision);
         self.pauses.reset();
         Ok(())
     }
@@ -225,7 +225,7 @@ impl V3Follower {
     async fn on_end(&mut self, ending: SlotEnd, guard: &SlotGuard) -> std::result::Result<(), Stopped> {
         let complete_until = guard.slot.complete_until();
         if complete_until > 0 {
-            self.position.nothing_before(complete_until.saturating_add(1));
+            self.position.skip_to(complete_until.saturating_add(1));
         }
         match ending {
             SlotEnd::Interrupted => Ok(()),

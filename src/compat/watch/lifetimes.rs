@@ -10,7 +10,7 @@ use crate::v3::Api;
 use crate::v3::endpoint_session::EndpointSession;
 use crate::v3::messages::event::EventType;
 use crate::v3::messages::{Event, KeyValue};
-use crate::v3::procedure::{BoxedAnswer, Procedure};
+use crate::v3::procedure::{Procedure, ProcedureFuture};
 
 /// After this time the events are delivered without the lease information.
 const TIMEOUT: Duration = Duration::from_secs(2);
@@ -38,7 +38,7 @@ fn removed(events: &[Event]) -> impl Iterator<Item = &KeyValue> {
 }
 
 impl Procedure for FetchLifetimes<'_> {
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> BoxedAnswer<'a> {
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let lifetimes = Lifetimes::fetch(session, removed(self.events)).await?;
             *self.result.lock().unwrap_or_else(PoisonError::into_inner) = lifetimes;

@@ -24,13 +24,13 @@ impl V3Follower {
         let state = match keys::run(api, &self.state, get).await.and_then(|value| value.into_response()) {
             Ok(state) => state.into_resync(),
             Err(error) if error.is_key_not_found() => {
-                Response::resync_of_nothing(error.server().map_or(0, |server| server.index), b"")
+                Response::empty_resync(error.server().map_or(0, |server| server.index), b"")
             }
             Err(error) => return Err(error),
         }?;
         // Reset only now: until the state is read, the position belongs to the previous cluster.
         self.cluster_id = None;
-        self.position.state_at(state.index());
+        self.position.on_snapshot(state.index());
         let weight = state.weight();
         self.events.add(Ok(state), weight).await;
         Ok(())

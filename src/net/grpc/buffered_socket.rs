@@ -131,7 +131,7 @@ impl SocketState {
             );
         }
         if is_first && received.starts_with(b"HTTP/1.") {
-            self.socket.byte_counts().nothing_was_received();
+            self.socket.byte_counts().mark_unsent();
             return Poll::Ready(Err(io::Error::new(io::ErrorKind::InvalidData, AnsweredInHttp1)));
         }
         Poll::Ready(Ok(()))

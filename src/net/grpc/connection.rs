@@ -18,7 +18,7 @@ use crate::common::error::Error;
 use crate::common::percent;
 use crate::net::cluster_id::ClusterId;
 use crate::net::slots::Slot;
-use crate::net::socket::{ByteCounts, IdleState, REST_WITHOUT_A_LOOK, Socket, Stream};
+use crate::net::socket::{ByteCounts, IdleState, MAX_UNCHECKED_IDLE, Socket, Stream};
 
 /// The flow-control window, large enough for a listing to arrive without pauses.
 const WINDOW: u32 = 4 << 20;
@@ -99,7 +99,7 @@ impl Channel {
     }
 
     /// Holds the call's slot until the channel becomes idle.
-    pub fn hold(&mut self, slot: Option<Slot>) {
+    pub fn hold_slot(&mut self, slot: Option<Slot>) {
         self.slot = slot;
     }
 
@@ -112,14 +112,14 @@ impl Channel {
         self.calls > 1
     }
 
-    pub fn resting_since(&self) -> Instant {
+    pub fn idle_since(&self) -> Instant {
         self.idle_since
     }
 
     /// Whether it can carry another call, as far as is known before sending. Processes the frames that arrived while it
     /// was idle.
     pub async fn is_open(&mut self, may_resend: bool) -> bool {
-        if self.calls == 0 || (may_resend && self.idle_since.elapsed() <= REST_WITHOUT_A_LOOK) {
+        if self.calls == 0 || (may_resend && self.idle_since.elapsed() <= MAX_UNCHECKED_IDLE) {
             return !self.driver.has_ended;
         }
         let before = self.byte_counts.read();
@@ -176,7 +176,7 @@ impl Channel {
     }
 
     /// Releases the slot after the response has been read. Returns whether the channel can carry another call.
-    pub fn rest(&mut self) -> bool {
+    pub fn mark_idle(&mut self) -> bool {
         self.slot = None;
         self.idle_since = Instant::now();
         !self.driver.has_ended && self.driver.socket.is_reusable()
@@ -340,7 +340,7 @@ impl GrpcResponse {
     }
 
     /// The received part of a message that is too large.
-    pub fn begun(&self) -> &[u8] {
+    pub fn partial_message(&self) -> &[u8] {
         self.incoming.buffered().get(PREFIX_LEN..).unwrap_or_default()
     }
 

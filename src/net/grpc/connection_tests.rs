@@ -37,7 +37,7 @@ fn call_with_reply(reply: GrpcReply) -> (CallResult, bool) {
     run(async {
         let mut channel = open(&server).await;
         let result = call(&mut channel, b"question".to_vec()).await;
-        (result, channel.rest() && channel.is_open(false).await)
+        (result, channel.mark_idle() && channel.is_open(false).await)
     })
 }
 
@@ -188,7 +188,7 @@ fn what_happened_in_a_rest_is_known_before_the_next_call() {
         run(async {
             let mut channel = open(&server).await;
             call(&mut channel, b"question".to_vec()).await.expect("an answer").expect("taken");
-            assert!(channel.rest());
+            assert!(channel.mark_idle());
             event(&server);
             let written = channel.byte_counts().written();
             let is_open = channel.is_open(false).await;
@@ -242,7 +242,7 @@ fn a_channel_that_rests_holds_nothing_of_its_last_request() {
         let mut response = channel.send(head, Bytes::from_owner(Owned(value.clone())), false).await.expect("a head");
         response.single_message(&mut channel, MAX_SIZE).await.expect("an answer").expect("taken");
         drop(response);
-        assert!(channel.rest());
+        assert!(channel.mark_idle());
         assert_eq!(Arc::strong_count(&value), 1);
     });
 }

@@ -10,7 +10,7 @@ use http::uri::{Authority, PathAndQuery, Scheme, Uri};
 use super::connection::{Channel, ConnectionError, GrpcResponse};
 use super::status::Refusal;
 use crate::common::error::{Effect, Error};
-use crate::common::memory::over_the_limit;
+use crate::common::memory::over_limit_message;
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
 use crate::net::exchange::{Session, failure, within};
@@ -30,7 +30,7 @@ pub struct GrpcRequest {
     /// The token from a login.
     pub token: Option<HeaderValue>,
     /// Whether the method takes a stream, so that more messages may follow.
-    pub goes_on: bool,
+    pub is_streaming: bool,
 }
 
 impl Session<'_> {
@@ -45,11 +45,11 @@ impl Session<'_> {
         let (mut response, mut channel) = self.send_grpc_streaming(request, target, budget, progress).await?;
         let result = response.single_message(&mut channel, self.max_body).await;
         let message = result
-            .map_err(|cause| Failure::Unknown(self.explain_call(cause, target, "in the middle of the answer")))?;
+            .map_err(|cause| Failure::Unknown(self.explain_grpc_error(cause, target, "in the middle of the answer")))?;
         drop(response);
         // Any complete response ends this request. Later failures do not concern it.
         progress.next_request();
-        if channel.rest() {
+        if channel.mark_idle() {
             self.pool.put(&target.origin, channel);
         }
         Ok(message)
@@ -80,12 +80,12 @@ impl Session<'_> {
             }
             let byte_counts = channel.byte_counts().clone();
             let written = byte_counts.written();
-            progress.sending(&byte_counts);
-            let head = head(request, target).map_err(|error| failure(error, progress))?;
-            let sending = channel.send(head, request.message.clone(), request.goes_on);
+            progress.start_sending(&byte_counts);
+            let head = request_head(request, target).map_err(|error| failure(error, progress))?;
+            let sending = channel.send(head, request.message.clone(), request.is_streaming);
             let cause = match within(budget.header_limit(started), sending).await {
                 Ok(Ok(response)) => {
-                    progress.reading();
+                    progress.start_reading();
                     return Ok((response, channel));
                 }
                 Ok(Err(cause)) => cause,
@@ -104,7 +104,7 @@ impl Session<'_> {
             let may_resend = request.effect.may_resend() && !progress.was_sent_before();
             let may_retry = !may_be_processed || (may_resend && matches!(cause, ConnectionError::Socket(_)));
             if !channel.is_reused() || !may_retry {
-                return Err(failure(self.explain_call(cause, target, "before the answer"), progress));
+                return Err(failure(self.explain_grpc_error(cause, target, "before the answer"), progress));
             }
             if may_be_processed {
                 progress.start_resend();
@@ -130,7 +130,7 @@ impl Session<'_> {
         }
     }
 
-    pub fn explain_call(&self, cause: ConnectionError, target: &Target, phase: &str) -> Error {
+    pub fn explain_grpc_error(&self, cause: ConnectionError, target: &Target, phase: &str) -> Error {
         let origin = target.origin.to_string();
         let error = |status: Status, text: String| Error::new(status, text).at(&origin);
         match cause {
@@ -159,15 +159,16 @@ impl Session<'_> {
                 let status = if http_status >= 500 { Status::HttpStatus } else { Status::InvalidResponse };
                 error(status, text).with_http_status(http_status)
             }
-            ConnectionError::TooLarge => {
-                error(Status::TooLarge, format!("the answer of {} is {}", target.url(), over_the_limit(self.max_body)))
-            }
+            ConnectionError::TooLarge => error(
+                Status::TooLarge,
+                format!("the answer of {} is {}", target.url(), over_limit_message(self.max_body)),
+            ),
             ConnectionError::Failed(failed) => failed.at(&origin),
         }
     }
 }
 
-pub fn head(request: &GrpcRequest, target: &Target) -> Result<http::Request<()>, Error> {
+pub fn request_head(request: &GrpcRequest, target: &Target) -> Result<http::Request<()>, Error> {
     let mut head = http::Request::new(());
     *head.method_mut() = http::Method::POST;
     *head.uri_mut() = uri(request.method, target)

@@ -5,7 +5,7 @@ use prost::Message;
 
 use crate::common::error::Result;
 use crate::common::memory;
-use crate::common::memory::LARGEST_GUESS;
+use crate::common::memory::MAX_PREALLOCATION;
 
 pub const PREFIX_LEN: usize = 5;
 
@@ -13,7 +13,7 @@ pub const PREFIX_LEN: usize = 5;
 pub fn encode(message: &impl Message) -> Result<Bytes> {
     let length = message.encoded_len();
     // Uses a `Vec`, because its allocation can fail without aborting.
-    let mut buffer = memory::list::<u8>(length.saturating_add(PREFIX_LEN), "a request")?;
+    let mut buffer = memory::vec_with_capacity::<u8>(length.saturating_add(PREFIX_LEN), "a request")?;
     buffer.put_u8(0);
     buffer.put_u32(u32::try_from(length).unwrap_or(u32::MAX));
     message.encode_raw(&mut buffer);
@@ -72,9 +72,9 @@ impl MessageBuffer {
     fn reserve(&mut self, more: usize) -> Result<()> {
         let more = more.saturating_add(self.single.len());
         // Allocate once for the whole message. The announced size is untrusted, so cap it.
-        let announced = length(&self.single).unwrap_or(0).min(LARGEST_GUESS).saturating_add(PREFIX_LEN);
+        let announced = length(&self.single).unwrap_or(0).min(MAX_PREALLOCATION).saturating_add(PREFIX_LEN);
         let capacity = if self.joined.is_empty() { announced.max(more) } else { more };
-        memory::grow(&mut self.joined, capacity, "an answer")
+        memory::reserve(&mut self.joined, capacity, "an answer")
     }
 
     /// The received part of the next message, with its prefix and any later messages.
@@ -126,11 +126,10 @@ fn length(buffered: &[u8]) -> Option<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::v3::messages::{KeyValue, PutResponse};
 
-    fn message(value: &'static str) -> PutResponse {
-        let prev_kv = KeyValue { value: Bytes::from_static(value.as_bytes()), ..KeyValue::default() };
-        PutResponse { prev_kv: Some(prev_kv), ..PutResponse::default() }
+    /// prost encodes a string as a message with one field.
+    fn message(value: &str) -> String {
+        value.to_owned()
     }
 
     #[test]
@@ -142,7 +141,7 @@ mod tests {
             for piece in wire.chunks(size) {
                 incoming.add(Bytes::copy_from_slice(piece)).expect("memory");
                 while let Some(message) = incoming.take(100).expect("a message") {
-                    found.push(PutResponse::decode(message).expect("of this kind"));
+                    found.push(String::decode(message).expect("of this kind"));
                 }
             }
             assert!(found == sent && incoming.is_empty(), "pieces of {size} bytes");
@@ -159,7 +158,7 @@ mod tests {
                 incoming.add(Bytes::copy_from_slice(piece)).expect("memory");
                 loop {
                     match incoming.take(12) {
-                        Ok(Some(message)) => found.push(PutResponse::decode(message).expect("of this kind")),
+                        Ok(Some(message)) => found.push(String::decode(message).expect("of this kind")),
                         Ok(None) => break,
                         Err(Malformed::TooLarge) => {
                             incoming.skip();
@@ -189,7 +188,7 @@ mod tests {
                     incoming.add(piece).expect("memory");
                 }
                 while let Some(message) = incoming.take(100).expect("a message") {
-                    found.push(PutResponse::decode(message).expect("of this kind"));
+                    found.push(String::decode(message).expect("of this kind"));
                 }
             }
             assert_eq!(found.len() + skipped, 3, "pieces of {size} bytes");

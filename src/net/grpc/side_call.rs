@@ -26,7 +26,7 @@ impl SideCall {
     }
 
     /// Waits for the response. Cancel-safe: the future can be dropped and the wait resumed later.
-    pub async fn answer(
+    pub async fn response(
         &mut self,
         channel: &mut Channel,
         max_size: usize,

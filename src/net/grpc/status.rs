@@ -28,7 +28,7 @@ pub struct Refusal {
     /// The server's message, on one line.
     pub message: String,
     /// An explanation for the user, if the server's message is unclear.
-    pub meaning: Option<String>,
+    pub explanation: Option<String>,
 }
 
 impl Refusal {
@@ -36,6 +36,6 @@ impl Refusal {
         /// etcd's messages are far shorter.
         const MAX_CHARS: usize = 4096;
         let end = message.char_indices().nth(MAX_CHARS).map_or(message.len(), |(end, _)| end);
-        Refusal { code, message: one_line(message.get(..end).unwrap_or(message)), meaning: None }
+        Refusal { code, message: one_line(message.get(..end).unwrap_or(message)), explanation: None }
     }
 }

@@ -5,7 +5,7 @@ use std::io;
 
 use bytes::{Buf, Bytes, BytesMut};
 
-use super::{MOST_HEAD_BYTES, MOST_HEADERS};
+use super::{MAX_HEAD_BYTES, MAX_HEADERS};
 
 /// Extensions are ignored but limited. The limit applies to the whole body, or to each chunk of a streaming body,
 /// because a long watch would eventually reach a total limit.
@@ -169,7 +169,7 @@ impl ChunkDecoder {
     fn trailer(&mut self, byte: u8) -> io::Result<ChunkState> {
         self.line.push(byte);
         self.metadata_bytes = self.metadata_bytes.saturating_add(1);
-        match self.metadata_bytes < MOST_HEAD_BYTES as u32 {
+        match self.metadata_bytes < MAX_HEAD_BYTES as u32 {
             true => Ok(ChunkState::Trailer),
             false => Err(invalid_data("chunk trailers bytes over limit")),
         }
@@ -177,7 +177,7 @@ impl ChunkDecoder {
 
     /// Trailers are ignored but validated, because a malformed one suggests another protocol.
     fn end_of_trailer(&mut self) -> io::Result<ChunkState> {
-        if self.trailers >= MOST_HEADERS as u32 {
+        if self.trailers >= MAX_HEADERS as u32 {
             return Err(invalid_data("chunk trailers count overflow"));
         }
         self.trailers = self.trailers.saturating_add(1);
@@ -281,9 +281,9 @@ mod tests {
         let body = chunk.repeat(3) + "0\r\n\r\n";
         assert_eq!(decoded_by(ChunkDecoder::streaming(), &[body.as_bytes()]).expect("a body").0, b"aaa");
         assert_eq!(decode_error(body.as_bytes()).1, "chunk extensions over limit");
-        let endless = format!("0\r\nA: {}", "x".repeat(MOST_HEAD_BYTES));
+        let endless = format!("0\r\nA: {}", "x".repeat(MAX_HEAD_BYTES));
         assert_eq!(decode_error(endless.as_bytes()).1, "chunk trailers bytes over limit");
-        let many = format!("0\r\n{}", "A: b\r\n".repeat(MOST_HEADERS + 1));
+        let many = format!("0\r\n{}", "A: b\r\n".repeat(MAX_HEADERS + 1));
         assert_eq!(decode_error(many.as_bytes()).1, "chunk trailers count overflow");
     }
 }

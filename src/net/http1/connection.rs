@@ -20,7 +20,7 @@ use crate::net::cluster_id::ClusterId;
 use crate::net::message::{Request, Target};
 use crate::net::proxy::Via;
 use crate::net::slots::Slot;
-use crate::net::socket::{ByteCounts, REST_WITHOUT_A_LOOK, Socket, Stream};
+use crate::net::socket::{ByteCounts, MAX_UNCHECKED_IDLE, Socket, Stream};
 use crate::net::url::Origin;
 use crate::rt::clock;
 
@@ -79,7 +79,7 @@ impl Connection {
     }
 
     /// Holds the request's slot until the connection becomes idle.
-    pub fn hold(&mut self, slot: Option<Slot>) {
+    pub fn hold_slot(&mut self, slot: Option<Slot>) {
         self.slot = slot;
     }
 
@@ -92,7 +92,7 @@ impl Connection {
         self.requests > 1
     }
 
-    pub fn resting_since(&self) -> Instant {
+    pub fn idle_since(&self) -> Instant {
         self.idle_since
     }
 
@@ -113,7 +113,7 @@ impl Connection {
     /// Sends the prepared request and returns the head of the response.
     pub async fn send(&mut self, may_resend: bool) -> std::result::Result<Head, ConnectionError> {
         let may_have_unread_bytes = std::mem::take(&mut self.may_have_unread_bytes);
-        let was_idle_long = || clock::now().saturating_duration_since(self.idle_since) > REST_WITHOUT_A_LOOK;
+        let was_idle_long = || clock::now().saturating_duration_since(self.idle_since) > MAX_UNCHECKED_IDLE;
         let may_be_dead = || !may_resend || may_have_unread_bytes || was_idle_long();
         let needs_check = self.requests > 0 && may_be_dead();
         self.requests += 1;
@@ -171,14 +171,14 @@ impl Connection {
                 Ok(None) => {}
                 Err(error) => {
                     if matches!(error, ConnectionError::Http2) {
-                        self.byte_counts().nothing_was_received();
+                        self.byte_counts().mark_unsent();
                     }
                     return Poll::Ready(Err(error));
                 }
             }
             // An endless series of interim (1xx) heads counts as an oversized head.
             if self.byte_counts().read().saturating_sub(read_before) > MAX_BYTES_UNTIL_HEAD {
-                return Poll::Ready(Err(ConnectionError::EndlessHead));
+                return Poll::Ready(Err(ConnectionError::HeadTooLarge));
             }
             if ready!(self.poll_fill(context))? == 0 {
                 let closed = "connection closed before message completed";
@@ -202,7 +202,7 @@ impl Connection {
     }
 
     /// Like `read`, but reserves no buffer while it waits, for connections that may be silent for hours.
-    pub async fn read_in_rest(&mut self) -> io::Result<usize> {
+    pub async fn read_streaming(&mut self) -> io::Result<usize> {
         if self.incoming.is_empty() {
             // Free the buffers before the wait.
             (self.incoming, self.last_head) = (BytesMut::new(), LastHead::default());
@@ -231,7 +231,7 @@ impl Connection {
     }
 
     /// Ensures that `incoming` can hold `bytes` bytes in total, including those already received.
-    pub fn make_room(&mut self, bytes: usize) {
+    pub fn ensure_capacity(&mut self, bytes: usize) {
         let more = bytes.saturating_sub(self.incoming.len());
         if self.incoming.capacity() >= bytes || self.incoming.try_reclaim(more) {
             return;
@@ -253,13 +253,13 @@ impl Connection {
     fn poll_fill(&mut self, context: &mut Context<'_>) -> Poll<io::Result<usize>> {
         // If the buffer is empty, this reclaims all the memory of the last response.
         if self.incoming.is_empty() || self.incoming.capacity() - self.incoming.len() < MIN_READ_SIZE {
-            self.make_room(self.incoming.len() + READ_SIZE);
+            self.ensure_capacity(self.incoming.len() + READ_SIZE);
         }
         poll_read_buf(Pin::new(&mut self.socket), context, &mut self.incoming)
     }
 
     /// Marks the connection idle after a complete response. Returns whether it can be reused.
-    pub fn rest(&mut self) -> bool {
+    pub fn mark_idle(&mut self) -> bool {
         self.slot = None;
         self.idle_since = clock::now();
         // Unsolicited bytes may have followed the response.
@@ -267,11 +267,11 @@ impl Connection {
     }
 
     /// Records the cluster id that `origin` reported. The origin is kept because a proxy connection serves several.
-    pub fn belongs_to(&mut self, cluster: ClusterId, origin: &Arc<Origin>) {
+    pub fn set_cluster(&mut self, cluster: ClusterId, origin: &Arc<Origin>) {
         self.cluster = Some((cluster, origin.clone()));
     }
 
-    pub fn is_known_of(&self, cluster: ClusterId, origin: &Arc<Origin>) -> bool {
+    pub fn is_verified_for(&self, cluster: ClusterId, origin: &Arc<Origin>) -> bool {
         self.cluster.as_ref().is_some_and(|(known, known_origin)| {
             *known == cluster && (Arc::ptr_eq(known_origin, origin) || known_origin == origin)
         })

@@ -17,7 +17,7 @@ use super::*;
 use crate::common::error::Effect;
 use crate::common::status::Status;
 use crate::net::body::StreamingResponse;
-use crate::net::explain::broken_head;
+use crate::net::explain::head_error;
 use crate::net::pool::Pool;
 use crate::net::url::Url;
 use crate::rt::resources::Resources;
@@ -84,7 +84,7 @@ async fn read_with_connection(ours: UnixStream, is_streaming: bool) -> Outcome {
     connection.prepare(&get(), &target(), None).expect("a request");
     let head = match connection.send(true).await {
         Ok(head) => head,
-        Err(error) => return (Err(broken_head(&target(), &error).status()), false),
+        Err(error) => return (Err(head_error(&target(), &error).status()), false),
     };
     let pool = Pool::for_lane();
     let mut streaming = StreamingResponse::new(head, connection, None, is_streaming);
@@ -98,7 +98,7 @@ async fn read_with_connection(ours: UnixStream, is_streaming: bool) -> Outcome {
                 Err(error) => return (Err(error.status()), false),
             }
         }
-        streaming.give_back(&pool, &target());
+        streaming.return_to_pool(&pool, &target());
     } else {
         match streaming.complete(&pool, &target(), 1 << 20).await {
             Ok(response) => body.extend_from_slice(&response.body),
@@ -115,7 +115,7 @@ async fn read_with_connection(ours: UnixStream, is_streaming: bool) -> Outcome {
 
 async fn read_with_hyper(ours: UnixStream) -> Outcome {
     let mut http = http1::Builder::new();
-    http.max_header_size(crate::net::http1::MOST_HEAD_BYTES);
+    http.max_header_size(crate::net::http1::MAX_HEAD_BYTES);
     let (mut sender, driver) = http.handshake(TokioIo::new(ours)).await.expect("a connection");
     let driving = tokio::spawn(driver);
     let status_of = |error: hyper::Error| {
@@ -255,7 +255,7 @@ fn a_connection_whose_body_was_not_read_to_its_end_carries_nothing_more() {
             let pool = Pool::for_lane();
             // A second read finds the end, if there is one.
             let _ = tokio::time::timeout(std::time::Duration::from_millis(50), streaming.next_piece(&target())).await;
-            streaming.give_back(&pool, &target());
+            streaming.return_to_pool(&pool, &target());
             pool.take::<Connection>(&target().origin).is_some()
         })
     };
@@ -304,7 +304,7 @@ fn an_answer_that_comes_before_the_request_has_gone_out_is_heard() {
             theirs.write_all(b"HTTP/1.1 413 Too Large\r\nContent-Length: 0\r\n\r\n").await
         });
         let head = connection.send(true).await;
-        assert!(!connection.rest(), "the rest of the request would be taken for the next one");
+        assert!(!connection.mark_idle(), "the rest of the request would be taken for the next one");
         refusing.await.expect("no panic").expect("written");
         head
     });
@@ -375,13 +375,13 @@ fn a_connection_that_rests_holds_nothing_of_its_last_request() {
         assert_eq!(taken.as_mut().expect("in time").as_mut().expect("a head").http_status, 200);
         let theirs = serving.await.expect("no panic");
         let mut rest = vec![0; 4096];
-        while !connection.rest() {
+        while !connection.mark_idle() {
             let _ = theirs.try_read(&mut rest);
             let _ = tokio::time::timeout(std::time::Duration::from_millis(1), connection.read()).await;
         }
         connection
     });
-    assert!(connection.rest());
+    assert!(connection.mark_idle());
     assert_eq!(Arc::strong_count(&value), 1);
 }
 

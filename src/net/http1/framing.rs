@@ -16,7 +16,7 @@ pub enum Framing {
 
 impl Framing {
     /// Adapts the framing to an open-ended body, such as that of a watch.
-    pub fn that_lasts(self) -> Framing {
+    pub fn into_streaming(self) -> Framing {
         match self {
             Framing::Chunked(_) => Framing::Chunked(ChunkDecoder::streaming()),
             other => other,
@@ -40,7 +40,7 @@ impl Framing {
 
     /// Consumes the framing before the next piece and returns the length of that piece, which may not have arrived yet.
     /// Returns 0 if no piece starts here or its length is unknown.
-    pub fn announced(&mut self, incoming: &mut BytesMut) -> io::Result<u64> {
+    pub fn announced_length(&mut self, incoming: &mut BytesMut) -> io::Result<u64> {
         match self {
             Framing::Length(remaining) => Ok(*remaining),
             Framing::Chunked(chunks) => chunks.announced_length(incoming),
@@ -49,7 +49,7 @@ impl Framing {
     }
 
     /// Records that the caller consumed `bytes` announced bytes without calling `next`.
-    pub fn took(&mut self, bytes: usize) {
+    pub fn consume(&mut self, bytes: usize) {
         match self {
             Framing::Length(remaining) => *remaining = remaining.saturating_sub(bytes as u64),
             Framing::Chunked(chunks) => chunks.consume(bytes),
@@ -67,7 +67,7 @@ impl Framing {
     }
 
     /// Called when the server closes the connection. Fails if that truncates the body.
-    pub fn closed(&self) -> io::Result<()> {
+    pub fn on_eof(&self) -> io::Result<()> {
         match self {
             Framing::UntilClose => Ok(()),
             Framing::Chunked(chunks) => Err(chunks.eof_error()),
@@ -94,7 +94,7 @@ impl FramingHeaders {
     pub fn content_length(&mut self, value: &[u8]) {
         self.length_lines += 1;
         for text in value.split(|byte| *byte == b',') {
-            match (number(text.trim_ascii()), self.length) {
+            match (parse_decimal(text.trim_ascii()), self.length) {
                 (Some(length), None) => self.length = Some(length),
                 (Some(length), Some(before)) if length == before => {}
                 _ => self.has_bad_length = true,
@@ -131,7 +131,7 @@ impl FramingHeaders {
 }
 
 /// Parses digits only, as Go does. Rust's parser would also accept a plus sign.
-pub fn number(text: &[u8]) -> Option<u64> {
+pub fn parse_decimal(text: &[u8]) -> Option<u64> {
     let add = |number: u64, digit: &u8| match digit {
         b'0'..=b'9' => number.checked_mul(10)?.checked_add(u64::from(digit - b'0')),
         _ => None,
@@ -140,7 +140,7 @@ pub fn number(text: &[u8]) -> Option<u64> {
 }
 
 /// Takes `length` bytes of an announced piece. They must already be in `incoming`.
-pub fn whole(incoming: &mut BytesMut, framing: &mut Framing, length: usize) -> Bytes {
-    framing.took(length);
+pub fn take_buffered(incoming: &mut BytesMut, framing: &mut Framing, length: usize) -> Bytes {
+    framing.consume(length);
     incoming.split_to(length.min(incoming.len())).freeze()
 }

@@ -7,7 +7,7 @@ use bytes::BytesMut;
 use super::framing::{Framing, FramingHeaders};
 use super::headers::{Headers, ValueRanges};
 use super::last_head::LastHead;
-use super::{ConnectionError, MOST_HEAD_BYTES, MOST_HEADERS};
+use super::{ConnectionError, MAX_HEAD_BYTES, MAX_HEADERS};
 
 #[derive(Debug)]
 pub struct Head {
@@ -69,18 +69,18 @@ pub fn take(incoming: &mut BytesMut, last: &mut LastHead) -> Result<Option<Head>
 /// Not inlined, because the header array needs a large stack frame.
 #[inline(never)]
 fn parse(bytes: &[u8]) -> Result<Parsed, ConnectionError> {
-    let mut space = [const { MaybeUninit::uninit() }; MOST_HEADERS];
+    let mut space = [const { MaybeUninit::uninit() }; MAX_HEADERS];
     let mut response = httparse::Response::new(&mut []);
     let config = httparse::ParserConfig::default();
     let length = match config.parse_response_with_uninit_headers(&mut response, bytes, &mut space) {
         Ok(httparse::Status::Complete(length)) => length,
-        Ok(httparse::Status::Partial) if bytes.len() > MOST_HEAD_BYTES => return Err(ConnectionError::EndlessHead),
+        Ok(httparse::Status::Partial) if bytes.len() > MAX_HEAD_BYTES => return Err(ConnectionError::HeadTooLarge),
         Ok(httparse::Status::Partial) => return Ok(Parsed::Incomplete),
         Err(_) if begins_http2(bytes) => return Err(ConnectionError::Http2),
         Err(error) => return Err(parse_error(error)),
     };
-    if length > MOST_HEAD_BYTES {
-        return Err(ConnectionError::EndlessHead);
+    if length > MAX_HEAD_BYTES {
+        return Err(ConnectionError::HeadTooLarge);
     }
     let (http_status, is_http_11) = (response.code.unwrap_or_default(), response.version == Some(1));
     if matches!(http_status, 100 | 102..=199) {
@@ -136,7 +136,7 @@ fn begins_http2(bytes: &[u8]) -> bool {
 
 fn parse_error(error: httparse::Error) -> ConnectionError {
     ConnectionError::Malformed(match error {
-        httparse::Error::TooManyHeaders => return ConnectionError::EndlessHead,
+        httparse::Error::TooManyHeaders => return ConnectionError::HeadTooLarge,
         httparse::Error::Version => "invalid HTTP version parsed",
         httparse::Error::Status => "invalid HTTP status-code parsed",
         _ => "invalid HTTP header parsed",
@@ -184,11 +184,11 @@ mod tests {
     #[test]
     fn a_head_that_is_not_there_yet_is_waited_for_but_not_for_ever() {
         assert!(taken("HTTP/1.1 200 OK\r\nA: b\r\n").expect("sensible so far").is_none());
-        let endless = format!("HTTP/1.1 200 OK\r\nA: {}", "x".repeat(MOST_HEAD_BYTES));
-        assert!(matches!(taken(&endless), Err(ConnectionError::EndlessHead)));
-        assert!(matches!(taken(&format!("{endless}\r\n\r\n")), Err(ConnectionError::EndlessHead)));
-        let many = format!("HTTP/1.1 200 OK\r\n{}\r\n", "A: b\r\n".repeat(MOST_HEADERS + 1));
-        assert!(matches!(taken(&many), Err(ConnectionError::EndlessHead)));
+        let endless = format!("HTTP/1.1 200 OK\r\nA: {}", "x".repeat(MAX_HEAD_BYTES));
+        assert!(matches!(taken(&endless), Err(ConnectionError::HeadTooLarge)));
+        assert!(matches!(taken(&format!("{endless}\r\n\r\n")), Err(ConnectionError::HeadTooLarge)));
+        let many = format!("HTTP/1.1 200 OK\r\n{}\r\n", "A: b\r\n".repeat(MAX_HEADERS + 1));
+        assert!(matches!(taken(&many), Err(ConnectionError::HeadTooLarge)));
     }
 
     #[test]

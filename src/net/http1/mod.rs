@@ -19,9 +19,9 @@ mod request;
 use std::io;
 
 /// A head from etcd has a few hundred bytes in ten lines. These limits also apply to the trailers of a chunked body.
-pub const MOST_HEAD_BYTES: usize = 64 << 10;
+pub const MAX_HEAD_BYTES: usize = 64 << 10;
 
-pub const MOST_HEADERS: usize = 100;
+pub const MAX_HEADERS: usize = 100;
 
 /// Why no response head was received.
 #[derive(Debug)]
@@ -31,7 +31,7 @@ pub enum ConnectionError {
     /// The server speaks HTTP/2, so it did not understand the request.
     Http2,
     /// The head exceeds the limit on its size or on the number of headers.
-    EndlessHead,
+    HeadTooLarge,
     Socket(io::Error),
 }
 

@@ -14,13 +14,13 @@ use crate::net::message::HttpResponse;
 use crate::net::url::{Origin, Scheme};
 
 /// Returns the TLS error that an I/O error wraps, if any.
-pub fn of_io(error: &io::Error) -> Option<&TlsError> {
+pub fn from_io_error(error: &io::Error) -> Option<&TlsError> {
     error.get_ref()?.downcast_ref()
 }
 
 /// Whether the server rejected the client or its certificate. A server that rejects the handshake never reads the
 /// request that follows it.
-pub fn refuses_the_client(error: &TlsError) -> bool {
+pub fn is_client_rejected(error: &TlsError) -> bool {
     use AlertDescription as Alert;
     matches!(
         error,
@@ -39,37 +39,37 @@ pub fn refuses_the_client(error: &TlsError) -> bool {
 
 /// The server responded to a plaintext request with a TLS record.
 #[derive(Debug)]
-pub struct AnsweredInTls;
+pub struct UnexpectedTlsRecord;
 
-impl std::fmt::Display for AnsweredInTls {
+impl std::fmt::Display for UnexpectedTlsRecord {
     fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         formatter.write_str("the server speaks TLS: use https://")
     }
 }
 
-impl StdError for AnsweredInTls {}
+impl StdError for UnexpectedTlsRecord {}
 
 /// Whether this is the response of Go's HTTP server to a plaintext request on its TLS port.
-pub fn is_refusal_of_plain_text(response: &HttpResponse) -> bool {
+pub fn is_plaintext_rejected(response: &HttpResponse) -> bool {
     response.http_status == 400 && response.body.starts_with(b"Client sent an HTTP request to an HTTPS server")
 }
 
 /// The error for a plaintext request to a TLS port.
-pub fn wants_tls(origin: &Origin) -> Error {
+pub fn tls_required(origin: &Origin) -> Error {
     let encrypted = if origin.scheme == Scheme::Unix { "unixs://" } else { "https://" };
     let origin = origin.to_string();
     Error::new(Status::Tls, format!("{origin}: the server speaks TLS: use {encrypted}")).at(&origin)
 }
 
 /// Explains a failed connection if TLS caused the failure, and returns None otherwise.
-pub fn broken(origin: &Origin, error: &(dyn StdError + 'static), settings: &TlsSettings) -> Option<Error> {
+pub fn connection_failure(origin: &Origin, error: &(dyn StdError + 'static), settings: &TlsSettings) -> Option<Error> {
     let mut cause = Some(error);
     while let Some(current) = cause {
         let io_error = current.downcast_ref::<io::Error>();
-        if io_error.and_then(io::Error::get_ref).is_some_and(|inner| inner.is::<AnsweredInTls>()) {
-            return Some(wants_tls(origin));
+        if io_error.and_then(io::Error::get_ref).is_some_and(|inner| inner.is::<UnexpectedTlsRecord>()) {
+            return Some(tls_required(origin));
         }
-        let found = io_error.and_then(of_io).or_else(|| current.downcast_ref());
+        let found = io_error.and_then(from_io_error).or_else(|| current.downcast_ref());
         if let Some(found) = found {
             let origin_text = origin.to_string();
             let text = format!("{origin_text}: {}", describe(origin, found, settings));
@@ -85,7 +85,7 @@ const PLAINTEXT_ALERT_BYTES: u64 = 7;
 
 /// Explains a failed handshake. `received` is the number of bytes that the server sent during it.
 pub(super) fn handshake_failure(origin: &Origin, error: &io::Error, received: u64, settings: &TlsSettings) -> String {
-    match of_io(error) {
+    match from_io_error(error) {
         // The alert was the server's first message, so it cannot be about a client certificate.
         Some(TlsError::AlertReceived(AlertDescription::HandshakeFailure)) if received <= PLAINTEXT_ALERT_BYTES => {
             return format!(
@@ -188,7 +188,7 @@ fn describe_general_alert(alert: AlertDescription) -> String {
 }
 
 /// Whether the handshake failed because the server supports none of the offered ALPN protocols.
-pub fn refuses_the_protocol(error: &Error) -> bool {
+pub fn is_alpn_rejected(error: &Error) -> bool {
     error.status() == Status::Tls && error.message().ends_with("the alert no_application_protocol")
 }
 
@@ -214,6 +214,6 @@ mod tests {
         assert_eq!(alert_name(AlertDescription::UnknownCA), "unknown_ca");
         assert_eq!(alert_name(AlertDescription::BadCertificate), "bad_certificate");
         let message = describe_general_alert(AlertDescription::NoApplicationProtocol);
-        assert!(refuses_the_protocol(&Error::new(Status::Tls, message)));
+        assert!(is_alpn_rejected(&Error::new(Status::Tls, message)));
     }
 }

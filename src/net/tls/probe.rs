@@ -43,7 +43,7 @@ async fn responds_with_tls<E>(connect: impl Future<Output = Result<Transport, E>
     let Ok(transport) = connect.await else { return false };
     match TlsConnector::from(Arc::new(config)).connect(name, transport).await {
         Ok(_) => true,
-        Err(error) => alerts::of_io(&error)
+        Err(error) => alerts::from_io_error(&error)
             .is_some_and(|error| !matches!(error, rustls::Error::InvalidMessage(InvalidMessage::InvalidContentType))),
     }
 }

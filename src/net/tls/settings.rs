@@ -8,7 +8,7 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
 use super::{client_certificate, pem, unreadable};
 use crate::common::error::{Error, Result};
 use crate::common::memory;
-use crate::common::redacted_url::unless_a_key;
+use crate::common::redacted_url::redact_private_key;
 
 #[derive(Clone, Default)]
 pub struct TlsSettings {
@@ -82,7 +82,7 @@ impl TlsSettings {
 
     pub fn set_server_name(&mut self, name: Option<&str>) -> Result<()> {
         let parse = |name: &str| {
-            let shown = unless_a_key(name);
+            let shown = redact_private_key(name);
             let invalid =
                 |_| Error::invalid_argument("name", format_args!("'{shown}' is neither a DNS name nor an IP address"));
             ServerName::try_from(name.to_owned()).map_err(invalid)
@@ -96,11 +96,11 @@ impl TlsSettings {
     }
 
     /// Records that the application set a TLS option, even to its default or to an invalid value.
-    pub fn mention(&mut self) {
+    pub fn mark_configured(&mut self) {
         self.is_configured = true;
     }
 
-    pub fn is_mentioned(&self) -> bool {
+    pub fn is_configured(&self) -> bool {
         self.is_configured
     }
 
@@ -155,7 +155,7 @@ fn check_size(argument: &str, text: &[u8]) -> Result<()> {
         let why = format_args!("has {} bytes, which is more than the {} that are accepted", text.len(), pem::MAX_BYTES);
         return Err(Error::invalid_argument(argument, why));
     }
-    memory::room(text.len().saturating_mul(4), "certificates and keys")
+    memory::check_available(text.len().saturating_mul(4), "certificates and keys")
 }
 
 /// Rejects PEM passed as a path: paths appear in messages, and a key must not.

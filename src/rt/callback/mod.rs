@@ -49,7 +49,7 @@ pub fn called() -> u64 {
 }
 
 /// Identifies the current thread. Unlike `std::thread::current`, this still works while the thread exits.
-pub fn this_thread() -> usize {
+pub fn thread_id() -> usize {
     DEPTH.with(|depth| std::ptr::from_ref(depth).addr())
 }
 
@@ -58,7 +58,7 @@ pub fn is_inside() -> bool {
 }
 
 /// Returns `WouldDeadlock` inside a callback. Blocking calls check this first.
-pub fn refuse_to_block() -> Result<()> {
+pub fn check_may_block() -> Result<()> {
     match is_inside() {
         true => Err(Error::new(Status::WouldDeadlock, "a blocking call was made inside a callback of this library")),
         false => Ok(()),

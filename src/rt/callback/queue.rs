@@ -20,10 +20,10 @@ pub trait Signal: Send {
 
 /// How long a poll waits for a job.
 #[derive(Debug, Clone, Copy)]
-pub enum Patience {
-    None,
+pub enum PollTimeout {
+    Zero,
     Until(Instant),
-    Endless,
+    Infinite,
 }
 
 pub struct CallbackQueue<S> {
@@ -81,7 +81,7 @@ impl<S: Signal> CallbackQueue<S> {
 
     /// Runs jobs, including those pushed meanwhile, until `max_callbacks` callbacks have run or the queue is empty. If
     /// there is no job, waits for one up to `timeout`. Returns the number of callbacks that ran.
-    pub fn poll(&self, mut timeout: Patience, max_callbacks: u64) -> u64 {
+    pub fn poll(&self, mut timeout: PollTimeout, max_callbacks: u64) -> u64 {
         loop {
             let served = self.serve(timeout, max_callbacks);
             // A job that only frees user data is not a callback, and a result of 0 must mean that none is pending.
@@ -89,13 +89,13 @@ impl<S: Signal> CallbackQueue<S> {
                 return served.called;
             }
             if served.was_woken {
-                timeout = Patience::None;
+                timeout = PollTimeout::Zero;
             }
         }
     }
 
     /// One round of `poll`. Returns even if none of the jobs ran a callback.
-    pub fn serve(&self, timeout: Patience, max_callbacks: u64) -> Served {
+    pub fn serve(&self, timeout: PollTimeout, max_callbacks: u64) -> Served {
         let before = callback::called();
         let called = || callback::called().wrapping_sub(before);
         let (mut state, was_woken) = self.wait_for_work(timeout);
@@ -119,13 +119,15 @@ impl<S: Signal> CallbackQueue<S> {
     }
 
     /// Waits for a job, a wakeup or the timeout. Returns the lock and whether a wakeup was consumed.
-    fn wait_for_work(&self, timeout: Patience) -> (MutexGuard<'_, QueueState<S>>, bool) {
+    fn wait_for_work(&self, timeout: PollTimeout) -> (MutexGuard<'_, QueueState<S>>, bool) {
         let mut state = self.state();
         state.waiters += 1;
         match timeout {
-            Patience::None => {}
-            Patience::Until(until) => state = wait_while(&self.changed, state, Some(until), |state| !state.has_work()),
-            Patience::Endless => state = wait_while(&self.changed, state, None, |state| !state.has_work()),
+            PollTimeout::Zero => {}
+            PollTimeout::Until(until) => {
+                state = wait_while(&self.changed, state, Some(until), |state| !state.has_work())
+            }
+            PollTimeout::Infinite => state = wait_while(&self.changed, state, None, |state| !state.has_work()),
         }
         state.waiters -= 1;
         let was_woken = state.wakeups > 0;
@@ -235,9 +237,9 @@ mod tests {
             let order = order.clone();
             push(&queue, move || order.lock().expect("unpoisoned").push(number));
         }
-        assert_eq!(queue.poll(Patience::None, 2), 2);
-        assert_eq!(queue.poll(Patience::Endless, u64::MAX), 3);
-        assert_eq!(queue.poll(Patience::None, u64::MAX), 0);
+        assert_eq!(queue.poll(PollTimeout::Zero, 2), 2);
+        assert_eq!(queue.poll(PollTimeout::Infinite, u64::MAX), 3);
+        assert_eq!(queue.poll(PollTimeout::Zero, u64::MAX), 0);
         assert_eq!(*order.lock().expect("unpoisoned"), [0, 1, 2, 3, 4]);
     }
 
@@ -249,7 +251,7 @@ mod tests {
         }
         let queue = Arc::new(CallbackQueue::default());
         add(&queue);
-        assert_eq!(queue.poll(Patience::None, 100), 100);
+        assert_eq!(queue.poll(PollTimeout::Zero, 100), 100);
         assert!(!queue.is_empty());
         queue.close();
     }
@@ -262,13 +264,13 @@ mod tests {
         let is_up = || flag.load(Ordering::Relaxed);
         assert!(is_up(), "made late, and something waited");
         push(&queue, || {});
-        queue.poll(Patience::None, 1);
+        queue.poll(PollTimeout::Zero, 1);
         assert!(is_up(), "one is left");
-        queue.poll(Patience::None, 1);
+        queue.poll(PollTimeout::Zero, 1);
         assert!(!is_up());
         queue.wakeup();
         assert!(is_up());
-        assert_eq!(queue.poll(Patience::Endless, 1), 0);
+        assert_eq!(queue.poll(PollTimeout::Infinite, 1), 0);
         assert!(!is_up());
     }
 
@@ -276,14 +278,14 @@ mod tests {
     fn a_wait_ends_by_a_job_by_a_wakeup_or_by_the_time() {
         let queue = Arc::new(CallbackQueue::<Flag>::default());
         let polling = queue.clone();
-        let poller = std::thread::spawn(move || polling.poll(Patience::Endless, 1));
+        let poller = std::thread::spawn(move || polling.poll(PollTimeout::Infinite, 1));
         push(&queue, || {});
         assert_eq!(poller.join().expect("no panic"), 1);
         let polling = queue.clone();
-        let poller = std::thread::spawn(move || polling.poll(Patience::Endless, 1));
+        let poller = std::thread::spawn(move || polling.poll(PollTimeout::Infinite, 1));
         queue.wakeup();
         assert_eq!(poller.join().expect("no panic"), 0);
-        assert_eq!(queue.poll(Patience::Until(Instant::now() + Duration::from_millis(5)), 1), 0);
+        assert_eq!(queue.poll(PollTimeout::Until(Instant::now() + Duration::from_millis(5)), 1), 0);
     }
 
     #[test]
@@ -310,7 +312,7 @@ mod tests {
         for _ in 0..2 {
             let (polling, done) = (queue.clone(), done.clone());
             std::thread::spawn(move || {
-                polling.poll(Patience::Endless, 1);
+                polling.poll(PollTimeout::Infinite, 1);
                 let _ = done.send(());
             });
         }

@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use tokio_util::sync::CancellationToken;
 
-use super::queue::{CallbackQueue, Job, Patience, Signal};
+use super::queue::{CallbackQueue, Job, PollTimeout, Signal};
 use super::task::Executor;
-use super::thread::{CallbackThread, Reserved};
+use super::thread::{CallbackThread, Reservation};
 use crate::common::error::Result;
 use crate::ffi::readiness::Readiness;
 
@@ -20,7 +20,7 @@ pub struct HostQueue {
 }
 
 impl HostQueue {
-    pub fn poll(&self, timeout: Patience, max_callbacks: u64) -> u64 {
+    pub fn poll(&self, timeout: PollTimeout, max_callbacks: u64) -> u64 {
         self.queue.poll(timeout, max_callbacks)
     }
 
@@ -68,12 +68,12 @@ impl CallbackTarget {
 
     /// Starts the callback thread if it is needed. Call this before registering a callback, so that nothing can fail
     /// later, and hold the result until the last job is pushed.
-    pub fn reserve(&self) -> Result<Option<Reserved>> {
+    pub fn reserve(&self) -> Result<Option<Reservation>> {
         if self.queue.is_some() { Ok(None) } else { self.thread.reserve().map(Some) }
     }
 
     /// Completes when the application frees the queue. No callback runs after that.
-    pub async fn gone(&self) {
+    pub async fn queue_freed(&self) {
         match &self.queue {
             Some(queue) => queue.freed.cancelled().await,
             None => std::future::pending().await,

@@ -20,7 +20,7 @@ pub struct CallbackTask<E> {
 }
 
 struct TaskState {
-    /// `None` while it is being polled and after it has finished.
+    /// `Zero` while it is being polled and after it has finished.
     task: Option<BoxedTask>,
     phase: Phase,
 }
@@ -135,7 +135,7 @@ mod tests {
     use tokio::sync::Notify;
 
     use super::*;
-    use crate::rt::callback::queue::{CallbackQueue, Patience};
+    use crate::rt::callback::queue::{CallbackQueue, PollTimeout};
 
     impl Executor for Arc<CallbackQueue<()>> {
         fn push(&self, job: Job) {
@@ -144,7 +144,7 @@ mod tests {
     }
 
     fn run(queue: &CallbackQueue<()>) {
-        queue.poll(Patience::None, u64::MAX);
+        queue.poll(PollTimeout::Zero, u64::MAX);
     }
 
     #[test]

@@ -4,7 +4,7 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
-use super::queue::{CallbackQueue, Job, Patience};
+use super::queue::{CallbackQueue, Job, PollTimeout};
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::rt::thread::JoinableThread;
@@ -27,21 +27,21 @@ struct ThreadState {
 }
 
 /// Keeps the callback thread alive.
-pub struct Reserved(Arc<CallbackThread>);
+pub struct Reservation(Arc<CallbackThread>);
 
 impl CallbackThread {
     /// For callbacks that belong to no client. The thread exits as soon as it has no work.
-    pub fn passing() -> Arc<CallbackThread> {
+    pub fn transient() -> Arc<CallbackThread> {
         let state = Mutex::new(ThreadState { exit_when_idle: true, ..ThreadState::default() });
         Arc::new(CallbackThread { jobs: CallbackQueue::default(), state })
     }
 
     /// Starts the thread when a callback is registered, so that nothing can fail when the callback is due.
-    pub fn reserve(self: &Arc<CallbackThread>) -> Result<Reserved> {
+    pub fn reserve(self: &Arc<CallbackThread>) -> Result<Reservation> {
         let mut state = self.state();
         self.ensure_running(&mut state)?;
         state.reserved += 1;
-        Ok(Reserved(self.clone()))
+        Ok(Reservation(self.clone()))
     }
 
     pub fn push(self: &Arc<CallbackThread>, job: Job) {
@@ -67,7 +67,7 @@ impl CallbackThread {
 
     fn run(&self) {
         loop {
-            self.jobs.serve(Patience::Endless, u64::MAX);
+            self.jobs.serve(PollTimeout::Infinite, u64::MAX);
             let mut state = self.state();
             // `push` takes the same lock, so either it sees that the thread has exited or the thread sees its job.
             if state.exit_when_idle && state.reserved == 0 && self.jobs.is_empty() {
@@ -78,7 +78,7 @@ impl CallbackThread {
     }
 
     /// Lets the thread exit once it has no work. Does not block.
-    pub fn end(&self) {
+    pub fn request_stop(&self) {
         self.state().exit_when_idle = true;
         self.jobs.wakeup();
     }
@@ -98,7 +98,7 @@ impl CallbackThread {
         }
         // Run the jobs for which no thread could be started.
         if !self.jobs.is_empty() && !self.state().is_running {
-            self.jobs.serve(Patience::None, u64::MAX);
+            self.jobs.serve(PollTimeout::Zero, u64::MAX);
         }
         true
     }
@@ -108,7 +108,7 @@ impl CallbackThread {
     }
 }
 
-impl Drop for Reserved {
+impl Drop for Reservation {
     fn drop(&mut self) {
         let mut state = self.0.state();
         state.reserved = state.reserved.saturating_sub(1);
@@ -158,14 +158,14 @@ mod tests {
 
     #[test]
     fn a_passing_thread_needs_no_end() {
-        let callbacks = CallbackThread::passing();
+        let callbacks = CallbackThread::transient();
         assert!(thread_name(&callbacks).is_some());
         assert!(callbacks.stop(None));
     }
 
     #[test]
     fn a_passing_thread_ends_behind_a_job_that_is_no_callback() {
-        let callbacks = CallbackThread::passing();
+        let callbacks = CallbackThread::transient();
         let (sender, receiver) = channel();
         callbacks.push(Box::new(move || sender.send(()).expect("somebody waits")));
         receiver.recv().expect("the job ran");
@@ -204,7 +204,7 @@ mod tests {
             (0..round * 10).for_each(|_| std::hint::spin_loop());
             assert!(callbacks.stop(Some(Instant::now() + std::time::Duration::from_secs(3))), "round {round}");
             pusher.join().expect("no panic");
-            callbacks.end();
+            callbacks.request_stop();
         }
     }
 }

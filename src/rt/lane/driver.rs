@@ -152,9 +152,9 @@ impl<'a> ActiveCall<'a> {
             // A future that is woken constantly must not starve the sockets of the others.
             wait_for(&mut interests, Some(Duration::ZERO));
         }
-        clock::look();
+        clock::refresh();
         if let Some(next) = next {
-            clock::has_stood_still(next);
+            clock::detect_stall(next);
         }
         poll_set::with(|set| {
             std::mem::swap(&mut set.polled, &mut interests);
@@ -380,7 +380,7 @@ mod tests {
         };
         run(&mut outer, both);
         let panicking = std::panic::AssertUnwindSafe(|| run(&mut outer, async { panic!("stop") }));
-        assert!(std::panic::catch_unwind(panicking).is_err() && !poll_set::is_here());
+        assert!(std::panic::catch_unwind(panicking).is_err() && !poll_set::is_on_lane());
         run(&mut outer, clock::sleep(PAUSE));
     }
 }

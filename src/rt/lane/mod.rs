@@ -211,7 +211,7 @@ impl<R: Resources> Lanes<R> {
     }
 
     /// Returns true if there are idle lanes and no `reap_idle` task. The caller must then start that task.
-    pub fn need_a_task(&self) -> bool {
+    pub fn claim_reaper(&self) -> bool {
         let mut state = self.state();
         !state.idle.is_empty() && !std::mem::replace(&mut state.has_reaper, true)
     }
@@ -242,7 +242,7 @@ impl<R: Resources> Lanes<R> {
 }
 
 /// Closes idle lanes as they expire. Ends when no lane is idle.
-pub async fn look_after<R: Resources>(lanes: Weak<Lanes<R>>) {
+pub async fn reap_idle<R: Resources>(lanes: Weak<Lanes<R>>) {
     while let Some(next) = lanes.upgrade().and_then(|lanes| lanes.close_expired(Instant::now())) {
         clock::sleep_until(next).await;
     }
@@ -271,16 +271,16 @@ mod tests {
     #[test]
     fn lanes_that_rest_for_too_long_are_closed_and_looked_after_by_one_task() {
         let lanes = Lanes::<()>::default();
-        assert!(!lanes.need_a_task(), "there is none");
+        assert!(!lanes.claim_reaper(), "there is none");
         let taken: Vec<_> = (0..3).filter_map(|_| lanes.take(lanes.state())).collect();
         taken.into_iter().for_each(|lane| lanes.put(lane, AnsweredBy::Member, false));
-        assert!(lanes.need_a_task() && !lanes.need_a_task(), "one task is enough");
+        assert!(lanes.claim_reaper() && !lanes.claim_reaper(), "one task is enough");
         let now = Instant::now();
         assert!(lanes.close_expired(now).is_some_and(|next| next > now));
         assert_eq!(lanes.close_expired(now + MAX_IDLE), None);
         assert_eq!(lanes.0.lock().expect("unpoisoned").open, 0);
         lanes.put(lanes.take(lanes.state()).expect("a lane"), AnsweredBy::Member, false);
-        assert!(lanes.need_a_task(), "the task before has ended");
+        assert!(lanes.claim_reaper(), "the task before has ended");
     }
 
     #[cfg(unix)]
@@ -288,7 +288,7 @@ mod tests {
     fn a_call_that_ends_before_it_waits_says_nothing_about_answers() {
         let lanes = Lanes::<()>::default();
         let before = format!("{:?}", lanes.state().admissions);
-        let called = lanes.run(AnsweredBy::Member, &|| None, |_| async { clock::look() });
+        let called = lanes.run(AnsweredBy::Member, &|| None, |_| async { clock::refresh() });
         assert!(called.is_ok());
         assert_eq!(format!("{:?}", lanes.state().admissions), before);
     }

@@ -63,7 +63,7 @@ pub fn with<T>(change: impl FnOnce(&mut PollSet) -> T) -> Option<T> {
     CURRENT.with(|current| current.borrow_mut().as_deref_mut().map(change))
 }
 
-pub fn is_here() -> bool {
+pub fn is_on_lane() -> bool {
     CURRENT.with(|current| current.borrow().is_some())
 }
 

@@ -94,7 +94,7 @@ impl AsyncRead for LaneSocket {
             let capacity = buffer.remaining();
             let received = poll::receive(&this.socket, buffer, waiting);
             if waiting == Waiting::ForAWhile {
-                clock::look();
+                clock::refresh();
             }
             match received {
                 Ok(received) => {

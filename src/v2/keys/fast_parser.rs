@@ -149,7 +149,7 @@ impl<'a> Parser<'a> {
     fn expect_children(&mut self, depth: usize, before: usize) {
         let first = before - self.rest.len();
         if depth == 0 && first >= MIN_CHILD_BYTES {
-            self.builder.expect_children(before / first + 1);
+            self.builder.reserve_children(before / first + 1);
         }
     }
 

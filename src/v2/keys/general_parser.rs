@@ -61,7 +61,7 @@ pub(super) fn parse_any(body: &Bytes, builder: &mut Builder) -> std::result::Res
 fn parse_text(text: &str, is_deep: bool) -> std::result::Result<(Builder, bool), ParseError> {
     // serde_json unescapes into its own buffer, which grows to the longest string.
     if text.len() > memory::LARGE && text.as_bytes().contains(&b'\\') {
-        memory::room(text.len().saturating_mul(2), "an answer with escapes").map_err(ParseError::Failed)?;
+        memory::check_available(text.len().saturating_mul(2), "an answer with escapes").map_err(ParseError::Failed)?;
     }
     let builder = Builder::for_document(text.len()).map_err(ParseError::Failed)?;
     let mut state = ParseState { builder, failed: None };

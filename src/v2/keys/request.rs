@@ -136,7 +136,7 @@ fn delete(
     let prev_value = prev_value_text(options.prev_value.as_ref())?;
     if let Some(value) = prev_value {
         // This limit applies to every endpoint, and is checked before the value is encoded.
-        check_target_len(Some(key_path::LONGEST), path.len() + percent::query_length(value))?;
+        check_target_len(Some(key_path::MAX_PATH_BYTES), path.len() + percent::query_length(value))?;
     }
     let query = query(&[
         ("dir", flag(options.dir)),
@@ -158,7 +158,7 @@ fn check_target_len(max_target_len: Option<usize>, length: usize) -> Result<()> 
             format_args!(
                 "too long for a delete: with the key it makes a request line of {length} bytes and etcd takes {max}{}; \
                  compare with prev_index instead",
-                if max < key_path::LONGEST { " over plain HTTP" } else { "" }
+                if max < key_path::MAX_PATH_BYTES { " over plain HTTP" } else { "" }
             ),
         )),
         _ => Ok(()),

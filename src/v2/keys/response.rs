@@ -10,7 +10,7 @@ use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::faults;
 use crate::common::faults::Site;
 use crate::common::status::Status;
-use crate::net::http1::framing::number;
+use crate::net::http1::framing::parse_decimal;
 use crate::net::http1::headers::Name;
 use crate::net::message::HttpResponse;
 use crate::types::response::{Builder, Response};
@@ -65,7 +65,7 @@ pub fn index_of(response: &HttpResponse) -> std::result::Result<u64, String> {
     if header.is_empty() {
         return Ok(0);
     }
-    number(header).ok_or_else(|| String::from_utf8_lossy(header).into_owned())
+    parse_decimal(header).ok_or_else(|| String::from_utf8_lossy(header).into_owned())
 }
 
 fn without_nul(bytes: &[u8]) -> Cow<'_, [u8]> {
@@ -76,11 +76,11 @@ fn without_nul(bytes: &[u8]) -> Cow<'_, [u8]> {
 }
 
 /// Decodes the result of a keys call.
-pub fn from_answered(answered: Answered, effect: Effect) -> Result<Response> {
-    match decode(&answered.answer, &answered.endpoint, effect) {
+pub fn decode_call(answered: Answered, effect: Effect) -> Result<Response> {
+    match decode(&answered.response, &answered.endpoint, effect) {
         // Only a plain set is retried when it may already have been applied.
-        Ok(response) => Ok(response.resent(answered.outcome != Outcome::NotApplied)),
-        Err(error) => Err(answered.explain(error)),
+        Ok(response) => Ok(response.with_resent(answered.outcome != Outcome::NotApplied)),
+        Err(error) => Err(answered.annotate(error)),
     }
 }
 

@@ -87,13 +87,13 @@ impl V2Follower {
             found.push(decode_reply(index, reply?, endpoint.url())?);
             while let Some(next) = take_next(&mut found, self.position.wait_index()) {
                 match next.result {
-                    LookupResult::Event(event, index) if index <= self.position.live_from() => {
+                    LookupResult::Event(event, index) if index <= self.position.live_after() => {
                         self.deliver(event, index).await?;
                         delivered += 1;
                         self.backoff.reset();
                     }
                     // The live stream will deliver it.
-                    LookupResult::Event(_, index) => self.position.nothing_before(index),
+                    LookupResult::Event(_, index) => self.position.skip_to(index),
                     LookupResult::Pending(waiting) => return Ok(Round::EndOfHistory(waiting)),
                     LookupResult::Empty => {
                         clock::sleep(self.backoff.next_pause()).await;
@@ -110,7 +110,7 @@ impl V2Follower {
         let mut requests = JoinSet::new();
         // Held only until the last response, so a watch that then waits for its reader does not reduce the others'
         // shares.
-        let slots = Arc::new(self.caller.pool.reader(endpoint.origin()));
+        let slots = Arc::new(self.caller.pool.register_reader(endpoint.origin()));
         for index in self.position.history_to_read(width.min(slots.share()) as u64) {
             let (caller, endpoint) = (self.caller.clone(), endpoint.clone());
             let request = self.watched.request(index, false);

@@ -72,7 +72,7 @@ impl CheckSchedule {
             // Waits for a change first, so that an inconclusive check is not repeated immediately.
             while store.changed().await.is_ok() {
                 let index = *store.borrow_and_update();
-                if position.needs_a_look(index, false) {
+                if position.needs_history_check(index, false) {
                     return index;
                 }
             }

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::request::Watched;
+use super::request::WatchedKey;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::net::message::HttpResponse;
@@ -25,7 +25,7 @@ pub fn decode(document: Bytes, head: &HttpResponse, endpoint: &str) -> Result<(R
 
 /// True if a live watch would have received the event. The history also returns hidden keys, and deleted directories
 /// whose name is only a string prefix of the watched key.
-pub fn is_visible_to(watched: &Watched, event: &Response) -> bool {
+pub fn is_visible_to(watched: &WatchedKey, event: &Response) -> bool {
     let Some(watched_key) = watched.key() else { return true };
     let Some(node) = event.node() else { return true };
     let key = String::from_utf8_lossy(event.text(node.key));
@@ -55,7 +55,7 @@ mod tests {
     fn is_visible(watched: &str, recursive: bool, event: &str) -> bool {
         let head = HttpResponse { http_status: 200, headers: Headers::default(), body: Bytes::new() };
         let (event, _) = decode(Bytes::copy_from_slice(event.as_bytes()), &head, "http://h").expect("an event");
-        is_visible_to(&Watched::new("/v2/keys", watched, recursive).expect("valid"), &event)
+        is_visible_to(&WatchedKey::new("/v2/keys", watched, recursive).expect("valid"), &event)
     }
 
     fn set(key: &str) -> String {

@@ -7,11 +7,11 @@ use super::check_schedule::CheckSchedule;
 use super::documents::DocumentSplitter;
 use super::event;
 use super::opening::{OpenResult, WatchAttempt};
-use super::request::Watched;
+use super::request::WatchedKey;
 use super::silence::{HISTORY_WAIT, Missed, SilenceMonitor, WaitResult};
 use super::state::WatchState;
 use super::streaming::StreamSupport;
-use crate::cluster::attempts::run_attempts;
+use crate::cluster::attempt_loop::run_attempts;
 use crate::cluster::call_log::CallLog;
 use crate::cluster::caller::Caller;
 use crate::cluster::endpoint::Endpoint;
@@ -19,8 +19,8 @@ use crate::cluster::failover::Limits;
 use crate::cluster::protocol::Protocol;
 use crate::cluster::watch::Events;
 use crate::cluster::watch::failures::Failures;
-use crate::cluster::watch::position::{EventSource, Past, Position};
-use crate::cluster::watch::report::{PAUSES, report};
+use crate::cluster::watch::position::{EventSource, Position, StaleEvent};
+use crate::cluster::watch::report::{RETRY_BACKOFF, report};
 use crate::common::backoff::Backoff;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::faults;
@@ -40,7 +40,7 @@ pub struct V2Follower {
     pub(super) caller: Caller,
     state: Arc<WatchState>,
     pub(super) key: String,
-    pub(super) watched: Watched,
+    pub(super) watched: WatchedKey,
     pub(super) options: WatchOptions,
     pub(super) events: Arc<Events>,
     pub(super) position: Position,
@@ -91,7 +91,7 @@ impl V2Follower {
         caller: Caller,
         state: Arc<WatchState>,
         key: &str,
-        watched: Watched,
+        watched: WatchedKey,
         options: WatchOptions,
         events: Arc<Events>,
     ) -> V2Follower {
@@ -109,7 +109,7 @@ impl V2Follower {
             events_delivered: 0,
             cluster_id: None,
             failures: Failures::default(),
-            backoff: PAUSES,
+            backoff: RETRY_BACKOFF,
         }
     }
 
@@ -117,7 +117,7 @@ impl V2Follower {
     ///
     /// A task is as large as its largest state, and a watch is idle most of the time, so all rare steps are boxed.
     pub async fn run_until_error(&mut self) -> Option<Error> {
-        while self.caller.cluster.protocol.now() != Protocol::V3 {
+        while self.caller.cluster.protocol.get() != Protocol::V3 {
             match self.follow_once().await {
                 Ok(true) => continue,
                 Ok(false) => {}
@@ -150,7 +150,7 @@ impl V2Follower {
         let mode = self.mode();
         let (mut body, target, endpoint) = {
             let (opened, endpoint, failed_before) = self.open_throttled(mode).await?;
-            failed_before.into_iter().for_each(|error| self.failures.note(error));
+            failed_before.into_iter().for_each(|error| self.failures.record(error));
             match opened {
                 OpenResult::Open(body, target) => (body, target, endpoint),
                 OpenResult::Buffered(position) => {
@@ -169,7 +169,7 @@ impl V2Follower {
                 }
             }
         };
-        if self.caller.cluster.protocol.settle(Protocol::V2) != Protocol::V2 {
+        if self.caller.cluster.protocol.decide(Protocol::V2) != Protocol::V2 {
             return Ok(true);
         }
         let head = body.take_head();
@@ -192,7 +192,7 @@ impl V2Follower {
             match caught_up {
                 Ok(None) => {}
                 Ok(Some((mut waiting, target))) => {
-                    waiting.leave_place();
+                    waiting.release_slot();
                     let (head, endpoint) = (waiting.take_head(), watch.endpoint);
                     schedule = self.register(&head, &endpoint)?;
                     watch = OpenWatch { mode: RequestMode::Single, body: waiting, target, head, endpoint };
@@ -219,7 +219,7 @@ impl V2Follower {
             self.backoff.reset();
         }
         match ended {
-            WatchEnd::Clean => watch.body.give_back(&self.caller.pool, &watch.target),
+            WatchEnd::Clean => watch.body.return_to_pool(&self.caller.pool, &watch.target),
             WatchEnd::Broken(_) if progressed => {}
             WatchEnd::Broken(error) | WatchEnd::Unhealthy(error) => self.fail_over(error, &watch.endpoint)?,
         }
@@ -252,7 +252,7 @@ impl V2Follower {
             is_stream: mode != RequestMode::Single,
         };
         let connect_timeout = [config.connect_timeout, self.options.idle_timeout].into_iter().flatten().min();
-        let limits = Limits { deadline: None, header_timeout: None, connect_timeout, may_overtake: false };
+        let limits = Limits { deadline: None, header_timeout: None, connect_timeout, may_hedge: false };
         let mut round = endpoints.round();
         let mut call_log = CallLog::new(Effect::Read);
         let (opened, endpoint) = run_attempts(&attempt, &mut round, &limits, &mut call_log, &config.log).await?;
@@ -262,7 +262,7 @@ impl V2Follower {
     fn register(&mut self, head: &HttpResponse, endpoint: &Endpoint) -> Result<CheckSchedule> {
         let index = keys::response::index_of(head)
             .map_err(|header| invalid_response(endpoint, &format!("a watch with the X-Etcd-Index '{header}'")))?;
-        self.position.registered(index);
+        self.position.on_registered(index);
         Ok(CheckSchedule::new(index))
     }
 
@@ -375,7 +375,7 @@ impl V2Follower {
     }
 
     pub(super) async fn deliver(&mut self, event: Response, index: u64) -> Result<EventSource> {
-        let source = self.position.event(index).map_err(|Past { wanted }| {
+        let source = self.position.on_event(index).map_err(|StaleEvent { wanted }| {
             let text =
                 format!("an event of index {index} came to a watch from {wanted} on; the server is probably not etcd");
             Error::new(Status::InvalidResponse, text)
@@ -396,7 +396,7 @@ impl V2Follower {
 
     fn fail_over(&mut self, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
         self.caller.config().log.write(Level::Warn, &format!("watch of {}: {}", self.key, error.message()));
-        self.failures.go_elsewhere(&self.caller.cluster, error, endpoint)
+        self.failures.fail_over(&self.caller.cluster, error, endpoint)
     }
 }
 

@@ -43,7 +43,7 @@ pub struct WatchAttempt<'a> {
 }
 
 impl Attempt for WatchAttempt<'_> {
-    type Answer = OpenResult;
+    type Response = OpenResult;
 
     /// There is no header timeout, as in Go: a proxy may buffer the head until the first event. The monitor checks the
     /// member instead.
@@ -64,7 +64,7 @@ impl Attempt for WatchAttempt<'_> {
             match first(opening.as_mut(), check.as_mut()).await {
                 First::Left(opened) => return opened,
                 // A failure is ignored here, because the member is checked again below.
-                First::Right(check) => position.registered(check.result.unwrap_or(0)),
+                First::Right(check) => position.on_registered(check.result.unwrap_or(0)),
             }
         }
         let mut schedule = CheckSchedule::new(0);

@@ -7,14 +7,14 @@ use crate::types::key_path;
 
 /// The watched key and whether the watch is recursive: the parts that all its requests share.
 #[derive(Debug, Clone)]
-pub struct Watched {
+pub struct WatchedKey {
     path: String,
     recursive: bool,
 }
 
-impl Watched {
-    pub fn new(prefix: &str, key: &str, recursive: bool) -> Result<Watched> {
-        Ok(Watched { path: key_path::encoded("key", prefix, key)?, recursive })
+impl WatchedKey {
+    pub fn new(prefix: &str, key: &str, recursive: bool) -> Result<WatchedKey> {
+        Ok(WatchedKey { path: key_path::encoded("key", prefix, key)?, recursive })
     }
 
     /// Requests events from `wait_index` on; 0 means from now on.
@@ -41,14 +41,14 @@ mod tests {
 
     #[test]
     fn a_watch_always_sends_gos_three_parameters() {
-        let request = Watched::new("/v2/keys", "/foo bar", true).expect("valid").request(12, false);
+        let request = WatchedKey::new("/v2/keys", "/foo bar", true).expect("valid").request(12, false);
         assert_eq!(request.path, "/v2/keys/foo%20bar");
         assert_eq!(request.query, "recursive=true&wait=true&waitIndex=12");
     }
 
     #[test]
     fn a_stream_is_asked_for_in_sorted_order() {
-        let request = Watched::new("/v2/keys", "/foo", false).expect("valid").request(0, true);
+        let request = WatchedKey::new("/v2/keys", "/foo", false).expect("valid").request(0, true);
         assert_eq!(request.query, "recursive=false&stream=true&wait=true&waitIndex=0");
     }
 }

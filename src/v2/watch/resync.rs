@@ -8,14 +8,8 @@ use crate::net::http1::headers::Name;
 use crate::rt::clock;
 use crate::types::keys::{GetOptions, Operation};
 use crate::types::response::Response;
+use crate::v2::failure::is_history_cleared;
 use crate::v2::{call, keys};
-
-const EVENT_INDEX_CLEARED: i32 = 401;
-
-/// True if the requested index has dropped out of the history.
-pub fn is_history_cleared(refusal: &Error) -> bool {
-    refusal.server().is_some_and(|server| server.code == EVENT_INDEX_CLEARED)
-}
 
 impl V2Follower {
     pub(super) async fn handle_refusal(&mut self, error: Error) -> Result<()> {
@@ -35,13 +29,13 @@ impl V2Follower {
         let operation = Operation::Get { key: &self.key, options: &options };
         let request = keys::request::keys_request(&self.caller.config().keys, &operation, None)?;
         let answered = call::run(&self.caller.bounded(), request).await?;
-        let state = match keys::response::decode(&answered.answer, &answered.endpoint, Effect::Read) {
+        let state = match keys::response::decode(&answered.response, &answered.endpoint, Effect::Read) {
             Ok(state) => state.into_resync(),
             Err(error) if error.is_key_not_found() => {
-                let id = answered.answer.headers.get(Name::EtcdClusterId).unwrap_or_default();
-                Response::resync_of_nothing(error.server().map_or(0, |server| server.index), id)
+                let id = answered.response.headers.get(Name::EtcdClusterId).unwrap_or_default();
+                Response::empty_resync(error.server().map_or(0, |server| server.index), id)
             }
-            Err(error) => return Err(answered.explain(error)),
+            Err(error) => return Err(answered.annotate(error)),
         };
         let state = state?;
         if state.index() == 0 {
@@ -52,8 +46,8 @@ impl V2Follower {
             return Err(Error::new(Status::InvalidResponse, text).at(&answered.endpoint));
         }
         // Set only after a successful read: until then the position belongs to the previous cluster.
-        self.cluster_id = answered.answer.headers.get(Name::EtcdClusterId).map(<[u8]>::to_vec);
-        self.position.state_at(state.index());
+        self.cluster_id = answered.response.headers.get(Name::EtcdClusterId).map(<[u8]>::to_vec);
+        self.position.on_snapshot(state.index());
         let weight = state.weight();
         self.events.add(Ok(state), weight).await;
         Ok(())

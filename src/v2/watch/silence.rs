@@ -6,22 +6,22 @@ use std::time::Duration;
 use super::check_schedule::CheckSchedule;
 use super::documents::DocumentSplitter;
 use super::event;
-use super::request::Watched;
-use super::resync::is_history_cleared;
+use super::request::WatchedKey;
 use super::state::WatchState;
 use crate::cluster::caller::Caller;
 use crate::cluster::endpoint::{Check, Endpoint};
 use crate::cluster::member_check;
+use crate::cluster::watch::check_timeout::check_timeout;
 use crate::cluster::watch::position::Position;
-use crate::cluster::watch::silence::check_timeout;
 use crate::common::error::{Effect, Error, Result};
-use crate::common::memory::over_the_limit;
+use crate::common::memory::over_limit_message;
 use crate::common::status::Status;
 use crate::net::body::StreamingResponse;
 use crate::net::message::{HttpResponse, Target};
 use crate::rt::clock;
 use crate::rt::future::{First, first};
 use crate::types::response::Response;
+use crate::v2::failure::is_history_cleared;
 use crate::v2::one_member::WatchReply;
 use crate::v2::{failure, keys, one_member};
 
@@ -69,7 +69,7 @@ pub struct Missed {
 pub struct SilenceMonitor<'a> {
     pub caller: &'a Caller,
     pub state: &'a WatchState,
-    pub watched: &'a Watched,
+    pub watched: &'a WatchedKey,
     /// None disables the checks.
     pub idle_timeout: Option<Duration>,
 }
@@ -130,11 +130,11 @@ impl SilenceMonitor<'_> {
         }
         let check = self.check(endpoint, schedule.max_check_age(interval)).await;
         let index = check.result?;
-        schedule.record_member_check(check.asked_at, index);
+        schedule.record_member_check(check.started_at, index);
         if schedule.should_subscribe() {
             schedule.set_subscription(self.state.store_index.subscribe(self.caller, index));
         }
-        if !position.needs_a_look(index, schedule.is_history_check_due(idle_timeout)) {
+        if !position.needs_history_check(index, schedule.is_history_check_due(idle_timeout)) {
             return Ok(None);
         }
         let body_timeout = if schedule.is_store_busy() { BUSY_HISTORY_WAIT } else { HISTORY_WAIT };
@@ -174,13 +174,13 @@ impl SilenceMonitor<'_> {
     ) -> Option<Box<Missed>> {
         let (mut timeouts, mut skipped) = (0, 0);
         while timeouts < MAX_TIMEOUTS && skipped < MAX_SKIPPED_EVENTS {
-            let from = position.look_from();
+            let from = position.check_from();
             let request = self.watched.request(from, false);
             let reply = one_member::send_watch(self.caller, endpoint, &request, HISTORY_WAIT, body_timeout).await;
             let response = match reply {
                 Ok(WatchReply::Complete(response)) => response,
                 Ok(WatchReply::Pending(mut waiting)) => {
-                    position.nothing_until(keys::response::index_of(&waiting.0.take_head()).unwrap_or(0));
+                    position.skip_through(keys::response::index_of(&waiting.0.take_head()).unwrap_or(0));
                     return None;
                 }
                 // If several members share the address, the next connection may reach another one.
@@ -193,7 +193,7 @@ impl SilenceMonitor<'_> {
             if response.http_status != 200 {
                 let refusal = failure::refusal(&response, endpoint.url(), Effect::Read);
                 if is_history_cleared(&refusal) {
-                    position.forgotten(refusal.server().map_or(index, |server| server.index.max(index)));
+                    position.on_history_lost(refusal.server().map_or(index, |server| server.index.max(index)));
                 }
                 return None;
             }
@@ -203,13 +203,13 @@ impl SilenceMonitor<'_> {
             }
             if found > index {
                 // The event has just happened and may still be in transit.
-                position.nothing_until(found.saturating_sub(1));
+                position.skip_through(found.saturating_sub(1));
                 return None;
             }
             if event::is_visible_to(self.watched, &event) {
                 return Some(Box::new(Missed { event, index: found, head: response }));
             }
-            position.nothing_until(found);
+            position.skip_through(found);
             skipped += 1;
         }
         None
@@ -242,7 +242,7 @@ async fn read_document(
         let bytes = document.as_ref().map_or(documents.unfinished_bytes(), bytes::Bytes::len);
         if bytes > max_body {
             let origin = target.origin.to_string();
-            let text = format!("an event of {origin} is {}", over_the_limit(max_body));
+            let text = format!("an event of {origin} is {}", over_limit_message(max_body));
             return Err(Error::new(Status::TooLarge, text).at(&origin));
         }
         if document.is_some() {

@@ -9,15 +9,15 @@ use tokio::runtime::Handle;
 use tokio::sync::watch::{Receiver, Sender, channel};
 
 use super::event;
-use super::request::Watched;
-use super::resync::is_history_cleared;
+use super::request::WatchedKey;
 use crate::cluster::caller::Caller;
-use crate::cluster::watch::report::PAUSES;
+use crate::cluster::watch::report::RETRY_BACKOFF;
 use crate::common::error::Effect;
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::future::{First, first};
 use crate::types::watch::DEFAULT_IDLE_TIMEOUT;
+use crate::v2::failure::is_history_cleared;
 use crate::v2::one_member::WatchReply;
 use crate::v2::{failure, one_member};
 
@@ -59,7 +59,7 @@ impl StoreIndex {
 }
 
 async fn poll_while_subscribed(store_index: Arc<StoreIndex>, caller: Caller, sender: Arc<Sender<u64>>) {
-    let mut backoff = PAUSES;
+    let mut backoff = RETRY_BACKOFF;
     loop {
         let result = {
             let from = sender.borrow().saturating_add(STEP);
@@ -88,7 +88,7 @@ async fn poll_while_subscribed(store_index: Arc<StoreIndex>, caller: Caller, sen
 async fn wait_for_index(caller: &Caller, from: u64) -> Result<u64, PollError> {
     let endpoints = caller.cluster.ring.current();
     let endpoint = endpoints.pinned().or(endpoints.list().first()).ok_or(PollError::Failed)?;
-    let watched = Watched::new(&caller.config().keys.prefix, "/", true).map_err(|_| PollError::Refused)?;
+    let watched = WatchedKey::new(&caller.config().keys.prefix, "/", true).map_err(|_| PollError::Refused)?;
     let request = watched.request(from, false);
     let result = one_member::send_watch(caller, endpoint, &request, DEFAULT_IDLE_TIMEOUT, MAX_WAIT).await;
     let response = match result {

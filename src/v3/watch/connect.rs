@@ -10,6 +10,7 @@ use h2::SendStream;
 use http::HeaderValue;
 
 use super::requests;
+use super::requests::MIN_RESPONSE_LIMIT;
 use super::serving::{STABLE_AFTER, response_timeout};
 use super::unanswered::{FIRST_ID, NO_WATCH_ID};
 use crate::cluster::attempt::{Attempt, Failed};
@@ -33,9 +34,6 @@ use crate::v3::endpoint_session::{EndpointSession, Interrupted, grpc_target};
 use crate::v3::login::Login;
 use crate::v3::messages::{WatchRequest, WatchResponse};
 use crate::v3::{Api, cluster_id, decode, method, one_member, refusal};
-
-/// The lowest size limit for a watch response. A batch of events can reach 1.5 MB or more, however small each event is.
-pub const MIN_RESPONSE_LIMIT: usize = 8 << 20;
 
 /// etcd takes a tenth of a second to check a password, and as much again for each concurrent login.
 const LOGIN_TIMEOUT: Duration = Duration::from_secs(5);
@@ -74,7 +72,7 @@ pub struct StreamAttempt<'a> {
 }
 
 impl Attempt for StreamAttempt<'_> {
-    type Answer = OpenStream;
+    type Response = OpenStream;
 
     async fn run(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<OpenStream, Failed> {
         let credentials = self.api.config().credentials_at(endpoint);
@@ -92,7 +90,7 @@ impl Attempt for StreamAttempt<'_> {
                 self.api.config().log.write(Level::Debug, &format!("gRPC {}", target.url()));
             }
             let channel = self.connect(&target, budget).await.map_err(Failed::NotSent)?;
-            progress.sending(channel.byte_counts());
+            progress.start_sending(channel.byte_counts());
             let mut starting = pin!(self.start_stream(channel, target, login.clone(), endpoint));
             let mut timer = pin!(self.response_timer());
             let opened = std::future::poll_fn(|context| match starting.as_mut().poll(context) {
@@ -116,7 +114,7 @@ impl StreamAttempt<'_> {
             let shortest =
                 [self.idle_timeout, self.api.state.watches.shortest_idle_timeout()].into_iter().flatten().min();
             let time_limit = response_timeout(shortest).saturating_add(STABLE_AFTER);
-            let left = time_limit.saturating_sub(clock::answerable_since(started).elapsed());
+            let left = time_limit.saturating_sub(clock::wait_start(started).elapsed());
             if clock::timeout(left, self.api.state.watches.changed()).await.is_err() {
                 return time_limit;
             }
@@ -159,9 +157,14 @@ impl StreamAttempt<'_> {
     ) -> Result<Option<OpenStream>, Failed> {
         let broken = |error: ConnectionError| Failed::Unknown(explain(self.api, error, &target));
         let token = login.as_ref().and_then(|login| login.token()).cloned();
-        let call =
-            GrpcRequest { method: method::WATCH, message: Bytes::new(), effect: Effect::Read, token, goes_on: true };
-        let mut head = exchange::head(&call, &target).map_err(Failed::Final)?;
+        let call = GrpcRequest {
+            method: method::WATCH,
+            message: Bytes::new(),
+            effect: Effect::Read,
+            token,
+            is_streaming: true,
+        };
+        let mut head = exchange::request_head(&call, &target).map_err(Failed::Final)?;
         // Makes a member end the stream when it loses its leader.
         head.headers_mut().insert("hasleader", HeaderValue::from_static("true"));
         let (mut request, mut pending_response) = channel.send_head(head).await.map_err(broken)?;
@@ -184,7 +187,7 @@ impl StreamAttempt<'_> {
         let created =
             created.ok_or_else(|| broken(ConnectionError::Malformed("a watch that was not created".to_owned())))?;
         if let Some(cluster) = target.cluster {
-            cluster.expect(cluster_id::from_watch_response(&created), &target.origin).map_err(Failed::NotSent)?;
+            cluster.verify(cluster_id::from_watch_response(&created), &target.origin).map_err(Failed::NotSent)?;
         }
         if !created.canceled {
             let cancel = encode(&requests::cancel(created.watch_id)).map_err(Failed::Final)?;
@@ -233,5 +236,5 @@ pub fn parse_refusal(reason: &str) -> Refusal {
 /// The error for a broken stream.
 pub fn explain(api: &Api, error: ConnectionError, target: &Target) -> Error {
     let session = api.caller.session();
-    session.explain_call(error, target, "in the middle of a watch")
+    session.explain_grpc_error(error, target, "in the middle of a watch")
 }

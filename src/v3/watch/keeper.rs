@@ -5,10 +5,10 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use super::connect::{OpenStream, StreamAttempt};
-use super::serving::{StreamEnd, StreamLoop, shortest_idle_timeout};
-use super::slot::{SlotEnd, WatchSlot};
+use super::serving::{StreamEnd, StreamLoop};
+use super::slot::{SlotEnd, WatchSlot, shortest_idle_timeout};
 use super::stream::Stream;
-use crate::cluster::attempts::run_attempts;
+use crate::cluster::attempt_loop::run_attempts;
 use crate::cluster::call_log::CallLog;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::failover::Limits;
@@ -156,11 +156,11 @@ impl Keeper {
         let (api, login_refusal) = (&self.api, &self.login_refusal);
         let attempt = StreamAttempt { api, idle_timeout, key: &key, outdated: outdated.as_ref(), login_refusal };
         let connect_timeout = [config.connect_timeout, idle_timeout].into_iter().flatten().min();
-        let limits = Limits { deadline: None, header_timeout: None, connect_timeout, may_overtake: false };
+        let limits = Limits { deadline: None, header_timeout: None, connect_timeout, may_hedge: false };
         let endpoints = self.api.cluster().ring.current();
         let mut call_log = CallLog::new(Effect::Read);
         let opened = run_attempts(&attempt, &mut endpoints.round(), &limits, &mut call_log, &config.log).await?;
-        call_log.take_errors(Status::Timeout, "").into_iter().for_each(|error| self.failures.note(error));
+        call_log.take_errors(Status::Timeout, "").into_iter().for_each(|error| self.failures.record(error));
         Ok(opened)
     }
 
@@ -170,6 +170,6 @@ impl Keeper {
 
     fn fail_over(&mut self, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
         self.log(&error);
-        self.failures.go_elsewhere(self.api.cluster(), error, endpoint)
+        self.failures.fail_over(self.api.cluster(), error, endpoint)
     }
 }

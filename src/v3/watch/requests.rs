@@ -40,3 +40,6 @@ pub fn progress() -> WatchRequest {
 fn request(union: RequestUnion) -> WatchRequest {
     WatchRequest { request_union: Some(union) }
 }
+
+/// The lowest size limit for a watch response. A batch of events can reach 1.5 MB or more, however small each event is.
+pub const MIN_RESPONSE_LIMIT: usize = 8 << 20;

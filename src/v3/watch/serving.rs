@@ -8,12 +8,13 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
-use super::connect::{MIN_RESPONSE_LIMIT, accepts_login, explain};
-use super::slot::WatchSlot;
+use super::connect::{accepts_login, explain};
+use super::requests::MIN_RESPONSE_LIMIT;
+use super::slot::{WatchSlot, shortest_idle_timeout};
 use super::slots::Changes;
 use super::stream::{Evidence, Stream};
 use crate::cluster::member_check;
-use crate::cluster::watch::silence::{MIN_CHECK_TIMEOUT, check_timeout};
+use crate::cluster::watch::check_timeout::{MIN_CHECK_TIMEOUT, check_timeout};
 use crate::common::error::Error;
 use crate::common::status::Status;
 use crate::net::grpc::connection::{ConnectionError, Next};
@@ -183,7 +184,7 @@ impl<'a> StreamLoop<'a> {
                 let Some(check) = check else { break };
                 let channel = &mut stream.open.channel;
                 let read = channel.byte_counts().read();
-                if let Poll::Ready(result) = pin!(check.request.answer(channel, limit)).poll(context) {
+                if let Poll::Ready(result) = pin!(check.request.response(channel, limit)).poll(context) {
                     return Poll::Ready(Event::Checked(result));
                 }
                 // Bytes read while polling the check may be for the stream, and would not wake it.
@@ -244,7 +245,7 @@ impl<'a> StreamLoop<'a> {
 
     fn record_check(&self, failure: Option<&Error>) {
         if let Some(check) = &self.check {
-            member_check::note(&self.stream.endpoint, check.began_at, failure);
+            member_check::record_result(&self.stream.endpoint, check.began_at, failure);
         }
     }
 
@@ -297,7 +298,7 @@ impl<'a> StreamLoop<'a> {
         if !self.stream.is_probe_pending() {
             (self.progress_requested_at, self.probed_at) = (now, now);
             self.stream.send_probe().map_err(|error| self.on_error(error))?;
-        } else if now >= clock::answerable_since(self.probed_at) + self.progress_interval() {
+        } else if now >= clock::wait_start(self.probed_at) + self.progress_interval() {
             let text = format!("{} answers, but no longer on its watch stream", self.stream.endpoint.url());
             return Err(StreamEnd::Distrusted(Error::new(Status::Timeout, text)));
         }
@@ -314,7 +315,7 @@ impl<'a> StreamLoop<'a> {
     fn check_request(&self) -> std::result::Result<SideCall, StreamEnd> {
         let Stream { open, endpoint, .. } = &*self.stream;
         let call = one_member::probe_request(false, open.login.as_deref()).map_err(StreamEnd::Broken)?;
-        let head = exchange::head(&call, &endpoint_session::grpc_target(endpoint, method::RANGE))
+        let head = exchange::request_head(&call, &endpoint_session::grpc_target(endpoint, method::RANGE))
             .map_err(StreamEnd::Broken)?;
         Ok(SideCall::new(head, call.message))
     }
@@ -323,7 +324,7 @@ impl<'a> StreamLoop<'a> {
         let (request, timeout) = (self.check_request()?, self.quorum_check_timeout());
         if let Some(check) = &mut self.check {
             // A stall of this process does not count against the member.
-            let until = clock::answerable_since(check.began_at) + timeout;
+            let until = clock::wait_start(check.began_at) + timeout;
             if now < until {
                 (check.request, check.next) = (request, until);
                 return Ok(());
@@ -362,9 +363,4 @@ fn silence(idle_timeout: Duration) -> Duration {
 /// How long a member may take to respond.
 pub fn response_timeout(idle_timeout: Option<Duration>) -> Duration {
     check_timeout(idle_timeout, SILENCE_FRACTION)
-}
-
-/// The shortest idle timeout of the slots that are not released.
-pub fn shortest_idle_timeout<'a>(watchers: impl Iterator<Item = &'a Arc<WatchSlot>>) -> Option<Duration> {
-    watchers.filter(|watcher| !watcher.is_released()).filter_map(|watcher| watcher.idle_timeout).min()
 }

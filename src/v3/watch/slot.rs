@@ -108,7 +108,7 @@ impl WatchSlot {
         // Merge a burst of responses, so that the watcher can query their leases together.
         while let (SlotUpdate::Events(first), Some(SlotUpdate::Events(next))) = (&mut update, state.queue.front_mut())
             && first.events.len() < MAX_MERGED_EVENTS
-            && memory::grow(&mut first.events, next.events.len(), "events").is_ok()
+            && memory::reserve(&mut first.events, next.events.len(), "events").is_ok()
         {
             first.events.append(&mut next.events);
             first.fragment = next.fragment;
@@ -221,6 +221,11 @@ impl SlotUpdate {
         let kvs = response.events.iter().flat_map(|event| [&event.kv, &event.prev_kv]).flatten();
         kvs.map(|kv| length(&kv.key).saturating_add(length(&kv.value)).saturating_add(200)).sum()
     }
+}
+
+/// The shortest idle timeout of the slots that are not released.
+pub fn shortest_idle_timeout<'a>(watchers: impl Iterator<Item = &'a Arc<WatchSlot>>) -> Option<Duration> {
+    watchers.filter(|watcher| !watcher.is_released()).filter_map(|watcher| watcher.idle_timeout).min()
 }
 
 #[cfg(test)]

@@ -5,8 +5,7 @@ use std::time::Duration;
 
 use tokio::sync::Notify;
 
-use super::serving::shortest_idle_timeout;
-use super::slot::WatchSlot;
+use super::slot::{WatchSlot, shortest_idle_timeout};
 
 #[derive(Default)]
 pub struct WatchSlots {

@@ -13,7 +13,7 @@ use super::slots::Changes;
 use super::unanswered::Unanswered;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::Error;
-use crate::common::memory::over_the_limit;
+use crate::common::memory::over_limit_message;
 use crate::common::status::Status;
 use crate::net::grpc::connection::{ConnectionError, Next};
 use crate::net::grpc::status::Refusal;
@@ -123,12 +123,12 @@ impl Stream {
             let OpenStream { channel, response, .. } = &mut self.open;
             match response.next(channel, limit).await {
                 Err(ConnectionError::TooLarge) => {
-                    let id = peek_watch_id(response.begun());
+                    let id = peek_watch_id(response.partial_message());
                     response.skip();
                     self.fail(id, self.too_large(limit))?;
                 }
                 Err(ConnectionError::Failed(error)) if error.status() == Status::NoMemory => {
-                    let id = peek_watch_id(response.begun());
+                    let id = peek_watch_id(response.partial_message());
                     response.skip();
                     self.fail(id, error)?;
                 }
@@ -138,7 +138,7 @@ impl Stream {
     }
 
     fn too_large(&self, limit: usize) -> Error {
-        let text = format!("an event of {} is {}", self.endpoint.url(), over_the_limit(limit));
+        let text = format!("an event of {} is {}", self.endpoint.url(), over_limit_message(limit));
         Error::new(Status::TooLarge, text)
     }
 

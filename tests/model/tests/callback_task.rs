@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::task::{Poll, Waker};
 
-use etcd_test_model::rt::callback::queue::{CallbackQueue, Job, Patience};
+use etcd_test_model::rt::callback::queue::{CallbackQueue, Job, PollTimeout};
 use etcd_test_model::rt::callback::task::{CallbackTask, Executor, next_step};
 use loom::sync::Mutex;
 use loom::sync::atomic::{AtomicUsize, Ordering};
@@ -92,7 +92,7 @@ fn no_wake_is_lost_while_a_step_runs() {
             if queue.is_empty() {
                 thread::yield_now();
             }
-            queue.poll(Patience::None, 1);
+            queue.poll(PollTimeout::Zero, 1);
         }
         sender.join().expect("no panic");
         assert_eq!((seen.load(Ordering::SeqCst), dropped.load(Ordering::SeqCst)), (2, 1));
@@ -109,7 +109,7 @@ fn a_task_is_dropped_once_when_its_place_goes_while_it_is_woken() {
         let sending = events.clone();
         let sender = thread::spawn(move || sending.send());
         let polling = queue.clone();
-        let poller = thread::spawn(move || polling.poll(Patience::None, 1));
+        let poller = thread::spawn(move || polling.poll(PollTimeout::Zero, 1));
         queue.close();
         sender.join().expect("no panic");
         poller.join().expect("no panic");

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use etcd_test_model::rt::callback;
-use etcd_test_model::rt::callback::queue::{CallbackQueue, Job, Patience, Signal};
+use etcd_test_model::rt::callback::queue::{CallbackQueue, Job, PollTimeout, Signal};
 use loom::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use loom::thread;
 
@@ -63,7 +63,7 @@ impl Counts {
 fn poll_until(queue: &Queue, count: u64) {
     let mut ran = 0;
     while ran < count {
-        ran += queue.poll(Patience::Endless, 1);
+        ran += queue.poll(PollTimeout::Infinite, 1);
     }
 }
 
@@ -109,7 +109,7 @@ fn the_signal_is_up_while_a_job_waits() {
         assert!(queue.push(counts.job()).is_ok());
         let pushing = (queue.clone(), counts.job());
         let pusher = thread::spawn(move || assert!(pushing.0.push(pushing.1).is_ok()));
-        queue.poll(Patience::None, 1);
+        queue.poll(PollTimeout::Zero, 1);
         pusher.join().expect("no panic");
         assert_eq!(flag.0.load(Ordering::SeqCst), !queue.is_empty());
         assert!(!queue.is_empty());
@@ -123,7 +123,7 @@ fn a_job_is_run_or_dropped_once_when_the_queue_closes_meanwhile() {
         let pushing = (queue.clone(), counts.job());
         let pusher = thread::spawn(move || drop(pushing.0.push(pushing.1)));
         let polling = queue.clone();
-        let poller = thread::spawn(move || polling.poll(Patience::None, 1));
+        let poller = thread::spawn(move || polling.poll(PollTimeout::Zero, 1));
         queue.close();
         pusher.join().expect("no panic");
         let ran = poller.join().expect("no panic");
@@ -137,7 +137,7 @@ fn a_wakeup_is_not_lost() {
         let (queue, flag) = queue();
         let waking = queue.clone();
         let waker = thread::spawn(move || waking.wakeup());
-        assert_eq!(queue.poll(Patience::Endless, 1), 0);
+        assert_eq!(queue.poll(PollTimeout::Infinite, 1), 0);
         waker.join().expect("no panic");
         assert!(!flag.0.load(Ordering::SeqCst));
     });
@@ -150,13 +150,13 @@ fn two_wakeups_wake_two_threads() {
     model.check(|| {
         let (queue, flag) = queue();
         let polling = queue.clone();
-        let poller = thread::spawn(move || polling.poll(Patience::Endless, 1));
+        let poller = thread::spawn(move || polling.poll(PollTimeout::Infinite, 1));
         let waking = queue.clone();
         let waker = thread::spawn(move || {
             waking.wakeup();
             waking.wakeup();
         });
-        assert_eq!(queue.poll(Patience::Endless, 1), 0);
+        assert_eq!(queue.poll(PollTimeout::Infinite, 1), 0);
         assert_eq!(poller.join().expect("no panic"), 0);
         waker.join().expect("no panic");
         assert!(!flag.0.load(Ordering::SeqCst));

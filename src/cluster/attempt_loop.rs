@@ -16,7 +16,7 @@ use crate::common::error::Result;
 use crate::common::log::Log;
 use crate::net::deadline::Budget;
 use crate::rt::clock;
-use crate::rt::clock::Patience;
+use crate::rt::clock::Timeout;
 use crate::rt::future::boxed_cold;
 
 /// Tries endpoints until one responds. Returns the response and that endpoint.
@@ -26,14 +26,14 @@ pub async fn run_attempts<'r, A: Attempt>(
     limits: &Limits,
     call_log: &mut CallLog<'r>,
     log: &Log,
-) -> Result<(A::Answer, Arc<Endpoint>)> {
+) -> Result<(A::Response, Arc<Endpoint>)> {
     let run_attempt = |(number, endpoint, progress): NextAttempt<'r>, budget: Budget| async move {
         let result = attempt.run(endpoint, &budget, &progress).await;
         AttemptResult { number, progress, result }
     };
     let first = pin!(None);
     let mut attempts = Attempts::new(first);
-    let mut alarm: Option<(Instant, Patience)> = None;
+    let mut alarm: Option<(Instant, Timeout)> = None;
     let check_alive = |number: VisitNumber, endpoint: &'r Arc<Endpoint>, timeout: Duration| {
         boxed_cold(move || async move {
             let alive = attempt.is_alive(endpoint, timeout).await;
@@ -49,7 +49,7 @@ pub async fn run_attempts<'r, A: Attempt>(
         }
         let at = failover.alarm();
         if alarm.as_ref().map(|(at, _)| *at) != at {
-            alarm = at.map(|at| (at, clock::patience(at.saturating_duration_since(clock::now()))));
+            alarm = at.map(|at| (at, clock::start_timeout(at.saturating_duration_since(clock::now()))));
         }
         let event = std::future::poll_fn(|context| {
             if let Poll::Ready(finished) = attempts.poll(context) {
@@ -110,18 +110,18 @@ enum Event<T> {
 }
 
 /// The running attempts. There is nearly always just one, which needs no allocation.
-pub struct Attempts<'a, F> {
+struct Attempts<'a, F> {
     first: (VisitNumber, Pin<&'a mut Option<F>>),
     more: Vec<(VisitNumber, Pin<Box<F>>)>,
 }
 
 impl<'a, F: Future> Attempts<'a, F> {
     /// `first` is the storage for the first attempt.
-    pub fn new(first: Pin<&'a mut Option<F>>) -> Attempts<'a, F> {
+    fn new(first: Pin<&'a mut Option<F>>) -> Attempts<'a, F> {
         Attempts { first: (VisitNumber::default(), first), more: Vec::new() }
     }
 
-    pub fn begin(&mut self, number: VisitNumber, attempt: F) {
+    fn begin(&mut self, number: VisitNumber, attempt: F) {
         if self.first.1.is_none() {
             self.first.0 = number;
             self.first.1.set(Some(attempt));
@@ -131,7 +131,7 @@ impl<'a, F: Future> Attempts<'a, F> {
     }
 
     /// Returns the result of the first attempt to finish, or None if none is running.
-    pub fn poll(&mut self, context: &mut Context<'_>) -> Poll<Option<F::Output>> {
+    fn poll(&mut self, context: &mut Context<'_>) -> Poll<Option<F::Output>> {
         if let Some(first) = self.first.1.as_mut().as_pin_mut() {
             if let Poll::Ready(output) = first.poll(context) {
                 self.first.1.set(None);
@@ -151,7 +151,7 @@ impl<'a, F: Future> Attempts<'a, F> {
         Poll::Pending
     }
 
-    pub fn cancel(&mut self, number: VisitNumber) {
+    fn cancel(&mut self, number: VisitNumber) {
         if self.first.0 == number {
             self.first.1.set(None);
         }
