@@ -30,7 +30,9 @@ static void set_is_ready(void *user_data, etcd_future *future)
 {
     host *self = user_data;
     etcd_future *next;
-    if (etcd_future_take(future, NULL) != ETCD_OK) self->failed++;
+    etcd_error *failure = NULL;
+    if (etcd_future_take(future, &failure) != ETCD_OK && self->failed++ == 0) printf("# %s\n", etcd_error_message(failure));
+    etcd_error_free(failure);
     if (etcd_keys_get(self->client, NULL, "/a", NULL, NULL, NULL) != ETCD_ERR_WOULD_DEADLOCK) self->failed++;
     next = etcd_keys_get_async(self->client, NULL, test_key("many"), NULL);
     if (etcd_future_on_ready(next, self->queue, get_is_ready, self, count_drop) != ETCD_OK) self->failed++;

@@ -90,6 +90,8 @@ static inline etcd_client *test_client(void)
     etcd_error *error = NULL;
     if (endpoints == NULL) bail_out("ETCD_ENDPOINTS is not set");
     if (etcd_config_add_endpoint(config, endpoints) != ETCD_OK) bail_out("ETCD_ENDPOINTS is refused");
+    /* Under valgrind on a busy machine, a hundred concurrent calls take longer than the default timeout. */
+    if (etcd_config_set_request_timeout_ms(config, 60000) != ETCD_OK) bail_out("a request timeout is refused");
     if (etcd_client_new(config, &client, &error) != ETCD_OK) bail_out(etcd_error_message(error));
     etcd_config_free(config);
     return client;
