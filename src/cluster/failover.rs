@@ -170,7 +170,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         self.call_log.record_end(number, &progress);
         let failed = match result {
             Ok(response) => {
-                if !endpoint.health().is_healthy() {
+                if endpoint.health().has_failed() {
                     endpoint.health().record_response(self.attempt.proof(&response));
                 }
                 self.round.pin(endpoint);

@@ -66,7 +66,12 @@ struct Unhealthy {
 
 impl Health {
     pub fn is_healthy(&self) -> bool {
-        !self.is_unhealthy.load(Ordering::Relaxed) || self.may_be_tried()
+        !self.has_failed() || self.may_be_tried()
+    }
+
+    /// Whether a failure is recorded. Unlike `is_healthy`, this does not change when a retry becomes due.
+    pub fn has_failed(&self) -> bool {
+        self.is_unhealthy.load(Ordering::Relaxed)
     }
 
     fn may_be_tried(&self) -> bool {
@@ -102,7 +107,7 @@ impl Health {
 
     /// Returns true if a check is due, and schedules the next one. The caller must then run the check.
     pub fn claim_check(&self) -> bool {
-        if !self.is_unhealthy.load(Ordering::Relaxed) {
+        if !self.has_failed() {
             return false;
         }
         match &mut *self.unhealthy() {
@@ -126,7 +131,20 @@ fn from_now(pause: Duration) -> Instant {
 
 #[cfg(test)]
 mod tests {
+    use std::sync::Arc;
+
     use super::*;
+    use crate::cluster::attempt::{Attempt, Failed};
+    use crate::cluster::attempt_loop::run_attempts;
+    use crate::cluster::call_log::CallLog;
+    use crate::cluster::endpoint::Endpoint;
+    use crate::cluster::failover::Limits;
+    use crate::cluster::ring::Endpoints;
+    use crate::common::error::Effect;
+    use crate::common::log::Log;
+    use crate::net::deadline::Budget;
+    use crate::net::progress::Progress;
+    use crate::net::url::Url;
 
     impl Health {
         /// Makes the current delay expire.
@@ -201,5 +219,27 @@ mod tests {
         assert_eq!(Symptom::of(&error, Duration::from_millis(1)), Symptom::Refusing);
         assert_eq!(Symptom::of(&error, Duration::from_secs(1)), Symptom::Silent);
         assert_eq!(Symptom::from_silence(Duration::from_millis(1)), None);
+    }
+
+    #[test]
+    fn a_successful_retry_resets_the_backoff() {
+        struct Succeeds;
+        impl Attempt for Succeeds {
+            type Response = ();
+            async fn run(&self, _: &Endpoint, _: &Budget, _: &Progress) -> Result<(), Failed> {
+                Ok(())
+            }
+        }
+        let endpoint = Arc::new(Endpoint::new(Url::parse("http://h:1").expect("valid")));
+        endpoint.health().record_failure(Symptom::Refusing);
+        endpoint.health().end_pause();
+        let endpoints = Endpoints::in_order(vec![endpoint.clone()], Vec::new());
+        let limits = Limits { deadline: None, header_timeout: None, connect_timeout: None, may_hedge: false };
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().expect("a runtime");
+        let (mut round, mut call_log) = (endpoints.round(), CallLog::new(Effect::Read));
+        runtime
+            .block_on(run_attempts(&Succeeds, &mut round, &limits, &mut call_log, &Log::default()))
+            .expect("a response");
+        assert_eq!(endpoint.health().pause(), None);
     }
 }
