@@ -87,7 +87,7 @@ test-rust: ## develop: Run the Rust tests, and the short forms of test-tls, test
 	@# Always --workspace: cargo would compile a single package again, with other features.
 	ETCD_TEST_TRANSPORT=tls cargo test --workspace --test real_etcd -- \
 		setting:: creating:: deleting:: comparing:: reading:: not_served:: auth:: faults:: --skip watch_faults::
-	RUST_TEST_THREADS=8 ETCD_TEST_CALLS=async cargo test --workspace --test scripted --test catalogue -- $(NOT_ASYNC)
+	RUST_TEST_THREADS=4 ETCD_TEST_CALLS=async cargo test --workspace --test scripted --test catalogue -- $(NOT_ASYNC)
 	$(NEWEST_SERVER) cargo test --workspace --test real_etcd -- $(NEWEST) --skip members::a_leader
 
 .PHONY: test-c

@@ -14,7 +14,7 @@ int main(void)
     etcd_response *set = NULL, *got = NULL;
     etcd_error *error = NULL;
 
-    etcd_config_add_endpoint(config, endpoints); /* what is wrong with it, etcd_client_new tells */
+    etcd_config_add_endpoint(config, endpoints); /* etcd_client_new reports an invalid URL */
     etcd_status status = etcd_client_new(config, &client, &error);
 
     if (status == ETCD_OK) status = etcd_keys_set(client, NULL, "/foo", "bar", ETCD_STRLEN, NULL, &set, &error);

@@ -46,7 +46,7 @@
  *         etcd_response *set = NULL, *got = NULL;
  *         etcd_error *error = NULL;
  *
- *         etcd_config_add_endpoint(config, endpoints); // what is wrong with it, etcd_client_new tells
+ *         etcd_config_add_endpoint(config, endpoints); // etcd_client_new reports an invalid URL
  *         etcd_status status = etcd_client_new(config, &client, &error);
  *
  *         if (status == ETCD_OK) status = etcd_keys_set(client, NULL, "/foo", "bar", ETCD_STRLEN, NULL, &set, &error);
@@ -845,12 +845,12 @@ ETCD_API etcd_status etcd_config_add_endpoint(struct etcd_config *config, const 
 
 /**
  * Sets the user name and password. Over v2 they are sent with every request as Basic authentication. Over v3 the
- * client logs in, sends the token with every request and renews it when it expires. Credentials are sent only to
- * configured endpoints, never to other redirect targets, and are never logged. A NULL or empty user name means no
- * credentials.
+ * client logs in, sends the token with every request and renews it when it expires. Credentials are sent only to the
+ * client's endpoints (configured or found by a sync), never to other redirect targets, and are never logged. A NULL or
+ * empty user name means no credentials.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, a string is not UTF-8, or the user name contains a colon (RFC 7617).
- * etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+ * Except after a NULL, etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
  */
 ETCD_API
 etcd_status etcd_config_set_credentials(struct etcd_config *config,
@@ -919,7 +919,8 @@ ETCD_API etcd_status etcd_config_set_max_response_bytes(struct etcd_config *conf
  * "/v2/keys".
  *
  * ETCD_ERR_INVALID_ARGUMENT: config or prefix is NULL, or prefix is not UTF-8, is too long, or escapes the root with
- * "..". etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+ * "..". Except after a NULL, etcd_client_new then fails and reports the reason, unless a later call replaces the
+ * setting.
  */
 ETCD_API etcd_status etcd_config_set_keys_prefix(struct etcd_config *config, const char *prefix);
 
@@ -935,7 +936,8 @@ ETCD_API etcd_status etcd_config_set_keys_prefix(struct etcd_config *config, con
  * for the root "/team/app".
  *
  * ETCD_ERR_INVALID_ARGUMENT: config or root is NULL, or root is not UTF-8, is too long, or escapes the top level with
- * "..". etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+ * "..". Except after a NULL, etcd_client_new then fails and reports the reason, unless a later call replaces the
+ * setting.
  */
 ETCD_API etcd_status etcd_config_set_v3_root(struct etcd_config *config, const char *root);
 
@@ -948,8 +950,8 @@ ETCD_API etcd_status etcd_config_set_v3_root(struct etcd_config *config, const c
  * ALL_PROXY, NO_PROXY, and their lower-case forms. An entry of NO_PROXY is a name (which includes its subdomains), a
  * .name (subdomains only), an address, a network such as 10.0.0.0/8, or *. Names and addresses may have a :port.
  *
- * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or url is not an http URL. etcd_client_new then fails and reports the
- * reason, unless a later call replaces the setting. This prevents bypassing a proxy by mistake.
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or url is not an http URL. Except after a NULL, etcd_client_new then
+ * fails and reports the reason, unless a later call replaces the setting. This prevents bypassing a proxy by mistake.
  */
 ETCD_API etcd_status etcd_config_set_proxy(struct etcd_config *config, const char *url);
 
@@ -1021,7 +1023,8 @@ ETCD_API etcd_status etcd_config_set_system_roots(struct etcd_config *config, in
  * etcd_config_add_ca_file.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL; only cert_path is NULL; or a path is empty, is not UTF-8, or is PEM text
- * instead of a path. etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+ * instead of a path. Except after a NULL, etcd_client_new then fails and reports the reason, unless a later call
+ * replaces the setting.
  */
 ETCD_API
 etcd_status etcd_config_set_client_cert_files(struct etcd_config *config,
@@ -1033,8 +1036,8 @@ etcd_status etcd_config_set_client_cert_files(struct etcd_config *config,
  * is never logged.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config, cert or key is NULL; cert or key lacks the expected content or exceeds 16 MiB; or
- * the key is encrypted, has an unsupported type, or does not match the certificate. etcd_client_new then fails and
- * reports the reason, unless a later call replaces the setting.
+ * the key is encrypted, has an unsupported type, or does not match the certificate. Except after a NULL,
+ * etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
  * ETCD_ERR_NO_MEMORY.
  */
 ETCD_API
@@ -1048,8 +1051,8 @@ etcd_status etcd_config_set_client_cert_pem(struct etcd_config *config,
  * Sets the DNS name or IP address that server certificates must match, instead of each endpoint's host. A DNS name is
  * also sent to the server (SNI). NULL or "" selects the endpoint's host, which is "localhost" for unixs.
  *
- * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or name is neither a DNS name nor an IP address. etcd_client_new then
- * fails and reports the reason, unless a later call replaces the setting.
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or name is neither a DNS name nor an IP address. Except after a NULL,
+ * etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
  */
 ETCD_API etcd_status etcd_config_set_server_name(struct etcd_config *config, const char *name);
 
@@ -1072,10 +1075,10 @@ ETCD_API etcd_status etcd_config_set_quorum_reads(struct etcd_config *config, in
 
 /**
  * If `on` is non-zero, a non-quorum get is served only by a member that has proved within the last 3 seconds that it
- * belongs to the cluster's majority. The response therefore includes every write acknowledged before that. One get
- * every 3 seconds waits for this check, which is a quorum read; the others cost nothing extra. A partitioned member is
- * skipped. If all members are partitioned, the get fails with ETCD_ERR_CLUSTER, and the error's list contains
- * ETCD_ERR_NO_LEADER.
+ * belongs to the cluster's majority. The response therefore includes every write acknowledged more than 3 seconds ago.
+ * One get every 3 seconds waits for this check, which is a quorum read; the others cost nothing extra. A member that
+ * is cut off is skipped. If all members are cut off, the get fails with ETCD_ERR_CLUSTER, and the error's list
+ * contains ETCD_ERR_NO_LEADER.
  *
  * Default: 0, as in the Go client. A partitioned member then serves its local data.
  *
@@ -1227,7 +1230,7 @@ ETCD_API bool etcd_error_is_canceled(const struct etcd_error *error);
 ETCD_API bool etcd_error_is_deadline(const struct etcd_error *error);
 
 /**
- * Returns true if no endpoint responded. The error's list gives the reason for each endpoint.
+ * Returns true if no endpoint returned a usable response. The error's list gives the reason for each endpoint.
  */
 ETCD_API bool etcd_error_is_cluster(const struct etcd_error *error);
 
@@ -1243,8 +1246,8 @@ ETCD_API void etcd_error_free(struct etcd_error *error);
  *
  * ETCD_ERR_INVALID_ARGUMENT: client is NULL, config is not a configuration, or a setter rejected a value that
  * determines the client's destination or identity, such as a URL, a proxy or a certificate. The error gives the
- * reason. A NULL string is not reported here, nor is one rejected endpoint or authority among several, so check the
- * status of each setter.
+ * reason. A NULL string passed to a setter is not reported here, nor is one rejected endpoint or authority among
+ * several, so check the status of each setter.
  * ETCD_ERR_TLS: a CA or client certificate file is unreadable or unusable, or a key does not match its certificate.
  * The error gives the file and the reason.
  */
@@ -1368,7 +1371,7 @@ etcd_status etcd_client_sync(struct etcd_client *client,
  * Syncs immediately and then every `interval_ms` milliseconds on the calling thread, like the Go client's AutoSync. It
  * returns only with an error: that of the first failed sync, ETCD_ERR_CANCELED or ETCD_ERR_DEADLINE_EXCEEDED when the
  * context ends, or ETCD_ERR_CLOSED. Each sync is limited by the client's request timeout; a NULL context sets no
- * overall limit. No connection is reserved between syncs. To keep syncing after failures, use
+ * overall limit. Between syncs, other calls can use its connections. To keep syncing after failures, use
  * etcd_client_start_auto_sync.
  *
  * ETCD_ERR_INVALID_ARGUMENT: client is NULL, or interval_ms is not positive. All others as for etcd_client_sync:
@@ -1520,8 +1523,8 @@ ETCD_API etcd_status etcd_get_options_set_sort(struct etcd_get_options *options,
 
 /**
  * If `on` is non-zero, the get is a quorum read, which sees every previously acknowledged write. Otherwise the member
- * serves its local data, which is stale if it is partitioned. Default: the value of etcd_config_set_quorum_reads,
- * which defaults to 0.
+ * serves its local data, which is stale if it is cut off from the majority. Default: the value of
+ * etcd_config_set_quorum_reads, which defaults to 0.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
  */
@@ -1573,7 +1576,7 @@ ETCD_API etcd_status etcd_set_options_set_ttl_ms(struct etcd_set_options *option
  * Sets whether an unconditional set is retried after it may have reached an endpoint that does not respond. If `on` is
  * non-zero, it is retried on another endpoint. If zero, it fails with the outcome ETCD_MAYBE_APPLIED. Default: the
  * value of etcd_config_set_resend_sets, which defaults to 1. Has no effect on sets with prev_value, prev_index,
- * prev_exist, dir or refresh, which are never sent twice.
+ * prev_exist, dir or refresh, which are never applied twice.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
  */
@@ -1677,7 +1680,7 @@ ETCD_API etcd_status etcd_create_in_order_options_set_ttl_ms(struct etcd_create_
  * prefix, or escapes the key space with "..".
  * ETCD_ERR_API: etcd refused the request; the code is ETCD_API_KEY_NOT_FOUND if the key does not exist.
  * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
- * ETCD_ERR_CLUSTER: no endpoint responded.
+ * ETCD_ERR_CLUSTER: no endpoint returned a usable response.
  * ETCD_ERR_API_NOT_SERVED: the v2 API is disabled or was removed.
  * ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_EMPTY_BODY, ETCD_ERR_TOO_LARGE: the response is unusable.
  * ETCD_ERR_NO_MEMORY: out of memory for the request (nothing was sent) or for the response.
@@ -1700,16 +1703,16 @@ etcd_status etcd_keys_get(struct etcd_client *client,
  * An unconditional set is retried on each endpoint until one responds, unless etcd_config_set_resend_sets or
  * etcd_set_options_set_resend disables that. An endpoint that froze or disconnected after receiving the request may
  * have applied its copy, or may apply it later and overwrite newer values: see etcd_response_was_resent. A set with a
- * condition (prev_value, prev_index, prev_exist), dir or refresh is retried on another endpoint only if no byte of it
- * has been sent. After a failure, etcd_error_outcome reports whether the write was applied.
+ * condition (prev_value, prev_index, prev_exist), dir or refresh is retried on another endpoint only if the first
+ * endpoint cannot have applied it. After a failure, etcd_error_outcome reports whether the write was applied.
  *
  * Statuses as for etcd_keys_get. A write that must not be retried returns the failure of its one endpoint, with the
  * outcome ETCD_MAYBE_APPLIED: ETCD_ERR_IO, ETCD_ERR_TLS (plain text was sent to a TLS port), ETCD_ERR_TIMEOUT,
  * ETCD_ERR_HTTP_STATUS, ETCD_ERR_NO_LEADER, ETCD_ERR_INVALID_RESPONSE.
  * ETCD_ERR_API: the codes include ETCD_API_COMPARE_FAILED, ETCD_API_NODE_EXIST, ETCD_API_KEY_NOT_FOUND,
- * ETCD_API_NOT_FILE, ETCD_API_NOT_DIR and ETCD_API_ROOT_READ_ONLY. The outcome is ETCD_NOT_APPLIED, with one
- * exception: etcd v3 can report "database space exceeded" after applying the write, so that error has
- * ETCD_MAYBE_APPLIED.
+ * ETCD_API_NOT_FILE, ETCD_API_NOT_DIR and ETCD_API_ROOT_READ_ONLY. The outcome is ETCD_NOT_APPLIED, unless an earlier
+ * attempt may have been applied. etcd v3 can also report "database space exceeded" after applying the write, so that
+ * error has ETCD_MAYBE_APPLIED.
  * ETCD_ERR_INVALID_ARGUMENT: over v2, also if the key has more than 4095 levels, because no listing could show it.
  */
 ETCD_API
@@ -1724,7 +1727,7 @@ etcd_status etcd_keys_set(struct etcd_client *client,
 
 /**
  * Creates a key, or fails with ETCD_API_NODE_EXIST if it exists. Equivalent to etcd_keys_set with ETCD_PREV_NO_EXIST.
- * The request is retried on another endpoint only if no byte of it has been sent.
+ * The request is retried on another endpoint only if the first endpoint cannot have applied it.
  *
  * Statuses as for etcd_keys_set.
  */
@@ -1739,7 +1742,8 @@ etcd_status etcd_keys_create(struct etcd_client *client,
 
 /**
  * Updates a key, or fails with ETCD_API_KEY_NOT_FOUND if it does not exist. Removes the key's TTL. Equivalent to
- * etcd_keys_set with ETCD_PREV_EXIST. The request is retried on another endpoint only if no byte of it has been sent.
+ * etcd_keys_set with ETCD_PREV_EXIST. The request is retried on another endpoint only if the first endpoint cannot
+ * have applied it.
  *
  * Statuses as for etcd_keys_set.
  */
@@ -1754,8 +1758,8 @@ etcd_status etcd_keys_update(struct etcd_client *client,
 
 /**
  * Creates a key below `dir`, named after the server's index so that names sort in creation order. The response's node
- * holds the name. `options` may be NULL. The request is retried on another endpoint only if no byte of it has been
- * sent, so the library never creates a duplicate entry.
+ * holds the name. `options` may be NULL. The request is retried on another endpoint only if the first endpoint cannot
+ * have applied it, so the library never creates a duplicate entry.
  *
  * Statuses as for etcd_keys_set.
  */
@@ -1771,7 +1775,7 @@ etcd_status etcd_keys_create_in_order(struct etcd_client *client,
 
 /**
  * Deletes a key, or a directory if `options` allow it. `options` may be NULL. The request is retried on another
- * endpoint only if no byte of it has been sent.
+ * endpoint only if the first endpoint cannot have applied it.
  *
  * Statuses as for etcd_keys_set.
  * ETCD_ERR_API: the codes include ETCD_API_KEY_NOT_FOUND, ETCD_API_NOT_FILE (a directory, without dir or recursive),
@@ -1793,7 +1797,7 @@ etcd_status etcd_keys_delete(struct etcd_client *client,
 ETCD_API const char *etcd_response_action_name(const struct etcd_response *response);
 
 /**
- * Returns true if the set was sent to several endpoints, or twice to one, so that another copy may still be applied
+ * Returns true if the set was sent to several endpoints, or twice to one. Another copy may then still be applied
  * and overwrite newer values. This happens when an endpoint freezes or disconnects after receiving the request and
  * another one responds. Returns false otherwise and if response is NULL. To prevent such retries, use
  * etcd_config_set_resend_sets or etcd_set_options_set_resend.
@@ -1962,8 +1966,9 @@ ETCD_API etcd_status etcd_watcher_options_set_resync(struct etcd_watcher_options
 ETCD_API etcd_status etcd_watcher_options_set_stream(struct etcd_watcher_options *options, int on);
 
 /**
- * Sets the time, in milliseconds, within which a watch leaves a stopped, partitioned or unreachable member and
- * continues on another without losing events. 0 disables all the checks below, as in the Go client. Default: 10000.
+ * Sets the time, in milliseconds, within which a watch leaves a member that is stopped, unreachable or cut off from
+ * the majority, and continues on another without losing events. 0 disables all the checks below, as in the Go client.
+ * Default: 10000.
  *
  * After two thirds of this time without an event, the client probes the member, once for all watches on it. The probe
  * is a quorum read of a nonexistent key (/_etcd_client_is_this_member_alive), or /health if the user may not read it.
@@ -2007,10 +2012,10 @@ etcd_status etcd_watcher_new(struct etcd_client *client,
  * buffered up to a limit. A reader that stays too slow gets ETCD_API_EVENT_INDEX_CLEARED (or a resync), never a gap.
  *
  * An error neither ends the watch nor loses events. The next call resumes at the same position, after a delay of up to
- * 3 seconds that prevents a busy loop while the cluster is down. Only ETCD_ERR_CLOSED is final. Some errors recur on
- * every call, because the watch cannot pass that position: ETCD_ERR_TOO_LARGE and, without resync,
- * ETCD_API_EVENT_INDEX_CLEARED or an event from another cluster. In those cases, create a new watcher that starts
- * after the position.
+ * 3 seconds that prevents a busy loop while the cluster is down. Only ETCD_ERR_CLOSED, ETCD_ERR_PANIC and a watch that
+ * has ended with ETCD_ERR_INTERNAL are final. Some errors recur on every call, because the watch cannot pass that
+ * position: ETCD_ERR_TOO_LARGE and, without resync, ETCD_API_EVENT_INDEX_CLEARED or an event from another cluster. In
+ * those cases, create a new watcher that starts after the position.
  *
  * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended. An event that arrived meanwhile is kept for the
  * next call.
@@ -2063,7 +2068,7 @@ ETCD_API void etcd_watcher_free(struct etcd_watcher *watcher);
  * ETCD_ERR_INVALID_ARGUMENT: client or members is NULL.
  * ETCD_ERR_MEMBERS: etcd refused the request; etcd_error_api_message returns the reason.
  * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
- * ETCD_ERR_CLUSTER: no endpoint responded.
+ * ETCD_ERR_CLUSTER: no endpoint returned a usable response.
  * ETCD_ERR_API_NOT_SERVED: the v2 API is disabled or was removed.
  * ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_EMPTY_BODY, ETCD_ERR_TOO_LARGE: the response is unusable.
  * ETCD_ERR_API: etcd refused the request with an error code.
@@ -2081,7 +2086,8 @@ etcd_status etcd_members_list(struct etcd_client *client,
  * towards the quorum immediately, so start it promptly, with this URL and --initial-cluster-state existing. While
  * authentication is enabled, the client's user needs the role root.
  *
- * Like every write of the members API, the request is retried on another endpoint only if no byte of it has been sent.
+ * Like every write of the members API, the request is retried on another endpoint only if the first endpoint cannot
+ * have applied it.
  * etcd_error_outcome reports whether it was applied, and etcd_members_list shows the result.
  *
  * ETCD_ERR_INVALID_ARGUMENT: client or peer_url is NULL, or the URL is not an http, https, unix or unixs URL that ends
@@ -2188,7 +2194,8 @@ ETCD_API const struct etcd_strings *etcd_member_client_urls(const struct etcd_me
  * credentials: see etcd_config_set_credentials. Requests without a user have the role guest, which has full access to
  * keys until its permissions are revoked. Over v3 there is no guest role, and such requests have no access.
  *
- * Like every write of the auth API, the request is retried on another endpoint only if no byte of it has been sent.
+ * Like every write of the auth API, the request is retried on another endpoint only if the first endpoint cannot have
+ * applied it.
  *
  * ETCD_ERR_INVALID_ARGUMENT: client is NULL.
  * ETCD_ERR_AUTH: etcd refused the request. etcd_error_api_message returns the reason, such as "auth: No root user
@@ -2221,7 +2228,7 @@ etcd_status etcd_auth_disable(struct etcd_client *client,
  * ETCD_ERR_INVALID_ARGUMENT: client or enabled is NULL.
  * ETCD_ERR_AUTH: etcd refused the request; etcd_error_api_message returns the reason.
  * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
- * ETCD_ERR_CLUSTER: no endpoint responded.
+ * ETCD_ERR_CLUSTER: no endpoint returned a usable response.
  * ETCD_ERR_API_NOT_SERVED: the v2 API is disabled or was removed.
  * ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_EMPTY_BODY, ETCD_ERR_TOO_LARGE: the response is unusable.
  * ETCD_ERR_API: etcd refused the request with an error code.
@@ -2313,9 +2320,9 @@ etcd_status etcd_auth_user_list(struct etcd_client *client,
                                 struct etcd_error **error);
 
 /**
- * Grants roles to a user: all of them or, on failure, none. Over v2, etcd also accepts roles that do not exist, and
- * etcd_auth_user_get then fails for the user. Over v3, etcd refuses such roles (HTTP 404) and grants one role at a
- * time; a call that is interrupted between two roles has the outcome ETCD_MAYBE_APPLIED.
+ * Grants roles to a user. Over v2, etcd grants all of them or, on failure, none. It also accepts roles that do not
+ * exist, and etcd_auth_user_get then fails for the user. Over v3, etcd refuses such roles (HTTP 404) and grants one
+ * role at a time; a call that is interrupted between two roles has the outcome ETCD_MAYBE_APPLIED.
  *
  * Statuses as for etcd_auth_user_change_password.
  * ETCD_ERR_INVALID_ARGUMENT: also if roles is NULL, is empty or contains an empty name.
@@ -2373,8 +2380,8 @@ etcd_status etcd_auth_role_remove(struct etcd_client *client,
 
 /**
  * Lists the keys that a role may read and write. Each entry is a key, or a prefix that ends in "*". A v3 range that is
- * neither, or that lies outside the client's root, is shown as "[first, last)". Pass NULL for a list that you do not
- * need. The caller frees the lists with etcd_strings_free.
+ * neither, or that lies outside the client's root, is shown as "[first, end)", "[key]" or "[first, ...)". Pass NULL
+ * for a list that you do not need. The caller frees the lists with etcd_strings_free.
  *
  * Statuses as for etcd_auth_status.
  * ETCD_ERR_INVALID_ARGUMENT: client or role is NULL, or the name is invalid (see etcd_auth_role_add).
@@ -2492,8 +2499,9 @@ ETCD_API etcd_status etcd_future_wait(struct etcd_future *future, int64_t timeou
 ETCD_API bool etcd_future_is_ready(const struct etcd_future *future);
 
 /**
- * Cancels the call if it is still running. It completes shortly afterwards with ETCD_ERR_CANCELED, so you must still
- * wait for it. Its outcome says whether a write may have been applied. The call's context is not cancelled.
+ * Cancels the call if it is still running. It completes with ETCD_ERR_CANCELED shortly, but may still be running when
+ * this returns, so you must wait for it. Its outcome says whether a write may have been applied. The call's context is
+ * not cancelled.
  * Idempotent, and never blocks. NULL is ignored. May be called from any thread and inside callbacks.
  */
 ETCD_API void etcd_future_cancel(struct etcd_future *future);
@@ -2634,10 +2642,10 @@ ETCD_API struct etcd_queue *etcd_queue_new(void);
  * Frees a queue. NULL is ignored. May be called from any thread, and inside one of the queue's callbacks. In a forked
  * child, an inherited queue is left untouched.
  *
- * Pending callbacks and those of calls in flight are discarded, and watches that deliver to the queue end. Every
- * `drop` is still called: on this thread for pending callbacks, and for the others on the client's callback thread
- * when their call completes. To avoid a later `drop`, or one on that thread (which cannot call into Ruby's Fiddle),
- * first close the client and poll until the result is 0.
+ * Callbacks are discarded, whether they are pending or still wait for their call, and watches that deliver to the
+ * queue end. Every `drop` is still called: on this thread for pending callbacks, and for the others on the client's
+ * callback thread when their call completes. To avoid a later `drop`, or one on that thread (which cannot call into
+ * Ruby's Fiddle), first close the client and poll until the result is 0.
  *
  * The descriptor is closed once nothing uses the queue, so remove it from the event loop first. As with any object, no
  * other thread may be using the queue. To stop polling threads, set a flag, call etcd_queue_wakeup once for each, and

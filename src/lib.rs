@@ -3,6 +3,8 @@
 //! Each folder imports only the folders before it: `common`, `ffi`, `rt`, `types`, `net`, `cluster`, `v2`, `v3`,
 //! `compat`, `client`, `capi`. CONTRIBUTING.md says what each one knows, and follows a call through them.
 //! Only `capi` and `testing` are public.
+//!
+//! A new native v3 operation starts in `v3`; `v3/mod.rs` lists the steps.
 
 #![deny(
     clippy::unwrap_used,

@@ -12,7 +12,8 @@ use crate::ffi::out;
 /// credentials: see etcd_config_set_credentials. Requests without a user have the role guest, which has full access to
 /// keys until its permissions are revoked. Over v3 there is no guest role, and such requests have no access.
 ///
-/// Like every write of the auth API, the request is retried on another endpoint only if no byte of it has been sent.
+/// Like every write of the auth API, the request is retried on another endpoint only if the first endpoint cannot have
+/// applied it.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: client is NULL.
 /// ETCD_ERR_AUTH: etcd refused the request. etcd_error_api_message returns the reason, such as "auth: No root user
@@ -49,7 +50,7 @@ pub unsafe extern "C" fn etcd_auth_disable(
 /// ETCD_ERR_INVALID_ARGUMENT: client or enabled is NULL.
 /// ETCD_ERR_AUTH: etcd refused the request; etcd_error_api_message returns the reason.
 /// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
-/// ETCD_ERR_CLUSTER: no endpoint responded.
+/// ETCD_ERR_CLUSTER: no endpoint returned a usable response.
 /// ETCD_ERR_API_NOT_SERVED: the v2 API is disabled or was removed.
 /// ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_EMPTY_BODY, ETCD_ERR_TOO_LARGE: the response is unusable.
 /// ETCD_ERR_API: etcd refused the request with an error code.

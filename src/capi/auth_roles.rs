@@ -72,8 +72,8 @@ pub unsafe extern "C" fn etcd_auth_role_remove(
 }
 
 /// Lists the keys that a role may read and write. Each entry is a key, or a prefix that ends in "*". A v3 range that is
-/// neither, or that lies outside the client's root, is shown as "[first, last)". Pass NULL for a list that you do not
-/// need. The caller frees the lists with etcd_strings_free.
+/// neither, or that lies outside the client's root, is shown as "[first, end)", "[key]" or "[first, ...)". Pass NULL
+/// for a list that you do not need. The caller frees the lists with etcd_strings_free.
 ///
 /// Statuses as for etcd_auth_status.
 /// ETCD_ERR_INVALID_ARGUMENT: client or role is NULL, or the name is invalid (see etcd_auth_role_add).

@@ -124,9 +124,9 @@ pub unsafe extern "C" fn etcd_auth_user_list(
     })
 }
 
-/// Grants roles to a user: all of them or, on failure, none. Over v2, etcd also accepts roles that do not exist, and
-/// etcd_auth_user_get then fails for the user. Over v3, etcd refuses such roles (HTTP 404) and grants one role at a
-/// time; a call that is interrupted between two roles has the outcome ETCD_MAYBE_APPLIED.
+/// Grants roles to a user. Over v2, etcd grants all of them or, on failure, none. It also accepts roles that do not
+/// exist, and etcd_auth_user_get then fails for the user. Over v3, etcd refuses such roles (HTTP 404) and grants one
+/// role at a time; a call that is interrupted between two roles has the outcome ETCD_MAYBE_APPLIED.
 ///
 /// Statuses as for etcd_auth_user_change_password.
 /// ETCD_ERR_INVALID_ARGUMENT: also if roles is NULL, is empty or contains an empty name.

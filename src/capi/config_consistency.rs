@@ -19,10 +19,10 @@ pub unsafe extern "C" fn etcd_config_set_quorum_reads(config: *mut etcd_config, 
 }
 
 /// If `on` is non-zero, a non-quorum get is served only by a member that has proved within the last 3 seconds that it
-/// belongs to the cluster's majority. The response therefore includes every write acknowledged before that. One get
-/// every 3 seconds waits for this check, which is a quorum read; the others cost nothing extra. A partitioned member is
-/// skipped. If all members are partitioned, the get fails with ETCD_ERR_CLUSTER, and the error's list contains
-/// ETCD_ERR_NO_LEADER.
+/// belongs to the cluster's majority. The response therefore includes every write acknowledged more than 3 seconds ago.
+/// One get every 3 seconds waits for this check, which is a quorum read; the others cost nothing extra. A member that
+/// is cut off is skipped. If all members are cut off, the get fails with ETCD_ERR_CLUSTER, and the error's list
+/// contains ETCD_ERR_NO_LEADER.
 ///
 /// Default: 0, as in the Go client. A partitioned member then serves its local data.
 ///

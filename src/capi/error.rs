@@ -175,7 +175,7 @@ pub unsafe extern "C" fn etcd_error_is_deadline(error: *const etcd_error) -> boo
     read(error, false, |text| Some(text.error.status() == Status::DeadlineExceeded))
 }
 
-/// Returns true if no endpoint responded. The error's list gives the reason for each endpoint.
+/// Returns true if no endpoint returned a usable response. The error's list gives the reason for each endpoint.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_is_cluster(error: *const etcd_error) -> bool {
     read(error, false, |text| Some(text.error.status() == Status::Cluster))

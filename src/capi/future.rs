@@ -100,14 +100,14 @@ impl FutureHandle {
         }
     }
 
-    fn wait(&self, patience: PollTimeout) -> Result<()> {
+    fn wait(&self, poll_timeout: PollTimeout) -> Result<()> {
         self.reject_if_inherited()?;
-        let is_ready = match patience {
+        let is_ready = match poll_timeout {
             _ if self.completed.is_ready() => true,
             PollTimeout::Zero => false,
             PollTimeout::Until(_) | PollTimeout::Infinite => {
                 callback::check_may_block()?;
-                self.completed.wait(if let PollTimeout::Until(until) = patience { Some(until) } else { None })
+                self.completed.wait(if let PollTimeout::Until(until) = poll_timeout { Some(until) } else { None })
             }
         };
         if is_ready { Ok(()) } else { Err(not_ready()) }
@@ -235,7 +235,7 @@ pub unsafe extern "C" fn etcd_future_wait(future: *mut etcd_future, timeout_ms: 
     guard::status(|| {
         // The extra reference makes a concurrent free harmless.
         let future = shared(future)?;
-        future.wait(queue::patience(timeout_ms))
+        future.wait(queue::poll_timeout(timeout_ms))
     })
 }
 
@@ -247,8 +247,9 @@ pub unsafe extern "C" fn etcd_future_is_ready(future: *const etcd_future) -> boo
     guard::infallible(false, || future.is_some_and(|future| !future.is_inherited() && future.completed.is_ready()))
 }
 
-/// Cancels the call if it is still running. It completes shortly afterwards with ETCD_ERR_CANCELED, so you must still
-/// wait for it. Its outcome says whether a write may have been applied. The call's context is not cancelled.
+/// Cancels the call if it is still running. It completes with ETCD_ERR_CANCELED shortly, but may still be running when
+/// this returns, so you must wait for it. Its outcome says whether a write may have been applied. The call's context is
+/// not cancelled.
 /// Idempotent, and never blocks. NULL is ignored. May be called from any thread and inside callbacks.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_cancel(future: *mut etcd_future) {

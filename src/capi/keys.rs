@@ -1,4 +1,10 @@
 //! The six blocking keys calls. Each returns when the response arrives, the context ends or the client closes.
+//!
+//! From here to the socket, a call goes through `Client::keys` in `client/mod.rs`, which takes a lane, and then:
+//!
+//! - over v2: `v2/call.rs`, `cluster/call.rs`, `v2/attempt.rs`, `net/exchange.rs`, `net/http1/connection.rs`;
+//! - over v3: `client/keys.rs`, `compat/keys/mod.rs`, `v3/api.rs`, `cluster/call.rs`, `v3/endpoint_session.rs`,
+//!   `net/grpc/exchange.rs`, `net/grpc/connection.rs`.
 
 use std::cell::Cell;
 use std::ffi::c_char;
@@ -53,7 +59,7 @@ unsafe fn call(
 /// prefix, or escapes the key space with "..".
 /// ETCD_ERR_API: etcd refused the request; the code is ETCD_API_KEY_NOT_FOUND if the key does not exist.
 /// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
-/// ETCD_ERR_CLUSTER: no endpoint responded.
+/// ETCD_ERR_CLUSTER: no endpoint returned a usable response.
 /// ETCD_ERR_API_NOT_SERVED: the v2 API is disabled or was removed.
 /// ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_EMPTY_BODY, ETCD_ERR_TOO_LARGE: the response is unusable.
 /// ETCD_ERR_NO_MEMORY: out of memory for the request (nothing was sent) or for the response.
@@ -78,16 +84,16 @@ pub unsafe extern "C" fn etcd_keys_get(
 /// An unconditional set is retried on each endpoint until one responds, unless etcd_config_set_resend_sets or
 /// etcd_set_options_set_resend disables that. An endpoint that froze or disconnected after receiving the request may
 /// have applied its copy, or may apply it later and overwrite newer values: see etcd_response_was_resent. A set with a
-/// condition (prev_value, prev_index, prev_exist), dir or refresh is retried on another endpoint only if no byte of it
-/// has been sent. After a failure, etcd_error_outcome reports whether the write was applied.
+/// condition (prev_value, prev_index, prev_exist), dir or refresh is retried on another endpoint only if the first
+/// endpoint cannot have applied it. After a failure, etcd_error_outcome reports whether the write was applied.
 ///
 /// Statuses as for etcd_keys_get. A write that must not be retried returns the failure of its one endpoint, with the
 /// outcome ETCD_MAYBE_APPLIED: ETCD_ERR_IO, ETCD_ERR_TLS (plain text was sent to a TLS port), ETCD_ERR_TIMEOUT,
 /// ETCD_ERR_HTTP_STATUS, ETCD_ERR_NO_LEADER, ETCD_ERR_INVALID_RESPONSE.
 /// ETCD_ERR_API: the codes include ETCD_API_COMPARE_FAILED, ETCD_API_NODE_EXIST, ETCD_API_KEY_NOT_FOUND,
-/// ETCD_API_NOT_FILE, ETCD_API_NOT_DIR and ETCD_API_ROOT_READ_ONLY. The outcome is ETCD_NOT_APPLIED, with one
-/// exception: etcd v3 can report "database space exceeded" after applying the write, so that error has
-/// ETCD_MAYBE_APPLIED.
+/// ETCD_API_NOT_FILE, ETCD_API_NOT_DIR and ETCD_API_ROOT_READ_ONLY. The outcome is ETCD_NOT_APPLIED, unless an earlier
+/// attempt may have been applied. etcd v3 can also report "database space exceeded" after applying the write, so that
+/// error has ETCD_MAYBE_APPLIED.
 /// ETCD_ERR_INVALID_ARGUMENT: over v2, also if the key has more than 4095 levels, because no listing could show it.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_keys_set(
@@ -104,7 +110,7 @@ pub unsafe extern "C" fn etcd_keys_set(
 }
 
 /// Creates a key, or fails with ETCD_API_NODE_EXIST if it exists. Equivalent to etcd_keys_set with ETCD_PREV_NO_EXIST.
-/// The request is retried on another endpoint only if no byte of it has been sent.
+/// The request is retried on another endpoint only if the first endpoint cannot have applied it.
 ///
 /// Statuses as for etcd_keys_set.
 #[unsafe(no_mangle)]
@@ -121,7 +127,8 @@ pub unsafe extern "C" fn etcd_keys_create(
 }
 
 /// Updates a key, or fails with ETCD_API_KEY_NOT_FOUND if it does not exist. Removes the key's TTL. Equivalent to
-/// etcd_keys_set with ETCD_PREV_EXIST. The request is retried on another endpoint only if no byte of it has been sent.
+/// etcd_keys_set with ETCD_PREV_EXIST. The request is retried on another endpoint only if the first endpoint cannot
+/// have applied it.
 ///
 /// Statuses as for etcd_keys_set.
 #[unsafe(no_mangle)]
@@ -138,8 +145,8 @@ pub unsafe extern "C" fn etcd_keys_update(
 }
 
 /// Creates a key below `dir`, named after the server's index so that names sort in creation order. The response's node
-/// holds the name. `options` may be NULL. The request is retried on another endpoint only if no byte of it has been
-/// sent, so the library never creates a duplicate entry.
+/// holds the name. `options` may be NULL. The request is retried on another endpoint only if the first endpoint cannot
+/// have applied it, so the library never creates a duplicate entry.
 ///
 /// Statuses as for etcd_keys_set.
 #[unsafe(no_mangle)]
@@ -157,7 +164,7 @@ pub unsafe extern "C" fn etcd_keys_create_in_order(
 }
 
 /// Deletes a key, or a directory if `options` allow it. `options` may be NULL. The request is retried on another
-/// endpoint only if no byte of it has been sent.
+/// endpoint only if the first endpoint cannot have applied it.
 ///
 /// Statuses as for etcd_keys_set.
 /// ETCD_ERR_API: the codes include ETCD_API_KEY_NOT_FOUND, ETCD_API_NOT_FILE (a directory, without dir or recursive),

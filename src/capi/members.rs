@@ -72,7 +72,7 @@ pub(super) fn give(members: &[Member]) -> Result<*mut etcd_members> {
 /// ETCD_ERR_INVALID_ARGUMENT: client or members is NULL.
 /// ETCD_ERR_MEMBERS: etcd refused the request; etcd_error_api_message returns the reason.
 /// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
-/// ETCD_ERR_CLUSTER: no endpoint responded.
+/// ETCD_ERR_CLUSTER: no endpoint returned a usable response.
 /// ETCD_ERR_API_NOT_SERVED: the v2 API is disabled or was removed.
 /// ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_EMPTY_BODY, ETCD_ERR_TOO_LARGE: the response is unusable.
 /// ETCD_ERR_API: etcd refused the request with an error code.
@@ -97,7 +97,8 @@ pub unsafe extern "C" fn etcd_members_list(
 /// towards the quorum immediately, so start it promptly, with this URL and --initial-cluster-state existing. While
 /// authentication is enabled, the client's user needs the role root.
 ///
-/// Like every write of the members API, the request is retried on another endpoint only if no byte of it has been sent.
+/// Like every write of the members API, the request is retried on another endpoint only if the first endpoint cannot
+/// have applied it.
 /// etcd_error_outcome reports whether it was applied, and etcd_members_list shows the result.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: client or peer_url is NULL, or the URL is not an http, https, unix or unixs URL that ends

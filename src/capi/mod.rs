@@ -6,7 +6,8 @@
 //! `ResponseObject` (a response with handles for its nodes). C sees them as opaque types such as `etcd_client`.
 //!
 //! Start reading at `keys.rs`: `etcd_keys_get` is a typical blocking call. It goes through `client.rs` and
-//! `guard.rs`, which validate handles and catch panics. Asynchronous calls go through `future.rs`.
+//! `guard.rs`, which validate handles and catch panics. Asynchronous calls go through `future.rs`. A new section,
+//! such as native v3 keys, gets a new file here; `v3/mod.rs` says where its requests go.
 //!
 //! # Safety
 //!

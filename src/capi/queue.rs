@@ -63,10 +63,10 @@ pub extern "C" fn etcd_queue_new() -> *mut etcd_queue {
 /// Frees a queue. NULL is ignored. May be called from any thread, and inside one of the queue's callbacks. In a forked
 /// child, an inherited queue is left untouched.
 ///
-/// Pending callbacks and those of calls in flight are discarded, and watches that deliver to the queue end. Every
-/// `drop` is still called: on this thread for pending callbacks, and for the others on the client's callback thread
-/// when their call completes. To avoid a later `drop`, or one on that thread (which cannot call into Ruby's Fiddle),
-/// first close the client and poll until the result is 0.
+/// Callbacks are discarded, whether they are pending or still wait for their call, and watches that deliver to the
+/// queue end. Every `drop` is still called: on this thread for pending callbacks, and for the others on the client's
+/// callback thread when their call completes. To avoid a later `drop`, or one on that thread (which cannot call into
+/// Ruby's Fiddle), first close the client and poll until the result is 0.
 ///
 /// The descriptor is closed once nothing uses the queue, so remove it from the event loop first. As with any object, no
 /// other thread may be using the queue. To stop polling threads, set a flag, call etcd_queue_wakeup once for each, and
@@ -131,14 +131,14 @@ pub unsafe extern "C" fn etcd_queue_poll(queue: *mut etcd_queue, timeout_ms: i64
         let queue = Arc::clone(guard::required("queue", queue.cast_const())?.unless_inherited()?);
         callback::check_may_block()?;
         let most = u64::try_from(max).ok().filter(|max| *max > 0).unwrap_or(DEFAULT_MAX_CALLBACKS);
-        let ran = queue.poll(patience(timeout_ms), most);
+        let ran = queue.poll(poll_timeout(timeout_ms), most);
         Ok(i32::try_from(ran).unwrap_or(i32::MAX))
     };
     guard::infallible(Err(Error::new(Status::Panic, "")), poll).unwrap_or_else(|error| -error.status().number())
 }
 
 /// Interprets a timeout like poll(2): 0 does not wait, and a negative value waits indefinitely.
-pub(super) fn patience(timeout_ms: i64) -> PollTimeout {
+pub(super) fn poll_timeout(timeout_ms: i64) -> PollTimeout {
     match u64::try_from(timeout_ms) {
         Ok(0) => PollTimeout::Zero,
         Ok(ms) => {

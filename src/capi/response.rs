@@ -156,7 +156,7 @@ pub unsafe extern "C" fn etcd_response_action_name(response: *const etcd_respons
     read(response, ptr::null(), |object| Some(object.response.action_with_nul().as_ptr().cast()))
 }
 
-/// Returns true if the set was sent to several endpoints, or twice to one, so that another copy may still be applied
+/// Returns true if the set was sent to several endpoints, or twice to one. Another copy may then still be applied
 /// and overwrite newer values. This happens when an endpoint freezes or disconnects after receiving the request and
 /// another one responds. Returns false otherwise and if response is NULL. To prevent such retries, use
 /// etcd_config_set_resend_sets or etcd_set_options_set_resend.

@@ -42,7 +42,7 @@ pub unsafe extern "C" fn etcd_client_sync(
 /// Syncs immediately and then every `interval_ms` milliseconds on the calling thread, like the Go client's AutoSync. It
 /// returns only with an error: that of the first failed sync, ETCD_ERR_CANCELED or ETCD_ERR_DEADLINE_EXCEEDED when the
 /// context ends, or ETCD_ERR_CLOSED. Each sync is limited by the client's request timeout; a NULL context sets no
-/// overall limit. No connection is reserved between syncs. To keep syncing after failures, use
+/// overall limit. Between syncs, other calls can use its connections. To keep syncing after failures, use
 /// etcd_client_start_auto_sync.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: client is NULL, or interval_ms is not positive. All others as for etcd_client_sync:

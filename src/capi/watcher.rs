@@ -131,8 +131,9 @@ pub unsafe extern "C" fn etcd_watcher_options_set_stream(options: *mut etcd_watc
     change(options, body)
 }
 
-/// Sets the time, in milliseconds, within which a watch leaves a stopped, partitioned or unreachable member and
-/// continues on another without losing events. 0 disables all the checks below, as in the Go client. Default: 10000.
+/// Sets the time, in milliseconds, within which a watch leaves a member that is stopped, unreachable or cut off from
+/// the majority, and continues on another without losing events. 0 disables all the checks below, as in the Go client.
+/// Default: 10000.
 ///
 /// After two thirds of this time without an event, the client probes the member, once for all watches on it. The probe
 /// is a quorum read of a nonexistent key (/_etcd_client_is_this_member_alive), or /health if the user may not read it.
@@ -199,10 +200,10 @@ pub unsafe extern "C" fn etcd_watcher_new(
 /// buffered up to a limit. A reader that stays too slow gets ETCD_API_EVENT_INDEX_CLEARED (or a resync), never a gap.
 ///
 /// An error neither ends the watch nor loses events. The next call resumes at the same position, after a delay of up to
-/// 3 seconds that prevents a busy loop while the cluster is down. Only ETCD_ERR_CLOSED is final. Some errors recur on
-/// every call, because the watch cannot pass that position: ETCD_ERR_TOO_LARGE and, without resync,
-/// ETCD_API_EVENT_INDEX_CLEARED or an event from another cluster. In those cases, create a new watcher that starts
-/// after the position.
+/// 3 seconds that prevents a busy loop while the cluster is down. Only ETCD_ERR_CLOSED, ETCD_ERR_PANIC and a watch that
+/// has ended with ETCD_ERR_INTERNAL are final. Some errors recur on every call, because the watch cannot pass that
+/// position: ETCD_ERR_TOO_LARGE and, without resync, ETCD_API_EVENT_INDEX_CLEARED or an event from another cluster. In
+/// those cases, create a new watcher that starts after the position.
 ///
 /// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended. An event that arrived meanwhile is kept for the
 /// next call.

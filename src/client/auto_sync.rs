@@ -71,7 +71,7 @@ impl Client {
         park::wait_until(either, until);
         match context.map_or(Status::Ok, Context::status) {
             Status::Ok => self.ensure_open(),
-            status => Err(Error::new(status, "auto-sync ended: its context is over")),
+            status => Err(Error::new(status, "auto-sync ended: its context was cancelled or has expired")),
         }
     }
 

@@ -1,4 +1,6 @@
 //! Runs a keys call over the API that the cluster serves.
+//!
+//! Once the client is known to speak v2, `Client::keys` and `Client::start_keys` go directly to `v2/call.rs`.
 
 use std::sync::Arc;
 

@@ -279,7 +279,7 @@ impl Client {
             1 => "a call".to_owned(),
             left => format!("{left} calls"),
         };
-        let text = format!("the client is closed, but {what} had not ended when the time was over");
+        let text = format!("the client is closed, but {what} had not ended when the timeout expired");
         Err(Error::new(Status::DeadlineExceeded, text))
     }
 }

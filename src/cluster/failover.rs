@@ -1,6 +1,9 @@
 //! The retry policy: decides when a call tries the next endpoint, hedges or gives up. Each attempt gets a share of the
 //! time until the deadline. `Failover::on_result` decides whether a failed request, such as a write, is sent again;
 //! `Failover::on_timeout` decides what happens when a share expires.
+//!
+//! `Effect::may_resend` says which requests are safe to send twice. By the same rule, `net/exchange.rs` and
+//! `net/grpc/exchange.rs` resend a request that met a stale pooled connection.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use bytes::{BufMut, Bytes};
 
-use super::explain::body_error;
+use super::http_errors::body_error;
 use super::http1::chunks::Piece;
 use super::http1::connection::Connection;
 use super::http1::framing;

@@ -15,7 +15,7 @@ use super::message::Failure;
 use super::proxy::{Proxies, Via};
 use super::resolver::Resolver;
 use super::socket::{Stream, Transport};
-use super::tls::{Alpn, Tls, TlsProbe, alerts};
+use super::tls::{Alpn, Tls, TlsProbe, advice};
 use super::tunnel;
 use super::url::{Address, Origin};
 use crate::common::error::{Error, Result};
@@ -88,7 +88,7 @@ impl Connector {
 
     /// Returns the TLS explanation of a connection error, if there is one.
     pub fn tls_failure(&self, origin: &Origin, error: &io::Error) -> Option<Error> {
-        alerts::connection_failure(origin, error, self.tls.settings())
+        advice::connection_failure(origin, error, self.tls.settings())
     }
 
     /// A plain request that got no response may have reached a TLS port. Probes for that, and if so replaces the error.
@@ -100,8 +100,8 @@ impl Connector {
             return unexplained;
         }
         match unexplained {
-            Failure::NotSent(_) => Failure::NotSent(alerts::tls_required(origin)),
-            Failure::Unknown(_) => Failure::Unknown(alerts::tls_required(origin)),
+            Failure::NotSent(_) => Failure::NotSent(advice::tls_required(origin)),
+            Failure::Unknown(_) => Failure::Unknown(advice::tls_required(origin)),
         }
     }
 

@@ -7,7 +7,7 @@ use super::body::StreamingResponse;
 use super::connector;
 use super::connector::Connector;
 use super::deadline::{Budget, Limit};
-use super::explain::{head_error, timeout};
+use super::http_errors::{head_error, timeout};
 use super::http1::ConnectionError;
 use super::http1::connection::Connection;
 use super::http1::head::Head;

@@ -15,7 +15,7 @@ use tokio::net::TcpStream;
 use tokio::net::UnixStream;
 use tokio_rustls::client::TlsStream;
 
-use super::tls::alerts;
+use super::tls::advice;
 #[cfg(unix)]
 use crate::ffi::poll;
 #[cfg(unix)]
@@ -320,7 +320,7 @@ impl Socket {
         let is_first = self.byte_counts.read() == 0 && session.tls13_tickets_received() == 0;
         if is_first
             && session.protocol_version() == Some(ProtocolVersion::TLSv1_3)
-            && alerts::from_io_error(&error).is_some_and(alerts::is_client_rejected)
+            && advice::from_io_error(&error).is_some_and(advice::is_client_rejected)
         {
             self.byte_counts.mark_unsent();
         }
@@ -400,7 +400,7 @@ impl AsyncRead for Socket {
         if is_first && received.starts_with(TLS_ALERT) {
             // The server parsed the request as a TLS record and rejected it.
             socket.byte_counts.mark_unsent();
-            return Poll::Ready(Err(io::Error::new(io::ErrorKind::InvalidData, alerts::UnexpectedTlsRecord)));
+            return Poll::Ready(Err(io::Error::new(io::ErrorKind::InvalidData, advice::UnexpectedTlsRecord)));
         }
         Poll::Ready(result.map_err(|error| socket.classify_tls_error(error)))
     }

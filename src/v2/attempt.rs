@@ -23,7 +23,7 @@ use crate::net::exchange::Session;
 use crate::net::message::{Failure, HttpResponse, Request, Target};
 use crate::net::progress::Progress;
 use crate::net::url::Origin;
-use crate::net::{explain, tls};
+use crate::net::{http_errors, tls};
 use crate::rt::clock;
 use crate::rt::future::boxed_cold;
 
@@ -243,9 +243,9 @@ impl<'a> HttpAttempt<'a> {
             let pending = error.server().is_some_and(|server| server.code == failure::RAFT_INTERNAL);
             return Err(if pending { Failed::Pending(error) } else { Failed::Unknown(error) });
         }
-        if tls::alerts::is_plaintext_rejected(&response) {
+        if tls::advice::is_plaintext_rejected(&response) {
             return Err(Failed::NotSent(
-                tls::alerts::tls_required(&target.origin).with_http_status(response.http_status),
+                tls::advice::tls_required(&target.origin).with_http_status(response.http_status),
             ));
         }
         if self.request.path != version::PATH && not_served::is_not_served(&response) {
@@ -262,10 +262,10 @@ impl<'a> HttpAttempt<'a> {
         budget: &Budget,
     ) -> Failed {
         let (Failure::NotSent(error) | Failure::Unknown(error)) = &failure;
-        let is_cut_off = error.status() == Status::Io || tls::alerts::is_alpn_rejected(error);
+        let is_cut_off = error.status() == Status::Io || tls::advice::is_alpn_rejected(error);
         let may_be_grpc = is_cut_off && self.caller.cluster.protocol.get() == Protocol::Auto;
         if may_be_grpc && self.session.connector.speaks_only_http2(&target.origin).await {
-            return self.not_served(explain::grpc_only_error(target), endpoint, budget).await;
+            return self.not_served(http_errors::grpc_only_error(target), endpoint, budget).await;
         }
         match Failed::classify(failure, self.request.effect) {
             Failed::NotSent(error) if error.status() == Status::ApiNotServed => {

@@ -11,7 +11,8 @@
 //!
 //! A new native operation goes here, not in compat. Write it as a `Procedure` in a file named after its etcd service:
 //! kv for a put, lease for a grant; `maintenance.rs` is an example. Add its path to `method.rs`, its messages to
-//! `etcd.proto` (`make messages` regenerates `messages.rs`) and its response to `decode.rs`.
+//! `etcd.proto` (`make messages` regenerates `messages.rs`) and its response to `decode.rs`. Then expose it with a
+//! method of `Dispatcher` (`client/dispatcher.rs`) and a function in the capi folder.
 #![forbid(unsafe_code)]
 
 mod api;
@@ -21,6 +22,8 @@ pub mod endpoint_session;
 pub mod known_refusals;
 mod login;
 pub mod maintenance;
+#[rustfmt::skip]
+#[allow(clippy::all, clippy::pedantic)]
 pub mod messages;
 pub mod method;
 pub mod one_member;
@@ -29,8 +32,4 @@ pub mod refusal;
 pub mod txn;
 pub mod watch;
 
-#[rustfmt::skip]
-#[allow(clippy::all, clippy::pedantic, unreachable_pub)]
-
-pub use self::api::Api;
-pub use self::api::State;
+pub use self::api::{Api, State};

@@ -92,7 +92,7 @@ impl<'a> FlatChange<'a> {
         }
     }
 
-    fn to_change(&self, replaced: Option<&FlatChange<'a>>) -> Change<'a> {
+    fn to_change(self, replaced: Option<&FlatChange<'a>>) -> Change<'a> {
         let previous = self.previous.or_else(|| replaced?.previous);
         Change { key: self.node_key.key, kv: self.kv, previous, is_removal: self.is_removal }
     }

@@ -262,6 +262,6 @@ fn revision(event: &Event) -> u64 {
 
 fn malformed(endpoint: &Endpoint, what: &str) -> Error {
     let url = endpoint.url();
-    let text = format!("{url} answered with {what}; read the state and watch anew");
+    let text = format!("{url} answered with {what}; read the state and start a new watch");
     Error::new(Status::InvalidResponse, text).at(url)
 }

@@ -14,7 +14,7 @@ use crate::common::memory::over_limit_message;
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
 use crate::net::exchange::{Session, failure, within};
-use crate::net::explain::timeout;
+use crate::net::http_errors::timeout;
 use crate::net::message::{Failure, Target};
 use crate::net::progress::Progress;
 use crate::rt::future::boxed_cold;

@@ -14,7 +14,7 @@ use tokio_rustls::client::TlsStream;
 use super::files::Stamp;
 use super::settings::{Authorities, Identity, TlsSettings};
 use super::verify::{ChainVerifier, InsecureVerifier};
-use super::{alerts, client_certificate, files, pem, signatures, system_roots};
+use super::{advice, client_certificate, files, pem, signatures, system_roots};
 use crate::common::error::{Error, Result};
 use crate::common::log::{Level, Log};
 use crate::common::status::Status;
@@ -109,7 +109,7 @@ impl Tls {
             }
             Err((error, transport)) => {
                 let received = transport.received().saturating_sub(before);
-                Err(failed(alerts::handshake_failure(origin, &error, received, &self.settings)))
+                Err(failed(advice::handshake_failure(origin, &error, received, &self.settings)))
             }
         }
     }

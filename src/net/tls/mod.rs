@@ -6,10 +6,10 @@
 //! Start reading at `handshake.rs`, which also reloads changed certificate files. `verify.rs` decides whether a server
 //! is trusted, and `signatures.rs` lists the supported algorithms. `pem.rs` parses certificates and keys.
 //!
-//! A TLS error gets its advice in `alerts.rs`, which leaves rejected server certificates to `certificate_failure.rs`.
+//! A TLS error gets its advice in `advice.rs`, which leaves rejected server certificates to `certificate_failure.rs`.
 //! The advice for a file that is not valid PEM comes from `unreadable.rs`.
 
-pub mod alerts;
+pub mod advice;
 mod certificate_failure;
 mod client_certificate;
 mod der;

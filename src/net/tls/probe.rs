@@ -9,7 +9,7 @@ use rustls::InvalidMessage;
 use rustls::pki_types::ServerName;
 use tokio_rustls::TlsConnector;
 
-use super::alerts;
+use super::advice;
 use super::handshake::probe_config;
 use crate::net::socket::Transport;
 use crate::net::url::Origin;
@@ -43,7 +43,7 @@ async fn responds_with_tls<E>(connect: impl Future<Output = Result<Transport, E>
     let Ok(transport) = connect.await else { return false };
     match TlsConnector::from(Arc::new(config)).connect(name, transport).await {
         Ok(_) => true,
-        Err(error) => alerts::from_io_error(&error)
+        Err(error) => advice::from_io_error(&error)
             .is_some_and(|error| !matches!(error, rustls::Error::InvalidMessage(InvalidMessage::InvalidContentType))),
     }
 }

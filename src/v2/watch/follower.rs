@@ -275,8 +275,9 @@ impl V2Follower {
             return None;
         }
         let (began_on, now) = (String::from_utf8_lossy(before), String::from_utf8_lossy(&id));
-        let text =
-            format!("a watch of cluster {now}, but it began on cluster {began_on}; read the state and watch anew");
+        let text = format!(
+            "a watch of cluster {now}, but it began on cluster {began_on}; read the state and start a new watch"
+        );
         Some(invalid_response(endpoint, &text))
     }
 
@@ -288,7 +289,8 @@ impl V2Follower {
         }
         let index = self.monitor().check(endpoint, Duration::ZERO).await.result?;
         Ok(self.position.is_ahead_of(index).then(|| {
-            let text = format!("a store at index {index}, which is less than it had; read the state and watch anew");
+            let text =
+                format!("a store at index {index}, which is less than it had; read the state and start a new watch");
             invalid_response(endpoint, &text)
         }))
     }

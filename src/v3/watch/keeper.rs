@@ -1,5 +1,8 @@
 //! The task that keeps a client's watch stream open while there are watchers. It reconnects when the stream ends, at
 //! another endpoint if necessary.
+//!
+//! The keeper does not restore the watches. Each watcher registers again from its own position, in
+//! `compat/watch/follower.rs`.
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;

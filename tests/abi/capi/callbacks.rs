@@ -11,7 +11,7 @@ use etcd_test_harness::capi::status::*;
 use etcd_test_harness::capi::sync::*;
 use etcd_test_harness::capi::watcher::etcd_watcher_free;
 use etcd_test_harness::{Client, Config, Future, Queue, Watch, take_response};
-use etcd_test_support::{EtcdServer, Reply, ScriptedServer, Site, wait_until};
+use etcd_test_support::{EtcdServer, Place, Reply, ScriptedServer, wait_until};
 
 use crate::alone::in_a_process_of_its_own;
 use crate::raw::told;
@@ -45,7 +45,7 @@ fn a_callback_gets_the_very_future_that_the_call_gave() {
 
 #[test]
 fn a_future_has_one_callback() {
-    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).stall_at(Site::Start));
+    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).stall_at(Place::Start));
     let (client, queue) = (Client::of(&server.endpoint()), Queue::default());
     let future = client.get_async("/a");
     let (first, second) = (future.on_ready(Some(&queue), |_| {}), future.on_ready(Some(&queue), |_| {}));
@@ -62,7 +62,7 @@ fn a_future_has_one_callback() {
 
 /// What each blocking call says inside a callback.
 fn statuses_inside(client: &Arc<Client>, queue: Option<&Queue>) -> Vec<(&'static str, i32)> {
-    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).stall_at(Site::Start));
+    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).stall_at(Place::Start));
     let stalled = Arc::new(Client::of(&server.endpoint()));
     let seen = Arc::new(Mutex::new(Vec::new()));
     let (noting, inside, watcher) = (seen.clone(), client.clone(), client.watch_key("/w"));

@@ -8,7 +8,7 @@ use etcd_test_harness::capi::context::*;
 use etcd_test_harness::capi::keys::etcd_keys_get;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Delete, Failure, Get, Set};
-use etcd_test_support::{Gate, HangingListener, Reply, ScriptedServer, Site};
+use etcd_test_support::{Gate, HangingListener, Place, Reply, ScriptedServer};
 
 use crate::raw::{self, Owned, told};
 
@@ -50,7 +50,7 @@ fn a_call_with_a_context_that_has_ended_sends_nothing() {
 
 #[test]
 fn cancelling_wakes_a_blocked_call_at_once_and_the_connection_is_closed() {
-    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).stall_at(Site::Start));
+    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).stall_at(Place::Start));
     let client = Client::of(&server.endpoint());
     type Call = fn(&Client, &Context) -> Failure;
     let calls: [(Call, i32); 3] = [
@@ -96,7 +96,7 @@ fn cancelling_wakes_a_call_that_waits_for_a_connection_or_for_the_rest_of_a_body
     let short = client.create_with(Some(&Context::with_timeout_ms(100)), "/a", "x").expect_err("no connection");
     assert_eq!((short.status, short.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_NOT_APPLIED), "{short:?}");
 
-    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).stall_at(Site::MidBody));
+    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).stall_at(Place::MidBody));
     let (client, context) = (Client::of(&server.endpoint()), Context::new());
     thread::scope(|scope| {
         let call = scope.spawn(|| client.get_with(Some(&context), "/a", &Get::default()).expect_err("cancelled"));
@@ -109,7 +109,7 @@ fn cancelling_wakes_a_call_that_waits_for_a_connection_or_for_the_rest_of_a_body
 
 #[test]
 fn a_deadline_ends_a_call_in_time_and_not_before() {
-    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).stall_at(Site::Start));
+    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).stall_at(Place::Start));
     let client = Config::new(&[server.endpoint()]).request_timeout_ms(300).build();
     for context in [Some(Context::with_timeout_ms(300)), None] {
         let started = Instant::now();
@@ -122,7 +122,7 @@ fn a_deadline_ends_a_call_in_time_and_not_before() {
 
 #[test]
 fn a_call_ends_with_any_of_its_contexts_ancestors() {
-    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).stall_at(Site::Start));
+    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).stall_at(Place::Start));
     let client = raw::client(&[&server.endpoint()]);
     // SAFETY: each parent is alive when its child is made.
     let (parent, child, grandchild) = unsafe {
@@ -164,7 +164,7 @@ fn a_cancellation_after_the_answer_changes_nothing_but_the_next_call() {
 #[test]
 fn one_context_ends_its_own_calls_and_no_others() {
     let gate = Gate::new();
-    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).wait_at(Site::Start, &gate));
+    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).wait_at(Place::Start, &gate));
     let client = Client::of(&server.endpoint());
     let (cancelled, going_on) = (Context::new(), Context::new());
     thread::scope(|scope| {

@@ -8,7 +8,7 @@ use etcd_test_harness::capi::client::etcd_client_close;
 use etcd_test_harness::capi::config::{ETCD_LOG_DEBUG, etcd_config_set_log};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config};
-use etcd_test_support::{Gate, Reply, ScriptedServer, Site};
+use etcd_test_support::{Gate, Place, Reply, ScriptedServer};
 
 use crate::raw::{self, told};
 
@@ -54,7 +54,7 @@ fn closing_twice_is_fine_from_many_threads_too() {
 
 #[test]
 fn a_close_ends_the_running_calls_at_once_and_waits_for_them() {
-    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).stall_at(Site::Start));
+    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).stall_at(Place::Start));
     let client = Config::new(&[server.endpoint()]).request_timeout_ms(30_000).build();
     thread::scope(|scope| {
         let get = scope.spawn(|| client.get("/a").expect_err("closed"));
@@ -116,7 +116,7 @@ fn a_close_gives_up_waiting_when_its_time_is_over_and_can_be_called_again() {
 #[test]
 fn freeing_without_a_close_lets_running_calls_go_on_to_their_end() {
     let gate = Gate::new();
-    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).wait_at(Site::Start, &gate));
+    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).wait_at(Place::Start, &gate));
     let client = raw::client(&[&server.endpoint()]);
     let pointer = client.get() as usize;
     let call = thread::spawn(move || {

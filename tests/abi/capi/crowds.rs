@@ -5,14 +5,14 @@ use std::time::{Duration, Instant};
 
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Config, Context, Get};
-use etcd_test_support::{EtcdServer, Gate, Oracle, Reply, ScriptedServer, Site};
+use etcd_test_support::{EtcdServer, Gate, Oracle, Place, Reply, ScriptedServer};
 
 const CROWD: usize = 100;
 const BODY: &str = r#"{"action":"get","node":{"key":"/a","value":"one"}}"#;
 
 #[test]
 fn a_hundred_calls_on_a_server_that_hangs_all_return_when_they_are_cancelled() {
-    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).stall_at(Site::Start));
+    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).stall_at(Place::Start));
     let client = Config::new(&[server.endpoint()]).request_timeout_ms(30_000).build();
     let context = Context::new();
     thread::scope(|scope| {
@@ -32,7 +32,7 @@ fn a_hundred_calls_on_a_server_that_hangs_all_return_when_they_are_cancelled() {
 
 #[test]
 fn a_hundred_calls_on_a_server_that_hangs_all_return_when_the_client_is_closed() {
-    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).stall_at(Site::Start));
+    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).stall_at(Place::Start));
     let client = Config::new(&[server.endpoint()]).request_timeout_ms(30_000).build();
     thread::scope(|scope| {
         let calls: Vec<_> = (0..CROWD).map(|_| scope.spawn(|| client.get("/a").expect_err("closed").status)).collect();
@@ -47,7 +47,7 @@ fn a_hundred_calls_on_a_server_that_hangs_all_return_when_the_client_is_closed()
 #[test]
 fn a_hundred_calls_at_the_same_time_all_get_their_answer() {
     let gate = Gate::new();
-    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).wait_at(Site::Start, &gate));
+    let server = ScriptedServer::always(Reply::etcd(200, 1, BODY).wait_at(Place::Start, &gate));
     let client = Config::new(&[server.endpoint()]).request_timeout_ms(30_000).build();
     thread::scope(|scope| {
         let calls: Vec<_> = (0..CROWD).map(|_| scope.spawn(|| client.get("/a").expect("an answer"))).collect();

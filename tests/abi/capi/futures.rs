@@ -13,7 +13,7 @@ use etcd_test_harness::capi::future_take::*;
 use etcd_test_harness::capi::keys_async::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Future, Queue, take_response};
-use etcd_test_support::{EtcdServer, Gate, Reply, ScriptedServer, Site, wait_until};
+use etcd_test_support::{EtcdServer, Gate, Place, Reply, ScriptedServer, wait_until};
 
 use crate::alone::{descriptors, in_a_process_of_its_own, threads};
 use crate::raw::told;
@@ -22,7 +22,7 @@ const BODY: &str = r#"{"action":"get","node":{"key":"/a","value":"one"}}"#;
 
 /// A server that answers nothing until it is released.
 fn stalled() -> ScriptedServer {
-    ScriptedServer::always(Reply::etcd(200, 1, BODY).stall_at(Site::Start))
+    ScriptedServer::always(Reply::etcd(200, 1, BODY).stall_at(Place::Start))
 }
 
 fn patient(server: &ScriptedServer) -> Client {

@@ -12,7 +12,7 @@ use etcd_test_harness::capi::options::*;
 use etcd_test_harness::capi::response::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::capi::strings::*;
-use etcd_test_support::{Gate, Reply, ScriptedServer, Site, refused_endpoint};
+use etcd_test_support::{Gate, Place, Reply, ScriptedServer, refused_endpoint};
 
 use crate::raw::{self, Owned, c, text};
 
@@ -157,7 +157,7 @@ fn accessors_answer_harmlessly_for_objects_of_another_type() {
 #[test]
 fn what_a_call_was_given_can_be_freed_while_it_runs() {
     let gate = Gate::new();
-    let server = ScriptedServer::always(Reply::etcd(200, 7, TREE).wait_at(Site::Start, &gate));
+    let server = ScriptedServer::always(Reply::etcd(200, 7, TREE).wait_at(Place::Start, &gate));
     let config = raw::config(&[&server.endpoint()]);
     let client = raw::client_of(&config);
     // SAFETY: no parent.

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use etcd_test_harness::capi::queue::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Future, Queue, Told};
-use etcd_test_support::{Reply, ScriptedServer, Site, wait_until};
+use etcd_test_support::{Place, Reply, ScriptedServer, wait_until};
 
 use crate::alone::{descriptors, in_a_process_of_its_own, threads};
 
@@ -125,7 +125,7 @@ fn several_threads_may_poll_one_queue() {
 #[test]
 fn a_freed_queue_drops_what_waits_and_what_comes_and_calls_nothing() {
     let server =
-        ScriptedServer::sequence(vec![Reply::etcd(200, 1, BODY), Reply::etcd(200, 1, BODY).stall_at(Site::Start)]);
+        ScriptedServer::sequence(vec![Reply::etcd(200, 1, BODY), Reply::etcd(200, 1, BODY).stall_at(Place::Start)]);
     let client = Config::new(&[server.endpoint()]).request_timeout_ms(60_000).build();
     let queue = Queue::default();
     let (_future, waits) = waiting_in(&queue, &client);

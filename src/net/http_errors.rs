@@ -1,4 +1,6 @@
 //! Error messages for failed exchanges.
+//!
+//! The messages for TLS failures are in `tls/advice.rs`.
 
 use std::error::Error as StdError;
 use std::io;
@@ -7,7 +9,7 @@ use std::time::Instant;
 use super::deadline::{Limit, Reason};
 use super::http1::{ConnectionError, MAX_HEAD_BYTES, MAX_HEADERS};
 use super::message::Target;
-use super::tls::alerts;
+use super::tls::advice;
 use crate::common::error::Error;
 use crate::common::status::Status;
 
@@ -72,7 +74,7 @@ fn head_too_large(target: &Target) -> Error {
 /// TLS failures.
 fn is_bad_framing(error: &io::Error) -> bool {
     matches!(error.kind(), io::ErrorKind::InvalidData | io::ErrorKind::InvalidInput)
-        && alerts::from_io_error(error).is_none()
+        && advice::from_io_error(error).is_none()
 }
 
 fn root_cause(error: &dyn StdError) -> String {
