@@ -220,3 +220,22 @@ fn interrupted_after_failure(status: Status, why: &str, error: Error) -> Error {
         None => combined,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_later_request_reports_the_time_of_the_whole_call() {
+        let context = crate::rt::context::within(None, Some(std::time::Duration::from_millis(20)));
+        let (closed, runtime) = (
+            Closing::default(),
+            tokio::runtime::Builder::new_current_thread().enable_time().build().expect("a runtime"),
+        );
+        let wait = || runtime.block_on(unless_interrupted(context.as_ref(), &closed, std::future::pending::<()>()));
+        wait().expect_err("the first request uses up the time");
+        let error = wait().expect_err("no time is left");
+        let ms = error.message().split(' ').find_map(|word| word.parse::<u64>().ok());
+        assert!(ms >= Some(20), "{error}");
+    }
+}

@@ -137,11 +137,10 @@ impl Drop for Node {
     }
 }
 
-/// A context for one of several requests: a child of `parent` with the timeout `limit`, or `parent` if there is none.
+/// A context for a call of several requests: a child of `parent` with the timeout `limit`, or `parent` if there is none.
 pub fn within(parent: Option<&Context>, limit: Option<Duration>) -> Option<Context> {
     let Some(limit) = limit else { return parent.cloned() };
-    let ms = i64::try_from(limit.as_millis()).unwrap_or(i64::MAX);
-    Some(Context::with_timeout_ms(parent, ms))
+    Some(Context::for_call(parent, Some(limit)))
 }
 
 #[cfg(test)]
