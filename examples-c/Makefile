@@ -1,15 +1,15 @@
-# make        compiles every example, with what pkg-config says about the library
+# make        compiles every example with the flags from pkg-config
 # make run    runs them all, on the cluster in ETCD_ENDPOINTS (default http://127.0.0.1:2379), each under WRAPPER if that
 #             is set (WRAPPER="valgrind --quiet --error-exitcode=99"), and compares what they print with expected/
 
 CFLAGS ?= -std=c99 -Wall -Wextra -pedantic -Werror
 
-# The loops whose library pkg-config does not find are left out, and it is said.
+# A loop example is skipped, with a message, if pkg-config does not find its library.
 PACKAGE_libuv := libuv
 PACKAGE_libevent := libevent_core
 PACKAGE_glib := glib-2.0
 
-# That of Windows is run by `make windows` of the source tree.
+# `make windows` at the top of the source tree runs the Windows example.
 SOURCES := $(filter-out loops/windows.c,$(wildcard *.c loops/*.c))
 is_missing = $(if $(PACKAGE_$(notdir $1)),$(shell pkg-config --exists $(PACKAGE_$(notdir $1)) || echo $1))
 SKIPPED := $(foreach program,$(basename $(SOURCES)),$(call is_missing,$(program)))

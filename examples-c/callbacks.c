@@ -1,5 +1,5 @@
-/* No loop and no thread of one's own: without a queue, the library's one thread for callbacks calls, for each call that has
- * ended and each event of a watch. Whoever shares data with a callback locks it, as between any two threads. */
+/* Callbacks without an event loop: with no queue, the library's single callback thread runs a callback for each completed
+ * call and each watch event. Protect data that you share with a callback by a lock. */
 #define _POSIX_C_SOURCE 200809L
 
 #include "callbacks_counted.h"
@@ -14,7 +14,7 @@ static void on_set(void *key, etcd_future *future)
     count(&done);
 }
 
-/* Called once for each key, after its callback or in its place: whatever happens, nothing leaks. */
+/* Called exactly once for each key, after its callback or instead of it, so no key leaks. */
 static void free_key(void *key)
 {
     free(key);
@@ -24,7 +24,7 @@ static void free_key(void *key)
 static void on_event(void *user_data, const etcd_response *response, const etcd_error *error)
 {
     (void)user_data;
-    if (error != NULL) fprintf(stderr, "watch: %s\n", etcd_error_message(error)); /* it goes on by itself */
+    if (error != NULL) fprintf(stderr, "watch: %s\n", etcd_error_message(error)); /* the watch continues */
     if (response != NULL) count(&events);
 }
 
@@ -35,7 +35,7 @@ static void begin_set(etcd_client *client, unsigned number)
     snprintf(key, 64, DIRECTORY "/%u", number);
     etcd_future *future = etcd_keys_set_async(client, NULL, key, "value", ETCD_STRLEN, NULL);
     must(etcd_future_on_ready(future, NULL, on_set, key, free_key), "callback", NULL);
-    etcd_future_free(future); /* detached: the call goes on, and its callback comes */
+    etcd_future_free(future); /* the call continues, and its callback still runs */
 }
 
 int main(void)
@@ -56,12 +56,12 @@ int main(void)
     int late = !wait_for_all(SETS);
     printf("%u sets done, %u events, %u keys freed\n", done, events, freed);
 
-    /* A callback that runs now ends first: not with the lock held. */
+    /* This waits for a running callback, so do not hold the lock here. */
     must(etcd_watcher_stop(watcher, 5000), "stop", NULL);
     etcd_watcher_free(watcher);
     etcd_watcher_options_free(options);
     etcd_response_free(response);
-    must(etcd_client_close(client, 5000, &error), "close", &error); /* also ends the thread for callbacks */
+    must(etcd_client_close(client, 5000, &error), "close", &error); /* also stops the callback thread */
     etcd_client_free(client);
     return late ? EXIT_FAILURE : EXIT_SUCCESS;
 }

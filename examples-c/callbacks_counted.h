@@ -1,4 +1,4 @@
-/* What callbacks.c counts, on the library's thread and on its own: with a lock, as between any two threads. */
+/* The counters of callbacks.c. The callback thread and the main thread share them, so a mutex protects them. */
 #include "example.h"
 
 #include <pthread.h>
@@ -16,7 +16,7 @@ static void count(unsigned *what)
     pthread_mutex_unlock(&lock);
 }
 
-/* False when it takes longer than 30 seconds. */
+/* Waits until all counters reach `count`. Returns 0 if that takes more than 30 seconds. */
 static int wait_for_all(unsigned count)
 {
     struct timespec limit;

@@ -1,5 +1,5 @@
-/* A call that a server never answers: one is ended by its deadline, the other by a second thread. The server is this
- * program's own socket, which takes connections and stays silent, because an etcd in good health answers at once. */
+/* Two calls that get no response: a deadline ends the first, and another thread cancels the second. A healthy etcd
+ * responds at once, so the server is this program's own socket, which listens and never responds. */
 #define _POSIX_C_SOURCE 200809L
 
 #include "example.h"
@@ -46,7 +46,7 @@ int main(void)
 {
     etcd_client *client = client_of_silent_server();
     etcd_context *all = etcd_context_new(NULL);
-    /* A child has its own deadline, and ends with its parent at the latest. */
+    /* A child context has its own deadline, and also ends when its parent ends. */
     etcd_context *soon = etcd_context_with_timeout_ms(all, 200);
     etcd_error *error = NULL;
     pthread_t thread;

@@ -8,11 +8,11 @@ cd "$(dirname "$0")"
 
 echo "== $1"
 expected=$(<"expected/$1.txt")
-# The words of WRAPPER are arguments of their own.
+# WRAPPER is unquoted so that it splits into arguments.
 # shellcheck disable=SC2086
 output=$(${WRAPPER:-} "./$1") || { code=$?; printf '%s\n' "$output"; echo "$1: exit code $code" >&2; exit 1; }
 printf '%s\n' "$output"
-# $() takes the last newline away; an expression may end behind it or before it.
+# $() strips the final newline; the expression may match with or without it.
 if ! [[ $output =~ ^$expected$ || $output$'\n' =~ ^$expected$ ]]; then
     printf '%s: the output is not what expected/%s.txt says:\n%s\n' "$1" "$1" "$expected" >&2
     exit 1

@@ -1,7 +1,7 @@
-/* A counter that many programs may increase at once: read it, and write only if nobody wrote since. */
+/* A counter that many programs can increment at once: read it, then write only if it has not changed. */
 #include "example.h"
 
-/* Tries until no other program comes between the get and the set. */
+/* Retries until no other program writes between the get and the set. */
 static long increase(etcd_client *client, const char *key)
 {
     etcd_set_options *unchanged = etcd_set_options_new();
@@ -25,7 +25,7 @@ static long increase(etcd_client *client, const char *key)
             printf("somebody was faster: %s\n", etcd_error_api_cause(error));
             etcd_error_free(error);
         } else {
-            /* After ETCD_MAYBE_APPLIED another try could count twice: the library does not make it, and nor do we. */
+            /* A retry after ETCD_MAYBE_APPLIED could count twice, so neither the library nor this code retries. */
             must(status, "set", &error);
         }
     } while (status != ETCD_OK);
@@ -39,7 +39,7 @@ int main(void)
     etcd_client *client = connect_to_cluster();
     etcd_error *error = NULL;
 
-    /* The first program makes the counter; for all others it is there already. */
+    /* The first program creates the counter; the others find that it exists. */
     etcd_status status = etcd_keys_create(client, NULL, "/example/counter", "0", ETCD_STRLEN, NULL, &error);
     if (etcd_error_api_code(error) != ETCD_API_NODE_EXIST) must(status, "create", &error);
     etcd_error_free(error);

@@ -1,5 +1,5 @@
-/* A configuration that is written anew when something below a key changes, as confd does it: a recursive get gives the
- * state and its index, and a watch from that index misses nothing that comes after. Another thread makes the changes. */
+/* Rewrites a configuration whenever a key in a directory changes, like confd. A recursive get returns the state and its
+ * index, and a watch from that index sees every later change. Another thread makes the changes. */
 #define _POSIX_C_SOURCE 200809L
 
 #include "config_agent_render.h"
@@ -13,7 +13,7 @@ static etcd_watcher *watch_after(etcd_client *client, uint64_t index)
 
     must(etcd_watcher_options_set_after_index(options, index), "options", NULL);
     must(etcd_watcher_options_set_recursive(options, 1), "options", NULL);
-    /* When etcd has forgotten what happened meanwhile, that is a change like any other: everything is read anew. */
+    /* If etcd no longer has the missed events, a resync event arrives. Like any other event, it causes a full read. */
     must(etcd_watcher_options_set_resync(options, 1), "options", NULL);
     must(etcd_watcher_new(client, CONFIG, options, &watcher, &error), "watcher", &error);
     etcd_watcher_options_free(options);
@@ -39,19 +39,19 @@ int main(void)
         etcd_status status = etcd_watcher_next(watcher, NULL, &event, &error);
         if (status == ETCD_ERR_CLOSED) must(status, "watch", &error);
         if (status != ETCD_OK) {
-            /* The watch has lost nothing, pauses where it has to, and goes on when it is called again. */
+            /* No event is lost. The next call resumes the watch, after a pause if needed. */
             fprintf(stderr, "watch: %s\n", etcd_error_message(error));
             etcd_error_free(error);
             continue;
         }
-        /* Of several changes in a row the first one's get has often seen the others. */
+        /* Skip changes that the last get has already seen. */
         if (etcd_response_index(event) > rendered) rendered = render(client, &is_last);
         etcd_response_free(event);
     }
 
     pthread_join(operator, NULL);
     etcd_watcher_free(watcher);
-    must(etcd_client_close(client, 5000, NULL), "close", NULL); /* waits for the watches' thread, as a free does not */
+    must(etcd_client_close(client, 5000, NULL), "close", NULL); /* unlike free, waits for the background thread */
     etcd_client_free(client);
     return EXIT_SUCCESS;
 }

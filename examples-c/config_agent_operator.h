@@ -1,4 +1,4 @@
-/* Who changes the configuration of config_agent.c, from a thread of its own. */
+/* The thread that changes the configuration of config_agent.c. */
 #include <pthread.h>
 #include <time.h>
 
@@ -8,7 +8,7 @@ static void set(etcd_client *client, const char *key, const char *value)
     must(etcd_keys_set(client, NULL, key, value, ETCD_STRLEN, NULL, NULL, &error), "set", &error);
 }
 
-/* An operator at work: each version of the configuration is made of several changes. */
+/* Simulates an operator. Each version of the configuration takes several changes. */
 static void *change(void *client)
 {
     static const char *const ports[] = {"8080", "8081", "8082"}, *const versions[] = {"1", "2", LAST_VERSION};

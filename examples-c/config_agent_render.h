@@ -1,4 +1,4 @@
-/* What config_agent.c makes of the configuration: here the lines of a file. */
+/* Renders the configuration of config_agent.c as the lines of a file. */
 #include "example.h"
 
 #include <string.h>
@@ -23,7 +23,7 @@ static int is_last_version(const etcd_node *directory)
     return 0;
 }
 
-/* Writes the whole configuration. Gives the index of the state that it was made of. */
+/* Reads and prints the whole configuration. Returns the index at which it was read. */
 static uint64_t render(etcd_client *client, int *is_last)
 {
     etcd_get_options *state = etcd_get_options_new();
@@ -33,7 +33,7 @@ static uint64_t render(etcd_client *client, int *is_last)
 
     must(etcd_get_options_set_recursive(state, 1), "options", NULL);
     must(etcd_get_options_set_sort(state, 1), "options", NULL);
-    /* A member that lags behind would give an older state than the one that the event told about. */
+    /* Without quorum, a lagging member could return a state older than the event. */
     must(etcd_get_options_set_quorum(state, 1), "options", NULL);
     must(etcd_keys_get(client, NULL, CONFIG, state, &response, &error), "get", &error);
     index = etcd_response_index(response);

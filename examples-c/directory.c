@@ -1,4 +1,4 @@
-/* A directory: keys below it make it, a recursive get reads the whole tree, a recursive delete removes it. */
+/* Setting a key creates its directories. A recursive get reads the whole tree, and a recursive delete removes it. */
 #include "example.h"
 
 static void print_tree(const etcd_node *node, int depth)
@@ -6,7 +6,7 @@ static void print_tree(const etcd_node *node, int depth)
     printf("%*s%s", 2 * depth, "", etcd_node_key(node, NULL));
     if (etcd_node_is_dir(node)) printf("/\n");
     else printf(" = %s\n", etcd_node_value(node, NULL));
-    /* A value has no children. */
+    /* Only directories have children. */
     for (size_t i = 0; i < etcd_node_child_count(node); i++) print_tree(etcd_node_child(node, i), depth + 1);
 }
 

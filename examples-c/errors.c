@@ -1,4 +1,4 @@
-/* Three kinds of error - the context's, the cluster's, the server's - and whether a write happened. */
+/* How to distinguish context, cluster and server errors, and how to learn whether a write was applied. */
 #include "example.h"
 
 static void explain(const char *what, const etcd_error *error)
@@ -26,7 +26,7 @@ static void explain(const char *what, const etcd_error *error)
     printf("  the write %s\n", outcomes[etcd_error_outcome(error)]);
 }
 
-/* Sets a key, and says what went wrong. */
+/* Sets a key and explains the error, if any. */
 static void try_to_set(const char *what, etcd_client *client, const etcd_context *context, const etcd_set_options *options)
 {
     etcd_error *error = NULL;
@@ -47,7 +47,7 @@ int main(void)
 
     try_to_set("A context whose time is over", client, context, NULL);
 
-    /* Ports where no etcd listens. */
+    /* No etcd listens on these ports. */
     must(etcd_config_add_endpoint(config, "http://127.0.0.1:1,http://127.0.0.1:2"), "config", NULL);
     must(etcd_client_new(config, &nowhere, &error), "client", &error);
     try_to_set("A cluster that is not there", nowhere, NULL, NULL);

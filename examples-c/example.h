@@ -1,5 +1,5 @@
-/* What the examples share: a client of the cluster in ETCD_ENDPOINTS, and an end when a call fails. For a cluster that
- * demands more: ETCD_CA_FILE, ETCD_CERT_FILE with ETCD_KEY_FILE, ETCD_USERNAME with ETCD_PASSWORD. */
+/* Shared by the examples: create a client for ETCD_ENDPOINTS, and exit when a call fails. For TLS or authentication, set
+ * ETCD_CA_FILE, ETCD_CERT_FILE with ETCD_KEY_FILE, or ETCD_USERNAME with ETCD_PASSWORD. */
 #ifndef EXAMPLE_H
 #define EXAMPLE_H
 
@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* The error by its address, because C may evaluate an argument before the call that is the argument beside it. */
+/* Exits on failure. Takes the error's address, because C may evaluate that argument before the call that sets the error. */
 static inline void must(etcd_status status, const char *what, etcd_error *const *error)
 {
     if (status == ETCD_OK) return;

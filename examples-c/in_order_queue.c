@@ -1,4 +1,4 @@
-/* A queue: etcd names the entries in the order of their creation, and each is taken by one program only. */
+/* A job queue: etcd names the entries in creation order, and only one program takes each entry. */
 #include "example.h"
 
 int main(void)
@@ -24,7 +24,7 @@ int main(void)
     for (size_t i = 0; i < etcd_node_child_count(directory); i++) {
         const etcd_node *job = etcd_node_child(directory, i);
 
-        /* Of several programs that read the same entry, only one can delete it: the job is that one's. */
+        /* Several programs may read the same entry, but only one can delete it. That program gets the job. */
         must(etcd_delete_options_set_prev_index(ours, etcd_node_modified_index(job)), "options", NULL);
         etcd_status status = etcd_keys_delete(client, NULL, etcd_node_key(job, NULL), ours, NULL, &error);
         if (etcd_error_is_key_not_found(error)) {

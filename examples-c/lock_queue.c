@@ -1,6 +1,6 @@
-/* A lock with a queue, as Vault has it: each program puts an entry with a TTL into a directory, in order, and the first
- * entry owns the lock. The others each watch the entry before theirs. Entries of dead programs expire.
- * lock_queue [DIRECTORY [TURNS]]: 4 threads contend, each for so many turns; several programs may run at once. */
+/* A lock with a queue, like Vault's. Each program appends an entry with a TTL to a directory. The first entry holds the
+ * lock, and each waiting program watches the entry before its own. Entries of dead programs expire.
+ * lock_queue [DIRECTORY [TURNS]]: 4 threads each take the lock TURNS times. Several programs may run at once. */
 #define _POSIX_C_SOURCE 200809L
 
 #include "lock_queue_turn.h"
@@ -12,7 +12,7 @@
 
 static int turns = 3;
 
-/* To delete twice does no harm either, and what cannot be deleted expires. */
+/* Deleting twice is harmless, and an entry that cannot be deleted expires. */
 static void unlock(const struct ticket *ticket)
 {
     int is_gone = 0;
@@ -47,7 +47,7 @@ static void *work(void *number)
         pthread_mutex_lock(&mutex);
         owners--;
         pthread_mutex_unlock(&mutex);
-        /* Whoever works for long renews, and stops working when valid_until is over. */
+        /* Longer work must renew the entry, and must stop once valid_until has passed. */
         if (now() >= ticket.valid_until) printf("%s was too slow\n", ticket.value);
         else printf("%s had the lock from %.6f to %.6f\n", ticket.value, start, now());
         if (owners_now != 1) {
@@ -72,7 +72,7 @@ int main(int count, char **arguments)
         if (pthread_create(&threads[i], NULL, work, &numbers[i]) != 0) return EXIT_FAILURE;
     }
     for (int i = 0; i < THREADS; i++) pthread_join(threads[i], NULL);
-    must(etcd_client_close(client, 5000, NULL), "close", NULL); /* waits for the watches' thread, as a free does not */
+    must(etcd_client_close(client, 5000, NULL), "close", NULL); /* unlike free, waits for the background thread */
     etcd_client_free(client);
     return EXIT_SUCCESS;
 }

@@ -1,4 +1,4 @@
-/* The queue of lock_queue.c, and how to get into it, also when the answer to a create is lost. */
+/* Adds an entry to the queue of lock_queue.c, even if the response to the create is lost. */
 #include "example.h"
 
 #include <string.h>
@@ -11,9 +11,9 @@ static const char *directory = "/example/lock";
 
 /* An entry in the queue. */
 struct ticket {
-    char value[128]; /* says whose it is: no two are the same */
+    char value[128]; /* unique; identifies the owner */
     char key[256];
-    double valid_until; /* by our own clock: before this it cannot have expired */
+    double valid_until; /* the entry cannot expire before this time on our clock */
 };
 
 static double now(void)
@@ -23,7 +23,7 @@ static double now(void)
     return (double)time.tv_sec + (double)time.tv_nsec / 1e9;
 }
 
-/* The queue, first entry first, as the quorum knows it. */
+/* Reads the queue with quorum, oldest entry first. */
 static etcd_response *list(void)
 {
     etcd_get_options *options = etcd_get_options_new();
@@ -37,7 +37,7 @@ static etcd_response *list(void)
     return response;
 }
 
-/* The place of the ticket in the queue, from 0, by its value while its key is unknown; -1 when it is not there. */
+/* Returns the ticket's position from 0, or -1 if it is absent. Matches by value while the key is unknown. */
 static int place_of(const struct ticket *ticket, const etcd_node *queue)
 {
     for (size_t i = 0; i < etcd_node_child_count(queue); i++) {
@@ -62,8 +62,8 @@ static void enter_queue(struct ticket *ticket)
         etcd_status status = etcd_keys_create_in_order(client, NULL, directory, ticket->value, ETCD_STRLEN, options,
                                                        &response, &error);
         if (etcd_error_outcome(error) == ETCD_MAYBE_APPLIED) {
-            /* The answer was lost: is our value in the queue? What gets there even later belongs to nobody, and blocks
-             * the queue until its TTL ends. */
+            /* The response was lost, so search the queue for our value. An entry that is created after this check has no
+             * owner, and blocks the queue until its TTL expires. */
             int place = place_of(ticket, etcd_response_node(response = list()));
             if (place >= 0) entry = etcd_node_child(etcd_response_node(response), (size_t)place);
         } else {

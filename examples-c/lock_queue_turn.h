@@ -1,7 +1,7 @@
-/* How an entry of lock_queue.c waits for its turn: it watches the one before it, and renews its TTL meanwhile. */
+/* Waits for the lock of lock_queue.c: watches the preceding entry, and renews our own TTL meanwhile. */
 #include "lock_queue_entry.h"
 
-/* Starts the TTL anew, whether waiting or owning. 0 when the entry has expired, or nobody can say that it has not. */
+/* Restarts the TTL, while waiting for the lock or holding it. Returns 0 if the entry has expired or may have. */
 static int renew(struct ticket *ticket)
 {
     etcd_set_options *options = etcd_set_options_new();
@@ -16,7 +16,7 @@ static int renew(struct ticket *ticket)
 
         is_renewed = etcd_keys_set(client, NULL, ticket->key, NULL, 0, options, NULL, &error) == ETCD_OK;
         int is_gone = etcd_error_is_key_not_found(error);
-        /* Anything else, ETCD_MAYBE_APPLIED too: to renew twice does no harm. */
+        /* Retry after any other error, even with ETCD_MAYBE_APPLIED: renewing twice is harmless. */
         etcd_error_free(error);
         if (is_gone) break;
         if (is_renewed) ticket->valid_until = start + TTL_MS / 1e3;
@@ -25,7 +25,7 @@ static int renew(struct ticket *ticket)
     return is_renewed;
 }
 
-/* Waits until the entry is gone or something else needs a look at the queue; renews ours meanwhile. */
+/* Waits until `key` is gone or an error requires reading the queue again. Renews our entry meanwhile. */
 static void wait_for_end_of(const char *key, uint64_t index, struct ticket *ticket)
 {
     etcd_watcher_options *options = etcd_watcher_options_new();
@@ -37,7 +37,7 @@ static void wait_for_end_of(const char *key, uint64_t index, struct ticket *tick
     must(etcd_watcher_new(client, key, options, &watcher, &error), "watcher", &error);
     do {
         etcd_context *soon = etcd_context_with_timeout_ms(NULL, TTL_MS / 3);
-        /* Nothing but its delete or its expiry happens to an entry. An error leads to a look at the queue as well. */
+        /* An entry's only events are its deletion and its expiry. After an error the caller also reads the queue again. */
         status = etcd_watcher_next(watcher, soon, NULL, &error);
         etcd_context_free(soon);
         etcd_error_free(error);
@@ -60,7 +60,7 @@ static void lock(struct ticket *ticket)
             const char *before = etcd_node_key(etcd_node_child(queue, (size_t)place - 1), NULL);
             wait_for_end_of(before, etcd_response_index(response), ticket);
         } else if (place < 0 || !renew(ticket)) {
-            enter_queue(ticket); /* expired: at the end again */
+            enter_queue(ticket); /* our entry expired: rejoin at the end */
             place = 1;
         }
         etcd_response_free(response);

@@ -1,6 +1,6 @@
-/* A copy of everything below a key that stays the same as the cluster's: a recursive get gives the state, and a watch
- * from its index all that comes after. It goes on through errors; when etcd has forgotten events, it gets a new state.
- * mirror [PREFIX]: ends when PREFIX/end is set, and compares. Without PREFIX a thread of its own makes the changes. */
+/* Keeps a local copy of a directory up to date. A recursive get returns the state, and a watch from its index delivers
+ * every later change. The watch continues after errors, and resyncs if etcd no longer has the events.
+ * mirror [PREFIX]: runs until PREFIX/end is set, then compares with the cluster. Without PREFIX, a thread makes changes. */
 #define _POSIX_C_SOURCE 200809L
 
 #include "mirror_changes.h"
@@ -38,7 +38,7 @@ int main(int count, char **arguments)
             events++;
             if (etcd_response_action(event) == ETCD_ACTION_RESYNC) resyncs++;
         } else {
-            /* Nothing is lost: the next call goes on from here, after a pause where one is needed. */
+            /* No event is lost. The next call resumes the watch, after a pause if needed. */
             fprintf(stderr, "watch: %s\n", etcd_error_message(error));
             etcd_error_free(error);
             errors++;
@@ -57,7 +57,7 @@ int main(int count, char **arguments)
     free(copy.entries);
     free(state.entries);
     etcd_watcher_free(watcher);
-    must(etcd_client_close(client, 5000, NULL), "close", NULL); /* waits for the watches' thread, as a free does not */
+    must(etcd_client_close(client, 5000, NULL), "close", NULL); /* unlike free, waits for the background thread */
     etcd_client_free(client);
     return differences == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

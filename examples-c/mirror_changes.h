@@ -1,4 +1,4 @@
-/* The changes that mirror.c makes when nobody else does: sets, deletes of directories, and a key that expires. */
+/* The changes that mirror.c makes when run without PREFIX: sets, directory deletes, and a key that expires. */
 #include "example.h"
 
 #include <pthread.h>
@@ -18,7 +18,7 @@ static void set(etcd_client *client, const char *name, const char *value, int64_
     etcd_set_options_free(options);
 }
 
-/* Of a key, or of a directory with all below it; one that is not there is fine. */
+/* Deletes a key, or a directory with its contents. A missing key is not an error. */
 static void delete(etcd_client *client, const char *name)
 {
     etcd_delete_options *options = etcd_delete_options_new();
@@ -33,7 +33,7 @@ static void delete(etcd_client *client, const char *name)
     etcd_delete_options_free(options);
 }
 
-/* How long a key outlives its TTL is the server's affair. */
+/* Polls, because the server decides how soon after its TTL a key is removed. */
 static void wait_until_expired(etcd_client *client, const char *name)
 {
     const struct timespec pause = {0, 100 * 1000 * 1000};

@@ -1,4 +1,4 @@
-/* The copy that mirror.c keeps, and what an event does to it. */
+/* The local copy of mirror.c, and how events update it. */
 #include "example.h"
 
 #include <string.h>
@@ -8,7 +8,7 @@ struct entry {
     uint64_t modified_index;
 };
 
-/* In no order; a large copy would want a hash table or a tree here. */
+/* An unordered array. Use a hash table or a tree for a large copy. */
 struct copy {
     struct entry *entries;
     size_t count;
@@ -21,7 +21,7 @@ static char *duplicate(const char *text)
     return strcpy(duplicate, text);
 }
 
-/* Whether it is this key or, in a directory that goes as a whole, one below it. */
+/* Returns whether `key` is `directory` itself or a key below it. */
 static int is_at_or_below(const char *directory, const char *key)
 {
     size_t length = strlen(directory);
@@ -42,7 +42,7 @@ static void forget(struct copy *copy, const char *key)
     copy->count = kept;
 }
 
-/* All values of a tree; a single value is the smallest tree. */
+/* Adds all values at or below `node` to the copy. */
 static void remember(struct copy *copy, const etcd_node *node)
 {
     for (size_t i = 0; i < etcd_node_child_count(node); i++) remember(copy, etcd_node_child(node, i));
@@ -54,7 +54,7 @@ static void remember(struct copy *copy, const etcd_node *node)
     copy->entries[copy->count++].modified_index = etcd_node_modified_index(node);
 }
 
-/* Every event is either the end of a key or directory, its new value, or the whole state anew. */
+/* An event removes a key or directory, sets its new value, or replaces the whole state. */
 static void apply(struct copy *copy, const etcd_response *event)
 {
     const etcd_node *node = etcd_response_node(event);
@@ -70,7 +70,7 @@ static void apply(struct copy *copy, const etcd_response *event)
         remember(copy, node);
         break;
     default:
-        /* A directory whose TTL is changed keeps what is in it. */
+        /* A directory keeps its contents when its TTL changes. */
         if (!etcd_node_is_dir(etcd_response_prev_node(event))) forget(copy, etcd_node_key(node, NULL));
         remember(copy, node);
     }

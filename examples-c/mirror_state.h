@@ -1,4 +1,4 @@
-/* What mirror.c begins with, and what it compares its copy with in the end. */
+/* Reads the cluster's state for mirror.c: first to fill the copy, and at the end to check it. */
 #include "mirror_copy.h"
 
 static const struct entry *find(const struct copy *copy, const char *key)
@@ -8,7 +8,7 @@ static const struct entry *find(const struct copy *copy, const char *key)
     return NULL;
 }
 
-/* The state as the quorum knows it, and its index, also when there is nothing. */
+/* Reads the state with quorum. Sets `index` even if the prefix does not exist. */
 static struct copy read_state(etcd_client *client, uint64_t *index)
 {
     etcd_get_options *options = etcd_get_options_new();

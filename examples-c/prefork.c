@@ -1,5 +1,5 @@
-/* A pre-fork server: the parent reads the configuration, and each worker makes a client of its own after the fork, since a
- * connection that two processes speak on at once serves neither. */
+/* A pre-fork server. The parent reads the configuration, and each worker creates its own client after the fork, because
+ * two processes cannot share a connection. */
 #define _POSIX_C_SOURCE 200809L
 
 #include "example.h"
@@ -28,7 +28,7 @@ static void expect_value(etcd_client *client, const char *key, const char *value
     etcd_response_free(response);
 }
 
-/* The parent's client refuses at once, and the parent is not disturbed. */
+/* In a worker, calls on the parent's client fail at once and do not affect the parent. */
 static int work(int worker, etcd_client *of_the_parent, const char *greeting)
 {
     etcd_error *error = NULL;
@@ -37,7 +37,7 @@ static int work(int worker, etcd_client *of_the_parent, const char *greeting)
     if (worker == 0) printf("in a worker: %s\n", etcd_error_message(error));
     etcd_error_free(error);
     error = NULL;
-    /* It stays where it is: what a worker frees of it is not given back. */
+    /* Leave the parent's client alone: freeing it in a worker releases nothing. */
 
     etcd_client *client = connect_to_cluster();
     must(etcd_keys_set(client, NULL, key_of(worker), greeting, ETCD_STRLEN, NULL, NULL, &error), "set", &error);
@@ -54,11 +54,11 @@ int main(void)
 
     must(etcd_keys_set(client, NULL, DIRECTORY "/greeting", "hello", ETCD_STRLEN, NULL, NULL, &error), "set", &error);
     must(etcd_keys_get(client, NULL, DIRECTORY "/greeting", NULL, &configuration, &error), "get", &error);
-    /* A response is only memory: the workers read it as the parent does. */
+    /* A response is plain memory, so the workers can read it too. */
     const char *greeting = etcd_node_value(etcd_response_node(configuration), NULL);
 
     for (int worker = 0; worker < WORKERS; worker++) {
-        fflush(stdout); /* or each worker prints it again */
+        fflush(stdout); /* otherwise each worker prints the buffered output again */
         pid_t process = fork();
         if (process < 0) return EXIT_FAILURE;
         if (process == 0) exit(work(worker, client, greeting));
@@ -67,7 +67,7 @@ int main(void)
         int status = 0;
         if (wait(&status) < 0 || status != 0) failed = 1;
     }
-    /* The parent's client has noticed nothing. */
+    /* The parent's client still works. */
     for (int worker = 0; worker < WORKERS && !failed; worker++) expect_value(client, key_of(worker), greeting);
 
     etcd_response_free(configuration);

@@ -1,6 +1,6 @@
-/* A semaphore in one key, as locksmith has it: who holds a slot stands in the value, which is replaced only if nobody
- * has changed it since it was read. A name in the list is a slot, so whoever finds its own name there has one, also when
- * the answer to its write was lost. The slot of a program that dies stays taken until somebody removes the name. */
+/* A semaphore in one key, like locksmith's. The value lists the holders, and is replaced only if it has not changed since
+ * it was read. A program that finds its name in the list holds a slot, even if the response to its write was lost. A dead
+ * program's slot stays taken until its name is removed. */
 #define _POSIX_C_SOURCE 200809L
 
 #include "semaphore_change.h"
@@ -14,7 +14,7 @@
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static int inside, most_inside;
 
-/* The first program makes it; for all others, and after a first try that happened unseen, it is there already. */
+/* Creates the key. It may already exist, from another program or from an attempt whose response was lost. */
 static void create_if_absent(const char *text)
 {
     etcd_error *error = NULL;
@@ -67,7 +67,7 @@ int main(void)
     }
     for (int i = 0; i < THREADS; i++) pthread_join(threads[i], NULL);
     printf("at most %d of %d slots were in use\n", most_inside, SLOTS);
-    must(etcd_client_close(client, 5000, NULL), "close", NULL); /* waits for the watches' thread, as a free does not */
+    must(etcd_client_close(client, 5000, NULL), "close", NULL); /* unlike free, waits for the background thread */
     etcd_client_free(client);
     return most_inside <= SLOTS ? EXIT_SUCCESS : EXIT_FAILURE;
 }

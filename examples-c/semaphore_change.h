@@ -1,4 +1,4 @@
-/* How a slot of semaphore.c is taken and given back: compare-and-swap, again and again, until it is so. */
+/* Acquires and releases a slot of semaphore.c by retrying a compare-and-swap. */
 #include "semaphore_value.h"
 
 #define SEMAPHORE "/example/semaphore"
@@ -13,7 +13,7 @@ static void wait_for_change_after(uint64_t index)
     etcd_error *error = NULL;
 
     must(etcd_watcher_options_set_after_index(options, index), "options", NULL);
-    /* A state instead of an event is a change as well: whatever comes, the key is read again. */
+    /* A resync counts as a change too: the caller reads the key again after any event. */
     must(etcd_watcher_options_set_resync(options, 1), "options", NULL);
     must(etcd_watcher_new(client, SEMAPHORE, options, &watcher, &error), "watcher", &error);
     must(etcd_watcher_next(watcher, patience, NULL, &error), "no slot becomes free", &error);
@@ -22,7 +22,7 @@ static void wait_for_change_after(uint64_t index)
     etcd_watcher_options_free(options);
 }
 
-/* Puts the name into the list, or takes it out, until a look at the list shows that it is so. */
+/* Adds the name to the list or removes it. Retries until a write succeeds or a read shows the change. */
 static void change(const char *name, int is_to_hold)
 {
     etcd_get_options *newest = etcd_get_options_new();
@@ -53,8 +53,8 @@ static void change(const char *name, int is_to_hold)
         print_into(text, sizeof text, &holders);
         etcd_status status = etcd_keys_set(client, NULL, SEMAPHORE, text, ETCD_STRLEN, unchanged, NULL, &error);
         is_done = status == ETCD_OK;
-        /* Somebody was faster, or the write may have happened, or may yet: the next look tells. A second write of ours
-         * with the same index cannot do harm, for etcd carries out only one of the two. */
+        /* If another writer came first, or our write may have been or may yet be applied, read again. A second write with
+         * the same previous index is harmless, because etcd applies only one of the two. */
         int look_again = etcd_error_api_code(error) == ETCD_API_COMPARE_FAILED ||
                          etcd_error_outcome(error) == ETCD_MAYBE_APPLIED;
         if (!look_again) must(status, "compare-and-swap", &error);

@@ -1,4 +1,4 @@
-/* The value of the semaphore of semaphore.c. */
+/* Parses and formats the value of the key in semaphore.c. */
 #include "example.h"
 
 #include <string.h>

@@ -1,6 +1,6 @@
-/* A program with threads ends in good order at SIGINT and SIGTERM: one thread waits for the signals and does nothing else, so
- * that it may call whatever it wants, as no signal handler may. It ends the blocking calls by their context, and the thread
- * that polls a queue by a wakeup. (In an event loop: loops/signalfd.c.) */
+/* Clean shutdown of a threaded program on SIGINT and SIGTERM. A dedicated thread waits for the signals; unlike a signal
+ * handler, it may call any function. It cancels the context of the blocking calls, and wakes the thread that polls the
+ * queue. For an event loop, see loops/signalfd.c. */
 #define _POSIX_C_SOURCE 200809L
 
 #include "signals_operator.h"
@@ -10,7 +10,7 @@
 #define KEY "/example/signals"
 
 static etcd_client *client;
-static etcd_context *running; /* ends with the program */
+static etcd_context *running; /* cancelled at shutdown */
 static etcd_queue *queue;
 
 static void *wait_for_signal(void *signals)
@@ -23,7 +23,7 @@ static void *wait_for_signal(void *signals)
     return NULL;
 }
 
-/* A thread that blocks: in a watch, without any limit of time. */
+/* This thread blocks in a watch with no deadline. */
 static void *watch(void *watcher)
 {
     etcd_response *event = NULL;
@@ -47,7 +47,7 @@ int main(void)
     sigemptyset(&ends);
     sigaddset(&ends, SIGINT);
     sigaddset(&ends, SIGTERM);
-    /* Before there is any other thread, because each inherits it. */
+    /* Block the signals before creating threads, which inherit the mask. */
     if (pthread_sigmask(SIG_BLOCK, &ends, NULL) != 0) return EXIT_FAILURE;
 
     client = connect_to_cluster();

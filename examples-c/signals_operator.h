@@ -1,10 +1,10 @@
-/* Who asks signals.c to end, in the midst of its work. */
+/* Simulates an operator stopping signals.c while it works. */
 #include "example.h"
 
 #include <signal.h>
 #include <unistd.h>
 
-/* The operator of this example: at work until the program has been asked to end. */
+/* Sends SIGTERM to this process after the tenth set. */
 static void on_set(void *user_data, etcd_future *future)
 {
     unsigned *sets = user_data;

@@ -1,5 +1,5 @@
-/* A name server's view, as skydns has it: the tree below a key is read at once and walked, and the path of each value is
- * its domain name backwards. A record lives as long as its key: the TTL of the node is that of the answer. */
+/* DNS records in etcd, like skydns. One get reads a tree, and the path of each value is its domain name reversed. A record
+ * lives as long as its key, so the node's TTL becomes the record's TTL. */
 #include "tree_walk_services.h"
 
 #include <string.h>
@@ -17,7 +17,7 @@ static void print_name(const char *key)
     }
 }
 
-/* A directory's TTL ends all below it, so the shortest one on the way down counts. */
+/* An expiring directory removes everything below it, so the shortest TTL on the path applies. */
 static int walk(const etcd_node *node, int64_t ttl)
 {
     int records = 0;
@@ -32,7 +32,7 @@ static int walk(const etcd_node *node, int64_t ttl)
     return records;
 }
 
-/* What is below a name; a name that is not there has no records, which is no error. */
+/* Prints and counts the records at or below `key`. A missing key has no records and is not an error. */
 static int answer(etcd_client *client, const char *key)
 {
     etcd_get_options *tree = etcd_get_options_new();

@@ -1,14 +1,14 @@
-/* The services of tree_walk.c, each a key that says where it is. */
+/* The services of tree_walk.c. Each key holds the address of one service. */
 #include "example.h"
 
 #define ROOT "/example/skydns"
 
-/* What a service does when it starts; a real one would refresh its key before the TTL ends (see ttl.c). */
+/* A service registers when it starts. A real one would refresh its key before the TTL expires (see ttl.c). */
 static void register_services(etcd_client *client)
 {
     static const struct {
         const char *key, *value;
-        int64_t ttl_ms; /* 0 = stays */
+        int64_t ttl_ms; /* 0 = never expires */
     } services[] = {
         {ROOT "/local/cluster/web/a", "10.0.0.1 8080", 60000},
         {ROOT "/local/cluster/web/b", "10.0.0.2 8080", 30000},

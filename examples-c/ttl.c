@@ -1,4 +1,4 @@
-/* A key that lives as long as its program says so: a TTL, refreshed without touching the value. */
+/* Keeps a key alive: sets a TTL, then refreshes it without changing the value. */
 #include "example.h"
 
 static void print_life(etcd_client *client, const char *key)
@@ -25,7 +25,7 @@ int main(void)
     etcd_set_options *again = etcd_set_options_new();
     etcd_error *error = NULL;
 
-    /* Milliseconds here, whole seconds in etcd: rounded up. */
+    /* The TTL is in milliseconds, and is rounded up to whole seconds for etcd. */
     must(etcd_set_options_set_ttl_ms(alive, 5000), "options", NULL);
     must(etcd_keys_set(client, NULL, key, "alive", ETCD_STRLEN, alive, NULL, &error), "set", &error);
     print_life(client, key);
@@ -37,7 +37,7 @@ int main(void)
     must(etcd_keys_set(client, NULL, key, NULL, 0, again, NULL, &error), "refresh", &error);
     print_life(client, key);
 
-    /* A set without TTL ends the TTL. */
+    /* A set without a TTL makes the key permanent. */
     must(etcd_keys_set(client, NULL, key, "for good", ETCD_STRLEN, NULL, NULL, &error), "set", &error);
     print_life(client, key);
     must(etcd_keys_delete(client, NULL, key, NULL, NULL, &error), "delete", &error);

@@ -1,4 +1,4 @@
-# make        compiles every example, with what pkg-config says about the library
+# make        compiles every example with the flags from pkg-config
 # make run    runs them all, on the cluster in ETCD_ENDPOINTS (default http://127.0.0.1:2379)
 
 CXXFLAGS ?= -std=c++17 -O2 -Wall -Wextra -Wpedantic -Werror

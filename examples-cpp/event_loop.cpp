@@ -1,4 +1,4 @@
-// Calls that go on by themselves, and an event loop in which their callbacks run: all in one thread.
+// Asynchronous calls whose callbacks run in a single-threaded event loop.
 #include "example.hpp"
 
 #include <poll.h>
@@ -20,7 +20,7 @@ int main()
 
         for (int i = 0; i < keys; i++) {
             const std::string key = "/example-cpp/loop/" + std::to_string(i);
-            // The next call begins in the callback of the one before. The futures need not be kept.
+            // The callback of the set starts the get. You need not keep the futures.
             client.set_async(key, "value " + std::to_string(i))
                 .on_ready(queue, [&, key, i](const etcd::result<etcd::response>& set) {
                     set.value();
@@ -34,11 +34,11 @@ int main()
                 .value();
         }
 
-        // The descriptors of the application stand beside this one.
+        // Add your application's descriptors to this poll.
         pollfd readable{queue.fd(), POLLIN, 0};
         while (ended < keys) {
             if (poll(&readable, 1, 60000) == 0) return EXIT_FAILURE;
-            // What a callback throws comes out here.
+            // An exception from a callback is rethrown here.
             queue.poll().value();
         }
         for (const auto& value : values) std::cout << value << '\n';

@@ -1,4 +1,4 @@
-// What the examples share: a client of the cluster in ETCD_ENDPOINTS, and a last word.
+// Shared by the examples: create a client for ETCD_ENDPOINTS, and report a fatal error.
 #ifndef EXAMPLE_HPP
 #define EXAMPLE_HPP
 

@@ -1,4 +1,4 @@
-// A tree that is read at once and walked: children are a range, for loops and for <algorithm>.
+// Reads a tree with one get and walks it. A node's children are a range that works with for loops and <algorithm>.
 #include "example.hpp"
 
 #include <algorithm>
@@ -16,7 +16,7 @@ static void print(const etcd::node& node, int depth)
     for (const auto& child : node.children()) print(child, depth + 1);
 }
 
-// How many keys there are below, directories not counted.
+// Counts the keys at or below `node`, excluding directories.
 static std::ptrdiff_t count(const etcd::node& node)
 {
     if (!node.is_dir()) return 1;

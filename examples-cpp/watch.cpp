@@ -1,4 +1,4 @@
-// A configuration that is followed: read once, and then told of each change behind it, without a gap. No exceptions here.
+// Reads a configuration once, then watches every later change without a gap. This example uses no exceptions.
 #include "example.hpp"
 
 #include <iostream>
@@ -9,7 +9,7 @@ using namespace std::chrono_literals;
 
 constexpr std::string_view directory = "/example-cpp/watch";
 
-// What another program would do meanwhile.
+// Simulates changes by another program.
 static void change(const etcd::client& client)
 {
     const std::string level = std::string(directory) + "/level", color = std::string(directory) + "/color";
@@ -30,7 +30,7 @@ int main()
     for (const auto& node : state->node().children()) settings.emplace(node.key(), node.value());
     for (const auto& [key, value] : settings) std::cout << "at first  " << key << " = " << value << '\n';
 
-    // After the index of what was read: nothing is missed, nothing comes twice.
+    // Start after the index of the get, so that no change is missed or repeated.
     const auto watcher = client.watch(directory, etcd::watcher_options().recursive().after_index(state->index()));
     if (!watcher) return give_up("watch", watcher.error());
     change(client);
@@ -39,7 +39,7 @@ int main()
         const auto event = watcher->next(etcd::context::with_timeout(60s));
         if (!event && event.error().is_deadline()) return give_up("next", event.error());
         if (!event) {
-            // The watch has lost nothing, pauses where it has to, and goes on when it is asked again.
+            // No event is lost. The next call resumes the watch, after a pause if needed.
             std::cerr << event.error().message() << '\n';
             continue;
         }

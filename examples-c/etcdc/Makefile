@@ -1,7 +1,7 @@
-# make    compiles etcdc, with what pkg-config says about the library
+# make    compiles etcdc with the flags from pkg-config
 #
-# Installed, it finds the library in LIBDIR_FROM_BIN, seen from its own folder, wherever the tree lies. Empty: only where the
-# loader looks by itself.
+# The installed program finds the library in LIBDIR_FROM_BIN, relative to its own directory, so the tree can be moved.
+# If that is empty, only the loader's normal search path applies.
 
 CFLAGS ?= -O2 -g
 WARNINGS := -std=c11 -Wall -Wextra -Wpedantic -Wconversion -Werror

@@ -1,4 +1,4 @@
-/* The commands. Each does its work with the cluster's client, prints, and gives the exit code. */
+/* Each command calls the cluster through `client`, prints the result and returns the exit code. */
 #ifndef ETCDC_COMMANDS_H
 #define ETCDC_COMMANDS_H
 

@@ -10,8 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Endpoints that failed are told also when another one answered: at 3 a.m. that is the news. What the only one did is what the
- * call's error says; of a watch, which goes on, -v tells more. */
+/* Failed endpoints are logged even if another one responded, because an operator needs to know. With a single endpoint the
+ * call's error says it all, except for a watch: it continues after errors, so -v logs more. */
 static etcd_log_level log_level(const struct options *options)
 {
     bool error_says_all = !has_several_endpoints(options) && strcmp(options->command, "watch") != 0;
@@ -26,7 +26,7 @@ static void print_log(void *user_data, etcd_log_level level, const char *message
     const struct options *options = user_data;
     const char *kind = level == ETCD_LOG_ERROR ? "error" : level == ETCD_LOG_WARN ? "warning" : "note";
 
-    flockfile(stderr); /* also called on a thread of the library */
+    flockfile(stderr); /* the library's threads call this too */
     if (options->json) {
         fprintf(stderr, "{\"%s\":", kind);
         json_text(stderr, message);
@@ -57,13 +57,13 @@ static void add_endpoints(etcd_config *config, const char *endpoints)
     etcd_error *error = NULL;
 
     if (etcd_config_add_endpoint(config, endpoints) == ETCD_OK) return;
-    etcd_client_new(config, &none, &error); /* there is no other one, so that it says what is wrong */
+    etcd_client_new(config, &none, &error); /* fails for lack of a valid endpoint, and reports why */
     refuse_usage("endpoints: %s", etcd_error_message(error));
 }
 
 static void add_user(etcd_config *config, const char *user)
 {
-    /* Not repeated: what follows the colon is a password, as others take it. */
+    /* Do not print the argument: other tools accept a password after the colon. */
     if (strchr(user, ':')) refuse_usage("--user: takes the name alone, without a colon; the password is asked for, or in ETCD_PASSWORD");
 
     const char *from_environment = getenv("ETCD_PASSWORD");
@@ -88,7 +88,7 @@ etcd_client *connect_to_cluster(const struct options *options)
     etcd_status status = etcd_client_new(config, &client, &error);
     etcd_config_free(config);
     if (status == ETCD_OK) return client;
-    /* Nothing was sent yet: it is the files of certificates that cannot be used. */
+    /* Nothing has been sent yet, so a TLS error means that the certificate files are unusable. */
     if (status == ETCD_ERR_TLS) {
         print_failure(options, NULL, status, error);
         etcd_error_free(error);

@@ -1,4 +1,4 @@
-/* Clients of the cluster that the options name. */
+/* Creates clients from the command-line options. */
 #ifndef ETCDC_CONNECTION_H
 #define ETCDC_CONNECTION_H
 
@@ -6,11 +6,11 @@
 
 #include <etcd_client.h>
 
-/* A client of the whole cluster. Ends the process when the options cannot work. */
+/* Returns a client for the whole cluster. Exits if the options are unusable. */
 etcd_client *connect_to_cluster(const struct options *options);
 
-/* A client of one member, by the addresses that it advertises. It gets no user and no password, which those addresses need not
- * deserve, and what is asked of it here needs none. NULL when they cannot work. */
+/* Returns a client for one member's advertised URLs, or NULL if they are unusable. It has no user or password: those URLs
+ * may not be trustworthy, and the health checks need no login. */
 etcd_client *connect_to_member(const struct options *options, const etcd_strings *urls);
 
 #endif

@@ -1,4 +1,4 @@
-/* mk and rm: what makes and removes directories. */
+/* mk creates a directory; rm removes a key or a directory. */
 #include "commands.h"
 #include "failure.h"
 #include "write.h"
@@ -10,7 +10,7 @@ int command_mk(const struct options *options, etcd_client *client)
     etcd_error *error = NULL;
 
     must(etcd_set_options_set_dir(how, 1), "mk");
-    /* Without this etcd would put an empty directory in the place of a key. */
+    /* Without this, etcd would replace an existing key with an empty directory. */
     must(etcd_set_options_set_prev_exist(how, ETCD_PREV_NO_EXIST), "mk");
     if (options->ttl_ms) must(etcd_set_options_set_ttl_ms(how, options->ttl_ms), "--ttl");
     etcd_status status = etcd_keys_set(client, NULL, options->arguments[0], NULL, 0, how, &response, &error);

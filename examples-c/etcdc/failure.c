@@ -74,7 +74,7 @@ void print_failure(const struct options *options, const char *key, etcd_status s
         fputs("  Nobody knows whether the write happened or will: etcdc get shows what is there now.\n", stderr);
     if (etcd_error_outcome(error) == ETCD_APPLIED)
         fputs("  The write happened; only its answer could not be used.\n", stderr);
-    /* Where there was one endpoint only, the message has said it. */
+    /* With a single endpoint, the message above already contains its error. */
     for (size_t i = 0; options->verbosity > 0 && has_several_endpoints(options) && i < etcd_error_list_len(error); i++) {
         fprintf(stderr, "  endpoint #%zu: ", i);
         escaped_text(stderr, etcd_error_message(etcd_error_list_get(error, i)));

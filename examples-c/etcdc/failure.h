@@ -1,4 +1,4 @@
-/* Errors: what is said of them, and the exit codes by their kind. --help explains the codes. */
+/* Error messages and exit codes. --help explains the codes. */
 #ifndef ETCDC_FAILURE_H
 #define ETCDC_FAILURE_H
 
@@ -22,13 +22,13 @@ enum {
 
 int exit_code_of(etcd_status status, const etcd_error *error);
 
-/* Says on stderr what went wrong in `command` with `key`, which may be NULL. Frees the error. Gives the exit code. */
+/* Prints the command's error to stderr, frees the error and returns the exit code. `key` may be NULL. */
 int report_failure(const struct options *options, const char *key, etcd_status status, etcd_error *error);
 
-/* As report_failure, for an error that does not end the program: the error is not freed. */
+/* Prints like report_failure but does not free the error. For errors that do not end the program. */
 void print_failure(const struct options *options, const char *key, etcd_status status, const etcd_error *error);
 
-/* For functions that fail by their arguments or for lack of memory alone: ends the process. */
+/* Exits unless `status` is ETCD_OK. For functions that fail only on invalid arguments or lack of memory. */
 void must(etcd_status status, const char *what);
 
 #endif

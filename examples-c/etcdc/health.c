@@ -1,4 +1,4 @@
-/* health: each member is asked directly, because the cluster answers as long as one of them does. */
+/* health: checks each member directly, because the cluster responds as long as any member does. */
 #include "commands.h"
 #include "failure.h"
 #include "output.h"
@@ -15,7 +15,7 @@ static const char *first_url(const struct probe *probe)
     return url ? url : "";
 }
 
-/* Of the one address that failed most members have but one; the whole message names the cluster. */
+/* Prefers the first attempt's error: most members have one URL, and the overall message refers to the cluster. */
 static const char *reason(const struct probe *probe)
 {
     const etcd_error *attempt = etcd_error_list_get(probe->error, 0);
@@ -68,7 +68,7 @@ static void print_line(const struct probe *probe)
     }
 }
 
-/* `quorum` is NULL where nobody says who the members are. */
+/* `quorum` is NULL if the member list is unavailable. */
 static int conclude(const struct options *options, const struct probe *probes, size_t count, const struct quorum *quorum)
 {
     size_t reachable = 0, healthy = 0;
@@ -79,7 +79,7 @@ static int conclude(const struct options *options, const struct probe *probes, s
     }
     if (!options->json) {
         printf("%zu of %zu %s are healthy", healthy, count, quorum ? "members" : "endpoints");
-        /* Learners and addresses that lead nowhere from here count among the members, and not for the majority. */
+        /* The count includes learners and members unreachable from here, so it cannot prove that the majority is lost. */
         if (quorum) printf(": %s", healthy * 2 > count ? "a majority, reads and writes go on" : quorum->state);
         putchar('\n');
     }
@@ -120,7 +120,7 @@ static int probe_members(const struct options *options, const etcd_context *limi
     return code;
 }
 
-/* Where nobody says who the members are, the endpoints are what is known. */
+/* Checks the configured endpoints when the member list is unavailable. */
 static int probe_endpoints(const struct options *options, const etcd_context *limit, etcd_client *client)
 {
     etcd_strings *endpoints = NULL;
@@ -161,7 +161,7 @@ static int ask_all(const struct options *options, const etcd_context *limit, con
     return code;
 }
 
-/* The list of members gets half of the time at most: each member is to be asked also where nobody answers that. */
+/* Listing the members gets at most half of the timeout, which leaves time for the checks if it hangs. */
 int command_health(const struct options *options, etcd_client *client)
 {
     int64_t ms = options->timeout_ms;

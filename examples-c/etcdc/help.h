@@ -1,7 +1,7 @@
-/* What --help says. */
+/* The text of --help. */
 #ifndef ETCDC_HELP_H
 #define ETCDC_HELP_H
 
-extern const char help_text[], exit_codes_text[]; /* to be printed one behind the other */
+extern const char help_text[], exit_codes_text[]; /* print them in this order */
 
 #endif

@@ -1,4 +1,4 @@
-/* ls: keys on lines of their own, as a tree, with their index, TTL and value, or as JSON. */
+/* ls: lists keys one per line, as a tree, with index, TTL and value, or as JSON. */
 #include "commands.h"
 #include "failure.h"
 #include "output.h"

@@ -1,4 +1,4 @@
-/* etcdc: an etcd cluster (v2 API) from the command line. One file for each command; nothing but etcd_client.h is used. */
+/* etcdc: a command-line client for etcd (v2 API). The commands are in separate files and use only the API of etcd_client.h. */
 #include "commands.h"
 #include "connection.h"
 #include "failure.h"
@@ -42,7 +42,7 @@ int main(int count, char **words)
 
     etcd_client *client = connect_to_cluster(&options);
     int code = command->run(&options, client);
-    /* Waits for the library's threads, as a free does not. What the command did is done: an error has nothing to say. */
+    /* Unlike free, close waits for the library's threads. The command has finished, so an error here is ignored. */
     etcd_client_close(client, 5000, NULL);
     etcd_client_free(client);
     int output = flush_output();

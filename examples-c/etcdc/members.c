@@ -39,7 +39,7 @@ int command_members(const struct options *options, etcd_client *client)
 
     etcd_status status = etcd_members_list(client, NULL, &members, &error);
     if (status != ETCD_OK) return report_failure(options, NULL, status, error);
-    /* While there is no leader the list is of use all the same. */
+    /* The list is useful even when there is no leader. */
     status = etcd_members_leader(client, NULL, &leader, &error);
     if (status != ETCD_OK) print_failure(options, NULL, status, error);
     etcd_error_free(error);

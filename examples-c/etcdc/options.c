@@ -14,10 +14,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What getopt_long gives for a word that is no option, where its letters begin with '-'. */
+/* getopt_long returns this for a non-option argument when its option string begins with '-'. */
 enum { A_WORD = 1 };
 
-/* What it gives for the options that have no letter. Those from QUORUM on are not for every command. */
+/* Codes of the options without a short form. Those from QUORUM on apply only to some commands. */
 enum { ENDPOINTS = 256, TIMEOUT, CACERT, CERT, KEY, USER, V3_ROOT, JSON, VERSION,
        QUORUM, VALUE_ONLY, TTL, PREV_VALUE, PREV_INDEX, CREATE, UPDATE, DIRECTORY, RECURSIVE, TREE, LONG, AFTER, COUNT };
 
@@ -63,7 +63,7 @@ void refuse_usage(const char *format, ...)
     exit(EXIT_USAGE);
 }
 
-/* Digits and nothing else: strtoull would take a sign and spaces. */
+/* Accepts digits only; strtoull would also accept a sign and spaces. */
 static uint64_t read_number(const char *name, const char *text, uint64_t least, uint64_t most)
 {
     char *end = NULL;
@@ -84,11 +84,11 @@ static int64_t read_timeout_ms(const char *text)
 
     if (end == text || *end != '\0' || !isfinite(seconds) || seconds < 0 || seconds > 1e9)
         refuse_usage("--timeout: '%s' is not a number of seconds, such as 5 or 0.5", text);
-    /* Rounded up: what is short must not become 0, which is no limit. */
+    /* Round up: a short timeout must not become 0, which means no limit. */
     return (int64_t)ceil(seconds * 1000);
 }
 
-/* An empty path or name is most often a variable that was not set; with an empty previous value etcd cannot compare. */
+/* An empty path or name usually comes from an unset variable, and etcd cannot compare with an empty previous value. */
 static const char *read_text(const char *name, const char *text)
 {
     if (*text == '\0') refuse_usage("--%s: it is empty", name);
@@ -108,7 +108,7 @@ static void print_and_end(const char *text, const char *more)
     exit(flush_output());
 }
 
-/* It has said what is wrong. */
+/* getopt_long has already printed the error. */
 static _Noreturn void end_after_getopt(void)
 {
     fputs("A KEY or VALUE that begins with '-' stands after --, as in: etcdc set KEY -- -1\nTry 'etcdc --help'.\n", stderr);
@@ -146,8 +146,8 @@ static void take_option(struct options *options, int option, const char *argumen
     }
 }
 
-/* The command and its arguments move to the front of `words`, which getopt_long has read by then. It would sort them itself, and
- * nobody would know which ones stood after "--". */
+/* Moves the command and its arguments to the front of `words`, over entries that were already parsed. If getopt_long
+ * reordered them itself, we could not tell which ones came after "--". */
 static void take_words(struct options *options, int count, char **words)
 {
     int option, taken = 1;
@@ -168,7 +168,7 @@ static void take_words(struct options *options, int count, char **words)
     options->argument_count = taken - 2;
 }
 
-/* Before anything is asked for or connected to. */
+/* Runs before the password prompt and before any connection. */
 static void refuse_contradictions(const struct options *options)
 {
     if (options->key_file && !options->certificate_file) refuse_usage("--key belongs to a --cert, which is missing");

@@ -1,4 +1,4 @@
-/* What the command line and the environment ask for. */
+/* Options from the command line and the environment. */
 #ifndef ETCDC_OPTIONS_H
 #define ETCDC_OPTIONS_H
 
@@ -13,30 +13,30 @@ struct options {
     bool json;
     int verbosity;
 
-    /* For some. */
+    /* For some commands only. */
     bool quorum, value_only, recursive, tree, long_form, create, update, directory;
     const char *prev_value; /* NULL = no comparison */
     uint64_t prev_index;    /* 0 = no comparison */
     int64_t ttl_ms;         /* 0 = none */
     uint64_t after_index;   /* 0 = from now on */
-    uint64_t count;         /* 0 = no end */
+    uint64_t count;         /* 0 = no limit */
 
     const char *command;
-    char **arguments; /* those of the command */
+    char **arguments; /* the command's arguments */
     int argument_count;
-    int literal_from; /* the number of the first that stood after "--" */
+    int literal_from; /* index of the first argument after "--" */
 };
 
-/* Fills `options`. Ends the process for --help and --version, and with EXIT_USAGE for what is wrong. */
+/* Fills `options`. Exits after --help and --version, and with EXIT_USAGE on a usage error. */
 void read_options(struct options *options, int count, char **words);
 
 bool has_several_endpoints(const struct options *options);
 
-/* Ends with EXIT_USAGE if an option was given that is not among `allowed`, names with a space before and after each, and not for
- * every command. */
+/* Exits with EXIT_USAGE if a command-specific option was given that is not in `allowed`. Each name in `allowed` has a
+ * space before and after it. */
 void allow_only(const char *command, const char *allowed);
 
-/* Says on stderr what is wrong with the command line, and ends with EXIT_USAGE. */
+/* Prints a usage error to stderr and exits with EXIT_USAGE. */
 _Noreturn void refuse_usage(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 #endif

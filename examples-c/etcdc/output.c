@@ -18,7 +18,7 @@ const char *colour(FILE *stream, const char *sequence)
     return isatty(fileno(stream)) ? sequence : "";
 }
 
-/* The length of the UTF-8 character at the beginning, 0 if there is none (RFC 3629: no surrogates, no long forms). */
+/* Returns the length of the first UTF-8 character, or 0 if it is invalid (RFC 3629: no surrogates, no overlong forms). */
 static size_t character_length(const unsigned char *bytes, size_t length)
 {
     unsigned char first = bytes[0], low = 0x80, high = 0xBF;
@@ -37,7 +37,7 @@ static size_t character_length(const unsigned char *bytes, size_t length)
     return size;
 }
 
-/* Whether all of it is UTF-8. */
+/* Prints a JSON string. Returns whether the bytes were valid UTF-8. */
 static bool json_string(FILE *stream, const char *bytes, size_t length)
 {
     bool is_text = true;
@@ -95,14 +95,14 @@ void json_strings(FILE *stream, const etcd_strings *strings)
     fputc(']', stream);
 }
 
-/* The length of a character at the beginning that is not ASCII, and that changes what a terminal shows of others; else 0. */
+/* Returns the length of the first character if it is non-ASCII and affects how a terminal shows other text; otherwise 0. */
 static size_t command_length(const unsigned char *bytes, size_t length)
 {
     /* The control characters from U+0080 on, which some terminals obey, and the Arabic letter mark. */
     if (length >= 2 && bytes[0] == 0xC2 && bytes[1] < 0xA0) return 2;
     if (length >= 2 && bytes[0] == 0xD8 && bytes[1] == 0x9C) return 2;
     if (length < 3 || bytes[0] != 0xE2) return 0;
-    /* U+200E and U+200F, then U+2028 to U+202E, then U+2066 to U+2069: directions of text, and ends of lines. */
+    /* U+200E, U+200F, U+2028 to U+202E and U+2066 to U+2069: text direction controls and line separators. */
     if (bytes[1] == 0x80 && (bytes[2] == 0x8E || bytes[2] == 0x8F || (bytes[2] >= 0xA8 && bytes[2] <= 0xAE))) return 3;
     return bytes[1] == 0x81 && bytes[2] >= 0xA6 && bytes[2] <= 0xA9 ? 3 : 0;
 }

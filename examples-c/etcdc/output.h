@@ -1,4 +1,4 @@
-/* Text for people, for terminals and for programs. */
+/* Output as escaped text, with terminal colours, or as JSON. */
 #ifndef ETCDC_OUTPUT_H
 #define ETCDC_OUTPUT_H
 
@@ -11,21 +11,21 @@
 #define BLUE "\033[34m"
 #define PLAIN "\033[0m"
 
-/* The sequence, or "" where the stream is no terminal, the terminal is dumb, or NO_COLOR is set. */
+/* Returns `sequence`, or "" if the stream is not a terminal, the terminal is dumb, or NO_COLOR is set. */
 const char *colour(FILE *stream, const char *sequence);
 
-/* "name":"bytes". What is not UTF-8 becomes U+FFFD, and "nameBase64" follows with the very bytes. */
+/* Prints "name":"bytes". Invalid UTF-8 becomes U+FFFD, and "nameBase64" then follows with the exact bytes. */
 void json_bytes(FILE *stream, const char *name, const char *bytes, size_t length);
-/* A JSON string with its quotation marks, and U+FFFD for what is not UTF-8. */
+/* Prints a quoted JSON string. Invalid UTF-8 becomes U+FFFD. */
 void json_text(FILE *stream, const char *text);
 void json_strings(FILE *stream, const etcd_strings *strings);
 
-/* On one line, whatever the bytes are: backslashes doubled, control characters as \n, \t or \x1b. So are the characters that turn text round
- * or end lines (U+202E, U+2028), byte by byte. */
+/* Prints any bytes on one line: backslashes doubled, control characters as \n, \t or \x1b. Characters that change the text
+ * direction or end a line (U+202E, U+2028) are escaped byte by byte. */
 void escaped_bytes(FILE *stream, const char *bytes, size_t length);
 void escaped_text(FILE *stream, const char *text);
 
-/* Writes out what was printed. EXIT_OTHER, and says so, when that is not possible; else EXIT_OK. */
+/* Flushes stdout and returns EXIT_OK. On failure, prints the reason and returns EXIT_OTHER. */
 int flush_output(void);
 
 #endif

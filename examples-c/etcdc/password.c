@@ -21,7 +21,7 @@ static void note_signal(int number)
     received = number;
 }
 
-/* Without SA_RESTART, so that a signal ends the read. */
+/* SA_RESTART is not set, so a signal interrupts the read. */
 static void take_signals(struct sigaction *before)
 {
     struct sigaction action = {.sa_handler = note_signal};
@@ -35,7 +35,7 @@ static void give_signals_back(const struct sigaction *before)
     if (received) raise(received);
 }
 
-/* A line without its end, read without stdio, whose buffers would keep the password. */
+/* Reads a line and drops the newline. Avoids stdio, whose buffers would keep the password. */
 static void read_line(int terminal, char *line)
 {
     size_t length = 0;

@@ -16,7 +16,7 @@ static double now_ms(void)
     return (double)now.tv_sec * 1e3 + (double)now.tv_nsec / 1e6;
 }
 
-/* A member follows one of its own cluster. */
+/* A server whose leader is not in our member list belongs to another cluster. */
 static bool is_of_another_cluster(const struct probe *probe)
 {
     const char *leader = etcd_member_id(etcd_members_get(probe->leader, 0));

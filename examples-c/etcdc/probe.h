@@ -1,4 +1,4 @@
-/* What one member says of itself, asked directly. */
+/* A direct health check of one member. */
 #ifndef ETCDC_PROBE_H
 #define ETCDC_PROBE_H
 
@@ -8,20 +8,20 @@
 
 struct probe {
     const struct options *options;
-    const etcd_context *limit; /* the time for all questions */
-    const char *id, *name;     /* borrowed; "" where they are not known */
+    const etcd_context *limit; /* deadline for all requests */
+    const char *id, *name;     /* borrowed; "" if unknown */
     const etcd_strings *urls;  /* borrowed */
-    const etcd_members *members; /* of its cluster; borrowed; NULL where they are not known */
+    const etcd_members *members; /* the cluster's members; borrowed; NULL if unknown */
 
     bool is_reachable, is_healthy;
     bool leads_elsewhere; /* another cluster answers at its address */
-    double latency_ms; /* of its /health, on a connection that is open already */
+    double latency_ms; /* duration of /health on an open connection */
     etcd_server_version *version;
-    etcd_members *leader; /* the one that it knows of; NULL = none */
+    etcd_members *leader; /* the leader that it reports; NULL = none */
     etcd_error *error;    /* why it is not reachable or not healthy; may be NULL */
 };
 
-/* Asks all of them at once. */
+/* Runs all probes in parallel. */
 void run_probes(struct probe *probes, size_t count);
 
 void clear_probe(struct probe *probe);

@@ -5,7 +5,7 @@
 static const char no_majority[] = "NO MAJORITY, writes and quorum reads fail";
 
 static const struct {
-    const char *words; /* etcd's */
+    const char *words; /* part of etcd's error message */
     const char *state;
 } alarms[] = {
     {"space exceeded", "the alarm NOSPACE is on, writes fail and reads go on; compact and defragment, then 'etcdctl alarm disarm'"},
@@ -26,7 +26,7 @@ void *ask_quorum(void *argument)
     etcd_error *error = NULL;
 
     quorum->state = no_majority;
-    /* No key was last changed at the first index: the cluster has to decide, and writes nothing. */
+    /* No key has modified index 1, so this write needs consensus but changes nothing. */
     if (etcd_set_options_set_prev_index(never, 1) == ETCD_OK)
         etcd_keys_set(quorum->client, quorum->limit, "/_etcdc_health", "", 0, never, NULL, &error);
     if (error) {

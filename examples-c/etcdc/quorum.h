@@ -1,4 +1,4 @@
-/* What the cluster as a whole does, whatever its members say of themselves. */
+/* Checks whether the cluster accepts writes, regardless of the health that its members report. */
 #ifndef ETCDC_QUORUM_H
 #define ETCDC_QUORUM_H
 
@@ -10,11 +10,11 @@ struct quorum {
     etcd_client *client;
     const etcd_context *limit;
 
-    bool decides;      /* whether it has answered a write */
-    const char *state; /* what goes on and what fails; static */
+    bool decides;      /* whether the cluster processed the write */
+    const char *state; /* static text: which requests work and which fail */
 };
 
-/* Asks for a write that changes nothing. For pthread_create: `quorum` is a struct quorum. */
+/* Sends a write that changes nothing. Fits pthread_create: `quorum` points to a struct quorum. */
 void *ask_quorum(void *quorum);
 
 #endif

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* More than the library would send: it says so then. */
+/* Above the library's size limit, so that the library reports a value that is just too large. */
 #define MOST ((size_t)257 << 20)
 
 static char *refuse(char *value, const char *why)

@@ -1,10 +1,10 @@
-/* A value from stdin. */
+/* Reads a value from stdin. */
 #ifndef ETCDC_STDIN_VALUE_H
 #define ETCDC_STDIN_VALUE_H
 
 #include <stddef.h>
 
-/* Every byte until the end, a last newline too. To be freed by free(). NULL, and says why on stderr, when it cannot be read. */
+/* Returns all of stdin, including a final newline; release it with free(). On failure, prints why to stderr and returns NULL. */
 char *read_stdin(size_t *length);
 
 #endif

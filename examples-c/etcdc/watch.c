@@ -1,4 +1,4 @@
-/* watch: a line for each change, through every error that a watch survives, until a signal. */
+/* watch: prints a line for each change until a signal arrives, and continues after recoverable errors. */
 #define _POSIX_C_SOURCE 200809L
 
 #include "commands.h"
@@ -17,7 +17,7 @@ struct ending {
     etcd_context *running;
 };
 
-/* A handler could not call the library, which takes locks: a thread waits for the signal instead. */
+/* A signal handler must not call the library, which takes locks, so a thread waits for the signal. */
 static void *wait_for_signal(void *argument)
 {
     struct ending *ending = argument;
@@ -33,11 +33,11 @@ static void begin_ending(struct ending *ending, const struct options *options)
 
     sigemptyset(&ending->signals);
     sigaddset(&ending->signals, SIGTERM);
-    /* A shell's background command ignores it, so that ^C ends what is in the foreground alone. */
+    /* A shell's background command ignores SIGINT so that ^C ends only the foreground command. Keep it ignored. */
     if (sigaction(SIGINT, NULL, &interrupt) == 0 && interrupt.sa_handler != SIG_IGN) sigaddset(&ending->signals, SIGINT);
     ending->running = options->has_timeout && options->timeout_ms > 0 ? etcd_context_with_timeout_ms(NULL, options->timeout_ms)
                                                                     : etcd_context_new(NULL);
-    /* Before there is another thread, since each inherits it. */
+    /* Block the signals before creating threads, which inherit the mask. */
     if (pthread_sigmask(SIG_BLOCK, &ending->signals, NULL) != 0 ||
         pthread_create(&ending->thread, NULL, wait_for_signal, ending) != 0) {
         fputs("etcdc: watch: no thread to be had\n", stderr);
@@ -47,7 +47,7 @@ static void begin_ending(struct ending *ending, const struct options *options)
 
 static void finish_ending(struct ending *ending)
 {
-    pthread_kill(ending->thread, SIGTERM); /* where no signal came; harmless where one did */
+    pthread_kill(ending->thread, SIGTERM); /* wakes the thread if no signal came; otherwise harmless */
     pthread_join(ending->thread, NULL);
     etcd_context_free(ending->running);
 }
@@ -105,7 +105,7 @@ static void print_event(const struct options *options, const etcd_response *even
     }
 }
 
-/* Refusals and misuse would come again each time; only what concerns endpoints heals. */
+/* Endpoint and Raft failures can pass. Other refusals and usage errors would repeat. */
 static bool will_heal(etcd_status status, const etcd_error *error)
 {
     int code = exit_code_of(status, error);
@@ -133,7 +133,7 @@ static int follow(const struct options *options, etcd_watcher *watcher, const et
             etcd_error_free(error);
             return EXIT_OK;
         } else if (will_heal(status, error)) {
-            /* Once, and not every 3 seconds as long as it lasts. */
+            /* Report the error once, not every 3 seconds while it lasts. */
             if (status != last) {
                 print_failure(options, options->arguments[0], status, error);
                 if (!options->json) fputs("  The watch goes on by itself, and misses nothing.\n", stderr);

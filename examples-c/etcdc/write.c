@@ -14,7 +14,7 @@ static void warn_of_second_copy(const struct options *options)
               "  over newer values. With --create, --update or --prev-index that cannot happen.\n", stderr);
 }
 
-/* A write that was done says nothing, as cp and mv; with -v it says at which index. */
+/* Like cp and mv, a successful write prints nothing. With -v it prints the index. */
 int end_write(const struct options *options, etcd_status status, etcd_response *response, etcd_error *error)
 {
     const char *key = options->arguments[0];

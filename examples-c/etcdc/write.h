@@ -1,4 +1,4 @@
-/* What set, mk and rm have in common: the end of a write. */
+/* Reports the result of set, mk and rm. */
 #ifndef ETCDC_WRITE_H
 #define ETCDC_WRITE_H
 
@@ -6,7 +6,7 @@
 
 #include <etcd_client.h>
 
-/* Prints the response or the error of a write, and frees both. Gives the exit code. */
+/* Prints and frees the response or the error of a write. Returns the exit code. */
 int end_write(const struct options *options, etcd_status status, etcd_response *response, etcd_error *error);
 
 #endif

@@ -1,4 +1,4 @@
-/* What epoll.c needs of its process, and what it says of it. */
+/* The descriptor limit and the memory report of epoll.c. */
 #include <stdio.h>
 #include <stdint.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/* The watches of epoll.c, and the sets that they see: a new one for each that is answered. */
+/* The watches of epoll.c and the sets that trigger them. Each completed set starts the next. */
 #include "../example.h"
 
 #include <string.h>
@@ -19,7 +19,7 @@ static struct {
 
 static const char *key_of(size_t number)
 {
-    static char key[64]; /* there is but one thread */
+    static char key[64]; /* only one thread uses it */
     snprintf(key, sizeof key, "/example/epoll/%zu", number);
     return key;
 }
@@ -27,8 +27,8 @@ static const char *key_of(size_t number)
 static void on_event(void *user_data, const etcd_response *response, const etcd_error *error)
 {
     watch *watch = user_data;
-    if (error != NULL) fprintf(stderr, "watch: %s\n", etcd_error_message(error)); /* it goes on by itself */
-    /* The state of the key, where so much happened that etcd had forgotten its event (a resync), may be that there is none. */
+    if (error != NULL) fprintf(stderr, "watch: %s\n", etcd_error_message(error)); /* the watch continues */
+    /* If etcd no longer has the event, a resync delivers the key's state, which has no node if the key does not exist. */
     const etcd_node *node = etcd_response_node(response);
     if (node == NULL || watch->has_seen || strcmp(etcd_node_value(node, NULL), all.value) != 0) return;
     watch->has_seen = true;

@@ -1,4 +1,4 @@
-/* The library in a GLib main loop, and so beside GTK: a source on the queue's descriptor. */
+/* Uses the library in a GLib or GTK main loop, with a source on the queue's descriptor. */
 #define _POSIX_C_SOURCE 200809L
 
 #include "work.h"

@@ -1,4 +1,4 @@
-/* The library in a libevent loop: a persistent event on the queue's descriptor. */
+/* Uses the library in a libevent loop, with a persistent event on the queue's descriptor. */
 #define _POSIX_C_SOURCE 200809L
 
 #include "work.h"

@@ -1,4 +1,4 @@
-/* The library in a libuv loop: a uv_poll_t on the queue's descriptor. */
+/* Uses the library in a libuv loop, with a uv_poll_t on the queue's descriptor. */
 #define _POSIX_C_SOURCE 200809L
 
 #include "work.h"
@@ -10,7 +10,7 @@ static void on_readable(uv_poll_t *handle, int status, int events)
     work *work = handle->data;
     (void)events;
     if (status < 0 || etcd_queue_poll(work->queue, 0, 0) < 0) exit(EXIT_FAILURE);
-    /* A closed handle is out of the loop, which ends when it has no other. */
+    /* The loop ends when its last handle is closed. */
     if (is_done(work)) uv_close((uv_handle_t *)handle, NULL);
 }
 

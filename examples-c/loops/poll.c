@@ -1,4 +1,4 @@
-/* The library in a loop around poll(): whenever the queue's descriptor is readable, its callbacks are run, here. */
+/* Uses the library in a poll() loop: when the queue's descriptor is readable, this thread runs the callbacks. */
 #define _POSIX_C_SOURCE 200809L
 
 #include "work.h"
@@ -13,9 +13,9 @@ int main(void)
     struct pollfd queue = {.fd = etcd_queue_fd(work.queue), .events = POLLIN};
 
     while (!is_done(&work)) {
-        /* The descriptors of the application stand beside this one. */
+        /* Add your application's descriptors to this poll. */
         if (poll(&queue, 1, -1) < 0 && errno != EINTR) return EXIT_FAILURE;
-        /* It runs what waits and does not wait itself. */
+        /* Runs the pending callbacks without waiting. */
         if (etcd_queue_poll(work.queue, 0, 0) < 0) return EXIT_FAILURE;
     }
     return end(&work);

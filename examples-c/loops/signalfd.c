@@ -1,5 +1,5 @@
-/* SIGINT and SIGTERM in the loop itself: a descriptor for signals stands beside the queue's, and no handler runs anywhere.
- * (Where there is no signalfd, a handler writes a byte into a pipe, which stands in its place.) */
+/* Handles SIGINT and SIGTERM in the event loop, without a handler: polls a signalfd together with the queue's descriptor.
+ * On systems without signalfd, poll a pipe and let a handler write a byte to it. */
 #define _POSIX_C_SOURCE 200809L
 
 #include "work.h"
@@ -19,7 +19,7 @@ int main(void)
     sigemptyset(&ends);
     sigaddset(&ends, SIGINT);
     sigaddset(&ends, SIGTERM);
-    /* Blocked, they wait for the descriptor's reader. The library's threads block all signals by themselves. */
+    /* Blocked signals stay pending until they are read from the signalfd. The library's threads block all signals. */
     if (sigprocmask(SIG_BLOCK, &ends, NULL) != 0) return EXIT_FAILURE;
     begin(&work, "/example/signalfd");
     enum { QUEUE, SIGNALS };
@@ -29,12 +29,12 @@ int main(void)
     while (in[SIGNALS].revents == 0) {
         if (poll(in, 2, -1) < 0 && errno != EINTR) return EXIT_FAILURE;
         if (in[QUEUE].revents != 0 && etcd_queue_poll(work.queue, 0, 0) < 0) return EXIT_FAILURE;
-        /* The operator of this example. */
+        /* Simulates an operator stopping the program. */
         if (is_done(&work) && !is_asked) is_asked = kill(getpid(), SIGTERM) == 0;
     }
     if (read(in[SIGNALS].fd, &signal, sizeof signal) != sizeof signal) return EXIT_FAILURE;
     printf("signal %u: ", (unsigned)signal.ssi_signo);
-    /* Calls that are still in flight end here, and tell whether their write may have happened. */
+    /* Cancels the calls in flight. Their errors report whether a write may have been applied. */
     etcd_context_cancel(work.context);
     close(in[SIGNALS].fd);
     return end(&work);

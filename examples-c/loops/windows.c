@@ -1,5 +1,5 @@
-/* The library in a loop of Windows: whenever the queue's handle is signalled, its callbacks are run, here. A program with
- * windows does the same around MsgWaitForMultipleObjects. */
+/* Uses the library in a Windows loop: when the queue's handle is signalled, this thread runs the callbacks. A GUI program
+ * does the same with MsgWaitForMultipleObjects. */
 #include "work.h"
 
 #include <windows.h>
@@ -11,9 +11,9 @@ int main(void)
     HANDLE queue = etcd_queue_handle(work.queue);
 
     while (!is_done(&work)) {
-        /* The handles of the application stand beside this one. */
+        /* Add your application's handles to this wait. */
         if (WaitForMultipleObjects(1, &queue, FALSE, 60000) != WAIT_OBJECT_0) return EXIT_FAILURE;
-        /* It runs what waits and does not wait itself. */
+        /* Runs the pending callbacks without waiting. */
         if (etcd_queue_poll(work.queue, 0, 0) < 0) return EXIT_FAILURE;
     }
     return end(&work);

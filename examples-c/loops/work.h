@@ -1,5 +1,5 @@
-/* What each loop here has to do, in its one thread: a burst of sets, a get behind each of them, and a watch that sees them
- * all. Nothing of it knows the loop; all the loop has to know is the queue. */
+/* The single-threaded workload of the loop examples: a burst of sets, a get after each set, and a watch that sees every
+ * set. This code is independent of the loop, and the loop needs only the queue. */
 #include "work_calls.h"
 
 #include <unistd.h>
@@ -12,14 +12,14 @@ static inline void begin(work *work, const char *directory)
     char key[64];
 
 #ifndef _WIN32
-    alarm(60); /* ends a program whose loop would wait for ever, so that its fault is seen */
+    alarm(60); /* turns a hang into a visible failure */
 #endif
     memset(work, 0, sizeof *work);
     work->client = connect_to_cluster();
     work->context = etcd_context_with_timeout_ms(NULL, 30000); /* one deadline for the whole burst */
     work->queue = etcd_queue_new();
 
-    /* The loop does not run yet, so this may block. The watch begins behind its index, and so misses nothing of the burst. */
+    /* The loop is not running yet, so this set may block. The watch starts after its index and sees the whole burst. */
     snprintf(key, sizeof key, "%s/begin", directory);
     must(etcd_keys_set(work->client, work->context, key, "", 0, NULL, &response, &error), "set", &error);
     must(etcd_watcher_options_set_after_index(options, etcd_response_index(response)), "options", NULL);
@@ -37,12 +37,12 @@ static inline void begin(work *work, const char *directory)
     }
 }
 
-/* The loop does not look at the queue's descriptor any more. */
+/* Call this after the loop has stopped polling the queue's descriptor. */
 static inline int end(work *work)
 {
     int ok = is_done(work);
     printf("%u answers, %u events\n", work->answers, work->events);
-    must(etcd_watcher_stop(work->watcher, 5000), "stop", NULL); /* no callback of it comes after this */
+    must(etcd_watcher_stop(work->watcher, 5000), "stop", NULL); /* none of its callbacks runs after this */
     etcd_watcher_free(work->watcher);
     etcd_queue_free(work->queue);
     etcd_context_free(work->context);

@@ -1,4 +1,4 @@
-/* The calls of work.h: what is begun, and what its callbacks do. */
+/* The state and the callbacks of work.h. */
 #include "../example.h"
 
 #include <string.h>
@@ -22,7 +22,7 @@ static inline int is_done(const work *work)
     return work->answers == BURST && work->events == BURST;
 }
 
-/* Detached: nobody keeps the future, whose callback comes all the same. */
+/* Registers the callback and frees the future. The callback still runs. */
 static inline void when_done(etcd_future *future, etcd_future_fn fn, struct call *call)
 {
     must(etcd_future_on_ready(future, call->work->queue, fn, call, NULL), "callback", NULL);
@@ -50,7 +50,7 @@ static inline void on_set(void *user_data, etcd_future *future)
 static inline void on_event(void *user_data, const etcd_response *response, const etcd_error *error)
 {
     work *work = user_data;
-    /* The watch goes on by itself after an error. */
+    /* The watch continues after an error. */
     if (error != NULL) fprintf(stderr, "watch: %s\n", etcd_error_message(error));
     if (response != NULL) work->events++;
 }
