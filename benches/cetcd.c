@@ -1,4 +1,4 @@
-/* cetcd (github.com/shafreeck/cetcd), where somebody has built it by hand: a client for each thread. */
+/* cetcd (github.com/shafreeck/cetcd), if it was built by hand: a client for each thread. */
 #include "measure.h"
 
 #include <cetcd.h>

@@ -5,7 +5,7 @@
  * warm=SECONDS   before the measuring begins (0.1)
  * calls=N        N calls on one thread and no measuring: for counting, for the time to the first answer, for peak memory
  * first=N        the index of the first event that a watch gets (1)
- * events=N       how many events there are from there on; behind the last one it begins again (0 = without end)
+ * events=N       how many events there are from there on; it restarts after the last one (0 = without end)
  *
  * It prints one line of JSON. Every client checks every answer and frees it, and both are part of the time. */
 #ifndef MEASURE_H

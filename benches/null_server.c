@@ -257,7 +257,7 @@ static bool handle(connection *connection, const char *method, const char *path)
     return reply(connection, missing_answer.bytes, missing_answer.length);
 }
 
-/* Handles what has come in completely; false where the connection is over. */
+/* Handles the input that is complete. Returns false if the connection has ended. */
 static bool serve(connection *connection)
 {
     size_t done = 0;

@@ -76,7 +76,7 @@ static inline void allow_descriptors(void)
     setrlimit(RLIMIT_NOFILE, &limit);
 }
 
-/* The text behind NAME= among the arguments, or what is there otherwise. */
+/* Returns the text after NAME= in the arguments, or the default. */
 static inline const char *text_argument(int argc, char **argv, const char *name, const char *otherwise)
 {
     size_t length = strlen(name);

@@ -21,7 +21,7 @@ HISTORY_EVENTS = 900  # etcd keeps 1000
 
 
 def free_port():
-    """A loopback port where nobody listens, below the range from which the kernel takes its own."""
+    """A loopback port with no listener, below the range from which the kernel takes its own."""
     import socket
 
     while True:
@@ -180,7 +180,7 @@ def preload_v3(server):
 
 
 def preload_history(server):
-    """Events for the workload watch, on an etcd to which nobody else writes; returns the index of the first one."""
+    """Events for the workload watch, on an etcd with no other writer; returns the index of the first one."""
     connection = server.connection()
     indexes = [put(connection, "/bench/watch", f"event-{event:020}") for event in range(HISTORY_EVENTS)]
     if indexes != list(range(indexes[0], indexes[0] + HISTORY_EVENTS)):

@@ -84,7 +84,7 @@ def linked(manifest: pathlib.Path, triple: str) -> tuple[Crate, list[Crate]]:
 def _linked_identities(manifest: pathlib.Path, triple: str, name: str) -> set[tuple[str, str]]:
     tree = _run("cargo", "tree", "--locked", f"--manifest-path={manifest}", f"--package={name}", f"--target={triple}",
                 "--edges=normal,no-proc-macro", "--prefix=none", "--format={p}")
-    # A line is "name v1.2.3", with the folder of a path dependency behind it.
+    # A line is "name v1.2.3", followed by the folder for a path dependency.
     return {(words[0], words[1].removeprefix("v")) for words in map(str.split, tree.splitlines()) if words}
 
 

@@ -65,7 +65,7 @@ class SilentServer
   end
 end
 
-# Until somebody has connected: from then on a call waits there.
+# Waits for a connection; from then on a call is blocked on this server.
 def wait_for_connection(server)
   server.wait_readable(30) or abort "nobody connected within 30 s"
 end

@@ -64,7 +64,7 @@ def anchor_of(heading):
 
 
 def headings_of(prose):
-    """Each heading's line and its anchor; a second one of the same name gets -1 behind it."""
+    """Each heading's line and its anchor; a second one of the same name gets the suffix -1."""
     seen, result = {}, []
     for number, line in prose:
         heading = HEADING.match(line)

@@ -2,7 +2,7 @@
 
 import re
 
-# A word of the C language in a comment: what stands before it, a minus, the word (with arguments perhaps), what stands behind.
+# A C word in a comment: leading text, a minus, the word (possibly with arguments), trailing text.
 WORD = re.compile(r"(?P<before>[(\[\"]*)(?P<minus>-?)(?P<word>`[^`]+`|[A-Za-z_]\w*(?:\([^()]*\))?)(?P<behind>[.,:;!?)\]]*)")
 ENDS_SENTENCE = re.compile(r"[.!?][)\"]?$")
 

@@ -69,7 +69,7 @@ fn simple_http_client_do_cancel_context_response_body_closed() {
     context.cancel();
     assert_eq!(get_with(&client, &context).expect_err("cancelled").status, ETCD_ERR_CANCELED);
     assert_eq!(server.connections(), 0);
-    // An answer that comes after the cancellation is nobody's: the next call gets its own.
+    // An answer that comes after the cancellation is discarded: the next call gets its own.
     let gate = Gate::new();
     let late = Reply::json(200, r#"{"action":"get","node":{"key":"/k","value":"late"}}"#).wait_at(Place::Start, &gate);
     let server = ScriptedServer::sequence(vec![late, accepted()]);
@@ -92,7 +92,7 @@ fn simple_http_client_do_cancel_context_response_body_closed_with_blocking_body(
 
 #[test]
 fn simple_http_client_do_cancel_context_wait_for_round_trip() {
-    // Nothing of a cancelled request goes on behind the caller's back: each connection is over, one after the other.
+    // A cancelled request does not continue in the background: each connection is closed in turn.
     let server = ScriptedServer::always(accepted().stall_at(Place::Start));
     let client = Client::of(&server.endpoint());
     for count in 1..=20 {

@@ -104,7 +104,7 @@ fn member_unmarshal() {
     for (name, body, expected) in cases {
         assert_eq!(leader(body).expect(name), expected, "{name}");
     }
-    // Differs from Go: who has no id is no member.
+    // Differs from Go: an entry without an id is not a member.
     for bad in [r#"{"peerU"#, r#"{"peerURLs":["http://127.0.0.1:2379"]}"#] {
         assert_eq!(leader(bad).expect_err(bad).status, ETCD_ERR_INVALID_RESPONSE);
     }
@@ -153,7 +153,7 @@ fn http_members_api_add_error() {
     let server = ScriptedServer::always(Reply::json(201, MEMBER));
     let failure = Client::of(&server.endpoint()).members_add(None, ":").expect_err("no URL");
     assert_eq!((failure.status, server.connections()), (ETCD_ERR_INVALID_ARGUMENT, 0));
-    // 2. No answer, and 3. one that nobody knows.
+    // 2. No answer, and 3. an unknown one.
     let failure = add(Reply::hang_up()).expect_err("broken");
     assert_eq!((failure.statuses(), failure.outcome), (vec![ETCD_ERR_IO], ETCD_MAYBE_APPLIED));
     let failure = add(Reply::new(418)).expect_err("a teapot");
@@ -191,7 +191,7 @@ fn http_members_api_list_success() {
     assert_eq!(listed, [node2()]);
 }
 
-/// No answer, a status that nobody knows, and a success that cannot be read.
+/// No answer, an unknown status, and a success that cannot be read.
 fn refused_three_times<T: std::fmt::Debug>(call: fn(&Client) -> Result<T, Failure>) {
     let broken = of_answer(Reply::hang_up(), call).expect_err("broken");
     assert_eq!((broken.status, broken.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_IO]));

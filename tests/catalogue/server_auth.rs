@@ -106,7 +106,7 @@ impl Guarded {
             root.set(key, "").expect("set");
         }
         root.auth().enable().expect("enabled");
-        // Whoever gives no name is a guest, who may do everything at first.
+        // A request without a user name runs as the guest, which has all permissions at first.
         root.auth().role_revoke("guest", &["/*"], ETCD_READ_WRITE).expect("revoked");
         Guarded { etcd, root }
     }

@@ -144,13 +144,13 @@ fn handle_watch() {
     // 1. One event.
     let server = ScriptedServer::always(watching().body(EVENT));
     assert_eq!(watch(&server).next_within(20_000).expect("an event").index, 11);
-    // 2. None, because the server let the watch go: an empty answer, and the watch asks again from behind its index.
+    // 2. None, because the server let the watch go: an empty answer, and the watch asks again after its index.
     let server = ScriptedServer::sequence(vec![watching(), watching().body(EVENT)]);
     assert_eq!(watch(&server).next_within(20_000).expect("an event").index, 11);
     assert!(server.requests()[0].target.ends_with("waitIndex=0"));
     // Differs from Go, which asks for "from now on" again, and misses what came in between.
     assert!(server.requests()[1].target.ends_with("waitIndex=11"), "{}", server.requests()[1].target);
-    // 3. The time is over, and 4. the client is gone: the server's end of the connection hears of it.
+    // 3. The deadline passes, and 4. the client is gone: the server sees the connection end.
     let server = ScriptedServer::always(watching().body(EVENT).stall_at(Place::AfterHead));
     let watcher = watch(&server);
     assert_eq!(watcher.next_within(100).expect_err("nothing").status, ETCD_ERR_DEADLINE_EXCEEDED);

@@ -130,7 +130,7 @@ fn serve_members_fail() {
 
 #[test]
 fn get_id() {
-    // Ids are hexadecimal; one that is not is nobody's.
+    // Ids are hexadecimal; any other id matches no member.
     let etcd = EtcdServer::start();
     let client = Client::of(&etcd.endpoint());
     for id in ["123", "bad_id"] {

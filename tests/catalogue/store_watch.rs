@@ -1,6 +1,6 @@
 //! The watches of `etcdserver/api/v2store/*_test.go` on a real etcd, and its history of events.
 //!
-//! That something is not seen is told by what is seen next: a sentinel that is written behind it.
+//! To show that a write causes no event, a test writes a sentinel after it and expects that event next.
 
 use etcd_test_harness::capi::options::ETCD_PREV_EXIST;
 use etcd_test_harness::capi::status::*;
@@ -372,7 +372,7 @@ fn scan_history() {
         let event = next(&space.watch_after(started + from - 1, name, recursive));
         assert_eq!(told(&event).2, started + found, "{name} from {from}");
     }
-    // Behind the last event there is none.
+    // No event follows the last one.
     let watcher = space.watch_after(started + 6, "foo/bar", true);
     assert_eq!(watcher.next_within(200).expect_err("nothing").status, ETCD_ERR_DEADLINE_EXCEEDED);
     let made = space.make("foo/bar/new", "");

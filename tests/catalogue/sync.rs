@@ -151,7 +151,7 @@ fn http_cluster_client_sync_unpin_endpoint() {
         client.sync().expect("synced");
         let pinned = members.pinned(&client);
         assert!(!without_node3 || pinned != members.urls()[0], "node3 is no member now");
-        // Differs from Go: what was configured stays as a last resort, behind the others.
+        // Differs from Go: the configured endpoints stay as a last resort, after the others.
         assert_eq!(sorted(client.endpoints()), sorted(members.urls()));
         pins.push(pinned);
     }

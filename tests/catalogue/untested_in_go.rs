@@ -316,7 +316,7 @@ fn a_watch_that_gets_empty_answers_asks_again_without_spinning() {
     assert_eq!(watcher.next_within(20_000).expect("an event").value(), "v");
     assert!((2..100).contains(&server.requests().len()), "{} requests", server.requests().len());
     let targets: Vec<_> = server.requests().into_iter().map(|request| request.target).collect();
-    // Behind the event it is the next one that is waited for.
+    // After an event, the watch waits for the next one.
     assert!(targets.iter().all(|target| target.ends_with("=11") || target.ends_with("=12")), "{targets:?}");
 }
 

@@ -53,7 +53,7 @@ fn http_watcher_next_wait_action() {
     };
     assert_eq!((event.action.as_str(), event.index), ("update", 42));
     assert_eq!((event.node, event.prev_node), (node("snarf", 21), node("snazz", 20)));
-    // It goes on behind the event, whatever the header said.
+    // The watch continues after the event, whatever the header said.
     let targets: Vec<_> = server.wait_for_requests(2).into_iter().map(|request| request.target).collect();
     let target = |index| format!("/pants/foo/bar?recursive=true&wait=true&waitIndex={index}");
     assert_eq!(targets[..2], [target(19), target(22)]);

@@ -15,7 +15,7 @@ pub(crate) fn next(watcher: &Watcher) -> Response {
 }
 
 impl Space {
-    /// A watch of a key of the test's own directory, from behind an index.
+    /// A watch of a key of the test's own directory, starting after an index.
     pub(crate) fn watch_after(&self, after_index: u64, name: &str, recursive: bool) -> Watcher {
         let options = Watch { after_index, recursive, ..Watch::default() };
         self.client.watch(&self.key(name), &options).expect("a watcher")

@@ -25,7 +25,7 @@ expect_code 8; expect_err ""
 ask maintenance/alarm '{"action": "DEACTIVATE", "alarm": "NOSPACE"}'
 wait_until says "1 of 2"
 
-# From here nobody reaches what it advertises.
+# The URL that it advertises is unreachable from here.
 kill_etcd 0
 start_etcd 0 --advertise-client-urls http://127.0.0.1:1
 wait_until says "m0  UNREACHABLE  http://127.0.0.1:1"
@@ -37,5 +37,5 @@ start_etcd 0 --advertise-client-urls "$stranger"
 wait_until says "m0  UNREACHABLE  $stranger  another cluster listens at the address that it advertises"
 expect_code 8; expect_out_has "0 of 2 members are healthy: reads and writes go on all the same"
 
-# Who asks changes nothing.
+# The health check writes nothing.
 etcdc get /_etcdc_health; expect_code 1

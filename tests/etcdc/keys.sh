@@ -88,7 +88,7 @@ etcdc rm /t/sub/deep --prev-index 1; expect_code 3
 etcdc rm /t --recursive; expect_code 0; expect_out ""
 etcdc rm /t --recursive; expect_code 1
 
-# Output that nobody reads, and output that cannot be written.
+# Output that is never read, and output that cannot be written.
 for ((i = 0; i < 40; i++)); do "$ETCDC" set "/pipe/$i" "$(head -c 100000 /dev/zero | tr '\0' x)"; done
 status=0
 # shellcheck disable=SC2016 # the inner shell's

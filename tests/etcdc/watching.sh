@@ -89,7 +89,7 @@ END
 etcdc watch /w --recursive --after "$first" --count 1; expect_code 0
 expect_out_has "resync"; expect_out_has "/w/healed = yes"
 
-# A frozen etcd: a read's time is over, and of a write nobody knows.
+# A frozen etcd: a read times out, and the outcome of a write is unknown.
 freeze_etcd 0
 etcdc get /w/healed --timeout 0.5; expect_code 5; expect_out ""
 etcdc set /w/new 1 --create --timeout 0.5; expect_code 9; expect_err_has "Nobody knows whether the write happened"
@@ -100,7 +100,7 @@ expect_seconds() { # LEAST MOST ARGUMENT...
     etcdc "$@"
     awk "BEGIN { took = $EPOCHREALTIME - $begin; exit !(took >= $least && took < $most) }" || fail "expected it to take $least to $most s"
 }
-# The limit is that of the whole call: list of members and questions to each. Who does not know yet which API is served asks
+# The limit is that of the whole call: list of members and questions to each. A client that does not know the API yet asks
 # for both within that time.
 least=$(by_api 0.9 0.4)
 expect_seconds "$least" 1.7 health --timeout 1; expect_code 4; expect_out_has "UNREACHABLE"

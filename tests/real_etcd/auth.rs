@@ -151,7 +151,7 @@ fn an_existing_user_keeps_its_password_and_a_change_replaces_it() {
         client.auth().role_add("gone").expect("added");
     }
     client.auth().user_grant("bob", &["some", "gone"]).expect("granted");
-    // Otherwise nobody needs a right password to read.
+    // Otherwise reads do not need a correct password.
     client.auth().role_grant("some", &["*"], ETCD_READ).expect("granted");
     client.auth().enable().expect("enabled");
     let root = user(&server, "root", "toor");

@@ -167,7 +167,7 @@ fn create(client: &Client, creator: usize, stop: &AtomicBool) -> OneShots {
     created
 }
 
-/// Adds one to a counter, again and again, if nobody else has changed it since it was read.
+/// Adds one to a counter, again and again, if it has not changed since it was read.
 fn swap(client: &Client, stop: &AtomicBool) -> OneShots {
     let mut swapped = OneShots::default();
     while !stop.load(Ordering::Relaxed) {

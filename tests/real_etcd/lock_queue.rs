@@ -11,7 +11,7 @@ const PROGRAMS: usize = 2;
 const THREADS: usize = 4;
 const TURNS: usize = 40;
 
-/// When somebody had the lock, in seconds of the machine's clock: the program prints "NAME had the lock from A to B".
+/// When a thread held the lock, in seconds of the machine's clock: the program prints "NAME had the lock from A to B".
 fn holdings(output: &str) -> Vec<(f64, f64)> {
     let times = output.lines().filter_map(|line| line.split_once(" had the lock from ")?.1.split_once(" to "));
     times.map(|(from, to)| (from.parse().expect("a time"), to.parse().expect("a time"))).collect()

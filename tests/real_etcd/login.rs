@@ -99,7 +99,7 @@ fn a_user_is_asked_for_as_soon_as_auth_is_enabled() {
 fn calls_go_on_while_users_and_roles_are_changed() {
     let server = start(&[]);
     let (caller, changer) = (user(&server, "root", "toor"), user(&server, "root", "toor"));
-    // A login would wait: etcd checks a password anew as long as users and roles are changing.
+    // A login would wait: etcd checks a password again as long as users and roles are changing.
     caller.get("/").expect("a token");
     thread::scope(|scope| {
         let calling = scope.spawn(|| {

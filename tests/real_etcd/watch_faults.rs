@@ -121,7 +121,7 @@ fn port(endpoint: &str) -> u16 {
     endpoint.rsplit(':').next().and_then(|port| port.trim_end_matches('/').parse().ok()).expect("a port")
 }
 
-// Whoever asks over another connection hears that all is well.
+// A check over another connection reports no problem.
 #[test]
 fn a_watch_behind_a_balancer_leaves_the_frozen_member_at_the_end_of_its_connection() {
     static MEMBER: AtomicUsize = AtomicUsize::new(0);
@@ -299,7 +299,7 @@ fn two_hundred_watches_of_one_client_all_get_their_event_on_one_thread() {
     }
 }
 
-/// A watch that has seen the store at a higher index than it will have when the cluster has been set up anew.
+/// A watch that has seen the store at a higher index than it will have when the cluster has been recreated.
 fn watch_across_a_new_beginning(resync: bool) -> Result<etcd_test_harness::Response, Failure> {
     let server = EtcdServer::start();
     let client = Client::of(&server.endpoint());

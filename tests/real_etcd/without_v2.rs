@@ -36,7 +36,7 @@ pub(crate) const ONE_CONNECTION_PER_WATCH: Reason =
 pub(crate) const GUESTS: Reason = Reason("who is nobody may do nothing, where v2 has the role guest");
 pub(crate) const STATISTICS: Reason = Reason("etcd has no such statistics: ETCD_ERR_UNSUPPORTED says so");
 
-/// A set over a file makes it anew on v2; on v3 the key stays the one that it was.
+/// A set over a file recreates it on v2; on v3 the key stays the one that it was.
 pub(crate) fn created_by_a_set(before: &Node, set: &Node) -> u64 {
     if is_v3() { before.created_index } else { set.modified_index }
 }
@@ -85,7 +85,7 @@ pub(crate) fn in_order_begins_with_a_read() -> bool {
     is_v3()
 }
 
-/// On v2, whoever gives no name may do everything until that is revoked.
+/// On v2, an anonymous client may do everything until that is revoked.
 pub(crate) fn let_no_guest_in(root: &Oracle) {
     if !is_v3() {
         let guest = serde_json::json!({"role": "guest", "revoke": {"kv": {"read": ["/*"], "write": ["/*"]}}});
@@ -93,12 +93,12 @@ pub(crate) fn let_no_guest_in(root: &Oracle) {
     }
 }
 
-/// v2 lets anybody see the members, and v3 only those who can log in.
+/// v2 lets any client list the members; v3 requires a login.
 pub(crate) fn shows_members_to_anybody() -> bool {
     !is_v3()
 }
 
-/// v3 takes a role that is removed from its users, and grants none that does not exist; v2 leaves both to whoever asks.
+/// v3 takes a role that is removed from its users, and grants none that does not exist; v2 leaves both to the caller.
 pub(crate) fn knows_the_roles_of_its_users() -> bool {
     is_v3()
 }
@@ -108,7 +108,7 @@ pub(crate) fn remembers_removed_members() -> bool {
     !is_v3()
 }
 
-/// Whether the members tell who they are in `/v2/stats/self`.
+/// Whether the members identify themselves in `/v2/stats/self`.
 pub(crate) fn has_statistics() -> bool {
     !is_v3()
 }

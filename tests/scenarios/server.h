@@ -35,7 +35,7 @@ static inline silent_server silent_server_start(void)
     return server;
 }
 
-/* Until somebody has connected: from then on a call waits there. */
+/* Waits for a connection; from then on a call is blocked on this server. */
 static inline void silent_server_wait_for_connection(const silent_server *server)
 {
     struct pollfd wanted = {.fd = server->listener, .events = POLLIN};

@@ -106,7 +106,7 @@ impl Case {
             (PlainSet, false) => says(ETCD_ERR_CLUSTER, ETCD_MAYBE_APPLIED),
             (OneShot, _) => says(ETCD_ERR_IO, ETCD_MAYBE_APPLIED) && at_other == 0,
         };
-        // Who ends before anything was read may have ended before anything was written, and then all may go on.
+        // A connection that ends before any read may also have ended before any write; then every call may continue.
         let untouched = self.breaks == Where::Request(0)
             && match self.has_other {
                 true => told == Ok(&()) && at_other == 1,

@@ -178,7 +178,7 @@ fn more_calls_than_lanes_all_wait_and_all_come_back(protocol: Protocol) {
     silent.wait_for_ended(silent.connections());
 }
 
-/// Answers the first request with a large body, and with another answer behind it.
+/// Answers the first request with a large body, followed by a second response.
 fn answer_twice(stream: &mut (impl Read + Write)) {
     if read_request(stream).is_some() {
         let body = ANSWER.split_once("\r\n\r\n").expect("a body").1.replace("bar", &"x".repeat(70_000));
@@ -189,7 +189,7 @@ fn answer_twice(stream: &mut (impl Read + Write)) {
     }
 }
 
-// A large body is read to its end and no further, so that what comes behind it is not seen with it.
+// A large body is read to its end and no further, so that the bytes after it are not seen with it.
 #[test]
 fn an_answer_behind_a_large_one_is_not_taken_for_the_next_one() {
     let plain = RawServer::start(|_, mut stream| answer_twice(&mut stream));

@@ -101,7 +101,7 @@ fn the_next_server_is_asked_when_one_fails_and_not_when_one_says_no() {
         let failure = ask(&[&failing]).expect_err("nobody else");
         assert!(failure.status == ETCD_ERR_DNS && failure.message.contains(&failing.address()), "{failure:?}");
     }
-    // A port on which nobody listens.
+    // A port with no listener.
     let gone = server(DnsReply::Silence, DnsReply::Silence);
     let address = gone.address();
     drop(gone);

@@ -122,7 +122,7 @@ fn debug_tells_redirects_and_other_endpoints_too() {
     assert_eq!(urls, expected);
 }
 
-/// v3 has no command to paste: a line tells who was asked for what, and how much was sent.
+/// v3 has no command to paste: a line names the endpoint and the request, and how much was sent.
 #[test]
 fn debug_tells_every_request_of_v3_without_what_it_says() {
     let member = Protocol::V3.member(Answers);

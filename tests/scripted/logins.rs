@@ -133,7 +133,7 @@ fn where_auth_is_off_calls_go_without_a_token_until_one_is_refused() {
             GrpcReply::refusal(FAILED_PRECONDITION, "etcdserver: authentication is not enabled")
         }
         (AUTHENTICATE, _) => token("t"),
-        // Somebody switches it on after the second call.
+        // Authentication is enabled after the second call.
         (_, None) if is_on.load(Ordering::Relaxed) == 0 => {
             if call.message().is_empty() {
                 return GrpcReply::message(&[]);

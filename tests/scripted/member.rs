@@ -30,7 +30,7 @@ pub(crate) enum Asked {
     Watch(u64),
     /// Whether it is alive, or follows its cluster: the library itself wants to know.
     Check,
-    /// Who belongs to the cluster, or who leads it.
+    /// A request for the cluster's members or its leader.
     Members,
 }
 
@@ -41,7 +41,7 @@ pub(crate) enum Does {
     Answers,
     /// A watch is told that the store is at this index, and brought the events that happen then.
     Brings(u64, Vec<u64>),
-    /// The same, and the connection is reset behind them.
+    /// The same, and the connection is reset after them.
     BringsAndResets(u64, Vec<u64>),
     /// The same, and more events when the gate is open.
     BringsLater(u64, Vec<u64>, Gate, Vec<u64>),
@@ -76,7 +76,7 @@ pub(crate) enum Does {
     Drips(usize, Duration),
 }
 
-/// What a member advertises that was not told to advertise anything: nobody is there.
+/// The URL that a member advertises by default. Nothing listens there.
 const NOWHERE: &str = "http://127.0.0.1:1";
 
 pub(crate) const LARGE: usize = 2 << 20;

@@ -87,7 +87,7 @@ fn bytes_that_make_no_event_are_no_sign_of_life() {
     });
 }
 
-/// A member that goes on sending this behind its first event.
+/// A member that keeps sending this after its first event.
 fn is_left_in_time_behind(ending: &[String]) {
     let chunks = [&[event(20)], ending].concat();
     let bad = ScriptedServer::by(move |request| match is_watch(request) {

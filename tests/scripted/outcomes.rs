@@ -142,7 +142,7 @@ fn a_request_that_went_out_in_part_may_have_been_applied(protocol: Protocol) {
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED), "{failure:?}");
 }
 
-// The program's question: nobody answered, deadline, cancelled, refused, not etcd - and did my write happen?
+// The program's question: no response, deadline, cancelled, refused, not etcd - and did my write happen?
 #[on_both_protocols]
 fn the_error_object_alone_tells_the_kinds_of_failure_apart(protocol: Protocol) {
     let create = |endpoint: String, context: &Context| {

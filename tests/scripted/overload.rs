@@ -200,7 +200,7 @@ fn a_body_in_tiny_chunks_takes_time_in_proportion() {
     assert!(large < small * 24, "8 times as much took {large:?} in place of {small:?}");
 }
 
-// 64 lanes, and as many places on the internal runtime: whoever comes later waits, and gets its turn.
+// 64 lanes, and as many places on the background thread: a later call waits for its turn.
 #[on_both_protocols]
 fn more_calls_than_places_wait_for_one(protocol: Protocol) {
     let gate = Gate::new();
@@ -333,7 +333,7 @@ fn many_watches_that_catch_up_together_take_turns() {
         };
         let watches: Vec<_> = (0..WATCHES).map(|_| scope.spawn(follow)).collect();
         let live = |request: &Request| is_stream(request) && index_of(request).is_none();
-        // Who waits for its turn asks after a second whether the member is alive, and by then all others have asked too.
+        // A waiting call asks after a second whether the member is alive, and by then all others have asked too.
         let check = |request: &Request| !is_stream(request) && index_of(request).is_none();
         let mut requests: Vec<Request> = Vec::new();
         let count = |requests: &[Request], what: &dyn Fn(&Request) -> bool| requests.iter().filter(|r| what(r)).count();

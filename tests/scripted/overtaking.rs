@@ -1,4 +1,4 @@
-//! An endpoint that keeps a call waiting: another one is asked as well, whoever answers first counts, and the slow one is
+//! An endpoint that keeps a call waiting: another one is asked as well, the first response counts, and the slow one is
 //! not waited for by later calls.
 
 use std::ffi::{c_char, c_void};

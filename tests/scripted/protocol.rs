@@ -147,7 +147,7 @@ fn a_call_that_ends_while_it_looks_has_done_nothing() {
     assert_eq!((client.protocol(), writes(&server)), (ETCD_PROTOCOL_AUTO, 0));
 }
 
-/// Whoever has no rights is refused by an etcd that speaks v3.
+/// An etcd that speaks v3 refuses a client without permissions.
 #[test]
 fn a_refusal_shows_v3_too() {
     let server = ScriptedGrpc::always(GrpcReply::refusal(3, "etcdserver: user name is empty"));
@@ -157,7 +157,7 @@ fn a_refusal_shows_v3_too() {
     assert_ne!(failure.status, ETCD_ERR_API_NOT_SERVED);
 }
 
-/// It refuses the handshake of whoever asks for HTTP/1.1, and is found out to speak something else.
+/// It refuses a handshake that asks for HTTP/1.1, and the client detects that it speaks another protocol.
 #[test]
 fn a_tls_port_for_grpc_alone_is_recognised() {
     let authority = Authority::new("tests");

@@ -1,4 +1,4 @@
-//! The pinned ring: who is asked, in which order, and who is asked first next time.
+//! The pinned ring: which endpoints are tried, in what order, and which is first next time.
 
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Failure, Set};
@@ -44,7 +44,7 @@ fn a_refusal_pins_the_endpoint_that_refused(protocol: Protocol) {
     for _ in 0..2 {
         assert_eq!(client.get("/k").expect_err("refused").api_code, ETCD_API_UNAUTHORIZED);
     }
-    // Over v3 who may not read the key may still list what is below it.
+    // Over v3, a user who may not read the key may still list what is below it.
     let each = if protocol == Protocol::V3 { 2 } else { 1 };
     assert_eq!(counts([&refusing, &other]), [2 * each, 0]);
 }
@@ -191,7 +191,7 @@ fn a_set_that_may_have_been_applied_goes_on_and_says_so_unless_it_must_not(proto
     assert_eq!((failure.outcome, counts([&broken, &good])), (ETCD_MAYBE_APPLIED, [2, 1]), "{failure:?}");
 }
 
-// A write that the cluster has not decided in time can be carried out later; reads may ask somebody else.
+// A write that the cluster has not decided in time can be applied later; reads may try another endpoint.
 #[on_both_protocols]
 fn a_write_that_etcd_itself_is_unsure_of_is_never_sent_again(protocol: Protocol) {
     for operation in OPERATIONS {

@@ -38,7 +38,7 @@ pub(crate) fn assert_hidden(secret: &str, texts: &[String], how: &str) {
 const USER: &str = "monitoring-user";
 const PASSWORD: &str = "correct-horse-battery";
 
-/// `U` is the user, `P` the password, and `H` an address of this machine at which nobody listens.
+/// `U` is the user, `P` the password, and `H` an address of this machine with no listener.
 const URLS: [&str; 29] = [
     "http://U:P@H",
     "https://U:P@H",
@@ -109,7 +109,7 @@ fn no_piece_of_a_user_or_password_in_a_url_is_told_however_malformed_it_is() {
     }
 }
 
-/// Every call that tells a server who asks, and two that tell it another password.
+/// Every call that sends credentials to a server, and two that send another password.
 fn ask_everything(client: &Client, new_password: &str) -> Vec<String> {
     let watching = || client.watch("/a", &Watch::default())?.next_within(5000).map(drop);
     let failures = [

@@ -103,7 +103,7 @@ fn an_advertised_url_that_cannot_be_used_is_left_out_with_a_warning(protocol: Pr
     assert!(lines.iter().any(|(_, line)| line.contains("left out") && line.contains("ftp://a")), "{lines:?}");
 }
 
-/// Members that all tell the same list: their own URLs, and who leads.
+/// Members that all report the same list: their own URLs, and the leader.
 fn cluster(protocol: Protocol) -> ([Member; 3], [String; 3], Arc<AtomicUsize>) {
     let (list, leader) = (Arc::<Mutex<Vec<Vec<String>>>>::default(), Arc::new(AtomicUsize::new(0)));
     let members = [(); 3].map(|()| {
@@ -187,7 +187,7 @@ fn leader_mode_without_a_leader_keeps_the_endpoints_and_says_why() {
             "/v2/members" => list_of_v2(std::slice::from_ref(&url)),
             _ => reply.clone(),
         });
-        // The new list begins with one that cannot say who leads; the configured one can.
+        // The new list begins with one that cannot name the leader; the configured one can.
         drop(other);
         let client = Protocol::V2.config(&[server.endpoint()]).selection_mode(ETCD_SELECT_LEADER).build();
         let failure = client.sync().expect_err("no leader");

@@ -59,7 +59,7 @@ fn sessions_are_resumed_by_every_thread_of_a_client(protocol: Protocol) {
     assert_eq!(kinds, ["Full", "Resumed", "Resumed"]);
 }
 
-// What naive clients do: the write goes out on a connection that the server has closed, and nobody knows what became of it.
+// What naive clients do: the write goes out on a connection that the server has closed, and its outcome is unknown.
 #[on_both_protocols]
 fn a_connection_that_the_server_closed_while_it_rested_fails_no_write(protocol: Protocol) {
     let authority = Authority::new("tests");

@@ -168,7 +168,7 @@ fn a_ca_file_that_changes_is_read_again_and_a_broken_one_changes_nothing() {
     let client = journal.on(config(), ETCD_LOG_INFO).build();
     client.get("/foo").expect("the old authority");
 
-    // Half of the new one, as somebody writes it at this moment.
+    // Half of the new file, as if it were still being written.
     files.write("ca.pem", &next.pem()[..next.pem().len() / 2]);
     let warned = || journal.lines().iter().filter(|line| line.1.contains("the old ones stay in use")).count();
     wait_until("the half file is noticed", || {

@@ -1,4 +1,4 @@
-//! Who is trusted, who is not, and what is said about it.
+//! Which peers are trusted, which are not, and what the errors say.
 
 use std::io::{Read, Write};
 use std::net::Shutdown;

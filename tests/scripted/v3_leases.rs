@@ -71,7 +71,7 @@ fn a_write_that_met_a_full_store_may_be_there_and_keeps_its_lease() {
     }
 }
 
-/// A transaction that was not carried out, without what there is in its place: nobody knows who has answered.
+/// A transaction that was not applied, without the current state: the source of the response is unknown.
 #[test]
 fn a_write_whose_answer_makes_no_sense_keeps_its_lease() {
     for (name, write) in WITH_A_LEASE {

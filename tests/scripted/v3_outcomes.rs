@@ -70,7 +70,7 @@ fn a_read_that_an_election_has_struck_is_asked_again() {
     V3.client(&[server.endpoint()]).get("/k").expect("the fourth time");
 }
 
-/// A transaction that has succeeded, without what it has done: whoever sent that, the write may be in a store.
+/// A successful transaction without its results: whatever server sent it, the write may have been applied.
 #[test]
 fn a_success_that_makes_no_sense_does_not_say_that_nothing_was_done() {
     let server = doing(GrpcReply::message(&[0x10, 1]));

@@ -15,7 +15,7 @@ use crate::member::v3::{
 };
 use crate::watching::{after, fails, indexes, next, watch};
 
-// 22 and 23 happen while nothing comes, and nobody but the client can find out.
+// 22 and 23 happen while nothing comes, and only the client can find out.
 #[test]
 fn a_stream_that_goes_silent_is_left_without_loss_though_its_member_answers_all_other_calls() {
     let mut answer = script(|asked| if asked == Asked::Check { Answers } else { Brings(19, vec![20, 21]) });
@@ -58,7 +58,7 @@ fn a_quiet_watch_goes_on_from_where_the_store_was_and_not_from_its_last_event() 
     assert!(from == [20, 101] || from == [20, 201], "{from:?}");
 }
 
-// etcd before 3.4.25 and 3.5.8 says how far the store is also to those who have a long history in front of them.
+// etcd before 3.4.25 and 3.5.8 reports the store's revision even to watches with a long history still to receive.
 #[test]
 fn a_watch_that_still_reads_its_history_goes_on_behind_its_last_event_and_not_where_the_store_is() {
     let mut answer = script(|_| Answers);
@@ -87,7 +87,7 @@ fn watched_twice_from(server: &ScriptedGrpc, watcher: &Watcher) -> Vec<u64> {
     calls()
 }
 
-// Behind a balancer, or a NAT that has forgotten the connection: whoever asks by another one hears that all is well.
+// Behind a balancer, or a NAT that has forgotten the connection: a check over another one reports no problem.
 #[test]
 fn a_watch_leaves_a_connection_with_nobody_at_its_end_though_others_to_the_same_endpoint_are_answered() {
     let mut answer = script(|asked| match asked {
@@ -130,7 +130,7 @@ fn watches_that_begin_together_hear_of_their_own_keys_from_a_server_that_answers
     });
     let client = V3.client(&[server.endpoint()]);
     let options = Watch { idle_timeout_ms: 400, ..after(19) };
-    // Each begins when somebody waits for it.
+    // Each begins when a thread waits for it.
     std::thread::scope(|scope| {
         for key in ["/a", "/b", "/c"] {
             let watcher = client.watch(key, &options).expect("a watcher");
@@ -139,7 +139,7 @@ fn watches_that_begin_together_hear_of_their_own_keys_from_a_server_that_answers
     });
 }
 
-/// Refuses watches without a reason, as etcd does until 3.4.21 and 3.5.5, from whoever has not this token, and those of `/secret`.
+/// Refuses watches without a reason, as etcd does until 3.4.21 and 3.5.5, from clients without this token, and those of `/secret`.
 fn tight_lipped(known: &'static str) -> ScriptedGrpc {
     let (mut answer, mut logins) = (script(|_| Answers), 0);
     ScriptedGrpc::by(move |call| {
@@ -177,7 +177,7 @@ fn a_watch_without_the_rights_is_told_so_and_costs_the_others_neither_their_stre
     let calls = server.calls();
     let streams = calls.iter().filter(|call| is_on_a_watch_stream(call) && call.earlier == 0).count();
     assert_eq!((logins(&server), streams), (1, 1));
-    // Whoever has the rights for his keys alone may ask for nothing else, and 0 would be the id of a watch.
+    // A user with permissions for only these keys may ask for nothing else, and 0 would be the id of a watch.
     let keys: Vec<_> = calls.iter().filter(|call| is_on_a_watch_stream(call)).filter_map(wanted_key).collect();
     assert!(keys.iter().all(|key| key.starts_with(b"/")), "{keys:?}");
 }

@@ -109,7 +109,7 @@ fn the_connection_of_a_watch_that_has_ended_cleanly_carries_the_next_request_and
     }
 }
 
-// A stream that brings an event from the history is left there, and what is behind it is read by other requests.
+// A stream is dropped once it delivers an event from the history; other requests read the later events.
 #[test]
 fn the_connection_of_a_watch_that_was_left_in_the_middle_of_its_body_carries_nothing_more() {
     let answer = format!("{CHUNKED}{}", chunk(&event(25)));

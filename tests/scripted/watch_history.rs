@@ -108,7 +108,7 @@ fn another_cluster_stays_another_one_when_its_state_cannot_be_read_at_once() {
     assert_eq!(indexes(&watcher, 1), [16], "nothing of the new cluster is left out");
 }
 
-// Silence is not the same as nothing: only a head without an event behind it says that the history holds none.
+// Silence is not the same as nothing: only a head without an event after it says that the history holds none.
 #[test]
 fn history_that_answers_late_is_waited_for() {
     for place in [Place::Start, Place::AfterHead] {
@@ -182,7 +182,7 @@ fn watchers_that_nobody_reads_take_nothing_from_others() {
         });
     let client = Client::of(&server.endpoint());
     let unread: Vec<_> = (0..3).map(|_| client.watch("/large", &after(10)).expect("a watcher")).collect();
-    // A watcher begins when somebody waits for it.
+    // A watcher begins when a thread waits for it.
     unread.iter().for_each(|watcher| assert_eq!(indexes(watcher, 1), [11]));
     let (mut asked, mut since) = (0, Instant::now());
     wait_until("their queues are full", || {

@@ -176,7 +176,7 @@ fn free_in_another_thread_wakes_next_wherever_it_is(protocol: Protocol) {
             if place.name == "back-off" {
                 // There next returns by itself.
                 assert_eq!(waiting.join().expect("no panic").0, ETCD_ERR_CLUSTER);
-                // SAFETY: nobody uses it any more.
+                // SAFETY: no thread uses it any more.
                 unsafe { etcd_watcher_free(raw.load(Ordering::SeqCst)) };
                 return;
             }
@@ -206,7 +206,7 @@ fn a_context_that_is_over_takes_no_event_and_makes_no_traffic(protocol: Protocol
     assert_eq!(watcher.next_with(Some(&cancelled)).expect_err("cancelled").status, ETCD_ERR_CANCELED);
 }
 
-/// These events to every watch, behind index 30.
+/// Sends these events to every watch, after index 30.
 pub(crate) fn bringing(protocol: Protocol, events: Vec<u64>) -> Member {
     protocol.member_by(move |asked| match asked {
         Asked::Watch(_) => Brings(30, events.clone()),
@@ -217,7 +217,7 @@ pub(crate) fn bringing(protocol: Protocol, events: Vec<u64>) -> Member {
 #[test]
 fn events_that_arrive_together_with_a_cancellation_are_not_lost() {
     const COUNT: u64 = 3000;
-    // On a busy machine there are pauses after which the watch asks anew, from where it is.
+    // On a busy machine there are pauses after which the watch asks again, from where it is.
     let server = ScriptedServer::by(move |request| {
         if !is_watch(request) {
             return refusal(404, 100, 30 + COUNT);

@@ -43,7 +43,7 @@ fn a_live_stream_is_kept_when_the_store_outruns_its_history_elsewhere() {
     let happens = Gate::new();
     let waiting = happens.clone();
     let server = ScriptedServer::by(move |request| match request {
-        // A thousand events more each time that somebody asks.
+        // The store advances by a thousand events with each check.
         request if is_check(request) => alive(store.fetch_add(1000, Ordering::SeqCst) + 1000),
         request if is_stream(request) && wait_index(request) == 0 => {
             stream(30, &[event(1_000_000)]).wait_at(Place::AfterHead, &waiting)

@@ -1,4 +1,4 @@
-//! Who may read, stop and free a watcher, from which thread, and what becomes of it when its client goes.
+//! Which threads may read, stop and free a watcher, and what happens to it when its client is gone.
 
 use std::ffi::{c_char, c_void};
 use std::sync::atomic::{AtomicI32, AtomicPtr, Ordering};

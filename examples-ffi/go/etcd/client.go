@@ -76,7 +76,7 @@ func (c *Client) Close() error {
 	runtime.SetFinalizer(c, nil)
 	var cErr *C.etcd_error
 	status := C.etcd_client_close(c.c, 0, &cErr)
-	// All futures have ended. Their callbacks run before the queue goes, and so everybody who waits returns.
+	// All futures have ended. Their callbacks run before the queue is freed, so every waiting goroutine returns.
 	c.calls.Wait()
 	c.queue.stop()
 	<-c.ended

@@ -9,7 +9,7 @@ import (
 )
 
 // A context.Context as the library knows it. With the deadline, because the library divides the time that is left among the
-// endpoints; who waits for the call cancels it when the context.Context is cancelled, so that no goroutine has to watch.
+// endpoints; the waiting caller cancels it when the context.Context is cancelled, so that no goroutine has to watch.
 type carried struct {
 	c           *C.etcd_context
 	hasDeadline bool

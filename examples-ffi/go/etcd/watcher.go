@@ -39,7 +39,7 @@ type watch struct {
 	handle cgo.Handle
 
 	latest  event      // of the callback that has just run
-	events  chan event // without room: what nobody reads waits in the library
+	events  chan event // unbuffered: unread events wait in the library
 	stop    sync.Once
 	stopped chan struct{}
 	ended   chan struct{} // closed when the goroutine has freed everything

@@ -18,7 +18,7 @@ func startSilentServer() silentServer {
 
 func (s silentServer) url() string { return "http://" + s.Addr().String() }
 
-// Until somebody has connected: from then on a call waits there.
+// Waits for a connection; from then on a call is blocked on this server.
 func (s silentServer) waitForConnection() {
 	if _, err := s.Accept(); err != nil {
 		log.Fatal(err)

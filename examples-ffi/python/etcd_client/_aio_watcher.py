@@ -19,7 +19,7 @@ class AsyncWatcher:
     """`async with client.watch("/dir", recursive=True) as watcher: async for event in watcher:`.
 
     An error is raised and does not end the watch: `next`, or a new loop, goes on from where it was. Closed alone is for ever, and
-    ends a loop. What nobody awaits stays in the library, so that a slow reader does not fill the memory.
+    ends a loop. Events not yet awaited stay in the library, so that a slow reader does not fill the memory.
     """
 
     def __init__(self, client: c_void_p, key: str, after_index: int, recursive: bool, resync: bool) -> None:

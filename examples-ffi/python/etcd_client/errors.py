@@ -102,7 +102,7 @@ class Unauthorized(ApiError):
 
 
 class EventIndexCleared(ApiError):
-    """etcd has forgotten the events that come next: get the state, and watch anew after its index."""
+    """etcd has forgotten the events that come next: get the state, and watch again after its index."""
 
 
 class MembersError(Error):

@@ -27,7 +27,7 @@ class SilentServer:
         return self
 
     def accept(self):
-        """Waits until somebody has connected: from then on a call waits here."""
+        """Waits until a client has connected: from then on a call waits here."""
         connection, _ = self._listener.accept()
         self._connections.append(connection)
 

@@ -51,7 +51,7 @@ class Asyncio(unittest.IsolatedAsyncioTestCase, ClusterTest):
         call.cancel()
         with self.assertRaises(asyncio.CancelledError):
             await call
-        await asyncio.wait_for(connection.read(), 10)  # the library has hung up: nobody waits for the answer any more
+        await asyncio.wait_for(connection.read(), 10)  # the library has hung up: no call waits for the answer any more
 
     async def test_timeouts_of_both_kinds(self):
         client, _ = await self.silent_client()

@@ -64,7 +64,7 @@ class CallsTest < ClusterTest
     call = quiet_thread { Timeout.timeout(0.05) { waiting.get("/a") } }
     connection = accept_from(server)
     assert_raises(Timeout::Error) { call.join(10) or flunk "not within 10 s" }
-    Timeout.timeout(10) { connection.read } # it ends: nobody waits for the answer any more
+    Timeout.timeout(10) { connection.read } # it ends: no call waits for the answer any more
   end
 
   def test_many_futures_at_once

@@ -36,7 +36,7 @@ class ClusterTest < Minitest::Test
     client "http://127.0.0.1:#{server.addr[1]}", request_timeout: 30
   end
 
-  # Waits until somebody has connected: from then on a call waits there.
+  # Waits until a client has connected: from then on a call waits there.
   def accept_from(server)
     opened server.accept
   end

@@ -38,7 +38,7 @@ class MemoryTest < ClusterTest
     assert_that_nothing_stays { shared.watch(key, after_index: index - 1).next(timeout: 30) }
   end
 
-  # Unlike a call that is waited for, a future whose value nobody takes is left to the garbage collector.
+  # Unlike a call that is waited for, a future whose value is never taken is left to the garbage collector.
   def test_what_is_forgotten_is_freed
     shared = client
     shared.set(key, "x" * (KIB * 1024))

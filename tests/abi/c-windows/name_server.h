@@ -7,7 +7,7 @@ typedef struct {
     pthread_t thread;
 } name_server;
 
-/* The question begins behind 12 bytes; its name is lengths and labels, up to a zero, and 4 bytes follow. */
+/* The question begins after 12 bytes; its name is lengths and labels, up to a zero, and 4 bytes follow. */
 static inline size_t question_length(const unsigned char *message)
 {
     size_t at = 12;

@@ -62,7 +62,7 @@ static int run(const char *way)
         if (WaitForSingleObject(thread, 10000) != WAIT_OBJECT_0) return 9;
         FUNCTION(etcd_client_free)(client);
     }
-    /* The code has to be there for whoever is in it; a second call takes back what another part of the program may have got. */
+    /* The code must stay loaded while a thread runs it; a second call takes back what another part of the program may have got. */
     (void)FreeLibrary(library);
     (void)FreeLibrary(library);
     return is_loaded() ? 7 : 10;

@@ -113,7 +113,7 @@ static void a_watch_that_stops_itself(etcd_client *client)
     etcd_queue_free(self.queue);
 }
 
-/* What is in flight when everything is freed: nobody is called, and nothing is lost or freed twice. */
+/* Frees everything with calls in flight: no callback runs, and nothing leaks or is freed twice. */
 static void frees_in_any_order(void)
 {
     int order;

@@ -1,4 +1,4 @@
-/* What a program can tell from the error object alone: who did not answer and why, whose deadline passed, what the
+/* What a program can tell from the error object alone: which endpoint did not answer and why, whose deadline passed, what the
  * server objected to, that something was not etcd at all - and whether the write happened. */
 #include "server.h"
 

@@ -1,5 +1,5 @@
 /* Forks at any moment: while threads of the parent are in the middle of calls and hold whatever locks there are, and while the
- * very first calls of the process run. The child finds no lock that nobody will release, and the parent notices nothing. */
+ * very first calls of the process run. The child finds no lock that stays held forever, and the parent notices nothing. */
 #include "inherited.h"
 #include "stress.h"
 

@@ -28,7 +28,7 @@ static void expect(hammer *self, int holds, const char *what, etcd_status status
     if (!holds && self->wrong++ == 0) snprintf(self->first_wrong, sizeof self->first_wrong, "%s: %s", what, etcd_status_name(status));
 }
 
-/* What nobody else writes is what this thread wrote last. */
+/* A key with no other writer holds this thread's last write. */
 static uint64_t write_and_read(hammer *self)
 {
     etcd_response *response = NULL;

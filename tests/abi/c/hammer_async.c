@@ -1,5 +1,5 @@
 /* Many threads begin, cancel, wait for, take and free calls and watches of one client in every order, while others poll, and
- * clients and queues come and go: each callback runs once, each drop once behind it, each result is taken once. */
+ * clients and queues come and go: each callback runs once, each drop once after it, each result is taken once. */
 #include "stress.h"
 
 #include <pthread.h>

@@ -296,7 +296,7 @@ static void test_response_and_node(etcd_client *client)
     etcd_response_free(response);
 }
 
-/* Calls that a NULL error object lets fail quietly: nobody listens at the client's endpoint, so nothing changes. */
+/* Calls that a NULL error object lets fail quietly: the client's endpoint has no listener, so nothing changes. */
 static void test_members(etcd_client *client)
 {
     etcd_client *nobody = client_of("http://127.0.0.1:1", 5000);

@@ -23,7 +23,7 @@ typedef struct {
     pthread_t thread;
 } test_server;
 
-/* Nobody listens: connections are refused as long as the server is not started. */
+/* No listener: connections are refused as long as the server is not started. */
 static inline void server_bind(test_server *server)
 {
     struct sockaddr_in address;
@@ -89,7 +89,7 @@ static inline void server_stop(test_server *server)
 #endif
 }
 
-/* Waits until somebody has connected to a hanging server: from then on a call is blocked there. */
+/* Waits until a client has connected to a hanging server: from then on a call is blocked there. */
 static inline void server_wait_for_connection(test_server *server)
 {
     struct pollfd wanted;

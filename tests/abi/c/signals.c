@@ -163,7 +163,7 @@ static void test_sigpipe(void)
 
     if (large == NULL) bail_out("no memory");
     memset(large, 'x', length);
-    /* Whoever started this program may have had it ignored. */
+    /* The parent process may have set SIGPIPE to be ignored. */
     signal(SIGPIPE, SIG_DFL);
     /* The server says that the connection stays open, and closes it: the next request meets a dead one. */
     server_answer(&server, answer);

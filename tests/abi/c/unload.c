@@ -69,7 +69,7 @@ static int run(const char *way)
         FUNCTION(etcd_client_free)(client);
     }
     if (dlclose(library) != 0) return 8;
-    /* The code has to be there for whoever is in it. */
+    /* The code must stay loaded while a thread runs it. */
     return dlopen("libetcd_client.so.0", RTLD_NOW | RTLD_NOLOAD) != NULL ? 7 : 8;
 }
 

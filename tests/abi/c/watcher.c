@@ -81,7 +81,7 @@ static void *read_one(void *argument)
 
 enum ending { CANCEL, STOP, FREE, CLOSE };
 
-/* A hanging server: once somebody has connected to it, the reader is blocked there. */
+/* A hanging server: once the reader has connected, it is blocked there. */
 static void end_from_another_thread(enum ending ending, etcd_status expected, const char *what)
 {
     test_server server;

@@ -231,7 +231,7 @@ fn a_watcher_may_be_freed_inside_its_callback() {
 /// From now on this process can have no more threads.
 fn have_no_more_threads() {
     let none = libc::rlimit { rlim_cur: 0, rlim_max: 0 };
-    // SAFETY: the limit is valid for reads. Root is not bound by it, so that it is nobody from here on.
+    // SAFETY: the limit is valid for reads. Root is not bound by it, so the process switches to the user `nobody`.
     unsafe {
         assert_eq!(libc::setrlimit(libc::RLIMIT_NPROC, &none), 0);
         assert!(libc::geteuid() != 0 || libc::setuid(65534) == 0);

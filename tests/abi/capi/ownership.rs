@@ -1,4 +1,4 @@
-//! Who owns what: frees in every order, of NULL, of the wrong type and of what is borrowed; clones; accessors.
+//! Ownership: frees in every order, of NULL, of the wrong type and of what is borrowed; clones; accessors.
 
 use std::ptr::{null, null_mut};
 use std::thread;

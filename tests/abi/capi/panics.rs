@@ -73,7 +73,7 @@ fn directly(call: &dyn Fn()) {
     call();
 }
 
-/// Where calls run on the internal runtime.
+/// Inside a foreign runtime, calls run on the background thread.
 fn in_a_foreign_runtime(call: &dyn Fn()) {
     tokio::runtime::Builder::new_current_thread().build().expect("a runtime").block_on(async { call() });
 }
@@ -183,7 +183,7 @@ fn while_a_watcher_reads_what_it_has_missed_its_reader_is_told() {
     let watcher =
         client.watch("/missed-and-panics", &Watch { after_index: 30, ..Watch::default() }).expect("a watcher");
     watcher.next_within(20_000).expect("the first event");
-    // What it has missed is read behind the second answer, which waits until then.
+    // The missed events are read after the second response, which waits until then.
     panic_once(Site::CatchUp, "/missed-and-panics");
     server.release();
     is_panic_at("src/v2/watch/catch_up.rs", &watcher.next_within(20_000).expect_err("a panic"));

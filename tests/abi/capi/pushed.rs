@@ -1,4 +1,4 @@
-//! Watches that bring their events to a callback: in order, one after another, until somebody ends them.
+//! Watches that deliver their events to a callback: in order, one at a time, until they are stopped.
 
 use std::sync::{Arc, Barrier, Mutex};
 use std::thread;
@@ -251,7 +251,7 @@ fn errors_are_told_and_the_watch_goes_on() {
     assert_eq!(watcher.stop(0), ETCD_OK);
 }
 
-/// What nobody takes is not read: it stays on the server's side, and neither memory nor order suffers.
+/// Events that are not consumed are not read: they stay on the server's side, in order, and use no memory here.
 #[test]
 fn a_callback_that_is_slow_slows_its_watch_and_loses_nothing() {
     let server = EtcdServer::start();
@@ -280,7 +280,7 @@ fn a_callback_that_is_slow_slows_its_watch_and_loses_nothing() {
     });
 }
 
-// The one that comes first decides: a watch that is told of the end, or none at all; never a thread that nobody ends.
+// The one that comes first decides: a watch that is told of the end, or none at all; never a thread that is left running.
 #[test]
 fn a_start_beside_a_close_leaves_no_thread() {
     in_a_process_of_its_own("pushed::a_start_beside_a_close_leaves_no_thread", || {

@@ -33,7 +33,7 @@ public:
 
     const std::string& endpoint() const { return endpoint_; }
 
-    // Until somebody has connected: from then on a call waits there. The kernel takes connections that nobody accepts.
+    // Waits for a connection; from then on a call is blocked here. The kernel completes connections without accept().
     void wait_for_connection() const
     {
         pollfd wanted{socket_, POLLIN, 0};

@@ -79,7 +79,7 @@ impl Drop for GoClient {
     }
 }
 
-/// Past the capture of the tests' output: somebody has to see it.
+/// Bypasses the capture of test output, so that the message is always visible.
 fn say_loudly(why: &str) {
     let line = format!("\nSKIPPED: nothing is compared with the real Go client: {why}\n");
     std::io::stderr().write_all(line.as_bytes()).expect("write to the terminal");

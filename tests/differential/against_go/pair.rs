@@ -137,7 +137,7 @@ impl Pair {
         }
         ours.settle_times(&expected);
         if let (Answer::Events(ours), Answer::Events(expected)) = (&ours, &expected) {
-            // One by one, or nobody finds the one that differs.
+            // Compare one by one, so that a failure shows which event differs.
             for (ours, expected) in ours.iter().zip(expected) {
                 assert_eq!(ours, expected, "ours and Go's event: {operation:?}");
             }

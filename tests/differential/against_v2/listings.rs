@@ -39,7 +39,7 @@ fn a_listing_of_many_children_has_each_once_in_order_and_reads_little_of_what_is
             true => keys.extend((0..below(child)).map(|file| format!("/dir/{child:06}/file-{file}"))),
             false => keys.push(format!("/dir/{child:06}")),
         }
-        // Between a name and what is below it in the order of v3, and behind it in that of v2.
+        // Between a name and what is below it in the order of v3, and after it in that of v2.
         if is_directory(child) {
             keys.push(format!("/dir/{child:06}-beside"));
         }

@@ -1,4 +1,4 @@
-//! A watcher that is cut off while etcd forgets what happened is told so, or gets the whole state, and goes on behind it.
+//! A watcher that is cut off while etcd forgets what happened is told so, or gets the whole state, and continues after it.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;

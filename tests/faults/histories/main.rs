@@ -1,4 +1,4 @@
-//! What stays true whatever happens to the cluster: recorded histories of a load under faults, and a judge who knows nothing of
+//! What stays true whatever happens to the cluster: recorded histories of a load under faults, and a checker that knows nothing of
 //! the client.
 //!
 //! ETCD_FAULT_SECONDS is how long each load runs at least, ETCD_FAULT_SEED repeats a schedule and the calls of a load,

@@ -1,4 +1,4 @@
-//! A schedule of faults as data: what is done, to whom, and how long it lasts.
+//! A schedule of faults as data: what is done, to which member, and how long it lasts.
 
 use etcd_test_checker::Seeded;
 

@@ -20,7 +20,7 @@ fn config(endpoints: &[String]) -> Config {
     logging(Config::new(endpoints).request_timeout_ms(REQUEST_TIMEOUT_MS))
 }
 
-/// The index of a write that all watchers begin behind.
+/// The index of the write after which all watchers start.
 pub(crate) fn start_of_watches(dir: &str, client: &Client) -> u64 {
     client.set(&format!("{dir}/start"), "").expect("a healthy cluster").node.expect("a node").modified_index
 }

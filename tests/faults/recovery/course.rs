@@ -129,7 +129,7 @@ fn has_come_through(record: &Record, times: &Times, written: &[Written]) -> bool
     has_good_calls(record, times.struck, 1) && record.has_seen(written)
 }
 
-/// Brings the fault about, and waits until it is over and all members are healthy.
+/// Injects the fault, and waits until it has ended and all members are healthy.
 fn suffer(scenario: &Scenario, place: &Place<'_>, lasts: Lasts, ours: &[(&Running, Store)]) -> Result<Times, Skipped> {
     let began = now();
     let broken = scenario.strike(place)?;

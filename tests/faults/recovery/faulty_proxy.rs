@@ -17,7 +17,7 @@ const BEGINNING: usize = 10;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Manner {
     Honest,
-    /// The head of each answer comes, and the beginning of its body; the rest comes when the fault is over.
+    /// The head of each answer comes, and the beginning of its body; the rest comes when the fault has ended.
     StallBodies,
     /// As servers do that close keep-alive connections early: the client finds out with its next call.
     CloseResting,
@@ -161,7 +161,7 @@ fn stall_at(bytes: &[u8]) -> usize {
     (head + 4 + BEGINNING).min(bytes.len())
 }
 
-/// Whether the client has sent something that nobody has read yet; a close would take it along.
+/// Whether the client has sent bytes that are still unread; a close would discard them.
 fn has_sent(client: &TcpStream) -> bool {
     let look = libc::MSG_PEEK | libc::MSG_DONTWAIT;
     SockRef::from(client).recv_with_flags(&mut [MaybeUninit::uninit()], look).is_ok_and(|count| count > 0)

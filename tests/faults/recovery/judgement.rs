@@ -10,7 +10,7 @@ pub(crate) struct Times {
     pub(crate) began: Moment,
     /// When the fault was in effect.
     pub(crate) struck: Moment,
-    /// When it was over, and all members were healthy again.
+    /// When the fault had ended and all members were healthy again.
     pub(crate) healed: Moment,
 }
 

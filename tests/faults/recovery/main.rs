@@ -132,7 +132,7 @@ fn write_document(document: &str) {
     fs::write(&path, document).expect("write docs/faults.md");
 }
 
-/// Past the capture of the tests' output: somebody has to see it.
+/// Bypasses the capture of test output, so that the message is always visible.
 fn say(text: &str) {
     std::io::stderr().write_all(text.as_bytes()).expect("write to the terminal");
 }

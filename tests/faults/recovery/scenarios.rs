@@ -45,7 +45,7 @@ pub(crate) struct Place<'a> {
 pub(crate) enum Broken<'a> {
     Member(Fault<'a>),
     Proxy(&'a FaultyProxy),
-    /// It is over already.
+    /// The fault has already ended.
     Nothing,
 }
 

@@ -18,7 +18,7 @@ pub(crate) struct Row {
     pub(crate) outcome: Result<Vec<Option<Judgement>>, String>,
 }
 
-/// Who was compared.
+/// The versions in the comparison.
 pub(crate) struct Versions {
     pub(crate) etcd: String,
     pub(crate) ours: String,

@@ -118,7 +118,7 @@ fn broken_off(does: Does, answer: &GrpcReply, stream: u32) -> GrpcReply {
     }
 }
 
-/// The answer as it is on the wire, before that place and behind it.
+/// The answer as it is on the wire, before that place and after it.
 fn cut(answer: &GrpcReply, stream: u32, place: Place) -> (Vec<u8>, Vec<u8>) {
     let frames = answer.frames(stream);
     let (head, body) = (frames[0].len(), frames.get(1).map_or(0, Vec::len));

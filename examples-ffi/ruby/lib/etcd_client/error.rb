@@ -77,7 +77,7 @@ module EtcdClient
   class NodeExists < ApiError; end
   class DirectoryNotEmpty < ApiError; end
   class Unauthorized < ApiError; end
-  # etcd has forgotten the events that come next: get the state, and watch anew after its index.
+  # etcd has forgotten the events that come next: get the state, and watch again after its index.
   class EventIndexCleared < ApiError; end
   class MembersError < Error; end
   # The answer is not etcd's, or too large.

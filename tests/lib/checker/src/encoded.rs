@@ -47,7 +47,7 @@ fn split(operations: &[Operation]) -> (Vec<Operation>, Vec<Operation>) {
 
 /// What the answers tell about writes without an answer.
 struct Witnessed<'a> {
-    /// The values that somebody was told of, or made a condition.
+    /// The values that appeared in a response or in a condition.
     values: HashSet<&'a str>,
     /// The indexes with which gets saw each value.
     indexes: HashMap<&'a str, HashSet<u64>>,
@@ -78,7 +78,7 @@ impl<'a> Witnessed<'a> {
         witnessed
     }
 
-    /// With which index an open write was carried out, if gets have seen its value with one index and nobody else wrote it.
+    /// The index at which an open write was applied, if gets saw its value at one index and no other call wrote it.
     fn index(&self, operation: &Operation) -> Option<u64> {
         let value = operation.call.value().filter(|value| self.writes.get(value) == Some(&1))?;
         let indexes = self.indexes.get(value).filter(|indexes| indexes.len() == 1)?;
@@ -147,7 +147,7 @@ impl Values {
         Answered { start: operation.start, end, request, reply }
     }
 
-    /// Values of which nobody heard are all the same: that makes writes of them equal, and one is tried in place of all.
+    /// Values that were never observed are equivalent: that makes writes of them equal, and one is tried in place of all.
     fn open(&mut self, operation: &Operation, witnessed: &Witnessed<'_>) -> Open {
         let mut call = operation.call.clone();
         if let Some(value) = call.value_mut().filter(|value| !witnessed.values.contains(value.as_str())) {

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use crate::violation::{Violation, Violations};
 
-/// One in-order create of a value that nobody else creates.
+/// One in-order create of a value that no other call creates.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Create {
     pub value: String,

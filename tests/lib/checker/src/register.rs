@@ -30,7 +30,7 @@ pub(crate) enum Content {
     Index(u64),
 }
 
-/// The modifiedIndex of what the key holds; that of an open write is not known until somebody has seen it.
+/// The modifiedIndex of what the key holds; that of an open write is not known until a call has seen it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(crate) enum Modified {
     Exactly(u64),
@@ -42,7 +42,7 @@ pub(crate) enum Modified {
 pub(crate) struct Register {
     pub(crate) held: Option<(Value, Modified)>,
     /// The index of the last write, at least. A read does not raise it: an open write that the read did not need has its place
-    /// behind it in the search, and may have an index before the read's all the same.
+    /// after it in the search, and may have an index before the read's all the same.
     pub(crate) floor: u64,
 }
 

@@ -1,4 +1,4 @@
-//! What a judge found, in words for the one who has to find the reason.
+//! A violation that a checker found, described for debugging.
 
 use std::fmt;
 

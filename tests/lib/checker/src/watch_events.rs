@@ -31,7 +31,7 @@ pub enum Outcome {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Watched {
     pub name: String,
-    /// It began behind this index,
+    /// It began after this index,
     pub after_index: u64,
     pub seen: Vec<Seen>,
     /// and was read until it had to know everything up to this one.

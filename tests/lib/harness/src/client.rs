@@ -101,7 +101,7 @@ impl Config {
         self.change(|config| unsafe { etcd_config_set_credentials(config, c(username).as_ptr(), c(password).as_ptr()) })
     }
 
-    /// As nobody, whoever the rest of the tests are.
+    /// Uses no credentials, even if the other tests log in.
     pub fn anonymous(self) -> Config {
         self.credentials("", "")
     }

@@ -253,7 +253,7 @@ impl TlsFiles {
     }
 
     /// For an independent client: it trusts the authority and shows a certificate without a name, since etcd's JSON gateway
-    /// refuses whoever has one.
+    /// refuses a client that has one.
     pub fn client_config(&self) -> ClientConfig {
         let nameless = self.authority.client("");
         let provider = Arc::new(rustls::crypto::ring::default_provider());

@@ -24,7 +24,7 @@ pub fn spawn_for_life(mut command: Command) -> io::Result<Child> {
             if libc::prctl(libc::PR_SET_PDEATHSIG, libc::SIGKILL) != 0 {
                 return Err(io::Error::last_os_error());
             }
-            // The parent may have died before the line above: then nobody is left to kill this child.
+            // The parent may have died before the line above: then no process is left to kill this child.
             if u32::try_from(libc::getppid()) != Ok(parent) {
                 libc::_exit(1);
             }
@@ -42,7 +42,7 @@ fn start_spawner() -> Sender<Order> {
         .name("spawner".into())
         .spawn(move || {
             for (mut command, report) in incoming {
-                // Whoever ordered waits for the report; if it is gone, so is the need for an answer.
+                // The caller waits for the report; if the caller is gone, the report is not needed.
                 let _ = report.send(command.spawn());
             }
         })

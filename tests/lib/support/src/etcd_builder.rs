@@ -10,7 +10,7 @@ use crate::laboratory::Host;
 use crate::ports::ReservedPort;
 use crate::private_dir::PrivateDir;
 
-/// Starts that may fail because somebody else took a port, before the test gives up.
+/// Starts that may fail because another process took a port, before the test gives up.
 pub(crate) const START_ATTEMPTS: usize = 5;
 
 /// A member alone elects itself after one election timeout: with the shortest one, a start takes a tenth of a second.
@@ -135,7 +135,7 @@ impl EtcdServerBuilder {
         self
     }
 
-    /// Starts one healthy server; takes new ports when somebody else was faster.
+    /// Starts one healthy server; takes new ports when another process took one first.
     pub fn start(self) -> EtcdServer {
         let builder = self.first_args(TIMERS_ALONE);
         for _ in 0..START_ATTEMPTS {

@@ -66,7 +66,7 @@ impl EtcdProgram {
         command
     }
 
-    /// Whether it has v2 unless a test wishes otherwise: 3.5 has it for those who ask, as those do who come from 3.4.
+    /// Whether it serves v2 unless a test overrides that: 3.5 has v2 as an option, which upgrades from 3.4 enable.
     pub(crate) fn usual_api(&self) -> Api {
         if self.version.is_none() { Api::V2 } else { Api::V3 }
     }
@@ -87,7 +87,7 @@ impl EtcdProgram {
     }
 }
 
-/// Says which of these versions were not built yet, and whether there is one: to do that is up to who asks for their tests.
+/// Reports which of these versions are not built yet, and whether there are any. Build them to run their tests.
 pub fn skips_without(versions: &[&str]) -> bool {
     let missing = versions.iter().filter_map(|version| ask(&[version, "--if-built"]).err());
     // Unlike `eprintln!`, this is seen of a test that passes too.

@@ -61,7 +61,7 @@ struct Process {
 
 /// Why a server did not become healthy.
 pub(crate) enum StartFailure {
-    /// Somebody else listens on one of the ports: new ports may help.
+    /// Another process listens on one of the ports: new ports may help.
     PortTaken,
     /// Anything else, in words.
     Other(String),
@@ -206,7 +206,7 @@ impl EtcdServer {
     }
 
     /// Kills the process, throws its data away and starts it again, as happens to a container without a volume: the same
-    /// cluster by name and id, whose indexes begin anew.
+    /// cluster by name and id, whose indexes restart.
     pub fn start_anew(&self) {
         self.forget_data();
         self.restart();

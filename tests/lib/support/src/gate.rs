@@ -5,7 +5,7 @@ use std::os::fd::{AsFd, AsRawFd, BorrowedFd};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-/// A door that is closed until somebody opens it, for good; clones are the same door.
+/// A gate that starts closed and, once opened, stays open. Clones share its state.
 ///
 /// It is the reading end of a pipe that hangs up when the gate opens, so that a thread can wait for it and for its
 /// socket in one call, without looking again and again.
@@ -58,7 +58,7 @@ impl AsFd for Gate {
 }
 
 /// Blocks until one of the descriptors reports an event that was asked for, a hang-up or an error, or until the time
-/// is over; returns what each one reported.
+/// has expired; returns what each one reported.
 pub(crate) fn wait_for_any(wanted: &[(BorrowedFd<'_>, i16)], limit: Option<Duration>) -> Vec<i16> {
     let end = limit.map(|limit| Instant::now() + limit);
     let mut polled: Vec<libc::pollfd> = wanted

@@ -2,7 +2,7 @@
 //!
 //! Real servers ([`EtcdServer`], [`EtcdCluster`]), machines and cables that break on demand ([`Laboratory`]), an
 //! independent look at what is on the servers ([`Oracle`]), a server that misbehaves on demand ([`ScriptedServer`]),
-//! addresses on which nobody answers ([`ports`]) and the way from a C source to the output of the program ([`stage`]).
+//! addresses that never respond ([`ports`]) and the way from a C source to the output of the program ([`stage`]).
 //!
 //! It is test code: whatever goes wrong is a panic with a message that says what was expected. Everything is safe to
 //! use from tests that run in parallel, in one process or in many: ports come from the kernel, directories are

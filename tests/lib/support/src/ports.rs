@@ -8,7 +8,7 @@ use socket2::{Domain, Protocol, Socket, Type};
 /// A port that belongs to this object until it is dropped, for a server in another process to listen on.
 ///
 /// The port stays bound by a socket that does not listen. Both sides set `SO_REUSEADDR` (Go's listeners do by
-/// default), so the server may bind the port and listen as often as it likes, while the kernel gives it to nobody who
+/// default), so the server may bind the port and listen as often as it likes, while the kernel gives it to no socket that
 /// asks for "any port". So the port survives a kill and a restart, and connections in between are refused.
 #[derive(Debug)]
 pub struct ReservedPort {
@@ -41,14 +41,14 @@ impl ReservedPort {
     }
 }
 
-/// A port that nobody listened on a moment ago; prefer [`ReservedPort`] where the port must stay free.
+/// A port that had no listener a moment ago; prefer [`ReservedPort`] where the port must stay free.
 pub fn free_port() -> u16 {
     let socket = tcp_socket();
     bind_to_any_port(&socket);
     local_address(&socket).port()
 }
 
-/// An address that refuses every connection, and that nobody else can take while this object lives.
+/// An address that refuses every connection, and that no other socket can take while this object lives.
 #[derive(Debug)]
 pub struct RefusedEndpoint {
     socket: Socket,
@@ -80,7 +80,7 @@ pub fn refused_endpoint() -> RefusedEndpoint {
 #[derive(Debug)]
 pub struct HangingListener {
     listener: Socket,
-    /// The connections that fill the backlog; nobody ever accepts them.
+    /// The connections that fill the backlog; they are never accepted.
     _fill: Vec<TcpStream>,
 }
 

@@ -73,7 +73,7 @@ fn remove_abandoned() {
     }
 }
 
-/// Locks a directory unless somebody else holds it.
+/// Locks a directory unless it is already locked.
 fn try_lock(path: &Path) -> Option<File> {
     let directory = File::open(path).ok()?;
     // SAFETY: the descriptor is open for the whole call, and flock touches no memory of ours.

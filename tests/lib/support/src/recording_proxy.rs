@@ -12,7 +12,7 @@ use crate::scripted_server::{Parsed, Request, shut};
 
 /// Forwards each connection to one server, byte for byte, and keeps the requests.
 ///
-/// A request is kept before its last byte goes on, so whoever has an answer finds its request here.
+/// A request is recorded before its last byte is forwarded, so it is here by the time its response arrives.
 #[derive(Debug)]
 pub struct RecordingProxy {
     address: SocketAddr,
@@ -83,7 +83,7 @@ impl Drop for RecordingProxy {
     fn drop(&mut self) {
         self.record.shutdown.open();
         if let Some(acceptor) = self.acceptor.take() {
-            // Its panic is on the screen already, and the requests that nobody kept fail the test.
+            // Its panic is on the screen already, and the unrecorded requests fail the test.
             let _ = acceptor.join();
         }
     }

@@ -1,7 +1,7 @@
 //! A gRPC server inside the test process that records the calls it gets and answers by a script.
 //!
 //! It writes the frames of HTTP/2 itself, so it can break every rule: refuse a call before it is there, go away in the middle of
-//! one, send no end, or what nobody asked for. To whoever speaks HTTP/1.1 it answers as etcd does on a port for gRPC alone.
+//! one, send no end, or send unrequested data. It answers an HTTP/1.1 client as etcd does on a port for gRPC alone.
 
 mod connection;
 pub mod frame;
@@ -29,7 +29,7 @@ pub struct GrpcCall {
     pub method: String,
     /// Names and values, those of HTTP/2 itself among them.
     pub headers: Vec<(String, String)>,
-    /// All that came behind the head, prefixes included.
+    /// All bytes after the head, prefixes included.
     pub body: Vec<u8>,
     /// How many messages of a call that goes on came before this one.
     pub earlier: usize,

@@ -39,12 +39,12 @@ pub enum Welcome {
     NeverRead,
 }
 
-/// How a connection breaks in the middle of a request, whatever the client has sent behind it.
+/// How a connection breaks in the middle of a request, whatever the client has sent after it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Cut {
     /// So many bytes of the request are read, and no more.
     pub after: usize,
-    /// A reset; otherwise a clean end, behind which whatever comes is thrown away.
+    /// A reset; otherwise a clean end, after which all input is discarded.
     pub by_reset: bool,
 }
 

@@ -125,7 +125,7 @@ fn soname(library: &Path) -> Option<String> {
 
 /// Runs a program to its end and returns its status and output.
 ///
-/// The variables in `env` are added to those of the test. When the time is over, the program and all that it started
+/// The variables in `env` are added to those of the test. When the limit expires, the program and all that it started
 /// are killed, and the panic shows what it had written.
 pub fn run(program: impl AsRef<OsStr>, args: &[&str], env: &[(&str, &str)], limit: Duration) -> Output {
     use std::os::unix::process::CommandExt;
@@ -142,12 +142,12 @@ pub fn run(program: impl AsRef<OsStr>, args: &[&str], env: &[(&str, &str)], limi
     let pid = child.id();
     let waiter = thread::spawn(move || {
         child_process::wait_for_change_of(pid, Change::Exit);
-        // The receiver is gone when the time was over.
+        // The receiver is gone if the limit has expired.
         let _ = report.send(());
     });
     let in_time = ended.recv_timeout(limit).is_ok();
     child_process::kill_group(&child);
-    // The waiter must be done before the child is collected, or its id might be somebody else's.
+    // The waiter must be done before the child is collected, or its id might belong to another process.
     waiter.join().expect("wait for the program");
     let status = child.wait().expect("collect the program");
     let stdout = stdout.join().expect("read the output");

@@ -78,7 +78,7 @@ pub(crate) fn begins_as(id: i64, call: &GrpcCall) -> GrpcReply {
     head.data(&begun.encode_to_vec()).data(&brought.encode_to_vec())
 }
 
-/// What one transaction has done to these keys, behind everything that was asked for before.
+/// What one transaction has done to these keys, after everything that was asked for before.
 pub(crate) fn brings_together(call: &GrpcCall, index: u64, keys: &[&'static str]) -> GrpcReply {
     let of_key = |key: &&'static str| {
         let mut event = event(index);

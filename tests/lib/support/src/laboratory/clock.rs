@@ -7,7 +7,7 @@ use crate::waiting::wait_for;
 
 impl Laboratory {
     /// Moves the wall clock of a member by so many seconds, forward or back, until the end or the process's death. No
-    /// other process sees it, and the monotonic clock goes on, as with a clock that somebody sets.
+    /// other process sees it, and the monotonic clock is unaffected, as when the system clock is set.
     pub fn jump_clock(&self, number: usize, seconds: i64) -> Result<Fault<'_>, Skipped> {
         let what = format!("the clock of member {number} is {seconds} s off");
         let member = self.member(number);

@@ -36,7 +36,7 @@ impl Laboratory {
     }
 }
 
-/// Whether somebody traces each thread of a process.
+/// Whether every thread of a process is being traced.
 fn is_traced(pid: u32) -> bool {
     let threads = fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten();
     let mut states = threads.filter_map(|thread| fs::read_to_string(thread.path().join("status")).ok());

@@ -51,7 +51,7 @@ impl Laboratory {
     }
 
     /// Drops the packets that nft's expressions match. Only IP is dropped: as behind a firewall, hosts go on to
-    /// resolve each other's addresses, so nobody is told that a host is unreachable.
+    /// resolve each other's addresses, so no sender learns that a host is unreachable.
     fn drop_packets(&self, what: String, matches: impl FnOnce(&Network) -> Vec<String>) -> Result<Fault<'_>, Skipped> {
         let network = self.network(&what)?;
         let table = format!("bridge fault{}", network.fault_number());

@@ -54,7 +54,7 @@ impl Connection {
     }
 
     fn serve(&self) -> Result<(), Over> {
-        // As gRPC for Go: the settings go out before anything was read, also to whoever speaks HTTP/1.1.
+        // As gRPC for Go: the settings go out before anything was read, even to an HTTP/1.1 client.
         self.send(&Frame::new(SETTINGS, 0, 0, []))?;
         let mut incoming = Incoming { stream: &self.stream, cut: self.cut(), came: 0 };
         let served = self.serve_from(&mut incoming);
@@ -119,7 +119,7 @@ impl Connection {
         (self.script.cut)(self.record.change(|book| book.calls.len()))
     }
 
-    /// One that is cut off behind its end has come, and gets no answer. Gives whether the call is over with the reply.
+    /// A call that is cut off after its end is recorded but not answered. Returns whether the reply ends the call.
     fn serve_call(&self, call: GrpcCall, is_cut_off: bool) -> Result<bool, Over> {
         self.record.change(|book| book.calls.push(call.clone()));
         if is_cut_off {
@@ -159,7 +159,7 @@ impl Connection {
                 }
                 Step::Flood(frame, gate) => self.flood(frame, gate)?,
                 Step::Wait(gate) => self.wait_for(Some(gate), None)?,
-                // Behind a whole answer nothing more comes that could meet the end.
+                // After a complete response, nothing more comes that could meet the end.
                 Step::Close if reply.ends() => {
                     send_fin(&self.stream);
                     return Err(Over);

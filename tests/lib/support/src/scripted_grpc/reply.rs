@@ -50,7 +50,7 @@ impl GrpcReply {
         Self::default().headers(END_STREAM, &headers)
     }
 
-    /// An answer of somebody who speaks HTTP/2 and no gRPC.
+    /// A response from a server that speaks HTTP/2 but not gRPC.
     pub fn http_status(status: u16) -> Self {
         Self::default().headers(END_STREAM, &[(":status", &*status.to_string()), ("content-type", "text/html")])
     }
@@ -150,7 +150,7 @@ impl GrpcReply {
         self.steps.iter().filter_map(frame).collect()
     }
 
-    /// Whether the call is over with it.
+    /// Whether this reply ends the call.
     pub(super) fn ends(&self) -> bool {
         let ends = |step: &Step| match step {
             Step::OnStream(frame) => frame.kind == RST_STREAM || (frame.kind == HEADERS && frame.has(END_STREAM)),

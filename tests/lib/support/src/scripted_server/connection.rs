@@ -31,7 +31,7 @@ impl Connection {
         Self { stream: Some(stream), number, record, received: Vec::new() }
     }
 
-    /// Does with the connection what the script says, until it is over.
+    /// Runs the script on the connection until it ends.
     pub(super) fn run(mut self, script: &Script) {
         match (script.welcome)(self.number) {
             Welcome::Serve => while self.serve_one(script).is_ok() {},

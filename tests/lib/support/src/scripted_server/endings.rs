@@ -12,7 +12,7 @@ use socket2::SockRef;
 
 use crate::waiting::wait_until;
 
-/// The kernel's number for "a FIN was sent, and nobody has acknowledged it".
+/// The kernel's number for "a FIN was sent and is not yet acknowledged".
 const TCP_FIN_WAIT1: u8 = 4;
 
 /// The family of the address that leads nowhere.

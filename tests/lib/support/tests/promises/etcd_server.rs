@@ -160,7 +160,7 @@ fn a_server_dies_with_the_process_that_started_it() {
     let (_, pid) = text.lines().find_map(|line| line.split_once("PID=")).expect("the child started an etcd");
     let stat = format!("/proc/{pid}/stat");
     wait_until("the orphan dies", || {
-        // A zombie is dead too: whether somebody collects it is up to this machine's first process.
+        // A zombie is dead too: whether it is reaped is up to this machine's first process.
         std::fs::read_to_string(&stat).map_or(true, |stat| !stat.contains("(etcd)") || stat.contains(") Z "))
     });
 }

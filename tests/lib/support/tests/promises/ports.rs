@@ -10,7 +10,7 @@ use socket2::SockRef;
 
 #[test]
 fn a_free_port_can_be_listened_on() {
-    // Somebody else may be faster now and then, but not ten times in a row.
+    // Another process may take the port first now and then, but not ten times in a row.
     assert!((0..10).any(|_| TcpListener::bind((Ipv4Addr::LOCALHOST, free_port())).is_ok()));
 }
 
