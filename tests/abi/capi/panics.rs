@@ -176,7 +176,7 @@ fn in_an_event_of_a_watcher_its_reader_is_told() {
 #[test]
 fn while_a_watcher_reads_what_it_has_missed_its_reader_is_told() {
     let event = r#"{"action":"set","node":{"key":"/missed-and-panics","value":"one","modifiedIndex":31}}"#;
-    // The first answer ends behind its event; meanwhile the store has gone on to index 40.
+    // The first response ends after its event; meanwhile the store has advanced to index 40.
     let live = Reply::etcd(200, 40, "").unfinished_chunks(["\n"]).stall_at(etcd_test_support::Place::Start);
     let server = ScriptedServer::sequence(vec![Reply::etcd(200, 30, event), live, Reply::etcd(200, 40, event)]);
     let client = Client::of(&server.endpoint());
