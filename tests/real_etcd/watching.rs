@@ -2,14 +2,14 @@
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use etcd_test_harness::capi::response::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Delete, Failure, Response, Set, Watch, Watcher};
 use etcd_test_support::{EtcdServer, Oracle, wait_until};
 
-use crate::without_v2::{removed_with, told_as};
+use crate::without_v2::{STATISTICS, removed_with, told_as};
 
 const PATIENCE_MS: i64 = 20_000;
 
@@ -335,10 +335,43 @@ fn a_quiet_watch_on_a_busy_store_outlives_the_history_and_a_restart() {
     assert_eq!(next(&watcher).value(), "second", "2400 events of others later");
 }
 
+/// Writes 2400 events that concern no watch, at most 1600 a second: a watch needs 200 ms to check the history of 1000.
+fn write_a_burst(client: &Client) {
+    let write = || {
+        for _ in 0..600 {
+            let started = Instant::now();
+            client.set("/noise", "x").expect("set");
+            thread::sleep(Duration::from_micros(2500).saturating_sub(started.elapsed()));
+        }
+    };
+    thread::scope(|scope| (0..4).for_each(|_| drop(scope.spawn(write))));
+}
+
+#[test]
+fn a_quiet_watch_outlives_a_burst_that_begins_while_it_checks_the_history() {
+    if STATISTICS.skips() {
+        return;
+    }
+    let server = EtcdServer::start();
+    let client = Client::of(&server.endpoint());
+    let watcher = client.watch("/quiet", &Watch { idle_timeout_ms: 3000, ..Watch::default() }).expect("a watcher");
+    after_registration(&server, &watcher, || client.set("/quiet", "first").expect("set"));
+    // Three watchers: the watch, its subscription to the store's index, and its check. Slow writes make a check due.
+    wait_until("the watch checks the history", || {
+        client.set("/noise", "x").expect("set");
+        thread::sleep(Duration::from_millis(30));
+        watchers_of(&server) >= 3
+    });
+    write_a_burst(&client);
+    // The last check concludes from 200 ms of silence, so it needs this time.
+    thread::sleep(Duration::from_millis(500));
+    server.restart();
+    client.set("/quiet", "second").expect("set");
+    assert_eq!(next(&watcher).value(), "second");
+}
+
 #[test]
 fn a_quiet_watch_outlives_a_burst_that_is_longer_than_the_history_and_a_restart() {
-    const WRITERS: usize = 4;
-    const EACH: usize = 600;
     let server = EtcdServer::start();
     let client = Client::of(&server.endpoint());
     let watcher = client.watch("/quiet", &Watch { idle_timeout_ms: 3000, ..Watch::default() }).expect("a watcher");
@@ -346,19 +379,11 @@ fn a_quiet_watch_outlives_a_burst_that_is_longer_than_the_history_and_a_restart(
     assert_eq!(first.value(), "first");
     // The pauses between two looks at the member must have become long: it is time itself that matters.
     thread::sleep(Duration::from_millis(8500));
-    thread::scope(|scope| {
-        for _ in 0..WRITERS {
-            scope.spawn(|| (0..EACH).for_each(|_| drop(client.set("/noise", "x").expect("set"))));
-        }
-    });
+    write_a_burst(&client);
     client.set("/quiet", "second").expect("set");
     assert_eq!(next(&watcher).value(), "second", "its stream was never broken");
     thread::sleep(Duration::from_millis(3500));
-    thread::scope(|scope| {
-        for _ in 0..WRITERS {
-            scope.spawn(|| (0..EACH).for_each(|_| drop(client.set("/noise", "x").expect("set"))));
-        }
-    });
+    write_a_burst(&client);
     thread::sleep(Duration::from_millis(500));
     server.restart();
     client.set("/quiet", "third").expect("set");

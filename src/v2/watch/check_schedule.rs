@@ -61,6 +61,10 @@ impl CheckSchedule {
         self.store.is_none() && self.opened_at.elapsed() >= SUBSCRIBE_AFTER
     }
 
+    pub fn subscription(&self) -> Option<Receiver<u64>> {
+        self.store.clone()
+    }
+
     pub fn set_subscription(&mut self, store: Option<Receiver<u64>>) {
         self.store = store;
     }

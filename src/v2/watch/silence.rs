@@ -152,7 +152,7 @@ impl SilenceMonitor<'_> {
     ) -> Option<Box<Missed>> {
         // Without a slot in time, the watch returns to checking the member and tries again later.
         let _slot = clock::timeout(HISTORY_WAIT, self.state.history_checks.acquire()).await.ok()?.ok()?;
-        let missed = Box::pin(self.find_missed_event(endpoint, position, index, body_timeout)).await;
+        let missed = Box::pin(self.search_in_time(endpoint, position, schedule, index, body_timeout)).await;
         if missed.is_some() && position.has_gap() {
             // Only the open connection can still deliver the events in the gap, so give it time in case it is just
             // slow.
@@ -160,6 +160,30 @@ impl SilenceMonitor<'_> {
         }
         schedule.record_history_check();
         missed
+    }
+
+    /// Runs `find_missed_event`, and starts again with the short wait if the store becomes busy. During the long wait,
+    /// a burst could push the position out of the history.
+    async fn search_in_time(
+        &self,
+        endpoint: &Endpoint,
+        position: &mut Position,
+        schedule: &CheckSchedule,
+        index: u64,
+        mut body_timeout: Duration,
+    ) -> Option<Box<Missed>> {
+        loop {
+            let store = schedule.subscription().filter(|_| body_timeout > BUSY_HISTORY_WAIT);
+            let becoming_busy = pin!(async {
+                let Some(mut store) = store else { return std::future::pending().await };
+                drop(store.wait_for(|reached| *reached > index).await);
+            });
+            let searching = pin!(self.find_missed_event(endpoint, position, index, body_timeout));
+            match first(searching, becoming_busy).await {
+                First::Left(missed) => return missed,
+                First::Right(()) => body_timeout = BUSY_HISTORY_WAIT,
+            }
+        }
     }
 
     /// Searches the history up to the store index `index` for an event that the watch should have received. The request
