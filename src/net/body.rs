@@ -1,4 +1,6 @@
 //! A response whose body is still arriving. It is read whole, up to the size limit, or piece by piece for a watch.
+//!
+//! Over v3, `grpc/message.rs` limits the size of a response, and `v3/decode.rs` the memory that it takes when decoded.
 
 use std::io;
 use std::sync::Arc;

@@ -1,5 +1,8 @@
 //! Go's context: a tree of cancellations and deadlines. A forked child does not touch an inherited tree, because a
 //! thread of the parent may have held its locks at the fork.
+//!
+//! `Context::cancel` wakes every call that awaits `Context::cancelled`, as `cluster/call.rs` does. For a blocking call
+//! the waker is in `lane/wakeup.rs`, which ends the thread's wait for its sockets.
 
 use std::future::Future;
 use std::sync::{Arc, OnceLock};
