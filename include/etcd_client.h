@@ -850,7 +850,7 @@ ETCD_API etcd_status etcd_config_add_endpoint(struct etcd_config *config, const 
  * empty user name means no credentials.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, a string is not UTF-8, or the user name contains a colon (RFC 7617).
- * Except after a NULL, etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+ * etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
  */
 ETCD_API
 etcd_status etcd_config_set_credentials(struct etcd_config *config,
@@ -919,8 +919,8 @@ ETCD_API etcd_status etcd_config_set_max_response_bytes(struct etcd_config *conf
  * "/v2/keys".
  *
  * ETCD_ERR_INVALID_ARGUMENT: config or prefix is NULL, or prefix is not UTF-8, is too long, or escapes the root with
- * "..". Except after a NULL, etcd_client_new then fails and reports the reason, unless a later call replaces the
- * setting.
+ * "..". Unless the argument was NULL, etcd_client_new then fails and reports the reason, unless a later call replaces
+ * the setting.
  */
 ETCD_API etcd_status etcd_config_set_keys_prefix(struct etcd_config *config, const char *prefix);
 
@@ -936,8 +936,8 @@ ETCD_API etcd_status etcd_config_set_keys_prefix(struct etcd_config *config, con
  * for the root "/team/app".
  *
  * ETCD_ERR_INVALID_ARGUMENT: config or root is NULL, or root is not UTF-8, is too long, or escapes the top level with
- * "..". Except after a NULL, etcd_client_new then fails and reports the reason, unless a later call replaces the
- * setting.
+ * "..". Unless the argument was NULL, etcd_client_new then fails and reports the reason, unless a later call replaces
+ * the setting.
  */
 ETCD_API etcd_status etcd_config_set_v3_root(struct etcd_config *config, const char *root);
 
@@ -950,8 +950,8 @@ ETCD_API etcd_status etcd_config_set_v3_root(struct etcd_config *config, const c
  * ALL_PROXY, NO_PROXY, and their lower-case forms. An entry of NO_PROXY is a name (which includes its subdomains), a
  * .name (subdomains only), an address, a network such as 10.0.0.0/8, or *. Names and addresses may have a :port.
  *
- * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or url is not an http URL. Except after a NULL, etcd_client_new then
- * fails and reports the reason, unless a later call replaces the setting. This prevents bypassing a proxy by mistake.
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or url is not an http URL. etcd_client_new then fails and reports the
+ * reason, unless a later call replaces the setting. This prevents bypassing a proxy by mistake.
  */
 ETCD_API etcd_status etcd_config_set_proxy(struct etcd_config *config, const char *url);
 
@@ -1023,8 +1023,7 @@ ETCD_API etcd_status etcd_config_set_system_roots(struct etcd_config *config, in
  * etcd_config_add_ca_file.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL; only cert_path is NULL; or a path is empty, is not UTF-8, or is PEM text
- * instead of a path. Except after a NULL, etcd_client_new then fails and reports the reason, unless a later call
- * replaces the setting.
+ * instead of a path. etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
  */
 ETCD_API
 etcd_status etcd_config_set_client_cert_files(struct etcd_config *config,
@@ -1036,8 +1035,8 @@ etcd_status etcd_config_set_client_cert_files(struct etcd_config *config,
  * is never logged.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config, cert or key is NULL; cert or key lacks the expected content or exceeds 16 MiB; or
- * the key is encrypted, has an unsupported type, or does not match the certificate. Except after a NULL,
- * etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+ * the key is encrypted, has an unsupported type, or does not match the certificate. etcd_client_new then fails and
+ * reports the reason, unless a later call replaces the setting.
  * ETCD_ERR_NO_MEMORY.
  */
 ETCD_API
@@ -1051,8 +1050,8 @@ etcd_status etcd_config_set_client_cert_pem(struct etcd_config *config,
  * Sets the DNS name or IP address that server certificates must match, instead of each endpoint's host. A DNS name is
  * also sent to the server (SNI). NULL or "" selects the endpoint's host, which is "localhost" for unixs.
  *
- * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or name is neither a DNS name nor an IP address. Except after a NULL,
- * etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or name is neither a DNS name nor an IP address. etcd_client_new then
+ * fails and reports the reason, unless a later call replaces the setting.
  */
 ETCD_API etcd_status etcd_config_set_server_name(struct etcd_config *config, const char *name);
 
@@ -1246,8 +1245,8 @@ ETCD_API void etcd_error_free(struct etcd_error *error);
  *
  * ETCD_ERR_INVALID_ARGUMENT: client is NULL, config is not a configuration, or a setter rejected a value that
  * determines the client's destination or identity, such as a URL, a proxy or a certificate. The error gives the
- * reason. A NULL string passed to a setter is not reported here, nor is one rejected endpoint or authority among
- * several, so check the status of each setter.
+ * reason. A NULL endpoint, authority, keys prefix or root is not reported here, nor is one rejected endpoint or
+ * authority among several, so check the status of each setter.
  * ETCD_ERR_TLS: a CA or client certificate file is unreadable or unusable, or a key does not match its certificate.
  * The error gives the file and the reason.
  */
@@ -2012,10 +2011,10 @@ etcd_status etcd_watcher_new(struct etcd_client *client,
  * buffered up to a limit. A reader that stays too slow gets ETCD_API_EVENT_INDEX_CLEARED (or a resync), never a gap.
  *
  * An error neither ends the watch nor loses events. The next call resumes at the same position, after a delay of up to
- * 3 seconds that prevents a busy loop while the cluster is down. Only ETCD_ERR_CLOSED, ETCD_ERR_PANIC and a watch that
- * has ended with ETCD_ERR_INTERNAL are final. Some errors recur on every call, because the watch cannot pass that
- * position: ETCD_ERR_TOO_LARGE and, without resync, ETCD_API_EVENT_INDEX_CLEARED or an event from another cluster. In
- * those cases, create a new watcher that starts after the position.
+ * 3 seconds that prevents a busy loop while the cluster is down. Only ETCD_ERR_CLOSED and ETCD_ERR_PANIC are final,
+ * and ETCD_ERR_INTERNAL if it reports that the watch has ended. Some errors recur on every call, because the watch
+ * cannot pass that position: ETCD_ERR_TOO_LARGE and, without resync, ETCD_API_EVENT_INDEX_CLEARED or an event from
+ * another cluster. In those cases, create a new watcher that starts after the position.
  *
  * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended. An event that arrived meanwhile is kept for the
  * next call.

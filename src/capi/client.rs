@@ -177,8 +177,8 @@ type Body<'a> = &'a mut dyn FnMut(&Client, Option<&Context>) -> Result<()>;
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: client is NULL, config is not a configuration, or a setter rejected a value that
 /// determines the client's destination or identity, such as a URL, a proxy or a certificate. The error gives the
-/// reason. A NULL string passed to a setter is not reported here, nor is one rejected endpoint or authority among
-/// several, so check the status of each setter.
+/// reason. A NULL endpoint, authority, keys prefix or root is not reported here, nor is one rejected endpoint or
+/// authority among several, so check the status of each setter.
 /// ETCD_ERR_TLS: a CA or client certificate file is unreadable or unusable, or a key does not match its certificate.
 /// The error gives the file and the reason.
 #[unsafe(no_mangle)]

@@ -137,7 +137,7 @@ pub unsafe extern "C" fn etcd_config_add_endpoint(config: *mut etcd_config, url:
 /// empty user name means no credentials.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, a string is not UTF-8, or the user name contains a colon (RFC 7617).
-/// Except after a NULL, etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+/// etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_credentials(
     config: *mut etcd_config,
@@ -240,8 +240,8 @@ pub unsafe extern "C" fn etcd_config_set_max_response_bytes(config: *mut etcd_co
 /// "/v2/keys".
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config or prefix is NULL, or prefix is not UTF-8, is too long, or escapes the root with
-/// "..". Except after a NULL, etcd_client_new then fails and reports the reason, unless a later call replaces the
-/// setting.
+/// "..". Unless the argument was NULL, etcd_client_new then fails and reports the reason, unless a later call replaces
+/// the setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_keys_prefix(config: *mut etcd_config, prefix: *const c_char) -> etcd_status {
     change_critical(config, Setting::KeysPrefix, !prefix.is_null(), |config| {
@@ -260,8 +260,8 @@ pub unsafe extern "C" fn etcd_config_set_keys_prefix(config: *mut etcd_config, p
 /// for the root "/team/app".
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config or root is NULL, or root is not UTF-8, is too long, or escapes the top level with
-/// "..". Except after a NULL, etcd_client_new then fails and reports the reason, unless a later call replaces the
-/// setting.
+/// "..". Unless the argument was NULL, etcd_client_new then fails and reports the reason, unless a later call replaces
+/// the setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_v3_root(config: *mut etcd_config, root: *const c_char) -> etcd_status {
     change_critical(config, Setting::V3Root, !root.is_null(), |config| config.set_v3_root(strings::text("root", root)?))
@@ -275,8 +275,8 @@ pub unsafe extern "C" fn etcd_config_set_v3_root(config: *mut etcd_config, root:
 /// ALL_PROXY, NO_PROXY, and their lower-case forms. An entry of NO_PROXY is a name (which includes its subdomains), a
 /// .name (subdomains only), an address, a network such as 10.0.0.0/8, or *. Names and addresses may have a :port.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or url is not an http URL. Except after a NULL, etcd_client_new then
-/// fails and reports the reason, unless a later call replaces the setting. This prevents bypassing a proxy by mistake.
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or url is not an http URL. etcd_client_new then fails and reports the
+/// reason, unless a later call replaces the setting. This prevents bypassing a proxy by mistake.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_proxy(config: *mut etcd_config, url: *const c_char) -> etcd_status {
     change_critical(config, Setting::Proxy, true, |config| config.set_proxy(strings::optional_text("url", url)?))

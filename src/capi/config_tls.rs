@@ -62,8 +62,7 @@ pub unsafe extern "C" fn etcd_config_set_system_roots(config: *mut etcd_config, 
 /// etcd_config_add_ca_file.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL; only cert_path is NULL; or a path is empty, is not UTF-8, or is PEM text
-/// instead of a path. Except after a NULL, etcd_client_new then fails and reports the reason, unless a later call
-/// replaces the setting.
+/// instead of a path. etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_client_cert_files(
     config: *mut etcd_config,
@@ -81,8 +80,8 @@ pub unsafe extern "C" fn etcd_config_set_client_cert_files(
 /// is never logged.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config, cert or key is NULL; cert or key lacks the expected content or exceeds 16 MiB; or
-/// the key is encrypted, has an unsupported type, or does not match the certificate. Except after a NULL,
-/// etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+/// the key is encrypted, has an unsupported type, or does not match the certificate. etcd_client_new then fails and
+/// reports the reason, unless a later call replaces the setting.
 /// ETCD_ERR_NO_MEMORY.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_client_cert_pem(
@@ -102,8 +101,8 @@ pub unsafe extern "C" fn etcd_config_set_client_cert_pem(
 /// Sets the DNS name or IP address that server certificates must match, instead of each endpoint's host. A DNS name is
 /// also sent to the server (SNI). NULL or "" selects the endpoint's host, which is "localhost" for unixs.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or name is neither a DNS name nor an IP address. Except after a NULL,
-/// etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or name is neither a DNS name nor an IP address. etcd_client_new then
+/// fails and reports the reason, unless a later call replaces the setting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_server_name(config: *mut etcd_config, name: *const c_char) -> etcd_status {
     change_critical(config, Setting::ServerName, true, |config| {

@@ -200,10 +200,10 @@ pub unsafe extern "C" fn etcd_watcher_new(
 /// buffered up to a limit. A reader that stays too slow gets ETCD_API_EVENT_INDEX_CLEARED (or a resync), never a gap.
 ///
 /// An error neither ends the watch nor loses events. The next call resumes at the same position, after a delay of up to
-/// 3 seconds that prevents a busy loop while the cluster is down. Only ETCD_ERR_CLOSED, ETCD_ERR_PANIC and a watch that
-/// has ended with ETCD_ERR_INTERNAL are final. Some errors recur on every call, because the watch cannot pass that
-/// position: ETCD_ERR_TOO_LARGE and, without resync, ETCD_API_EVENT_INDEX_CLEARED or an event from another cluster. In
-/// those cases, create a new watcher that starts after the position.
+/// 3 seconds that prevents a busy loop while the cluster is down. Only ETCD_ERR_CLOSED and ETCD_ERR_PANIC are final,
+/// and ETCD_ERR_INTERNAL if it reports that the watch has ended. Some errors recur on every call, because the watch
+/// cannot pass that position: ETCD_ERR_TOO_LARGE and, without resync, ETCD_API_EVENT_INDEX_CLEARED or an event from
+/// another cluster. In those cases, create a new watcher that starts after the position.
 ///
 /// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended. An event that arrived meanwhile is kept for the
 /// next call.

@@ -22,7 +22,8 @@ pub struct WatchTask {
 }
 
 impl WatchTask {
-    /// Runs until it is dropped. Each API's future is boxed separately, so that a watch allocates only what it needs.
+    /// Runs until it is dropped, or until the keeper of the v3 stream is gone. Each API's future is boxed separately, so
+    /// that a watch allocates only what it needs.
     pub async fn run(self) {
         let WatchTask { dispatcher, key, watched, options, events } = self;
         if dispatcher.cluster().protocol.get() != Protocol::V3 {
