@@ -1,0 +1,62 @@
+# Completion of etcdc for bash 4 and newer. It needs no bash-completion package and contacts no server.
+
+# Fills the caller's `words` with the words up to the cursor. Joins what bash splits at '=' and ':', as in --endpoints=http://a:1.
+_etcdc_read_words() {
+    local line=${COMP_LINE:0:COMP_POINT} piece word='' i
+    for ((i = 0; i <= COMP_CWORD; i++)); do
+        if [[ $line == [[:space:]]* ]]; then
+            words+=("$word")
+            word='' line=${line#"${line%%[![:space:]]*}"}
+        fi
+        piece=${line:0:${#COMP_WORDS[i]}}
+        word+=$piece line=${line:${#piece}}
+    done
+    words+=("$word")
+}
+
+_etcdc() {
+    local commands='get set mk rm ls watch members health version'
+    local options='--endpoints --timeout --cacert --cert --key --user --v3-root --json -v --verbose -h --help --version'
+    local with_file='--cacert --cert --key'
+    local with_value="$with_file --endpoints --timeout --user --v3-root --ttl --prev-value --prev-index --after --count"
+    local words=() word command='' value_of='' options_ended='' candidates=''
+    local IFS=$' \t\n'
+
+    _etcdc_read_words
+    local current=${words[${#words[@]} - 1]}
+    for word in "${words[@]:1:${#words[@]}-2}"; do
+        if [[ $value_of ]]; then
+            value_of=''
+        elif [[ $options_ended || $word != -* ]]; then
+            command=${command:-$word}
+        elif [[ $word == -- ]]; then
+            options_ended=yes
+        elif [[ " $with_value " == *" $word "* ]]; then
+            value_of=$word
+        fi
+    done
+    [[ $value_of || $options_ended || $current != --*=* ]] || value_of=${current%%=*}
+
+    case $command in
+    get) options+=' --quorum --print-value-only' ;;
+    set) options+=' --ttl --prev-value --prev-index --create --update' ;;
+    mk) options+=' --ttl' ;;
+    rm) options+=' --dir --recursive --prev-value --prev-index' ;;
+    ls) options+=' --recursive --tree --long --quorum' ;;
+    watch) options+=' --recursive --after --count --print-value-only' ;;
+    esac
+
+    # Readline's own completion of file names handles quoting and '~'.
+    if [[ $current == [\<\>]* || ${word-} == *[\<\>] ]]; then
+        compopt -o default
+    elif [[ $value_of ]]; then
+        [[ " $with_file " != *" $value_of "* ]] || compopt -o default
+    elif [[ $current == -* && ! $options_ended ]]; then
+        candidates=$options
+    elif [[ ! $command ]]; then
+        candidates=$commands
+    fi
+    mapfile -t COMPREPLY < <(compgen -W "$candidates" -- "$current")
+}
+
+complete -F _etcdc etcdc

@@ -1,0 +1,68 @@
+#compdef etcdc
+# Completion of etcdc for zsh. It contacts no server.
+
+local -a commands=(
+    'get:print the value of a key'
+    'set:set a key'
+    'mk:make a directory'
+    'rm:delete a key or directory'
+    'ls:list the keys in a directory'
+    'watch:print changes as they happen'
+    'members:list the members of the cluster'
+    'health:check the health of each member'
+    'version:print the versions of library, server and cluster'
+)
+local -a specs=(
+    '--endpoints=[connect to these URLs]:comma-separated URLs: '
+    '--timeout=[limit the time of the whole call]:seconds (0 for no limit): '
+    '--cacert=[trust only these certificate authorities]:PEM file:_files'
+    '--cert=[use this client certificate]:PEM file:_files'
+    '--key=[use this private key for the client certificate]:PEM file:_files'
+    '--user=[authenticate as this user]:etcd user: '
+    '--v3-root=[on etcd v3, work below this path]:key path: '
+    '--json[print one JSON object on each line]'
+    '*'{-v,--verbose}'[print indexes and failed endpoints; twice, every attempt]'
+    '(- : *)'{-h,--help}'[print the usage]'
+    '(- : *)--version[print the version of the library]'
+    '1:command:{_describe -t commands command commands}'
+)
+local quorum='--quorum[read through the majority]'
+local recursive='--recursive[include everything below]'
+local ttl='--ttl=[expire after this time]:seconds: '
+local -a comparisons=(
+    '(--create)--prev-value=[require this previous value]:value: '
+    '(--create)--prev-index=[require this index of the last change]:index: '
+)
+
+# The command is the first word that is neither an option nor the value of one.
+local -i i
+for ((i = 2; i < CURRENT; i++)); do
+    case $words[i] in
+    --(endpoints|timeout|cacert|cert|key|user|v3-root|ttl|prev-value|prev-index|after|count)) ((i++)) ;;
+    [^-]*) break ;;
+    esac
+done
+
+((i < CURRENT)) && case $words[i] in
+get) specs+=('2:key: ' $quorum '--print-value-only[print the value without a newline]') ;;
+set)
+    specs+=(
+        '2:key: ' '3:value (- for standard input): ' $ttl $comparisons
+        '(--update --prev-value --prev-index)--create[set only a key that does not exist]'
+        '(--create)--update[set only a key that exists]'
+    )
+    ;;
+mk) specs+=('2:directory: ' $ttl) ;;
+rm) specs+=('2:key: ' $comparisons "(--dir)$recursive" '(--recursive)--dir[delete an empty directory]') ;;
+ls) specs+=('2::directory: ' $quorum $recursive '--tree[list everything below as a tree]' '--long[list with index, TTL and value]') ;;
+watch)
+    specs+=(
+        '2:key: ' $recursive
+        '--after=[begin with the first change after this index]:index: '
+        '--count=[end after this many changes]:number of changes: '
+        '--print-value-only[print only the values]'
+    )
+    ;;
+esac
+
+_arguments -s -S $specs
