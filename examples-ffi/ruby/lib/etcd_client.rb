@@ -1,7 +1,7 @@
-# libetcd_client for Ruby: the keys, watches and members of etcd's v2 API.
+# An etcd client: keys, watches and members.
 #
-# By the ffi gem; `require "etcd_client/fiddle"` instead takes Ruby's own Fiddle, and no gem.
-require_relative "etcd_client/native_ffi" unless defined?(EtcdClient::Native)
+# It calls libetcd_client through the ffi gem, or through Fiddle where ffi is missing. `require "etcd_client/fiddle"` always uses Fiddle.
+require_relative "etcd_client/native" unless defined?(EtcdClient::Native)
 require_relative "etcd_client/error"
 require_relative "etcd_client/arguments"
 require_relative "etcd_client/context"

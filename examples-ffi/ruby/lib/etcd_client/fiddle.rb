@@ -1,3 +1,3 @@
-# As `require "etcd_client"`, without any gem: the library is called by Fiddle, which comes with Ruby.
+# Like `require "etcd_client"`, but uses Fiddle even where the ffi gem is installed.
 require_relative "native_fiddle"
 require_relative "../etcd_client"

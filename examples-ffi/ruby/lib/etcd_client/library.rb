@@ -1,17 +1,46 @@
 module EtcdClient
-  # Where the shared library is, for whichever way to call it.
+  # Finds the shared library: in ETCD_CLIENT_LIBRARY, then in the gem, then in the system.
   module Library
-    NAME = "libetcd_client.so.0".freeze
+    FOLDER, NAME = case RUBY_PLATFORM
+                   when /mingw|mswin/ then %w[bin etcd_client.dll]
+                   when /darwin/ then %w[lib libetcd_client.0.dylib]
+                   else %w[lib libetcd_client.so.0]
+                   end.map(&:freeze)
 
-    # ETCD_CLIENT_LIBRARY, or what the loader finds: with LD_LIBRARY_PATH, ldconfig and so on.
-    def self.path
-      named = ENV.fetch("ETCD_CLIENT_LIBRARY", "")
-      named.empty? ? NAME : named
-    end
+    class << self
+      def path
+        from_environment || from_gem || NAME
+      end
 
-    def self.advice(error)
-      "#{error.message}; install libetcd_client, and set ETCD_CLIENT_LIBRARY to the path of its #{NAME} " \
-        "where the loader does not look"
+      # The path of a file that came with the gem, such as "share/man/man1/etcdc.1", or nil.
+      def bundled(file)
+        # RubyGems may keep what it built during the installation in another folder of the load path.
+        [File.dirname(__dir__), *$LOAD_PATH].map { |lib| File.join(lib, "etcd_client/native", file) }.find { |path| File.exist?(path) }
+      end
+
+      # The message for a library that did not load.
+      def advice(error)
+        remedy = if from_environment
+                   "Set ETCD_CLIENT_LIBRARY to the path of a #{NAME} for #{RUBY_PLATFORM}, or unset it."
+                 elsif from_gem
+                   "Install the libetcd_client gem for #{RUBY_PLATFORM}, or set ETCD_CLIENT_LIBRARY to the path of another #{NAME}."
+                 else
+                   "Install the libetcd_client gem for #{RUBY_PLATFORM}, which contains the library, or install the library in the " \
+                     "system, or set ETCD_CLIENT_LIBRARY to its path."
+                 end
+        "cannot load #{path}: #{error.message}\n#{remedy}"
+      end
+
+      private
+
+      def from_environment
+        named = ENV.fetch("ETCD_CLIENT_LIBRARY", "")
+        named unless named.empty?
+      end
+
+      def from_gem
+        bundled(File.join(FOLDER, NAME))
+      end
     end
   end
 end

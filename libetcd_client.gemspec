@@ -1,0 +1,22 @@
+# The gem as Bundler installs it from a git URL. packaging/ruby/gem derives the platform gems from it.
+Gem::Specification.new do |spec|
+  spec.name = "libetcd_client"
+  spec.version = File.read(File.join(__dir__, "Cargo.toml"), encoding: "UTF-8")[/^version = "(.+)"/, 1]
+  spec.authors = ["The authors of libetcd_client"]
+  spec.summary = "etcd client for Ruby"
+  spec.description = "An etcd client with keys, watches, members, and errors that say whether a write happened. " \
+                     "It calls the shared library libetcd_client through the ffi gem or Fiddle."
+  spec.licenses = ["MIT", "Apache-2.0"]
+  spec.required_ruby_version = ">= 3.0"
+  spec.require_paths = ["examples-ffi/ruby/lib"]
+  spec.files = Dir.glob(["examples-ffi/ruby/{lib/**/*.rb,README.md}", "LICENSE-*"], base: __dir__)
+
+  # Older Rubies load Fiddle without this, and with it Bundler would compile a newer one for them.
+  spec.add_dependency "fiddle", "~> 1.1" if Gem::Version.new(RUBY_VERSION) >= Gem::Version.new("3.5")
+
+  unless ENV["ETCD_CLIENT_SYSTEM"] == "1"
+    spec.extensions = ["packaging/ruby/extconf.rb"]
+    spec.bindir = "packaging/ruby/exe"
+    spec.executables = ["etcdc"]
+  end
+end
