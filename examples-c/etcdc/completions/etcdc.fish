@@ -6,7 +6,10 @@ function __etcdc_command_is
     set -l words (commandline -opc)
     set -e words[1]
     while string match -q -- '-*' "$words[1]"
-        contains -- $words[1] $with_value; and set -e words[2]
+        if contains -- $words[1] $with_value
+            set -q words[2]; or return 1
+            set -e words[2]
+        end
         set -e words[1]
     end
     contains -- "$words[1]" $argv

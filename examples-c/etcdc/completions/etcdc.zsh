@@ -1,7 +1,7 @@
 #compdef etcdc
 # Completion of etcdc for zsh. It contacts no server.
 
-local -a commands=(
+local -a etcdc_commands=(
     'get:print the value of a key'
     'set:set a key'
     'mk:make a directory'
@@ -24,7 +24,7 @@ local -a specs=(
     '*'{-v,--verbose}'[print indexes and failed endpoints; twice, every attempt]'
     '(- : *)'{-h,--help}'[print the usage]'
     '(- : *)--version[print the version of the library]'
-    '1:command:{_describe -t commands command commands}'
+    '1:command: '
 )
 local quorum='--quorum[read through the majority]'
 local recursive='--recursive[include everything below]'
@@ -42,6 +42,13 @@ for ((i = 2; i < CURRENT; i++)); do
     [^-]*) break ;;
     esac
 done
+# _arguments would mistake a command's option for the command, as in: etcdc --ttl 5 set
+if ((i == CURRENT)) && [[ $PREFIX != -* ]]; then
+    _describe -t commands command etcdc_commands
+    return
+elif ((i > CURRENT)) && [[ $specs != *$words[CURRENT-1]=* ]]; then
+    return 1
+fi
 
 ((i < CURRENT)) && case $words[i] in
 get) specs+=('2:key: ' $quorum '--print-value-only[print the value without a newline]') ;;
