@@ -1,4 +1,4 @@
-/* etcdc: a command-line client for etcd (v2 API). The commands are in separate files and use only the API of etcd_client.h. */
+/* etcdc: a command-line etcd client. The commands are in separate files and use only the API of etcd_client.h. */
 #include "commands.h"
 #include "connection.h"
 #include "failure.h"
