@@ -1,0 +1,72 @@
+#!/usr/bin/env bash
+# Each shell completes exactly the commands and options in the tables of main.c and options.c.
+set -euo pipefail
+export LC_ALL=C.UTF-8
+here=$(cd "$(dirname "$0")" && pwd)
+source=$here/../../examples-c/etcdc
+
+# Lines of "COMMAND OPTION..." and of "OPTION required|no [LETTER]".
+commands=$(sed -nE 's/^ *\{"([^"]+)", command_.*"([^"]*)"\},$/\1\2/p' "$source/main.c" | sed -E 's/ ([a-z])/ --\1/g')
+options=$(sed -nE "s/^ *\{\"([^\"]+)\", ([a-z]+)_argument, NULL, ('(.)')?.*/--\1 \2 \4/p" "$source/options.c")
+help=$("$ETCDC" --help)
+
+sorted() { tr -s ' ' '\n' <<<"$1" | sort | xargs; }
+
+# Prints lines of "TYPED|CANDIDATES".
+cases() {
+    local global='' option argument letter command own
+    while read -r option argument letter; do
+        [[ $commands == *" $option "* ]] || global+=" $option ${letter:+-$letter}"
+    done <<<"$options"
+    echo "etcdc |$(sorted "$(cut -d ' ' -f 1 <<<"$commands")")"
+    echo "etcdc -|$(sorted "$global")"
+    while read -r command own; do
+        echo "etcdc $command -|$(sorted "$global $own")"
+    done <<<"$commands"
+
+    while read -r option argument letter; do
+        [ "$argument" = required ] || continue
+        # A value is not the command.
+        echo "etcdc $option get ls --tr|--tree"
+        if [[ $help == *" $option FILE "* ]]; then
+            echo "etcdc $option my|my ca.pem"
+            echo "etcdc get /a $option=ce|$option=cert.pem"
+        else
+            command=$(grep -m 1 -e " $option " <<<"$commands" || true)
+            echo "etcdc ${command%% *} $option |"
+        fi
+    done <<<"$options"
+
+    cat <<'END'
+etcdc m|members mk
+etcdc -vv --json wa|watch
+etcdc --endpoints http://127.0.0.1:1,http://127.0.0.1:2 wa|watch
+etcdc --endpoints=http://127.0.0.1:1 --timeout=1 watch --co|--count
+etcdc --user 'a b' wa|watch
+etcdc --user=m|
+etcdc --ttl |
+etcdc --ttl 5 se|set
+etcdc --recursive wa|watch
+etcdc set ls watch --t|--timeout --ttl
+etcdc get |
+etcdc set /a -- --t|
+etcdc set /a - < ce|cert.pem
+END
+}
+
+cases >"$SCRATCH/expected"
+mkdir "$SCRATCH/files"
+cd "$SCRATCH/files"
+touch 'my ca.pem' cert.pem
+failed=0
+for shell in bash zsh fish; do
+    if ! command -v $shell >/dev/null; then
+        echo "SKIPPED: etcdc: completion: $shell is missing" >&2
+    elif ! cut -d '|' -f 1 "$SCRATCH/expected" |
+        HOME=$SCRATCH timeout 60 python3 "$here/complete.py" $shell "$source/completions/etcdc.$shell" |
+        diff -U 0 --label expected --label $shell "$SCRATCH/expected" - >&2; then
+        echo "${0##*/}: $shell does not complete what etcdc accepts: update examples-c/etcdc/completions/etcdc.$shell" >&2
+        failed=1
+    fi
+done
+exit $failed
