@@ -1,0 +1,30 @@
+# Builds etcdc, and installs it with its manual page and shell completions.
+
+if(WIN32)
+    message(FATAL_ERROR "etcdc needs POSIX and does not build for Windows. Switch off ETCD_CLIENT_ETCDC.")
+endif()
+
+find_package(Threads REQUIRED)
+file(GLOB sources CONFIGURE_DEPENDS examples-c/etcdc/*.c)
+add_executable(etcdc ${sources})
+set_target_properties(etcdc PROPERTIES C_STANDARD 11 C_EXTENSIONS OFF UNITY_BUILD OFF)
+target_link_libraries(etcdc PRIVATE $<IF:$<BOOL:${ETCD_CLIENT_SHARED}>,EtcdClient::shared,EtcdClient::static> Threads::Threads m)
+
+if(NOT ETCD_CLIENT_INSTALL)
+    return()
+endif()
+
+if(ETCD_CLIENT_SHARED)
+    file(RELATIVE_PATH lib_from_bin "${CMAKE_INSTALL_FULL_BINDIR}" "${CMAKE_INSTALL_FULL_LIBDIR}")
+    if(APPLE)
+        set_property(TARGET etcdc APPEND PROPERTY INSTALL_RPATH "@loader_path/${lib_from_bin}")
+    else()
+        set_property(TARGET etcdc APPEND PROPERTY INSTALL_RPATH "$ORIGIN/${lib_from_bin}")
+    endif()
+endif()
+install(TARGETS etcdc RUNTIME ${runtime})
+install(FILES docs/man/etcdc.1 DESTINATION "${CMAKE_INSTALL_MANDIR}/man1" ${runtime})
+set(completion examples-c/etcdc/completions/etcdc)
+install(FILES ${completion}.bash DESTINATION "${CMAKE_INSTALL_DATADIR}/bash-completion/completions" RENAME etcdc ${runtime})
+install(FILES ${completion}.zsh DESTINATION "${CMAKE_INSTALL_DATADIR}/zsh/site-functions" RENAME _etcdc ${runtime})
+install(FILES ${completion}.fish DESTINATION "${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d" ${runtime})

@@ -1,0 +1,38 @@
+# Defines the two targets. Their files are in `tree`: an unpacked release, or a folder of the same layout that the build fills.
+
+set(_EtcdClient_definitions_only TRUE)
+include("${CMAKE_CURRENT_LIST_DIR}/EtcdClientConfig.cmake")
+include("${CMAKE_CURRENT_LIST_DIR}/rust-target.cmake")
+_EtcdClient_rust_target(rust_target)
+_EtcdClient_system(system "${rust_target}")
+
+# The shared library's file in lib (on Windows, the import library), and the name by which programs load it.
+if(WIN32)
+    set(shared_file ${_EtcdClient_shared_name})
+    set(soname "")
+elseif(APPLE)
+    set(shared_file libetcd_client.${PROJECT_VERSION}.dylib)
+    set(soname libetcd_client.${PROJECT_VERSION_MAJOR}.dylib)
+else()
+    set(shared_file libetcd_client.so.${PROJECT_VERSION})
+    set(soname libetcd_client.so.${PROJECT_VERSION_MAJOR})
+endif()
+set(static_file ${_EtcdClient_static_name})
+
+if(ETCD_CLIENT_PREBUILT OR NOT "$ENV{ETCD_CLIENT_PREBUILT}" STREQUAL "")
+    include("${CMAKE_CURRENT_LIST_DIR}/prebuilt.cmake")
+else()
+    include("${CMAKE_CURRENT_LIST_DIR}/cargo.cmake")
+endif()
+
+foreach(kind shared static)
+    _EtcdClient_import(${kind} "${tree}/lib/${${kind}_file}" "${tree}/bin" "${headers}" GLOBAL)
+    if(TARGET etcd_client_cargo)
+        add_dependencies(EtcdClient::${kind} etcd_client_cargo)
+    endif()
+endforeach()
+if(APPLE)
+    set_property(TARGET EtcdClient::shared PROPERTY IMPORTED_SONAME @rpath/${soname})
+elseif(soname)
+    set_property(TARGET EtcdClient::shared PROPERTY IMPORTED_SONAME ${soname})
+endif()
