@@ -10,14 +10,16 @@ LIBDIR ?= $(PREFIX)/lib
 INCLUDEDIR ?= $(PREFIX)/include
 DESTDIR ?=
 
-VERSION := $(shell sed -n 's/^version = "\(.*\)"$$/\1/p' Cargo.toml | head -n 1)
+VERSION := $(shell packaging/version)
 # The number in the SONAME, as in build.rs: the version's first number.
 SOVERSION := $(firstword $(subst ., ,$(VERSION)))
 
 TARGET := $(or $(CARGO_TARGET_DIR),target)
-SHARED := $(TARGET)/release/libetcd_client.so
-STATIC := $(TARGET)/release/libetcd_client.a
+BUILT := $(TARGET)/release
+SHARED := $(BUILT)/libetcd_client.so
+STATIC := $(BUILT)/libetcd_client.a
 STAGE := $(abspath stage)
+INTO_STAGE := DESTDIR= PREFIX=$(STAGE) LIBDIR=$(STAGE)/lib INCLUDEDIR=$(STAGE)/include
 # The target system's objcopy.
 OBJCOPY ?= objcopy
 
@@ -46,7 +48,7 @@ quickstart: staged ## use: Build the library and run a first C program on a real
 staged:
 	@scripts/install-missing gcc pkg-config
 	$(BUILD)
-	@$(MAKE) --silent install DESTDIR= PREFIX=$(STAGE) LIBDIR=$(STAGE)/lib INCLUDEDIR=$(STAGE)/include
+	@$(MAKE) --silent install-library $(INTO_STAGE)
 
 .PHONY: docs
 docs: ## use: Build the documentation site in target/docs/html (doxygen; a warning is an error)
@@ -210,12 +212,8 @@ examples: staged ## use: Compile and run every program of examples-c (under WRAP
 	PKG_CONFIG_PATH=$(STAGE)/lib/pkgconfig LD_LIBRARY_PATH=$(STAGE)/lib scripts/with-etcd $(MAKE) --no-print-directory -C examples-c --always-make run
 
 .PHONY: etcdc
-etcdc: staged ## use: Build the command-line program stage/bin/etcdc; `make install` then installs it too
-	@PKG_CONFIG_PATH=$(STAGE)/lib/pkgconfig $(MAKE) --no-print-directory -C examples-c/etcdc --always-make
-	@$(MAKE) --silent install-etcdc DESTDIR= PREFIX=$(STAGE)
-	@# The program's rpath names LIBDIR, so a LIBDIR other than PREFIX/lib needs another build.
-	@[ '$(LIBDIR)' = '$(PREFIX)/lib' ] || PKG_CONFIG_PATH=$(STAGE)/lib/pkgconfig $(MAKE) --silent -C examples-c/etcdc --always-make \
-		LIBDIR_FROM_BIN=$$(realpath --canonicalize-missing --no-symlinks --relative-to='$(PREFIX)/bin' '$(LIBDIR)')
+etcdc: staged ## use: Build the command-line program stage/bin/etcdc
+	@$(MAKE) --silent install-etcdc $(INTO_STAGE)
 
 .PHONY: check-etcdc
 check-etcdc: staged ## develop: Test etcdc against real etcds
@@ -277,27 +275,6 @@ messages: ## develop: Regenerate messages.rs, the messages of etcd v3, from etcd
 .PHONY: header
 header: ## develop: Regenerate include/etcd_client.h from src/
 	ETCD_CLIENT_WRITE_HEADER=1 cargo build
-
-.PHONY: install
-install: $(SHARED) ## use: Install to PREFIX (default /usr/local), under DESTDIR if that is set
-	install -d '$(DESTDIR)$(LIBDIR)/pkgconfig' '$(DESTDIR)$(INCLUDEDIR)'
-	@# Function names go into a separate file, where debuggers, profilers and valgrind find them. Not
-	@# beside the library, where ldconfig would take it for one.
-	install -d '$(DESTDIR)$(LIBDIR)/.debug'
-	$(OBJCOPY) --only-keep-debug $(SHARED) '$(DESTDIR)$(LIBDIR)/.debug/libetcd_client.so.$(VERSION).debug'
-	chmod 644 '$(DESTDIR)$(LIBDIR)/.debug/libetcd_client.so.$(VERSION).debug'
-	$(OBJCOPY) --strip-all --add-gnu-debuglink='$(DESTDIR)$(LIBDIR)/.debug/libetcd_client.so.$(VERSION).debug' \
-		$(SHARED) '$(DESTDIR)$(LIBDIR)/libetcd_client.so.$(VERSION)'
-	chmod 755 '$(DESTDIR)$(LIBDIR)/libetcd_client.so.$(VERSION)'
-	ln -sf libetcd_client.so.$(VERSION) '$(DESTDIR)$(LIBDIR)/libetcd_client.so.$(SOVERSION)'
-	ln -sf libetcd_client.so.$(VERSION) '$(DESTDIR)$(LIBDIR)/libetcd_client.so'
-	install -m 644 $(STATIC) '$(DESTDIR)$(LIBDIR)/libetcd_client.a'
-	install -m 644 include/*.h* '$(DESTDIR)$(INCLUDEDIR)/'
-	install -d '$(DESTDIR)$(PREFIX)/share/etcd_client'
-	install -m 644 tests/abi/c/valgrind.supp '$(DESTDIR)$(PREFIX)/share/etcd_client/valgrind.supp'
-	@# Written in terms of the prefix, which `pkg-config --define-prefix` replaces where the tree was moved.
-	sed -e 's|@PREFIX@|$(PREFIX)|' -e 's|@LIBDIR@|$(LIBDIR)|' -e 's|@INCLUDEDIR@|$(INCLUDEDIR)|' -e 's|@VERSION@|$(VERSION)|' \
-		packaging/etcd_client.pc.in | sed -e 's|^\(.*dir\)=$(PREFIX)/|\1=$${prefix}/|' >'$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client.pc'
 
 include packaging/install.mk
 

@@ -1,9 +1,13 @@
-# What `make install` installs beside the libraries and headers, how it is removed, and how both are tested.
+# What `make install` installs, how it is removed, and how both are tested.
 
 # Where find_package looks, whatever the architecture: the files are the same for all, and the same from `cargo cinstall`.
 CMAKE_DIR := $(PREFIX)/share/cmake/EtcdClient
 MAN_DIR := $(PREFIX)/share/man
-ETCDC := examples-c/etcdc/etcdc
+BASH_COMPLETIONS_DIR := $(PREFIX)/share/bash-completion/completions
+ZSH_COMPLETIONS_DIR := $(PREFIX)/share/zsh/site-functions
+FISH_COMPLETIONS_DIR := $(PREFIX)/share/fish/vendor_completions.d
+# Where etcdc finds its library: in a tree that may be moved, or beside itself in a wheel. Empty: only where the loader looks.
+ETCDC_RPATH = $(if $(filter $(PREFIX)/%,$(LIBDIR)),$$ORIGIN/../$(LIBDIR:$(PREFIX)/%=%),$(LIBDIR)):$$ORIGIN
 # EtcdClientConfig.cmake finds libraries and headers by itself where most have them; other folders are named in it.
 USUAL_LIBDIRS := $(PREFIX)/lib $(PREFIX)/lib64 $(addprefix $(PREFIX)/lib/%-linux-,gnu musl gnueabihf musleabihf)
 ifeq ($(filter $(USUAL_LIBDIRS),$(LIBDIR)),)
@@ -13,21 +17,50 @@ ifneq ($(INCLUDEDIR),$(PREFIX)/include)
 NAME_FOLDERS += -e 's|^set(_EtcdClient_include .*|set(_EtcdClient_include "$(INCLUDEDIR)")|'
 endif
 
-install: install-data
+.PHONY: install
+install: $(SHARED) ## use: Install the library, etcdc and the manual pages to PREFIX (default /usr/local), under DESTDIR if that is set
+	@$(MAKE) --no-print-directory install-built
 
-.PHONY: install-data
-install-data:
+.PHONY: install-built
+install-built: install-library install-etcdc
+	@packaging/install-manuals '$(DESTDIR)$(MAN_DIR)'
+
+.PHONY: install-library
+install-library:
+	install -d '$(DESTDIR)$(LIBDIR)/pkgconfig' '$(DESTDIR)$(INCLUDEDIR)'
+	@# Function names go into a separate file, where debuggers, profilers and valgrind find them. Not
+	@# beside the library, where ldconfig would take it for one.
+	install -d '$(DESTDIR)$(LIBDIR)/.debug'
+	$(OBJCOPY) --only-keep-debug '$(SHARED)' '$(DESTDIR)$(LIBDIR)/.debug/libetcd_client.so.$(VERSION).debug'
+	chmod 644 '$(DESTDIR)$(LIBDIR)/.debug/libetcd_client.so.$(VERSION).debug'
+	$(OBJCOPY) --strip-all --add-gnu-debuglink='$(DESTDIR)$(LIBDIR)/.debug/libetcd_client.so.$(VERSION).debug' \
+		'$(SHARED)' '$(DESTDIR)$(LIBDIR)/libetcd_client.so.$(VERSION)'
+	chmod 755 '$(DESTDIR)$(LIBDIR)/libetcd_client.so.$(VERSION)'
+	ln -sf libetcd_client.so.$(VERSION) '$(DESTDIR)$(LIBDIR)/libetcd_client.so.$(SOVERSION)'
+	ln -sf libetcd_client.so.$(VERSION) '$(DESTDIR)$(LIBDIR)/libetcd_client.so'
+	install -m 644 '$(STATIC)' '$(DESTDIR)$(LIBDIR)/libetcd_client.a'
+	install -m 644 include/*.h* '$(DESTDIR)$(INCLUDEDIR)/'
+	install -d '$(DESTDIR)$(PREFIX)/share/etcd_client'
+	install -m 644 tests/abi/c/valgrind.supp '$(DESTDIR)$(PREFIX)/share/etcd_client/valgrind.supp'
+	@# Written in terms of the prefix, which `pkg-config --define-prefix` replaces where the tree was moved.
+	sed -e 's|@PREFIX@|$(PREFIX)|' -e 's|@LIBDIR@|$(LIBDIR)|' -e 's|@INCLUDEDIR@|$(INCLUDEDIR)|' -e 's|@VERSION@|$(VERSION)|' \
+		packaging/etcd_client.pc.in | sed -e 's|^\(.*dir\)=$(PREFIX)/|\1=$${prefix}/|' >'$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client.pc'
 	install -d '$(DESTDIR)$(CMAKE_DIR)'
 	sed -e '' $(NAME_FOLDERS) packaging/cmake/EtcdClientConfig.cmake >'$(DESTDIR)$(CMAKE_DIR)/EtcdClientConfig.cmake'
 	sed 's|@VERSION@|$(VERSION)|' packaging/cmake/EtcdClientConfigVersion.cmake.in >'$(DESTDIR)$(CMAKE_DIR)/EtcdClientConfigVersion.cmake'
-	@packaging/install-manuals '$(DESTDIR)$(MAN_DIR)'
-	@# Only if `make etcdc` has built it.
-	@[ ! -e $(ETCDC) ] || $(MAKE) --no-print-directory install-etcdc
+	chmod 644 '$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client.pc' '$(DESTDIR)$(CMAKE_DIR)'/EtcdClientConfig*.cmake
 
+# Compiled here, because its rpath depends on where it is installed.
 .PHONY: install-etcdc
 install-etcdc:
-	install -D -m 755 $(ETCDC) '$(DESTDIR)$(PREFIX)/bin/etcdc'
+	install -d '$(DESTDIR)$(PREFIX)/bin'
+	$(CC) -std=c11 -O2 -Iinclude $(CPPFLAGS) $(CFLAGS) $(sort $(wildcard examples-c/etcdc/*.c)) $(LDFLAGS) '$(SHARED)' -lm -pthread \
+		$(if $(ETCDC_RPATH),-Xlinker -rpath -Xlinker '$(ETCDC_RPATH)') -o '$(DESTDIR)$(PREFIX)/bin/etcdc'
+	chmod 755 '$(DESTDIR)$(PREFIX)/bin/etcdc'
 	install -D -m 644 docs/man/etcdc.1 '$(DESTDIR)$(MAN_DIR)/man1/etcdc.1'
+	install -D -m 644 examples-c/etcdc/completions/etcdc.bash '$(DESTDIR)$(BASH_COMPLETIONS_DIR)/etcdc'
+	install -D -m 644 examples-c/etcdc/completions/etcdc.zsh '$(DESTDIR)$(ZSH_COMPLETIONS_DIR)/_etcdc'
+	install -D -m 644 examples-c/etcdc/completions/etcdc.fish '$(DESTDIR)$(FISH_COMPLETIONS_DIR)/etcdc.fish'
 
 .PHONY: uninstall
 uninstall: ## use: Remove what `make install` installed, given the same PREFIX, LIBDIR, INCLUDEDIR and DESTDIR
@@ -35,7 +68,8 @@ uninstall: ## use: Remove what `make install` installed, given the same PREFIX, 
 		'$(DESTDIR)$(LIBDIR)'/libetcd_client.so.$(SOVERSION).*.* '$(DESTDIR)$(LIBDIR)'/.debug/libetcd_client.so.$(SOVERSION).*.debug \
 		'$(DESTDIR)$(LIBDIR)/libetcd_client.a' '$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client.pc' \
 		'$(DESTDIR)$(INCLUDEDIR)/etcd_client.h' '$(DESTDIR)$(INCLUDEDIR)/etcd_client.hpp' \
-		'$(DESTDIR)$(PREFIX)/bin/etcdc' '$(DESTDIR)$(MAN_DIR)/man1/etcdc.1'
+		'$(DESTDIR)$(PREFIX)/bin/etcdc' '$(DESTDIR)$(MAN_DIR)/man1/etcdc.1' '$(DESTDIR)$(BASH_COMPLETIONS_DIR)/etcdc' \
+		'$(DESTDIR)$(ZSH_COMPLETIONS_DIR)/_etcdc' '$(DESTDIR)$(FISH_COMPLETIONS_DIR)/etcdc.fish'
 	rm -rf '$(DESTDIR)$(PREFIX)/share/etcd_client' '$(DESTDIR)$(CMAKE_DIR)'
 	@packaging/install-manuals --remove '$(DESTDIR)$(MAN_DIR)'
 	@# These may hold files of other packages.
@@ -50,7 +84,7 @@ check-installed: $(SHARED) ## release: Install into an empty prefix, and build a
 	scripts/with-etcd scripts/check-installed $(SHARED) $(STATIC)
 
 .PHONY: check-cinstall
-check-cinstall: ## release: Compare the tree of `cargo cinstall` with that of `make install`, where cargo-c is installed
+check-cinstall: $(SHARED) ## release: Compare the tree of `cargo cinstall` with that of `make install`, where cargo-c is installed
 	@scripts/install-missing gcc pkg-config
 	scripts/check-cinstall
 
