@@ -1,4 +1,4 @@
-"""libetcd_client for Python: the keys, watches and members of etcd's v2 API.
+"""An etcd client for Python, built on libetcd_client: keys, watches and members.
 
 `Client` blocks and may be used from many threads; `AsyncClient` is for asyncio. What goes wrong is raised as an `Error`, or one of
 the classes below it.

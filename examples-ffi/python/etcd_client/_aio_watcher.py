@@ -11,6 +11,7 @@ from . import errors, response
 from ._arguments import text
 from ._library import WatchFn, lib
 from ._options import watcher_options
+from ._readiness import add_reader, remove_reader
 
 _Event = Union[response.Response, errors.Error]
 
@@ -52,9 +53,9 @@ class AsyncWatcher:
 
     async def _readable(self) -> None:
         loop = asyncio.get_running_loop()
-        # A loop has one reader for a descriptor, which wakes all tasks.
+        # A loop has one reader for a queue, which wakes all tasks.
         if not self._waiting:
-            loop.add_reader(lib.etcd_queue_fd(self._queue), self._wake)
+            add_reader(loop, self._queue, self._wake)
         woken = loop.create_future()
         self._waiting.add(woken)
         try:
@@ -70,8 +71,8 @@ class AsyncWatcher:
                 woken.set_result(None)
 
     def _stop_reading(self, loop: asyncio.AbstractEventLoop) -> None:
-        if self._free.alive:  # else it was done before the descriptor was closed
-            loop.remove_reader(lib.etcd_queue_fd(self._queue))
+        if self._free.alive:  # else it was done before the queue was freed
+            remove_reader(loop, self._queue)
 
     def stop(self) -> None:
         """Ends the watch: every `next`, those of tasks that wait too, raises Closed."""

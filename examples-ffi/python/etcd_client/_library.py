@@ -1,9 +1,10 @@
-"""Finds the shared library, and tells ctypes its functions."""
+"""Tells ctypes the functions of the shared library."""
 import ctypes
-import ctypes.util
-import os
+import sys
 from ctypes import c_bool, c_char_p, c_int, c_int32, c_int64, c_size_t, c_uint32, c_uint64, c_void_p
 from typing import Any
+
+from ._loader import load
 
 FutureFn = ctypes.CFUNCTYPE(None, c_void_p, c_void_p)
 WatchFn = ctypes.CFUNCTYPE(None, c_void_p, c_void_p, c_void_p)
@@ -121,23 +122,12 @@ _SIGNATURES: "dict[str, tuple[Any, ...]]" = {
     "etcd_queue_fd": (c_int32, c_void_p),
     "etcd_queue_poll": (c_int32, c_void_p, c_int64, c_int32),
 }
-
-
-def _load() -> ctypes.CDLL:
-    """ETCD_CLIENT_LIBRARY, or what the loader finds: with LD_LIBRARY_PATH, ldconfig and so on."""
-    named = os.environ.get("ETCD_CLIENT_LIBRARY")
-    if named:
-        return ctypes.CDLL(named)
-    name = "libetcd_client.so.0"
-    try:
-        return ctypes.CDLL(name)
-    except OSError as error:
-        raise ImportError(
-            f"{error}; install libetcd_client, and set ETCD_CLIENT_LIBRARY to the path of its {name} where the loader does not look"
-        ) from error
-
+if sys.platform == "win32":
+    _SIGNATURES["etcd_queue_handle"] = (c_void_p, c_void_p)
 
 # ctypes.CDLL, not PyDLL: the interpreter's lock is released during every call.
-lib = _load()
+lib = load()
 for _name, (_result, *_arguments) in _SIGNATURES.items():
+    if not hasattr(lib, _name):
+        raise ImportError(f"{lib._name} has no {_name}; install a libetcd_client that is at least as new as this package")
     getattr(lib, _name).restype, getattr(lib, _name).argtypes = _result, _arguments

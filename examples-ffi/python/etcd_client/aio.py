@@ -1,11 +1,12 @@
 """The client for asyncio: everything runs on the loop's own thread.
 
-The descriptor of the library's queue stands in the loop, and callbacks run inside etcd_queue_poll, between the loop's tasks. No
+The loop watches the library's queue, and callbacks run inside etcd_queue_poll, between the loop's tasks. No
 thread of the library ever calls Python.
 """
 from __future__ import annotations
 
 import asyncio
+import functools
 import itertools
 import warnings
 
@@ -14,6 +15,7 @@ from typing import Any, Optional, TypeVar
 from ._aio_watcher import AsyncWatcher
 from ._config import Endpoints, new_client
 from ._library import FutureFn, lib
+from ._readiness import add_reader, remove_reader
 from ._request import Request
 from ._requests import Requests, Value
 from .client import DEFAULT_ENDPOINT
@@ -66,7 +68,7 @@ class AsyncClient:
         # C has only its address: without this reference Python would free it.
         self._on_ready = FutureFn(self._ready)
         self._queue = lib.etcd_queue_new()
-        self._loop.add_reader(lib.etcd_queue_fd(self._queue), lib.etcd_queue_poll, self._queue, 0, 0)
+        add_reader(self._loop, self._queue, functools.partial(lib.etcd_queue_poll, self._queue, 0, 0))
         self._closed = False
 
     async def close(self) -> None:
@@ -78,7 +80,7 @@ class AsyncClient:
         await asyncio.to_thread(lib.etcd_client_close, self._handle, 0, None)
         while lib.etcd_queue_poll(self._queue, 0, 0) > 0:
             pass
-        self._loop.remove_reader(lib.etcd_queue_fd(self._queue))
+        remove_reader(self._loop, self._queue)
         lib.etcd_queue_free(self._queue)
         lib.etcd_client_free(self._handle)
 

@@ -170,7 +170,7 @@ class Client:
     @property
     def protocol(self) -> int:
         """The API of etcd that the client speaks: 2 or 3, and 0 as long as no call has found out."""
-        return lib.etcd_client_protocol(self._handle)
+        return int(lib.etcd_client_protocol(self._handle))
 
     @property
     def endpoints(self) -> tuple[str, ...]:

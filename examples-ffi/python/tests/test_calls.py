@@ -1,4 +1,3 @@
-import os
 import signal
 import subprocess
 import sys
@@ -88,6 +87,8 @@ class Calls(ClusterTest):
         self._interrupted("client.watch('/a').next()")
 
     def _interrupted(self, call):
+        if sys.platform == "win32":
+            self.skipTest("Windows cannot send Ctrl-C to one process")
         server = self.silent_server()
         # A program that was started in the background may ignore Ctrl-C from the start.
         handled = "import signal; signal.signal(signal.SIGINT, signal.default_int_handler)"
@@ -100,11 +101,6 @@ class Calls(ClusterTest):
 
 
 class Library(unittest.TestCase):
-    def test_a_library_that_is_not_there_is_named(self):
-        environment = {**os.environ, "ETCD_CLIENT_LIBRARY": "/not/there.so"}
-        child = subprocess.run([sys.executable, "-c", "import etcd_client"], env=environment, capture_output=True)
-        self.assertIn(b"/not/there.so", child.stderr)
-
     def test_the_number_is_that_of_the_text(self):
         major, minor, patch = map(int, etcd_client.library_version().split("."))
         self.assertEqual(major << 16 | minor << 8 | patch, etcd_client.library_version_number())

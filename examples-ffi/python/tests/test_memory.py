@@ -1,7 +1,6 @@
 import asyncio
 import gc
 import os
-import resource
 import unittest
 
 import etcd_client
@@ -17,7 +16,7 @@ ROUNDS = 4
 def resident():
     """In KiB."""
     with open("/proc/self/statm") as statm:
-        return int(statm.read().split()[1]) * resource.getpagesize() // 1024
+        return int(statm.read().split()[1]) * os.sysconf("SC_PAGE_SIZE") // 1024
 
 
 @unittest.skipUnless(os.path.exists("/proc/self/statm"), "no /proc here")

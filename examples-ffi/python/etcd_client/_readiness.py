@@ -1,0 +1,20 @@
+"""asyncio's add_reader and remove_reader for a queue of the library."""
+import sys
+
+__all__ = ["add_reader", "remove_reader"]
+
+if sys.platform == "win32":
+    from ._readiness_windows import add_reader, remove_reader
+else:
+    from asyncio import AbstractEventLoop
+    from typing import Callable
+
+    from ._library import lib
+
+    def add_reader(loop: AbstractEventLoop, queue: int, callback: Callable[[], object]) -> None:
+        """Has the loop call `callback` again and again while the queue has something pending."""
+        loop.add_reader(lib.etcd_queue_fd(queue), callback)
+
+    def remove_reader(loop: AbstractEventLoop, queue: int) -> None:
+        """Call this before the queue is freed. Does nothing if it has no reader."""
+        loop.remove_reader(lib.etcd_queue_fd(queue))

@@ -1,0 +1,60 @@
+"""Where the package looks for the library. Each test imports a copy of the package in a new process."""
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+import etcd_client
+
+NAME = "libetcd_client.so.0"
+
+
+def library_in(maps: str) -> Path:
+    (path,) = {line.split(maxsplit=5)[5] for line in maps.splitlines() if "/libetcd_client.so" in line}
+    return Path(path)
+
+
+@unittest.skipUnless(sys.platform == "linux", "reads /proc")
+class Loader(unittest.TestCase):
+    def setUp(self) -> None:
+        self.folder = Path(tempfile.mkdtemp()).resolve()
+        self.addCleanup(shutil.rmtree, self.folder)
+        shutil.copytree(Path(etcd_client.__file__).parent, self.folder / "etcd_client")
+        self.named, self.bundled, self.system = (self.folder / place / NAME for place in ("named", "etcd_client", "system"))
+        for copy in self.named, self.bundled, self.system:
+            copy.parent.mkdir(exist_ok=True)
+            shutil.copy(library_in(Path("/proc/self/maps").read_text()), copy)
+
+    def run_import(self, named: str = "") -> "subprocess.CompletedProcess[str]":
+        environment = {**os.environ, "ETCD_CLIENT_LIBRARY": named, "LD_LIBRARY_PATH": str(self.system.parent)}
+        command = [sys.executable, "-c", "import etcd_client; print(open('/proc/self/maps').read())"]
+        return subprocess.run(command, cwd=self.folder, env=environment, capture_output=True, text=True, check=False)
+
+    def test_the_variable_comes_first(self) -> None:
+        self.assertEqual(self.named, library_in(self.run_import(str(self.named)).stdout))
+
+    def test_the_bundled_library_comes_second(self) -> None:
+        self.assertEqual(self.bundled, library_in(self.run_import().stdout))
+
+    def test_the_system_comes_last(self) -> None:
+        self.bundled.unlink()
+        self.assertEqual(self.system, library_in(self.run_import().stdout))
+
+    def test_a_wrong_variable_is_an_error(self) -> None:
+        self.assertRegex(self.run_import("/not/there.so").stderr, "OSError: .*ETCD_CLIENT_LIBRARY.*/not/there.so")
+
+    def test_a_damaged_bundled_library_is_an_error(self) -> None:
+        self.bundled.write_bytes(b"")
+        self.assertRegex(self.run_import().stderr, "ImportError: .*reinstall")
+
+    def test_a_missing_function_is_named(self) -> None:
+        self.assertRegex(self.run_import("libc.so.6").stderr, "ImportError: libc.so.6 has no etcd_version")
+
+    def test_without_a_library_the_error_says_what_to_do(self) -> None:
+        self.bundled.unlink()
+        # An empty file, because without one the loader would go on to a library that is installed on this machine.
+        self.system.write_bytes(b"")
+        self.assertRegex(self.run_import().stderr, "ImportError: .*install a wheel.*ETCD_CLIENT_LIBRARY")
