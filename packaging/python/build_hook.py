@@ -21,7 +21,6 @@ ETCDC_DATA = (
     "share/zsh/site-functions/_etcdc",
     "share/fish/vendor_completions.d/etcdc.fish",
 )
-ALTERNATIVES = "Install a wheel of a release, or set ETCD_CLIENT_SYSTEM=1 to use a libetcd_client that is already installed."
 
 
 class BundleLibrary(BuildHookInterface):  # type: ignore[type-arg]  # not generic in Hatchling 1.12
@@ -37,14 +36,14 @@ class BundleLibrary(BuildHookInterface):  # type: ignore[type-arg]  # not generi
 
     def _make_tree(self) -> Path:
         if sys.platform != "linux":
-            sys.exit(f"This package can build its library only on Linux. {ALTERNATIVES}")
+            sys.exit("libetcd_client: pip can build the library only on Linux. Install a wheel, or set ETCD_CLIENT_SYSTEM=1.")
         # An attribute, so that the folder stays until the wheel is written.
         self._work = tempfile.TemporaryDirectory(prefix="etcd-wheel.")
         tree = Path(self._work.name, "tree")
         try:
             subprocess.run([Path(self.root, "packaging/tree"), tree], check=True)
         except subprocess.CalledProcessError:
-            sys.exit(f"The library was not built, for the reason above. {ALTERNATIVES}")
+            sys.exit("libetcd_client: there is no library to put into the package, for the reason above.")
         return tree
 
     def _files(self, tree: Path, platform: str) -> dict[Path, str]:
