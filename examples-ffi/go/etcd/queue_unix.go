@@ -1,3 +1,5 @@
+//go:build unix
+
 package etcd
 
 // #include <etcd_client.h>
