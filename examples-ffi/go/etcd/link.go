@@ -1,0 +1,4 @@
+package etcd
+
+// #cgo pkg-config: etcd_client
+import "C"
