@@ -36,6 +36,7 @@ if(cross_target AND NOT cross_target MATCHES "-apple-|-msvc$")
     # Only the flags that describe the target: the project's warnings and sanitizers are not meant for the crates.
     separate_arguments(cross_flags NATIVE_COMMAND "${CMAKE_C_COMPILER_ARG1} ${CMAKE_C_FLAGS} ${CMAKE_SHARED_LINKER_FLAGS}")
     list(FILTER cross_flags INCLUDE REGEX "^(-m|--sysroot=|--target=|-fuse-ld=)")
+    list(REMOVE_ITEM cross_flags -mllvm)
     foreach(option TARGET EXTERNAL_TOOLCHAIN)
         if(CMAKE_C_COMPILER_${option} AND CMAKE_C_COMPILE_OPTIONS_${option})
             list(APPEND cross_flags "${CMAKE_C_COMPILE_OPTIONS_${option}}${CMAKE_C_COMPILER_${option}}")
