@@ -71,11 +71,12 @@ test: ## develop: Install what the tests need and run them all: the seven parts 
 	@$(MAKE) --no-print-directory test-c
 	@$(MAKE) --no-print-directory $(TWO_AT_ONCE) test-docs test-cpp
 	@$(MAKE) --no-print-directory test-languages
-	@$(MAKE) --no-print-directory test-packages
+	@$(MAKE) --no-print-directory test-installed
 
 .PHONY: lint
-lint: ## develop: Check the Rust code with rustfmt and clippy
-	@scripts/install-missing gcc
+lint: ## develop: Check the Rust code with rustfmt and clippy, and the packaging scripts with shellcheck, ruff and mypy
+	@scripts/install-missing gcc shellcheck python3 python3-venv ruby
+	scripts/lint-packaging
 	cargo fmt --all --check
 	cargo clippy --workspace --all-targets -- -D warnings
 
@@ -114,17 +115,15 @@ test-languages: ## develop: Test the Go, Ruby and Python packages, and run the s
 	@scripts/install-missing go ruby python3
 	@$(MAKE) --no-print-directory --jobs=1 examples-ffi scenarios
 
-# Builds etcdc first, so that it is among the installed files.
-.PHONY: test-packages
-test-packages: etcdc ## develop: Check the release build: installation, ABI, programs of 0.1.0, cost of a call, size, packages, licences
-	@scripts/install-missing etcd g++ valgrind go ruby python3
+.PHONY: test-installed
+test-installed: etcdc ## develop: Check the optimised build: installation, ABI, programs of 0.1.0, cost of a call, size, the short form of test-packages
+	@scripts/install-missing etcd g++ valgrind go ruby python3 python3-venv cmake git
+	@scripts/install-missing meson abidw debhelper || true
 	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing strace || true
-	@$(MAKE) --no-print-directory --jobs=1 check-installed check-abi check-cinstall
+	@$(MAKE) --no-print-directory $(TWO_AT_ONCE) test-packages-short check-installed check-abi check-cinstall
 	scripts/check-released $(STAGE) short
 	scripts/check-counts
 	scripts/check-size $(SHARED)
-	@scripts/install-missing debhelper lintian || true
-	@scripts/with-etcd scripts/check-packages $(TARGET)/release
 	@packaging/cargo-deny
 	@# Only the tests' build of the library may panic on demand (the feature test-faults).
 	! grep -q 'a fault that a test asked for' $(SHARED)
@@ -217,7 +216,7 @@ etcdc: staged ## use: Build the command-line program stage/bin/etcdc
 
 .PHONY: check-etcdc
 check-etcdc: staged ## develop: Test etcdc against real etcds
-	@scripts/install-missing etcd gcc clang valgrind python3 openssl mandoc
+	@scripts/install-missing etcd gcc clang valgrind python3 openssl mandoc zsh fish
 	scripts/check-etcdc $(STAGE)
 
 .PHONY: examples-ffi

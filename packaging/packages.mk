@@ -1,21 +1,34 @@
-# Packages and tarballs: docs/packaging.md.
+# The packages of a release: docs/packaging.md.
 
-TARGET_TRIPLE ?= $(shell rustc -vV | sed -n 's/^host: //p')
+.PHONY: release
+release: ## release: Write every package into target/dist; settings: SIGNING_KEY, RELEASE_URL, GO_MODULE (20 minutes)
+	@scripts/install-missing git ruby $(if $(SIGNING_KEY),gpg)
+	@# A wrong key should not show only after the builds.
+	@[ -z "$${SIGNING_KEY:-}" ] || gpg --list-secret-keys -- "$$SIGNING_KEY" >/dev/null || \
+		{ echo "GnuPG has no secret key '$$SIGNING_KEY'. Set SIGNING_KEY to one of 'gpg --list-secret-keys'." >&2; exit 1; }
+	@$(MAKE) --no-print-directory binaries SYSTEMS='$(ALL_SYSTEMS)'
+	@$(MAKE) --no-print-directory deb
+	packaging/release/pack
 
 .PHONY: deb
 deb: ## release: Build the Debian packages into target/deb
 	@scripts/install-missing gcc pkg-config python3 debhelper
-	packaging/deb $(TARGET)/deb
+	rm -rf target/deb
+	packaging/deb target/deb
 
-.PHONY: dist
-dist: ## release: Build the tarball, its bill of materials and checksums into target/dist, for TARGET_TRIPLE (this machine's)
-	@scripts/install-missing gcc pkg-config python3
-	packaging/dist --target $(TARGET_TRIPLE) $(TARGET)/dist
+.PHONY: test-packages
+test-packages: $(if $(RELEASE),,release) ## release: Install and use every package in fresh roots, as root; RELEASE=FOLDER skips the build
+	@scripts/install-missing etcd gcc g++ pkg-config cmake ninja git go ruby python3 python3-venv gpg file lintian debhelper mmdebstrap \
+		musl-gcc aarch64-linux-gnu-gcc qemu-aarch64 mingw wine valgrind strace
+	scripts/with-etcd tests/packages/run '$(or $(RELEASE),target/dist)' $(PARTS)
+
+.PHONY: test-packages-short
+test-packages-short: $(SHARED)
+	scripts/with-etcd tests/packages/short $(BUILT)
 
 .PHONY: reproduce
-reproduce: ## release: Build packages and tarball twice from source, once offline, then compare and use them (10 minutes)
-	@scripts/install-missing gcc pkg-config python3 python3-venv debhelper lintian $(if $(ETCD_ENDPOINTS),,etcd)
-	scripts/with-etcd scripts/reproduce-packages
+reproduce: $(if $(RELEASE),,release) ## release: Make the release again from its source tarball, offline and elsewhere, and compare
+	tests/packages/reproduce '$(or $(RELEASE),target/dist)'
 
 .PHONY: deny
 deny: ## release: Check the licences, versions and sources of all crates by cargo-deny

@@ -1,32 +1,23 @@
-# Builds for other systems than this one: docs/targets.md. Each leaves a tree in the shape of `make install` in
-# target/TRIPLE/stage, and is reported as skipped where its tools cannot be installed.
+# The binaries of a release, and the C tests on each of their systems: docs/targets.md.
+
+ALL_SYSTEMS = $(shell . packaging/release/systems.sh && echo "$${systems[*]}")
+SYSTEMS ?= $(ALL_SYSTEMS)
+# Most of a build is the optimiser, which uses one processor.
+IN_PARALLEL := xargs --max-args=1 --max-procs=$$(nproc)
+
+.PHONY: binaries
+binaries: ## release: Build for SYSTEMS (all five) into target/systems/SYSTEM/tree
+	@packaging/release/tools $(SYSTEMS) >/dev/null
+	$(IN_PARALLEL) packaging/release/build <<<'$(SYSTEMS)'
 
 .PHONY: targets
-targets: ## release: Build for all four systems below, and run the C programs on them (10 minutes)
-	@$(MAKE) --no-print-directory windows
-	@$(MAKE) --no-print-directory musl
-	@$(MAKE) --no-print-directory aarch64
-	@$(MAKE) --no-print-directory portable
+targets: binaries ## release: Build for SYSTEMS, and run the C tests there (qemu, wine); type-check for macOS, FreeBSD and MSVC
+	@$(if $(ETCD_ENDPOINTS),,scripts/install-missing etcd)
+	@for system in $(SYSTEMS); do scripts/with-etcd scripts/targets/run target/systems/$$system/tree; done
 	@scripts/targets/types
-
-.PHONY: windows
-windows: ## release: Build the DLL for Windows by mingw, and run the C programs under wine
-	@scripts/targets/windows
 
 .PHONY: windows-unit-tests
 windows-unit-tests: ## release: Run the Rust unit tests under wine
 	@scripts/install-missing mingw wine
-	@scripts/targets/rust-target x86_64-pc-windows-gnu
+	@scripts/rust-target x86_64-pc-windows-gnu
 	CARGO_TARGET_X86_64_PC_WINDOWS_GNU_RUNNER=$(CURDIR)/scripts/targets/wine cargo test --lib --target x86_64-pc-windows-gnu
-
-.PHONY: musl
-musl: ## release: Build for musl (Alpine, static programs), and run the C programs there
-	@scripts/targets/musl
-
-.PHONY: aarch64
-aarch64: ## release: Build for 64-bit ARM, and run C programs under qemu
-	@scripts/targets/aarch64
-
-.PHONY: portable
-portable: ## release: Build for old Linux systems (glibc 2.17), and check that nothing newer is required
-	@scripts/targets/portable

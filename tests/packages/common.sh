@@ -31,11 +31,16 @@ unpack_release() {
     echo "$work/$name"
 }
 
+# Prints the rows of the README's table: the tool, a tab, the command.
+readme_rows() {
+    sed -n '/^| your tool/,/^$/p' "${README:-$repository/README.md}" | awk -F ' *[|] *' 'NR > 2 && NF { print $2 "\t" $3 }'
+}
+
 # readme_command TOOL: prints the command in that row of the README's table, with file:///clone as the URL.
 # The row is noted in the file $README_ROWS_RUN, by which `run` finds rows without a test.
 readme_command() {
     local cell
-    cell=$(awk -F ' *[|] *' -v tool="$1" '/^[|] your tool/, /^$/ { if ($2 == tool) print $3 }' "${README:-$repository/README.md}")
+    cell=$(readme_rows | awk -F '\t' -v tool="$1" '$1 == tool { print $2 }')
     [ -n "$cell" ] || fail "the README's table has no row for $1"
     echo "$1" >>"${README_ROWS_RUN:-/dev/null}"
     awk -F '`' '{ for (span = 2; span < NF; span += 2) print $span }' <<<"$cell" | sed 's|\bURL\b|file:///clone|'

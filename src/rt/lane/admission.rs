@@ -25,6 +25,7 @@ const MIN_DECAY: Duration = Duration::from_nanos(500);
 
 /// A call that has waited this long releases its slot, because it is not using a processor. A lower value would also
 /// catch calls that only wait to be scheduled, and admit more calls when there are already too many.
+#[cfg(unix)]
 pub const SLOW_AFTER: Duration = Duration::from_millis(5);
 
 /// No call waits longer than this for admission.

@@ -1,4 +1,4 @@
-"""tests/packages/bill_of_materials.py FILE
+"""tests/packages/release/bill_of_materials.py FILE
 
 The bill of materials has what CycloneDX 1.5 requires, and of each crate of the library name, version, licence and checksum.
 """
@@ -10,7 +10,7 @@ import subprocess
 import sys
 
 bill = json.loads(pathlib.Path(sys.argv[1]).read_text())
-root = pathlib.Path(__file__).resolve().parent.parent.parent
+root = pathlib.Path(__file__).resolve().parents[3]
 
 
 def require(condition: bool, promise: str) -> None:
@@ -45,7 +45,8 @@ depended_on = {reference for entry in bill["dependencies"] for reference in entr
 require(set(references) - depended_on == {own["bom-ref"]}, "something depends on each component")
 
 # Cargo.toml's own list is the one thing that was not asked through packaging/crates.py.
-tree = subprocess.run(["cargo", "tree", "--locked", "--edges=normal", "--depth=1", "--prefix=none", "--format={p}"],
+target = own["properties"][0]["value"]
+tree = subprocess.run(["cargo", "tree", "--locked", f"--target={target}", "--edges=normal", "--depth=1", "--prefix=none", "--format={p}"],
                       check=True, stdout=subprocess.PIPE, text=True, cwd=root).stdout
 direct = {"pkg:cargo/{}@{}".format(*line.replace(" v", " ").split()[:2]) for line in tree.splitlines()}
 require(direct <= set(references), f"each direct dependency is in it: {direct - set(references)} is not")
