@@ -1,3 +1,4 @@
 project('use', 'c')
 
-executable('use', '/tests/use.c', dependencies: dependency('etcd_client', version: '>=0.2'), install: true)
+etcd_client = dependency('etcd_client', version: '>=0.2')
+executable('use', '/tests/use.c', dependencies: etcd_client, install: true)
