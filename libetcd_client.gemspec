@@ -9,6 +9,7 @@ Gem::Specification.new do |spec|
   spec.licenses = ["MIT", "Apache-2.0"]
   spec.required_ruby_version = ">= 3.0"
   spec.require_paths = ["examples-ffi/ruby/lib"]
+  spec.rdoc_options = ["--exclude", "etcd_client/native/"]
   spec.files = Dir.glob(["examples-ffi/ruby/{lib/**/*.rb,README.md}", "LICENSE-*"], base: __dir__)
 
   # Older Rubies load Fiddle without this, and with it Bundler would compile a newer one for them.
