@@ -9,7 +9,7 @@ PACKAGE_libuv := libuv
 PACKAGE_libevent := libevent_core
 PACKAGE_glib := glib-2.0
 
-# `make windows` at the top of the source tree runs the Windows example.
+# `make targets` at the top of the source tree runs the Windows example.
 SOURCES := $(filter-out loops/windows.c,$(wildcard *.c loops/*.c))
 is_missing = $(if $(PACKAGE_$(notdir $1)),$(shell pkg-config --exists $(PACKAGE_$(notdir $1)) || echo $1))
 SKIPPED := $(foreach program,$(basename $(SOURCES)),$(call is_missing,$(program)))

@@ -51,7 +51,7 @@ def page_of_section(section, members, names, date, version):
 
     lines = beginning(section.page, 3, date, version)
     lines += [f".Nm {function.name}" + " ," * (function is not functions[-1]) for function in functions]
-    lines += [f".Nd {section.does}", ".Sh LIBRARY", "etcd v2 client", ".Pq libetcd_client, -letcd_client"]
+    lines += [f".Nd {section.does}", ".Sh LIBRARY", "etcd client", ".Pq libetcd_client, -letcd_client"]
     lines += [".Sh SYNOPSIS", ".In etcd_client.h"]
     for callback in (member for member in types if member.kind == "callback"):
         lines += type_synopsis(callback)
