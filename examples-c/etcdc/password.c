@@ -1,4 +1,4 @@
-#define _DEFAULT_SOURCE /* explicit_bzero */
+#define _POSIX_C_SOURCE 200809L
 
 #include "password.h"
 
@@ -75,6 +75,6 @@ char *ask_password(const char *user)
 
 void forget_password(char *password)
 {
-    explicit_bzero(password, strlen(password));
+    for (volatile char *byte = password; *byte != '\0'; byte++) *byte = '\0'; /* glibc 2.17 lacks explicit_bzero */
     free(password);
 }
