@@ -24,7 +24,7 @@ INTO_STAGE := DESTDIR= PREFIX=$(STAGE) LIBDIR=$(STAGE)/lib INCLUDEDIR=$(STAGE)/i
 OBJCOPY ?= objcopy
 
 # Without the rlib: only the tests need it, and it turns link-time optimisation off.
-BUILD = cargo rustc --release --lib --crate-type cdylib,staticlib -- $$(packaging/profile-flags)
+BUILD = cargo rustc --release --locked --lib --crate-type cdylib,staticlib -- $$(packaging/profile-flags)
 
 MEMCHECK := valgrind --quiet --leak-check=full --show-leak-kinds=definite,indirect,possible \
 	--errors-for-leak-kinds=definite,indirect,possible --error-exitcode=99 --suppressions=tests/abi/c/valgrind.supp
@@ -43,6 +43,10 @@ help: ## use: Show this list
 quickstart: staged ## use: Build the library and run a first C program on a real etcd (on ETCD_ENDPOINTS if set)
 	@$(if $(ETCD_ENDPOINTS),,scripts/install-missing etcd)
 	@scripts/with-etcd scripts/quickstart $(STAGE)
+
+.PHONY: build
+build: ## use: Build the shared and the static library into target/release
+	$(BUILD)
 
 .PHONY: staged
 staged:
