@@ -37,7 +37,7 @@ class Watcher:
         """Waits for the next event. After DeadlineExceeded or Canceled no event is lost: the next call gets it."""
         if threading.current_thread() is not threading.main_thread():
             return self._next(context, timeout)
-        began = time.monotonic()
+        began = time.perf_counter()  # monotonic() has steps of 16 ms on Windows
         whole = Context(context, timeout=timeout)
         while True:
             try:
@@ -45,7 +45,7 @@ class Watcher:
             except (Canceled, DeadlineExceeded):
                 ended = whole.error
                 if ended is not None:
-                    raise self._after(ended, time.monotonic() - began) from None
+                    raise self._after(ended, time.perf_counter() - began) from None
 
     def _next(self, context: Optional[Context], timeout: Optional[float]) -> response.Response:
         handle, error = c_void_p(), c_void_p()

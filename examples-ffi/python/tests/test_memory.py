@@ -19,7 +19,7 @@ def resident():
         return int(statm.read().split()[1]) * os.sysconf("SC_PAGE_SIZE") // 1024
 
 
-@unittest.skipUnless(os.path.exists("/proc/self/statm"), "no /proc here")
+@unittest.skipUnless(os.name == "posix" and os.path.exists("/proc/self/statm"), "no /proc here")
 class Memory(ClusterTest):
     def check_that_nothing_stays(self, work):
         grown = []

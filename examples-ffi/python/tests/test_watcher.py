@@ -49,11 +49,11 @@ class Watches(ClusterTest):
                         options["timeout"] = 0.25
                     elif how == "cancel":
                         threading.Timer(0.25, context.cancel).start()
-                    began = time.monotonic()
+                    began = time.perf_counter()
                     with self.assertRaises(etcd_client.Canceled if how == "cancel" else etcd_client.DeadlineExceeded) as raised:
                         Call(watcher.next, **options).result() if in_thread else watcher.next(**options)
                     told = re.search(r"after (\d+) ms of waiting for an event of " + self.key, str(raised.exception))
-                    self.assertTrue(240 <= int(told[1]) <= (time.monotonic() - began) * 1000, str(raised.exception))
+                    self.assertTrue(240 <= int(told[1]) <= (time.perf_counter() - began) * 1000, str(raised.exception))
 
     def test_stop_wakes_the_reader(self):
         watcher = self.client().watch(self.key)
