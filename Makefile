@@ -121,7 +121,7 @@ test-languages: ## develop: Test the Go, Ruby and Python packages, and run the s
 
 .PHONY: test-installed
 test-installed: etcdc ## develop: Check the optimised build: installation, ABI, programs of 0.1.0, cost of a call, size, the short form of test-packages
-	@scripts/install-missing etcd g++ valgrind go ruby python3 python3-venv cmake git
+	@scripts/install-missing etcd g++ valgrind go ruby python3 python3-venv cmake git file
 	@scripts/install-missing meson abidw debhelper || true
 	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing strace || true
 	@$(MAKE) --no-print-directory $(TWO_AT_ONCE) test-packages-short check-installed check-abi check-cinstall

@@ -6,7 +6,8 @@ from functools import cache
 from documents import ROOT, blocks_of
 
 # Where variables of the environment are read.
-SOURCES = ["Makefile", "build.rs", "scripts/*", "examples-c/**/*.[ch]", "tests/**/*.rs", "tests/**/*.[ch]", "benches/**/*"]
+SOURCES = ["CMakeLists.txt", "packaging/cmake/*",
+           "Makefile", "build.rs", "scripts/*", "examples-c/**/*.[ch]", "tests/**/*.rs", "tests/**/*.[ch]", "benches/**/*"]
 # Names that are no call: the pkg-config package and the crate.
 NOT_OF_THE_API = {"etcd_client"}
 

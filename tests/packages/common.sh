@@ -33,7 +33,7 @@ unpack_release() {
 
 # Prints the rows of the README's table: the tool, a tab, the command.
 readme_rows() {
-    sed -n '/^| your tool/,/^$/p' "${README:-$repository/README.md}" | awk -F ' *[|] *' 'NR > 2 && NF { print $2 "\t" $3 }'
+    sed -n '/^| your tool/,/^$/p' "$repository/README.md" | awk -F ' *[|] *' 'NR > 2 && NF { print $2 "\t" $3 }'
 }
 
 # readme_command TOOL: prints the command in that row of the README's table, with file:///clone as the URL.
