@@ -4,7 +4,7 @@ import ctypes.util
 import os
 import sys
 
-_NAME = "etcd_client.dll" if sys.platform == "win32" else "libetcd_client.so.0"
+_NAME = {"win32": "etcd_client.dll", "darwin": "libetcd_client.0.dylib"}.get(sys.platform, "libetcd_client.so.0")
 
 
 def load() -> ctypes.CDLL:
