@@ -39,13 +39,18 @@ def build_ours(*flags):
     flags = flags or output_of(REPOSITORY / "packaging" / "profile-flags").split()
     command = ["cargo", "rustc", "--release", "--quiet", "--lib", "--crate-type", "cdylib,staticlib", "--", *flags]
     subprocess.run(command, check=True, cwd=REPOSITORY)
+    return build_programs(LIBRARY)
+
+
+def build_programs(library: Path) -> dict[str, str]:
+    """The programs around an existing libetcd_client.so."""
     libraries = PROGRAMS / "library"
     libraries.mkdir(parents=True, exist_ok=True)
     # The name which the loader looks for is not the name of cargo's file.
     link = libraries / "libetcd_client.so.0"
     link.unlink(missing_ok=True)
-    link.symlink_to(LIBRARY)
-    ours = [f"-L{LIBRARY.parent}", "-letcd_client", f"-Wl,-rpath,{libraries}"]
+    link.symlink_to(library)
+    ours = [f"-L{library.parent}", "-letcd_client", f"-Wl,-rpath,{libraries}"]
     built = {name: compile_program(name) for name in ("null_server", "raw_socket")}
     built |= {name: compile_program(name, *ours) for name in ("etcd_client", "etcd_client_async", "watches")}
     return built
