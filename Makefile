@@ -169,8 +169,7 @@ test-upgrade: ## develop: Upgrade clusters from 3.5 over 3.6 to 3.7 under load, 
 .PHONY: valgrind
 valgrind: ## develop: Run the C tests under valgrind: any leak or error fails
 	@scripts/install-missing gcc valgrind $(if $(ETCD_ENDPOINTS),,etcd)
-	cargo build
-	scripts/with-etcd scripts/c-tests $(TARGET)/debug $(MEMCHECK)
+	built=$$(scripts/build-for-tests); scripts/with-etcd scripts/c-tests "$$built" $(MEMCHECK)
 
 .PHONY: sanitize
 sanitize: sanitize-short ## develop: Run the C tests under the address sanitizer and the thread sanitizer (5 minutes; installs a second Rust and clang 22)
