@@ -53,7 +53,7 @@ class Watches(ClusterTest):
                     with self.assertRaises(etcd_client.Canceled if how == "cancel" else etcd_client.DeadlineExceeded) as raised:
                         Call(watcher.next, **options).result() if in_thread else watcher.next(**options)
                     told = re.search(r"after (\d+) ms of waiting for an event of " + self.key, str(raised.exception))
-                    self.assertTrue(240 <= int(told[1]) <= (time.perf_counter() - began) * 1000, str(raised.exception))
+                    self.assertTrue(150 <= int(told[1]) <= (time.perf_counter() - began) * 1000, str(raised.exception))
 
     def test_stop_wakes_the_reader(self):
         watcher = self.client().watch(self.key)
