@@ -2,6 +2,8 @@
 
 # Where find_package looks, whatever the architecture: the files are the same for all, and the same from `cargo cinstall`.
 CMAKE_DIR := $(PREFIX)/share/cmake/EtcdClient
+# Not `install -d`, which resets the mode of an existing folder.
+MKDIR := umask 022 && mkdir -p
 MAN_DIR := $(PREFIX)/share/man
 BASH_COMPLETIONS_DIR := $(PREFIX)/share/bash-completion/completions
 ZSH_COMPLETIONS_DIR := $(PREFIX)/share/zsh/site-functions
@@ -27,10 +29,10 @@ install-built: install-library install-etcdc
 
 .PHONY: install-library
 install-library:
-	install -d '$(DESTDIR)$(LIBDIR)/pkgconfig' '$(DESTDIR)$(INCLUDEDIR)'
+	$(MKDIR) '$(DESTDIR)$(LIBDIR)/pkgconfig' '$(DESTDIR)$(INCLUDEDIR)'
 	@# Function names go into a separate file, where debuggers, profilers and valgrind find them. Not
 	@# beside the library, where ldconfig would take it for one.
-	install -d '$(DESTDIR)$(LIBDIR)/.debug'
+	$(MKDIR) '$(DESTDIR)$(LIBDIR)/.debug'
 	$(OBJCOPY) --only-keep-debug '$(SHARED)' '$(DESTDIR)$(LIBDIR)/.debug/libetcd_client.so.$(VERSION).debug'
 	chmod 644 '$(DESTDIR)$(LIBDIR)/.debug/libetcd_client.so.$(VERSION).debug'
 	$(OBJCOPY) --strip-all --add-gnu-debuglink='$(DESTDIR)$(LIBDIR)/.debug/libetcd_client.so.$(VERSION).debug' \
@@ -40,12 +42,12 @@ install-library:
 	ln -sf libetcd_client.so.$(VERSION) '$(DESTDIR)$(LIBDIR)/libetcd_client.so'
 	install -m 644 '$(STATIC)' '$(DESTDIR)$(LIBDIR)/libetcd_client.a'
 	install -m 644 include/*.h* '$(DESTDIR)$(INCLUDEDIR)/'
-	install -d '$(DESTDIR)$(PREFIX)/share/etcd_client'
+	$(MKDIR) '$(DESTDIR)$(PREFIX)/share/etcd_client'
 	install -m 644 tests/abi/c/valgrind.supp '$(DESTDIR)$(PREFIX)/share/etcd_client/valgrind.supp'
 	@# Written in terms of the prefix, which `pkg-config --define-prefix` replaces where the tree was moved.
 	sed -e 's|@PREFIX@|$(PREFIX)|' -e 's|@LIBDIR@|$(LIBDIR)|' -e 's|@INCLUDEDIR@|$(INCLUDEDIR)|' -e 's|@VERSION@|$(VERSION)|' \
 		packaging/etcd_client.pc.in | sed -e 's|^\(.*dir\)=$(PREFIX)/|\1=$${prefix}/|' >'$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client.pc'
-	install -d '$(DESTDIR)$(CMAKE_DIR)'
+	$(MKDIR) '$(DESTDIR)$(CMAKE_DIR)'
 	sed -e '' $(NAME_FOLDERS) packaging/cmake/EtcdClientConfig.cmake >'$(DESTDIR)$(CMAKE_DIR)/EtcdClientConfig.cmake'
 	sed 's|@VERSION@|$(VERSION)|' packaging/cmake/EtcdClientConfigVersion.cmake.in >'$(DESTDIR)$(CMAKE_DIR)/EtcdClientConfigVersion.cmake'
 	chmod 644 '$(DESTDIR)$(LIBDIR)/pkgconfig/etcd_client.pc' '$(DESTDIR)$(CMAKE_DIR)'/EtcdClientConfig*.cmake
@@ -53,7 +55,7 @@ install-library:
 # Compiled here, because its rpath depends on where it is installed.
 .PHONY: install-etcdc
 install-etcdc:
-	install -d '$(DESTDIR)$(PREFIX)/bin'
+	$(MKDIR) '$(DESTDIR)$(PREFIX)/bin'
 	$(CC) -std=c11 -O2 -Iinclude $(CPPFLAGS) $(CFLAGS) $(sort $(wildcard examples-c/etcdc/*.c)) $(LDFLAGS) '$(SHARED)' -lm -pthread \
 		$(if $(ETCDC_RPATH),-Xlinker -rpath -Xlinker '$(ETCDC_RPATH)') -o '$(DESTDIR)$(PREFIX)/bin/etcdc'
 	chmod 755 '$(DESTDIR)$(PREFIX)/bin/etcdc'
