@@ -23,8 +23,8 @@ INTO_STAGE := DESTDIR= PREFIX=$(STAGE) LIBDIR=$(STAGE)/lib INCLUDEDIR=$(STAGE)/i
 # The target system's objcopy.
 OBJCOPY ?= objcopy
 
-# Without the rlib: only the tests need it, and it turns link-time optimisation off.
-BUILD = cargo rustc --release --locked --lib --crate-type cdylib,staticlib -- $$(packaging/profile-flags)
+# Without arguments, install-missing only checks for cargo. Without the rlib: only the tests need it, and it turns link-time optimisation off.
+BUILD = scripts/install-missing && cargo rustc --release --locked --lib --crate-type cdylib,staticlib -- $$(packaging/profile-flags)
 
 MEMCHECK := valgrind --quiet --leak-check=full --show-leak-kinds=definite,indirect,possible \
 	--errors-for-leak-kinds=definite,indirect,possible --error-exitcode=99 --suppressions=tests/abi/c/valgrind.supp

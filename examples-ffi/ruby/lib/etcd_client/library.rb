@@ -20,12 +20,13 @@ module EtcdClient
 
       # The message for a library that did not load.
       def advice(error)
+        platform = RUBY_PLATFORM.delete_suffix("-gnu")
         remedy = if from_environment
                    "Set ETCD_CLIENT_LIBRARY to the path of a #{NAME} for #{RUBY_PLATFORM}, or unset it."
                  elsif from_gem
-                   "Install the libetcd_client gem for #{RUBY_PLATFORM}, or set ETCD_CLIENT_LIBRARY to the path of another #{NAME}."
+                   "Install the libetcd_client gem for #{platform}, or set ETCD_CLIENT_LIBRARY to the path of another #{NAME}."
                  else
-                   "Install the libetcd_client gem for #{RUBY_PLATFORM}, which contains the library, or install the library in the " \
+                   "Install the libetcd_client gem for #{platform}, which contains the library, or install the library in the " \
                      "system, or set ETCD_CLIENT_LIBRARY to its path."
                  end
         "cannot load #{path}: #{error.message}\n#{remedy}"
