@@ -18,7 +18,8 @@ Gem::Specification.new do |spec|
   unless ENV["ETCD_CLIENT_SYSTEM"] == "1"
     spec.extensions = ["packaging/ruby/extconf.rb"]
     # What the extension needs in a gem from `gem build`. cargo reads the whole workspace, tests included.
-    sources = %w[Cargo.* build.rs cbindgen.toml Makefile {src,include,packaging,docs/man,examples-c}/**/* tests/**/*.{rs,toml,supp}]
+    sources = %w[Cargo.* build.rs cbindgen.toml Makefile scripts/install-missing
+                 {src,include,packaging,docs/man,examples-c}/**/* tests/**/*.{rs,toml,supp}]
     spec.files += Dir.glob(sources, base: __dir__).select { |file| File.file?(File.join(__dir__, file)) }.grep_v(/__pycache__/)
     spec.bindir = "packaging/ruby/exe"
     spec.executables = ["etcdc"]
