@@ -1,7 +1,7 @@
 # The packages of a release: docs/packaging.md.
 
 .PHONY: release
-release: ## release: Write every package into target/dist; settings: SIGNING_KEY, RELEASE_URL, GO_MODULE (20 minutes)
+release: ## release: Write every package into target/dist; settings: SIGNING_KEY, RELEASE_URL, GO_MODULE
 	@scripts/install-missing git ruby $(if $(SIGNING_KEY),gpg)
 	@# A wrong key should not show only after the builds.
 	@[ -z "$${SIGNING_KEY:-}" ] || gpg --list-secret-keys -- "$$SIGNING_KEY" >/dev/null || \
