@@ -23,7 +23,8 @@ INTO_STAGE := DESTDIR= PREFIX=$(STAGE) LIBDIR=$(STAGE)/lib INCLUDEDIR=$(STAGE)/i
 # The target system's objcopy.
 OBJCOPY ?= objcopy
 
-# Without arguments, install-missing only checks for cargo. Without the rlib: only the tests need it, and it turns link-time optimisation off.
+# Without arguments, install-missing only checks for cargo.
+# No rlib: only the tests need it, and it turns link-time optimisation off.
 BUILD = scripts/install-missing && cargo rustc --release --locked --lib --crate-type cdylib,staticlib -- $$(packaging/profile-flags)
 
 MEMCHECK := valgrind --quiet --leak-check=full --show-leak-kinds=definite,indirect,possible \
