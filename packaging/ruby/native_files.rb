@@ -7,7 +7,7 @@ module NativeFiles
     lib/libetcd_client.so.0
     bin/{etcdc,etcd_client.dll}
     share/man/man1/etcdc.1
-    share/{bash-completion,fish,zsh}/*/*
+    share/{bash-completion,fish,zsh}/*/*etcdc*
     share/doc/libetcd_client/{*LICEN[CS]E*,sbom.cdx.json}
   ].freeze
 
