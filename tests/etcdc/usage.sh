@@ -52,7 +52,7 @@ for verbose in "" -v; do
     [ "$(grep -c 'Connection refused' "$SCRATCH/err")" = 1 ] || fail "expected the failure once"
 done
 etcdc -h; expect_code 0; expect_out "$help"
-etcdc --version; expect_code 0; expect_out "etcdc $(sed -n 's/^version = "\(.*\)"$/\1/p' "$(dirname "$0")/../../Cargo.toml" | head -n 1)"
+etcdc --version; expect_code 0; expect_out "etcdc $("$(dirname "$0")/../../packaging/version")"
 
 # What the man page describes, by its own words for it: ".It Fl -name" and ".It 1".
 [ "$(grep -oE -- '--[a-z][a-z0-9-]+' <<<"$help" | sort -u)" = \
