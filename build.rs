@@ -68,6 +68,7 @@ fn generate_header(root: &Path) -> Result<()> {
 /// The files of src/capi in the header's order.
 const SECTIONS: &[&str] = &[
     "status",
+    "refusal_codes",
     "version",
     "config",
     "config_tls",

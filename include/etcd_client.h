@@ -297,6 +297,266 @@
 #define ETCD_API_CLIENT_INTERNAL 500
 
 /**
+ * The request has no key.
+ */
+#define ETCD_API_EMPTY_KEY 1001
+
+/**
+ * A put that keeps the key's value or lease found no such key.
+ */
+#define ETCD_API_KEY_MISSING 1002
+
+/**
+ * A put that keeps the key's value also has a value.
+ */
+#define ETCD_API_VALUE_PROVIDED 1003
+
+/**
+ * A put that keeps the key's lease also has a lease.
+ */
+#define ETCD_API_LEASE_PROVIDED 1004
+
+/**
+ * A transaction has more comparisons, or more operations in a branch, than etcd's --max-txn-ops (128 by default).
+ */
+#define ETCD_API_TOO_MANY_OPS 1005
+
+/**
+ * A branch of a transaction puts a key twice, or puts and deletes it.
+ */
+#define ETCD_API_DUPLICATE_KEY 1006
+
+/**
+ * The request's client-api-version header is not valid.
+ */
+#define ETCD_API_INVALID_CLIENT_API_VERSION 1007
+
+/**
+ * etcd cannot sort in this way.
+ */
+#define ETCD_API_INVALID_SORT_OPTION 1008
+
+/**
+ * A member's peer URLs are not valid.
+ */
+#define ETCD_API_MEMBER_BAD_URLS 1009
+
+/**
+ * The request is larger than etcd's --max-request-bytes (1.5 MiB by default).
+ */
+#define ETCD_API_REQUEST_TOO_LARGE 1010
+
+/**
+ * Authentication is enabled and the client has no credentials, or a user's name is empty.
+ */
+#define ETCD_API_USER_EMPTY 1011
+
+/**
+ * A role's name is empty.
+ */
+#define ETCD_API_ROLE_EMPTY 1012
+
+/**
+ * The user name or the password is wrong.
+ */
+#define ETCD_API_AUTH_FAILED 1013
+
+/**
+ * A grant has no permission.
+ */
+#define ETCD_API_PERMISSION_NOT_GIVEN 1014
+
+/**
+ * The change would remove the user root or its role, or grants a range that is not valid.
+ */
+#define ETCD_API_INVALID_AUTH_MANAGEMENT 1015
+
+/**
+ * Users or roles kept changing while the request ran.
+ */
+#define ETCD_API_AUTH_OLD_REVISION 1016
+
+/**
+ * The target of a downgrade is not a version.
+ */
+#define ETCD_API_DOWNGRADE_VERSION_FORMAT 1017
+
+/**
+ * The cluster cannot be downgraded to this version.
+ */
+#define ETCD_API_DOWNGRADE_TARGET_VERSION 1018
+
+/**
+ * The revision has been compacted.
+ */
+#define ETCD_API_COMPACTED 1019
+
+/**
+ * The store has not reached the revision.
+ */
+#define ETCD_API_FUTURE_REVISION 1020
+
+/**
+ * The TTL is longer than etcd accepts.
+ */
+#define ETCD_API_LEASE_TTL_TOO_LARGE 1021
+
+/**
+ * The store has reached etcd's --quota-backend-bytes. The write may have been applied all the same.
+ */
+#define ETCD_API_NO_SPACE 1022
+
+/**
+ * The member is overloaded. The library tries the other endpoints first.
+ */
+#define ETCD_API_TOO_MANY_REQUESTS 1023
+
+/**
+ * The lease has expired, was revoked or never existed.
+ */
+#define ETCD_API_LEASE_NOT_FOUND 1024
+
+/**
+ * No member has this id.
+ */
+#define ETCD_API_MEMBER_NOT_FOUND 1025
+
+/**
+ * A lease has this id already.
+ */
+#define ETCD_API_LEASE_EXISTS 1026
+
+/**
+ * A member has this id already.
+ */
+#define ETCD_API_MEMBER_EXISTS 1027
+
+/**
+ * A member has this peer URL already.
+ */
+#define ETCD_API_PEER_URL_EXISTS 1028
+
+/**
+ * After the change, too few members would be running for a quorum.
+ */
+#define ETCD_API_MEMBER_NOT_ENOUGH_STARTED 1029
+
+/**
+ * The member to promote is not a learner.
+ */
+#define ETCD_API_MEMBER_NOT_LEARNER 1030
+
+/**
+ * The learner to promote has not caught up with the leader.
+ */
+#define ETCD_API_LEARNER_NOT_READY 1031
+
+/**
+ * The cluster has as many learners as it allows.
+ */
+#define ETCD_API_TOO_MANY_LEARNERS 1032
+
+/**
+ * The request was meant for another cluster.
+ */
+#define ETCD_API_CLUSTER_ID_MISMATCH 1033
+
+/**
+ * Authentication cannot be enabled without the user root.
+ */
+#define ETCD_API_ROOT_USER_MISSING 1034
+
+/**
+ * The user root lacks the role root.
+ */
+#define ETCD_API_ROOT_ROLE_MISSING 1035
+
+/**
+ * A user has this name already.
+ */
+#define ETCD_API_USER_EXISTS 1036
+
+/**
+ * No user has this name.
+ */
+#define ETCD_API_USER_NOT_FOUND 1037
+
+/**
+ * A role has this name already.
+ */
+#define ETCD_API_ROLE_EXISTS 1038
+
+/**
+ * No role has this name.
+ */
+#define ETCD_API_ROLE_NOT_FOUND 1039
+
+/**
+ * The user does not have the role to revoke.
+ */
+#define ETCD_API_ROLE_NOT_GRANTED 1040
+
+/**
+ * The role does not have the permission to revoke.
+ */
+#define ETCD_API_PERMISSION_NOT_GRANTED 1041
+
+/**
+ * Authentication is not enabled.
+ */
+#define ETCD_API_AUTH_NOT_ENABLED 1042
+
+/**
+ * Only the leader serves the request.
+ */
+#define ETCD_API_NOT_LEADER 1043
+
+/**
+ * The member does not know yet that its cluster serves v3. The library tries the other endpoints first.
+ */
+#define ETCD_API_NOT_CAPABLE 1044
+
+/**
+ * The member is a learner, which does not serve the request. The library tries the other endpoints first.
+ */
+#define ETCD_API_NOT_SUPPORTED_FOR_LEARNER 1045
+
+/**
+ * The member cannot become the leader.
+ */
+#define ETCD_API_BAD_LEADER_TRANSFEREE 1046
+
+/**
+ * The cluster has not agreed on its version yet.
+ */
+#define ETCD_API_CLUSTER_VERSION_UNAVAILABLE 1047
+
+/**
+ * A downgrade is running already.
+ */
+#define ETCD_API_DOWNGRADE_IN_PROCESS 1048
+
+/**
+ * No downgrade is running.
+ */
+#define ETCD_API_NO_INFLIGHT_DOWNGRADE 1049
+
+/**
+ * The user's roles do not permit the request.
+ */
+#define ETCD_API_PERMISSION_DENIED 1050
+
+/**
+ * etcd refused the token, also after a new login.
+ */
+#define ETCD_API_INVALID_AUTH_TOKEN 1051
+
+/**
+ * The data of the members differ, and the cluster has raised its alarm.
+ */
+#define ETCD_API_CORRUPT 1052
+
+/**
  * A client for one etcd cluster. May be used from many threads at once. Calls in flight keep it alive.
  */
 typedef struct etcd_client etcd_client;
@@ -1164,8 +1424,15 @@ ETCD_API const char *etcd_error_endpoint(const struct etcd_error *error);
 ETCD_API int32_t etcd_error_http_status(const struct etcd_error *error);
 
 /**
- * Returns etcd's error code, such as ETCD_API_KEY_NOT_FOUND, or 0 if there is none. Unknown codes are returned
- * unchanged.
+ * Returns the gRPC status code of etcd's refusal, such as 3 for INVALID_ARGUMENT, or 0 if there was none. It can
+ * differ between versions of etcd; etcd_error_api_code does not.
+ */
+ETCD_API int32_t etcd_error_grpc_code(const struct etcd_error *error);
+
+/**
+ * Returns the ETCD_API_ constant that names etcd's refusal, or 0 if there is none. The keys API and its watchers
+ * return the codes of v2, which are below 1000, over both protocols; unknown ones are returned unchanged. The
+ * key-value API, and the members and auth APIs over v3, return codes from 1001 on, the same for every version of etcd.
  */
 ETCD_API int32_t etcd_error_api_code(const struct etcd_error *error);
 
@@ -1181,7 +1448,8 @@ ETCD_API const char *etcd_error_api_cause(const struct etcd_error *error);
 
 /**
  * Returns the index of etcd's store when it refused the request, or 0 if there is none. After ETCD_API_KEY_NOT_FOUND,
- * a watch can start from this index.
+ * a watch can start from this index. After ETCD_ERR_CONDITION it is the store's revision. It is 0 after a read that
+ * met ETCD_API_COMPACTED, because etcd does not say there which revisions it still has.
  */
 ETCD_API uint64_t etcd_error_api_index(const struct etcd_error *error);
 

@@ -98,8 +98,16 @@ pub unsafe extern "C" fn etcd_error_http_status(error: *const etcd_error) -> i32
     read(error, 0, |text| Some(text.error.http_status().into()))
 }
 
-/// Returns etcd's error code, such as ETCD_API_KEY_NOT_FOUND, or 0 if there is none. Unknown codes are returned
-/// unchanged.
+/// Returns the gRPC status code of etcd's refusal, such as 3 for INVALID_ARGUMENT, or 0 if there was none. It can
+/// differ between versions of etcd; etcd_error_api_code does not.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_error_grpc_code(error: *const etcd_error) -> i32 {
+    read(error, 0, |text| text.error.grpc_code().try_into().ok())
+}
+
+/// Returns the ETCD_API_ constant that names etcd's refusal, or 0 if there is none. The keys API and its watchers
+/// return the codes of v2, which are below 1000, over both protocols; unknown ones are returned unchanged. The
+/// key-value API, and the members and auth APIs over v3, return codes from 1001 on, the same for every version of etcd.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_api_code(error: *const etcd_error) -> i32 {
     read(error, 0, |text| text.error.server().map(|server| server.code))
@@ -118,7 +126,8 @@ pub unsafe extern "C" fn etcd_error_api_cause(error: *const etcd_error) -> *cons
 }
 
 /// Returns the index of etcd's store when it refused the request, or 0 if there is none. After ETCD_API_KEY_NOT_FOUND,
-/// a watch can start from this index.
+/// a watch can start from this index. After ETCD_ERR_CONDITION it is the store's revision. It is 0 after a read that
+/// met ETCD_API_COMPACTED, because etcd does not say there which revisions it still has.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_api_index(error: *const etcd_error) -> u64 {
     read(error, 0, |text| text.error.server().map(|server| server.index))

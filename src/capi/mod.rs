@@ -46,6 +46,7 @@ pub mod members_async;
 pub mod monitoring;
 pub mod options;
 pub mod queue;
+pub mod refusal_codes;
 pub mod response;
 pub mod status;
 pub mod strings;

@@ -15,9 +15,17 @@ fn api_not_served(list: &[Error]) -> Option<&Error> {
     (not_served(first) && responses.all(not_served)).then_some(first)
 }
 
+/// Returns the last refusal if every endpoint refused over v3, as learners and overloaded members do.
+fn refused_by_all(list: &[Error]) -> Option<&Error> {
+    let is_refusal = |error: &Error| {
+        error.grpc_code() != 0 && matches!(error.status(), Status::Api | Status::Auth | Status::Members)
+    };
+    list.last().filter(|_| list.iter().all(is_refusal))
+}
+
 /// Combines the errors of all endpoints into one.
 pub fn cluster_unavailable(list: Vec<Error>) -> Error {
-    if let Some(error) = api_not_served(&list) {
+    if let Some(error) = api_not_served(&list).or_else(|| refused_by_all(&list)) {
         return error.clone().with_list(list);
     }
     let count = list.len();

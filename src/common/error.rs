@@ -38,6 +38,7 @@ struct Parts {
     message: String,
     endpoint: Option<String>,
     http_status: u16,
+    grpc_code: u32,
     /// Shared between clones, because a server's message can be large.
     server: Option<Arc<ServerError>>,
     outcome: Outcome,
@@ -55,6 +56,7 @@ impl Error {
             message: message.into(),
             endpoint: None,
             http_status: 0,
+            grpc_code: 0,
             server: None,
             outcome: Outcome::NotApplied,
             list: Vec::new(),
@@ -107,6 +109,17 @@ impl Error {
         self
     }
 
+    pub fn with_grpc_code(mut self, grpc_code: u32) -> Error {
+        self.0.grpc_code = grpc_code;
+        self
+    }
+
+    /// Sets the code among the server's fields, and keeps the others.
+    pub fn with_api_code(mut self, code: i32) -> Error {
+        Arc::make_mut(self.0.server.get_or_insert_default()).code = code;
+        self
+    }
+
     pub fn with_server(mut self, server: ServerError) -> Error {
         self.0.server = Some(Arc::new(server));
         self
@@ -137,6 +150,10 @@ impl Error {
 
     pub fn http_status(&self) -> u16 {
         self.0.http_status
+    }
+
+    pub fn grpc_code(&self) -> u32 {
+        self.0.grpc_code
     }
 
     pub fn server(&self) -> Option<&ServerError> {

@@ -18,6 +18,7 @@ use crate::v3::messages::{
     MemberRemoveResponse, MemberUpdateRequest, MemberUpdateResponse, StatusRequest, StatusResponse,
 };
 use crate::v3::procedure::{Procedure, ProcedureFuture};
+use crate::v3::refusal_code::RefusalCode;
 use crate::v3::{Api, messages, method};
 
 pub async fn list(api: Api) -> Result<Vec<Member>> {
@@ -72,7 +73,7 @@ fn parse_id(id: &str) -> Result<u64> {
     number.ok_or_else(|| {
         let V2Error { http_status, message, advice } = no_such_member(id);
         let error = Error::new(Status::Members, format!("{message}; {advice}")).with_http_status(http_status);
-        error.with_server(ServerError { message, ..ServerError::default() })
+        error.with_server(ServerError { code: RefusalCode::MemberNotFound.number(), message, ..ServerError::default() })
     })
 }
 
@@ -147,7 +148,7 @@ fn needs_root(refusal: Refusal, endpoint: &Endpoint) -> Error {
     let advice =
         "this version of etcd tells the leader to users with the role root alone; 3.5.32 and 3.6.12 tell everybody";
     let v2_error = V2Error { http_status: 401, message: "Insufficient credentials".to_owned(), advice };
-    v2_error.error(Status::Members, endpoint.url(), refusal.message)
+    v2_error.for_refusal(Status::Members, endpoint.url(), refusal)
 }
 
 fn without_members(endpoint: &Endpoint) -> Error {

@@ -14,6 +14,7 @@ use crate::types::value::Value;
 use crate::v3::decode::Decode;
 use crate::v3::endpoint_session::{EndpointSession, Interrupted, decode};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
+use crate::v3::refusal_code::RefusalCode;
 use crate::v3::{Api, refusal};
 
 /// The v2 equivalent of a v3 refusal.
@@ -36,16 +37,26 @@ pub struct Refusals<'a> {
 impl Refusals<'_> {
     pub fn error(&self, refusal: Refusal, endpoint: &Endpoint) -> Error {
         if refusal::is_auth_failure(&refusal) {
-            return refusal::refused(refusal, endpoint, self.status);
+            return refusal::numbered(refusal, endpoint, self.status);
         }
         match (self.explain)(&refusal) {
-            Some(v2_error) => v2_error.error(self.status, endpoint.url(), refusal.message),
-            None => refusal::refused(refusal, endpoint, self.status),
+            Some(v2_error) => v2_error.for_refusal(self.status, endpoint.url(), refusal),
+            None => refusal::numbered(refusal, endpoint, self.status),
         }
     }
 }
 
 impl V2Error {
+    /// The error with v2's text and v3's codes.
+    pub fn for_refusal(mut self, status: Status, endpoint: &str, refusal: Refusal) -> Error {
+        let code = RefusalCode::of(&refusal);
+        if self.advice.is_empty() {
+            self.advice = code.map_or("", RefusalCode::advice);
+        }
+        let error = self.error(status, endpoint, refusal.message);
+        error.with_api_code(code.map_or(0, RefusalCode::number)).with_grpc_code(refusal.code.0)
+    }
+
     /// `cause` is v3's text, if there is one.
     pub fn error(self, status: Status, endpoint: &str, cause: String) -> Error {
         let V2Error { http_status, message, advice } = self;

@@ -13,6 +13,10 @@ use crate::types::version::ServerVersion;
 pub struct Version;
 
 impl Procedure for Version {
+    fn has_v2_codes(&self) -> bool {
+        true
+    }
+
     fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let status: StatusResponse = session.send_auxiliary(method::STATUS, &StatusRequest {}).await?;
@@ -26,6 +30,10 @@ impl Procedure for Version {
 pub struct Health;
 
 impl Procedure for Health {
+    fn has_v2_codes(&self) -> bool {
+        true
+    }
+
     fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let status =
@@ -52,6 +60,10 @@ impl Procedure for Health {
 pub struct ServesV3;
 
 impl Procedure for ServesV3 {
+    fn has_v2_codes(&self) -> bool {
+        true
+    }
+
     fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let request =

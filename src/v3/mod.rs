@@ -29,6 +29,7 @@ pub mod method;
 pub mod one_member;
 pub mod procedure;
 pub mod refusal;
+pub mod refusal_code;
 pub mod txn;
 pub mod watch;
 

@@ -4,6 +4,7 @@ use std::pin::Pin;
 use std::time::Duration;
 
 use super::endpoint_session::{EndpointSession, Interrupted, Result};
+use super::refusal_code::RefusalCode;
 use super::{Api, refusal};
 use crate::cluster::attempt::{Attempt, Failed};
 use crate::cluster::endpoint::Endpoint;
@@ -12,6 +13,7 @@ use crate::cluster::member_check;
 use crate::common::error::{Effect, Error, Outcome};
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
+use crate::net::grpc::status::Code;
 use crate::net::progress::Progress;
 use crate::types::value::Value;
 
@@ -44,6 +46,11 @@ pub trait Procedure: Send + Sync {
         Status::Api
     }
 
+    /// Whether refusals have the codes of v2, as in the keys API, and not a `RefusalCode`.
+    fn has_v2_codes(&self) -> bool {
+        false
+    }
+
     fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a>;
 }
 
@@ -52,6 +59,33 @@ pub struct GrpcAttempt<'a> {
     pub procedure: &'a dyn Procedure,
     /// Whether the client's credentials may be sent to these endpoints.
     pub with_credentials: bool,
+}
+
+impl GrpcAttempt<'_> {
+    /// Returns the error that ends the call, or else the failure of this endpoint.
+    fn explain(&self, interrupted: Interrupted, endpoint: &Endpoint) -> std::result::Result<Error, Failed> {
+        let (status, is_numbered) = (self.procedure.refusal_status(), !self.procedure.has_v2_codes());
+        let convert = if is_numbered { refusal::numbered } else { refusal::refused };
+        match interrupted {
+            Interrupted::Answered(error) => Ok(error),
+            // "unhealthy cluster" refuses a change of members, which converts it itself. Here it is about the member.
+            Interrupted::Refused(refusal)
+                if is_numbered && refusal.code == Code::UNAVAILABLE && RefusalCode::of(&refusal).is_none() =>
+            {
+                Err(Failed::NotSent(refusal::failure(refusal, endpoint)))
+            }
+            Interrupted::Refused(refusal) => Ok(convert(refusal, endpoint, status)),
+            Interrupted::MaybeApplied(refusal) => {
+                let error = convert(refusal, endpoint, status);
+                let text = format!("{}; this write may be in the store all the same", error.message());
+                Ok(error.with_message(text).with_outcome(Outcome::MaybeApplied))
+            }
+            Interrupted::Failed(Failed::NotSent(error)) if is_numbered => {
+                Err(Failed::NotSent(refusal::numbered_failure(error, endpoint, status)))
+            }
+            Interrupted::Failed(failed) => Err(failed),
+        }
+    }
 }
 
 impl Attempt for GrpcAttempt<'_> {
@@ -73,15 +107,7 @@ impl Attempt for GrpcAttempt<'_> {
         let session = EndpointSession { api: self.api, endpoint, credentials, budget, progress };
         match self.procedure.run(session).await {
             Ok(value) => Ok(Ok(value)),
-            Err(Interrupted::Answered(error)) => Ok(Err(error)),
-            Err(Interrupted::Refused(refusal)) => {
-                Ok(Err(refusal::refused(refusal, endpoint, self.procedure.refusal_status())))
-            }
-            Err(Interrupted::MaybeApplied(refusal)) => {
-                let error = refusal::refused(refusal, endpoint, self.procedure.refusal_status());
-                Ok(Err(error.with_outcome(Outcome::MaybeApplied)))
-            }
-            Err(Interrupted::Failed(failed)) => Err(failed),
+            Err(interrupted) => self.explain(interrupted, endpoint).map(Err),
         }
     }
 

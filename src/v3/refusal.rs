@@ -2,6 +2,7 @@
 
 use super::known_refusals;
 use super::known_refusals::KnownRefusal;
+use super::refusal_code::RefusalCode;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Error, ServerError};
 use crate::common::status::Status;
@@ -61,14 +62,17 @@ pub fn failure(refusal: Refusal, endpoint: &Endpoint) -> Error {
     let Refusal { code, message, .. } = refusal;
     let text = format!("{url}: {message} (gRPC code {})", code.0);
     if code == Code::UNIMPLEMENTED {
-        return Error::new(Status::ApiNotServed, format!("{text}; it serves no etcd v3")).at(url);
+        return Error::new(Status::ApiNotServed, format!("{text}; it serves no etcd v3"))
+            .at(url)
+            .with_grpc_code(code.0);
     }
+    let grpc_code = code.0;
     let has_leader = !message.contains("no leader");
     let (status, code) =
         if has_leader { (Status::HttpStatus, RAFT_INTERNAL) } else { (Status::NoLeader, LEADER_ELECT) };
     let server = ServerError { code, message: api_code::message(code).to_owned(), cause: message, index: 0 };
     // v2 responds with this HTTP status.
-    Error::new(status, text).at(url).with_http_status(500).with_server(server)
+    Error::new(status, text).at(url).with_http_status(500).with_grpc_code(grpc_code).with_server(server)
 }
 
 /// Whether the user is missing, unknown or lacks a permission.
@@ -90,7 +94,7 @@ fn unauthorized(refusal: Refusal, endpoint: &Endpoint, status: Status) -> Error 
     };
     let text = auth_failure_message(&refusal, endpoint.url(), advice);
     let server = ServerError { code, message: message.to_owned(), cause: refusal.message, index: 0 };
-    Error::new(status, text).with_server(server).at(endpoint.url()).with_http_status(401)
+    Error::new(status, text).with_server(server).at(endpoint.url()).with_http_status(401).with_grpc_code(refusal.code.0)
 }
 
 /// The message for an auth failure. It starts with v3's reason, because v2 has one vague text for all of them.
@@ -104,7 +108,7 @@ pub fn auth_failure_message(refusal: &Refusal, endpoint: &str, advice: &str) -> 
     }
 }
 
-/// The error for a refusal that has no specific meaning in the called API.
+/// The error for a refusal that has no specific meaning in the called API, with v2's code if there is one.
 pub fn refused(refusal: Refusal, endpoint: &Endpoint, status: Status) -> Error {
     if is_auth_failure(&refusal) {
         return unauthorized(refusal, endpoint, status);
@@ -112,5 +116,45 @@ pub fn refused(refusal: Refusal, endpoint: &Endpoint, status: Status) -> Error {
     let url = endpoint.url();
     let text = format!("{} at {url}", refusal.message);
     let server = ServerError { message: refusal.message, ..ServerError::default() };
-    Error::new(status, text).at(url).with_server(server)
+    Error::new(status, text).at(url).with_server(server).with_grpc_code(refusal.code.0)
+}
+
+/// The error for a refusal, with its `RefusalCode` and advice.
+pub fn numbered(refusal: Refusal, endpoint: &Endpoint, status: Status) -> Error {
+    let refusal_code = RefusalCode::of(&refusal);
+    let code = refusal_code.map_or(0, RefusalCode::number);
+    // Programs recognise this failure of the members and auth APIs by v2's text and HTTP status.
+    if status != Status::Api && is_auth_failure(&refusal) {
+        return unauthorized(refusal, endpoint, status).with_api_code(code);
+    }
+    let (url, what) = (endpoint.url(), refusal.explanation.as_ref().unwrap_or(&refusal.message));
+    let text = match (max_request_bytes(&refusal.message), refusal_code) {
+        (Some(limit), _) => format!(
+            "the request is too large for {url} ({what}); the limit is etcd's --max-request-bytes, there {limit} bytes: \
+             send less at once, or raise that flag"
+        ),
+        (None, Some(refusal_code)) => format!("{what} at {url}; {}", refusal_code.advice()),
+        (None, None) => format!("{what} (gRPC code {}) at {url}; see the log of that server", refusal.code.0),
+    };
+    let server = ServerError { code, message: refusal.message, ..ServerError::default() };
+    Error::new(status, text).at(url).with_server(server).with_grpc_code(refusal.code.0)
+}
+
+/// Converts an error of `failure` if its refusal has a number, as that of a learner has.
+pub fn numbered_failure(error: Error, endpoint: &Endpoint, status: Status) -> Error {
+    let refusal = error.server().map(|server| Refusal::new(Code(error.grpc_code()), &server.cause));
+    match refusal.filter(|refusal| RefusalCode::of(refusal).is_some()) {
+        // The HTTP status decides when the member is tried again.
+        Some(refusal) => numbered(refusal, endpoint, status).with_http_status(error.http_status()),
+        None => error,
+    }
+}
+
+/// Derives the server's --max-request-bytes from `received message larger than max (9000000 vs. 2097152)`.
+pub fn max_request_bytes(refusal: &str) -> Option<usize> {
+    /// etcd's allowance for the rest of a message.
+    const OVERHEAD: usize = 512 << 10;
+    let (_, numbers) = refusal.split_once("message larger than max (")?;
+    let limit: usize = numbers.split_once(" vs. ")?.1.trim_end_matches(')').parse().ok()?;
+    limit.checked_sub(OVERHEAD)
 }

@@ -12,6 +12,7 @@ use crate::v3::messages::{
     AuthEmptyRequest, AuthNameRequest, AuthNamesResponse, AuthRoleGetResponse, AuthRoleGrantPermissionRequest,
     AuthRoleRequest, AuthRoleRevokePermissionRequest,
 };
+use crate::v3::refusal_code::RefusalCode;
 use crate::v3::{Api, messages, method};
 
 const PERMISSIONS: &str = "the permissions of a role";
@@ -93,7 +94,8 @@ pub async fn revoke(api: Api, role: String, prefixes: Vec<String>, permission: P
         fetch_all(&api).await?;
         let message = "auth: Role not updated. Use grant/revoke to update the role.".to_owned();
         let advice = "none of the prefixes was granted with that permission";
-        return Err(Subject { user: "", role: &role }.refuse(&endpoint, 400, message, advice));
+        let error = Subject { user: "", role: &role }.refuse(&endpoint, 400, message, advice);
+        return Err(error.with_api_code(RefusalCode::PermissionNotGranted.number()));
     }
     let changed =
         ranges.iter().zip(&prefixes).filter(|(range, _)| granted.permission(range) != before.permission(range));
@@ -134,7 +136,8 @@ async fn refuse_root(api: &Api, role: &str) -> Result<()> {
     let endpoint = fetch_all(api).await?.endpoint;
     let message = "auth: Cannot modify role root: is root role.".to_owned();
     let advice = "the role root may do everything and cannot be changed or removed";
-    Err(Subject { user: "", role }.refuse(&endpoint, 403, message, advice))
+    let error = Subject { user: "", role }.refuse(&endpoint, 403, message, advice);
+    Err(error.with_api_code(RefusalCode::InvalidAuthManagement.number()))
 }
 
 /// The permissions of a role, in the server's order.

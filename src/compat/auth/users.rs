@@ -8,6 +8,7 @@ use crate::v3::messages::{
     AuthEmptyRequest, AuthNameRequest, AuthNamesResponse, AuthUserGrantRoleRequest, AuthUserPasswordRequest,
     AuthUserRevokeRoleRequest,
 };
+use crate::v3::refusal_code::RefusalCode;
 use crate::v3::{Api, method};
 
 /// Needs only one request, because the server refuses an existing user.
@@ -50,7 +51,8 @@ pub async fn grant(api: Api, user: String, roles: Vec<String>) -> Result<()> {
         let subject = Subject { user: &user, role };
         if !known.contains(role) {
             let advice = "add it with etcd_auth_role_add";
-            return Err(subject.refuse(&endpoint, 404, format!("auth: Role {role} does not exist."), advice));
+            let error = subject.refuse(&endpoint, 404, format!("auth: Role {role} does not exist."), advice);
+            return Err(error.with_api_code(RefusalCode::RoleNotFound.number()));
         }
         if granted.contains(role) {
             let message = format!("auth: Granting duplicate role {role} for user {user}");
@@ -76,7 +78,8 @@ pub async fn revoke(api: Api, user: String, roles: Vec<String>) -> Result<()> {
             // Report a missing permission first: users may read their own account but not change it.
             roles::list(api.clone()).await?;
             let message = format!("auth: Revoking ungranted role {role} for user {user}");
-            return Err(Subject { user: &user, role }.refuse(&endpoint, 409, message, ""));
+            let error = Subject { user: &user, role }.refuse(&endpoint, 409, message, "");
+            return Err(error.with_api_code(RefusalCode::RoleNotGranted.number()));
         };
         granted.remove(position);
     }

@@ -123,6 +123,10 @@ impl Procedure for KeysProcedure<'_> {
         !self.needs_quorum()
     }
 
+    fn has_v2_codes(&self) -> bool {
+        true
+    }
+
     fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let call = KeysCall {

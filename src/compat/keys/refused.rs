@@ -91,7 +91,7 @@ pub fn with_limit_advice(refusal: Refusal, endpoint: &Endpoint, tree_key: &TreeK
     let advice: Cow<'_, str> = if is_too_deep(&refusal.message) {
         let depth = tree_key.depth();
         format!("the key lies in {depth} directories; etcd takes some 42, unless its --max-txn-ops allows more").into()
-    } else if let Some(limit) = max_request_bytes(&refusal.message) {
+    } else if let Some(limit) = refusal::max_request_bytes(&refusal.message) {
         format!("this server takes {limit} bytes in one request, as its --max-request-bytes says").into()
     } else if contains("request is too large") {
         "etcd v3 takes 1.5 MiB in one request, unless its --max-request-bytes says otherwise".into()
@@ -104,21 +104,13 @@ pub fn with_limit_advice(refusal: Refusal, endpoint: &Endpoint, tree_key: &TreeK
     error.with_message(format!("{}; {advice}", error.message()))
 }
 
-/// Derives the server's --max-request-bytes from `received message larger than max (9000000 vs. 2097152)`.
-fn max_request_bytes(refusal: &str) -> Option<usize> {
-    /// etcd's allowance for the rest of a message.
-    const OVERHEAD: usize = 512 << 10;
-    let (_, numbers) = refusal.split_once("message larger than max (")?;
-    let limit: usize = numbers.split_once(" vs. ")?.1.trim_end_matches(')').parse().ok()?;
-    limit.checked_sub(OVERHEAD)
-}
-
 /// Adds v3's more specific reason, and advice: a call needs wider permissions than on v2, because it reads the key's
 /// ancestors.
 pub fn with_permission_hint(error: Error, refusal: &Refusal) -> Error {
     let hint = "check user name, password and the role's permissions; where they end at a prefix, name it by \
                 etcd_config_set_v3_root, and the keys as seen from there";
-    error.with_message(refusal::auth_failure_message(refusal, error.endpoint().unwrap_or_default(), hint))
+    let text = refusal::auth_failure_message(refusal, error.endpoint().unwrap_or_default(), hint);
+    error.with_message(text).with_grpc_code(refusal.code.0)
 }
 
 /// v2's single error for a user that is missing, unknown or lacks a permission. None for other refusals.

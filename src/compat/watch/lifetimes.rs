@@ -38,6 +38,10 @@ fn removed(events: &[Event]) -> impl Iterator<Item = &KeyValue> {
 }
 
 impl Procedure for FetchLifetimes<'_> {
+    fn has_v2_codes(&self) -> bool {
+        true
+    }
+
     fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let lifetimes = Lifetimes::fetch(session, removed(self.events)).await?;
