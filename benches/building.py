@@ -21,39 +21,67 @@ def output_of(*command, **settings):
     return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True, **settings).stdout.strip()
 
 
-def compile_program(name, *flags):
-    """Compiles a file of benches; it finds our library as it is in target/release when it runs."""
+def compile_program(name: str, *flags: str, folder: Path = PROGRAMS) -> str:
+    """Compiles a C file of benches into the folder."""
+    folder.mkdir(parents=True, exist_ok=True)
     command = [os.environ.get("CC", "gcc"), "-std=gnu11", "-O2", "-Wall", "-Wextra", "-Werror", "-pthread"]
-    command += [f"-I{REPOSITORY / 'include'}", str(BENCHES / f"{name}.c"), "-o", str(PROGRAMS / name), *flags]
+    command += [f"-I{REPOSITORY / 'include'}", str(BENCHES / f"{name}.c"), "-o", str(folder / name), *flags]
     subprocess.run(command, check=True)
-    return str(PROGRAMS / name)
+    return str(folder / name)
 
 
 def has_package(name):
     return subprocess.run(["pkg-config", "--exists", name], check=False).returncode == 0
 
 
-def build_ours(*flags):
-    """The library and the programs around it, which everything here needs."""
+def build_library(*flags: str) -> Path:
     # As the Makefile does it, unless the compiler is told something else.
     flags = flags or output_of(REPOSITORY / "packaging" / "profile-flags").split()
     command = ["cargo", "rustc", "--release", "--quiet", "--lib", "--crate-type", "cdylib,staticlib", "--", *flags]
     subprocess.run(command, check=True, cwd=REPOSITORY)
-    return build_programs(LIBRARY)
+    return LIBRARY
+
+
+def build_ours(*flags: str) -> dict[str, str]:
+    """The library and the programs around it."""
+    return build_programs(build_library(*flags))
+
+
+def link_flags(library: Path, folder: Path) -> list[str]:
+    """With these flags a program loads this libetcd_client.so, through a link in the folder."""
+    folder.mkdir(parents=True, exist_ok=True)
+    # The name which the loader looks for is not the name of cargo's file.
+    link = folder / "libetcd_client.so.0"
+    link.unlink(missing_ok=True)
+    link.symlink_to(library)
+    # The old tag, RPATH, takes precedence over LD_LIBRARY_PATH.
+    return [str(link), f"-Wl,--disable-new-dtags,-rpath,{folder}"]
 
 
 def build_programs(library: Path) -> dict[str, str]:
     """The programs around an existing libetcd_client.so."""
-    libraries = PROGRAMS / "library"
-    libraries.mkdir(parents=True, exist_ok=True)
-    # The name which the loader looks for is not the name of cargo's file.
-    link = libraries / "libetcd_client.so.0"
-    link.unlink(missing_ok=True)
-    link.symlink_to(library)
-    ours = [f"-L{library.parent}", "-letcd_client", f"-Wl,-rpath,{libraries}"]
-    built = {name: compile_program(name) for name in ("null_server", "raw_socket")}
-    built |= {name: compile_program(name, *ours) for name in ("etcd_client", "etcd_client_async", "watches")}
-    return built
+    ours = link_flags(library, PROGRAMS / "library")
+    built = {name: compile_program(name) for name in ("null_server", "null_server_v3", "raw_socket")}
+    return built | {name: compile_program(name, *ours) for name in ("etcd_client", "etcd_client_async", "kv", "kv_async", "watches")}
+
+
+def build_grpc() -> dict[str, str]:
+    plugin = shutil.which("grpc_cpp_plugin")
+    if not (plugin and shutil.which("protoc") and has_package("grpc++") and has_package("protobuf")):
+        say("SKIPPED: gRPC C++, because it is not installed (scripts/install-missing g++ grpc++).")
+        return {}
+    sources, folder = BENCHES / "grpc", PROGRAMS / "grpc"
+    folder.mkdir(parents=True, exist_ok=True)
+    calls = folder / "calls.o"
+    # The C++ part is slow to compile, so it is kept.
+    if not calls.exists() or any(source.stat().st_mtime > calls.stat().st_mtime for source in sources.iterdir()):
+        generate = ["protoc", f"--cpp_out={folder}", f"--grpc_out={folder}", f"--plugin=protoc-gen-grpc={plugin}", "kv.proto"]
+        subprocess.run(generate, check=True, cwd=sources)
+        command = [os.environ.get("CXX", "g++"), "-std=c++17", "-O2", "-DNDEBUG", "-I.", "-r", "-o", str(calls)]
+        command += shlex.split(output_of("pkg-config", "--cflags", "grpc++", "protobuf"))
+        subprocess.run([*command, str(sources / "calls.cc"), "kv.pb.cc", "kv.grpc.pb.cc"], check=True, cwd=folder)
+    libraries = shlex.split(output_of("pkg-config", "--libs", "grpc++", "protobuf"))
+    return {"grpc": compile_program("grpc/main", str(calls), *libraries, "-lstdc++")}
 
 
 def build_libcurl():
@@ -96,7 +124,9 @@ def build_go():
     built = {"go": str(PROGRAMS / "go_client"), "go_v3": str(PROGRAMS / "go_client_v3")}
     for name, program in built.items():
         tags = ["-tags", "v3"] if name == "go_v3" else []
-        subprocess.run([go, "build", "-buildvcs=false", "-mod=readonly", *tags, "-o", program, "."], cwd=sources, check=True)
+        # The flags of scripts/etcd-version, so that Go reuses the packages that it compiled for the server.
+        command = [go, "build", "-buildvcs=false", "-mod=readonly", "-trimpath", *tags, "-o", program, "."]
+        subprocess.run(command, cwd=sources, env=os.environ | {"CGO_ENABLED": "0"}, check=True)
     return built
 
 

@@ -23,6 +23,7 @@ static inline etcd_client *connect_client(const char *url, int argc, char **argv
     etcd_error *error = NULL;
     must(etcd_config_add_endpoint(config, url), url, NULL);
     if (authority != NULL) must(etcd_config_add_ca_file(config, authority), authority, NULL);
+    if (number_argument(argc, argv, "quorum", 0) != 0) must(etcd_config_set_quorum_reads(config, 1), "quorum", NULL);
     must(etcd_client_new(config, &client, &error), "client", &error);
     etcd_config_free(config);
     return client;

@@ -1,6 +1,7 @@
 /* Our library, as its users have it: one client for all threads, blocking calls, a watcher in each thread that watches.
  *
  * ca=FILE    the authority of an https URL
+ * quorum=1   gets are linearizable
  * stream=0   a request for each event of a watch, as the others do it, and not one for many */
 #include "measure.h"
 
@@ -9,7 +10,7 @@
 static etcd_client *client;
 
 typedef struct connection {
-    char key[64];
+    char key[KEY_SIZE];
     etcd_watcher *watcher;
 } connection;
 
@@ -18,9 +19,7 @@ static void client_open(const setting *setting) { client = connect_client(settin
 static void *client_connect(const setting *setting, unsigned thread)
 {
     connection *connection = calloc(1, sizeof *connection);
-    const char *key = workloads[setting->workload].key;
-    if (setting->workload == PUT) snprintf(connection->key, sizeof connection->key, "%s-%u", key, thread);
-    else snprintf(connection->key, sizeof connection->key, "%s", key);
+    write_key(connection->key, setting->workload, thread);
     return connection;
 }
 

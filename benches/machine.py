@@ -35,12 +35,12 @@ def libc_version():
     return first_line("ldd", "--version").rsplit(" ", 1)[-1]
 
 
-def versions(etcd="etcd", api="v2"):
+def versions(etcd="etcd", api="v2", packages=("libcurl", "json-c")):
     """Of what is measured where the server is the program `etcd`, and clients speak `api`."""
     found = {"etcd": first_line(etcd, "--version").removeprefix("etcd Version: "), "rustc": first_line("rustc", "--version")}
     found["profile of the calls"] = "used" if output_of(REPOSITORY / "packaging" / "profile-flags").strip() else "of no use to this rustc"
     found["libc"] = libc_version()
-    for package in ("libcurl", "json-c"):
+    for package in packages:
         if has_package(package):
             found[package] = output_of("pkg-config", "--modversion", package)
     go = go_command()

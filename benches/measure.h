@@ -4,6 +4,7 @@
  *
  * warm=SECONDS   before the measuring begins (0.1)
  * calls=N        N calls on one thread and no measuring: for counting, for the time to the first answer, for peak memory
+ * server=PID     the process whose processor time is reported as the server's
  * first=N        the index of the first event that a watch gets (1)
  * events=N       how many events there are from there on; it restarts after the last one (0 = without end)
  *
@@ -39,7 +40,7 @@ static void *client_connect(const setting *setting, unsigned thread);
 static bool client_call(void *connection, const setting *setting, uint64_t event);
 static void client_disconnect(void *connection);
 
-enum { WARMING, MEASURING, STOPPING };
+enum { WARMING, MEASURING, MEASURED, STOPPING };
 static atomic_int phase;
 
 typedef struct worker {
@@ -65,15 +66,14 @@ static void *work(void *argument)
         uint64_t event = event_of_call(call), begin = now_ns();
         bool is_right = client_call(connection, setting, event);
         uint64_t end = now_ns();
-        if (atomic_load_explicit(&phase, memory_order_relaxed) != MEASURING) continue;
-        if (is_right) histogram_add(&worker->durations, end - begin);
-        else worker->errors++;
+        if (!is_right) worker->errors++;
+        else if (atomic_load_explicit(&phase, memory_order_relaxed) == MEASURING) histogram_add(&worker->durations, end - begin);
     }
     client_disconnect(connection);
     return NULL;
 }
 
-static int measure(unsigned threads, double seconds, double warm)
+static int measure(unsigned threads, double seconds, double warm, pid_t server)
 {
     static histogram all;
     uint64_t errors = 0;
@@ -85,11 +85,14 @@ static int measure(unsigned threads, double seconds, double warm)
     }
     sleep_seconds(warm);
     usage before = usage_now();
+    double server_before = processor_us_of(server);
     uint64_t begin = now_ns();
     atomic_store(&phase, MEASURING);
     sleep_seconds(seconds);
+    atomic_store(&phase, MEASURED);
     uint64_t end = now_ns();
     usage after = usage_now();
+    double server_us = processor_us_of(server) - server_before;
     long peak = peak_kb(), running = threads_now(), descriptors = descriptors_now();
     atomic_store(&phase, STOPPING);
 
@@ -100,10 +103,11 @@ static int measure(unsigned threads, double seconds, double warm)
     }
     double elapsed = (double)(end - begin) / 1e9, calls = all.count > 0 ? (double)all.count : 1;
     printf("{\"calls\": %llu, \"errors\": %llu, \"calls_per_second\": %.0f, \"p50_us\": %.2f, \"p99_us\": %.2f, "
-           "\"cpu_us\": %.2f, \"user_us\": %.2f, \"switches\": %.2f, \"peak_kb\": %ld, \"threads\": %ld, \"descriptors\": %ld}\n",
+           "\"cpu_us\": %.2f, \"user_us\": %.2f, \"switches\": %.2f, \"peak_kb\": %ld, \"threads\": %ld, \"descriptors\": %ld, "
+           "\"server_us\": %.2f}\n",
            (unsigned long long)all.count, (unsigned long long)errors, (double)all.count / elapsed, histogram_us(&all, 0.5),
            histogram_us(&all, 0.99), (after.all_us - before.all_us) / calls, (after.user_us - before.user_us) / calls,
-           (double)(after.switches - before.switches) / calls, peak, running, descriptors);
+           (double)(after.switches - before.switches) / calls, peak, running, descriptors, server_us / calls);
     free(workers);
     return EXIT_SUCCESS;
 }
@@ -130,7 +134,7 @@ static int make_calls(uint64_t calls)
 int main(int argc, char **argv)
 {
     if (argc < 5) {
-        fprintf(stderr, "usage: %s WORKLOAD THREADS SECONDS URL [warm=SECONDS] [calls=N] [first=N] [events=N]\n", argv[0]);
+        fprintf(stderr, "usage: %s WORKLOAD THREADS SECONDS URL [warm=SECONDS] [calls=N] [server=PID] [first=N] [events=N]\n", argv[0]);
         return 2;
     }
     setting_of_this_run = (setting){
@@ -144,7 +148,8 @@ int main(int argc, char **argv)
     uint64_t calls = (uint64_t)number_argument(argc, argv, "calls", 0);
     client_open(&setting_of_this_run);
     if (calls > 0) return make_calls(calls);
-    return measure((unsigned)atoi(argv[2]), strtod(argv[3], NULL), number_argument(argc, argv, "warm", 0.1));
+    return measure((unsigned)atoi(argv[2]), strtod(argv[3], NULL), number_argument(argc, argv, "warm", 0.1),
+                   (pid_t)number_argument(argc, argv, "server", 0));
 }
 
 #endif

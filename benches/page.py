@@ -9,6 +9,7 @@ import re
 import statistics
 import sys
 from pathlib import Path
+from typing import Any
 
 sys.dont_write_bytecode = True
 
@@ -54,6 +55,13 @@ class Data:
 
     def programs(self, **wanted):
         return sorted({cell["program"] for cell in self.find(**wanted)}, key=place_of)
+
+
+def save(directory: Path, subject: str, head: dict[str, Any], cells: list[dict[str, Any]]) -> None:
+    """One line for each cell, so that a difference can be read."""
+    directory.mkdir(parents=True, exist_ok=True)
+    lines = ",\n".join(json.dumps(cell) for cell in cells)
+    (directory / f"{subject}.json").write_text(f'{json.dumps(head)[:-1]}, "cells": [\n{lines}\n]}}\n', encoding="utf-8")
 
 
 def median(cell, column):
@@ -138,10 +146,8 @@ def calls(data):
 
 
 def v3(data):
-    return ["Calls to an etcd 3.7, which has no v2 API, beside the Go client of etcd v3. That client reads and writes flat keys; ours "
-            "keeps the tree of v2 with its directories, conditions and codes, for which a put asks etcd for a comparison besides. Go's "
-            "goroutines share one connection, and etcd reads the calls of many from it at once; each of our threads has its own, which is "
-            "quicker for a few of them and slower for many.", "",
+    return ["Calls of the keys API to an etcd 3.7, which has no v2 API, beside the Go client of etcd v3. That client reads and writes flat keys; ours "
+            "keeps the tree of v2 with its directories, conditions and codes, for which a put asks etcd for a comparison besides.", "",
             *calls(data)]
 
 
@@ -261,7 +267,7 @@ WRITERS = {
 
 
 # What lasts as long as it was told to; the others count.
-TIMED = ("calls", "v3", "asynchronous", "tls")
+TIMED = ("calls", "v3", "kv", "asynchronous", "tls")
 
 
 def where_and_when(subject, head):
@@ -344,12 +350,12 @@ def summary():
     return [*table(heads, rows), "![Calls per second beside Go](performance-data/summary.svg)", ""]
 
 
-def replace_part(file, lines):
+def replace_part(file: Path, lines: list[str], begin: str = BEGIN) -> None:
     content = file.read_text(encoding="utf-8")
-    if BEGIN not in content:
+    if begin not in content:
         return
-    part = "\n".join([BEGIN, "", *lines, END])
-    file.write_text(re.sub(re.escape(BEGIN) + ".*?" + re.escape(END), lambda _: part, content, flags=re.S), encoding="utf-8")
+    part = "\n".join([begin, "", *lines, END])
+    file.write_text(re.sub(re.escape(begin) + ".*?" + re.escape(END), lambda _: part, content, flags=re.S), encoding="utf-8")
 
 
 def write():

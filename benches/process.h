@@ -39,6 +39,15 @@ static inline usage usage_now(void)
     return (usage){.user_us = user_us, .all_us = user_us + system_us, .switches = used.ru_nvcsw + used.ru_nivcsw};
 }
 
+/* The processor time of all threads of another process; 0 for process 0. */
+static inline double processor_us_of(pid_t process)
+{
+    clockid_t clock;
+    struct timespec used;
+    if (process == 0 || clock_getcpuclockid(process, &clock) != 0 || clock_gettime(clock, &used) != 0) return 0;
+    return (double)used.tv_sec * 1e6 + (double)used.tv_nsec / 1e3;
+}
+
 static inline long number_in(const char *file, const char *name)
 {
     char line[256];

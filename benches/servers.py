@@ -13,6 +13,7 @@ import tempfile
 import time
 import urllib.parse
 from pathlib import Path
+from typing import Any
 
 from building import say
 
@@ -78,6 +79,14 @@ def start_null_server(program):
     raise SystemExit("the null server did not start")
 
 
+def start_null_server_v3(program: str) -> Server:
+    process = subprocess.Popen([program], stdout=subprocess.PIPE, text=True, preexec_fn=die_with_parent)
+    url = process.stdout.readline().strip()
+    if not url:
+        raise SystemExit("the null server of v3 did not start")
+    return Server(process, url, is_null=True)
+
+
 def is_up(server, path):
     for _ in range(600):
         if server.process.poll() is not None:
@@ -107,7 +116,7 @@ class Etcds:
 
     def start(self, tls=False, newest=None):
         """As scripts/with-etcd starts one; or the program of a version that has no v2 API any more."""
-        scheme, flags, authority = "http", [] if newest else ["--enable-v2=true"], None
+        scheme, flags, authority = "http", ["--compaction-batch-limit=100000"] if newest else ["--enable-v2=true"], None
         if tls:
             scheme, authority = "https", self.certificate()
             flags += ["--cert-file", authority, "--key-file", str(self.directory / "key.pem")]
@@ -161,16 +170,33 @@ def preload(server):
         put(connection, f"/bench/directory/child-{child:06}", f"value-{child:06}-0123456789abcdef012345")
 
 
+def post_v3(connection: http.client.HTTPConnection, call: str, request: dict[str, Any]) -> dict[str, Any]:
+    """A key-value call through etcd's gateway for JSON."""
+    connection.request("POST", f"/v3/kv/{call}", json.dumps(request))
+    answer = connection.getresponse()
+    content = answer.read()
+    if answer.status != 200:
+        raise SystemExit(f"{call}: {content!r}")
+    return json.loads(content)
+
+
+def undo_puts(server: Server) -> None:
+    """Removes the keys of the workload put and their history. Returns when etcd has finished."""
+    connection = server.connection()
+    deleted = post_v3(connection, "deleterange", {"key": encoded("/bench/put"), "range_end": encoded("/bench/puu")})
+    post_v3(connection, "compaction", {"revision": deleted["header"]["revision"], "physical": True})
+    connection.close()
+
+
+def encoded(text: str) -> str:
+    return base64.b64encode(text.encode()).decode()
+
+
 def preload_v3(server):
-    """The same for etcd v3, through its gateway for JSON."""
+    """The keys of benches/workload.h, in etcd v3."""
 
     def put_v3(key, value):
-        body = {name: base64.b64encode(text.encode()).decode() for name, text in (("key", key), ("value", value))}
-        connection.request("POST", "/v3/kv/put", json.dumps(body))
-        answer = connection.getresponse()
-        content = answer.read()
-        if answer.status != 200:
-            raise SystemExit(f"put {key}: {content}")
+        post_v3(connection, "put", {"key": encoded(key), "value": encoded(value)})
 
     connection = server.connection()
     put_v3("/bench/value", VALUE)

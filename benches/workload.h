@@ -13,6 +13,8 @@ typedef enum workload { GET, PUT, LARGE, DIRECTORY, LISTING, WATCH } workload;
 #define LARGE_LENGTH 10240
 #define DIRECTORY_CHILDREN 1000
 #define LISTING_CHILDREN 100000
+#define CHILD_LENGTH 35
+#define KEY_SIZE 64
 
 static const struct {
     const char *name, *key;
@@ -33,6 +35,17 @@ static inline workload workload_named(const char *name)
     fprintf(stderr, "there is no workload '%s'\n", name);
     exit(2);
 }
+
+/* Each thread puts a key of its own. */
+static inline void write_key(char key[KEY_SIZE], workload workload, unsigned thread)
+{
+    if (workload == PUT) snprintf(key, KEY_SIZE, "%s-%u", workloads[workload].key, thread);
+    else snprintf(key, KEY_SIZE, "%s", workloads[workload].key);
+}
+
+/* What a v3 get returns: the number of key-values, and the length of each value. */
+static inline size_t kv_count(workload workload) { return workloads[workload].children > 0 ? workloads[workload].children : 1; }
+static inline size_t kv_length(workload workload) { return kv_count(workload) > 1 ? CHILD_LENGTH : workloads[workload].value_length; }
 
 /* What is put: letters, which need no encoding. */
 static inline const char *put_value(void)

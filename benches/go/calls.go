@@ -16,6 +16,7 @@ import (
 const (
 	warming = iota
 	measuring
+	measured
 	stopping
 )
 
@@ -37,7 +38,7 @@ var workloads = map[string]workload{
 var putValue = strings.Repeat("p", 100)
 
 // callerOverV3 is there in the program that is built with the tag v3 (v3.go): the other one must not carry gRPC with it.
-var callerOverV3 func(url string) func(*caller) bool
+var callerOverV3 func(url string, arguments arguments) func(*caller) bool
 
 // caller is what a goroutine makes its calls with.
 type caller struct {
@@ -45,7 +46,7 @@ type caller struct {
 	overV3   func(*caller) bool // nil where the v2 client is measured
 	name     string
 	workload workload
-	number   int
+	putKey   string
 	first    uint64
 	watcher  client.Watcher
 }
@@ -59,7 +60,7 @@ func (c *caller) call(event uint64) bool {
 	var err error
 	switch c.name {
 	case "put":
-		response, err = c.keys.Set(context.Background(), c.workload.key+"-"+strconv.Itoa(c.number), putValue, nil)
+		response, err = c.keys.Set(context.Background(), c.putKey, putValue, nil)
 	case "watch":
 		if event == c.first {
 			c.watcher = c.keys.Watcher(c.workload.key, &client.WatcherOptions{AfterIndex: event - 1})
@@ -81,7 +82,7 @@ func (c *caller) call(event uint64) bool {
 func measure(arguments arguments, url, name string, goroutines int, seconds float64) {
 	maker := caller{name: name, workload: workloads[name]}
 	if callerOverV3 != nil {
-		maker.overV3 = callerOverV3(url)
+		maker.overV3 = callerOverV3(url, arguments)
 	} else {
 		maker.keys = connect(url, arguments)
 	}
@@ -94,7 +95,7 @@ func measure(arguments arguments, url, name string, goroutines int, seconds floa
 	}
 	callerOf := func(number int) *caller {
 		caller := maker
-		caller.number, caller.first = number, first
+		caller.putKey, caller.first = caller.workload.key+"-"+strconv.Itoa(number), first
 		return &caller
 	}
 	if calls := uint64(arguments.number("calls", 0)); calls > 0 {
@@ -114,22 +115,21 @@ func measure(arguments arguments, url, name string, goroutines int, seconds floa
 				begin := time.Now()
 				right := caller.call(eventOf(call))
 				duration := time.Since(begin)
-				if atomic.LoadInt32(&phase) != measuring {
-					continue
-				}
-				if right {
-					durations[number].add(uint64(duration))
-				} else {
+				if !right {
 					errors[number]++
+				} else if atomic.LoadInt32(&phase) == measuring {
+					durations[number].add(uint64(duration))
 				}
 			}
 		}(i)
 	}
 	time.Sleep(time.Duration(arguments.number("warm", 0.1) * 1e9))
-	before, begin := usageNow(), time.Now()
+	server := int(arguments.number("server", 0))
+	before, serverBefore, begin := usageNow(), processorUsOf(server), time.Now()
 	atomic.StoreInt32(&phase, measuring)
 	time.Sleep(time.Duration(seconds * 1e9))
-	elapsed, after := time.Since(begin).Seconds(), usageNow()
+	atomic.StoreInt32(&phase, measured)
+	elapsed, after, serverUs := time.Since(begin).Seconds(), usageNow(), processorUsOf(server)-serverBefore
 	peak, threads, descriptors := status("VmHWM"), status("Threads"), descriptorsNow()
 	atomic.StoreInt32(&phase, stopping)
 	wait.Wait()
@@ -145,9 +145,9 @@ func measure(arguments arguments, url, name string, goroutines int, seconds floa
 		calls = 1
 	}
 	fmt.Printf(`{"calls": %d, "errors": %d, "calls_per_second": %.0f, "p50_us": %.2f, "p99_us": %.2f, "cpu_us": %.2f, `+
-		`"user_us": %.2f, "switches": %.2f, "peak_kb": %d, "threads": %d, "descriptors": %d}`+"\n",
+		`"user_us": %.2f, "switches": %.2f, "peak_kb": %d, "threads": %d, "descriptors": %d, "server_us": %.2f}`+"\n",
 		all.count, failed, float64(all.count)/elapsed, all.us(0.5), all.us(0.99), (after.all-before.all)/calls,
-		(after.user-before.user)/calls, float64(after.switches-before.switches)/calls, peak, threads, descriptors)
+		(after.user-before.user)/calls, float64(after.switches-before.switches)/calls, peak, threads, descriptors, serverUs/calls)
 }
 
 func makeCalls(caller *caller, calls uint64, eventOf func(uint64) uint64) {

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+	"unsafe"
 )
 
 // usage is the processor time of this process so far, in microseconds.
@@ -19,6 +20,17 @@ func usageNow() usage {
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &used)
 	user := float64(used.Utime.Sec)*1e6 + float64(used.Utime.Usec)
 	return usage{user, user + float64(used.Stime.Sec)*1e6 + float64(used.Stime.Usec), used.Nvcsw + used.Nivcsw}
+}
+
+// processorUsOf is the processor time of all threads of another process; 0 for process 0.
+func processorUsOf(process int) float64 {
+	if process == 0 {
+		return 0
+	}
+	clock := ^process<<3 | 2 // what clock_getcpuclockid returns on Linux
+	var used syscall.Timespec
+	_, _, _ = syscall.RawSyscall(syscall.SYS_CLOCK_GETTIME, uintptr(clock), uintptr(unsafe.Pointer(&used)), 0)
+	return float64(used.Nano()) / 1e3
 }
 
 // status is a number of /proc/self/status, memory in KB.

@@ -1,0 +1,110 @@
+#!/usr/bin/env python3
+"""Writes the tables of the key-value API in docs/performance.md from docs/performance-data/kv.json, which benches/v3 measures."""
+import statistics
+import sys
+from typing import Any
+
+sys.dont_write_bytecode = True
+
+import page  # noqa: E402
+from page import Data, median, short, table  # noqa: E402
+
+SUBJECT = "kv"
+BEGIN = "<!-- Written by benches/v3: -->"
+WORKLOADS = {"get": "get of 100 bytes", "large": "get of 10 KB", "put": "put of 100 bytes", "range": "range of 1000 keys"}
+PEERS = {"go": "Go", "grpc": "gRPC C++"}
+CELL_TARGET, MEAN_TARGET, FUTURES_TARGET = 1.2, 1.4, 1.6
+
+Cell = dict[str, Any]
+
+
+def is_futures(cell: Cell) -> bool:
+    return cell["program"].startswith("futures")
+
+
+def peers_of(data: Data, cell: Cell) -> list[Cell]:
+    """Futures are compared with Go alone. Where no peer was measured, the first client takes its place."""
+    same = data.find(view=cell["view"], workload=cell["workload"], at_once=cell["at_once"])
+    return [other for name in (["go"] if is_futures(cell) else PEERS) for other in same if other["program"] == name] or same[:1]
+
+
+def ratio(data: Data, cell: Cell) -> tuple[float, float, float]:
+    """(median, lowest, highest) against the faster peer."""
+    return min(page.ratio(cell, peer, "calls_per_second") for peer in peers_of(data, cell))
+
+
+def meets_ratio(data: Data, cell: Cell) -> bool:
+    return ratio(data, cell)[0] >= (FUTURES_TARGET if is_futures(cell) else CELL_TARGET)
+
+
+def meets_p99(data: Data, cell: Cell) -> bool:
+    return all(median(cell, "p99_us") <= median(peer, "p99_us") for peer in peers_of(data, cell))
+
+
+def marked(text: str, is_met: bool) -> str:
+    return text if is_met else f"{text} **missed**"
+
+
+def ratio_text(data: Data, cell: Cell) -> str:
+    middle, low, high = ratio(data, cell)
+    return marked(f"{middle:.2f} ({low:.2f}-{high:.2f})", cell["program"] in PEERS or meets_ratio(data, cell))
+
+
+def p99_text(data: Data, cell: Cell) -> str:
+    return marked(short(median(cell, "p99_us") / 1000), cell["program"] in PEERS or meets_p99(data, cell))
+
+
+def verdict(data: Data, program: str) -> str:
+    cells = data.find(program=program)
+    mean = statistics.geometric_mean(ratio(data, cell)[0] for cell in cells)
+    return (f"The geometric mean of the ratios is {marked(f'{mean:.2f}', mean >= MEAN_TARGET)}. Of {len(cells)} cells, "
+            f"{sum(meets_ratio(data, cell) for cell in cells)} meet the target for the ratio, "
+            f"and {sum(meets_p99(data, cell) for cell in cells)} that for p99.")
+
+
+def comparison(data: Data, cells: list[Cell], at_once: str) -> list[str]:
+    names = [PEERS[peer["program"]] for peer in peers_of(data, cells[0])]
+    rows = []
+    for cell in cells:
+        clients = [cell, *peers_of(data, cell)]
+        rows.append([cell["view"], WORKLOADS[cell["workload"]], str(cell["at_once"]), ratio_text(data, cell),
+                     *(short(median(client, "calls_per_second")) for client in clients), *(p99_text(data, client) for client in clients)])
+    return table(["", "call", at_once, "ratio (lowest-highest)", "calls/s: library", *names, "p99 in ms: library", *names], rows)
+
+
+def processor_time(data: Data) -> list[str]:
+    rows = [[cell["view"], WORKLOADS[cell["workload"]], str(cell["at_once"]),
+             *(f"{short(median(client, 'cpu_us'))} + {short(median(client, 'server_us'))}" for client in [cell, *peers_of(data, cell)])]
+            for cell in data.find(program="kv")]
+    return page.folded("Processor time per call in microseconds: client + etcd", table(["", "call", "threads", "library", *PEERS.values()], rows))
+
+
+def section(data: Data) -> list[str]:
+    lines = [f"The targets for blocking calls are {CELL_TARGET} times the calls per second of the faster peer in each cell, {MEAN_TARGET} times "
+             "on average, and a p99 no higher than either peer's.", verdict(data, "kv"), "", *comparison(data, data.find(program="kv"), "threads")]
+    if futures := data.find(program="futures"):
+        lines += [f"The target for futures is {FUTURES_TARGET} times Go with as many goroutines.", "", *comparison(data, futures, "in flight")]
+    return [*lines, *processor_time(data), page.where_and_when(SUBJECT, data.head), ""]
+
+
+def details(data: Data) -> list[str]:
+    """A line for each cell and client, for the terminal."""
+    figures = {"calls/s": "calls_per_second", "client us": "cpu_us", "of it user": "user_us", "etcd us": "server_us", "switches": "switches"}
+    rows = [["", "", "ratio", "p99 ms", *figures]]
+    for view, workload, at_once in data.groups("view", "workload", "at_once"):
+        for place, cell in enumerate(data.find(view=view, workload=workload, at_once=at_once)):
+            rows.append(["" if place else f"{view} {workload}:{at_once}", cell["program"], ratio_text(data, cell), p99_text(data, cell),
+                         *(short(median(cell, name)) for name in figures.values())])
+    widths = [max(map(len, column)) for column in zip(*rows)]
+    lines = ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
+    return lines + [f"{program}: {verdict(data, program)}" for (program,) in data.groups("program") if program not in PEERS]
+
+
+def write() -> None:
+    if not page.there(page.DATA, [SUBJECT]):
+        raise SystemExit(f"docs/performance-data has no {SUBJECT}.json: run make bench-v3")
+    page.replace_part(page.SUMMARY, section(Data(page.DATA, SUBJECT)), BEGIN)
+
+
+if __name__ == "__main__":
+    write()
