@@ -691,6 +691,16 @@ typedef void (*etcd_drop_fn)(void *user_data);
 typedef int32_t etcd_protocol;
 
 /**
+ * Called when a context has ended. `reason` has the status that etcd_context_status returns. It is never NULL, and is
+ * borrowed for the duration of the callback.
+ *
+ * The callback may start asynchronous calls, cancel, and free any object, including the context. Blocking calls return
+ * ETCD_ERR_WOULD_DEADLOCK. The callback must not throw or longjmp. If it forks, the child must exec or _exit instead
+ * of returning.
+ */
+typedef void (*etcd_context_fn)(void *user_data, const struct etcd_error *reason);
+
+/**
  * Whether a write was applied: ETCD_NOT_APPLIED, ETCD_MAYBE_APPLIED or ETCD_APPLIED.
  */
 typedef int32_t etcd_outcome;
@@ -1391,8 +1401,44 @@ ETCD_API void etcd_context_cancel(struct etcd_context *context);
 ETCD_API etcd_status etcd_context_status(const struct etcd_context *context);
 
 /**
- * Frees a context without cancelling it. NULL is ignored. May be called from any thread. In a forked child process, an
- * inherited context is left untouched and its memory is not released.
+ * Waits up to `timeout_ms` milliseconds for the context to end. 0 does not wait, and a negative value waits
+ * indefinitely. A signal does not end the wait. Any number of threads may wait at once. Starts no thread.
+ *
+ * ETCD_OK: the context has ended; etcd_context_status says why.
+ * ETCD_ERR_NOT_READY: the timeout expired.
+ * ETCD_ERR_INVALID_ARGUMENT: context is NULL.
+ * ETCD_ERR_WOULD_DEADLOCK: it would have to wait inside a library callback.
+ * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API etcd_status etcd_context_wait(const struct etcd_context *context, int64_t timeout_ms);
+
+/**
+ * Registers `fn` to be called once with user_data when the context ends, or soon if it has already ended. A context
+ * can have any number of callbacks. May be called from any thread and inside callbacks.
+ *
+ * `fn` runs inside etcd_queue_poll on `queue`. If queue is NULL, it runs on a callback thread that all contexts share.
+ * Another shared thread waits for the deadlines of contexts that have callbacks. Each of these threads runs only while
+ * a callback needs it.
+ *
+ * `drop` may be NULL. It is called once with user_data: after `fn`, or instead of `fn` if this call fails or the
+ * context is freed before it ends. If the queue is freed first, only `drop` is called, once the context has ended or
+ * is freed. In a forked child process, the parent's callbacks are neither called nor dropped.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: context or fn is NULL, or queue is not a queue.
+ * ETCD_ERR_INTERNAL: no thread could be started.
+ * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_context_on_end(const struct etcd_context *context,
+                                struct etcd_queue *queue,
+                                etcd_context_fn fn,
+                                void *user_data,
+                                etcd_drop_fn drop);
+
+/**
+ * Frees a context without cancelling it. If it has not ended, its callbacks are discarded, and their `drop` functions
+ * run inside this call; otherwise they still run. NULL is ignored. May be called from any thread. In a forked child
+ * process, an inherited context is left untouched and its memory is not released.
  */
 ETCD_API void etcd_context_free(struct etcd_context *context);
 

@@ -14,6 +14,7 @@ pub mod counted;
 pub mod handle;
 pub mod out;
 pub mod panics;
+pub mod per_process;
 #[cfg(unix)]
 pub mod poll;
 pub mod process;

@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 
 use tokio_util::sync::CancellationToken;
 
+use super::context_end::Listeners;
 use crate::common::status::Status;
 use crate::ffi::process;
 
@@ -27,6 +28,8 @@ struct Node {
     cancelled_at: OnceLock<Instant>,
     /// When the call started, if this context was created by `for_call`.
     call_began: Option<Instant>,
+    /// Boxed, because few contexts have any.
+    listeners: OnceLock<Box<Listeners>>,
 }
 
 impl Context {
@@ -72,16 +75,24 @@ impl Context {
         };
         let token = parent.map_or_else(CancellationToken::new, |parent| parent.0.token.child_token());
         let process = parent.map_or_else(process::id, |parent| parent.0.process);
-        let cancelled_at = OnceLock::new();
+        let (cancelled_at, listeners) = (OnceLock::new(), OnceLock::new());
         let parent = parent.cloned();
-        Context(Arc::new(Node { process, parent, token, deadline, cancelled_at, call_began: None }))
+        Context(Arc::new(Node { process, parent, token, deadline, cancelled_at, call_began: None, listeners }))
     }
 
     /// The child of a context from another process. It is equally unusable, and is not linked into the tree.
     fn inherited(process: u32) -> Context {
         let token = CancellationToken::new();
-        let cancelled_at = OnceLock::new();
-        Context(Arc::new(Node { process, parent: None, token, deadline: None, cancelled_at, call_began: None }))
+        let (cancelled_at, listeners) = (OnceLock::new(), OnceLock::new());
+        Context(Arc::new(Node {
+            process,
+            parent: None,
+            token,
+            deadline: None,
+            cancelled_at,
+            call_began: None,
+            listeners,
+        }))
     }
 
     /// Whether this process inherited the context through a fork.
@@ -127,6 +138,14 @@ impl Context {
 
     pub fn cancelled(&self) -> impl Future<Output = ()> + Send + '_ {
         self.0.token.cancelled()
+    }
+
+    pub(super) fn listeners(&self) -> Option<&Listeners> {
+        self.0.listeners.get().map(Box::as_ref)
+    }
+
+    pub(super) fn listeners_or_default(&self) -> &Listeners {
+        self.0.listeners.get_or_init(Box::default)
     }
 }
 
@@ -208,6 +227,7 @@ mod tests {
                 deadline: None,
                 cancelled_at: OnceLock::new(),
                 call_began: None,
+                listeners: OnceLock::new(),
             };
             context = Context(Arc::new(node));
         }

@@ -12,14 +12,17 @@
 //! which reaches a lane through `lane/wakeup.rs`; `closing.rs` ends calls when the client closes. `clock.rs` has
 //! timeouts and stall detection. `completion.rs` holds the result of an asynchronous call, `event_queue.rs` buffers
 //! watch events, and `callback/mod.rs` runs the application's callbacks. `poison.rs` disables a client after a panic.
+//! `context_end.rs` tells the application that a context has ended.
 #![forbid(unsafe_code)]
 
+mod alarm;
 pub mod background;
 pub mod callback;
 pub mod clock;
 pub mod closing;
 pub mod completion;
 pub mod context;
+pub mod context_end;
 pub mod event_queue;
 pub mod future;
 pub mod lane;

@@ -5,6 +5,7 @@ mod alone;
 mod callbacks;
 mod cancelling;
 mod closing;
+mod context_end;
 mod crowds;
 mod futures;
 mod guest;

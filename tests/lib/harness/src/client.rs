@@ -210,6 +210,16 @@ impl Context {
         Context(unsafe { etcd_context_with_timeout_ms(null(), ms) })
     }
 
+    pub fn child(&self) -> Context {
+        // SAFETY: the parent is alive.
+        Context(unsafe { etcd_context_new(self.0) })
+    }
+
+    pub fn wait(&self, timeout_ms: i64) -> i32 {
+        // SAFETY: the context is alive.
+        unsafe { etcd_context_wait(self.0, timeout_ms) }
+    }
+
     pub fn cancel(&self) {
         // SAFETY: the context is alive.
         unsafe { etcd_context_cancel(self.0) }

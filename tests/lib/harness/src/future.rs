@@ -3,6 +3,7 @@ use std::ptr::{null, null_mut};
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use ::etcd_client::capi::context::etcd_context_on_end;
 use ::etcd_client::capi::error::etcd_error;
 use ::etcd_client::capi::future::*;
 use ::etcd_client::capi::future_take::*;
@@ -203,6 +204,7 @@ struct UserData {
 }
 
 enum Body {
+    Context(Box<dyn FnMut(Failure) + Send>),
     Future(Box<dyn FnMut(*mut etcd_future) + Send>),
     Watch(Box<dyn FnMut(Result<Response, Failure>) + Send>),
 }
@@ -244,6 +246,16 @@ unsafe extern "C" fn watched(user_data: *mut c_void, response: *const etcd_respo
     }
 }
 
+unsafe extern "C" fn ended(user_data: *mut c_void, reason: *const etcd_error) {
+    // SAFETY: `free` has not been called yet.
+    let user_data = unsafe { &*user_data.cast::<UserData>() };
+    user_data.call(|body| {
+        if let Body::Context(body) = body {
+            body(Failure::read(reason));
+        }
+    });
+}
+
 unsafe extern "C" fn free(user_data: *mut c_void) {
     // SAFETY: it came from `Told::new`, and is freed once, or this finds it freed.
     let user_data = unsafe { Box::from_raw(user_data.cast::<UserData>()) };
@@ -251,6 +263,15 @@ unsafe extern "C" fn free(user_data: *mut c_void) {
     told.note();
     drop(user_data);
     told.0.dropped.fetch_add(1, Ordering::SeqCst);
+}
+
+impl Context {
+    /// Registers a callback; gives the status and what becomes of it.
+    pub fn on_end(&self, queue: Option<&Queue>, body: impl FnMut(Failure) + Send + 'static) -> (i32, Told) {
+        let (told, user_data) = Told::new(Body::Context(Box::new(body)));
+        // SAFETY: context and queue are alive; the user data is freed by the drop function.
+        (unsafe { etcd_context_on_end(raw(Some(self)), of(queue), Some(ended), user_data, Some(free)) }, told)
+    }
 }
 
 impl Watcher {
