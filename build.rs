@@ -97,6 +97,14 @@ const SECTIONS: &[&str] = &[
     "auth_async",
     "auth_roles_async",
     "client_async",
+    "kv_constants",
+    "kv_get_options",
+    "kv_write_options",
+    "kv_txn",
+    "kv",
+    "kv_response",
+    "kv_entry",
+    "kv_async",
 ];
 
 /// The text before the declarations: the rules, the example, the version macros.

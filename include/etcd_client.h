@@ -123,6 +123,11 @@
  */
 #define ETCD_STRLEN SIZE_MAX
 
+/**
+ * Pass as the length of a NULL range end to select all keys that begin with the key.
+ */
+#define ETCD_PREFIX (SIZE_MAX - 1)
+
 /* Define ETCD_CLIENT_STATIC to link the static library on Windows. */
 #ifndef ETCD_API
 #if defined(_WIN32) && !defined(ETCD_CLIENT_STATIC)
@@ -600,6 +605,55 @@ typedef struct etcd_future etcd_future;
 typedef struct etcd_get_options etcd_get_options;
 
 /**
+ * A key with its value, revisions and lease. It is borrowed from a response or an error, and is never freed.
+ * Immutable: any number of threads may read it. Every accessor accepts NULL and then returns NULL or 0.
+ */
+typedef struct etcd_kv etcd_kv;
+
+/**
+ * Options for etcd_kv_delete and etcd_kv_txn_delete. Setters copy their arguments. Many threads may share the options
+ * while none modifies them.
+ *
+ * The options remember the first setter that failed. Every later call with them sends nothing, returns that status and
+ * names the setter, so a program need not check each one.
+ */
+typedef struct etcd_kv_delete_options etcd_kv_delete_options;
+
+/**
+ * Options for etcd_kv_get and etcd_kv_txn_get. Setters copy their arguments. Many threads may share the options while
+ * none modifies them.
+ *
+ * The options remember the first setter that failed. Every later call with them sends nothing, returns that status and
+ * names the setter, so a program need not check each one.
+ */
+typedef struct etcd_kv_get_options etcd_kv_get_options;
+
+/**
+ * Options for etcd_kv_put and etcd_kv_txn_put. Setters copy their arguments. Many threads may share the options while
+ * none modifies them.
+ *
+ * The options remember the first setter that failed. Every later call with them sends nothing, returns that status and
+ * names the setter, so a program need not check each one.
+ */
+typedef struct etcd_kv_put_options etcd_kv_put_options;
+
+/**
+ * The result of a key-value call. Its key-values and parts are borrowed from it. Immutable: any number of threads may
+ * read it. Every accessor accepts NULL and then returns NULL, 0 or false.
+ */
+typedef struct etcd_kv_response etcd_kv_response;
+
+/**
+ * A transaction for etcd_kv_commit. Build it in the order in which it runs: comparisons, the operations to run if all
+ * of them hold, etcd_kv_txn_else, the operations to run otherwise. Each part may be missing. All arguments are copied,
+ * up to 256 MiB in total. One thread builds it; after that, many may commit it, any number of times.
+ *
+ * A transaction remembers the first builder call that failed. etcd_kv_commit then sends nothing, returns that status
+ * and names the call, so a program need not check each one.
+ */
+typedef struct etcd_kv_txn etcd_kv_txn;
+
+/**
  * A cluster member. It is borrowed from its list: do not free it. Every accessor accepts NULL.
  */
 typedef struct etcd_member etcd_member;
@@ -741,6 +795,26 @@ typedef void (*etcd_future_fn)(void *user_data, struct etcd_future *future);
  * exec or _exit instead of returning.
  */
 typedef void (*etcd_watch_fn)(void *user_data, const struct etcd_response *response, const struct etcd_error *error);
+
+/**
+ * A field of a key-value, to sort by or to compare.
+ */
+typedef int32_t etcd_kv_field;
+
+/**
+ * How a field in the store must relate to the operand of a comparison.
+ */
+typedef int32_t etcd_compare;
+
+/**
+ * A kind of change to a key in etcd v3.
+ */
+typedef int32_t etcd_event_type;
+
+/**
+ * A kind of alarm that a member of etcd v3 can raise.
+ */
+typedef int32_t etcd_alarm_type;
 
 /**
  * Success.
@@ -892,6 +966,21 @@ typedef void (*etcd_watch_fn)(void *user_data, const struct etcd_response *respo
  * The response exceeds the size limit.
  */
 #define ETCD_ERR_TOO_LARGE 405
+
+/**
+ * A guarded write found another state and changed nothing; etcd_error_kv returns that state.
+ */
+#define ETCD_ERR_CONDITION 406
+
+/**
+ * Somebody else holds the lock. No call of this version returns it.
+ */
+#define ETCD_ERR_LOCKED 407
+
+/**
+ * The session has ended, or the lock is no longer held. No call of this version returns it.
+ */
+#define ETCD_ERR_LEASE_LOST 408
 
 /**
  * Out of memory for an argument or a response. The outcome says whether a write was applied.
@@ -1047,6 +1136,81 @@ typedef void (*etcd_watch_fn)(void *user_data, const struct etcd_response *respo
  * Both read and write permission.
  */
 #define ETCD_READ_WRITE 2
+
+/**
+ * The key. Only for sorting.
+ */
+#define ETCD_KV_KEY 0
+
+/**
+ * The number of puts since the key was created.
+ */
+#define ETCD_KV_VERSION 1
+
+/**
+ * The revision that created the key.
+ */
+#define ETCD_KV_CREATE_REVISION 2
+
+/**
+ * The revision that last changed the key.
+ */
+#define ETCD_KV_MOD_REVISION 3
+
+/**
+ * The value. Only for sorting; etcd_kv_txn_if_value compares values.
+ */
+#define ETCD_KV_VALUE 4
+
+/**
+ * The id of the key's lease, or 0. Only for comparing.
+ */
+#define ETCD_KV_LEASE 5
+
+/**
+ * The field equals the operand.
+ */
+#define ETCD_EQUAL 0
+
+/**
+ * The field is greater than the operand.
+ */
+#define ETCD_GREATER 1
+
+/**
+ * The field is less than the operand.
+ */
+#define ETCD_LESS 2
+
+/**
+ * The field differs from the operand.
+ */
+#define ETCD_NOT_EQUAL 3
+
+/**
+ * The key was created or changed.
+ */
+#define ETCD_EVENT_PUT 0
+
+/**
+ * The key was deleted, or its lease ended.
+ */
+#define ETCD_EVENT_DELETE 1
+
+/**
+ * No alarm.
+ */
+#define ETCD_ALARM_NONE 0
+
+/**
+ * The member's database has exceeded its quota.
+ */
+#define ETCD_ALARM_NOSPACE 1
+
+/**
+ * The member's data differs from that of the others.
+ */
+#define ETCD_ALARM_CORRUPT 2
 
 #ifdef __cplusplus
 extern "C" {
@@ -1210,6 +1374,17 @@ ETCD_API etcd_status etcd_config_set_keys_prefix(struct etcd_config *config, con
  * the setting.
  */
 ETCD_API etcd_status etcd_config_set_v3_root(struct etcd_config *config, const char *root);
+
+/**
+ * Confines the key-value calls (etcd_kv_get and the others) to the keys that begin with `prefix`. The client puts it
+ * before every key, range and comparison, and removes it from the keys that it returns. It may contain any byte, and
+ * no separator is added. The default is empty. It does not apply to the keys calls, which have
+ * etcd_config_set_v3_root.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or prefix is NULL with a nonzero length or longer than 64 KiB.
+ * etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+ */
+ETCD_API etcd_status etcd_config_set_namespace(struct etcd_config *config, const char *prefix, size_t prefix_len);
 
 /**
  * Sets the HTTP proxy for all endpoints, as http://host:port. NULL means no proxy. user:password@ is sent only to the
@@ -1504,6 +1679,12 @@ ETCD_API uint64_t etcd_error_api_index(const struct etcd_error *error);
  * ETCD_NOT_APPLIED for a read and if error is NULL.
  */
 ETCD_API etcd_outcome etcd_error_outcome(const struct etcd_error *error);
+
+/**
+ * Returns the key's current state after ETCD_ERR_CONDITION, borrowed from the error. Returns NULL if the key does not
+ * exist, and for any other status. etcd_error_api_index is the store's revision at which that state was read.
+ */
+ETCD_API const struct etcd_kv *etcd_error_kv(const struct etcd_error *error);
 
 /**
  * Returns the number of attempts in the error's list. The list holds the failure of every endpoint, in the order
@@ -3296,6 +3477,627 @@ ETCD_API
 struct etcd_future *etcd_client_stats_async(struct etcd_client *client,
                                             const struct etcd_context *context,
                                             const char *kind);
+
+/**
+ * Creates options with default values. The caller frees them with etcd_kv_get_options_free. Never returns NULL:
+ * without memory, it returns options with which every setter and call fails with ETCD_ERR_NO_MEMORY.
+ */
+ETCD_API struct etcd_kv_get_options *etcd_kv_get_options_new(void);
+
+/**
+ * Frees the options. NULL is ignored. Calls and transactions that were given them are not affected.
+ */
+ETCD_API void etcd_kv_get_options_free(struct etcd_kv_get_options *options);
+
+/**
+ * If `on` is nonzero, reads all keys that begin with the key. An empty key then means all keys. A call refuses options
+ * in which _set_prefix, _set_from_key and _set_range_end contradict each other.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_get_options_set_prefix(struct etcd_kv_get_options *options, int on);
+
+/**
+ * If `on` is nonzero, reads the key and all greater keys, in byte order. An empty key then means all keys.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_get_options_set_from_key(struct etcd_kv_get_options *options, int on);
+
+/**
+ * Reads the keys from the key up to but excluding `range_end`, in byte order. NULL with length 0, the default, means
+ * only the key. NULL with length ETCD_PREFIX is like _set_prefix. One zero byte with length 1 is like _set_from_key.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or range_end does not fit its length.
+ * ETCD_ERR_NO_MEMORY: out of memory for the copy.
+ */
+ETCD_API
+etcd_status etcd_kv_get_options_set_range_end(struct etcd_kv_get_options *options,
+                                              const char *range_end,
+                                              size_t range_end_len);
+
+/**
+ * Reads only the keys of the range that are greater than `key` in byte order, whatever _set_sort says. Pass the last
+ * key of a response to continue it. The count then covers only these keys. An empty key, the default, excludes
+ * nothing. A call without a range refuses this option.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or key is NULL with a nonzero length.
+ * ETCD_ERR_NO_MEMORY: out of memory for the copy.
+ */
+ETCD_API
+etcd_status etcd_kv_get_options_set_after_key(struct etcd_kv_get_options *options,
+                                              const char *key,
+                                              size_t key_len);
+
+/**
+ * Returns at most `limit` keys; etcd_kv_response_more says whether there are more. 0, the default, means no limit.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or limit is negative.
+ */
+ETCD_API etcd_status etcd_kv_get_options_set_limit(struct etcd_kv_get_options *options, int64_t limit);
+
+/**
+ * Reads the store as it was at `revision`. 0, the default, means the newest revision.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or revision is negative.
+ */
+ETCD_API etcd_status etcd_kv_get_options_set_revision(struct etcd_kv_get_options *options, int64_t revision);
+
+/**
+ * Sorts the keys by `field` before the limit applies, in descending order if `descending` is nonzero. By default, keys
+ * ascend. For any other order, etcd reads the whole range.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or field is unknown or ETCD_KV_LEASE.
+ */
+ETCD_API
+etcd_status etcd_kv_get_options_set_sort(struct etcd_kv_get_options *options,
+                                         etcd_kv_field field,
+                                         int descending);
+
+/**
+ * If `on` is nonzero, one member answers without asking the others. That is faster and needs no quorum, but the result
+ * may be old. A transaction is answered in this way only if all its operations are such reads.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_get_options_set_serializable(struct etcd_kv_get_options *options, int on);
+
+/**
+ * If `on` is nonzero, returns the keys with empty values. etcd 3.7 then also reports their leases as 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_get_options_set_keys_only(struct etcd_kv_get_options *options, int on);
+
+/**
+ * If `on` is nonzero, returns no keys, only their number: see etcd_kv_response_count.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_get_options_set_count_only(struct etcd_kv_get_options *options, int on);
+
+/**
+ * Returns only keys whose mod revision is from `min` to `max`, both included. 0 leaves a side open. The count ignores
+ * this filter.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or min or max is negative.
+ */
+ETCD_API
+etcd_status etcd_kv_get_options_set_mod_revisions(struct etcd_kv_get_options *options,
+                                                  int64_t min,
+                                                  int64_t max);
+
+/**
+ * Returns only keys whose create revision is from `min` to `max`, both included. 0 leaves a side open. The count
+ * ignores this filter.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or min or max is negative.
+ */
+ETCD_API
+etcd_status etcd_kv_get_options_set_create_revisions(struct etcd_kv_get_options *options,
+                                                     int64_t min,
+                                                     int64_t max);
+
+/**
+ * Creates options with default values. The caller frees them with etcd_kv_put_options_free. Never returns NULL:
+ * without memory, it returns options with which every setter and call fails with ETCD_ERR_NO_MEMORY.
+ */
+ETCD_API struct etcd_kv_put_options *etcd_kv_put_options_new(void);
+
+/**
+ * Frees the options. NULL is ignored. Calls and transactions that were given them are not affected.
+ */
+ETCD_API void etcd_kv_put_options_free(struct etcd_kv_put_options *options);
+
+/**
+ * Attaches the key to the lease with this id. etcd deletes the key when the lease ends. If there is no such lease, the
+ * put fails with ETCD_API_LEASE_NOT_FOUND.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or lease is 0.
+ */
+ETCD_API etcd_status etcd_kv_put_options_set_lease(struct etcd_kv_put_options *options, int64_t lease);
+
+/**
+ * Makes the key expire after `ttl_ms` milliseconds, rounded up to seconds and to etcd's minimum (2 s by default). Each
+ * put or commit first takes a new lease for this key alone. It revokes the lease if the put certainly did not happen;
+ * if etcd cannot be reached for that, the empty lease expires. A call refuses this option together with _set_lease or
+ * _set_ignore_lease.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ttl_ms is 0 or negative.
+ */
+ETCD_API etcd_status etcd_kv_put_options_set_ttl_ms(struct etcd_kv_put_options *options, int64_t ttl_ms);
+
+/**
+ * If `on` is nonzero, the response holds the key-value that the put replaced, if there was one.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_put_options_set_prev_kv(struct etcd_kv_put_options *options, int on);
+
+/**
+ * If `on` is nonzero, the key keeps its value. etcd refuses the put if its value is not empty
+ * (ETCD_API_VALUE_PROVIDED) or the key does not exist (ETCD_API_KEY_MISSING).
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_put_options_set_ignore_value(struct etcd_kv_put_options *options, int on);
+
+/**
+ * If `on` is nonzero, the key keeps its lease. etcd refuses the put if it also names a lease (ETCD_API_LEASE_PROVIDED)
+ * or the key does not exist (ETCD_API_KEY_MISSING).
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_put_options_set_ignore_lease(struct etcd_kv_put_options *options, int on);
+
+/**
+ * Makes the put conditional: it happens only if the key's mod revision is `revision`. 0 means that the key must not
+ * exist. Otherwise the call returns ETCD_ERR_CONDITION, and etcd_error_kv has the key's current state. The user needs
+ * permission to read the key. A transaction refuses this option.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or revision is negative.
+ */
+ETCD_API etcd_status etcd_kv_put_options_set_prev_revision(struct etcd_kv_put_options *options, int64_t revision);
+
+/**
+ * Creates options with default values. The caller frees them with etcd_kv_delete_options_free. Never returns NULL:
+ * without memory, it returns options with which every setter and call fails with ETCD_ERR_NO_MEMORY.
+ */
+ETCD_API struct etcd_kv_delete_options *etcd_kv_delete_options_new(void);
+
+/**
+ * Frees the options. NULL is ignored. Calls and transactions that were given them are not affected.
+ */
+ETCD_API void etcd_kv_delete_options_free(struct etcd_kv_delete_options *options);
+
+/**
+ * If `on` is nonzero, deletes all keys that begin with the key. An empty key is refused, because one unset variable
+ * would empty the store. A call refuses options in which _set_prefix, _set_from_key and _set_range_end contradict each
+ * other.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_delete_options_set_prefix(struct etcd_kv_delete_options *options, int on);
+
+/**
+ * If `on` is nonzero, deletes the key and all greater keys, in byte order. An empty key then means all keys.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_delete_options_set_from_key(struct etcd_kv_delete_options *options, int on);
+
+/**
+ * Deletes the keys from the key up to but excluding `range_end`, in byte order. NULL with length 0, the default, means
+ * only the key. NULL with length ETCD_PREFIX is like _set_prefix. One zero byte with length 1 is like _set_from_key.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or range_end does not fit its length.
+ * ETCD_ERR_NO_MEMORY: out of memory for the copy.
+ */
+ETCD_API
+etcd_status etcd_kv_delete_options_set_range_end(struct etcd_kv_delete_options *options,
+                                                 const char *range_end,
+                                                 size_t range_end_len);
+
+/**
+ * If `on` is nonzero, the response holds the deleted key-values.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_delete_options_set_prev_kv(struct etcd_kv_delete_options *options, int on);
+
+/**
+ * Makes the delete conditional: it happens only if the key's mod revision is `revision`. 0 means that the key must not
+ * exist. Otherwise the call returns ETCD_ERR_CONDITION, and etcd_error_kv has the key's current state. The user needs
+ * permission to read the key. A delete of a range and a transaction refuse this option.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or revision is negative.
+ */
+ETCD_API etcd_status etcd_kv_delete_options_set_prev_revision(struct etcd_kv_delete_options *options, int64_t revision);
+
+/**
+ * Creates an empty transaction. The caller frees it with etcd_kv_txn_free. Never returns NULL: without memory, it
+ * returns a transaction with which every call fails with ETCD_ERR_NO_MEMORY.
+ */
+ETCD_API struct etcd_kv_txn *etcd_kv_txn_new(void);
+
+/**
+ * Frees a transaction. NULL is ignored. Asynchronous commits of it are not affected.
+ */
+ETCD_API void etcd_kv_txn_free(struct etcd_kv_txn *txn);
+
+/**
+ * Adds a comparison of the key's `field` with `number`. The field is ETCD_KV_VERSION, ETCD_KV_CREATE_REVISION,
+ * ETCD_KV_MOD_REVISION or ETCD_KV_LEASE. All four are 0 for a missing key, so a version greater than 0 means that the
+ * key exists.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, key is empty, field or compare is not allowed, or an operation
+ * or else was added before.
+ * ETCD_ERR_NO_MEMORY: the transaction could not grow.
+ */
+ETCD_API
+etcd_status etcd_kv_txn_if(struct etcd_kv_txn *txn,
+                           const char *key,
+                           size_t key_len,
+                           etcd_kv_field field,
+                           etcd_compare compare,
+                           int64_t number);
+
+/**
+ * Adds a comparison of the key's value with `value`, in byte order. For a missing key it never holds, not even with
+ * ETCD_NOT_EQUAL. For "missing or different", compare with ETCD_EQUAL and use the else branch.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, key is empty, value is NULL with a nonzero length, compare is
+ * unknown, or an operation or else was added before.
+ * ETCD_ERR_NO_MEMORY: the transaction could not grow.
+ */
+ETCD_API
+etcd_status etcd_kv_txn_if_value(struct etcd_kv_txn *txn,
+                                 const char *key,
+                                 size_t key_len,
+                                 etcd_compare compare,
+                                 const char *value,
+                                 size_t value_len);
+
+/**
+ * Like etcd_kv_txn_if, but the comparison must hold for every key of a range. A range without keys compares like a
+ * missing key. `range_end` is as in etcd_kv_get_options_set_range_end: NULL with length ETCD_PREFIX means all keys
+ * that begin with `key`.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, key and range_end are both empty, field or compare is not
+ * allowed, or an operation or else was added before.
+ * ETCD_ERR_NO_MEMORY: the transaction could not grow.
+ */
+ETCD_API
+etcd_status etcd_kv_txn_if_range(struct etcd_kv_txn *txn,
+                                 const char *key,
+                                 size_t key_len,
+                                 const char *range_end,
+                                 size_t range_end_len,
+                                 etcd_kv_field field,
+                                 etcd_compare compare,
+                                 int64_t number);
+
+/**
+ * Adds a get to the current branch. `options` may be NULL. It sees the writes that precede it in the transaction.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, or etcd_kv_get would refuse the arguments.
+ * ETCD_ERR_NO_MEMORY: the transaction could not grow.
+ */
+ETCD_API
+etcd_status etcd_kv_txn_get(struct etcd_kv_txn *txn,
+                            const char *key,
+                            size_t key_len,
+                            const struct etcd_kv_get_options *options);
+
+/**
+ * Adds a put to the current branch. `options` may be NULL. With _set_ttl_ms, each commit takes a new lease, and
+ * revokes it if this branch did not run.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, the options have _set_prev_revision, or etcd_kv_put would
+ * refuse the arguments.
+ * ETCD_ERR_NO_MEMORY: the transaction could not grow.
+ */
+ETCD_API
+etcd_status etcd_kv_txn_put(struct etcd_kv_txn *txn,
+                            const char *key,
+                            size_t key_len,
+                            const char *value,
+                            size_t value_len,
+                            const struct etcd_kv_put_options *options);
+
+/**
+ * Adds a delete to the current branch. `options` may be NULL.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, the options have _set_prev_revision, or etcd_kv_delete would
+ * refuse the arguments.
+ * ETCD_ERR_NO_MEMORY: the transaction could not grow.
+ */
+ETCD_API
+etcd_status etcd_kv_txn_delete(struct etcd_kv_txn *txn,
+                               const char *key,
+                               size_t key_len,
+                               const struct etcd_kv_delete_options *options);
+
+/**
+ * Adds a copy of `nested` to the current branch. Its comparisons see the store as it was before the outermost
+ * transaction. At most 128 levels can be nested in a transaction.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, or nested is NULL, is too deep or has a failed builder call.
+ * ETCD_ERR_NO_MEMORY: the transaction could not grow.
+ */
+ETCD_API etcd_status etcd_kv_txn_txn(struct etcd_kv_txn *txn, const struct etcd_kv_txn *nested);
+
+/**
+ * Starts the else branch: the operations that follow run if a comparison does not hold.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, or it has an else already.
+ * ETCD_ERR_NO_MEMORY: the transaction could not grow.
+ */
+ETCD_API etcd_status etcd_kv_txn_else(struct etcd_kv_txn *txn);
+
+/**
+ * Reads a key, or with options a range of keys. A key may contain any byte. A missing key is not an error: the
+ * response then has no key-values. `options` and `response` may be NULL. The caller frees the response with
+ * etcd_kv_response_free. A NULL context means the client's request timeout. Any number of threads may call it at once.
+ *
+ * The key-value calls always speak v3, whatever etcd_config_set_protocol says. A read is linearizable unless its
+ * options say otherwise, and may be retried on each endpoint until one responds.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client is NULL, the key is empty and does not start a range, options contradict each
+ * other, or one of their setters has failed.
+ * ETCD_ERR_API: etcd refused the request, for example with ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION or
+ * ETCD_API_PERMISSION_DENIED.
+ * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
+ * ETCD_ERR_CLUSTER: no endpoint returned a usable response.
+ * ETCD_ERR_API_NOT_SERVED: the server does not serve v3.
+ * ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_TOO_LARGE: the response is unusable.
+ * ETCD_ERR_NO_MEMORY: out of memory for the request (nothing was sent) or for the response.
+ * ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+ */
+ETCD_API
+etcd_status etcd_kv_get(struct etcd_client *client,
+                        const struct etcd_context *context,
+                        const char *key,
+                        size_t key_len,
+                        const struct etcd_kv_get_options *options,
+                        struct etcd_kv_response **response,
+                        struct etcd_error **error);
+
+/**
+ * Sets the value of a key. Both may contain any byte. Without _set_lease, _set_ttl_ms or _set_ignore_lease the key
+ * becomes permanent, whatever lease it had. The revision of the response is the key's new mod revision. Context,
+ * options, response and threads are as for etcd_kv_get.
+ *
+ * A write that may have reached etcd is never sent again. After a failure, etcd_error_outcome says whether it was
+ * applied.
+ *
+ * Statuses as for etcd_kv_get, and:
+ * ETCD_ERR_CONDITION: _set_prev_revision found another state, which etcd_error_kv returns. Nothing was changed.
+ * ETCD_ERR_API: for example ETCD_API_REQUEST_TOO_LARGE, ETCD_API_LEASE_NOT_FOUND or ETCD_API_NO_SPACE.
+ * ETCD_ERR_IO, ETCD_ERR_TIMEOUT, ETCD_ERR_HTTP_STATUS: the endpoint failed after the write was sent.
+ */
+ETCD_API
+etcd_status etcd_kv_put(struct etcd_client *client,
+                        const struct etcd_context *context,
+                        const char *key,
+                        size_t key_len,
+                        const char *value,
+                        size_t value_len,
+                        const struct etcd_kv_put_options *options,
+                        struct etcd_kv_response **response,
+                        struct etcd_error **error);
+
+/**
+ * Deletes a key, or with options a range of keys. A missing key is not an error; etcd_kv_response_count returns the
+ * number of deleted keys. Otherwise like etcd_kv_put.
+ *
+ * Statuses as for etcd_kv_put, and:
+ * ETCD_ERR_INVALID_ARGUMENT: the prefix is empty. To delete all keys, use etcd_kv_delete_options_set_from_key.
+ */
+ETCD_API
+etcd_status etcd_kv_delete(struct etcd_client *client,
+                           const struct etcd_context *context,
+                           const char *key,
+                           size_t key_len,
+                           const struct etcd_kv_delete_options *options,
+                           struct etcd_kv_response **response,
+                           struct etcd_error **error);
+
+/**
+ * Runs a transaction atomically; all its writes get one revision. A comparison that does not hold is not an error:
+ * etcd_kv_response_succeeded says which branch ran, and etcd_kv_response_part returns the responses of its operations.
+ * Context, response and threads are as for etcd_kv_get.
+ *
+ * A transaction without a put or delete in any branch is a read, and may be retried. Any other is never sent again
+ * once it may have reached etcd.
+ *
+ * Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL, or one of its builder calls has failed.
+ * ETCD_ERR_API: ETCD_API_TOO_MANY_OPS (etcd's default limit is 128), or ETCD_API_DUPLICATE_KEY if a branch writes a
+ * key twice.
+ */
+ETCD_API
+etcd_status etcd_kv_commit(struct etcd_client *client,
+                           const struct etcd_context *context,
+                           const struct etcd_kv_txn *txn,
+                           struct etcd_kv_response **response,
+                           struct etcd_error **error);
+
+/**
+ * Discards the history before `revision`, in the whole store and not only in the client's namespace. If `physical` is
+ * nonzero, waits until the member has removed it from its database. Context and threads are as for etcd_kv_get.
+ *
+ * Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
+ * ETCD_ERR_INVALID_ARGUMENT: revision is negative.
+ * ETCD_ERR_API: ETCD_API_COMPACTED if that history is already gone, or ETCD_API_FUTURE_REVISION.
+ */
+ETCD_API
+etcd_status etcd_kv_compact(struct etcd_client *client,
+                            const struct etcd_context *context,
+                            int64_t revision,
+                            int physical,
+                            struct etcd_error **error);
+
+/**
+ * Returns the store's revision at the time of the response, also for a read of an older revision. After a write, it is
+ * the mod revision that the write gave. For a page of a scan, it is the revision that the whole scan shows.
+ */
+ETCD_API int64_t etcd_kv_response_revision(const struct etcd_kv_response *response);
+
+/**
+ * Returns whether all comparisons of a transaction held. Returns true for the response of any other operation.
+ */
+ETCD_API bool etcd_kv_response_succeeded(const struct etcd_kv_response *response);
+
+/**
+ * Returns the number of key-values: those that a get found, or with _set_prev_kv those that a put replaced or a delete
+ * removed. A transaction has its key-values in its parts.
+ */
+ETCD_API size_t etcd_kv_response_len(const struct etcd_kv_response *response);
+
+/**
+ * Returns a key-value, borrowed from the response, or NULL if index is out of range.
+ */
+ETCD_API const struct etcd_kv *etcd_kv_response_get(const struct etcd_kv_response *response, size_t index);
+
+/**
+ * Returns the number of keys in the range of a get, whatever its limit and its revision filters, or the number of keys
+ * that a delete removed. Returns 0 for a put and a transaction.
+ */
+ETCD_API int64_t etcd_kv_response_count(const struct etcd_kv_response *response);
+
+/**
+ * Returns true if the limit of a get left out keys.
+ */
+ETCD_API bool etcd_kv_response_more(const struct etcd_kv_response *response);
+
+/**
+ * Returns the number of operations in the branch of a transaction that ran, or 0 for any other response.
+ */
+ETCD_API size_t etcd_kv_response_part_count(const struct etcd_kv_response *response);
+
+/**
+ * Returns the response to an operation of the branch that ran, in the order in which they were added, or NULL if index
+ * is out of range. The part is borrowed from the response: do not free it.
+ */
+ETCD_API const struct etcd_kv_response *etcd_kv_response_part(const struct etcd_kv_response *response, size_t index);
+
+/**
+ * Returns a response or a part as an object that can outlive the original, or NULL if response is NULL. The caller
+ * frees it with etcd_kv_response_free. No data is copied, so the clone of a part keeps the keys and values of the
+ * whole response in memory.
+ */
+ETCD_API struct etcd_kv_response *etcd_kv_response_clone(const struct etcd_kv_response *response);
+
+/**
+ * Returns all key-values in one block, for languages in which each call is expensive. The block is built at the first
+ * call, is borrowed from the response, and is aligned for int64_t. `len` may be NULL, and receives its size in bytes.
+ * Returns NULL if response is NULL or there is no memory for the block.
+ *
+ * For each of the etcd_kv_response_len key-values, the block has six int64_t in the machine's byte order: key length,
+ * value length, version, create revision, mod revision, lease. After all these numbers come the bytes, without
+ * separators: key, value, key, value.
+ */
+ETCD_API const char *etcd_kv_response_packed(const struct etcd_kv_response *response, size_t *len);
+
+/**
+ * Frees a response. NULL and borrowed parts are ignored. Needs no client. May be called from any thread.
+ */
+ETCD_API void etcd_kv_response_free(struct etcd_kv_response *response);
+
+/**
+ * Returns the key, without the client's namespace. It is borrowed, may contain any byte, and is followed by a NUL.
+ * `len` may be NULL, and receives the length without that NUL.
+ */
+ETCD_API const char *etcd_kv_key(const struct etcd_kv *kv, size_t *len);
+
+/**
+ * Returns the value; an empty one is "", not NULL. It is borrowed, may contain any byte, and is followed by a NUL.
+ * `len` may be NULL, and receives the length without that NUL.
+ */
+ETCD_API const char *etcd_kv_value(const struct etcd_kv *kv, size_t *len);
+
+/**
+ * Returns the number of puts since the key was created: 1 for a new key.
+ */
+ETCD_API int64_t etcd_kv_version(const struct etcd_kv *kv);
+
+/**
+ * Returns the revision that created the key.
+ */
+ETCD_API int64_t etcd_kv_create_revision(const struct etcd_kv *kv);
+
+/**
+ * Returns the revision that last changed the key, as etcd_kv_put_options_set_prev_revision expects it.
+ */
+ETCD_API int64_t etcd_kv_mod_revision(const struct etcd_kv *kv);
+
+/**
+ * Returns the id of the key's lease, which is not a TTL, or 0 if the key is permanent.
+ */
+ETCD_API int64_t etcd_kv_lease(const struct etcd_kv *kv);
+
+/**
+ * Starts etcd_kv_get asynchronously and returns a future immediately. Take the result with
+ * etcd_future_take_kv_response. The caller frees the future with etcd_future_free. All arguments are copied, and the
+ * client may be freed while the call runs. May be called from any thread and inside library callbacks.
+ *
+ * Any number of calls may be in flight. Those that cannot be sent yet are queued, and that time counts against the
+ * deadline. A NULL context means the client's request timeout, measured from now.
+ *
+ * Returns NULL only when out of memory. Invalid arguments, ETCD_ERR_CLOSED and ETCD_ERR_FORKED are reported through
+ * the future.
+ */
+ETCD_API
+struct etcd_future *etcd_kv_get_async(struct etcd_client *client,
+                                      const struct etcd_context *context,
+                                      const char *key,
+                                      size_t key_len,
+                                      const struct etcd_kv_get_options *options);
+
+/**
+ * Starts etcd_kv_put asynchronously; see etcd_kv_get_async. Calls in flight may be applied in any order. If the order
+ * matters, use a transaction or wait for each call before starting the next.
+ */
+ETCD_API
+struct etcd_future *etcd_kv_put_async(struct etcd_client *client,
+                                      const struct etcd_context *context,
+                                      const char *key,
+                                      size_t key_len,
+                                      const char *value,
+                                      size_t value_len,
+                                      const struct etcd_kv_put_options *options);
+
+/**
+ * Starts etcd_kv_delete asynchronously; see etcd_kv_get_async.
+ */
+ETCD_API
+struct etcd_future *etcd_kv_delete_async(struct etcd_client *client,
+                                         const struct etcd_context *context,
+                                         const char *key,
+                                         size_t key_len,
+                                         const struct etcd_kv_delete_options *options);
+
+/**
+ * Starts etcd_kv_commit asynchronously; see etcd_kv_get_async. The transaction may be changed or freed as soon as this
+ * function returns.
+ */
+ETCD_API
+struct etcd_future *etcd_kv_commit_async(struct etcd_client *client,
+                                         const struct etcd_context *context,
+                                         const struct etcd_kv_txn *txn);
+
+/**
+ * Like etcd_future_take_response, for etcd_kv_get_async and the other key-value calls. `response` may be NULL. The
+ * caller frees it with etcd_kv_response_free.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+ * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_future_take_kv_response(struct etcd_future *future,
+                                         struct etcd_kv_response **response,
+                                         struct etcd_error **error);
 
 #ifdef __cplusplus
 }  // extern "C"

@@ -18,6 +18,7 @@ use crate::common::log::{Level, Log, Sink};
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, strings};
 use crate::rt::callback;
+use crate::types::kv::range::Namespace;
 
 /// A client configuration. Use it from one thread at a time. etcd_client_new copies it, so the caller always frees it.
 pub struct etcd_config {
@@ -265,6 +266,25 @@ pub unsafe extern "C" fn etcd_config_set_keys_prefix(config: *mut etcd_config, p
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_v3_root(config: *mut etcd_config, root: *const c_char) -> etcd_status {
     change_critical(config, Setting::V3Root, !root.is_null(), |config| config.set_v3_root(strings::text("root", root)?))
+}
+
+/// Confines the key-value calls (etcd_kv_get and the others) to the keys that begin with `prefix`. The client puts it
+/// before every key, range and comparison, and removes it from the keys that it returns. It may contain any byte, and
+/// no separator is added. The default is empty. It does not apply to the keys calls, which have
+/// etcd_config_set_v3_root.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or prefix is NULL with a nonzero length or longer than 64 KiB.
+/// etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_namespace(
+    config: *mut etcd_config,
+    prefix: *const c_char,
+    prefix_len: usize,
+) -> etcd_status {
+    change_critical(config, Setting::Namespace, true, |config| {
+        config.namespace = Namespace::new(strings::bytes("prefix", prefix, prefix_len)?)?;
+        Ok(())
+    })
 }
 
 /// Sets the HTTP proxy for all endpoints, as http://host:port. NULL means no proxy. user:password@ is sent only to the

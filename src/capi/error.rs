@@ -3,8 +3,9 @@
 use std::ffi::{CString, c_char};
 use std::ptr;
 
-use super::guard;
+use super::kv_entry::{EntryView, etcd_kv};
 use super::status::{etcd_outcome, etcd_status};
+use super::{guard, kv_entry};
 use crate::common::error::{Error, Outcome};
 use crate::common::status::Status;
 use crate::ffi::handle;
@@ -26,6 +27,8 @@ pub struct ErrorText {
     api_message: Option<CString>,
     api_cause: Option<CString>,
     list: Vec<Object<ErrorText>>,
+    /// Points into `error`.
+    key_value: Option<Object<EntryView>>,
 }
 
 impl Handle for etcd_error {
@@ -47,6 +50,7 @@ impl ErrorText {
                 .iter()
                 .map(|entry| Object::borrowed::<etcd_error>(ErrorText::new(entry.clone())))
                 .collect(),
+            key_value: error.key_value().map(|found| kv_entry::view(&found.buffer, found.entry)),
             error,
         }
     }
@@ -138,6 +142,13 @@ pub unsafe extern "C" fn etcd_error_api_index(error: *const etcd_error) -> u64 {
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_outcome(error: *const etcd_error) -> etcd_outcome {
     read(error, Outcome::NotApplied as i32, |text| Some(text.error.outcome() as i32))
+}
+
+/// Returns the key's current state after ETCD_ERR_CONDITION, borrowed from the error. Returns NULL if the key does not
+/// exist, and for any other status. etcd_error_api_index is the store's revision at which that state was read.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_error_kv(error: *const etcd_error) -> *const etcd_kv {
+    read(error, ptr::null(), |text| text.key_value.as_ref().map(handle::inside))
 }
 
 /// Returns the number of attempts in the error's list. The list holds the failure of every endpoint, in the order

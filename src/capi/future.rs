@@ -47,6 +47,7 @@ pub type etcd_future_fn = Option<unsafe extern "C" fn(user_data: *mut c_void, fu
 fn take_function(kind: Kind) -> &'static str {
     match kind {
         Kind::Response => "etcd_future_take_response",
+        Kind::KvResponse => "etcd_future_take_kv_response",
         Kind::Members => "etcd_future_take_members",
         Kind::Strings => "etcd_future_take_strings",
         Kind::Prefixes => "etcd_future_take_prefixes",

@@ -30,7 +30,7 @@ unsafe fn take<T: Output + TryFrom<Value, Error = Error>>(
 /// Not generic, so that all exported functions share one copy. `body` receives the result and whether the call was a
 /// write.
 #[inline(never)]
-unsafe fn take_dyn(
+pub(super) unsafe fn take_dyn(
     future: *mut etcd_future,
     wanted: Option<Kind>,
     error: *mut *mut etcd_error,

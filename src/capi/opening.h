@@ -81,6 +81,11 @@
  */
 #define ETCD_STRLEN SIZE_MAX
 
+/**
+ * Pass as the length of a NULL range end to select all keys that begin with the key.
+ */
+#define ETCD_PREFIX (SIZE_MAX - 1)
+
 /* Define ETCD_CLIENT_STATIC to link the static library on Windows. */
 #ifndef ETCD_API
 #if defined(_WIN32) && !defined(ETCD_CLIENT_STATIC)

@@ -70,6 +70,12 @@ pub const ETCD_ERR_INVALID_RESPONSE: etcd_status = 403;
 pub const ETCD_ERR_EMPTY_BODY: etcd_status = 404;
 /// The response exceeds the size limit.
 pub const ETCD_ERR_TOO_LARGE: etcd_status = 405;
+/// A guarded write found another state and changed nothing; etcd_error_kv returns that state.
+pub const ETCD_ERR_CONDITION: etcd_status = 406;
+/// Somebody else holds the lock. No call of this version returns it.
+pub const ETCD_ERR_LOCKED: etcd_status = 407;
+/// The session has ended, or the lock is no longer held. No call of this version returns it.
+pub const ETCD_ERR_LEASE_LOST: etcd_status = 408;
 /// Out of memory for an argument or a response. The outcome says whether a write was applied.
 pub const ETCD_ERR_NO_MEMORY: etcd_status = 900;
 /// The library caught an internal bug. Further calls on the affected client fail with this status.

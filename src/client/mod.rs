@@ -17,6 +17,7 @@ pub mod discovery;
 pub mod dispatcher;
 pub mod futures;
 mod keys;
+mod kv;
 mod member_list;
 mod members;
 mod monitoring;

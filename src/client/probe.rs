@@ -1,13 +1,14 @@
 //! Supplies the requests with which `cluster` and `net` check a server, in the protocol that the client speaks.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use crate::cluster::caller::Caller;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::member_check::Probe;
 use crate::cluster::protocol::Protocol;
-use crate::common::error::Result;
+use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::net::cluster_id::ClusterId;
 use crate::net::cluster_id_query::ClusterIdQuery;
@@ -24,11 +25,42 @@ pub struct MemberProbe {
 }
 
 impl MemberProbe {
-    /// None unless the client speaks v3.
-    fn v3(&self, caller: &Caller) -> Option<v3::Api> {
-        let is_v3 = caller.cluster.protocol.get() == Protocol::V3;
-        is_v3.then(|| v3::Api { caller: caller.clone(), state: self.v3.clone() })
+    /// Whether to ask over v2 first. A client whose only calls were native ones has no reason to.
+    fn uses_v2(&self, caller: &Caller) -> bool {
+        match caller.cluster.protocol.get() {
+            Protocol::V2 => true,
+            Protocol::V3 => false,
+            Protocol::Auto => !self.has_native_calls(),
+        }
     }
+
+    /// Native calls work on a member that does not serve v2, so a failure of v2 alone must not count against it.
+    fn has_native_calls(&self) -> bool {
+        self.v3.has_native_calls.load(Ordering::Relaxed)
+    }
+
+    fn v3(&self, caller: &Caller) -> v3::Api {
+        v3::Api { caller: caller.clone(), state: self.v3.clone() }
+    }
+
+    /// Returns None if the user lacks the permission for a v2 read.
+    async fn read_once(&self, caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<Option<u64>> {
+        if self.uses_v2(caller) {
+            let read = v2::one_member::read_with_quorum(caller, endpoint, timeout).await;
+            let is_inconclusive = read.as_ref().map_or_else(may_lack_v2, |index| *index == Some(0));
+            if !(is_inconclusive && self.has_native_calls()) {
+                return read;
+            }
+        }
+        let revision = v3::one_member::read_with_quorum(&self.v3(caller), endpoint, timeout).await?;
+        // A v2 watch would take the revision for an index of its own store.
+        Ok(Some(if caller.cluster.protocol.get() == Protocol::V3 { revision } else { 0 }))
+    }
+}
+
+/// Whether a port that serves only gRPC can cause this error.
+fn may_lack_v2(error: &Error) -> bool {
+    !matches!(error.status(), Status::Timeout | Status::Connect | Status::Dns | Status::NoLeader)
 }
 
 impl Probe for MemberProbe {
@@ -42,11 +74,7 @@ impl Probe for MemberProbe {
             let mut remaining = timeout;
             loop {
                 let share = remaining.min(RESEND_AFTER);
-                let read = match self.v3(caller) {
-                    Some(api) => v3::one_member::read_with_quorum(&api, endpoint, share).await.map(Some),
-                    None => v2::one_member::read_with_quorum(caller, endpoint, share).await,
-                };
-                match read {
+                match self.read_once(caller, endpoint, share).await {
                     Ok(Some(index)) => return Ok(index),
                     Ok(None) => return v2::one_member::check_health(caller, endpoint, remaining).await.map(|()| 0),
                     Err(error) if error.status() == Status::Timeout && remaining > share => remaining -= share,
@@ -63,10 +91,13 @@ impl Probe for MemberProbe {
         timeout: Duration,
     ) -> BoxFuture<'a, Result<()>> {
         Box::pin(async move {
-            match self.v3(caller) {
-                Some(api) => v3::one_member::is_alive(&api, endpoint, timeout).await,
-                None => v2::one_member::send(caller, endpoint, &v2::version::request(), timeout).await.map(drop),
+            if self.uses_v2(caller) {
+                match v2::one_member::send(caller, endpoint, &v2::version::request(), timeout).await {
+                    Err(error) if may_lack_v2(&error) && self.has_native_calls() => {}
+                    result => return result.map(drop),
+                }
             }
+            v3::one_member::is_alive(&self.v3(caller), endpoint, timeout).await
         })
     }
 }

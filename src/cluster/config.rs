@@ -13,6 +13,7 @@ use crate::net::tls::TlsSettings;
 use crate::net::url::Url;
 use crate::types::key_path;
 use crate::types::keys::KeysSettings;
+use crate::types::kv::range::Namespace;
 
 /// Keeps a broken server from exhausting memory. etcd's own responses are far smaller.
 const DEFAULT_MAX_BODY: usize = 256 << 20;
@@ -38,6 +39,7 @@ pub enum Setting {
     Proxy,
     KeysPrefix,
     V3Root,
+    Namespace,
 }
 
 impl Setting {
@@ -52,6 +54,7 @@ impl Setting {
             Setting::Proxy => "proxy: ",
             Setting::KeysPrefix => "keys prefix: ",
             Setting::V3Root => "v3 root: ",
+            Setting::Namespace => "namespace: ",
         }
     }
 }
@@ -69,6 +72,7 @@ pub struct Config {
     pub selection_mode: SelectionMode,
     pub max_redirects: u32,
     pub keys: KeysSettings,
+    pub namespace: Namespace,
     pub proxy: ProxySetting,
     pub tls: TlsSettings,
     pub protocol: Protocol,
@@ -92,6 +96,7 @@ impl Default for Config {
             selection_mode: SelectionMode::Random,
             max_redirects: 10,
             keys: KeysSettings::default(),
+            namespace: Namespace::default(),
             proxy: ProxySetting::Environment,
             tls: TlsSettings::default(),
             protocol: Protocol::Auto,

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
+use super::key_value::KeyValue;
 use super::secrets::Secrets;
 use super::status::Status;
 
@@ -43,6 +44,8 @@ struct Parts {
     server: Option<Arc<ServerError>>,
     outcome: Outcome,
     list: Vec<Error>,
+    /// The state that a guarded write found.
+    key_value: Option<Arc<KeyValue>>,
 }
 
 pub type Result<T> = std::result::Result<T, Error>;
@@ -60,6 +63,7 @@ impl Error {
             server: None,
             outcome: Outcome::NotApplied,
             list: Vec::new(),
+            key_value: None,
         }))
     }
 
@@ -136,6 +140,11 @@ impl Error {
         self
     }
 
+    pub fn with_key_value(mut self, key_value: Option<KeyValue>) -> Error {
+        self.0.key_value = key_value.map(Arc::new);
+        self
+    }
+
     pub fn status(&self) -> Status {
         self.0.status
     }
@@ -162,6 +171,10 @@ impl Error {
 
     pub fn outcome(&self) -> Outcome {
         self.0.outcome
+    }
+
+    pub fn key_value(&self) -> Option<&KeyValue> {
+        self.0.key_value.as_deref()
     }
 
     pub fn list(&self) -> &[Error] {

@@ -15,6 +15,7 @@ pub mod call_once;
 pub mod credentials;
 pub mod error;
 pub mod faults;
+pub mod key_value;
 pub mod log;
 pub mod memory;
 pub mod percent;

@@ -1,7 +1,9 @@
 //! Handles: the opaque pointers of the C API. Each object starts with a type tag, so that a handle of the wrong type is
 //! rejected. That mistake is easy in Ruby or Python, where handles are untyped pointers.
 
+use std::alloc::{Layout, alloc};
 use std::ptr;
+use std::ptr::NonNull;
 
 /// An opaque C type and the Rust value that it points to.
 pub trait Handle: Sized {
@@ -52,6 +54,10 @@ impl<V> Object<V> {
     pub fn borrowed<H: Handle<Value = V, Storage: Embeddable>>(value: V) -> Object<V> {
         Object { tag: H::TAG | BORROWED, value }
     }
+
+    pub fn value(&self) -> &V {
+        &self.value
+    }
 }
 
 /// The handle of an object in a list.
@@ -72,6 +78,15 @@ pub fn position<H: Handle>(objects: &[Object<H::Value>], handle: *const H) -> Op
 /// Transfers the value to C; `take` reclaims it.
 pub fn give<H: Handle<Storage = Boxed>>(value: H::Value) -> *mut H {
     Box::into_raw(Box::new(Object { tag: H::TAG, value })).cast()
+}
+
+/// Like `give`, but returns `None` instead of aborting if there is no memory.
+pub fn try_give<H: Handle<Storage = Boxed>>(value: H::Value) -> Option<*mut H> {
+    // SAFETY: an object has a tag, so its size is not zero.
+    let memory = NonNull::new(unsafe { alloc(Layout::new::<Object<H::Value>>()) })?;
+    // SAFETY: the memory is new and has the object's layout, which is also what the `Box` in `take` requires.
+    unsafe { memory.cast().write(Object { tag: H::TAG, value }) };
+    Some(memory.as_ptr().cast())
 }
 
 /// Borrows a handle's value. Returns `None` for NULL and for a handle of another type.

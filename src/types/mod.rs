@@ -6,11 +6,13 @@
 //! Start reading at `keys.rs`, where `Operation::effect` determines which writes are safe to send twice. `response.rs`
 //! has the memory layout of a result, and `response_json.rs` its JSON form. `key_path.rs` normalizes keys and limits
 //! their length, and `peer_url.rs` validates peer URLs. `api_code.rs` has etcd's error codes and the advice for each.
+//! `kv/mod.rs` has the types of the native v3 calls.
 #![forbid(unsafe_code)]
 
 pub mod api_code;
 pub mod key_path;
 pub mod keys;
+pub mod kv;
 pub mod member;
 pub mod peer_url;
 pub mod response;

@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 
+use super::kv::response::KvResponse;
 use super::member::Member;
 use super::response::Response;
 use super::role::RolePrefixes;
@@ -17,6 +18,7 @@ pub enum Value {
     Response(Box<Response>),
     /// A v3 response that is not decoded yet.
     Message(Bytes),
+    Kv(Box<KvResponse>),
     Members(Vec<Member>),
     /// C receives it as a list of one.
     Member(Member),
@@ -42,6 +44,7 @@ impl Value {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
     Response,
+    KvResponse,
     Members,
     Strings,
     Prefixes,
@@ -83,6 +86,7 @@ macro_rules! outputs {
 }
 
 outputs! {
+    Box<KvResponse> => Value::Kv, Kind::KvResponse;
     bool => Value::Flag, Kind::Bool;
     String => Value::Text, Kind::String;
     Vec<String> => Value::Texts, Kind::Strings;

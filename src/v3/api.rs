@@ -1,6 +1,7 @@
 //! The entry point of the v3 API: every call over gRPC starts at `Api`.
 
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 
 use super::login::Logins;
 use super::procedure::{GrpcAttempt, Procedure};
@@ -19,6 +20,8 @@ pub struct State {
     pub logins: Logins,
     /// The watchers that share the client's watch stream.
     pub watches: WatchSlots,
+    /// Whether the application has made a call that speaks v3 whatever the protocol of the client.
+    pub has_native_calls: AtomicBool,
 }
 
 /// A caller together with the client's v3 state.

@@ -201,7 +201,7 @@ pub fn decode<A: Decode>(
 }
 
 #[cold]
-fn decode_error(endpoint: &str, method: &str, why: DecodeError, effect: Effect, limit: usize) -> Error {
+pub fn decode_error(endpoint: &str, method: &str, why: DecodeError, effect: Effect, limit: usize) -> Error {
     let error = match why {
         DecodeError::Malformed(why) => {
             let text =

@@ -20,6 +20,7 @@ pub mod cluster_id;
 pub mod decode;
 pub mod endpoint_session;
 pub mod known_refusals;
+pub mod kv;
 mod login;
 pub mod maintenance;
 #[rustfmt::skip]

@@ -1,0 +1,155 @@
+//! The blocking key-value calls of the native v3 API.
+//!
+//! From here to the connection, a call goes through `client/kv.rs`, `v3/kv/request.rs`, `v3/kv/call.rs`, `v3/api.rs`,
+//! `cluster/call.rs` and `v3/endpoint_session.rs`.
+
+use std::ffi::{c_char, c_int};
+use std::ptr;
+
+use super::client::etcd_client;
+use super::context::etcd_context;
+use super::error::etcd_error;
+use super::kv_get_options::etcd_kv_get_options;
+use super::kv_response::etcd_kv_response;
+use super::kv_txn::etcd_kv_txn;
+use super::kv_write_options::{etcd_kv_delete_options, etcd_kv_put_options};
+use super::status::etcd_status;
+use super::{builder, client, kv_arguments, kv_response};
+use crate::common::error::Result;
+use crate::ffi::{out, panics};
+use crate::types::kv::KvCall;
+use crate::types::kv::options::non_negative;
+
+/// Not generic, so that all exported functions share one copy.
+#[inline(never)]
+unsafe fn call<'a>(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    response: *mut *mut etcd_kv_response,
+    error: *mut *mut etcd_error,
+    arguments: &dyn Fn() -> Result<KvCall<'a>>,
+) -> etcd_status {
+    out::put(response, ptr::null_mut());
+    client::call(client, context, error, |client, context| {
+        let request = client.kv_request(&arguments()?)?;
+        let is_write = request.effect.is_write();
+        let run = || kv_response::put(response, *client.kv(request, context)?, is_write);
+        client::mark_write_after_panic(|| is_write, panics::catch(run))
+    })
+}
+
+/// Reads a key, or with options a range of keys. A key may contain any byte. A missing key is not an error: the
+/// response then has no key-values. `options` and `response` may be NULL. The caller frees the response with
+/// etcd_kv_response_free. A NULL context means the client's request timeout. Any number of threads may call it at once.
+///
+/// The key-value calls always speak v3, whatever etcd_config_set_protocol says. A read is linearizable unless its
+/// options say otherwise, and may be retried on each endpoint until one responds.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, the key is empty and does not start a range, options contradict each
+/// other, or one of their setters has failed.
+/// ETCD_ERR_API: etcd refused the request, for example with ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION or
+/// ETCD_API_PERMISSION_DENIED.
+/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
+/// ETCD_ERR_CLUSTER: no endpoint returned a usable response.
+/// ETCD_ERR_API_NOT_SERVED: the server does not serve v3.
+/// ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_TOO_LARGE: the response is unusable.
+/// ETCD_ERR_NO_MEMORY: out of memory for the request (nothing was sent) or for the response.
+/// ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_get(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    key_len: usize,
+    options: *const etcd_kv_get_options,
+    response: *mut *mut etcd_kv_response,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    call(client, context, response, error, &|| kv_arguments::get(key, key_len, options).map(KvCall::Single))
+}
+
+/// Sets the value of a key. Both may contain any byte. Without _set_lease, _set_ttl_ms or _set_ignore_lease the key
+/// becomes permanent, whatever lease it had. The revision of the response is the key's new mod revision. Context,
+/// options, response and threads are as for etcd_kv_get.
+///
+/// A write that may have reached etcd is never sent again. After a failure, etcd_error_outcome says whether it was
+/// applied.
+///
+/// Statuses as for etcd_kv_get, and:
+/// ETCD_ERR_CONDITION: _set_prev_revision found another state, which etcd_error_kv returns. Nothing was changed.
+/// ETCD_ERR_API: for example ETCD_API_REQUEST_TOO_LARGE, ETCD_API_LEASE_NOT_FOUND or ETCD_API_NO_SPACE.
+/// ETCD_ERR_IO, ETCD_ERR_TIMEOUT, ETCD_ERR_HTTP_STATUS: the endpoint failed after the write was sent.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_put(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    key_len: usize,
+    value: *const c_char,
+    value_len: usize,
+    options: *const etcd_kv_put_options,
+    response: *mut *mut etcd_kv_response,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    call(client, context, response, error, &|| {
+        kv_arguments::put(key, key_len, value, value_len, options).map(KvCall::Single)
+    })
+}
+
+/// Deletes a key, or with options a range of keys. A missing key is not an error; etcd_kv_response_count returns the
+/// number of deleted keys. Otherwise like etcd_kv_put.
+///
+/// Statuses as for etcd_kv_put, and:
+/// ETCD_ERR_INVALID_ARGUMENT: the prefix is empty. To delete all keys, use etcd_kv_delete_options_set_from_key.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_delete(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    key_len: usize,
+    options: *const etcd_kv_delete_options,
+    response: *mut *mut etcd_kv_response,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    call(client, context, response, error, &|| kv_arguments::delete(key, key_len, options).map(KvCall::Single))
+}
+
+/// Runs a transaction atomically; all its writes get one revision. A comparison that does not hold is not an error:
+/// etcd_kv_response_succeeded says which branch ran, and etcd_kv_response_part returns the responses of its operations.
+/// Context, response and threads are as for etcd_kv_get.
+///
+/// A transaction without a put or delete in any branch is a read, and may be retried. Any other is never sent again
+/// once it may have reached etcd.
+///
+/// Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
+/// ETCD_ERR_INVALID_ARGUMENT: txn is NULL, or one of its builder calls has failed.
+/// ETCD_ERR_API: ETCD_API_TOO_MANY_OPS (etcd's default limit is 128), or ETCD_API_DUPLICATE_KEY if a branch writes a
+/// key twice.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_commit(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    txn: *const etcd_kv_txn,
+    response: *mut *mut etcd_kv_response,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    call(client, context, response, error, &|| builder::required("txn", txn).map(KvCall::Commit))
+}
+
+/// Discards the history before `revision`, in the whole store and not only in the client's namespace. If `physical` is
+/// nonzero, waits until the member has removed it from its database. Context and threads are as for etcd_kv_get.
+///
+/// Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
+/// ETCD_ERR_INVALID_ARGUMENT: revision is negative.
+/// ETCD_ERR_API: ETCD_API_COMPACTED if that history is already gone, or ETCD_API_FUTURE_REVISION.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_compact(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    revision: i64,
+    physical: c_int,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    let arguments = || Ok(KvCall::Compact { revision: non_negative("revision", revision)?, physical: physical != 0 });
+    call(client, context, ptr::null_mut(), error, &arguments)
+}

@@ -1,0 +1,52 @@
+//! Converts the arguments that blocking calls, asynchronous calls and transactions have in common.
+
+use std::ffi::c_char;
+
+use super::builder;
+use super::kv_get_options::etcd_kv_get_options;
+use super::kv_write_options::{etcd_kv_delete_options, etcd_kv_put_options};
+use crate::common::error::{Error, Result};
+use crate::ffi::strings;
+use crate::types::kv::operation::Operation;
+use crate::types::kv::range::RangeEnd;
+
+/// `ETCD_PREFIX`.
+const PREFIX: usize = usize::MAX - 1;
+
+pub(super) unsafe fn range_end<'a>(range_end: *const c_char, len: usize) -> Result<RangeEnd<'a>> {
+    match len {
+        PREFIX if range_end.is_null() => Ok(RangeEnd::Prefix),
+        PREFIX => Err(Error::invalid_argument("range_end", "must be NULL if its length is ETCD_PREFIX")),
+        _ => strings::bytes("range_end", range_end, len).map(RangeEnd::Key),
+    }
+}
+
+#[inline(never)]
+pub(super) unsafe fn get<'a>(
+    key: *const c_char,
+    key_len: usize,
+    options: *const etcd_kv_get_options,
+) -> Result<Operation<'a>> {
+    Operation::get(strings::bytes("key", key, key_len)?, builder::optional("options", options)?)
+}
+
+#[inline(never)]
+pub(super) unsafe fn put<'a>(
+    key: *const c_char,
+    key_len: usize,
+    value: *const c_char,
+    value_len: usize,
+    options: *const etcd_kv_put_options,
+) -> Result<Operation<'a>> {
+    let (key, value) = (strings::bytes("key", key, key_len)?, strings::bytes("value", value, value_len)?);
+    Operation::put(key, value, builder::optional("options", options)?)
+}
+
+#[inline(never)]
+pub(super) unsafe fn delete<'a>(
+    key: *const c_char,
+    key_len: usize,
+    options: *const etcd_kv_delete_options,
+) -> Result<Operation<'a>> {
+    Operation::delete(strings::bytes("key", key, key_len)?, builder::optional("options", options)?)
+}

@@ -1,0 +1,130 @@
+//! The options of a get, a put and a delete. `operation.rs` checks how they combine.
+
+use super::range::{RangeEnd, UNBOUNDED};
+use crate::common::error::{Error, Result};
+use crate::common::memory;
+
+/// The three ways to extend a key to a range. They exclude each other.
+#[derive(Debug, Default)]
+pub struct RangeOptions {
+    pub prefix: bool,
+    pub from_key: bool,
+    end: Vec<u8>,
+    end_is_prefix: bool,
+}
+
+impl RangeOptions {
+    pub fn set_end(&mut self, end: RangeEnd<'_>) -> Result<()> {
+        (self.end, self.end_is_prefix) = match end {
+            RangeEnd::Prefix => (Vec::new(), true),
+            RangeEnd::Key(key) => (memory::copy_bytes(key, "a key")?, false),
+        };
+        Ok(())
+    }
+
+    pub fn end(&self) -> Result<RangeEnd<'_>> {
+        let end = if self.end_is_prefix { RangeEnd::Prefix } else { RangeEnd::Key(&self.end) };
+        match (self.prefix, self.from_key, end) {
+            (false, false, end) => Ok(end),
+            (true, false, RangeEnd::Key([]) | RangeEnd::Prefix) => Ok(RangeEnd::Prefix),
+            (false, true, RangeEnd::Key([] | UNBOUNDED)) => Ok(RangeEnd::Key(UNBOUNDED)),
+            (true, true, _) => Err(conflict("_set_prefix", "_set_from_key")),
+            (true, false, _) => Err(conflict("_set_prefix", "_set_range_end")),
+            (false, true, _) => Err(conflict("_set_from_key", "_set_range_end")),
+        }
+    }
+}
+
+#[cold]
+pub(super) fn conflict(one: &str, other: &str) -> Error {
+    Error::invalid_argument("options", format_args!("{one} and {other} exclude each other; use one of them"))
+}
+
+/// The numbers are those of etcd's `SortTarget`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum SortField {
+    Key = 0,
+    Version = 1,
+    CreateRevision = 2,
+    ModRevision = 3,
+    Value = 4,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Sort {
+    pub field: SortField,
+    pub descending: bool,
+}
+
+/// Inclusive bounds on a revision. 0 leaves a side open.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Revisions {
+    pub min: i64,
+    pub max: i64,
+}
+
+/// What a get asks about its range.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Query {
+    pub limit: i64,
+    pub revision: i64,
+    pub sort: Option<Sort>,
+    pub serializable: bool,
+    pub keys_only: bool,
+    pub count_only: bool,
+    pub mod_revisions: Revisions,
+    pub create_revisions: Revisions,
+}
+
+#[derive(Debug, Default)]
+pub struct GetOptions {
+    pub range: RangeOptions,
+    /// Empty if it is not set.
+    pub after_key: Vec<u8>,
+    pub query: Query,
+}
+
+#[derive(Debug, Clone, Copy, Default)]
+pub struct PutOptions {
+    /// 0 if it is not set.
+    pub lease: i64,
+    /// The TTL of a new lease for this key.
+    pub ttl_seconds: Option<i64>,
+    pub prev_kv: bool,
+    pub ignore_value: bool,
+    pub ignore_lease: bool,
+    pub prev_revision: Option<i64>,
+}
+
+impl PutOptions {
+    pub fn set_lease(&mut self, lease: i64) -> Result<()> {
+        if lease == 0 {
+            return Err(Error::invalid_argument("lease", "is 0, which is not a lease; omit it for a permanent key"));
+        }
+        self.lease = lease;
+        Ok(())
+    }
+
+    pub fn set_ttl_ms(&mut self, ms: i64) -> Result<()> {
+        if ms <= 0 {
+            return Err(Error::invalid_argument("ttl_ms", format_args!("is {ms}, but must be positive")));
+        }
+        self.ttl_seconds = Some((ms - 1) / 1000 + 1);
+        Ok(())
+    }
+}
+
+#[derive(Debug, Default)]
+pub struct DeleteOptions {
+    pub range: RangeOptions,
+    pub prev_kv: bool,
+    pub prev_revision: Option<i64>,
+}
+
+/// Checks a revision or a limit. etcd would silently treat most negative ones as 0.
+pub fn non_negative(argument: &str, number: i64) -> Result<i64> {
+    if number < 0 {
+        return Err(Error::invalid_argument(argument, format_args!("is {number}, but must not be negative")));
+    }
+    Ok(number)
+}

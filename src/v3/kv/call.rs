@@ -1,0 +1,117 @@
+//! Sends a key-value request and turns its response into the result of the call.
+
+use std::sync::atomic::Ordering;
+
+use bytes::Bytes;
+
+use super::decode::{Decoder, malformed};
+use super::leases;
+use super::request::{KvRequest, Rewrite};
+use crate::cluster::config::Config;
+use crate::common::error::{Effect, Error, Result, ServerError};
+use crate::common::key_value::KeyValue;
+use crate::common::status::Status;
+use crate::rt::future::boxed_cold;
+use crate::types::kv::response::{KvResponse, Part, PartKind};
+use crate::types::value::Value;
+use crate::v3::decode::{DecodeError, index};
+use crate::v3::endpoint_session::{EndpointSession, decode_error};
+use crate::v3::procedure::{Procedure, ProcedureFuture};
+use crate::v3::{Api, method};
+
+/// Runs a key-value call at the client's endpoints.
+pub async fn run(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
+    // Read first, so that the threads of a client do not all write to one cache line.
+    if !api.state.has_native_calls.load(Ordering::Relaxed) {
+        api.state.has_native_calls.store(true, Ordering::Relaxed);
+    }
+    match request.leases.is_empty() {
+        true => api.run(request).await?.try_into(),
+        false => boxed_cold(|| leases::run_with_leases(api, request)).await,
+    }
+}
+
+impl Procedure for KvRequest {
+    fn effect(&self) -> Effect {
+        self.effect
+    }
+
+    fn subject(&self) -> &[u8] {
+        &self.message
+    }
+
+    fn needs_quorum(&self) -> bool {
+        !self.is_serializable
+    }
+
+    fn is_plain_read(&self) -> bool {
+        self.is_serializable
+    }
+
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+        Box::pin(async move {
+            let message = session.send_encoded(self.method(), self.message.clone(), self.effect).await?;
+            Ok(Value::Kv(Box::new(self.result(message, session.api.config(), session.endpoint.url())?)))
+        })
+    }
+}
+
+impl KvRequest {
+    fn method(&self) -> &'static str {
+        match self.kind {
+            PartKind::Get => method::RANGE,
+            PartKind::Put => method::PUT,
+            PartKind::Delete => method::DELETE_RANGE,
+            PartKind::Txn => method::TXN,
+            PartKind::Compact => method::COMPACT,
+        }
+    }
+
+    fn result(&self, message: Bytes, config: &Config, endpoint: &str) -> Result<KvResponse> {
+        let unusable = |why| decode_error(endpoint, self.method(), why, self.effect, config.max_body);
+        let mut response = self.decode(message, config).map_err(unusable)?;
+        match self.rewrite {
+            Rewrite::None => {}
+            Rewrite::AddedRead => response.root.parts.clear(),
+            Rewrite::CompareAndSwap { expected } if !response.root.succeeded => {
+                return Err(condition_failed(response, expected, endpoint));
+            }
+            Rewrite::CompareAndSwap { .. } => {
+                if let Some(write) = response.root.parts.pop() {
+                    response.root = Part { revision: response.root.revision, ..write };
+                }
+            }
+        }
+        Ok(response)
+    }
+
+    fn decode(&self, message: Bytes, config: &Config) -> std::result::Result<KvResponse, DecodeError> {
+        let decoder = Decoder::new(config.namespace.prefix(), config.max_body);
+        let response = decoder.decode(message, self.kind, self.nesting)?;
+        if response.root.revision <= 0 {
+            return Err(malformed("it has no revision"));
+        }
+        if self.kind == PartKind::Txn && !self.outline.matches(&response.root) {
+            return Err(malformed("its parts do not match the operations of the transaction"));
+        }
+        Ok(response)
+    }
+}
+
+/// The error of a compare-and-swap whose transaction read the key instead of writing it.
+#[cold]
+fn condition_failed(KvResponse { buffer, root }: KvResponse, expected: i64, endpoint: &str) -> Error {
+    let current = root.parts.first().and_then(|read| read.entries.first()).copied();
+    let describe = |revision| match revision {
+        0 => "no key".to_owned(),
+        _ => format!("mod revision {revision}"),
+    };
+    let (expected, found) = (describe(expected), describe(current.map_or(0, |entry| entry.mod_revision)));
+    let text = format!(
+        "the write expected {expected} but found {found} at {endpoint}, and changed nothing; etcd_error_kv has the \
+         current state for another try"
+    );
+    let server = ServerError { index: index(root.revision), ..ServerError::default() };
+    let current = current.map(|entry| KeyValue { buffer, entry });
+    Error::new(Status::Condition, text).at(endpoint).with_server(server).with_key_value(current)
+}

@@ -1,0 +1,185 @@
+//! Decodes the responses of the KV service. Keys and values stay in the received buffer, and get their terminating NUL
+//! there. The field numbers are those of `v3/etcd.proto`.
+
+use bytes::{Bytes, BytesMut};
+
+use super::encode::{OP_DELETE_RANGE, OP_PUT, OP_RANGE, OP_TXN};
+use super::reader::Field::{Delimited, Number};
+use super::reader::Reader;
+use crate::common::key_value::{Entry, Span};
+use crate::common::memory;
+use crate::common::memory::SmallAllocations;
+use crate::types::kv::response::PartKind::{Delete, Get, Put, Txn};
+use crate::types::kv::response::{KvResponse, Part, PartKind};
+use crate::v3::decode::DecodeError;
+
+const WHAT: &str = "an answer";
+
+type Result<T> = std::result::Result<T, DecodeError>;
+
+pub struct Decoder<'a> {
+    /// Every key must begin with it, and is returned without it.
+    namespace: &'a [u8],
+    /// The bytes that tables may still take. An entry takes up to ten times its encoded size.
+    remaining: usize,
+    tables: SmallAllocations,
+}
+
+impl<'a> Decoder<'a> {
+    /// `limit` bounds the memory of the tables, unless they are small anyway.
+    pub fn new(namespace: &'a [u8], limit: usize) -> Decoder<'a> {
+        Decoder { namespace, remaining: limit.max(memory::LARGE), tables: SmallAllocations::default() }
+    }
+
+    /// Decodes a response with at most `nesting` levels of transactions below it. The revision is 0 without a header.
+    pub fn decode(mut self, message: Bytes, kind: PartKind, nesting: usize) -> Result<KvResponse> {
+        let mut root = Part::empty(kind);
+        self.read_part(Reader::new(&message).ok_or(DecodeError::TooLarge)?, &mut root, nesting)?;
+        if root.entries.is_empty() && root.parts.is_empty() {
+            return Ok(KvResponse { buffer: Bytes::new(), root });
+        }
+        let mut buffer = into_mutable(message)?;
+        finish(&mut root, &mut buffer);
+        Ok(KvResponse { buffer: buffer.freeze(), root })
+    }
+
+    fn read_part(&mut self, mut reader: Reader<'_>, part: &mut Part, nesting: usize) -> Result<()> {
+        while !reader.is_empty() {
+            let (number, field) = reader.field().ok_or_else(invalid_field)?;
+            match (part.kind, number, field) {
+                (_, 1, Delimited(header)) => read_revision(header, &mut part.revision).ok_or_else(invalid_field)?,
+                (Get | Put, 2, Delimited(entry)) | (Delete, 3, Delimited(entry)) => self.add_entry(entry, part)?,
+                (Get, 3, Number(more)) => part.more = more != 0,
+                (Get, 4, Number(count)) | (Delete, 2, Number(count)) => part.count = count,
+                (Txn, 2, Number(succeeded)) => part.succeeded = succeeded != 0,
+                (Txn, 3, Delimited(operation)) => {
+                    let (reader, added) = self.add_part(operation, part)?;
+                    let nesting = nesting.checked_sub(usize::from(added.kind == Txn));
+                    self.read_part(
+                        reader,
+                        added,
+                        nesting.ok_or_else(|| malformed("it nests deeper than the request"))?,
+                    )?;
+                }
+                (_, 1, _) | (Get, 2..=4, _) | (Put, 2, _) | (Delete | Txn, 2..=3, _) => return Err(invalid_field()),
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds an empty part for a `ResponseOp`, and returns it with its message. Not inlined, so that the frames of the
+    /// recursion stay small.
+    #[inline(never)]
+    fn add_part<'r, 'p>(&mut self, mut reader: Reader<'r>, txn: &'p mut Part) -> Result<(Reader<'r>, &'p mut Part)> {
+        let mut found = None;
+        while !reader.is_empty() {
+            let (kind, message) = match reader.field().ok_or_else(invalid_field)? {
+                (OP_RANGE, Delimited(message)) => (Get, message),
+                (OP_PUT, Delimited(message)) => (Put, message),
+                (OP_DELETE_RANGE, Delimited(message)) => (Delete, message),
+                (OP_TXN, Delimited(message)) => (Txn, message),
+                _ => continue,
+            };
+            if found.replace(message).is_some() {
+                return Err(malformed("an operation has two responses"));
+            }
+            self.push(&mut txn.parts, Part::empty(kind))?;
+        }
+        found.zip(txn.parts.last_mut()).ok_or_else(|| malformed("an operation has no response"))
+    }
+
+    #[inline(never)]
+    fn add_entry(&mut self, mut reader: Reader<'_>, part: &mut Part) -> Result<()> {
+        let mut entry = Entry::default();
+        while !reader.is_empty() {
+            match reader.field().ok_or_else(invalid_field)? {
+                (1, Delimited(key)) => {
+                    entry.key = key.strip_prefix(self.namespace).map_or(Span::default(), |key| key.span())
+                }
+                (2, Number(revision)) => entry.create_revision = revision,
+                (3, Number(revision)) => entry.mod_revision = revision,
+                (4, Number(version)) => entry.version = version,
+                (5, Delimited(value)) => entry.value = value.span(),
+                (6, Number(lease)) => entry.lease = lease,
+                (1..=6, _) => return Err(invalid_field()),
+                _ => {}
+            }
+        }
+        if entry.key.len == 0 {
+            return Err(malformed("a key is empty or outside the namespace"));
+        }
+        if part.kind == Put && !part.entries.is_empty() {
+            return Err(malformed("a put has two previous values"));
+        }
+        self.push(&mut part.entries, entry)
+    }
+
+    fn push<T>(&mut self, table: &mut Vec<T>, row: T) -> Result<()> {
+        self.remaining = self.remaining.checked_sub(size_of::<T>()).ok_or(DecodeError::TooLarge)?;
+        if table.len() == table.capacity() {
+            self.tables.add(table.len().max(4) * size_of::<T>(), WHAT).map_err(DecodeError::Failed)?;
+            memory::reserve(table, 1, WHAT).map_err(DecodeError::Failed)?;
+        }
+        table.push(row);
+        Ok(())
+    }
+}
+
+#[inline(never)]
+fn read_revision(mut header: Reader<'_>, revision: &mut i64) -> Option<()> {
+    while !header.is_empty() {
+        if let (3, Number(number)) = header.field()? {
+            *revision = number;
+        }
+    }
+    Some(())
+}
+
+/// Copies the message only if it shares its buffer.
+fn into_mutable(message: Bytes) -> Result<BytesMut> {
+    message.try_into_mut().or_else(|shared| {
+        let copy = memory::copy_bytes(&shared, WHAT).map_err(DecodeError::Failed)?;
+        Ok(Bytes::from(copy).into())
+    })
+}
+
+/// Terminates all keys and values, and gives nested transactions the revision that etcd omits there.
+fn finish(part: &mut Part, buffer: &mut [u8]) {
+    for entry in &mut part.entries {
+        terminate(&mut entry.key, buffer);
+        match entry.value.len {
+            // An empty value is not in the message, so it shares the NUL of its key.
+            0 => entry.value.start = entry.key.start + entry.key.len,
+            _ => terminate(&mut entry.value, buffer),
+        }
+    }
+    for nested in &mut part.parts {
+        if nested.revision == 0 {
+            nested.revision = part.revision;
+        }
+        finish(nested, buffer);
+    }
+}
+
+/// Overwrites the byte after a field, which is the tag of the next one. The last field of the buffer first moves back
+/// by one byte, over its own length or namespace.
+fn terminate(span: &mut Span, buffer: &mut [u8]) {
+    if span.end() == buffer.len() {
+        buffer.copy_within(span.start as usize.., span.start as usize - 1);
+        span.start -= 1;
+    }
+    if let Some(next) = buffer.get_mut(span.end()) {
+        *next = 0;
+    }
+}
+
+fn invalid_field() -> DecodeError {
+    malformed("a field is truncated or has the wrong type")
+}
+
+#[cold]
+#[inline(never)]
+pub fn malformed(why: &str) -> DecodeError {
+    DecodeError::Malformed(why.to_owned())
+}

@@ -1,0 +1,150 @@
+//! Encodes the requests of the KV service from borrowed arguments. The field numbers are those of `v3/etcd.proto`.
+
+use std::slice;
+
+use bytes::Bytes;
+
+use super::leases::NewLease;
+use super::writer::Writer;
+use crate::common::error::Result;
+use crate::types::kv::operation::{Action, Operand, Operation};
+use crate::types::kv::options::{Query, Sort, SortField};
+use crate::types::kv::range::Namespace;
+use crate::types::kv::txn::{Step, Visitor};
+
+/// More than the tags, lengths and numbers of any one operation take.
+const MAX_OVERHEAD: usize = 96;
+
+/// The fields of `TxnRequest`.
+const COMPARE: u64 = 1;
+const SUCCESS: u64 = 2;
+const FAILURE: u64 = 3;
+
+/// The fields of `RequestOp` and `ResponseOp`.
+pub const OP_RANGE: u64 = 1;
+pub const OP_PUT: u64 = 2;
+pub const OP_DELETE_RANGE: u64 = 3;
+pub const OP_TXN: u64 = 4;
+
+/// Passes the steps of a transaction to a visitor, the same ones at each call.
+pub type Steps<'a> = &'a dyn Fn(Visitor<'_>) -> Result<()>;
+
+/// `leases` has one lease if the operation is a put with a TTL.
+pub fn single(operation: &Operation<'_>, namespace: &Namespace, leases: &[NewLease]) -> Result<Bytes> {
+    let keys = 2 * namespace.prefix().len() + operation.range.key.len() + operation.range.end.len();
+    let mut writer = Writer::flat(keys + operation.value.len() + MAX_OVERHEAD)?;
+    write_operation(&mut writer, operation, namespace, &mut leases.iter());
+    Ok(writer.finish())
+}
+
+pub fn compaction(revision: i64, physical: bool) -> Result<Bytes> {
+    let mut writer = Writer::flat(MAX_OVERHEAD)?;
+    writer.number(1, revision);
+    writer.number(2, physical);
+    Ok(writer.finish())
+}
+
+/// `leases` has one lease for each put with a TTL, in the order of the steps.
+pub fn txn(steps: Steps<'_>, namespace: &Namespace, leases: &[NewLease]) -> Result<Bytes> {
+    Writer::nested(&|writer| {
+        let (mut branch, mut outer_branches, mut leases) = (SUCCESS, Vec::new(), leases.iter());
+        steps(&mut |step| {
+            match step {
+                Step::Operation(operation) => {
+                    let path: &[u64] = match operation.action {
+                        Action::Compare(..) => &[COMPARE],
+                        Action::Get(_) => &[branch, OP_RANGE],
+                        Action::Put(_) => &[branch, OP_PUT],
+                        Action::Delete { .. } => &[branch, OP_DELETE_RANGE],
+                    };
+                    path.iter().try_for_each(|field| writer.begin(*field))?;
+                    write_operation(writer, operation, namespace, &mut leases);
+                    path.iter().for_each(|_| writer.end());
+                }
+                Step::Else => branch = FAILURE,
+                Step::Begin => {
+                    writer.begin(branch)?;
+                    writer.begin(OP_TXN)?;
+                    outer_branches.push(std::mem::replace(&mut branch, SUCCESS));
+                }
+                Step::End => {
+                    writer.end();
+                    writer.end();
+                    branch = outer_branches.pop().unwrap_or(SUCCESS);
+                }
+            }
+            Ok(())
+        })
+    })
+}
+
+fn write_operation(
+    writer: &mut Writer,
+    operation: &Operation<'_>,
+    namespace: &Namespace,
+    leases: &mut slice::Iter<'_, NewLease>,
+) {
+    let key = [namespace.prefix(), &operation.range.key];
+    let range_end = namespace.range_end(&operation.range.end);
+    let value = [operation.value, b""];
+    match &operation.action {
+        Action::Get(query) => {
+            writer.bytes(1, key);
+            writer.bytes(2, range_end);
+            write_query(writer, query);
+        }
+        Action::Put(options) => {
+            let new_lease = options.ttl_seconds.and_then(|_| leases.next());
+            writer.bytes(1, key);
+            writer.bytes(2, value);
+            writer.number(3, new_lease.map_or(options.lease, |lease| lease.id));
+            writer.number(4, options.prev_kv);
+            writer.number(5, options.ignore_value);
+            writer.number(6, options.ignore_lease);
+        }
+        Action::Delete { prev_kv, .. } => {
+            writer.bytes(1, key);
+            writer.bytes(2, range_end);
+            writer.number(3, *prev_kv);
+        }
+        Action::Compare(relation, operand) => {
+            let (target, field, number) = match *operand {
+                Operand::Version(number) => (0, 4, Some(number)),
+                Operand::CreateRevision(number) => (1, 5, Some(number)),
+                Operand::ModRevision(number) => (2, 6, Some(number)),
+                Operand::Value => (3, 7, None),
+                Operand::Lease(number) => (4, 8, Some(number)),
+            };
+            writer.number(1, *relation as i64);
+            writer.number(2, target);
+            writer.bytes(3, key);
+            match number {
+                Some(number) => writer.explicit_number(field, number),
+                None => writer.explicit_bytes(field, value),
+            }
+            writer.bytes(64, range_end);
+        }
+    }
+}
+
+fn write_query(writer: &mut Writer, query: &Query) {
+    const ASCEND: i64 = 1;
+    const DESCEND: i64 = 2;
+    writer.number(3, query.limit);
+    writer.number(4, query.revision);
+    match query.sort {
+        // Keys ascend anyway, and an explicit order makes etcd read the whole range despite a limit.
+        None | Some(Sort { field: SortField::Key, descending: false }) => {}
+        Some(Sort { field, descending }) => {
+            writer.number(5, if descending { DESCEND } else { ASCEND });
+            writer.number(6, field as i64);
+        }
+    }
+    writer.number(7, query.serializable);
+    writer.number(8, query.keys_only);
+    writer.number(9, query.count_only);
+    writer.number(10, query.mod_revisions.min);
+    writer.number(11, query.mod_revisions.max);
+    writer.number(12, query.create_revisions.min);
+    writer.number(13, query.create_revisions.max);
+}

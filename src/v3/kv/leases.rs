@@ -1,0 +1,128 @@
+//! Grants the leases of puts with a TTL, and revokes those that certainly hold no key.
+//!
+//! The client chooses the ids. So a request is encoded before its leases exist, and a grant can be repeated at another
+//! endpoint without leaving a second lease behind.
+
+use std::time::Duration;
+
+use ring::rand::{SecureRandom, SystemRandom};
+
+use super::request::KvRequest;
+use crate::common::error::{Error, Outcome, Result};
+use crate::common::status::Status;
+use crate::rt;
+use crate::rt::context::within;
+use crate::rt::future::BoxFuture;
+use crate::types::kv::response::{KvResponse, PartKind};
+use crate::types::value::Value;
+use crate::v3::endpoint_session::{EndpointSession, Interrupted};
+use crate::v3::messages::{LeaseGrantRequest, LeaseGrantResponse, LeaseRevokeRequest, LeaseRevokeResponse};
+use crate::v3::procedure::{Procedure, ProcedureFuture};
+use crate::v3::refusal_code::RefusalCode;
+use crate::v3::{Api, method};
+
+/// The result of the call is already known and the lease expires anyway, so a revocation gets little time.
+const REVOKE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// A lease that is yet to be granted.
+#[derive(Clone, Copy)]
+pub struct NewLease {
+    pub id: i64,
+    ttl_seconds: i64,
+}
+
+impl NewLease {
+    pub fn new(ttl_seconds: i64) -> Result<NewLease> {
+        // A generator in this process would give the same ids to all its forked children.
+        let mut random = [0; 8];
+        let filled = SystemRandom::new().fill(&mut random);
+        filled.map_err(|_| Error::new(Status::Internal, "the system has no random numbers for the id of a lease"))?;
+        // Positive, and above the ids by which the keys API recognizes its own leases.
+        Ok(NewLease { id: i64::from_ne_bytes(random) & i64::MAX | 1 << 62, ttl_seconds })
+    }
+}
+
+pub async fn run_with_leases(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
+    let api = api.clone().with_shared_deadline();
+    let mut granted = Vec::new();
+    let result = grant_and_send(&api, request, &mut granted).await;
+    let mut unused = match &result {
+        Ok(response) if response.root.kind == PartKind::Txn => request.outline.unused_leases(&response.root),
+        Err(error) if error.outcome() == Outcome::NotApplied => granted,
+        // Revoking the lease of a put that was applied would delete its key.
+        _ => Vec::new(),
+    };
+    revoke(&api, &mut unused).await;
+    if !unused.is_empty() {
+        // The call cannot wait any longer, for example because it was cancelled.
+        let detached = api.with_context(None);
+        rt::spawn(api.cluster().poison.guard(async move { revoke(&detached, &mut unused).await }));
+    }
+    result
+}
+
+async fn grant_and_send(api: &Api, request: &KvRequest, granted: &mut Vec<i64>) -> Result<Box<KvResponse>> {
+    for lease in &request.leases {
+        let result = run(api, &LeaseCall::Grant(*lease)).await;
+        if result.as_ref().err().is_none_or(was_interrupted_in_flight) {
+            granted.push(lease.id);
+        }
+        result?;
+    }
+    run(api, request).await?.try_into()
+}
+
+fn was_interrupted_in_flight(error: &Error) -> bool {
+    matches!(error.status(), Status::Canceled | Status::DeadlineExceeded) && error.endpoint().is_some()
+}
+
+/// Revokes leases and removes them from the list, until a request gets no response.
+async fn revoke(api: &Api, leases: &mut Vec<i64>) {
+    while let Some(&id) = leases.last() {
+        let api = api.with_context(within(api.caller.context.as_ref(), Some(REVOKE_TIMEOUT)));
+        if run(&api, &LeaseCall::Revoke(id)).await.is_err_and(|error| error.status() != Status::Api) {
+            return;
+        }
+        leases.pop();
+    }
+}
+
+/// Boxed, so that the failover code is not compiled into each caller.
+#[inline(never)]
+fn run<'a>(api: &'a Api, procedure: &'a dyn Procedure) -> BoxFuture<'a, Result<Value>> {
+    Box::pin(api.run(procedure))
+}
+
+/// Counts as a read: it is safe to repeat, and cannot apply the caller's write.
+enum LeaseCall {
+    Grant(NewLease),
+    Revoke(i64),
+}
+
+impl Procedure for LeaseCall {
+    fn needs_quorum(&self) -> bool {
+        true
+    }
+
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+        Box::pin(async move {
+            match *self {
+                LeaseCall::Grant(NewLease { id, ttl_seconds }) => {
+                    let request = LeaseGrantRequest { id, ttl: ttl_seconds };
+                    match session.send_auxiliary::<LeaseGrantResponse>(method::LEASE_GRANT, &request).await {
+                        // An earlier copy of this request was applied.
+                        Err(Interrupted::Refused(refusal))
+                            if RefusalCode::of(&refusal) == Some(RefusalCode::LeaseExists) => {}
+                        result => drop(result?),
+                    }
+                }
+                LeaseCall::Revoke(id) => {
+                    // Does not log in: this task can be suspended, and other calls would wait for its login.
+                    let (request, token) = (LeaseRevokeRequest { id }, session.last_token());
+                    session.send_with_token::<LeaseRevokeResponse>(method::LEASE_REVOKE, &request, token).await?;
+                }
+            }
+            Ok(Value::Nothing)
+        })
+    }
+}

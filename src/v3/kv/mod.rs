@@ -1,0 +1,20 @@
+//! etcd's KV service: get, put, delete, transactions and compaction.
+//!
+//! Main types: `KvRequest` (a call, encoded once, and what its response must look like) and `Decoder`.
+//!
+//! Start reading at `request.rs`, then `call.rs`, which runs a request. `encode.rs` and `decode.rs` map the messages to
+//! the protobuf fields of `writer.rs` and `reader.rs`. They replace prost here, which would copy each argument and
+//! count a reference for each key and value. `outline.rs` matches the response of a transaction with its operations.
+//! `leases.rs` grants and revokes the leases of puts with a TTL.
+
+mod call;
+pub mod decode;
+mod encode;
+mod leases;
+mod outline;
+pub mod reader;
+mod request;
+mod writer;
+
+pub use self::call::run;
+pub use self::request::KvRequest;

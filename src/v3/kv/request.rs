@@ -1,0 +1,140 @@
+//! Turns a key-value call into one encoded request, and decides whether that is a read or a write.
+
+use bytes::Bytes;
+
+use super::encode;
+use super::encode::Steps;
+use super::leases::NewLease;
+use super::outline::{Expected, Outline};
+use crate::common::error::{Effect, Error, Result};
+use crate::common::memory;
+use crate::common::status::Status;
+use crate::types::kv::KvCall;
+use crate::types::kv::operation::{Action, Operand, Operation, Relation};
+use crate::types::kv::options::{PutOptions, Query};
+use crate::types::kv::range::{KeyRange, Namespace};
+use crate::types::kv::response::PartKind;
+use crate::types::kv::txn::{Step, Txn};
+
+/// How the request differs from what the caller asked for. The response is converted back.
+#[derive(Clone, Copy)]
+pub(super) enum Rewrite {
+    None,
+    /// A put or delete became a transaction that compares the mod revision, and otherwise reads the key.
+    CompareAndSwap {
+        expected: i64,
+    },
+    /// A transaction of only comparisons gained a read.
+    AddedRead,
+}
+
+/// Owns all that a call needs, so that it can move to another thread.
+pub struct KvRequest {
+    /// With its gRPC prefix.
+    pub message: Bytes,
+    /// Never `IdempotentWrite`: a second copy of a put would add a revision, and could undo another client's write.
+    pub effect: Effect,
+    /// Whether a member answers without asking the others.
+    pub is_serializable: bool,
+    pub(super) kind: PartKind,
+    pub(super) rewrite: Rewrite,
+    pub(super) nesting: usize,
+    pub(super) outline: Outline,
+    /// The leases that the message names, and that must be granted before it is sent.
+    pub(super) leases: Vec<NewLease>,
+}
+
+impl KvRequest {
+    pub fn new(call: &KvCall<'_>, namespace: &Namespace) -> Result<KvRequest> {
+        let mut request = KvRequest {
+            message: Bytes::new(),
+            effect: Effect::Read,
+            is_serializable: true,
+            kind: PartKind::Txn,
+            rewrite: Rewrite::None,
+            nesting: 0,
+            outline: Outline::default(),
+            leases: Vec::new(),
+        };
+        request.message = match call {
+            KvCall::Single(operation) => match operation.action.prev_revision() {
+                None => request.encode_single(operation, namespace),
+                Some(expected) => request.encode_compare_and_swap(operation, expected, namespace),
+            },
+            KvCall::Commit(txn) => request.encode_commit(txn, namespace),
+            KvCall::Compact { revision, physical } => {
+                (request.kind, request.effect, request.is_serializable) =
+                    (PartKind::Compact, Effect::OneShotWrite, false);
+                encode::compaction(*revision, *physical)
+            }
+        }?;
+        Ok(request)
+    }
+
+    fn encode_single(&mut self, operation: &Operation<'_>, namespace: &Namespace) -> Result<Bytes> {
+        let expected = self.register(&operation.action)?;
+        self.kind = expected.ok_or_else(|| Error::new(Status::Internal, "a comparison is outside a transaction"))?.kind;
+        encode::single(operation, namespace, &self.leases)
+    }
+
+    fn encode_compare_and_swap(
+        &mut self,
+        write: &Operation<'_>,
+        expected: i64,
+        namespace: &Namespace,
+    ) -> Result<Bytes> {
+        self.rewrite = Rewrite::CompareAndSwap { expected };
+        let compare = write.on_same_key(Action::Compare(Relation::Equal, Operand::ModRevision(expected)));
+        let read = write.on_same_key(Action::Get(Query::default()));
+        let steps = [Step::Operation(&compare), Step::Operation(write), Step::Else, Step::Operation(&read)];
+        self.encode_steps(&|visitor| steps.into_iter().try_for_each(visitor), namespace)
+    }
+
+    fn encode_commit(&mut self, txn: &Txn, namespace: &Namespace) -> Result<Bytes> {
+        self.nesting = txn.nesting();
+        let Some(key) = txn.key_if_only_comparisons() else {
+            return self.encode_steps(&|visitor| txn.visit(visitor), namespace);
+        };
+        // Without a linearizable read in a branch, etcd compares with the member's own state, which may be old.
+        self.rewrite = Rewrite::AddedRead;
+        let action = Action::Get(Query { count_only: true, ..Query::default() });
+        let read = Operation { action, range: KeyRange::single(key)?, value: b"" };
+        self.encode_steps(&|visitor| txn.visit(visitor).and_then(|()| visitor(Step::Operation(&read))), namespace)
+    }
+
+    fn encode_steps(&mut self, steps: Steps<'_>, namespace: &Namespace) -> Result<Bytes> {
+        // etcd proposes every transaction with a nested one to the cluster.
+        self.is_serializable &= self.nesting == 0;
+        steps(&mut |step| {
+            let step = match step {
+                Step::Operation(operation) => self.register(&operation.action)?.map(Step::Operation),
+                Step::Else => Some(Step::Else),
+                Step::Begin => Some(Step::Begin),
+                Step::End => Some(Step::End),
+            };
+            step.map_or(Ok(()), |step| self.outline.push(step))
+        })?;
+        encode::txn(steps, namespace, &self.leases)
+    }
+
+    /// Records the effect and the lease of an action. Returns None for a comparison, which has no response.
+    fn register(&mut self, action: &Action) -> Result<Option<Expected>> {
+        let kind = match action {
+            Action::Compare(..) => return Ok(None),
+            Action::Get(_) => PartKind::Get,
+            Action::Put(_) => PartKind::Put,
+            Action::Delete { .. } => PartKind::Delete,
+        };
+        self.is_serializable &= matches!(action, Action::Get(Query { serializable: true, .. }));
+        if action.is_write() {
+            self.effect = Effect::OneShotWrite;
+        }
+        let Action::Put(PutOptions { ttl_seconds: Some(ttl_seconds), .. }) = *action else {
+            return Ok(Some(Expected { kind, new_lease: None }));
+        };
+        let lease = NewLease::new(ttl_seconds)?;
+        memory::reserve(&mut self.leases, 1, "a transaction")?;
+        self.leases.push(lease);
+        Ok(Some(Expected { kind, new_lease: Some(lease.id) }))
+    }
+}
