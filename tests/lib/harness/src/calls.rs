@@ -10,13 +10,18 @@ use ::etcd_client::capi::context::etcd_context;
 use ::etcd_client::capi::error::etcd_error;
 use ::etcd_client::capi::future::{etcd_future, etcd_future_free, etcd_future_wait};
 use ::etcd_client::capi::future_take::*;
+use ::etcd_client::capi::kv_async::etcd_future_take_kv_response;
+use ::etcd_client::capi::kv_get_options::*;
+use ::etcd_client::capi::kv_response::etcd_kv_response;
+use ::etcd_client::capi::kv_txn::etcd_kv_txn;
+use ::etcd_client::capi::kv_write_options::*;
 use ::etcd_client::capi::members::etcd_members;
 use ::etcd_client::capi::options::*;
 use ::etcd_client::capi::response::etcd_response;
 use ::etcd_client::capi::strings::etcd_strings;
 use ::etcd_client::capi::{
-    auth, auth_async, auth_roles, auth_roles_async, auth_users, client, client_async, keys, keys_async, members,
-    members_async, monitoring, sync,
+    auth, auth_async, auth_roles, auth_roles_async, auth_users, client, client_async, keys, keys_async, kv, kv_async,
+    members, members_async, monitoring, sync,
 };
 
 fn is_asynchronous() -> bool {
@@ -81,6 +86,19 @@ either! {
     keys::etcd_keys_delete or keys_async::etcd_keys_delete_async
         (key: Text, options: *const etcd_delete_options)
         -> etcd_future_take_response(response: *mut *mut etcd_response);
+
+    kv::etcd_kv_get or kv_async::etcd_kv_get_async
+        (key: Text, key_len: usize, options: *const etcd_kv_get_options)
+        -> etcd_future_take_kv_response(response: *mut *mut etcd_kv_response);
+    kv::etcd_kv_put or kv_async::etcd_kv_put_async
+        (key: Text, key_len: usize, value: Text, value_len: usize, options: *const etcd_kv_put_options)
+        -> etcd_future_take_kv_response(response: *mut *mut etcd_kv_response);
+    kv::etcd_kv_delete or kv_async::etcd_kv_delete_async
+        (key: Text, key_len: usize, options: *const etcd_kv_delete_options)
+        -> etcd_future_take_kv_response(response: *mut *mut etcd_kv_response);
+    kv::etcd_kv_commit or kv_async::etcd_kv_commit_async
+        (txn: *const etcd_kv_txn)
+        -> etcd_future_take_kv_response(response: *mut *mut etcd_kv_response);
 
     members::etcd_members_list or members_async::etcd_members_list_async
         () -> etcd_future_take_members(list: *mut *mut etcd_members);

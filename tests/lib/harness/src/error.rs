@@ -1,6 +1,6 @@
 use ::etcd_client::capi::error::*;
 
-use crate::text;
+use crate::{KeyValue, text};
 
 /// A failed call: its status and everything that its error object says.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -18,6 +18,7 @@ pub struct Failure {
     pub outcome: i32,
     pub is_user_not_found: bool,
     pub is_role_not_found: bool,
+    pub kv: Option<Box<KeyValue>>,
     pub list: Vec<Failure>,
 }
 
@@ -49,6 +50,7 @@ impl Failure {
                 outcome: etcd_error_outcome(error),
                 is_user_not_found: etcd_error_is_user_not_found(error),
                 is_role_not_found: etcd_error_is_role_not_found(error),
+                kv: KeyValue::read(etcd_error_kv(error)).map(Box::new),
                 list: (0..etcd_error_list_len(error))
                     .map(|index| Failure::read(etcd_error_list_get(error, index)))
                     .collect(),

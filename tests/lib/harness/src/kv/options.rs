@@ -1,0 +1,172 @@
+//! A field with its default value calls no setter. No setter's status is checked: the call reports one that failed.
+
+use ::etcd_client::capi::kv_get_options::*;
+use ::etcd_client::capi::kv_write_options::*;
+
+/// Options of a get.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct KvGet<'a> {
+    pub prefix: bool,
+    pub from_key: bool,
+    pub range_end: Option<&'a [u8]>,
+    pub after_key: Option<&'a [u8]>,
+    pub limit: i64,
+    pub revision: i64,
+    /// The field, and whether the order is descending.
+    pub sort: Option<(i32, bool)>,
+    pub serializable: bool,
+    pub keys_only: bool,
+    pub count_only: bool,
+    pub mod_revisions: (i64, i64),
+    pub create_revisions: (i64, i64),
+}
+
+/// Options of a put.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct KvPut {
+    pub lease: Option<i64>,
+    pub ttl_ms: Option<i64>,
+    pub prev_kv: bool,
+    pub ignore_value: bool,
+    pub ignore_lease: bool,
+    pub prev_revision: Option<i64>,
+}
+
+/// Options of a delete.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct KvDelete<'a> {
+    pub prefix: bool,
+    pub from_key: bool,
+    pub range_end: Option<&'a [u8]>,
+    pub prev_kv: bool,
+    pub prev_revision: Option<i64>,
+}
+
+impl<'a> KvGet<'a> {
+    pub fn prefix() -> Self {
+        Self { prefix: true, ..Self::default() }
+    }
+
+    pub fn from_key() -> Self {
+        Self { from_key: true, ..Self::default() }
+    }
+
+    pub fn until(range_end: &'a [u8]) -> Self {
+        Self { range_end: Some(range_end), ..Self::default() }
+    }
+
+    pub(crate) fn with<T>(&self, body: impl FnOnce(*const etcd_kv_get_options) -> T) -> T {
+        // SAFETY: the options are made here, used by this thread, and freed at the end.
+        unsafe {
+            let options = etcd_kv_get_options_new();
+            if self.prefix {
+                etcd_kv_get_options_set_prefix(options, 1);
+            }
+            if self.from_key {
+                etcd_kv_get_options_set_from_key(options, 1);
+            }
+            if let Some(key) = self.range_end {
+                etcd_kv_get_options_set_range_end(options, key.as_ptr().cast(), key.len());
+            }
+            if let Some(key) = self.after_key {
+                etcd_kv_get_options_set_after_key(options, key.as_ptr().cast(), key.len());
+            }
+            if self.limit != 0 {
+                etcd_kv_get_options_set_limit(options, self.limit);
+            }
+            if self.revision != 0 {
+                etcd_kv_get_options_set_revision(options, self.revision);
+            }
+            if let Some((field, descending)) = self.sort {
+                etcd_kv_get_options_set_sort(options, field, descending.into());
+            }
+            if self.serializable {
+                etcd_kv_get_options_set_serializable(options, 1);
+            }
+            if self.keys_only {
+                etcd_kv_get_options_set_keys_only(options, 1);
+            }
+            if self.count_only {
+                etcd_kv_get_options_set_count_only(options, 1);
+            }
+            if self.mod_revisions != (0, 0) {
+                etcd_kv_get_options_set_mod_revisions(options, self.mod_revisions.0, self.mod_revisions.1);
+            }
+            if self.create_revisions != (0, 0) {
+                etcd_kv_get_options_set_create_revisions(options, self.create_revisions.0, self.create_revisions.1);
+            }
+            let result = body(options);
+            etcd_kv_get_options_free(options);
+            result
+        }
+    }
+}
+
+impl KvPut {
+    pub(crate) fn with<T>(&self, body: impl FnOnce(*const etcd_kv_put_options) -> T) -> T {
+        // SAFETY: the options are made here, used by this thread, and freed at the end.
+        unsafe {
+            let options = etcd_kv_put_options_new();
+            if let Some(lease) = self.lease {
+                etcd_kv_put_options_set_lease(options, lease);
+            }
+            if let Some(ttl_ms) = self.ttl_ms {
+                etcd_kv_put_options_set_ttl_ms(options, ttl_ms);
+            }
+            if self.prev_kv {
+                etcd_kv_put_options_set_prev_kv(options, 1);
+            }
+            if self.ignore_value {
+                etcd_kv_put_options_set_ignore_value(options, 1);
+            }
+            if self.ignore_lease {
+                etcd_kv_put_options_set_ignore_lease(options, 1);
+            }
+            if let Some(prev_revision) = self.prev_revision {
+                etcd_kv_put_options_set_prev_revision(options, prev_revision);
+            }
+            let result = body(options);
+            etcd_kv_put_options_free(options);
+            result
+        }
+    }
+}
+
+impl<'a> KvDelete<'a> {
+    pub fn prefix() -> Self {
+        Self { prefix: true, ..Self::default() }
+    }
+
+    pub fn from_key() -> Self {
+        Self { from_key: true, ..Self::default() }
+    }
+
+    pub fn until(range_end: &'a [u8]) -> Self {
+        Self { range_end: Some(range_end), ..Self::default() }
+    }
+
+    pub(crate) fn with<T>(&self, body: impl FnOnce(*const etcd_kv_delete_options) -> T) -> T {
+        // SAFETY: the options are made here, used by this thread, and freed at the end.
+        unsafe {
+            let options = etcd_kv_delete_options_new();
+            if self.prefix {
+                etcd_kv_delete_options_set_prefix(options, 1);
+            }
+            if self.from_key {
+                etcd_kv_delete_options_set_from_key(options, 1);
+            }
+            if let Some(key) = self.range_end {
+                etcd_kv_delete_options_set_range_end(options, key.as_ptr().cast(), key.len());
+            }
+            if self.prev_kv {
+                etcd_kv_delete_options_set_prev_kv(options, 1);
+            }
+            if let Some(prev_revision) = self.prev_revision {
+                etcd_kv_delete_options_set_prev_revision(options, prev_revision);
+            }
+            let result = body(options);
+            etcd_kv_delete_options_free(options);
+            result
+        }
+    }
+}
