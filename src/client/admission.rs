@@ -1,17 +1,38 @@
 //! Limits how many asynchronous calls run at once. The rest wait in a queue and hold only their arguments. A running
-//! call needs timers, a connection and far more memory, and a call that expires in the queue costs the server nothing.
+//! call needs timers and far more memory, and a call that expires in the queue costs the server nothing.
 
 use tokio::sync::{Semaphore, SemaphorePermit};
 
 use crate::net::slots::SLOTS_PER_ORIGIN;
 use crate::rt::lane::admission::AnsweredBy;
 
-/// Calls that need a quorum leave some slots free, because a member can still serve plain reads without one.
-const MAX_QUORUM_CALLS: usize = SLOTS_PER_ORIGIN - SLOTS_PER_ORIGIN / 8;
+/// Native calls share a connection, so that more of them can run than there are slots for connections.
+const MAX_NATIVE_CALLS: usize = 256;
+
+/// Where a call waits for admission.
+#[derive(Debug, Clone, Copy)]
+pub enum Queue {
+    /// Calls that may speak v2, and then need a connection each.
+    General(AnsweredBy),
+    /// Calls of the native v3 API.
+    Native(AnsweredBy),
+}
 
 pub struct AsyncAdmission {
+    general: Limit,
+    native: Limit,
+}
+
+struct Limit {
     calls: Semaphore,
     quorum_calls: Semaphore,
+}
+
+impl Limit {
+    /// Calls that need a quorum leave some slots free, because a member can still serve plain reads without one.
+    fn new(calls: usize) -> Limit {
+        Limit { calls: Semaphore::new(calls), quorum_calls: Semaphore::new(calls - calls / 8) }
+    }
 }
 
 /// Admits the next call when dropped.
@@ -22,28 +43,37 @@ pub struct Admitted<'a> {
 
 impl Default for AsyncAdmission {
     fn default() -> AsyncAdmission {
-        AsyncAdmission { calls: Semaphore::new(SLOTS_PER_ORIGIN), quorum_calls: Semaphore::new(MAX_QUORUM_CALLS) }
+        AsyncAdmission { general: Limit::new(SLOTS_PER_ORIGIN), native: Limit::new(MAX_NATIVE_CALLS) }
     }
 }
 
 impl AsyncAdmission {
     /// Returns None if the call has to wait.
-    pub fn try_admit(&self, answered_by: AnsweredBy) -> Option<Admitted<'_>> {
+    pub fn try_admit(&self, queue: Queue) -> Option<Admitted<'_>> {
+        let (limit, answered_by) = self.limit(queue);
         let quorum_calls = match answered_by {
             AnsweredBy::Member => None,
-            AnsweredBy::Cluster => Some(self.quorum_calls.try_acquire().ok()?),
+            AnsweredBy::Cluster => Some(limit.quorum_calls.try_acquire().ok()?),
         };
-        Some(Admitted { _call: Some(self.calls.try_acquire().ok()?), _quorum_call: quorum_calls })
+        Some(Admitted { _call: Some(limit.calls.try_acquire().ok()?), _quorum_call: quorum_calls })
     }
 
     /// Waits for a slot. Calls are admitted in order of arrival.
-    pub async fn admit(&self, answered_by: AnsweredBy) -> Admitted<'_> {
+    pub async fn admit(&self, queue: Queue) -> Admitted<'_> {
+        let (limit, answered_by) = self.limit(queue);
         // `acquire` cannot fail, because these semaphores are never closed.
         let quorum_calls = match answered_by {
             AnsweredBy::Member => None,
-            AnsweredBy::Cluster => self.quorum_calls.acquire().await.ok(),
+            AnsweredBy::Cluster => limit.quorum_calls.acquire().await.ok(),
         };
-        Admitted { _call: self.calls.acquire().await.ok(), _quorum_call: quorum_calls }
+        Admitted { _call: limit.calls.acquire().await.ok(), _quorum_call: quorum_calls }
+    }
+
+    fn limit(&self, queue: Queue) -> (&Limit, AnsweredBy) {
+        match queue {
+            Queue::General(answered_by) => (&self.general, answered_by),
+            Queue::Native(answered_by) => (&self.native, answered_by),
+        }
     }
 }
 
@@ -54,11 +84,13 @@ mod tests {
     #[test]
     fn calls_on_which_the_cluster_agrees_leave_places_to_the_others() {
         let admission = AsyncAdmission::default();
-        let all = |answered_by| std::iter::from_fn(|| admission.try_admit(answered_by)).collect::<Vec<_>>();
+        let all =
+            |answered_by| std::iter::from_fn(|| admission.try_admit(Queue::General(answered_by))).collect::<Vec<_>>();
         let quorum_calls = all(AnsweredBy::Cluster);
         let others = all(AnsweredBy::Member);
-        assert_eq!((quorum_calls.len(), others.len()), (MAX_QUORUM_CALLS, SLOTS_PER_ORIGIN - MAX_QUORUM_CALLS));
+        assert_eq!((quorum_calls.len(), others.len()), (56, 8));
+        assert!(admission.try_admit(Queue::Native(AnsweredBy::Cluster)).is_some(), "native calls have their own limit");
         drop(quorum_calls);
-        assert_eq!(all(AnsweredBy::Member).len(), MAX_QUORUM_CALLS, "the others may have all places");
+        assert_eq!(all(AnsweredBy::Member).len(), 56, "the others may have all places");
     }
 }

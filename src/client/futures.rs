@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::Client;
-use super::admission::{Admitted, AsyncAdmission};
+use super::admission::{Admitted, AsyncAdmission, Queue};
 use super::dispatcher::Dispatcher;
 use crate::cluster::call::Answered;
 use crate::cluster::caller::{Boxed, Caller};
@@ -30,15 +30,15 @@ impl Client {
         cancel: &Context,
         pending: &Arc<PendingResult>,
     ) -> Result<Outcome> {
-        let answered_by = answered_by(operation, &self.cluster().config.keys);
+        let queue = Queue::General(answered_by(operation, &self.cluster().config.keys));
         let outcome = if operation.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
         if self.cluster().protocol.get() != Protocol::V2 {
             let operation = operation.try_to_owned()?;
-            return self.spawn_call(answered_by, cancel, outcome, pending, |dispatcher| dispatcher.keys(operation));
+            return self.spawn_call(queue, cancel, outcome, pending, |dispatcher| dispatcher.keys(operation));
         }
         let request = v2::keys::request::for_cluster(self.cluster(), operation)?;
         let effect = request.effect;
-        self.spawn_call(answered_by, cancel, outcome, pending, move |dispatcher| async move {
+        self.spawn_call(queue, cancel, outcome, pending, move |dispatcher| async move {
             let answered = v2::call::run(&dispatcher.caller, request).await?;
             let answer = answered.response.detached();
             let answered = Answered { response: answer, ..answered };
@@ -55,12 +55,12 @@ impl Client {
         pending: &Arc<PendingResult>,
         make_call: impl FnOnce(Dispatcher) -> F + Send + 'static,
     ) -> Result<Outcome> {
-        self.spawn_call(AnsweredBy::Cluster, cancel, outcome_if_lost, pending, make_call)
+        self.spawn_call(Queue::General(AnsweredBy::Cluster), cancel, outcome_if_lost, pending, make_call)
     }
 
-    fn spawn_call<T: Into<Value>, F: Future<Output = Result<T>> + Send + 'static>(
+    pub(super) fn spawn_call<T: Into<Value>, F: Future<Output = Result<T>> + Send + 'static>(
         self: &Arc<Client>,
-        answered_by: AnsweredBy,
+        queue: Queue,
         cancel: &Context,
         outcome_if_lost: Outcome,
         pending: &Arc<PendingResult>,
@@ -70,14 +70,14 @@ impl Client {
             let call = make_call(dispatcher);
             Box::pin(async move { call.await.map(Into::into) })
         });
-        self.spawn_boxed_call(answered_by, cancel, outcome_if_lost, pending, make_call).map(|()| outcome_if_lost)
+        self.spawn_boxed_call(queue, cancel, outcome_if_lost, pending, make_call).map(|()| outcome_if_lost)
     }
 
     /// Not generic, so that it is compiled only once.
     #[inline(never)]
     fn spawn_boxed_call(
         self: &Arc<Client>,
-        answered_by: AnsweredBy,
+        queue: Queue,
         cancel: &Context,
         outcome_if_lost: Outcome,
         pending: &Arc<PendingResult>,
@@ -89,12 +89,11 @@ impl Client {
         let guard = CompleteOnDrop { pending: pending.clone(), outcome_if_lost };
         self.spawn(|pool| {
             let call = async move {
-                let _admitted = match state.admission.try_admit(answered_by) {
+                let _admitted = match state.admission.try_admit(queue) {
                     Some(admitted) => admitted,
-                    None => {
-                        boxed_cold(|| wait_for_admission(&cluster, &state.admission, &context, answered_by)).await?
-                    }
+                    None => boxed_cold(|| wait_for_admission(&cluster, &state.admission, &context, queue)).await?,
                 };
+                let pool = if matches!(queue, Queue::Native(_)) { pool.unbounded() } else { pool };
                 make_call(Dispatcher { caller: Caller { cluster, pool, context: Some(context) }, state: state.clone() })
                     .await
             };
@@ -128,9 +127,9 @@ async fn wait_for_admission<'a>(
     cluster: &Cluster,
     admission: &'a AsyncAdmission,
     context: &Context,
-    answered_by: AnsweredBy,
+    queue: Queue,
 ) -> Result<Admitted<'a>> {
-    let waiting = call::unless_interrupted(Some(context), &cluster.closed, admission.admit(answered_by));
+    let waiting = call::unless_interrupted(Some(context), &cluster.closed, admission.admit(queue));
     waiting.await.map_err(|error| {
         let why = error.message();
         error.with_message(format!("{why}, while the call waited for its turn behind others; nothing was sent"))

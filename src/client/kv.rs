@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::Client;
+use super::admission::Queue;
 use super::futures::PendingResult;
 use crate::cluster::caller::Caller;
 use crate::common::error::{Outcome, Result};
@@ -21,8 +22,7 @@ impl Client {
 
     /// Runs a blocking call.
     pub fn kv(&self, request: KvRequest, context: Option<&Context>) -> Result<Box<KvResponse>> {
-        let answered_by = if request.is_serializable { AnsweredBy::Member } else { AnsweredBy::Cluster };
-        self.block_on(answered_by, context.and_then(Context::deadline), |pool| {
+        self.block_on(None, context.and_then(Context::deadline), |pool| {
             let caller = Caller { cluster: self.cluster.clone(), pool, context: context.cloned() };
             run(Api { caller, state: self.state.v3.clone() }, request)
         })?
@@ -36,7 +36,10 @@ impl Client {
         pending: &Arc<PendingResult>,
     ) -> Result<Outcome> {
         let outcome_if_lost = request.effect.outcome_if_unanswered();
-        self.start(cancel, outcome_if_lost, pending, |dispatcher| run(dispatcher.into_v3(), request))
+        let answered_by = if request.is_serializable { AnsweredBy::Member } else { AnsweredBy::Cluster };
+        self.spawn_call(Queue::Native(answered_by), cancel, outcome_if_lost, pending, |dispatcher| {
+            run(dispatcher.into_v3(), request)
+        })
     }
 }
 

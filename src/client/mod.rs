@@ -165,7 +165,7 @@ impl Client {
         let (cluster, context) = (self.cluster.clone(), context.cloned());
         let deadline = context.as_ref().and_then(Context::deadline);
         let answered_by = if request.is_plain_read() { AnsweredBy::Member } else { AnsweredBy::Cluster };
-        let answered = self.block_on(answered_by, deadline, |pool| {
+        let answered = self.block_on(Some(answered_by), deadline, |pool| {
             let caller = Caller { cluster, pool, context };
             let destination = caller.all_endpoints();
             v2::call::run_unboxed(caller, destination, request)
@@ -207,7 +207,8 @@ impl Client {
         let deadline = context.and_then(Context::deadline);
 
         let mut call = |pool| body(self.dispatcher(pool, context.cloned()));
-        self.block_on(AnsweredBy::Cluster, deadline, |pool| {
+        let answered_by = (self.protocol() != Protocol::V3).then_some(AnsweredBy::Cluster);
+        self.block_on(answered_by, deadline, |pool| {
             let call = call(pool);
             async move { call?.await }
         })?
@@ -217,7 +218,7 @@ impl Client {
     /// this thread cannot drive one, the background thread runs the call.
     fn block_on<T: Send + 'static, F: Future<Output = T> + Send + 'static>(
         &self,
-        answered_by: AnsweredBy,
+        answered_by: Option<AnsweredBy>,
         deadline: Option<Instant>,
         call: impl FnOnce(Arc<Pool>) -> F,
     ) -> Result<T> {

@@ -12,8 +12,9 @@ use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::net::cluster_id::ClusterId;
 use crate::net::cluster_id_query::ClusterIdQuery;
-use crate::net::grpc::connection::{Channel, ConnectionError};
-use crate::net::message::{Request, Target};
+use crate::net::grpc::channel::Channel;
+use crate::net::grpc::error::ConnectionError;
+use crate::net::message::Request;
 use crate::rt::future::BoxFuture;
 use crate::{v2, v3};
 
@@ -109,11 +110,10 @@ impl ClusterIdQuery for ClusterIdProbe {
         v2::members_request::list()
     }
 
-    fn send_grpc<'a>(
+    fn send_grpc(
         &self,
-        channel: &'a mut Channel,
-        target: &'a Target,
-    ) -> BoxFuture<'a, std::result::Result<Option<ClusterId>, ConnectionError>> {
-        Box::pin(v3::cluster_id::fetch(channel, target))
+        channel: Arc<Channel>,
+    ) -> BoxFuture<'static, std::result::Result<Option<ClusterId>, ConnectionError>> {
+        Box::pin(v3::cluster_id::fetch(channel))
     }
 }

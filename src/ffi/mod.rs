@@ -2,7 +2,7 @@
 //! operating system, but nothing about etcd. `clippy.toml` bans the raw operations elsewhere.
 //!
 //! For the C API it has handles, strings, out-parameters and panic catching. From the operating system it wraps socket
-//! polling, readiness descriptors, signal masks, the process id and the pinning of the loaded library.
+//! polling, futexes, readiness descriptors, signal masks, the process id and the pinning of the loaded library.
 //!
 //! Main types: `Handle` (ties an opaque C type to its Rust value, type tag and storage), `Counted` (a reference to an
 //! object that C and the library share) and `Readiness` (a descriptor or event that an event loop can watch).
@@ -11,6 +11,8 @@
 #![allow(clippy::disallowed_methods)]
 
 pub mod counted;
+#[cfg(all(target_os = "linux", target_pointer_width = "64"))]
+pub mod futex;
 pub mod handle;
 pub mod out;
 pub mod panics;

@@ -2,12 +2,13 @@
 //! redirect. From this host, such an address may lead to another cluster. One check covers the life of the connection.
 
 use std::pin::Pin;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::cluster_id::ClusterId;
 use super::deadline::Budget;
 use super::exchange::{Session, within};
-use super::grpc::connection::Channel;
+use super::grpc::channel::Channel;
 use super::http_errors::timeout;
 use super::message::{Failure, Target};
 use super::progress::Progress;
@@ -45,30 +46,27 @@ impl Session<'_> {
     /// A server without the v2 API still serves `/version` and `/health`, but reports its cluster id only over gRPC.
     async fn fetch_cluster_id_by_grpc(&self, target: &Target, budget: &Budget) -> Option<ClusterId> {
         let query = async {
-            let mut channel: Box<Channel> = self.connection(&target.origin, target, budget, clock::now()).await.ok()?;
-            self.connector.cluster_id_query.send_grpc(&mut channel, target).await.ok()?
+            let channel = self.channel(false, target, budget, clock::now()).await.ok()?;
+            self.connector.cluster_id_query.send_grpc(channel).await.ok()?
         };
         clock::timeout(GRPC_QUERY_TIMEOUT, query).await.ok()?
     }
 
-    /// Like `check_cluster_id`, but over gRPC on `channel`, which then returns to the pool.
+    /// Like `check_cluster_id`, but over gRPC on `channel`, which remembers the result.
     pub async fn check_cluster_id_by_grpc(
         &self,
-        mut channel: Box<Channel>,
+        channel: &Arc<Channel>,
         cluster: ClusterId,
         target: &Target,
         budget: &Budget,
         started: Instant,
     ) -> Result<()> {
         let result =
-            within(budget.header_limit(started), self.connector.cluster_id_query.send_grpc(&mut channel, target)).await;
+            within(budget.header_limit(started), self.connector.cluster_id_query.send_grpc(channel.clone())).await;
         let result = result.map_err(|limit| timeout(target, limit, started, "waiting for the id of its cluster"))?;
         let reported = result.map_err(|error| self.explain_grpc_error(error, target, "before the answer"))?;
         cluster.verify(reported, &target.origin)?;
-        channel.cluster = Some(cluster);
-        if channel.mark_idle() {
-            self.pool.put(&target.origin, channel);
-        }
+        channel.cluster.get_or_init(|| cluster);
         Ok(())
     }
 }

@@ -1,8 +1,11 @@
 //! The requests that ask a server for its cluster id. `cluster_check.rs` sends them.
 
+use std::sync::Arc;
+
 use super::cluster_id::ClusterId;
-use super::grpc::connection::{Channel, ConnectionError};
-use super::message::{Request, Target};
+use super::grpc::channel::Channel;
+use super::grpc::error::ConnectionError;
+use super::message::Request;
 use crate::rt::future::BoxFuture;
 
 /// How to ask a server for the id of its cluster. The requests belong to etcd's APIs, so the client supplies them.
@@ -11,9 +14,8 @@ pub trait ClusterIdQuery: Sync {
     fn http_request(&self) -> Request;
 
     /// Returns None if the server reports no id.
-    fn send_grpc<'a>(
+    fn send_grpc(
         &self,
-        channel: &'a mut Channel,
-        target: &'a Target,
-    ) -> BoxFuture<'a, std::result::Result<Option<ClusterId>, ConnectionError>>;
+        channel: Arc<Channel>,
+    ) -> BoxFuture<'static, std::result::Result<Option<ClusterId>, ConnectionError>>;
 }

@@ -2,6 +2,7 @@
 
 use std::io;
 use std::net::SocketAddr;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tokio::net::TcpStream;
@@ -9,12 +10,13 @@ use tokio::net::TcpStream;
 use tokio::net::UnixStream;
 
 use super::cluster_id_query::ClusterIdQuery;
-use super::grpc::connection::Channel;
+use super::grpc::channel::{Channel, Sharing};
+use super::grpc::request::Authority;
 use super::http1::connection::Connection;
-use super::message::Failure;
+use super::message::{Failure, Target};
 use super::proxy::{Proxies, Via};
 use super::resolver::Resolver;
-use super::socket::{Stream, Transport};
+use super::socket::{Socket, Stream, Transport};
 use super::tls::{Alpn, Tls, TlsProbe, advice};
 use super::tunnel;
 use super::url::{Address, Origin};
@@ -66,16 +68,21 @@ impl Connector {
 
     /// Like `connect`, for gRPC. Even plain connections tunnel through a proxy, because proxies do not take HTTP/2
     /// requests.
-    pub async fn connect_grpc(&self, origin: &Origin, until: Option<Instant>) -> Result<Box<Channel>> {
-        let transport = self.tunnel(origin, until).await?;
+    pub async fn connect_grpc(
+        &self,
+        target: &Target,
+        until: Option<Instant>,
+        sharing: Sharing,
+    ) -> Result<Arc<Channel>> {
+        let origin = &target.origin;
+        let mut transport = self.tunnel(origin, until).await?;
+        transport.share();
         let stream = match origin.scheme.is_encrypted() {
             true => Stream::Tls(self.tls.connect(origin, transport, Alpn::Http2).await?),
             false => Stream::Plain(transport),
         };
-        let opened = Channel::open(stream).await;
-        opened
-            .map(Box::new)
-            .map_err(|error| connect_error(Status::Connect, origin, format_args!("no HTTP/2 ({error})")))
+        let authority = Authority { host: target.host_header.clone(), is_encrypted: origin.scheme.is_encrypted() };
+        Ok(Channel::new(Socket::new(stream), authority, sharing))
     }
 
     /// Opens a byte stream to the origin itself, through a proxy if there is one.

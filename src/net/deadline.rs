@@ -43,6 +43,11 @@ impl Budget {
         [connect, self.header_limit(request_started)].into_iter().flatten().min_by_key(|limit| limit.at)
     }
 
+    /// When a connection is no longer of use, given the `connect_limit`.
+    pub fn connect_until(&self, limit: Option<Limit>) -> Option<Instant> {
+        [limit.map(|limit| limit.at), self.share_end, self.deadline].into_iter().flatten().min()
+    }
+
     /// The limit for receiving the headers. It counts from the start of each request, and again after a redirect. It
     /// covers connecting, TLS, sending and the headers, but not the body.
     pub fn header_limit(&self, request_started: Instant) -> Option<Limit> {

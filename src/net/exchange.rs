@@ -13,8 +13,8 @@ use super::http1::connection::Connection;
 use super::http1::head::Head;
 use super::message::{Failure, HttpResponse, Request, Target};
 use super::pool::Pool;
-use super::pooled::Pooled;
 use super::progress::Progress;
+use super::slots::Slot;
 use super::url::Origin;
 use crate::common::error::Error;
 use crate::common::status::Status;
@@ -58,7 +58,7 @@ impl Session<'_> {
         let mut is_cluster_checked = false;
         loop {
             let connected = self.connection(peer, target, budget, started).await;
-            let mut connection: Box<Connection> = connected.map_err(|error| failure(error, progress))?;
+            let mut connection = connected.map_err(|error| failure(error, progress))?;
             if let Some(cluster) =
                 target.cluster.filter(|cluster| !connection.is_verified_for(*cluster, &target.origin))
             {
@@ -114,28 +114,25 @@ impl Session<'_> {
     }
 
     /// Takes an idle connection or opens a new one. In a bounded pool, waits for a slot first.
-    pub async fn connection<C: Pooled>(
+    async fn connection(
         &self,
         peer: &Arc<Origin>,
         target: &Target,
         budget: &Budget,
         started: Instant,
-    ) -> Result<Box<C>, Error> {
+    ) -> Result<Box<Connection>, Error> {
         let began = clock::now();
-        let limit = || budget.connect_limit(began, started);
         let mut slot = None;
         if self.pool.is_bounded() {
-            let waiting = within(limit(), self.pool.slot(peer)).await;
-            slot = waiting.map_err(|limit| timeout(target, limit, started, "waiting for requests before it"))?;
+            slot = self.slot(peer, target, budget, started).await?;
         }
         suspend_if_expired(budget.deadline).await;
-        if let Some(mut connection) = self.pool.take::<C>(peer) {
+        if let Some(mut connection) = self.pool.take(peer) {
             connection.hold_slot(slot);
             return Ok(connection);
         }
-        let limit = limit();
-        let until = [limit.map(|limit| limit.at), budget.share_end, budget.deadline].into_iter().flatten().min();
-        let connecting = boxed_cold(|| C::connect(self.connector, peer, until));
+        let limit = budget.connect_limit(began, started);
+        let connecting = boxed_cold(|| self.connector.connect(peer, budget.connect_until(limit)));
         let connected =
             within(limit, connecting).await.unwrap_or_else(|limit| Err(timeout(target, limit, started, "connecting")));
         let mut connection =
@@ -146,6 +143,18 @@ impl Session<'_> {
         suspend_if_expired(budget.deadline).await;
         connection.hold_slot(slot);
         Ok(connection)
+    }
+
+    /// Waits for a slot in a bounded pool.
+    pub async fn slot(
+        &self,
+        peer: &Arc<Origin>,
+        target: &Target,
+        budget: &Budget,
+        started: Instant,
+    ) -> Result<Option<Slot>, Error> {
+        let waiting = within(budget.connect_limit(clock::now(), started), self.pool.slot(peer)).await;
+        waiting.map_err(|limit| timeout(target, limit, started, "waiting for requests before it"))
     }
 
     /// Sends the prepared request and reads the response head. The flag in the error is true for a timeout.
@@ -180,7 +189,7 @@ pub fn failure(error: Error, progress: &Progress) -> Failure {
 
 /// Never completes if the deadline has passed, so that an expired call neither connects nor sends. The code that set
 /// the deadline then ends the call.
-async fn suspend_if_expired(deadline: Option<Instant>) {
+pub async fn suspend_if_expired(deadline: Option<Instant>) {
     if deadline.is_some_and(|deadline| deadline <= clock::now()) {
         std::future::pending().await
     }

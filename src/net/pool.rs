@@ -1,13 +1,13 @@
-//! The idle connections of one lane, or of the background thread.
+//! The connections of one lane, or of the background thread: idle ones for HTTP/1.1, and channels for gRPC, which all
+//! lanes share.
 
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
 use tokio::runtime::Handle;
 
-use super::grpc::connection::Channel;
+use super::grpc::channels::Channels;
 use super::http1::connection::Connection;
-use super::pooled::Pooled;
 use super::slots::{Slot, SlotShare, Slots};
 use super::url::Origin;
 use crate::rt::clock;
@@ -29,53 +29,46 @@ pub struct Pool {
 
 struct Inner {
     idle: Mutex<IdleConnections>,
+    channels: Arc<Channels>,
     slots: Slots,
-
     idle_timeout: Duration,
-    /// Whether a task closes expired connections. It runs only while there are idle ones.
+    /// Whether a task closes expired connections. It runs only while there are connections.
     uses_reaper: bool,
     poison: Arc<Poison>,
 }
 
 #[derive(Default)]
-pub struct IdleConnections {
-    pub connections: IdleList<Connection>,
-    pub channels: IdleList<Channel>,
+struct IdleConnections {
+    /// There are few origins, and nearly always one.
+    by_origin: Vec<(Arc<Origin>, Vec<Box<Connection>>)>,
     has_reaper: bool,
 }
 
-/// The idle connections of one kind. There are few origins, and nearly always one.
-pub struct IdleList<C>(Vec<(Arc<Origin>, Vec<Box<C>>)>);
-
-impl<C> Default for IdleList<C> {
-    fn default() -> IdleList<C> {
-        IdleList(Vec::new())
-    }
-}
-
-impl<C: Pooled> IdleList<C> {
-    fn get_mut(&mut self, origin: &Arc<Origin>) -> Option<&mut Vec<Box<C>>> {
+impl IdleConnections {
+    fn get_mut(&mut self, origin: &Arc<Origin>) -> Option<&mut Vec<Box<Connection>>> {
         let matches = |known: &Arc<Origin>| Arc::ptr_eq(known, origin) || known == origin;
-        self.0.iter_mut().find(|(known, _)| matches(known)).map(|(_, connections)| connections)
+        self.by_origin.iter_mut().find(|(known, _)| matches(known)).map(|(_, connections)| connections)
     }
 
     /// Closes connections that have been idle for `idle_timeout`. Returns when the oldest remaining one became idle.
     fn close_expired(&mut self, now: Instant, idle_timeout: Duration) -> Option<Instant> {
-        self.0.retain_mut(|(_, connections)| {
+        self.by_origin.retain_mut(|(_, connections)| {
             connections.retain(|connection| now.saturating_duration_since(connection.idle_since()) < idle_timeout);
             !connections.is_empty()
         });
-        self.0.iter().flat_map(|(_, connections)| connections).map(|connection| connection.idle_since()).min()
+        self.by_origin.iter().flat_map(|(_, connections)| connections).map(|connection| connection.idle_since()).min()
     }
 }
 
 impl Resources for Pool {
-    fn for_lane() -> Pool {
-        Pool::new(IDLE_TIMEOUT, false, Arc::default())
+    type Shared = Channels;
+
+    fn for_lane(channels: Arc<Channels>) -> Pool {
+        Pool::new(IDLE_TIMEOUT, false, channels, Arc::default())
     }
 
     fn for_background(poison: Arc<Poison>) -> Pool {
-        Pool::new(IDLE_TIMEOUT, true, poison)
+        Pool::new(IDLE_TIMEOUT, true, Arc::default(), poison)
     }
 
     fn close_idle(&self, now: Instant) {
@@ -84,9 +77,9 @@ impl Resources for Pool {
 }
 
 impl Pool {
-    fn new(idle_timeout: Duration, is_shared: bool, poison: Arc<Poison>) -> Pool {
+    fn new(idle_timeout: Duration, is_shared: bool, channels: Arc<Channels>, poison: Arc<Poison>) -> Pool {
         let (idle, slots) = (Mutex::default(), Slots::default());
-        let inner = Inner { idle, slots, idle_timeout, uses_reaper: is_shared, poison };
+        let inner = Inner { idle, channels, slots, idle_timeout, uses_reaper: is_shared, poison };
         Pool { inner: Arc::new(inner), is_bounded: is_shared }
     }
 
@@ -116,18 +109,30 @@ impl Pool {
     }
 
     /// Takes the most recently used connection, which is the least likely to have been closed.
-    pub fn take<C: Pooled>(&self, origin: &Arc<Origin>) -> Option<Box<C>> {
-        C::idle_list(&mut self.inner.idle()).get_mut(origin)?.pop()
+    pub fn take(&self, origin: &Arc<Origin>) -> Option<Box<Connection>> {
+        self.inner.idle().get_mut(origin)?.pop()
     }
 
-    pub fn put<C: Pooled>(&self, origin: &Arc<Origin>, connection: Box<C>) {
+    pub fn put(&self, origin: &Arc<Origin>, connection: Box<Connection>) {
         let mut idle = self.inner.idle();
-        let idle_list = C::idle_list(&mut idle);
-        match idle_list.get_mut(origin) {
+        match idle.get_mut(origin) {
             Some(connections) if connections.len() < MAX_IDLE_PER_ORIGIN => connections.push(connection),
             Some(_) => {}
-            None => idle_list.0.push((origin.clone(), vec![connection])),
+            None => idle.by_origin.push((origin.clone(), vec![connection])),
         }
+        self.start_reaper_for(&mut idle);
+    }
+
+    pub fn channels(&self) -> &Channels {
+        &self.inner.channels
+    }
+
+    /// Makes sure that a channel which was just opened expires.
+    pub fn start_reaper(&self) {
+        self.start_reaper_for(&mut self.inner.idle());
+    }
+
+    fn start_reaper_for(&self, idle: &mut IdleConnections) {
         if self.inner.uses_reaper
             && !idle.has_reaper
             && let Ok(runtime) = Handle::try_current()
@@ -145,8 +150,8 @@ impl Inner {
 
     /// Returns when the next connection expires.
     fn close_expired(&self, idle: &mut IdleConnections, now: Instant) -> Option<Instant> {
-        let connections = idle.connections.close_expired(now, self.idle_timeout);
-        let channels = idle.channels.close_expired(now, self.idle_timeout);
+        let connections = idle.close_expired(now, self.idle_timeout);
+        let channels = self.channels.close_expired(now, self.idle_timeout);
         let oldest = [connections, channels].into_iter().flatten().min();
         oldest.and_then(|since| since.checked_add(self.idle_timeout))
     }
@@ -185,7 +190,7 @@ mod tests {
             let listener = TcpListener::bind("127.0.0.1:0").expect("a listener");
             let address = listener.local_addr().expect("an address");
             let origin = Url::parse_list(&format!("http://{address}")).expect("an endpoint")[0].origin().clone();
-            let pool = Pool::new(Duration::from_millis(20), true, Arc::default());
+            let pool = Pool::new(Duration::from_millis(20), true, Arc::default(), Arc::default());
             for round in 0..2 {
                 let stream = TcpStream::connect(address).await.expect("a connection");
                 let connection = Box::new(Connection::new(Stream::Plain(stream.into())));

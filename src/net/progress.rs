@@ -10,19 +10,20 @@ pub struct Progress(Mutex<AttemptState>);
 #[derive(Debug, Default)]
 struct AttemptState {
     phase: Phase,
-    mark: Option<ConnectionMark>,
+    mark: Option<Mark>,
     /// Whether an earlier copy of the request was sent on a connection that broke. It stays true for the whole attempt,
     /// because the response to a later copy does not show the outcome of the first.
     sent_before: bool,
     was_applied: bool,
 }
 
-/// The counters of the current connection, and their values before this request.
+/// Where the current request is.
 #[derive(Debug)]
-struct ConnectionMark {
-    byte_counts: Arc<ByteCounts>,
-    written: u64,
-    read: u64,
+enum Mark {
+    /// On a connection of its own, with its counters and their values before this request.
+    Exclusive { byte_counts: Arc<ByteCounts>, written: u64, read: u64 },
+    /// On a shared connection. It counts as sent, because another thread can send it at any moment.
+    Shared { received: u64 },
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -37,7 +38,10 @@ impl AttemptState {
     fn is_sent(&self) -> bool {
         self.was_applied
             || self.sent_before
-            || self.mark.as_ref().is_some_and(|mark| mark.byte_counts.written() > mark.written)
+            || self.mark.as_ref().is_some_and(|mark| match mark {
+                Mark::Exclusive { byte_counts, written, .. } => byte_counts.written() > *written,
+                Mark::Shared { .. } => true,
+            })
     }
 }
 
@@ -57,7 +61,10 @@ impl Progress {
 
     /// The number of response bytes received.
     pub fn received(&self) -> u64 {
-        self.state().mark.as_ref().map_or(0, |mark| mark.byte_counts.read().saturating_sub(mark.read))
+        self.state().mark.as_ref().map_or(0, |mark| match mark {
+            Mark::Exclusive { byte_counts, read, .. } => byte_counts.read().saturating_sub(*read),
+            Mark::Shared { received } => *received,
+        })
     }
 
     pub fn was_sent_before(&self) -> bool {
@@ -72,13 +79,25 @@ impl Progress {
 
     /// Records that the request is about to be sent on the connection with these counters.
     pub fn start_sending(&self, byte_counts: &Arc<ByteCounts>) {
-        let mark = ConnectionMark {
+        let mark = Mark::Exclusive {
             byte_counts: byte_counts.clone(),
             written: byte_counts.written(),
             read: byte_counts.read(),
         };
         let mut state = self.state();
         (state.phase, state.mark) = (Phase::Head, Some(mark));
+    }
+
+    /// Records that the request is about to be queued on a shared connection.
+    pub fn start_queued(&self) {
+        let mut state = self.state();
+        (state.phase, state.mark) = (Phase::Head, Some(Mark::Shared { received: 0 }));
+    }
+
+    /// Records how much of the response has arrived on a shared connection.
+    pub fn set_received(&self, bytes: usize) {
+        let mut state = self.state();
+        (state.phase, state.mark) = (Phase::Body, Some(Mark::Shared { received: bytes as u64 }));
     }
 
     /// Records that the server has applied the operation, so no other endpoint may repeat it. Further requests only

@@ -124,6 +124,14 @@ impl Transport {
         Poll::Pending
     }
 
+    /// Prepares for use by several calls in turn.
+    pub fn share(&mut self) {
+        #[cfg(unix)]
+        if let SocketKind::Lane(socket) = &mut self.kind {
+            socket.share();
+        }
+    }
+
     /// How many bytes the server has sent.
     pub fn received(&self) -> u64 {
         self.received
@@ -492,7 +500,7 @@ mod tests {
             read_in_one_poll(&mut transport).await
         };
         let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build().expect("a runtime");
-        for read in [driver.block_on(|| on_a_lane, &mut |_| {}), runtime.block_on(on_a_runtime)] {
+        for read in [driver.block_on(|| on_a_lane, Some(&mut |_| {})), runtime.block_on(on_a_runtime)] {
             assert!(read <= MAX_BYTES_PER_POLL + (16 << 10), "{read} bytes");
         }
     }

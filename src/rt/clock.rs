@@ -200,7 +200,7 @@ mod tests {
     fn on_each<F: Future<Output = ()>>(call: impl Fn() -> F) {
         tokio::runtime::Builder::new_current_thread().enable_time().build().expect("a runtime").block_on(call());
         #[cfg(unix)]
-        crate::rt::lane::driver::Driver::new().expect("a driver").block_on(&call, &mut |_| {});
+        crate::rt::lane::driver::Driver::new().expect("a driver").block_on(&call, Some(&mut |_| {}));
     }
 
     #[test]

@@ -7,8 +7,11 @@ use super::poison::Poison;
 
 /// Resources that belong to one runtime. The connection pool implements this.
 pub trait Resources: Send + Sync + 'static {
+    /// What all lanes of a client share. It is dropped with the last of them.
+    type Shared: Default + Send + Sync;
+
     /// For a lane, which runs one call at a time and is suspended between calls.
-    fn for_lane() -> Self;
+    fn for_lane(shared: Arc<Self::Shared>) -> Self;
 
     /// For the background thread, which always runs, with any number of calls at once.
     fn for_background(poison: Arc<Poison>) -> Self;
@@ -19,7 +22,9 @@ pub trait Resources: Send + Sync + 'static {
 
 #[cfg(test)]
 impl Resources for () {
-    fn for_lane() {}
+    type Shared = ();
+
+    fn for_lane(_: Arc<()>) {}
     fn for_background(_: Arc<Poison>) {}
     fn close_idle(&self, _: Instant) {}
 }

@@ -16,8 +16,8 @@ use crate::common::log::Level;
 use crate::common::memory::over_limit_message;
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
-use crate::net::grpc::exchange::GrpcRequest;
 use crate::net::grpc::message::encode;
+use crate::net::grpc::request::GrpcRequest;
 use crate::net::grpc::status::Refusal;
 use crate::net::message::Target;
 use crate::net::progress::Progress;
@@ -102,8 +102,7 @@ impl EndpointSession<'_> {
         request: &impl Message,
         token: Option<HeaderValue>,
     ) -> Result<A> {
-        let request =
-            GrpcRequest { method, message: encode(request)?, effect: Effect::Read, token, is_streaming: false };
+        let request = GrpcRequest::read(method, encode(request)?, token);
         let response = self.send_request(&request, &Progress::default()).await.map_err(as_not_sent)?;
         self.decode(method, response, Effect::Read)
     }
@@ -130,8 +129,9 @@ impl EndpointSession<'_> {
         let (mut races, mut renewals) = (0, 0);
         loop {
             let token = login.as_ref().and_then(|login| login.token()).cloned();
-            let goes_on = method == method::LEASE_KEEP_ALIVE;
-            let request = GrpcRequest { method, message: message.clone(), effect, token, is_streaming: goes_on };
+            let is_streaming = method == method::LEASE_KEEP_ALIVE;
+            let request =
+                GrpcRequest { method, message: message.clone(), effect, token, is_streaming, needs_leader: false };
             match (self.send_request(&request, progress).await, &login) {
                 (Err(Interrupted::Refused(refusal)), Some(_))
                     if races < MAX_RACES && login::is_auth_revision_old(&refusal) =>

@@ -14,8 +14,8 @@ use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
-use crate::net::grpc::exchange::GrpcRequest;
 use crate::net::grpc::message::encode;
+use crate::net::grpc::request::GrpcRequest;
 use crate::net::grpc::status::Refusal;
 use crate::net::message::Failure;
 use crate::net::progress::Progress;
@@ -49,13 +49,7 @@ pub async fn accepts_login(api: &Api, endpoint: &Endpoint, login: &Login, timeou
 pub fn probe_request(serializable: bool, login: Option<&Login>) -> Result<GrpcRequest> {
     let request = RangeRequest { key: ABSENT_KEY.into(), serializable, keys_only: true, ..Default::default() };
     let token = login.and_then(|login| login.token().cloned());
-    Ok(GrpcRequest {
-        method: method::RANGE,
-        message: encode(&request)?,
-        effect: Effect::Read,
-        token,
-        is_streaming: false,
-    })
+    Ok(GrpcRequest::read(method::RANGE, encode(&request)?, token))
 }
 
 fn last_login(api: &Api, endpoint: &Endpoint) -> Option<Arc<Login>> {

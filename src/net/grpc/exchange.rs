@@ -1,37 +1,24 @@
 //! One gRPC request and its response. As in HTTP/1.1, the point of failure decides whether it may be sent again.
 
+use std::sync::Arc;
 use std::time::Instant;
 
 use bytes::Bytes;
-use http::header::{CONTENT_TYPE, HeaderName, HeaderValue, TE, USER_AGENT};
-use http::uri;
-use http::uri::{Authority, PathAndQuery, Scheme, Uri};
 
-use super::connection::{Channel, ConnectionError, GrpcResponse};
+use super::call::{Call, CallResult};
+use super::channel::{Channel, Sharing};
+use super::error::ConnectionError;
+use super::request::GrpcRequest;
 use super::status::Refusal;
-use crate::common::error::{Effect, Error};
-use crate::common::memory::over_limit_message;
-use crate::common::status::Status;
+use super::stream::{MAX_SMALL_REQUEST, Stream};
+use crate::common::error::Error;
 use crate::net::deadline::Budget;
-use crate::net::exchange::{Session, failure, within};
+use crate::net::exchange::{Session, failure, suspend_if_expired, within};
 use crate::net::http_errors::timeout;
 use crate::net::message::{Failure, Target};
 use crate::net::progress::Progress;
 use crate::rt::future::boxed_cold;
-
-/// A gRPC request, independent of the endpoint.
-#[derive(Clone)]
-pub struct GrpcRequest {
-    /// `/etcdserverpb.KV/Txn`, for example.
-    pub method: &'static str,
-    /// Encoded, with its prefix.
-    pub message: Bytes,
-    pub effect: Effect,
-    /// The token from a login.
-    pub token: Option<HeaderValue>,
-    /// Whether the method takes a stream, so that more messages may follow.
-    pub is_streaming: bool,
-}
+use crate::rt::{clock, lane};
 
 impl Session<'_> {
     /// Sends a request and reads its single response message.
@@ -42,152 +29,154 @@ impl Session<'_> {
         budget: &Budget,
         progress: &Progress,
     ) -> Result<Result<Bytes, Refusal>, Failure> {
-        let (mut response, mut channel) = self.send_grpc_streaming(request, target, budget, progress).await?;
-        let result = response.single_message(&mut channel, self.max_body).await;
-        let message = result
-            .map_err(|cause| Failure::Unknown(self.explain_grpc_error(cause, target, "in the middle of the answer")))?;
-        drop(response);
-        // Any complete response ends this request. Later failures do not concern it.
+        let (started, is_large) = (clock::now(), request.message.len() > MAX_SMALL_REQUEST);
+        let failed = |error| failure(error, progress);
         progress.next_request();
-        if channel.mark_idle() {
-            self.pool.put(&target.origin, channel);
+        let mut _slot = None;
+        if self.pool.is_bounded() {
+            _slot = self.slot(&target.origin, target, budget, started).await.map_err(failed)?;
         }
-        Ok(message)
-    }
-
-    /// Sends a request and returns when the head of the response has arrived.
-    async fn send_grpc_streaming(
-        &self,
-        request: &GrpcRequest,
-        target: &Target,
-        budget: &Budget,
-        progress: &Progress,
-    ) -> Result<(GrpcResponse, Box<Channel>), Failure> {
-        let started = Instant::now();
-        progress.next_request();
-        let mut is_cluster_checked = false;
         loop {
-            let opened = self.open_channel(request, target, budget, started).await;
-            let mut channel = opened.map_err(|error| failure(error, progress))?;
-            if let Some(cluster) = target.cluster.filter(|cluster| channel.cluster != Some(*cluster)) {
-                if !is_cluster_checked {
-                    let check = boxed_cold(|| self.check_cluster_id_by_grpc(channel, cluster, target, budget, started));
-                    check.await.map_err(|error| failure(error, progress))?;
-                    is_cluster_checked = true;
-                    continue;
-                }
-                channel.cluster = Some(cluster);
-            }
-            let byte_counts = channel.byte_counts().clone();
-            let written = byte_counts.written();
-            progress.start_sending(&byte_counts);
-            let head = request_head(request, target).map_err(|error| failure(error, progress))?;
-            let sending = channel.send(head, request.message.clone(), request.is_streaming);
-            let cause = match within(budget.header_limit(started), sending).await {
-                Ok(Ok(response)) => {
-                    progress.start_reading();
-                    return Ok((response, channel));
-                }
-                Ok(Err(cause)) => cause,
-                Err(limit) => {
-                    return Err(failure(timeout(target, limit, started, "waiting for the answer"), progress));
-                }
+            let channel = match self.pool.channels().find(&target.origin, is_large) {
+                Some(channel) if is_verified(&channel, target) => channel,
+                _ => boxed_cold(|| self.verified_channel(is_large, target, budget, started)).await.map_err(failed)?,
             };
-            let may_be_processed = !matches!(cause, ConnectionError::NotTaken(_) | ConnectionError::HttpOnly)
-                && byte_counts.written() > written;
-            if !may_be_processed {
-                // This copy had no effect, though an earlier one may have had.
-                progress.next_request();
+            suspend_if_expired(budget.deadline).await;
+            let mut tracked = TrackedCall::start(channel, request, self.max_body, progress);
+            if let Some(limit) = budget.header_limit(started)
+                && within(Some(limit), tracked.wait(Until::Head)).await.is_err()
+            {
+                drop(tracked);
+                return Err(failed(timeout(target, limit, started, "waiting for the answer")));
             }
-            // A stale pooled connection says nothing about the server's health, so try another one. A request that may
-            // have been processed is sent again only if that is harmless.
-            let may_resend = request.effect.may_resend() && !progress.was_sent_before();
-            let may_retry = !may_be_processed || (may_resend && matches!(cause, ConnectionError::Socket(_)));
-            if !channel.is_reused() || !may_retry {
-                return Err(failure(self.explain_grpc_error(cause, target, "before the answer"), progress));
+            let cause = match tracked.response(request.is_streaming, self.max_body).await {
+                Ok(response) => {
+                    // Any complete response ends this request. Later failures do not concern it.
+                    progress.next_request();
+                    return Ok(response);
+                }
+                Err(cause) => cause,
+            };
+            if tracked.has_head {
+                return Err(Failure::Unknown(self.explain_grpc_error(cause, target, "in the middle of the answer")));
             }
-            if may_be_processed {
-                progress.start_resend();
+            if !tracked.prepare_retry(request, &cause) {
+                return Err(failed(self.explain_grpc_error(cause, target, "before the answer")));
             }
         }
     }
 
-    /// Takes an idle channel that is still open, or opens a new one.
-    async fn open_channel(
+    /// Returns a channel to a server of the target's cluster.
+    async fn verified_channel(
         &self,
-        request: &GrpcRequest,
+        is_large_request: bool,
         target: &Target,
         budget: &Budget,
         started: Instant,
-    ) -> Result<Box<Channel>, Error> {
+    ) -> Result<Arc<Channel>, Error> {
         loop {
-            let mut channel = self.connection::<Channel>(&target.origin, target, budget, started).await?;
-            let check = channel.is_open(request.effect.may_resend());
-            // If the limit has expired, the wait for the next connection reports it.
-            if within(budget.header_limit(started), check).await.unwrap_or(false) {
-                return Ok(channel);
+            let channel = self.channel(is_large_request, target, budget, started).await?;
+            let Some(cluster) = target.cluster.filter(|_| !is_verified(&channel, target)) else { return Ok(channel) };
+            let was_used = channel.with_connection(|connection| connection.has_answered());
+            match self.check_cluster_id_by_grpc(&channel, cluster, target, budget, started).await {
+                Ok(()) => return Ok(channel),
+                // It was closed while idle, which says nothing about the server.
+                Err(_) if was_used && channel.with_connection(|connection| connection.is_retired()) => {}
+                Err(error) => {
+                    channel.retire();
+                    return Err(error);
+                }
             }
         }
     }
 
-    pub fn explain_grpc_error(&self, cause: ConnectionError, target: &Target, phase: &str) -> Error {
-        let origin = target.origin.to_string();
-        let error = |status: Status, text: String| Error::new(status, text).at(&origin);
-        match cause {
-            ConnectionError::NotTaken(why) => error(Status::Io, format!("{origin}: {why}")),
-            ConnectionError::Socket(cause) => {
-                let tls_error = self.connector.tls_failure(&target.origin, &cause);
-                tls_error
-                    .unwrap_or_else(|| error(Status::Io, format!("{origin}: the connection broke {phase}: {cause}")))
+    /// Returns an open channel, or opens one.
+    pub async fn channel(
+        &self,
+        is_large_request: bool,
+        target: &Target,
+        budget: &Budget,
+        started: Instant,
+    ) -> Result<Arc<Channel>, Error> {
+        suspend_if_expired(budget.deadline).await;
+        let limit = budget.connect_limit(clock::now(), started);
+        let sharing = if lane::shares_sockets() { Sharing::Threads } else { Sharing::Tasks };
+        let connect = Box::pin(self.connector.connect_grpc(target, budget.connect_until(limit), sharing));
+        let opened = within(limit, self.pool.channels().open(&target.origin, is_large_request, connect)).await;
+        self.pool.start_reaper();
+        opened.unwrap_or_else(|limit| Err(timeout(target, limit, started, "connecting")))
+    }
+}
+
+fn is_verified(channel: &Channel, target: &Target) -> bool {
+    target.cluster.is_none() || channel.cluster.get() == target.cluster.as_ref()
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Until {
+    Head,
+    End,
+}
+
+/// A call that keeps its attempt's `Progress` up to date, even when it is dropped.
+struct TrackedCall<'a> {
+    call: Call,
+    progress: &'a Progress,
+    has_head: bool,
+}
+
+impl<'a> TrackedCall<'a> {
+    fn start(channel: Arc<Channel>, request: &GrpcRequest, max_size: usize, progress: &'a Progress) -> TrackedCall<'a> {
+        progress.start_queued();
+        TrackedCall { call: Call::start(channel, request.clone(), max_size), progress, has_head: false }
+    }
+
+    fn wait(&mut self, until: Until) -> impl Future<Output = ()> {
+        std::future::poll_fn(move |context| {
+            let mut received = 0;
+            let polled = self.call.poll_until(context, &mut |stream: &Stream| {
+                (self.has_head, received) = (stream.has_head, stream.body.len());
+                stream.has_head && until == Until::Head
+            });
+            if self.has_head && polled.is_pending() {
+                self.progress.set_received(received);
             }
-            ConnectionError::Reset(why) => {
-                error(Status::Io, format!("{origin}: the server ended the call {phase}: {why}"))
-            }
-            ConnectionError::HttpOnly => error(
-                Status::ApiNotServed,
-                format!(
-                    "{origin} speaks HTTP and no gRPC, which etcd v3 is: give the endpoints of etcd's --listen-client-urls, \
-                     and not those of --listen-client-http-urls"
-                ),
-            ),
-            ConnectionError::Malformed(what) => error(
-                Status::InvalidResponse,
-                format!("{origin} does not answer in gRPC ({what}); is it an etcd client port?"),
-            ),
-            ConnectionError::HttpStatus(http_status) => {
-                let text = format!("{origin} answered HTTP {http_status} in place of gRPC; is a proxy before etcd?");
-                let status = if http_status >= 500 { Status::HttpStatus } else { Status::InvalidResponse };
-                error(status, text).with_http_status(http_status)
-            }
-            ConnectionError::TooLarge => error(
-                Status::TooLarge,
-                format!("the answer of {} is {}", target.url(), over_limit_message(self.max_body)),
-            ),
-            ConnectionError::Failed(failed) => failed.at(&origin),
+            polled
+        })
+    }
+
+    async fn response(&mut self, is_streaming: bool, max_size: usize) -> CallResult {
+        if is_streaming {
+            self.wait(Until::Head).await;
+            return boxed_cold(|| self.call.first_message(max_size)).await;
+        }
+        self.wait(Until::End).await;
+        self.call.take_response()
+    }
+
+    /// Returns whether the request goes to the same server again, on another connection. A stale connection says
+    /// nothing about the server's health. A request that may have been processed is sent again only if that is harmless.
+    fn prepare_retry(mut self, request: &GrpcRequest, cause: &ConnectionError) -> bool {
+        if !self.call.may_be_stale(cause) {
+            return false;
+        }
+        if !self.call.close() {
+            return true;
+        }
+        let may_resend = request.effect.may_resend() && !self.progress.was_sent_before();
+        let is_resent = may_resend && matches!(cause, ConnectionError::Socket(_));
+        if is_resent {
+            self.progress.start_resend();
+        }
+        is_resent
+    }
+}
+
+impl Drop for TrackedCall<'_> {
+    fn drop(&mut self) {
+        if !self.call.close() {
+            // This copy had no effect, though an earlier one may have had.
+            self.progress.next_request();
         }
     }
-}
-
-pub fn request_head(request: &GrpcRequest, target: &Target) -> Result<http::Request<()>, Error> {
-    let mut head = http::Request::new(());
-    *head.method_mut() = http::Method::POST;
-    *head.uri_mut() = uri(request.method, target)
-        .map_err(|error| Error::new(Status::Internal, format!("no request for {}: {error}", request.method)))?;
-    let headers = head.headers_mut();
-    headers.insert(TE, HeaderValue::from_static("trailers"));
-    headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/grpc"));
-    headers.insert(USER_AGENT, HeaderValue::from_static(concat!("libetcd_client/", env!("CARGO_PKG_VERSION"))));
-    if let Some(token) = &request.token {
-        headers.insert(HeaderName::from_static("token"), token.clone());
-    }
-    Ok(head)
-}
-
-/// Builds the URI from parts, to avoid parsing all of it again.
-fn uri(method: &'static str, target: &Target) -> Result<Uri, http::Error> {
-    let mut parts = uri::Parts::default();
-    parts.scheme = Some(if target.origin.scheme.is_encrypted() { Scheme::HTTPS } else { Scheme::HTTP });
-    parts.authority = Some(Authority::try_from(&*target.host_header)?);
-    parts.path_and_query = Some(PathAndQuery::from_static(method));
-    Ok(Uri::from_parts(parts)?)
 }

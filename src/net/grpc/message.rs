@@ -82,6 +82,11 @@ impl MessageBuffer {
         if self.joined.is_empty() { &self.single } else { &self.joined }
     }
 
+    /// The received part of a message that is too large.
+    pub fn partial_message(&self) -> &[u8] {
+        self.buffered().get(PREFIX_LEN..).unwrap_or_default()
+    }
+
     /// Skips the next message, including the part that has yet to arrive. Used only for messages that are too large.
     pub fn skip(&mut self) {
         let buffered = self.buffered();
@@ -98,14 +103,7 @@ impl MessageBuffer {
     /// Returns the next message without its prefix, or None if it is incomplete.
     pub fn take(&mut self, max_size: usize) -> std::result::Result<Option<Bytes>, Malformed> {
         let buffered = self.buffered();
-        let Some(length) = length(buffered) else { return Ok(None) };
-        if buffered.first().is_some_and(|flag| *flag != 0) {
-            return Err(Malformed::Compressed);
-        }
-        if length > max_size {
-            return Err(Malformed::TooLarge);
-        }
-        let end = length.saturating_add(PREFIX_LEN);
+        let Some(end) = framed_length(buffered, max_size)? else { return Ok(None) };
         if buffered.len() < end {
             return Ok(None);
         }
@@ -116,6 +114,18 @@ impl MessageBuffer {
         let mut message = self.single.split_to(end);
         Ok(Some(message.split_off(PREFIX_LEN)))
     }
+}
+
+/// The length, with its prefix, of the message that starts in `buffered`. None if the prefix is incomplete.
+pub fn framed_length(buffered: &[u8], max_size: usize) -> std::result::Result<Option<usize>, Malformed> {
+    let Some(length) = length(buffered) else { return Ok(None) };
+    if buffered.first().is_some_and(|flag| *flag != 0) {
+        return Err(Malformed::Compressed);
+    }
+    if length > max_size {
+        return Err(Malformed::TooLarge);
+    }
+    Ok(Some(length.saturating_add(PREFIX_LEN)))
 }
 
 fn length(buffered: &[u8]) -> Option<usize> {

@@ -1,16 +1,23 @@
-//! The part of gRPC over HTTP/2 that etcd's v3 API needs. A pooled connection carries one call at a time and has no
-//! task of its own: the caller drives it. It therefore uses the same pools and lanes as an HTTP/1.1 connection.
+//! The part of gRPC that etcd's v3 API needs. Calls share a connection, because etcd handles requests more cheaply when
+//! they arrive together. A connection has no thread or task: one of the waiting calls reads for all of them.
 //!
-//! Main types: `GrpcRequest` (a method and an encoded message), `Channel` (one HTTP/2 connection) and `Refusal` (an
-//! error status from the server).
+//! Main types: `GrpcRequest` (a method and an encoded message), `Channel` (a connection that calls share), `Call` (one
+//! request on a channel) and `Refusal` (an error status from the server).
 //!
-//! Start reading at `exchange.rs`, which sends a request, decides whether it is sent again after a stale connection,
-//! and words the errors. `connection.rs` drives HTTP/2 and recognises requests that the server did not process.
-//! `message.rs` frames messages and limits their size. `side_call.rs` makes a second call on a watch's connection.
+//! Start reading at `exchange.rs`, which sends a request and decides whether it is sent again after a stale connection.
+//! `channels.rs` chooses or opens the channel, and `channel/mod.rs` decides which call reads and writes. `connection/mod.rs`
+//! and `stream.rs` hold the state of HTTP/2 and do no I/O; `buffered_socket.rs` does that. `streaming.rs` is for calls
+//! with many messages. `message.rs` frames messages and limits their size, and `error.rs` words the errors.
 
 mod buffered_socket;
+pub mod call;
+pub mod channel;
+pub mod channels;
 pub mod connection;
+pub mod error;
 pub mod exchange;
 pub mod message;
-pub mod side_call;
+pub mod request;
 pub mod status;
+pub mod stream;
+pub mod streaming;

@@ -86,7 +86,7 @@ async fn read_with_connection(ours: UnixStream, is_streaming: bool) -> Outcome {
         Ok(head) => head,
         Err(error) => return (Err(head_error(&target(), &error).status()), false),
     };
-    let pool = Pool::for_lane();
+    let pool = Pool::for_lane(Default::default());
     let mut streaming = StreamingResponse::new(head, connection, None, is_streaming);
     let http_status = streaming.http_status;
     let mut body = Vec::new();
@@ -109,7 +109,7 @@ async fn read_with_connection(ours: UnixStream, is_streaming: bool) -> Outcome {
     for _ in 0..3 {
         tokio::task::yield_now().await;
     }
-    let kept = pool.take::<Connection>(&target().origin);
+    let kept = pool.take(&target().origin);
     (Ok((http_status, body)), kept.is_some_and(|mut connection| connection.socket.begin_request(true).is_ok()))
 }
 
@@ -252,11 +252,11 @@ fn a_connection_whose_body_was_not_read_to_its_end_carries_nothing_more() {
             let head = connection.send(true).await.expect("a head");
             let mut streaming = StreamingResponse::new(head, connection, None, true);
             assert!(streaming.next_piece(&target()).await.expect("a piece").is_some());
-            let pool = Pool::for_lane();
+            let pool = Pool::for_lane(Default::default());
             // A second read finds the end, if there is one.
             let _ = tokio::time::timeout(std::time::Duration::from_millis(50), streaming.next_piece(&target())).await;
             streaming.return_to_pool(&pool, &target());
-            pool.take::<Connection>(&target().origin).is_some()
+            pool.take(&target().origin).is_some()
         })
     };
     assert!(is_kept("1\r\na\r\n0\r\n\r\n"));
@@ -341,7 +341,7 @@ fn an_answer_is_heard_though_the_write_meets_the_reset_behind_it() {
             connection.prepare(&request, &target(), None).expect("a request");
             connection.send(true).await.map(|head| head.http_status)
         };
-        match driver.block_on(|| sending, &mut |_| {}) {
+        match driver.block_on(|| sending, Some(&mut |_| {})) {
             Ok(http_status) => assert_eq!(http_status, 413),
             Err(error) => lost.push((round, error)),
         }
@@ -391,7 +391,7 @@ fn an_answer_that_is_kept_takes_no_more_memory_than_it_needs() {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
     let response = runtime.block_on(async {
         let (ours, mut theirs) = UnixStream::pair().expect("a pair of sockets");
-        let (pool, target) = (Pool::for_lane(), target());
+        let (pool, target) = (Pool::for_lane(Default::default()), target());
         let mut connection = Box::new(Connection::new(Stream::Plain(ours.into())));
         let mut kept = None;
         for length in [60_000, 10_000] {

@@ -50,10 +50,14 @@ impl Driver {
 
     /// Runs a call to completion. The future is created here to avoid moving it. Calls `on_slow` once if the call takes
     /// longer than `SLOW_AFTER`.
-    pub fn block_on<F: Future>(&mut self, call: impl FnOnce() -> F, on_slow: &mut dyn FnMut(Instant)) -> F::Output {
+    pub fn block_on<F: Future>(
+        &mut self,
+        call: impl FnOnce() -> F,
+        mut on_slow: Option<&mut dyn FnMut(Instant)>,
+    ) -> F::Output {
         let Driver { wakeup, waker, set, started_at, has_waited } = self;
         (*started_at, *has_waited) = (Instant::now(), false);
-        let mut active = ActiveCall::begin(wakeup, set, *started_at);
+        let mut active = ActiveCall::begin(wakeup, set, *started_at, on_slow.is_some());
         let mut future = pin!(call());
         let mut context = Context::from_waker(waker);
         loop {
@@ -63,7 +67,9 @@ impl Driver {
             *has_waited = true;
             active.poll_tasks(&mut context);
             active.wait();
-            active.report_if_slow(on_slow);
+            if let Some(on_slow) = &mut on_slow {
+                active.report_if_slow(on_slow);
+            }
         }
     }
 
@@ -94,19 +100,24 @@ struct ActiveCall<'a> {
     outer: Option<Box<PollSet>>,
     /// Tasks already polled in this iteration.
     tasks: Vec<BoxedTask>,
-    /// When the call becomes slow. `None` once that has been reported.
+    /// When the call becomes slow. `None` once that has been reported, or if nobody asks.
     slow_at: Option<Instant>,
     /// When the previous call left tasks suspended. Cleared once their sockets have been checked.
     tasks_suspended_at: Option<Instant>,
 }
 
 impl<'a> ActiveCall<'a> {
-    fn begin(wakeup: &'a Wakeup, storage: &'a mut Option<Box<PollSet>>, now: Instant) -> ActiveCall<'a> {
+    fn begin(
+        wakeup: &'a Wakeup,
+        storage: &'a mut Option<Box<PollSet>>,
+        now: Instant,
+        reports_slow: bool,
+    ) -> ActiveCall<'a> {
         wakeup.reset();
         let mut set = storage.take().unwrap_or_default();
         let tasks_suspended_at = (!set.tasks.is_empty()).then_some(set.now);
         set.now = now;
-        let slow_at = now.checked_add(SLOW_AFTER);
+        let slow_at = now.checked_add(SLOW_AFTER).filter(|_| reports_slow);
         let outer = poll_set::replace(Some(set));
         ActiveCall { wakeup, storage, outer, tasks: Vec::new(), slow_at, tasks_suspended_at }
     }
@@ -141,14 +152,19 @@ impl<'a> ActiveCall<'a> {
         let taken = poll_set::with(|set| (std::mem::take(&mut set.interests), set.next_timer.take()));
         let Some((mut interests, next_timer)) = taken else { return };
         let next = [next_timer, self.slow_at].into_iter().flatten().min();
-        if wakeup.begin_wait() {
+        // The iteration may have taken a while, so the cached time is not good enough.
+        let timeout = || next.map(|next| next.saturating_duration_since(Instant::now()));
+        if interests.is_empty() {
+            if wakeup.sleep(timeout()) {
+                self.tasks_suspended_at = None;
+            }
+        } else if wakeup.begin_wait() {
             self.tasks_suspended_at = None;
             interests.push(PollFd::new(wakeup.descriptor(), Interest::Read));
-            // The iteration may have taken a while, so the cached time is not good enough.
-            wait_for(&mut interests, next.map(|next| next.saturating_duration_since(Instant::now())));
+            wait_for(&mut interests, timeout());
             let woken = interests.pop().is_some_and(|mut wakeup| wakeup.take_ready());
             wakeup.end_wait(woken);
-        } else if !interests.is_empty() {
+        } else {
             // A future that is woken constantly must not starve the sockets of the others.
             wait_for(&mut interests, Some(Duration::ZERO));
         }
@@ -232,7 +248,7 @@ mod tests {
     }
 
     fn run<F: Future>(driver: &mut Driver, call: F) -> F::Output {
-        driver.block_on(|| call, &mut |_| {})
+        driver.block_on(|| call, Some(&mut |_| {}))
     }
 
     #[test]
@@ -263,9 +279,9 @@ mod tests {
     #[test]
     fn a_call_that_is_not_quick_is_told_once() {
         let (mut driver, mut reports) = (driver(), 0);
-        driver.block_on(|| clock::sleep(SLOW_AFTER * 4), &mut |_| reports += 1);
+        driver.block_on(|| clock::sleep(SLOW_AFTER * 4), Some(&mut |_| reports += 1));
         assert_eq!(reports, 1);
-        driver.block_on(|| async {}, &mut |_| reports += 1);
+        driver.block_on(|| async {}, Some(&mut |_| reports += 1));
         assert_eq!(reports, 1);
     }
 

@@ -16,8 +16,14 @@ impl Driver {
     }
 
     /// Reports every call as slow, because this driver cannot measure it.
-    pub fn block_on<F: Future>(&mut self, call: impl FnOnce() -> F, on_slow: &mut dyn FnMut(Instant)) -> F::Output {
-        on_slow(Instant::now());
+    pub fn block_on<F: Future>(
+        &mut self,
+        call: impl FnOnce() -> F,
+        on_slow: Option<&mut dyn FnMut(Instant)>,
+    ) -> F::Output {
+        if let Some(on_slow) = on_slow {
+            on_slow(Instant::now());
+        }
         self.0.block_on(call())
     }
 

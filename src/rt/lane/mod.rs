@@ -1,4 +1,4 @@
-//! Lanes run blocking calls. A lane is a small executor with its own connections and no thread: the calling thread
+//! Lanes run blocking calls. A lane is a small executor with connections and no thread: the calling thread
 //! borrows it and drives it for one call. Handing a call to another thread costs 3 to 9 context switches, while a call
 //! on a lane costs one.
 //!
@@ -7,7 +7,8 @@
 //!
 //! Start reading at `mod.rs` with `Lanes::run`, then `driver.rs` (`driver_tokio.rs` on Windows). `poll_set.rs` states
 //! the rule that every future on a lane must follow. `wakeup.rs` wakes a call that is cancelled from another thread.
-//! `admission.rs` limits how many calls run at once, and `socket.rs` does the I/O.
+//! `admission.rs` limits how many calls run at once, and `socket.rs` does the I/O. A call whose response another
+//! thread reads waits in `sleeper.rs`.
 
 pub mod admission;
 #[cfg(unix)]
@@ -16,6 +17,9 @@ pub mod driver;
 mod driver_tokio;
 #[cfg(unix)]
 pub mod poll_set;
+#[cfg(unix)]
+#[cfg_attr(not(all(target_os = "linux", target_pointer_width = "64")), path = "sleeper_portable.rs")]
+mod sleeper;
 #[cfg(unix)]
 pub mod socket;
 #[cfg(unix)]
@@ -47,6 +51,23 @@ const MAX_IDLE: Duration = Duration::from_secs(60);
 /// How often a busy lane checks for connections and other lanes that have been idle too long.
 const CLEANUP_INTERVAL: Duration = Duration::from_secs(1);
 
+/// Whether this thread runs a lane whose sockets other lanes can use. On Windows a socket belongs to one lane's runtime.
+pub fn shares_sockets() -> bool {
+    #[cfg(unix)]
+    return poll_set::is_on_lane();
+    #[cfg(not(unix))]
+    false
+}
+
+/// Wakes lanes or tasks with as few system calls as possible.
+pub fn wake_together(wakers: Vec<Waker>) {
+    let wake_each = || wakers.into_iter().for_each(Waker::wake);
+    #[cfg(unix)]
+    sleeper::together(wake_each);
+    #[cfg(not(unix))]
+    wake_each();
+}
+
 struct Lane<R> {
     resources: Arc<R>,
     driver: Driver,
@@ -55,10 +76,10 @@ struct Lane<R> {
 }
 
 impl<R: Resources> Lane<R> {
-    fn new() -> Option<Box<Lane<R>>> {
+    fn new(shared: Arc<R::Shared>) -> Option<Box<Lane<R>>> {
         let now = Instant::now();
         Some(Box::new(Lane {
-            resources: Arc::new(R::for_lane()),
+            resources: Arc::new(R::for_lane(shared)),
             driver: Driver::new()?,
             idle_since: now,
             cleaned_at: now,
@@ -78,6 +99,7 @@ impl<R: Resources> Default for Lanes<R> {
         Lanes(Mutex::new(LanePool {
             idle: Vec::new(),
             wakers: Vec::new(),
+            shared: Weak::new(),
             open: 0,
             has_reaper: false,
             admissions: Admissions::default(),
@@ -85,7 +107,8 @@ impl<R: Resources> Default for Lanes<R> {
     }
 }
 
-struct LanePool<R> {
+struct LanePool<R: Resources> {
+    shared: Weak<R::Shared>,
     idle: Vec<Box<Lane<R>>>,
     /// The wakers of all open lanes.
     wakers: Vec<Waker>,
@@ -98,7 +121,7 @@ struct LanePool<R> {
 /// Up to this many concurrent callers need no admission limit, so the processors need not be counted.
 const MAX_LANES_WITHOUT_ADMISSION: usize = 2;
 
-impl<R> LanePool<R> {
+impl<R: Resources> LanePool<R> {
     /// Removes the lanes that have been idle too long. `idle` is a stack, so they are at its start.
     fn take_expired(&mut self, now: Instant) -> Vec<Box<Lane<R>>> {
         let is_fresh = |since: Instant| now.saturating_duration_since(since) < MAX_IDLE;
@@ -119,10 +142,11 @@ impl<R> LanePool<R> {
 
 impl<R: Resources> Lanes<R> {
     /// Runs a call on the calling thread. Returns `call` as the error if no lane is free and none can be created. The
-    /// call starts by its deadline, however long the admission queue is.
+    /// call starts by its deadline, however long the admission queue is. Without `answered_by` it needs no admission:
+    /// calls that share a connection get cheaper the more of them run.
     pub fn run<F: Future, C: FnOnce(Arc<R>) -> F>(
         &self,
-        answered_by: AnsweredBy,
+        answered_by: Option<AnsweredBy>,
         deadline: Deadline<'_>,
         call: C,
     ) -> Result<F::Output, C> {
@@ -131,19 +155,22 @@ impl<R: Resources> Lanes<R> {
             return Err(call);
         };
         let (resources, mut holds_slot) = (lane.resources.clone(), true);
-        let output = lane.driver.block_on(|| call(resources), &mut |now| {
+        let on_slow: &mut dyn FnMut(Instant) = &mut |now| {
             self.release_slot(answered_by, now);
             holds_slot = false;
-        });
+        };
+        let output = lane.driver.block_on(|| call(resources), answered_by.and(Some(on_slow)));
         self.put(lane, answered_by, holds_slot);
         Ok(output)
     }
 
     /// Waits for admission, then takes a lane. Locks only once if there is no wait, because a thread that blocks on a
     /// lock loses its time slice.
-    fn enter(&self, answered_by: AnsweredBy, deadline: Deadline<'_>) -> Option<Box<Lane<R>>> {
+    fn enter(&self, answered_by: Option<AnsweredBy>, deadline: Deadline<'_>) -> Option<Box<Lane<R>>> {
         let mut state = self.state();
-        if let Some(waiter) = state.admissions.of(answered_by).enter(deadline) {
+        if let Some(answered_by) = answered_by
+            && let Some(waiter) = state.admissions.of(answered_by).enter(deadline)
+        {
             drop(state);
             let is_admitted = waiter.wait(deadline());
             state = self.state();
@@ -154,8 +181,8 @@ impl<R: Resources> Lanes<R> {
         self.take(state)
     }
 
-    fn release_slot(&self, answered_by: AnsweredBy, now: Instant) {
-        let next = self.state().admissions.of(answered_by).leave(now);
+    fn release_slot(&self, answered_by: Option<AnsweredBy>, now: Instant) {
+        let next = answered_by.and_then(|answered_by| self.state().admissions.of(answered_by).leave(now));
         if let Some(next) = next {
             next.admit();
         }
@@ -173,8 +200,10 @@ impl<R: Resources> Lanes<R> {
         if state.open > MAX_LANES_WITHOUT_ADMISSION {
             state.admissions.count_processors();
         }
+        let shared = state.shared.upgrade().filter(|_| cfg!(unix)).unwrap_or_default();
+        state.shared = Arc::downgrade(&shared);
         drop(state);
-        let lane = Lane::new();
+        let lane = Lane::new(shared);
         let mut state = self.state();
         match &lane {
             Some(lane) => state.wakers.extend(lane.driver.waker().cloned()),
@@ -184,7 +213,7 @@ impl<R: Resources> Lanes<R> {
     }
 
     /// Returns a lane to the pool. `holds_slot` is whether the call still holds its admission slot.
-    fn put(&self, mut lane: Box<Lane<R>>, answered_by: AnsweredBy, holds_slot: bool) {
+    fn put(&self, mut lane: Box<Lane<R>>, answered_by: Option<AnsweredBy>, holds_slot: bool) {
         let now = lane.driver.now();
         lane.idle_since = now;
         let is_cleanup_due = now.saturating_duration_since(lane.cleaned_at) > CLEANUP_INTERVAL;
@@ -193,9 +222,11 @@ impl<R: Resources> Lanes<R> {
             lane.resources.close_idle(now);
         }
         let mut state = self.state();
-        let admission = state.admissions.of(answered_by);
-        admission.record_latency(lane.driver.latency());
-        let next = if holds_slot { admission.leave(now) } else { None };
+        let next = answered_by.and_then(|answered_by| {
+            let admission = state.admissions.of(answered_by);
+            admission.record_latency(lane.driver.latency());
+            if holds_slot { admission.leave(now) } else { None }
+        });
         state.idle.push(lane);
         let closing = if is_cleanup_due { state.take_expired(now) } else { Vec::new() };
         drop(state);
@@ -264,7 +295,7 @@ mod tests {
         let taken: Vec<_> = std::iter::from_fn(|| lanes.take(lanes.state())).collect();
         assert_eq!(taken.len(), MAX_LANES);
         let last = taken.last().map(|lane| Arc::as_ptr(&lane.resources));
-        taken.into_iter().for_each(|lane| lanes.put(lane, AnsweredBy::Member, false));
+        taken.into_iter().for_each(|lane| lanes.put(lane, Some(AnsweredBy::Member), false));
         assert_eq!(lanes.take(lanes.state()).map(|lane| Arc::as_ptr(&lane.resources)), last);
     }
 
@@ -273,13 +304,13 @@ mod tests {
         let lanes = Lanes::<()>::default();
         assert!(!lanes.claim_reaper(), "there is none");
         let taken: Vec<_> = (0..3).filter_map(|_| lanes.take(lanes.state())).collect();
-        taken.into_iter().for_each(|lane| lanes.put(lane, AnsweredBy::Member, false));
+        taken.into_iter().for_each(|lane| lanes.put(lane, Some(AnsweredBy::Member), false));
         assert!(lanes.claim_reaper() && !lanes.claim_reaper(), "one task is enough");
         let now = Instant::now();
         assert!(lanes.close_expired(now).is_some_and(|next| next > now));
         assert_eq!(lanes.close_expired(now + MAX_IDLE), None);
         assert_eq!(lanes.0.lock().expect("unpoisoned").open, 0);
-        lanes.put(lanes.take(lanes.state()).expect("a lane"), AnsweredBy::Member, false);
+        lanes.put(lanes.take(lanes.state()).expect("a lane"), Some(AnsweredBy::Member), false);
         assert!(lanes.claim_reaper(), "the task before has ended");
     }
 
@@ -288,7 +319,7 @@ mod tests {
     fn a_call_that_ends_before_it_waits_says_nothing_about_answers() {
         let lanes = Lanes::<()>::default();
         let before = format!("{:?}", lanes.state().admissions);
-        let called = lanes.run(AnsweredBy::Member, &|| None, |_| async { clock::refresh() });
+        let called = lanes.run(Some(AnsweredBy::Member), &|| None, |_| async { clock::refresh() });
         assert!(called.is_ok());
         assert_eq!(format!("{:?}", lanes.state().admissions), before);
     }
@@ -297,7 +328,7 @@ mod tests {
     fn lanes_can_be_dropped_inside_another_runtime() {
         let lanes = Lanes::<()>::default();
         let lane = lanes.take(lanes.state()).expect("a lane");
-        lanes.put(lane, AnsweredBy::Member, false);
+        lanes.put(lane, Some(AnsweredBy::Member), false);
         let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
         runtime.block_on(async move { drop(lanes) });
     }

@@ -22,7 +22,7 @@ pub struct PollSet {
     pub interests: Vec<PollFd>,
     /// The sockets of the previous wait, with their readiness.
     pub polled: Vec<PollFd>,
-    /// The last socket registered for reading.
+    /// The last socket registered for a blocking read.
     pub reader: Option<RawFd>,
     /// The socket whose read may block in this iteration.
     pub may_block: Option<RawFd>,
@@ -75,10 +75,17 @@ pub fn now() -> Option<Instant> {
 /// Adds a socket to the next wait.
 pub fn register(descriptor: RawFd, interest: Interest) {
     with(|set| {
-        set.interests.push(PollFd::new(descriptor, interest));
-        if interest == Interest::Read {
-            set.reader = Some(descriptor);
+        if !set.interests.last().is_some_and(|last| last.is(descriptor, interest)) {
+            set.interests.push(PollFd::new(descriptor, interest));
         }
+    });
+}
+
+/// Adds a socket to the next wait, and offers to wait in its read instead.
+pub fn register_blocking_read(descriptor: RawFd) {
+    with(|set| {
+        set.interests.push(PollFd::new(descriptor, Interest::Read));
+        set.reader = Some(descriptor);
     });
 }
 

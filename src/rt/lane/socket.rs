@@ -28,6 +28,7 @@ pub struct LaneSocket {
     socket: Socket,
     /// The last read filled the buffer, so more data may be available.
     may_have_more: bool,
+    is_shared: bool,
 }
 
 impl LaneSocket {
@@ -42,6 +43,19 @@ impl LaneSocket {
 
     pub fn socket(&self) -> &Socket {
         &self.socket
+    }
+
+    /// Prepares the socket for use by several lanes in turn: no read blocks, since others could not write meanwhile.
+    pub fn share(&mut self) {
+        self.is_shared = true;
+    }
+
+    fn wait_for_input<T>(&self) -> Poll<T> {
+        if self.is_shared {
+            return wait(self.descriptor(), Interest::Read);
+        }
+        poll_set::register_blocking_read(self.descriptor());
+        Poll::Pending
     }
 
     fn descriptor(&self) -> RawFd {
@@ -73,7 +87,7 @@ async fn connect(socket: Socket, address: &SockAddr) -> io::Result<LaneSocket> {
         socket.set_read_timeout(Some(MAX_BLOCKING_READ))?;
         socket.set_nonblocking(false)?;
     }
-    Ok(LaneSocket { socket, may_have_more: false })
+    Ok(LaneSocket { socket, may_have_more: false, is_shared: false })
 }
 
 fn wait<T>(descriptor: RawFd, interest: Interest) -> Poll<T> {
@@ -88,7 +102,7 @@ impl AsyncRead for LaneSocket {
         let waiting = if poll_set::may_block(this.descriptor()) { Waiting::ForAWhile } else { Waiting::No };
         let is_readable = this.may_have_more || poll_set::take_ready(this.descriptor(), Interest::Read);
         if waiting == Waiting::No && !is_readable {
-            return wait(this.descriptor(), Interest::Read);
+            return this.wait_for_input();
         }
         loop {
             let capacity = buffer.remaining();
@@ -104,7 +118,7 @@ impl AsyncRead for LaneSocket {
                 Err(error) if error.kind() == io::ErrorKind::Interrupted && waiting == Waiting::No => {}
                 Err(error) if matches!(error.kind(), io::ErrorKind::WouldBlock | io::ErrorKind::Interrupted) => {
                     this.may_have_more = false;
-                    return wait(this.descriptor(), Interest::Read);
+                    return this.wait_for_input();
                 }
                 Err(error) => return Poll::Ready(Err(error)),
             }
@@ -166,6 +180,6 @@ mod tests {
             clock::timeout(Duration::from_millis(100), LaneSocket::connect_tcp(address)).await.is_err()
         };
         let mut driver = Driver::new().expect("a driver");
-        assert!(driver.block_on(|| connecting, &mut |_| {}), "nobody has accepted it");
+        assert!(driver.block_on(|| connecting, Some(&mut |_| {})), "nobody has accepted it");
     }
 }

@@ -1,25 +1,29 @@
-//! Wakes a lane from any thread. A running lane polls once more, and a waiting lane returns from `poll`.
+//! Wakes a lane from any thread. A running lane polls once more, and a waiting one returns from `poll` or its sleep.
 
 use std::os::fd::RawFd;
 use std::sync::Arc;
 use std::task::Wake;
+use std::time::Duration;
 
+use super::sleeper::Sleeper;
 use crate::ffi::readiness::Readiness;
 use crate::rt::sync::{AtomicU8, Ordering};
 
 const IDLE: u8 = 0;
 const WOKEN: u8 = 1;
 const WAITING: u8 = 2;
+const SLEEPING: u8 = 3;
 
 pub struct Wakeup {
     state: AtomicU8,
     readiness: Readiness,
+    sleeper: Sleeper,
 }
 
 impl Wakeup {
     /// Returns `None` if the process is out of descriptors.
     pub fn new() -> Option<Wakeup> {
-        Some(Wakeup { state: AtomicU8::new(IDLE), readiness: Readiness::new()? })
+        Some(Wakeup { state: AtomicU8::new(IDLE), readiness: Readiness::new()?, sleeper: Sleeper::default() })
     }
 
     /// Becomes readable when the lane is woken during a wait.
@@ -47,6 +51,16 @@ impl Wakeup {
         waits
     }
 
+    /// Waits for a wakeup or the timeout, without a descriptor. Returns false if a wakeup was pending.
+    pub fn sleep(&self, timeout: Option<Duration>) -> bool {
+        let sleeps = self.state.compare_exchange(IDLE, SLEEPING, Ordering::AcqRel, Ordering::Acquire).is_ok();
+        if sleeps {
+            self.sleeper.sleep(timeout, || self.is_woken());
+        }
+        self.reset();
+        sleeps
+    }
+
     /// Ends a wait. `is_readable` is whether the descriptor became readable.
     pub fn end_wait(&self, is_readable: bool) {
         self.reset();
@@ -62,8 +76,10 @@ impl Wake for Wakeup {
     }
 
     fn wake_by_ref(self: &Arc<Self>) {
-        if self.state.swap(WOKEN, Ordering::AcqRel) == WAITING {
-            self.readiness.raise();
+        match self.state.swap(WOKEN, Ordering::AcqRel) {
+            WAITING => self.readiness.raise(),
+            SLEEPING => self.sleeper.wake(),
+            _ => {}
         }
     }
 }

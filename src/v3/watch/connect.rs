@@ -6,8 +6,6 @@ use std::task::Poll;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use h2::SendStream;
-use http::HeaderValue;
 
 use super::requests;
 use super::requests::MIN_RESPONSE_LIMIT;
@@ -15,19 +13,20 @@ use super::serving::{STABLE_AFTER, response_timeout};
 use super::unanswered::{FIRST_ID, NO_WATCH_ID};
 use crate::cluster::attempt::{Attempt, Failed};
 use crate::cluster::endpoint::Endpoint;
-use crate::common::error::{Effect, Error};
+use crate::common::error::Error;
 use crate::common::log::Level;
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
 use crate::net::exchange::within;
-use crate::net::grpc::connection::{Channel, ConnectionError, GrpcResponse, Next};
-use crate::net::grpc::exchange;
-use crate::net::grpc::exchange::GrpcRequest;
-use crate::net::grpc::message::encode;
+use crate::net::grpc::call::Call;
+use crate::net::grpc::channel::{Channel, Sharing};
+use crate::net::grpc::error::ConnectionError;
+use crate::net::grpc::message::{MessageBuffer, encode};
+use crate::net::grpc::request::GrpcRequest;
 use crate::net::grpc::status::{Code, Refusal};
+use crate::net::grpc::streaming::Next;
 use crate::net::http_errors::timeout;
 use crate::net::message::Target;
-use crate::net::pooled::Pooled;
 use crate::net::progress::Progress;
 use crate::rt::clock;
 use crate::v3::endpoint_session::{EndpointSession, Interrupted, grpc_target};
@@ -40,9 +39,8 @@ const LOGIN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A stream on which the member has responded.
 pub struct OpenStream {
-    pub channel: Box<Channel>,
-    pub request: SendStream<Bytes>,
-    pub response: GrpcResponse,
+    pub call: Call,
+    pub incoming: MessageBuffer,
     pub target: Target,
     /// The login, which is fixed for the life of the stream.
     pub login: Option<Arc<Login>>,
@@ -54,8 +52,8 @@ pub struct OpenStream {
 
 impl OpenStream {
     pub fn send(&mut self, request: &WatchRequest) -> Result<(), ConnectionError> {
-        let message = encode(request).map_err(ConnectionError::Failed)?;
-        self.channel.send_message(&mut self.request, message)
+        self.call.send_message(encode(request)?);
+        Ok(())
     }
 }
 
@@ -138,11 +136,11 @@ impl StreamAttempt<'_> {
         Failed::Unknown(Error::new(Status::Timeout, text).at(endpoint.url()))
     }
 
-    async fn connect(&self, target: &Target, budget: &Budget) -> Result<Box<Channel>, Error> {
+    async fn connect(&self, target: &Target, budget: &Budget) -> Result<Arc<Channel>, Error> {
         let started = Instant::now();
         let limit = budget.connect_limit(started, started);
         let connecting =
-            Box::pin(Channel::connect(&self.api.cluster().connector, &target.origin, limit.map(|limit| limit.at)));
+            Box::pin(self.api.cluster().connector.connect_grpc(target, limit.map(|limit| limit.at), Sharing::OneTask));
         within(limit, connecting).await.unwrap_or_else(|limit| Err(timeout(target, limit, started, "connecting")))
     }
 
@@ -150,32 +148,19 @@ impl StreamAttempt<'_> {
     /// member no longer accepts the login.
     async fn start_stream(
         &self,
-        mut channel: Box<Channel>,
+        channel: Arc<Channel>,
         target: Target,
         login: Option<Arc<Login>>,
         endpoint: &Endpoint,
     ) -> Result<Option<OpenStream>, Failed> {
         let broken = |error: ConnectionError| Failed::Unknown(explain(self.api, error, &target));
         let token = login.as_ref().and_then(|login| login.token()).cloned();
-        let call = GrpcRequest {
-            method: method::WATCH,
-            message: Bytes::new(),
-            effect: Effect::Read,
-            token,
-            is_streaming: true,
-        };
-        let mut head = exchange::request_head(&call, &target).map_err(Failed::Final)?;
-        // Makes a member end the stream when it loses its leader.
-        head.headers_mut().insert("hasleader", HeaderValue::from_static("true"));
-        let (mut request, mut pending_response) = channel.send_head(head).await.map_err(broken)?;
         let probe = encode(&requests::probe(FIRST_ID, self.key.clone())).map_err(Failed::Final)?;
-        channel.send_message(&mut request, probe).map_err(broken)?;
-        let mut response = pending_response.head(&mut channel).await.map_err(broken)?;
-        let message = match response
-            .next(&mut channel, self.api.config().max_body.max(MIN_RESPONSE_LIMIT))
-            .await
-            .map_err(broken)?
-        {
+        let request =
+            GrpcRequest { is_streaming: true, needs_leader: true, ..GrpcRequest::read(method::WATCH, probe, token) };
+        let limit = self.api.config().max_body.max(MIN_RESPONSE_LIMIT);
+        let (mut call, mut incoming) = (Call::start(channel, request, limit), MessageBuffer::default());
+        let message = match call.next(&mut incoming, limit).await.map_err(broken)? {
             Next::Message(message) => message,
             Next::End(Err(refused)) => return Err(Failed::NotSent(refusal::failure(refused, endpoint))),
             Next::End(Ok(())) => {
@@ -191,14 +176,14 @@ impl StreamAttempt<'_> {
         }
         if !created.canceled {
             let cancel = encode(&requests::cancel(created.watch_id)).map_err(Failed::Final)?;
-            channel.send_message(&mut request, cancel).map_err(broken)?;
+            call.send_message(cancel);
         } else if let Some(login) = &login
             && !self.accepts_login(login, &created, endpoint).await
         {
             return Ok(None);
         }
         let (key, uses_requested_ids) = (self.key.clone(), created.watch_id == FIRST_ID);
-        Ok(Some(OpenStream { channel, request, response, target, login, key, uses_requested_ids }))
+        Ok(Some(OpenStream { call, incoming, target, login, key, uses_requested_ids }))
     }
 
     async fn accepts_login(&self, login: &Login, refused: &WatchResponse, endpoint: &Endpoint) -> bool {

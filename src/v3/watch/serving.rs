@@ -17,14 +17,14 @@ use crate::cluster::member_check;
 use crate::cluster::watch::check_timeout::{MIN_CHECK_TIMEOUT, check_timeout};
 use crate::common::error::Error;
 use crate::common::status::Status;
-use crate::net::grpc::connection::{ConnectionError, Next};
-use crate::net::grpc::exchange;
-use crate::net::grpc::side_call::SideCall;
+use crate::net::grpc::call::Call;
+use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::status::Refusal;
+use crate::net::grpc::streaming::Next;
 use crate::rt::clock;
 use crate::types::watch::DEFAULT_IDLE_TIMEOUT;
 use crate::v3::refusal::RefusalKind;
-use crate::v3::{Api, endpoint_session, method, one_member, refusal};
+use crate::v3::{Api, one_member, refusal};
 
 /// The fraction of the idle timeout for which a member may be silent. The remainder is for checking it.
 const SILENCE_FRACTION: f64 = 0.7;
@@ -81,7 +81,7 @@ pub struct StreamLoop<'a> {
 /// A check that the member has a quorum. It uses the stream's connection: through a load balancer, another connection
 /// could reach another member while this one is dead.
 struct QuorumCheck {
-    request: SideCall,
+    request: Call,
     began_at: Instant,
     /// When the request is resent or the check fails.
     next: Instant,
@@ -177,20 +177,11 @@ impl<'a> StreamLoop<'a> {
         let mut changed = pin!(self.api.state.watches.changed());
         let (stream, check) = (&mut *self.stream, &mut self.check);
         std::future::poll_fn(|context| {
-            loop {
-                if let Poll::Ready(received) = pin!(stream.next(limit)).poll(context) {
-                    return Poll::Ready(Event::Received(received));
-                }
-                let Some(check) = check else { break };
-                let channel = &mut stream.open.channel;
-                let read = channel.byte_counts().read();
-                if let Poll::Ready(result) = pin!(check.request.response(channel, limit)).poll(context) {
-                    return Poll::Ready(Event::Checked(result));
-                }
-                // Bytes read while polling the check may be for the stream, and would not wake it.
-                if channel.byte_counts().read() == read {
-                    break;
-                }
+            if let Poll::Ready(received) = pin!(stream.next(limit)).poll(context) {
+                return Poll::Ready(Event::Received(received));
+            }
+            if let Some(Poll::Ready(result)) = check.as_mut().map(|check| check.request.poll_response(context)) {
+                return Poll::Ready(Event::Checked(result));
             }
             if changed.as_mut().poll(context).is_ready() {
                 return Poll::Ready(Event::Changed);
@@ -312,12 +303,11 @@ impl<'a> StreamLoop<'a> {
         response_timeout(self.idle_timeout).mul_f64(0.8).max(MIN_CHECK_TIMEOUT)
     }
 
-    fn check_request(&self) -> std::result::Result<SideCall, StreamEnd> {
-        let Stream { open, endpoint, .. } = &*self.stream;
-        let call = one_member::probe_request(false, open.login.as_deref()).map_err(StreamEnd::Broken)?;
-        let head = exchange::request_head(&call, &endpoint_session::grpc_target(endpoint, method::RANGE))
-            .map_err(StreamEnd::Broken)?;
-        Ok(SideCall::new(head, call.message))
+    /// Queues a quorum read on the stream's own connection, so that the result applies to it and its server.
+    fn check_request(&self) -> std::result::Result<Call, StreamEnd> {
+        let open = &self.stream.open;
+        let request = one_member::probe_request(false, open.login.as_deref()).map_err(StreamEnd::Broken)?;
+        Ok(Call::start(open.call.channel().clone(), request, MIN_RESPONSE_LIMIT))
     }
 
     fn resend_or_fail_check(&mut self, now: Instant) -> std::result::Result<(), StreamEnd> {
@@ -350,7 +340,7 @@ impl<'a> StreamLoop<'a> {
     /// A member ends the stream with a refusal when it loses its leader or shuts down.
     fn on_end(&self, ended: std::result::Result<(), Refusal>) -> StreamEnd {
         match ended {
-            Ok(()) => self.on_error(ConnectionError::Socket(std::io::ErrorKind::UnexpectedEof.into())),
+            Ok(()) => self.on_error(std::io::Error::from(std::io::ErrorKind::UnexpectedEof).into()),
             Err(refused) => StreamEnd::Distrusted(refusal::failure(refused, &self.stream.endpoint)),
         }
     }

@@ -15,8 +15,9 @@ use crate::cluster::endpoint::Endpoint;
 use crate::common::error::Error;
 use crate::common::memory::over_limit_message;
 use crate::common::status::Status;
-use crate::net::grpc::connection::{ConnectionError, Next};
+use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::status::Refusal;
+use crate::net::grpc::streaming::Next;
 use crate::v3::decode::{DecodeError, index};
 use crate::v3::messages::WatchResponse;
 use crate::v3::{decode, refusal};
@@ -120,16 +121,16 @@ impl Stream {
     /// skipped, and its watch fails.
     pub async fn next(&mut self, limit: usize) -> std::result::Result<Next, ConnectionError> {
         loop {
-            let OpenStream { channel, response, .. } = &mut self.open;
-            match response.next(channel, limit).await {
+            let OpenStream { call, incoming, .. } = &mut self.open;
+            match call.next(incoming, limit).await {
                 Err(ConnectionError::TooLarge) => {
-                    let id = peek_watch_id(response.partial_message());
-                    response.skip();
+                    let id = peek_watch_id(incoming.partial_message());
+                    incoming.skip();
                     self.fail(id, self.too_large(limit))?;
                 }
                 Err(ConnectionError::Failed(error)) if error.status() == Status::NoMemory => {
-                    let id = peek_watch_id(response.partial_message());
-                    response.skip();
+                    let id = peek_watch_id(incoming.partial_message());
+                    incoming.skip();
                     self.fail(id, error)?;
                 }
                 next => return next,

@@ -8,6 +8,8 @@ pub mod rt {
     pub mod waiting;
 
     pub mod lane {
+        #[path = "sleeper_portable.rs"]
+        pub mod sleeper;
         pub mod wakeup;
     }
 

@@ -9,10 +9,24 @@ use loom::thread;
 
 #[test]
 fn a_lane_does_not_wait_for_what_it_was_woken_for() {
+    check(|wakeup| {
+        if wakeup.begin_wait() {
+            wakeup.descriptor();
+            wakeup.end_wait(true);
+        }
+    });
+}
+
+#[test]
+fn a_lane_does_not_sleep_through_a_wakeup() {
+    check(|wakeup| _ = wakeup.sleep(None));
+}
+
+fn check(wait: fn(&Wakeup)) {
     // A higher bound adds thousands of interleavings but no new behaviour.
     let mut model = loom::model::Builder::new();
     model.preemption_bound = Some(2);
-    model.check(|| {
+    model.check(move || {
         let wakeup = Arc::new(Wakeup::new().expect("a descriptor"));
         let flags = Arc::new([AtomicBool::new(false), AtomicBool::new(false)]);
         let writers: Vec<_> = (0..2)
@@ -25,10 +39,7 @@ fn a_lane_does_not_wait_for_what_it_was_woken_for() {
             })
             .collect();
         while !flags.iter().all(|flag| flag.load(Ordering::Acquire)) {
-            if wakeup.begin_wait() {
-                wakeup.descriptor();
-                wakeup.end_wait(true);
-            }
+            wait(&wakeup);
         }
         writers.into_iter().for_each(|writer| writer.join().expect("no panic"));
     });

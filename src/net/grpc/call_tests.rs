@@ -2,17 +2,20 @@
 
 #![allow(clippy::disallowed_methods)]
 
-use std::time::Duration;
+use std::net::SocketAddr;
 
 use etcd_test_support::scripted_grpc::frame::{Frame, PING, SETTINGS};
 use etcd_test_support::{Gate, GrpcReply, ScriptedGrpc};
 use tokio::net::TcpStream;
 
 use super::*;
+use crate::common::error::Effect;
+use crate::net::grpc::channel::Availability;
+use crate::net::grpc::request::Authority;
+use crate::net::grpc::status::Code;
+use crate::net::socket;
 
 const MAX_SIZE: usize = 1 << 20;
-
-type CallResult = Result<Result<Bytes, Refusal>, ConnectionError>;
 
 fn run<T>(future: impl Future<Output = T>) -> T {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
@@ -20,24 +23,29 @@ fn run<T>(future: impl Future<Output = T>) -> T {
     runtime.block_on(limited)
 }
 
-async fn open(server: &ScriptedGrpc) -> Channel {
-    let stream = TcpStream::connect(server.address()).await.expect("connected");
-    Channel::open(Stream::Plain(stream.into())).await.expect("begun")
+async fn open(address: SocketAddr) -> Arc<Channel> {
+    let stream = socket::Stream::Plain(TcpStream::connect(address).await.expect("connected").into());
+    Channel::new(socket::Socket::new(stream), Authority { host: "h".into(), is_encrypted: false }, Sharing::Tasks)
 }
 
-async fn call(channel: &mut Channel, message: Vec<u8>) -> CallResult {
-    let head = http::Request::builder().method("POST").uri("http://h/etcdserverpb.KV/Txn").body(()).expect("a head");
-    let mut response = channel.send(head, message.into(), false).await?;
-    response.single_message(channel, MAX_SIZE).await
+/// Sends a write. Also returns whether it may have been processed.
+async fn write(channel: &Arc<Channel>, message: impl Into<Bytes>) -> (CallResult, bool) {
+    let request = GrpcRequest::read("/etcdserverpb.KV/Txn", message.into(), None);
+    let mut call = Call::start(channel.clone(), GrpcRequest { effect: Effect::OneShotWrite, ..request }, MAX_SIZE);
+    (std::future::poll_fn(|context| call.poll_response(context)).await, call.close())
+}
+
+async fn call(channel: &Arc<Channel>, message: impl Into<Bytes>) -> CallResult {
+    write(channel, message).await.0
 }
 
 /// Returns the result of a first call that gets `reply`, and whether the connection is reusable.
 fn call_with_reply(reply: GrpcReply) -> (CallResult, bool) {
     let server = ScriptedGrpc::always(reply);
     run(async {
-        let mut channel = open(&server).await;
-        let result = call(&mut channel, b"question".to_vec()).await;
-        (result, channel.mark_idle() && channel.is_open(false).await)
+        let channel = open(server.address()).await;
+        let result = call(&channel, b"question".to_vec()).await;
+        (result, channel.availability(false, Instant::now()) == Availability::Free)
     })
 }
 
@@ -139,13 +147,8 @@ fn a_server_that_speaks_http_1_has_understood_nothing() {
         stream
     });
     run(async {
-        let stream = TcpStream::connect(address).await.expect("connected");
-        let mut channel = Channel::open(Stream::Plain(stream.into())).await.expect("begun");
-        let result = call(&mut channel, b"question".to_vec()).await;
-        assert!(
-            matches!(&result, Err(ConnectionError::HttpOnly)) && channel.byte_counts().written() == 0,
-            "{result:?}"
-        );
+        let result = write(&open(address).await, "question").await;
+        assert!(matches!(&result, (Err(ConnectionError::HttpOnly), false)), "{result:?}");
     });
     serving.join().expect("no panic");
 }
@@ -155,7 +158,7 @@ fn a_server_that_speaks_http_1_has_understood_nothing() {
 fn a_large_request_goes_on_while_the_answer_is_waited_for() {
     let server = ScriptedGrpc::by(|call| GrpcReply::message(&call.message().len().to_be_bytes()));
     let length = 8 << 20;
-    let result = run(async { call(&mut open(&server).await, vec![b'x'; length]).await });
+    let result = run(async { call(&open(server.address()).await, vec![b'x'; length]).await });
     // The server treats the first five bytes as the message prefix.
     assert_eq!(result.expect("an answer").expect("taken"), (length - 5).to_be_bytes().to_vec());
 }
@@ -172,7 +175,7 @@ fn a_refusal_is_heard_though_the_request_has_not_gone_out() {
     ] {
         let is_reset = format!("{ending:?}").contains("Reset");
         let server = ScriptedGrpc::hasty(move |_| Some(ending.clone()), |_| GrpcReply::silence());
-        let result = run(async { call(&mut open(&server).await, vec![b'x'; 16 << 20]).await });
+        let result = run(async { call(&open(server.address()).await, vec![b'x'; 16 << 20]).await });
         // A TCP reset may discard data that was sent before it.
         let is_lost = is_reset && matches!(result, Err(ConnectionError::Socket(_)));
         assert!(is_lost || result.as_ref().is_ok_and(|result| *result == refused(8, "too large")), "{result:?}");
@@ -186,17 +189,12 @@ fn what_happened_in_a_rest_is_known_before_the_next_call() {
     let after_idle = |event: &dyn Fn(&ScriptedGrpc)| {
         let server = ScriptedGrpc::always(GrpcReply::message(b"yes"));
         run(async {
-            let mut channel = open(&server).await;
-            call(&mut channel, b"question".to_vec()).await.expect("an answer").expect("taken");
-            assert!(channel.mark_idle());
+            let channel = open(server.address()).await;
+            call(&channel, b"question".to_vec()).await.expect("an answer").expect("taken");
             event(&server);
-            let written = channel.byte_counts().written();
-            let is_open = channel.is_open(false).await;
-            assert_eq!(server.calls().len(), 1, "nothing was sent");
-            if is_open {
-                assert!(call(&mut channel, b"question".to_vec()).await.is_ok_and(|result| result.is_ok()));
-            }
-            (is_open, channel.byte_counts().written() > written, server.pongs())
+            let (result, may_be_processed) = write(&channel, "question").await;
+            assert_eq!(result.is_ok(), may_be_processed, "{result:?}");
+            (result.is_ok(), server.calls().len() > 1, server.pongs())
         })
     };
     assert_eq!(after_idle(&|_| {}), (true, true, 0));
@@ -218,8 +216,8 @@ fn a_server_that_never_pauses_does_not_stop_the_clock() {
     let flood = GrpcReply::head().flood(Frame::new(PING, 0, 0, [7; 8]), &gate);
     let server = ScriptedGrpc::always(flood);
     run(async {
-        let mut channel = open(&server).await;
-        let waiting = tokio::time::timeout(Duration::from_millis(200), call(&mut channel, b"question".to_vec()));
+        let channel = open(server.address()).await;
+        let waiting = tokio::time::timeout(Duration::from_millis(200), call(&channel, b"question".to_vec()));
         assert!(waiting.await.is_err(), "no answer");
     });
     gate.open();
@@ -237,12 +235,8 @@ fn a_channel_that_rests_holds_nothing_of_its_last_request() {
     let value = Arc::new(vec![b'x'; 1 << 20]);
     let server = ScriptedGrpc::always(GrpcReply::message(b"yes"));
     run(async {
-        let mut channel = open(&server).await;
-        let head = http::Request::builder().method("POST").uri("http://h/m").body(()).expect("a head");
-        let mut response = channel.send(head, Bytes::from_owner(Owned(value.clone())), false).await.expect("a head");
-        response.single_message(&mut channel, MAX_SIZE).await.expect("an answer").expect("taken");
-        drop(response);
-        assert!(channel.mark_idle());
+        let channel = open(server.address()).await;
+        call(&channel, Bytes::from_owner(Owned(value.clone()))).await.expect("an answer").expect("taken");
         assert_eq!(Arc::strong_count(&value), 1);
     });
 }

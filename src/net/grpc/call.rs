@@ -1,0 +1,115 @@
+//! One call on a channel. Dropping it cancels the request.
+
+use std::pin::Pin;
+use std::sync::Arc;
+use std::task::{Context, Poll, ready};
+use std::time::{Duration, Instant};
+
+use bytes::Bytes;
+
+use super::channel::{Channel, Sharing};
+use super::connection::{Connection, FIRST_STREAM};
+use super::error::ConnectionError;
+use super::message::Malformed;
+use super::request::GrpcRequest;
+use super::status::Refusal;
+use super::stream::Stream;
+use crate::rt::clock;
+
+/// How long a call relies on other threads before it looks at the socket itself. This is the delay that a stuck thread
+/// can cause. The interval doubles, so that a slow response costs few wakeups.
+const FIRST_TAKEOVER: Duration = Duration::from_millis(10);
+const MAX_TAKEOVER_INTERVAL: Duration = Duration::from_millis(100);
+
+pub type CallResult = Result<Result<Bytes, Refusal>, ConnectionError>;
+
+pub struct Call {
+    channel: Arc<Channel>,
+    id: u32,
+    started_at: Instant,
+    /// None if the channel's calls all run on one thread.
+    takeover_at: Option<Instant>,
+    /// Set when the call leaves the channel.
+    may_be_processed: Option<bool>,
+}
+
+impl Call {
+    /// Queues the request. From now on, another call may send it. `max_response` limits a unary response.
+    pub fn start(channel: Arc<Channel>, request: GrpcRequest, max_response: usize) -> Call {
+        let now = clock::now();
+        let id = channel.add(Stream::new(request, max_response), now);
+        let takeover_at = now.checked_add(FIRST_TAKEOVER).filter(|_| channel.sharing() == Sharing::Threads);
+        Call { channel, id, started_at: now, takeover_at, may_be_processed: None }
+    }
+
+    pub fn channel(&self) -> &Arc<Channel> {
+        &self.channel
+    }
+
+    /// Waits until the stream has ended or `is_ready`. A unary call is woken only by its end.
+    pub fn poll_until(&mut self, context: &mut Context<'_>, is_ready: &mut dyn FnMut(&Stream) -> bool) -> Poll<()> {
+        let Some(takeover_at) = &mut self.takeover_at else {
+            return self.channel.poll(self.id, context, false, is_ready);
+        };
+        let now = clock::now();
+        let is_overdue = *takeover_at <= now;
+        if is_overdue {
+            *takeover_at = now + now.saturating_duration_since(self.started_at).min(MAX_TAKEOVER_INTERVAL);
+        }
+        let polled = self.channel.poll(self.id, context, is_overdue, is_ready);
+        if polled.is_pending() {
+            // On a lane, one poll sets the timer for the next wait.
+            let _ = Pin::new(&mut clock::sleep_until(*takeover_at)).poll(context);
+        }
+        polled
+    }
+
+    /// Waits for the response of a unary call.
+    pub fn poll_response(&mut self, context: &mut Context<'_>) -> Poll<CallResult> {
+        ready!(self.poll_until(context, &mut |_| false));
+        Poll::Ready(self.take_response())
+    }
+
+    /// Leaves the channel with the response of a unary call that has ended.
+    pub fn take_response(&mut self) -> CallResult {
+        self.leave().ok_or(Malformed::Unfinished)?.take_response()
+    }
+
+    /// Leaves the channel. Returns whether the server may have acted on the request, or may still do so.
+    pub fn close(&mut self) -> bool {
+        self.leave();
+        self.may_be_processed != Some(false)
+    }
+
+    fn leave(&mut self) -> Option<Box<Stream>> {
+        if self.may_be_processed.is_some() {
+            return None;
+        }
+        let removed = self.channel.remove(self.id)?;
+        self.may_be_processed = Some(removed.may_be_processed);
+        Some(removed.stream)
+    }
+
+    /// Whether `error` may be due to the connection's age or load, and so says nothing about the server.
+    pub fn may_be_stale(&self, error: &ConnectionError) -> bool {
+        let is_not_taken = matches!(error, ConnectionError::NotTaken(_));
+        self.id != FIRST_STREAM && (is_not_taken || self.with_connection(|connection, _| connection.has_answered()))
+    }
+
+    /// Calls `access` with the connection and the id of this call's stream.
+    pub(super) fn with_connection<T>(&self, access: impl FnOnce(&mut Connection, u32) -> T) -> T {
+        self.channel.with_connection(|connection| access(connection, self.id))
+    }
+}
+
+impl Drop for Call {
+    fn drop(&mut self) {
+        self.leave();
+    }
+}
+
+// The tests use a scripted server, which needs Unix.
+#[cfg(test)]
+#[cfg(unix)]
+#[path = "call_tests.rs"]
+mod tests;

@@ -1,0 +1,199 @@
+//! Decides which call of a channel reads and writes, and does it.
+//!
+//! A call takes the socket out of the shared state for one write and one read, so that others can queue requests
+//! meanwhile. A call that finds it gone relies on that call to look for more work when it puts the socket back.
+//!
+//! Calls whose responses arrived together tend to send their next requests together. So while woken calls have yet to
+//! return, requests are only queued, and the last of those calls sends them all with one system call.
+
+use std::task::{Context, Poll, Waker};
+use std::time::Instant;
+
+use super::{Channel, Locked, Sharing, State, unlock};
+use crate::ffi::signals::Blocked;
+use crate::net::grpc::buffered_socket::BufferedSocket;
+use crate::net::grpc::stream::Stream;
+use crate::rt::clock;
+
+/// What a call waits for in the socket, after its turn with it.
+#[derive(Clone, Copy, Default)]
+struct Interests {
+    input: bool,
+    space: bool,
+}
+
+impl Channel {
+    /// Does this call's part of the I/O until its stream has ended or `is_ready`. With `is_overdue`, the call has slept
+    /// for a while and stops relying on the others.
+    pub(in crate::net::grpc) fn poll(
+        &self,
+        id: u32,
+        context: &mut Context<'_>,
+        is_overdue: bool,
+        is_ready: &mut dyn FnMut(&Stream) -> bool,
+    ) -> Poll<()> {
+        let (mut signals, mut interests) = (None, Interests::default());
+        let mut state = self.lock();
+        if is_overdue || self.sharing == Sharing::OneTask {
+            state.take_over(id);
+        }
+        let polled = loop {
+            let Some(stream) = state.connection.stream(id) else { break Poll::Ready(()) };
+            stream.waker = None;
+            if is_ready(stream) || stream.ending.is_some() {
+                break Poll::Ready(());
+            }
+            if !state.connection.to_wake.is_empty() {
+                // A woken thread may take this one's processor, so the socket must not be held now.
+                unlock(state);
+                state = self.lock();
+                continue;
+            }
+            let Some(socket) = self.take_socket_if_needed(&mut state, id, interests) else {
+                if let Some(stream) = state.connection.stream(id) {
+                    stream.waker = Some(context.waker().clone());
+                }
+                break Poll::Pending;
+            };
+            (state, interests) = self.use_socket(state, socket, id, context, &mut signals);
+        };
+        unlock(state);
+        polled
+    }
+
+    fn take_socket_if_needed(&self, state: &mut State, id: u32, interests: Interests) -> Option<Box<BufferedSocket>> {
+        let is_gathering = state.connection.counts().returning > 0;
+        let is_reader = *state.reader.get_or_insert(id) == id;
+        let is_held_back = interests.space || (interests.input && state.checks_left > 0);
+        let has_output = state.connection.has_output() && !is_held_back;
+        if is_reader {
+            if interests.input && !has_output {
+                return None;
+            }
+            if state.socket.is_none() {
+                // The call that has the socket becomes the reader.
+                state.reader = None;
+            }
+        } else if !has_output || is_gathering {
+            return None;
+        } else if self.sharing == Sharing::Tasks {
+            // The reader runs after the other tasks that are ready, and sends their requests too.
+            state.connection.wake(state.reader);
+            return None;
+        }
+        state.socket.take()
+    }
+
+    /// Writes once and, as the reader, reads once. The lock is released meanwhile.
+    fn use_socket<'a>(
+        &'a self,
+        mut state: Locked<'a>,
+        mut socket: Box<BufferedSocket>,
+        id: u32,
+        context: &mut Context<'_>,
+        signals: &mut Option<Blocked>,
+    ) -> (Locked<'a>, Interests) {
+        let (is_checking, mut is_reader) = (state.checks_left > 0, state.reader == Some(id));
+        let now = clock::now();
+        self.prepare_output(&mut state, &mut socket, now);
+        let has_dependents = state.connection.counts().waiting > 1;
+        drop(state);
+        self.block_signals(has_dependents, signals);
+
+        let has_input = if is_checking { socket.has_input() } else { Ok(false) };
+        let is_checked = is_checking && matches!(has_input, Ok(false));
+        let mut interests = Interests { input: false, space: has_input.is_ok() && !socket.send(context) };
+        let received = has_input.and_then(|has_input| {
+            // Only the reader waits for the socket, so a call that has to wait for it becomes the reader.
+            is_reader |= has_input || interests.space;
+            if is_reader && !is_checked { socket.receive(context) } else { Ok(false) }
+        });
+
+        let mut state = self.lock();
+        match received {
+            Ok(false) if is_checked => state.checks_left = 0,
+            // A check that was requested meanwhile still has to be made.
+            Ok(false) => interests.input = is_reader && (is_checking || state.checks_left == 0),
+            Ok(true) => {
+                let length = state.connection.receive(&socket.incoming, now);
+                socket.incoming.drain(..length);
+                state.checks_left = state.checks_left.saturating_sub(1);
+                state.silent_since = (state.connection.counts().waiting > 0).then_some(now);
+            }
+            Err(error) => state.connection.fail(&error),
+        }
+        if is_reader {
+            state.reader = Some(id);
+        }
+        state.socket = Some(socket);
+        (state, interests)
+    }
+
+    fn prepare_output(&self, state: &mut State, socket: &mut BufferedSocket, now: Instant) {
+        state.used_at = state.used_at.max(now);
+        if state.checks_left == 0 && socket.outgoing.is_empty() {
+            state.connection.write(&mut socket.outgoing, self.byte_counts.written(), now);
+        }
+    }
+
+    /// A signal handler can take any time, so none may run on a thread that holds the responses of other threads.
+    fn block_signals(&self, has_dependents: bool, signals: &mut Option<Blocked>) {
+        if has_dependents && self.sharing == Sharing::Threads && signals.is_none() {
+            *signals = Blocked::asynchronous();
+        }
+    }
+
+    /// Makes sure that the remaining calls have a reader, and that their requests are sent.
+    pub(super) fn leave<'a>(&'a self, mut state: Locked<'a>, must_flush: bool) {
+        let counts = state.connection.counts();
+        if counts.returning > 0 && !must_flush {
+            return unlock(state);
+        }
+        let mut signals = None;
+        let sends = match counts.waiting {
+            0 => must_flush,
+            _ => self.sharing == Sharing::Threads,
+        };
+        if sends
+            && state.connection.has_output()
+            && let Some(mut socket) = state.socket.take_if(|socket| socket.outgoing.is_empty())
+        {
+            self.prepare_output(&mut state, &mut socket, clock::now());
+            drop(state);
+            self.block_signals(counts.waiting > 0, &mut signals);
+            socket.send(&mut Context::from_waker(Waker::noop()));
+            state = self.lock();
+            state.socket = Some(socket);
+        }
+        let unused = state.pass_on();
+        unlock(state);
+        drop(unused);
+    }
+}
+
+impl State {
+    /// Makes the call the reader, or moves it to another connection if a stopped thread has the socket.
+    fn take_over(&mut self, id: u32) {
+        self.reader = Some(id);
+        self.connection.forget_returning();
+        if self.is_socket_stuck(clock::now()) {
+            self.connection.withdraw(id, "a stopped thread held the connection");
+        }
+    }
+
+    /// Wakes a call for the work that is left. Returns the socket if no call will need it again.
+    fn pass_on(&mut self) -> Option<Box<BufferedSocket>> {
+        let has_unsent = !self.socket.as_ref()?.outgoing.is_empty();
+        if self.connection.counts().waiting > 0 {
+            if self.reader.is_none() || has_unsent || self.connection.has_output() {
+                self.connection.wake(self.reader);
+            }
+            return None;
+        }
+        // The rest of a cancelled write must not reach the server with some later call.
+        if has_unsent {
+            self.connection.retire();
+        }
+        self.socket.take_if(|_| self.connection.is_retired() && self.connection.stream_count() == 0)
+    }
+}

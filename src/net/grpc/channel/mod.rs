@@ -1,0 +1,202 @@
+//! A connection that calls share, without a thread of its own.
+//!
+//! A call queues its request. One waiting call is the *reader*: it waits for the socket, reads for all, and wakes the
+//! calls whose responses have arrived. When it leaves, another call becomes the reader. No call holds a lock or the
+//! socket while it waits, so any call can replace a reader whose thread is stuck.
+//!
+//! Main types: `Channel`, `Sharing` (who runs its calls) and `Availability` (whether a new call should use it).
+//!
+//! Start reading at `mod.rs`, where calls come and go. `io.rs` decides which call reads and writes.
+
+mod io;
+
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::time::{Duration, Instant};
+
+use super::buffered_socket::BufferedSocket;
+use super::connection::Connection;
+use super::error::ConnectionError;
+use super::request::Authority;
+use super::stream::Stream;
+use crate::net::cluster_id::ClusterId;
+use crate::net::socket::{ByteCounts, MAX_UNCHECKED_IDLE, Socket};
+use crate::rt::{clock, lane};
+
+/// New calls avoid a connection that has sent its waiting calls nothing for this long. It is below `MIN_RETRY_TIME`, so
+/// that a second attempt does not use the connection that may have lost the first.
+const MAX_SILENCE: Duration = Duration::from_millis(200);
+
+/// A call that gives up after this much silence retires the connection.
+const MAX_SILENCE_AT_CANCEL: Duration = Duration::from_millis(20);
+
+/// The socket never blocks, so a thread that holds it for this long has been stopped.
+const MAX_SOCKET_USE: Duration = Duration::from_millis(50);
+
+/// How many reads may look for the end of an idle connection behind its other input.
+const IDLE_CHECKS: u8 = 4;
+
+/// Who runs the calls of a channel.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Sharing {
+    /// The application's threads, any of which may be stuck.
+    Threads,
+    /// The tasks of one runtime.
+    Tasks,
+    /// One task, which need not wait for all of its calls at once.
+    OneTask,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Availability {
+    Free,
+    /// The call would delay this many others, or be delayed by them.
+    Busy(usize),
+    /// It takes no call now, but may later.
+    Unavailable,
+    Retired,
+}
+
+pub struct Channel {
+    state: Mutex<State>,
+    sharing: Sharing,
+    byte_counts: Arc<ByteCounts>,
+    /// The cluster that the server has been checked against.
+    pub cluster: OnceLock<ClusterId>,
+}
+
+struct State {
+    connection: Connection,
+    /// None while a call reads or writes, and after the last call has left a retired connection.
+    socket: Option<Box<BufferedSocket>>,
+    /// When a call last took the socket.
+    used_at: Instant,
+    /// The stream whose call waits for the socket.
+    reader: Option<u32>,
+    /// Since when the server has owed a response and sent nothing.
+    silent_since: Option<Instant>,
+    /// While it is positive, the socket is checked for a close before anything is written.
+    checks_left: u8,
+}
+
+type Locked<'a> = MutexGuard<'a, State>;
+
+/// A stream that has left its channel.
+pub struct Removed {
+    pub stream: Box<Stream>,
+    /// Whether the server may have acted on the request, or may still do so.
+    pub may_be_processed: bool,
+}
+
+impl Channel {
+    /// Starts HTTP/2 on a connection. Sends nothing before the first request.
+    pub fn new(socket: Socket, authority: Authority, sharing: Sharing) -> Arc<Channel> {
+        let byte_counts = socket.byte_counts().clone();
+        let state = State {
+            connection: Connection::new(authority),
+            socket: Some(Box::new(BufferedSocket::new(socket))),
+            used_at: clock::now(),
+            reader: None,
+            silent_since: None,
+            checks_left: 0,
+        };
+        Arc::new(Channel { state: Mutex::new(state), sharing, byte_counts, cluster: OnceLock::new() })
+    }
+
+    pub fn byte_counts(&self) -> &Arc<ByteCounts> {
+        &self.byte_counts
+    }
+
+    pub fn sharing(&self) -> Sharing {
+        self.sharing
+    }
+
+    pub fn availability(&self, is_large_request: bool, now: Instant) -> Availability {
+        let state = self.lock();
+        let (counts, is_silent) = (state.connection.counts(), state.is_silent_for(MAX_SILENCE, now));
+        if state.connection.is_retired() || (counts.waiting == 0 && (is_silent || state.connection.is_full())) {
+            Availability::Retired
+        } else if state.connection.is_full() || state.is_socket_stuck(now) {
+            Availability::Unavailable
+        } else if is_silent || counts.large > 0 || (is_large_request && counts.waiting > 0) {
+            Availability::Busy(counts.waiting)
+        } else {
+            Availability::Free
+        }
+    }
+
+    /// When a call last used it.
+    pub fn used_at(&self) -> Instant {
+        self.lock().used_at
+    }
+
+    /// Queues a request, which is sent when its call is polled or with another one. Returns the id of its stream.
+    pub(super) fn add(&self, stream: Box<Stream>, now: Instant) -> u32 {
+        let mut state = self.lock();
+        let is_first = state.connection.stream_count() == 0;
+        let was_idle = now.saturating_duration_since(state.used_at) > MAX_UNCHECKED_IDLE;
+        if state.connection.has_answered() && (was_idle || (is_first && !stream.request.effect.may_resend())) {
+            state.checks_left = IDLE_CHECKS;
+        }
+        state.silent_since.get_or_insert(now);
+        state.connection.add(stream)
+    }
+
+    /// Removes a stream, ended or not, and passes its call's duties on.
+    pub(super) fn remove(&self, id: u32) -> Option<Removed> {
+        let mut state = self.lock();
+        let stream = state.connection.remove(id)?;
+        let may_be_processed = match (&stream.ending, stream.started_at_byte) {
+            (_, None) => false,
+            _ if stream.has_head => true,
+            (Some(Err(ConnectionError::NotTaken(_) | ConnectionError::HttpOnly)), _) => false,
+            (_, Some(start)) => !state.connection.has_failed() || self.byte_counts.written() > start,
+        };
+        let is_cancelled = stream.ending.is_none() && !(stream.request.is_streaming && stream.has_head);
+        if is_cancelled && self.sharing != Sharing::OneTask {
+            // The connection may be dead, or megabytes that nobody wants may be on their way.
+            if stream.is_large || state.is_silent_for(MAX_SILENCE_AT_CANCEL, clock::now()) {
+                state.connection.retire();
+            }
+        } else if may_be_processed && state.connection.counts().waiting == 0 {
+            state.silent_since = None;
+        }
+        state.reader.take_if(|reader| *reader == id);
+        self.leave(state, is_cancelled);
+        Some(Removed { stream, may_be_processed })
+    }
+
+    /// Takes no more calls, and closes when those that it has have left.
+    pub(super) fn retire(&self) {
+        let mut state = self.lock();
+        state.connection.retire();
+        self.leave(state, false);
+    }
+
+    /// Reads or changes the state of the connection.
+    pub(super) fn with_connection<T>(&self, access: impl FnOnce(&mut Connection) -> T) -> T {
+        access(&mut self.lock().connection)
+    }
+
+    fn lock(&self) -> Locked<'_> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl State {
+    fn is_silent_for(&self, limit: Duration, now: Instant) -> bool {
+        self.silent_since.is_some_and(|since| now.saturating_duration_since(since) >= limit)
+    }
+
+    fn is_socket_stuck(&self, now: Instant) -> bool {
+        self.socket.is_none() && now.saturating_duration_since(self.used_at) >= MAX_SOCKET_USE
+    }
+}
+
+/// Releases the lock, then wakes the calls that have news, so that they do not wait for it.
+fn unlock(mut state: Locked<'_>) {
+    if !state.connection.to_wake.is_empty() {
+        let wakers = std::mem::take(&mut state.connection.to_wake);
+        drop(state);
+        lane::wake_together(wakers);
+    }
+}

@@ -1,0 +1,244 @@
+//! The state of one HTTP/2 connection: its streams, settings and windows. It takes and returns bytes, and knows
+//! neither sockets nor threads.
+//!
+//! Main types: `Connection`.
+//!
+//! Start reading at `mod.rs`, where streams begin and end. `sending.rs` turns them into frames, and `receiving.rs`
+//! applies the server's frames.
+
+mod receiving;
+mod sending;
+
+use std::task::Waker;
+use std::time::Instant;
+
+pub use self::sending::MAX_OUTPUT;
+use super::error::ConnectionError;
+use super::request::Authority;
+use super::stream::{Ending, SHARED_WINDOW, Stream};
+use crate::net::http2::frame;
+use crate::net::http2::frame::{DEFAULT_WINDOW, MAX_STREAM_ID};
+use crate::net::http2::header_encoder::HeaderEncoder;
+use crate::net::http2::reader::FrameReader;
+
+pub const FIRST_STREAM: u32 = 1;
+
+pub struct Connection {
+    authority: Authority,
+    reader: FrameReader,
+    encoder: HeaderEncoder,
+    streams: Streams,
+    next_id: u32,
+    counts: Counts,
+    /// The streams that have something to send, oldest first.
+    sending: Vec<u32>,
+    /// Whether one of them may be able to send now.
+    may_send: bool,
+    /// Frames other than requests, which are sent first.
+    control: Vec<u8>,
+    /// When the server sent the bandwidth ping that has no acknowledgement yet.
+    bandwidth_ping_at: Option<Instant>,
+    send_window: i64,
+    /// The send window of a new stream.
+    stream_window: u32,
+    /// None until the server's settings arrive.
+    max_streams: Option<usize>,
+    /// The received bytes that have not been added to the connection's window again.
+    used_window: u32,
+    /// The bytes received since the last frame of a response.
+    bytes_without_response: usize,
+    has_answered: bool,
+    /// Whether it takes no new calls. Those that it has continue.
+    is_retired: bool,
+    has_failed: bool,
+    /// The wakers of calls that have news. They are woken after the channel's lock is released.
+    pub to_wake: Vec<Waker>,
+}
+
+/// How many streams are in each state.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Counts {
+    /// Those that have not ended.
+    pub waiting: usize,
+    /// Of these, the ones whose headers were written.
+    pub started: usize,
+    /// Of the waiting ones, those with `is_large`.
+    pub large: usize,
+    /// Those with `is_returning`.
+    pub returning: usize,
+}
+
+/// Sorted by id. A stream stays until its call removes it.
+#[derive(Default)]
+struct Streams(Vec<(u32, Box<Stream>)>);
+
+impl Streams {
+    fn position(&self, id: u32) -> Option<usize> {
+        self.0.binary_search_by_key(&id, |(id, _)| *id).ok()
+    }
+
+    fn get(&mut self, id: u32) -> Option<&mut Stream> {
+        self.position(id).and_then(|position| self.0.get_mut(position)).map(|(_, stream)| &mut **stream)
+    }
+
+    fn get_waiting(&mut self, id: u32) -> Option<&mut Stream> {
+        self.get(id).filter(|stream| stream.ending.is_none())
+    }
+
+    fn iter(&mut self) -> impl Iterator<Item = &mut Stream> {
+        self.0.iter_mut().map(|(_, stream)| &mut **stream)
+    }
+}
+
+impl Connection {
+    pub fn new(authority: Authority) -> Connection {
+        let mut control = Vec::new();
+        frame::write_preface(&mut control, SHARED_WINDOW);
+        Connection {
+            authority,
+            reader: FrameReader::default(),
+            encoder: HeaderEncoder::default(),
+            streams: Streams::default(),
+            next_id: FIRST_STREAM,
+            counts: Counts::default(),
+            sending: Vec::new(),
+            may_send: false,
+            control,
+            bandwidth_ping_at: None,
+            send_window: DEFAULT_WINDOW.into(),
+            stream_window: DEFAULT_WINDOW,
+            max_streams: None,
+            used_window: 0,
+            bytes_without_response: 0,
+            has_answered: false,
+            is_retired: false,
+            has_failed: false,
+            to_wake: Vec::new(),
+        }
+    }
+
+    /// Queues a request and returns its id. On a retired connection, the stream has already ended.
+    pub fn add(&mut self, stream: Box<Stream>) -> u32 {
+        let id = self.next_id;
+        self.next_id = id.saturating_add(2);
+        self.counts.waiting += 1;
+        self.counts.large += usize::from(stream.is_large);
+        self.streams.0.push((id, stream));
+        self.is_retired |= id > MAX_STREAM_ID;
+        if self.is_retired {
+            self.withdraw(id, "the connection was closing");
+        } else {
+            self.sending.push(id);
+            self.may_send = true;
+        }
+        id
+    }
+
+    /// Removes a stream, and cancels it at the server if it has not ended.
+    pub fn remove(&mut self, id: u32) -> Option<Box<Stream>> {
+        let (_, stream) = self.streams.0.remove(self.streams.position(id)?);
+        self.counts.returning -= usize::from(stream.is_returning);
+        if stream.ending.is_none() {
+            self.counts.stop_waiting(&stream);
+            self.sending.retain(|other| *other != id);
+            self.may_send = !self.sending.is_empty();
+            if stream.started_at_byte.is_some() {
+                frame::write_cancel(&mut self.control, id);
+            }
+        }
+        Some(stream)
+    }
+
+    /// Ends a call if none of its request was written, so that it can use another connection.
+    #[cold]
+    pub fn withdraw(&mut self, id: u32, why: &str) {
+        if self.streams.get(id).is_some_and(|stream| stream.started_at_byte.is_none()) {
+            self.end(id, Err(ConnectionError::NotTaken(format!("the request was not sent, because {why}"))));
+        }
+    }
+
+    /// Ends every call. Nothing is written afterwards.
+    #[cold]
+    pub fn fail(&mut self, error: &ConnectionError) {
+        self.has_failed = true;
+        self.end_after(0, error);
+    }
+
+    fn end_after(&mut self, last_kept: u32, error: &ConnectionError) {
+        self.is_retired = true;
+        let ids: Vec<u32> = self.streams.0.iter().map(|(id, _)| *id).filter(|id| *id > last_kept).collect();
+        ids.into_iter().for_each(|id| self.end(id, Err(error.clone())));
+    }
+
+    fn end(&mut self, id: u32, ending: Ending) {
+        let Some(stream) = self.streams.get_waiting(id) else { return };
+        self.counts.stop_waiting(stream);
+        // The fault may lie with this connection, so the next call gets a new one.
+        self.is_retired |= ending.is_err() && stream.started_at_byte.is_some();
+        self.has_answered |= ending.is_ok();
+        stream.ending = Some(ending);
+        if let Some(waker) = stream.waker.take() {
+            stream.is_returning = true;
+            self.counts.returning += 1;
+            self.to_wake.push(waker);
+        }
+    }
+
+    pub fn stream(&mut self, id: u32) -> Option<&mut Stream> {
+        self.streams.get(id)
+    }
+
+    /// Wakes the call with this id, or else the one that has slept longest.
+    pub fn wake(&mut self, id: Option<u32>) {
+        let waker = match id {
+            Some(id) => self.streams.get(id).and_then(|stream| stream.waker.take()),
+            None => self.streams.iter().find_map(|stream| stream.waker.take()),
+        };
+        self.to_wake.extend(waker);
+    }
+
+    /// Stops counting the calls that are late to take their endings.
+    pub fn forget_returning(&mut self) {
+        self.streams.iter().for_each(|stream| stream.is_returning = false);
+        self.counts.returning = 0;
+    }
+
+    pub fn counts(&self) -> Counts {
+        self.counts
+    }
+
+    /// The number of streams, ended or not.
+    pub fn stream_count(&self) -> usize {
+        self.streams.0.len()
+    }
+
+    /// Whether the server allows no further stream now.
+    pub fn is_full(&self) -> bool {
+        self.max_streams.is_some_and(|max| self.counts.waiting >= max)
+    }
+
+    /// Whether a call has had a response. Only such a connection can have gone stale.
+    pub fn has_answered(&self) -> bool {
+        self.has_answered
+    }
+
+    pub fn has_failed(&self) -> bool {
+        self.has_failed
+    }
+
+    pub fn is_retired(&self) -> bool {
+        self.is_retired
+    }
+
+    pub fn retire(&mut self) {
+        self.is_retired = true;
+    }
+}
+
+impl Counts {
+    fn stop_waiting(&mut self, stream: &Stream) {
+        self.waiting -= 1;
+        self.started -= usize::from(stream.started_at_byte.is_some());
+        self.large -= usize::from(stream.is_large);
+    }
+}

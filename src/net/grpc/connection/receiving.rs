@@ -1,0 +1,168 @@
+//! Applies the server's frames to the connection and its streams.
+
+use std::time::Instant;
+
+use super::Connection;
+use super::sending::BANDWIDTH_PING;
+use crate::net::grpc::error::ConnectionError;
+use crate::net::grpc::stream::{EXCLUSIVE_WINDOW, SHARED_WINDOW};
+use crate::net::http2::frame::{MAX_WINDOW, Reason, flag, kind};
+use crate::net::http2::reader::{Fields, Frame, Settings};
+use crate::net::http2::{Violation, frame};
+
+/// The limit for input before a response head, where only a few control frames are expected.
+const MAX_BYTES_WITHOUT_RESPONSE: usize = 1 << 20;
+
+/// A server that asks for more acknowledgements than this, and reads none, gets no further ones.
+const MAX_UNSENT_CONTROL: usize = 16 << 10;
+
+impl Connection {
+    /// Processes the complete frames at the start of `input`, and returns their length.
+    pub fn receive(&mut self, input: &[u8], now: Instant) -> usize {
+        let mut rest = input;
+        if let Err(violation) = self.receive_frames(&mut rest, now) {
+            self.fail(&violation.into());
+        }
+        input.len() - rest.len()
+    }
+
+    fn receive_frames(&mut self, input: &mut &[u8], now: Instant) -> Result<(), Violation> {
+        let mut unread = input.len();
+        while let Some(frame) = self.reader.next(input)? {
+            self.bytes_without_response += std::mem::replace(&mut unread, input.len()) - input.len();
+            match frame {
+                Frame::Headers { stream, fields, is_last } => self.on_headers(stream, fields, is_last)?,
+                Frame::Data { stream, bytes, padded_len, is_last } => self.on_data(stream, bytes, padded_len, is_last),
+                Frame::WindowUpdate { stream, increment } => self.on_window_update(stream, increment),
+                Frame::Ping(BANDWIDTH_PING) if self.sending.is_empty() || self.may_send => {
+                    self.bandwidth_ping_at = Some(now);
+                }
+                Frame::Ping(payload) => self.acknowledge(kind::PING, &payload),
+                Frame::Settings(settings) => self.on_settings(&settings),
+                Frame::Reset { stream, reason } => self.on_reset(stream, reason),
+                Frame::GoAway { last_stream, reason } => self.on_go_away(last_stream, reason),
+                Frame::Other => {}
+            }
+        }
+        if self.bytes_without_response > MAX_BYTES_WITHOUT_RESPONSE {
+            self.bytes_without_response = 0;
+            if !self.streams.iter().any(|stream| stream.has_head) {
+                return Err(Violation("1 MiB of frames and no answer among them"));
+            }
+        }
+        Ok(())
+    }
+
+    fn on_headers(&mut self, id: u32, fields: Fields, is_last: bool) -> Result<(), Violation> {
+        const UNREQUESTED: Violation = Violation("an answer to a request that was not sent");
+        let Some(stream) = self.streams.get_waiting(id) else {
+            self.bytes_without_response = 0;
+            // The call may have been cancelled while its response was in flight.
+            return if id < self.next_id && id % 2 == 1 { Ok(()) } else { Err(UNREQUESTED) };
+        };
+        stream.started_at_byte.ok_or(UNREQUESTED)?;
+        let ending = stream.on_headers(fields, is_last);
+        if stream.has_head || ending.is_some() {
+            self.bytes_without_response = 0;
+        }
+        if let Some(ending) = ending {
+            if !is_last || !stream.has_sent_end() {
+                frame::write_cancel(&mut self.control, id);
+            }
+            self.end(id, ending);
+        }
+        Ok(())
+    }
+
+    fn on_data(&mut self, id: u32, bytes: &[u8], padded_len: u32, is_last: bool) {
+        self.bytes_without_response = 0;
+        self.used_window += padded_len;
+        if self.used_window > MAX_WINDOW / 2 {
+            frame::write_window_update(&mut self.control, 0, std::mem::take(&mut self.used_window));
+        }
+        let window = self.response_window();
+        let Some(stream) = self.streams.get_waiting(id) else { return };
+        let was_large = stream.is_large;
+        let result = stream.on_data(bytes, padded_len, is_last);
+        self.counts.large += usize::from(stream.is_large && !was_large);
+        if let Err(error) = result {
+            if stream.started_at_byte.is_some() {
+                frame::write_cancel(&mut self.control, id);
+            }
+            return self.end(id, Err(error));
+        }
+        if let Some(increment) = stream.widen_window(window) {
+            frame::write_window_update(&mut self.control, id, increment);
+        }
+        if stream.request.is_streaming {
+            self.to_wake.extend(stream.waker.take());
+        }
+    }
+
+    /// Takes the next piece of a streaming response, which allows the server to send more.
+    pub fn take_piece(&mut self, id: u32) -> Option<Vec<u8>> {
+        let window = self.response_window();
+        let stream = self.streams.get(id)?;
+        let piece = stream.pieces.pop_front();
+        if let Some(increment) = stream.widen_window(window) {
+            frame::write_window_update(&mut self.control, id, increment);
+        }
+        piece
+    }
+
+    fn response_window(&self) -> u32 {
+        if self.counts.waiting <= self.counts.large.max(1) { EXCLUSIVE_WINDOW } else { SHARED_WINDOW }
+    }
+
+    fn on_window_update(&mut self, id: u32, increment: u32) {
+        let window = match id {
+            0 => Some(&mut self.send_window),
+            _ => self.streams.get(id).map(|stream| &mut stream.send_window),
+        };
+        if let Some(window) = window {
+            *window = (*window + i64::from(increment)).min(MAX_WINDOW.into());
+            self.may_send = !self.sending.is_empty();
+        }
+    }
+
+    #[cold]
+    fn on_settings(&mut self, settings: &Settings) {
+        self.max_streams = settings.max_streams.map(|max| max as usize).or(self.max_streams).or(Some(usize::MAX));
+        if let Some(size) = settings.header_table_size {
+            self.encoder.limit_table(size);
+        }
+        if let Some(window) = settings.stream_window {
+            let change = i64::from(window) - i64::from(std::mem::replace(&mut self.stream_window, window));
+            self.streams.iter().for_each(|stream| stream.send_window = stream.send_window.saturating_add(change));
+        }
+        self.may_send = !self.sending.is_empty();
+        self.acknowledge(kind::SETTINGS, &[]);
+    }
+
+    fn acknowledge(&mut self, kind: u8, payload: &[u8]) {
+        match self.control.len() < MAX_UNSENT_CONTROL {
+            true => frame::write(&mut self.control, kind, flag::ACK, 0, payload),
+            false => self.retire(),
+        }
+    }
+
+    #[cold]
+    fn on_reset(&mut self, id: u32, reason: Reason) {
+        let error = match reason {
+            Reason::REFUSED_STREAM => ConnectionError::NotTaken(format!("it did not take the request ({reason})")),
+            _ => ConnectionError::Reset(format!("it reset the stream with {reason}")),
+        };
+        self.end(id, Err(error));
+    }
+
+    /// The server will process no stream after `last_stream`, and no new one may start.
+    #[cold]
+    fn on_go_away(&mut self, last_stream: u32, reason: Reason) {
+        // A stream with a response was processed, whatever the server says now.
+        let answered = self.streams.0.iter().filter(|(_, stream)| stream.has_head).map(|(id, _)| *id);
+        let last_stream = answered.fold(last_stream, u32::max);
+        let error = ConnectionError::NotTaken(format!("it did not take the request (GOAWAY with {reason})"));
+        self.end_after(last_stream, &error);
+        self.sending.clone().into_iter().for_each(|id| self.withdraw(id, "the server was closing the connection"));
+    }
+}

@@ -1,0 +1,53 @@
+//! A gRPC request and its headers.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use http::HeaderValue;
+
+use crate::common::error::Effect;
+use crate::net::http2::header_encoder::HeaderEncoder;
+
+/// A gRPC request, independent of the endpoint.
+#[derive(Clone)]
+pub struct GrpcRequest {
+    /// `/etcdserverpb.KV/Txn`, for example.
+    pub method: &'static str,
+    /// Encoded, with its prefix.
+    pub message: Bytes,
+    pub effect: Effect,
+    /// The token from a login.
+    pub token: Option<HeaderValue>,
+    /// Whether the method takes a stream, so that more messages may follow.
+    pub is_streaming: bool,
+    /// Makes a member refuse or end the call when it has no leader.
+    pub needs_leader: bool,
+}
+
+/// The server, as the headers of a request name it.
+pub struct Authority {
+    pub host: Arc<str>,
+    pub is_encrypted: bool,
+}
+
+impl GrpcRequest {
+    /// A read with one message each way.
+    pub fn read(method: &'static str, message: Bytes, token: Option<HeaderValue>) -> GrpcRequest {
+        GrpcRequest { method, message, effect: Effect::Read, token, is_streaming: false, needs_leader: false }
+    }
+
+    pub fn encode_headers(&self, authority: &Authority, encoder: &mut HeaderEncoder) {
+        encoder.begin_post(authority.is_encrypted);
+        encoder.add(":authority", &authority.host);
+        encoder.add(":path", self.method);
+        encoder.add("te", "trailers");
+        encoder.add("content-type", "application/grpc");
+        encoder.add("user-agent", concat!("libetcd_client/", env!("CARGO_PKG_VERSION")));
+        if self.needs_leader {
+            encoder.add("hasleader", "true");
+        }
+        if let Some(token) = &self.token {
+            encoder.add_secret("token", token.as_bytes());
+        }
+    }
+}
