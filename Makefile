@@ -270,6 +270,11 @@ bench-v3: ## release: Measure etcd_kv_*, Go's clientv3 and gRPC C++ on etcd 3.7,
 	@scripts/install-missing gcc g++ pkg-config python3 go grpc++
 	benches/v3
 
+.PHONY: bench-scan
+bench-scan: build ## release: Compare a scan of a million keys with etcdctl, on a quiet machine (3 minutes)
+	@scripts/install-missing etcd etcdctl gcc
+	benches/scan $(TARGET)/release
+
 .PHONY: profile
 profile: ## release: Regenerate packaging/calls.profdata when the compiler changes or the counts rise (rustup component add llvm-tools)
 	@scripts/install-missing etcd gcc openssl python3

@@ -105,6 +105,7 @@ const SECTIONS: &[&str] = &[
     "kv_response",
     "kv_entry",
     "kv_async",
+    "kv_scan",
 ];
 
 /// The text before the declarations: the rules, the example, the version macros.

@@ -644,6 +644,12 @@ typedef struct etcd_kv_put_options etcd_kv_put_options;
 typedef struct etcd_kv_response etcd_kv_response;
 
 /**
+ * Reads a range of any size page by page, at one revision. Keeps its client alive, and holds nothing on the server.
+ * Use it from one thread at a time.
+ */
+typedef struct etcd_kv_scan etcd_kv_scan;
+
+/**
  * A transaction for etcd_kv_commit. Build it in the order in which it runs: comparisons, the operations to run if all
  * of them hold, etcd_kv_txn_else, the operations to run otherwise. Each part may be missing. All arguments are copied,
  * up to 256 MiB in total. One thread builds it; after that, many may commit it, any number of times.
@@ -4098,6 +4104,66 @@ ETCD_API
 etcd_status etcd_future_take_kv_response(struct etcd_future *future,
                                          struct etcd_kv_response **response,
                                          struct etcd_error **error);
+
+/**
+ * Creates a scan of the keys that etcd_kv_get would return for `key` and `options`, which are copied. Sends nothing.
+ * The caller frees the scan with etcd_kv_scan_free. May be called from any thread and inside callbacks.
+ *
+ * `page_len` is the most keys of a page; 0 lets the library choose. Any page may be shorter, and pages of large values
+ * are, so that each stays within etcd_config_set_max_response_bytes. _set_limit limits the whole scan. All pages show
+ * the revision of _set_revision, or else the store's revision at the first response. The library itself applies
+ * _set_mod_revisions and _set_create_revisions, so the keys that they exclude still cross the network.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client or scan is NULL, page_len is negative, the options have _set_sort or
+ * _set_count_only, or etcd_kv_get would refuse the arguments.
+ * ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_kv_scan_new(struct etcd_client *client,
+                             const char *key,
+                             size_t key_len,
+                             const struct etcd_kv_get_options *options,
+                             int64_t page_len,
+                             struct etcd_kv_scan **scan,
+                             struct etcd_error **error);
+
+/**
+ * Reads the next page, in the order of keys. No page is empty. After the last page, every call returns ETCD_OK and sets
+ * `*page` to NULL. If `page` is NULL, the page is skipped. The caller frees a page with etcd_kv_response_free; it may
+ * outlive the scan. A NULL context means the client's request timeout, for each call.
+ *
+ * etcd_kv_response_count of a page is the number of keys in the whole range. etcd_kv_response_more is false if the
+ * page is known to be the last. After an error, the next call asks for the same page again.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: scan is NULL.
+ * ETCD_ERR_API: etcd refused the request. After ETCD_API_COMPACTED the scan's revision is gone: start a new scan, with
+ * _set_after_key if the remaining keys may show a newer revision.
+ * ETCD_ERR_TOO_LARGE: a single key-value is larger than etcd_config_set_max_response_bytes allows.
+ * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
+ * ETCD_ERR_CLUSTER: no endpoint returned a usable response.
+ * ETCD_ERR_API_NOT_SERVED, ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED,
+ * ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+ */
+ETCD_API
+etcd_status etcd_kv_scan_next(struct etcd_kv_scan *scan,
+                              const struct etcd_context *context,
+                              struct etcd_kv_response **page,
+                              struct etcd_error **error);
+
+/**
+ * Starts etcd_kv_scan_next asynchronously; see etcd_kv_get_async. etcd_future_take_kv_response gives the page, or
+ * ETCD_OK and NULL after the last one. The caller frees the future with etcd_future_free.
+ *
+ * A page that nobody takes comes with the next call. Several calls on one scan run one after the other, and give the
+ * pages in the order in which their results are taken.
+ */
+ETCD_API struct etcd_future *etcd_kv_scan_next_async(struct etcd_kv_scan *scan, const struct etcd_context *context);
+
+/**
+ * Frees a scan, also before its end. A call that runs in a future continues, and its page can still be taken. NULL is
+ * ignored. May be called from any thread. In a forked child, an inherited scan is left untouched.
+ */
+ETCD_API void etcd_kv_scan_free(struct etcd_kv_scan *scan);
 
 #ifdef __cplusplus
 }  // extern "C"

@@ -197,8 +197,18 @@ unsafe fn start_dyn(
     context: *const etcd_context,
     body: Body<'_>,
 ) -> *mut etcd_future {
-    let mut start = || {
-        let handle = Arc::clone(guard::required("client", client.cast_const())?);
+    start_on(kind, guard::required("client", client.cast_const()), context, body)
+}
+
+/// Like `start`, for a client that has been looked up, such as that of a scan.
+pub(super) unsafe fn start_on(
+    kind: Kind,
+    client: Result<&Arc<ClientHandle>>,
+    context: *const etcd_context,
+    body: Body<'_>,
+) -> *mut etcd_future {
+    let start = || {
+        let handle = Arc::clone(client?);
         let context = guard::optional("context", context)?;
         let mut started = None;
         handle.call(|client| {

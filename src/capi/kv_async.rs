@@ -101,7 +101,10 @@ pub unsafe extern "C" fn etcd_future_take_kv_response(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let body = |value: Value, is_write| {
-        let give = || kv_response::put(response, *Box::<KvResponse>::try_from(value)?, is_write);
+        let give = || match value {
+            Value::Page(claim) => kv_response::put_page(response, claim),
+            value => kv_response::put(response, *Box::<KvResponse>::try_from(value)?, is_write),
+        };
         client::mark_write_after_panic(|| is_write, panics::catch(give))
     };
     out::put(response, ptr::null_mut());

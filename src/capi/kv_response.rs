@@ -14,6 +14,7 @@ use crate::common::memory::SmallAllocations;
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::{handle, out};
 use crate::types::kv::packed::Packed;
+use crate::types::kv::pages::PageClaim;
 use crate::types::kv::response::{KvResponse, Part, PartKind};
 
 const WHAT: &str = "an answer";
@@ -82,6 +83,17 @@ pub(super) unsafe fn put(output: *mut *mut etcd_kv_response, response: KvRespons
         out::put(output, handle::give(view.map_err(|error| error.with_outcome(outcome))?));
     }
     Ok(())
+}
+
+/// Like `put`, for a page of a scan. Leaves `output` as it is after the last page.
+pub(super) unsafe fn put_page(output: *mut *mut etcd_kv_response, claim: PageClaim) -> Result<()> {
+    claim.take(&|page| {
+        if !output.is_null() {
+            let view = PartView::new(page.buffer.clone(), &page.root, &mut SmallAllocations::default())?;
+            out::put(output, handle::give(view));
+        }
+        Ok(())
+    })
 }
 
 /// Returns the store's revision at the time of the response, also for a read of an older revision. After a write, it is

@@ -47,6 +47,7 @@ pub mod kv_constants;
 pub mod kv_entry;
 pub mod kv_get_options;
 pub mod kv_response;
+pub mod kv_scan;
 pub mod kv_txn;
 pub mod kv_write_options;
 pub mod members;

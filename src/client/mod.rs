@@ -23,6 +23,7 @@ mod members;
 mod monitoring;
 mod probe;
 mod protocol;
+pub mod scan;
 mod sync;
 pub mod watcher;
 

@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 
+use super::kv::pages::PageClaim;
 use super::kv::response::KvResponse;
 use super::member::Member;
 use super::response::Response;
@@ -19,6 +20,8 @@ pub enum Value {
     /// A v3 response that is not decoded yet.
     Message(Bytes),
     Kv(Box<KvResponse>),
+    /// A page of a scan, or its end.
+    Page(PageClaim),
     Members(Vec<Member>),
     /// C receives it as a list of one.
     Member(Member),
@@ -87,6 +90,7 @@ macro_rules! outputs {
 
 outputs! {
     Box<KvResponse> => Value::Kv, Kind::KvResponse;
+    PageClaim => Value::Page, Kind::KvResponse;
     bool => Value::Flag, Kind::Bool;
     String => Value::Text, Kind::String;
     Vec<String> => Value::Texts, Kind::Strings;

@@ -31,6 +31,7 @@ pub mod one_member;
 pub mod procedure;
 pub mod refusal;
 pub mod refusal_code;
+pub mod scan;
 pub mod txn;
 pub mod watch;
 

@@ -9,6 +9,7 @@
 pub mod operation;
 pub mod options;
 pub mod packed;
+pub mod pages;
 pub mod range;
 pub mod response;
 pub mod txn;

@@ -21,13 +21,17 @@ use crate::v3::{Api, method};
 
 /// Runs a key-value call at the client's endpoints.
 pub async fn run(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
-    // Read first, so that the threads of a client do not all write to one cache line.
-    if !api.state.has_native_calls.load(Ordering::Relaxed) {
-        api.state.has_native_calls.store(true, Ordering::Relaxed);
-    }
+    record_native_call(api);
     match request.leases.is_empty() {
         true => api.run(request).await?.try_into(),
         false => boxed_cold(|| leases::run_with_leases(api, request)).await,
+    }
+}
+
+pub fn record_native_call(api: &Api) {
+    // Read first, so that the threads of a client do not all write to one cache line.
+    if !api.state.has_native_calls.load(Ordering::Relaxed) {
+        api.state.has_native_calls.store(true, Ordering::Relaxed);
     }
 }
 

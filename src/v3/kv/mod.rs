@@ -16,5 +16,5 @@ pub mod reader;
 mod request;
 mod writer;
 
-pub use self::call::run;
+pub use self::call::{record_native_call, run};
 pub use self::request::KvRequest;

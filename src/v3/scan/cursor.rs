@@ -1,0 +1,152 @@
+//! The position of a scan: what to ask for next, and which part of a response is a page.
+
+use std::borrow::Cow;
+
+use super::page_size::PageSize;
+use super::window::Window;
+use crate::common::error::{Error, Result};
+use crate::common::key_value::Entry;
+use crate::common::memory;
+use crate::types::kv::operation::{Action, Operation};
+use crate::types::kv::options::{Query, Revisions, non_negative};
+use crate::types::kv::range::{KeyRange, UNBOUNDED};
+use crate::types::kv::response::{KvResponse, Part};
+
+/// Changes only with a response, so a request that failed is repeated.
+pub struct Cursor {
+    /// The keys that have not been read.
+    remainder: KeyRange<'static>,
+    /// The caller's options. The first response sets the revision if they do not.
+    query: Query,
+    /// The keys in the whole range, known from the first response.
+    count: Option<i64>,
+    /// The keys that have been read, including those that a filter removed.
+    read: u64,
+    /// The keys that a filter removed from the last response.
+    skipped: u64,
+    /// The keys that the scan may still return. 0 at its end.
+    wanted: u64,
+    size: PageSize,
+    window: Window,
+}
+
+impl Cursor {
+    pub fn new(get: &Operation<'_>, page_len: i64, max_response_bytes: usize) -> Result<Cursor> {
+        let refuse = |why| Err(Error::invalid_argument("options", why));
+        let query = match get.action {
+            Action::Get(Query { sort: Some(_), .. }) => {
+                return refuse(
+                    "a scan refuses _set_sort, because its pages come in the order of keys; use etcd_kv_get",
+                );
+            }
+            Action::Get(query) if !query.count_only => query,
+            _ => return refuse("a scan refuses _set_count_only; use etcd_kv_get"),
+        };
+        let copy = |key| memory::copy_bytes(key, "a key").map(Cow::Owned);
+        Ok(Cursor {
+            remainder: KeyRange { key: copy(&get.range.key)?, end: copy(&get.range.end)? },
+            query,
+            count: None,
+            read: 0,
+            skipped: 0,
+            wanted: if query.limit == 0 { u64::MAX } else { query.limit.unsigned_abs() },
+            size: PageSize::new(non_negative("page_len", page_len)?.unsigned_abs(), max_response_bytes),
+            window: Window::default(),
+        })
+    }
+
+    /// Whether a member has answered at the scan's revision, which therefore exists.
+    pub(super) fn has_started(&self) -> bool {
+        self.count.is_some()
+    }
+
+    /// The next request, or None at the end of the scan.
+    pub(super) fn request(&self) -> Option<(KeyRange<'_>, Query)> {
+        let end = self.window_end().map_or(Cow::Borrowed(&*self.remainder.end), Cow::Owned);
+        // With a filter, etcd would read every value of the range whatever the limit. So `accept` filters.
+        let (mod_revisions, create_revisions) = Default::default();
+        let limit = i64::try_from(self.limit()).unwrap_or(i64::MAX);
+        let query = Query { limit, mod_revisions, create_revisions, ..self.query };
+        (self.wanted > 0).then(|| (KeyRange { key: Cow::Borrowed(&self.remainder.key), end }, query))
+    }
+
+    /// Makes the next request smaller. Returns false if it asks for one key already.
+    pub(super) fn shrink(&mut self) -> bool {
+        self.size.shrink(self.limit())
+    }
+
+    /// Moves past the response to `request`. Returns its page, unless that would be empty.
+    pub(super) fn accept(&mut self, mut response: KvResponse) -> Result<Option<KvResponse>> {
+        let (is_first, limit, window_end) = (!self.has_started(), self.limit(), self.window_end());
+        self.learn_from(&response);
+        let KvResponse { buffer, root: page } = &mut response;
+        // The first request was kept small because the size of the values was unknown. Ask again for a full page.
+        if is_first && page.more && self.limit() > limit {
+            return Ok(None);
+        }
+
+        self.truncate(page);
+        match (page.entries.last().filter(|_| page.more), window_end) {
+            (Some(last), _) => self.remainder.start_after(last.key.of(buffer))?,
+            (None, Some(end)) => {
+                self.remainder.key = end.into();
+                self.window.widen();
+            }
+            (None, None) => self.wanted = 0,
+        }
+        let read = page.entries.len() as u64;
+        page.entries.retain(|entry| self.passes_filters(entry));
+        let kept = page.entries.len() as u64;
+        self.read += read;
+        self.skipped = read - kept;
+        self.wanted = self.wanted.saturating_sub(kept);
+
+        (page.revision, page.count, page.more) = (self.query.revision, self.count.unwrap_or(0), self.wanted > 0);
+        Ok((kept > 0).then_some(response))
+    }
+
+    fn learn_from(&mut self, KvResponse { buffer, root }: &KvResponse) {
+        self.count.get_or_insert(root.count);
+        if self.query.revision == 0 {
+            self.query.revision = root.revision;
+        }
+        if let Some((first, last)) = root.entries.first().zip(root.entries.last()) {
+            let (keys, len) = ([first.key.of(buffer), last.key.of(buffer)], root.entries.len() as u64);
+            self.size.record(len, buffer.len());
+            self.window.record(keys, len, root.count.unsigned_abs(), self.limit());
+        }
+    }
+
+    /// Cuts a response before the first key for which the page has no room.
+    fn truncate(&self, page: &mut Part) {
+        let room = usize::try_from(self.wanted.min(self.size.max_keys)).unwrap_or(usize::MAX);
+        let surplus = page.entries.iter().enumerate().filter(|(_, entry)| self.passes_filters(entry)).nth(room);
+        if let Some((position, _)) = surplus {
+            page.entries.truncate(position);
+            page.more = true;
+        }
+    }
+
+    fn passes_filters(&self, entry: &Entry) -> bool {
+        let contains = |Revisions { min, max }, revision| revision >= min && (max == 0 || revision <= max);
+        contains(self.query.mod_revisions, entry.mod_revision)
+            && contains(self.query.create_revisions, entry.create_revision)
+    }
+
+    fn limit(&self) -> u64 {
+        self.size.limit(self.wanted, self.skipped)
+    }
+
+    /// None if the next request covers the whole remainder.
+    fn window_end(&self) -> Option<Vec<u8>> {
+        let remaining = self.count?.unsigned_abs().saturating_sub(self.read);
+        self.window.end(&self.remainder.key, self.limit(), remaining).filter(|end| contains(&self.remainder, end))
+    }
+}
+
+pub(super) fn contains(range: &KeyRange<'_>, key: &[u8]) -> bool {
+    match &*range.end {
+        [] => key == &*range.key,
+        end => key >= &*range.key && (end == UNBOUNDED || key < end),
+    }
+}
