@@ -23,6 +23,7 @@ mod not_served;
 mod one_stream;
 mod protocol;
 mod reading;
+mod scans;
 mod setting;
 mod space;
 mod sync;

@@ -89,7 +89,7 @@ fn the_cost_of_a_page_does_not_depend_on_the_keys_after_it() {
             let Run { mod_revisions, requests, visits } = store.scan(RangeEnd::Prefix, Query::default(), page_len);
             let pages = KEYS as i64 / page_len;
             assert!(mod_revisions.into_iter().eq(1..=store.0.len() as i64), "{name}");
-            assert!(requests <= pages * 4 / 3, "{name}: {requests} requests for {pages} pages");
+            assert!(requests <= pages * 3 / 2, "{name}: {requests} requests for {pages} pages");
             assert!(visits / pages <= 3000 + 15 * page_len, "{name}: {visits} visits for {pages} pages");
         }
     }

@@ -24,7 +24,7 @@ use ::etcd_client::capi::{
     members, members_async, monitoring, sync,
 };
 
-fn is_asynchronous() -> bool {
+pub(crate) fn is_asynchronous() -> bool {
     static ASYNCHRONOUS: OnceLock<bool> = OnceLock::new();
     *ASYNCHRONOUS.get_or_init(|| std::env::var("ETCD_TEST_CALLS").is_ok_and(|calls| calls == "async"))
 }

@@ -22,7 +22,9 @@ pub use client::{Client, Config, Context};
 pub use cluster::discover;
 pub use error::Failure;
 pub use future::{Future, Queue, Told, take_response};
-pub use kv::{ETCD_PREFIX, ETCD_STRLEN, KeyValue, Kv, KvDelete, KvGet, KvPut, KvResponse, KvResult, Txn, kv_result};
+pub use kv::{
+    ETCD_PREFIX, ETCD_STRLEN, KeyValue, Kv, KvDelete, KvGet, KvPut, KvResponse, KvResult, Scan, Txn, kv_result,
+};
 pub use members::Member;
 pub use options::{Delete, Get, Set};
 pub use response::{Node, Response};

@@ -2,10 +2,12 @@
 
 mod options;
 mod response;
+mod scan;
 mod txn;
 
 pub use options::{KvDelete, KvGet, KvPut};
 pub use response::{KeyValue, KvResponse};
+pub use scan::Scan;
 pub use txn::Txn;
 
 use std::ffi::c_char;

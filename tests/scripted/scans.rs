@@ -1,0 +1,182 @@
+//! Scans with members that fail, lag or answer wrongly, and with futures that are freed or never taken.
+
+use std::ptr::{null, null_mut};
+
+use etcd_client::testing::messages::{KeyValue, RangeRequest, RangeResponse, ResponseHeader};
+use etcd_test_harness::capi::future_take::etcd_future_take;
+use etcd_test_harness::capi::kv_constants::ETCD_KV_KEY;
+use etcd_test_harness::capi::kv_scan::etcd_kv_scan_next;
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Context, Future, KvGet, Scan};
+use etcd_test_support::{Gate, GrpcCall, GrpcReply, ScriptedGrpc};
+use prost::Message;
+
+use crate::member::Protocol::V3;
+
+const KEYS: [&str; 5] = ["k1", "k2", "k3", "k4", "k5"];
+const REVISION: i64 = 7;
+
+fn request(call: &GrpcCall) -> RangeRequest {
+    RangeRequest::decode(call.message()).expect("a range request")
+}
+
+fn encoded(keys: &[&'static str], more: bool) -> Vec<u8> {
+    let header = Some(ResponseHeader { revision: REVISION, ..Default::default() });
+    let kvs = keys.iter().map(|key| KeyValue { key: (*key).into(), ..Default::default() }).collect();
+    RangeResponse { header, kvs, more, count: KEYS.len() as i64 }.encode_to_vec()
+}
+
+/// The first of `KEYS` that the request asks for.
+fn next_key(call: &GrpcCall) -> Vec<u8> {
+    let position = KEYS.partition_point(|key| *key.as_bytes() < *request(call).key);
+    encoded(&KEYS[position..=position], position + 1 < KEYS.len())
+}
+
+fn answer(call: &GrpcCall) -> GrpcReply {
+    GrpcReply::message(&next_key(call))
+}
+
+fn behind() -> GrpcReply {
+    GrpcReply::refusal(11, "etcdserver: mvcc: required revision is a future revision")
+}
+
+fn held_by(gate: &Gate) -> ScriptedGrpc {
+    let gate = gate.clone();
+    ScriptedGrpc::by(move |call| GrpcReply::head().wait(&gate).data(&next_key(call)).status(0, ""))
+}
+
+/// A serializable scan in pages of one key. Its client is freed at once.
+fn scan_of(servers: &[&ScriptedGrpc]) -> Scan {
+    let client = V3.client(&servers.iter().map(|server| server.endpoint()).collect::<Vec<_>>());
+    client.kv().scan("k", &KvGet { serializable: true, ..KvGet::prefix() }, 1).expect("a scan")
+}
+
+fn remaining_keys(scan: &Scan) -> Vec<String> {
+    scan.pages().iter().flat_map(|page| page.keys()).collect()
+}
+
+fn keys_of(future: &Future) -> Vec<String> {
+    future.finish_page().expect("no error").map_or(Vec::new(), |page| page.keys())
+}
+
+#[test]
+fn refused_arguments_are_named_and_nothing_is_sent() {
+    let server = ScriptedGrpc::by(answer);
+    let (client, prefix) = (V3.client(&[server.endpoint()]), KvGet::prefix());
+    for (options, page_len, name) in [
+        (KvGet { sort: Some((ETCD_KV_KEY, false)), ..prefix }, 0, "_set_sort"),
+        (KvGet { count_only: true, ..prefix }, 0, "_set_count_only"),
+        (KvGet { limit: -1, ..prefix }, 0, "_set_limit"),
+        (KvGet::default(), 0, "key"),
+        (prefix, -1, "page_len"),
+    ] {
+        let failure = client.kv().scan("", &options, page_len).expect_err(name);
+        assert!(failure.status == ETCD_ERR_INVALID_ARGUMENT && failure.message.contains(name), "{failure:?}");
+    }
+    let scan = client.kv().scan("", &prefix, 0).expect("a scan");
+    client.close(0).expect("closed");
+    assert_eq!(scan.next_with(None).expect_err("closed").status, ETCD_ERR_CLOSED);
+    assert_eq!(client.kv().scan("", &prefix, 0).expect_err("closed").status, ETCD_ERR_CLOSED);
+    assert_eq!(server.connections(), 0);
+}
+
+#[test]
+fn after_an_error_the_same_page_is_asked_for() {
+    let mut calls = 0;
+    let server = ScriptedGrpc::by(move |call| {
+        calls += 1;
+        if calls == 2 { GrpcReply::refusal(7, "etcdserver: permission denied") } else { answer(call) }
+    });
+    let scan = scan_of(&[&server]);
+    scan.page();
+    assert_eq!(scan.next_with(None).expect_err("refused").status, ETCD_ERR_API);
+    assert_eq!(remaining_keys(&scan), KEYS[1..]);
+    let calls = server.calls();
+    assert_eq!(request(&calls[1]), request(&calls[2]));
+}
+
+#[test]
+fn a_member_that_lags_is_passed_over() {
+    let stopped = GrpcReply::refusal(14, "etcdserver: server stopped");
+    let first = ScriptedGrpc::by(move |call| if request(call).revision == 0 { answer(call) } else { stopped.clone() });
+    let (lagging, current) = (ScriptedGrpc::always(behind()), ScriptedGrpc::by(answer));
+    assert_eq!(remaining_keys(&scan_of(&[&first, &lagging, &current])), KEYS);
+    assert!(!lagging.calls().is_empty());
+    assert!(current.calls().iter().map(request).all(|request| request.revision == REVISION && request.serializable));
+}
+
+#[test]
+fn the_only_member_is_made_to_catch_up() {
+    let server = ScriptedGrpc::by(|call| match request(call) {
+        RangeRequest { revision: REVISION, serializable: true, .. } => behind(),
+        _ => answer(call),
+    });
+    assert_eq!(remaining_keys(&scan_of(&[&server])), KEYS);
+}
+
+#[test]
+fn a_response_that_does_not_advance_the_scan_is_invalid() {
+    for keys in [&[][..], &["k1"], &["k3", "k2"], &["k2", "k2"], &["k2", "l"]] {
+        let replies = [&["k1"], keys, &["k2"]].map(|keys| GrpcReply::message(&encoded(keys, true)));
+        let server = ScriptedGrpc::sequence(replies.into());
+        let scan = scan_of(&[&server]);
+        scan.page();
+        assert_eq!(scan.next_with(None).expect_err("invalid").status, ETCD_ERR_INVALID_RESPONSE, "{keys:?}");
+        assert_eq!(scan.page().keys(), ["k2"]);
+    }
+}
+
+#[test]
+fn a_page_that_nobody_takes_comes_with_the_next_call() {
+    let gate = Gate::new();
+    let server = held_by(&gate);
+    let scan = scan_of(&[&server]);
+    drop(scan.next_async(None));
+    server.wait_for_calls(1);
+    let failure = scan.next_with(Some(&Context::with_timeout_ms(10))).expect_err("the first call still runs");
+    assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED);
+    gate.open();
+    assert_eq!(scan.page().keys(), ["k1"]);
+    let untaken = scan.next_async(None);
+    assert_eq!(untaken.wait(-1), ETCD_OK);
+    assert_eq!(remaining_keys(&scan), KEYS[1..]);
+    assert_eq!(server.calls().len(), KEYS.len());
+}
+
+#[test]
+fn a_cancelled_call_loses_no_page() {
+    let gate = Gate::new();
+    let server = held_by(&gate);
+    let scan = scan_of(&[&server]);
+    let future = scan.next_async(None);
+    server.wait_for_calls(1);
+    future.cancel();
+    assert_eq!(future.finish_page().expect_err("cancelled").status, ETCD_ERR_CANCELED);
+    gate.open();
+    assert_eq!(remaining_keys(&scan), KEYS);
+}
+
+#[test]
+fn futures_outlive_their_scan_and_give_each_page_once() {
+    let gate = Gate::new();
+    let server = held_by(&gate);
+    let scan = scan_of(&[&server]);
+    let futures: Vec<Future> = (0..KEYS.len() + 2).map(|_| scan.next_async(None)).collect();
+    drop(scan);
+    gate.open();
+    assert_eq!(futures.iter().rev().flat_map(keys_of).collect::<Vec<_>>(), KEYS);
+}
+
+#[test]
+fn a_call_without_an_output_skips_a_page() {
+    let server = ScriptedGrpc::by(answer);
+    let scan = scan_of(&[&server]);
+    let future = scan.next_async(None);
+    assert_eq!(future.wait(-1), ETCD_OK);
+    // SAFETY: future and scan are alive, and the outputs may be NULL.
+    unsafe {
+        assert_eq!(etcd_future_take(future.raw(), null_mut()), ETCD_OK);
+        assert_eq!(etcd_kv_scan_next(scan.raw(), null(), null_mut(), null_mut()), ETCD_OK);
+    }
+    assert_eq!(remaining_keys(&scan), KEYS[2..]);
+}
