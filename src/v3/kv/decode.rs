@@ -183,3 +183,7 @@ fn invalid_field() -> DecodeError {
 pub fn malformed(why: &str) -> DecodeError {
     DecodeError::Malformed(why.to_owned())
 }
+
+#[cfg(test)]
+#[path = "decode_tests.rs"]
+mod tests;

@@ -148,3 +148,7 @@ fn write_query(writer: &mut Writer, query: &Query) {
     writer.number(12, query.create_revisions.min);
     writer.number(13, query.create_revisions.max);
 }
+
+#[cfg(test)]
+#[path = "encode_tests.rs"]
+mod tests;

@@ -27,21 +27,21 @@ use crate::raw::{self, Owned};
 use crate::refusing_allocator::refusing;
 
 /// What the calls are made with, so that nothing of it is made while there is little memory.
-struct Given {
-    client: Owned<etcd_client>,
-    value: Vec<u8>,
+pub(crate) struct Given {
+    pub(crate) client: Owned<etcd_client>,
+    pub(crate) value: Vec<u8>,
     /// A comparison with a large value.
     compares: Owned<etcd_set_options>,
     recursive: Owned<etcd_get_options>,
 }
 
-type Error = *mut *mut etcd_error;
+pub(crate) type Error = *mut *mut etcd_error;
 
-struct Call {
-    name: &'static str,
+pub(crate) struct Call {
+    pub(crate) name: &'static str,
     /// What it gives where there is enough memory.
-    status: i32,
-    run: fn(&Given, Error) -> i32,
+    pub(crate) status: i32,
+    pub(crate) run: fn(&Given, Error) -> i32,
 }
 
 const KEY: &CStr = c"/value";
@@ -180,7 +180,7 @@ const OF_V2: &[Call] = &[Call {
     },
 }];
 
-fn given(endpoint: &str, protocol: i32) -> Given {
+pub(crate) fn given(endpoint: &str, protocol: i32) -> Given {
     let config = raw::config(&[endpoint]);
     let value = b"some text\n".repeat(VALUE / 10);
     let compares = Owned::new(etcd_set_options_new(), etcd_set_options_free);
@@ -196,7 +196,7 @@ fn given(endpoint: &str, protocol: i32) -> Given {
 }
 
 /// Every second one fails together with all that follow it.
-fn each_large_allocation_fails_once(given: &Given, call: &Call) {
+pub(crate) fn each_large_allocation_fails_once(given: &Given, call: &Call) {
     // Shown where the process ends without another word.
     eprintln!("{}", call.name);
     let mut refused = 0;

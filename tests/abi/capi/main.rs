@@ -11,6 +11,7 @@ mod futures;
 mod guest;
 mod idle_watchers;
 mod json;
+mod kv_allocations;
 mod large_allocations;
 mod large_answers;
 mod little_memory;

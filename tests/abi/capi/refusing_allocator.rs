@@ -1,6 +1,7 @@
 //! The allocator of this program: it refuses large allocations when a test says so, by their number.
 
 use std::alloc::{GlobalAlloc, Layout, System};
+use std::cell::Cell;
 use std::ops::Range;
 use std::ptr::null_mut;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
@@ -12,12 +13,19 @@ static COUNT: AtomicUsize = AtomicUsize::new(0);
 static FIRST_REFUSED: AtomicUsize = AtomicUsize::new(usize::MAX);
 static FIRST_GIVEN: AtomicUsize = AtomicUsize::new(usize::MAX);
 
+thread_local! {
+    static REFUSES_ALL: Cell<bool> = const { Cell::new(false) };
+}
+
 struct Refusing;
 
 #[global_allocator]
 static ALLOCATOR: Refusing = Refusing;
 
 fn is_refused(bytes: usize) -> bool {
+    if REFUSES_ALL.get() {
+        return true;
+    }
     bytes > LARGE && (FIRST_REFUSED.load(Relaxed)..FIRST_GIVEN.load(Relaxed)).contains(&COUNT.fetch_add(1, Relaxed))
 }
 
@@ -44,6 +52,14 @@ unsafe impl GlobalAlloc for Refusing {
         // SAFETY: the caller's promise.
         unsafe { System.dealloc(pointer, layout) }
     }
+}
+
+/// Runs `body` while every allocation of this thread fails, however small.
+pub(crate) fn refusing_all<T>(body: impl FnOnce() -> T) -> T {
+    REFUSES_ALL.set(true);
+    let result = body();
+    REFUSES_ALL.set(false);
+    result
 }
 
 /// Runs `body` while the large allocations with these numbers fail, whichever thread asks; gives also whether there was one. For

@@ -1,0 +1,7 @@
+//! The native key-value calls: what they send, and what they make of failures that a real etcd rarely shows.
+
+mod arguments;
+mod leases;
+mod outcomes;
+mod probes;
+mod server;

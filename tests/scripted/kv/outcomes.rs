@@ -1,0 +1,128 @@
+//! Which calls are sent again, and what their errors say about the write.
+
+use etcd_client::testing::messages::request_op::Request;
+use etcd_client::testing::messages::response_op::Response;
+use etcd_client::testing::messages::{ResponseOp, TxnRequest, TxnResponse};
+use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Client, Failure, Kv, KvPut, Txn};
+use etcd_test_support::GrpcReply;
+use prost::Message;
+
+use super::server::{REVISION, TAKEN, answering, count, header, replying, requests};
+use crate::member::Protocol::V3;
+
+/// The gRPC method, and a call that uses it.
+type Call = (&'static str, fn(Kv<'_>) -> Result<(), Failure>);
+
+const WRITES: &[Call] = &[
+    ("Put", |kv| kv.put("k", "v").map(drop)),
+    ("Put", |kv| kv.put_async("k", "v", &KvPut::default()).finish_kv().map(drop)),
+    ("DeleteRange", |kv| kv.delete("k").map(drop)),
+    ("Txn", |kv| kv.put_with("k", "v", &if_missing()).map(drop)),
+    ("Txn", |kv| kv.commit(&Txn::new().get("k").otherwise().txn(&Txn::new().delete("k"))).map(drop)),
+    ("Compact", |kv| kv.compact(3, false)),
+];
+
+const READS: &[Call] = &[
+    ("Range", |kv| kv.get("k").map(drop)),
+    ("Txn", |kv| kv.commit(&Txn::new().get("k").otherwise().txn(&Txn::new().get("k"))).map(drop)),
+];
+
+fn if_missing() -> KvPut {
+    KvPut { prev_revision: Some(0), ..KvPut::default() }
+}
+
+/// Failures that do not show whether the request was applied.
+fn inconclusive() -> [GrpcReply; 5] {
+    [
+        GrpcReply::silence().close(),
+        GrpcReply::head().reset(),
+        GrpcReply::refusal(14, "etcdserver: request timed out"),
+        // After these two, Go's client sends a write again.
+        GrpcReply::refusal(1, "context canceled"),
+        GrpcReply::refusal(4, "context deadline exceeded"),
+    ]
+}
+
+#[test]
+fn a_write_that_may_have_arrived_is_not_sent_again() {
+    let next = answering();
+    for reply in inconclusive() {
+        for (method, write) in WRITES {
+            let server = replying(method, reply.clone());
+            let client = V3.client(&[server.endpoint(), next.endpoint()]);
+            // A failure on a used connection is the one that tempts a client to resend.
+            client.kv().get("k").expect("a read");
+            let failure = write(client.kv()).expect_err(method);
+            assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED, "{method} and {reply:?}: {failure:?}");
+            assert_eq!((count(&server, method), count(&next, method)), (1, 0), "{method} and {reply:?}");
+        }
+    }
+}
+
+#[test]
+fn a_read_and_a_transaction_of_reads_go_to_the_next_endpoint() {
+    let next = answering();
+    for reply in inconclusive() {
+        for (method, read) in READS {
+            let server = replying(method, reply.clone());
+            read(V3.client(&[server.endpoint(), next.endpoint()]).kv()).expect(method);
+            assert!(count(&server, method) > 0);
+        }
+    }
+}
+
+#[test]
+fn a_write_that_a_member_did_not_take_goes_to_the_next_endpoint() {
+    for (method, write) in WRITES {
+        let (server, next) = (replying(method, GrpcReply::refusal(14, "etcdserver: no leader")), answering());
+        write(V3.client(&[server.endpoint(), next.endpoint()]).kv()).expect(method);
+        assert_eq!((count(&server, method), count(&next, method)), (1, 1), "{method}");
+        assert_eq!(write(Client::of(&server.endpoint()).kv()).expect_err(method).outcome, ETCD_NOT_APPLIED);
+    }
+}
+
+#[test]
+fn a_malformed_response_leaves_the_outcome_of_a_write_open() {
+    for message in [&b"<html>"[..], b"", b"\x0a\x05\x18"] {
+        for (calls, outcome) in [(READS, ETCD_NOT_APPLIED), (WRITES, ETCD_MAYBE_APPLIED)] {
+            for (method, call) in calls {
+                let server = replying(method, GrpcReply::message(message));
+                let failure = call(Client::of(&server.endpoint()).kv()).expect_err(method);
+                assert_eq!((failure.status, failure.outcome), (ETCD_ERR_INVALID_RESPONSE, outcome), "{failure:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn the_parts_of_a_response_must_match_the_branch_that_ran() {
+    let put = || ResponseOp { response: Some(Response::ResponsePut(Default::default())) };
+    for (succeeded, responses) in [(true, vec![]), (true, vec![put(), put()]), (false, vec![]), (false, vec![put()])] {
+        let response = TxnResponse { header: header(), succeeded, responses };
+        let server = replying("Txn", GrpcReply::message(&response.encode_to_vec()));
+        let failure = Client::of(&server.endpoint()).kv().put_with("k", "v", &if_missing()).expect_err("a mismatch");
+        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_INVALID_RESPONSE, ETCD_MAYBE_APPLIED), "{response:?}");
+    }
+}
+
+#[test]
+fn a_failed_compare_and_swap_brings_the_current_state_with_one_request() {
+    let server = answering();
+    let failure = Client::of(&server.endpoint()).kv().put_with(TAKEN, "v", &if_missing()).expect_err("it exists");
+    assert_eq!((failure.status, failure.outcome, failure.api_code), (ETCD_ERR_CONDITION, ETCD_NOT_APPLIED, 0));
+    assert_eq!(failure.api_index, REVISION.cast_unsigned());
+    assert_eq!(failure.kv.expect("the state").value, b"current");
+    assert_eq!((count(&server, "Txn"), count(&server, "Range")), (1, 0));
+}
+
+#[test]
+fn a_transaction_of_only_comparisons_asks_for_a_linearizable_read() {
+    let server = answering();
+    let response =
+        Client::of(&server.endpoint()).kv().commit(&Txn::new().if_value("k", ETCD_EQUAL, "v")).expect("a commit");
+    assert!(response.succeeded && response.parts.is_empty(), "{response:?}");
+    let added = requests::<TxnRequest>(&server, "Txn").remove(0).success.pop().and_then(|operation| operation.request);
+    assert!(matches!(added, Some(Request::RequestRange(read)) if read.key == "k" && !read.serializable));
+}
