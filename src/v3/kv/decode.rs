@@ -33,8 +33,7 @@ impl<'a> Decoder<'a> {
 
     /// Decodes a response with at most `nesting` levels of transactions below it. The revision is 0 without a header.
     pub fn decode(mut self, message: Bytes, kind: PartKind, nesting: usize) -> Result<KvResponse> {
-        let mut root = Part::empty(kind);
-        self.read_part(Reader::new(&message).ok_or(DecodeError::TooLarge)?, &mut root, nesting)?;
+        let mut root = self.read_root(Reader::new(&message).ok_or(DecodeError::TooLarge)?, kind, nesting)?;
         if root.entries.is_empty() && root.parts.is_empty() {
             return Ok(KvResponse { buffer: Bytes::new(), root });
         }
@@ -43,7 +42,28 @@ impl<'a> Decoder<'a> {
         Ok(KvResponse { buffer: buffer.freeze(), root })
     }
 
-    fn read_part(&mut self, mut reader: Reader<'_>, part: &mut Part, nesting: usize) -> Result<()> {
+    /// Keeps the unfinished transactions in a list, because recursion this deep could overflow a small stack.
+    fn read_root(&mut self, mut reader: Reader<'_>, kind: PartKind, nesting: usize) -> Result<Part> {
+        let (mut part, mut unfinished) = (Part::empty(kind), Vec::new());
+        loop {
+            if let Some(operation) = self.read_fields(&mut reader, &mut part)? {
+                let (kind, message) = read_operation(operation)?;
+                if kind == Txn && unfinished.len() >= nesting {
+                    return Err(malformed("it nests deeper than the request"));
+                }
+                unfinished.push((reader, part));
+                (reader, part) = (message, Part::empty(kind));
+            } else if let Some((rest, mut txn)) = unfinished.pop() {
+                self.push(&mut txn.parts, part)?;
+                (reader, part) = (rest, txn);
+            } else {
+                return Ok(part);
+            }
+        }
+    }
+
+    /// Reads to the end of the message, or to the next `ResponseOp` of a transaction, which it returns.
+    fn read_fields<'r>(&mut self, reader: &mut Reader<'r>, part: &mut Part) -> Result<Option<Reader<'r>>> {
         while !reader.is_empty() {
             let (number, field) = reader.field().ok_or_else(invalid_field)?;
             match (part.kind, number, field) {
@@ -52,44 +72,14 @@ impl<'a> Decoder<'a> {
                 (Get, 3, Number(more)) => part.more = more != 0,
                 (Get, 4, Number(count)) | (Delete, 2, Number(count)) => part.count = count,
                 (Txn, 2, Number(succeeded)) => part.succeeded = succeeded != 0,
-                (Txn, 3, Delimited(operation)) => {
-                    let (reader, added) = self.add_part(operation, part)?;
-                    let nesting = nesting.checked_sub(usize::from(added.kind == Txn));
-                    self.read_part(
-                        reader,
-                        added,
-                        nesting.ok_or_else(|| malformed("it nests deeper than the request"))?,
-                    )?;
-                }
+                (Txn, 3, Delimited(operation)) => return Ok(Some(operation)),
                 (_, 1, _) | (Get, 2..=4, _) | (Put, 2, _) | (Delete | Txn, 2..=3, _) => return Err(invalid_field()),
                 _ => {}
             }
         }
-        Ok(())
+        Ok(None)
     }
 
-    /// Adds an empty part for a `ResponseOp`, and returns it with its message. Not inlined, so that the frames of the
-    /// recursion stay small.
-    #[inline(never)]
-    fn add_part<'r, 'p>(&mut self, mut reader: Reader<'r>, txn: &'p mut Part) -> Result<(Reader<'r>, &'p mut Part)> {
-        let mut found = None;
-        while !reader.is_empty() {
-            let (kind, message) = match reader.field().ok_or_else(invalid_field)? {
-                (OP_RANGE, Delimited(message)) => (Get, message),
-                (OP_PUT, Delimited(message)) => (Put, message),
-                (OP_DELETE_RANGE, Delimited(message)) => (Delete, message),
-                (OP_TXN, Delimited(message)) => (Txn, message),
-                _ => continue,
-            };
-            if found.replace(message).is_some() {
-                return Err(malformed("an operation has two responses"));
-            }
-            self.push(&mut txn.parts, Part::empty(kind))?;
-        }
-        found.zip(txn.parts.last_mut()).ok_or_else(|| malformed("an operation has no response"))
-    }
-
-    #[inline(never)]
     fn add_entry(&mut self, mut reader: Reader<'_>, part: &mut Part) -> Result<()> {
         let mut entry = Entry::default();
         while !reader.is_empty() {
@@ -126,7 +116,24 @@ impl<'a> Decoder<'a> {
     }
 }
 
-#[inline(never)]
+/// Returns the one response that a `ResponseOp` holds.
+fn read_operation(mut reader: Reader<'_>) -> Result<(PartKind, Reader<'_>)> {
+    let mut found = None;
+    while !reader.is_empty() {
+        let response = match reader.field().ok_or_else(invalid_field)? {
+            (OP_RANGE, Delimited(message)) => (Get, message),
+            (OP_PUT, Delimited(message)) => (Put, message),
+            (OP_DELETE_RANGE, Delimited(message)) => (Delete, message),
+            (OP_TXN, Delimited(message)) => (Txn, message),
+            _ => continue,
+        };
+        if found.replace(response).is_some() {
+            return Err(malformed("an operation has two responses"));
+        }
+    }
+    found.ok_or_else(|| malformed("an operation has no response"))
+}
+
 fn read_revision(mut header: Reader<'_>, revision: &mut i64) -> Option<()> {
     while !header.is_empty() {
         if let (3, Number(number)) = header.field()? {

@@ -6,7 +6,6 @@ use etcd_test_harness::capi::config::ETCD_PROTOCOL_AUTO;
 use etcd_test_harness::capi::kv::*;
 use etcd_test_harness::capi::kv_get_options::*;
 use etcd_test_harness::capi::kv_response::*;
-use etcd_test_harness::capi::kv_txn::*;
 use etcd_test_harness::capi::kv_write_options::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Txn};
