@@ -5,7 +5,7 @@ import re
 from . import header, mdoc
 from .sections import by_section, section_of
 
-SUMMARY = "client of etcd's v2 API for C and C++"
+SUMMARY = "etcd client for C and C++"
 STATUSES = (
     "Calls of the type etcd_status return ETCD_OK, or what the description names. Where there is an `error` that is not NULL, it "
     "receives an object that says more, and that etcd_error_free frees; after a success it is NULL."

@@ -27,7 +27,8 @@ SECTIONS = [
     Section(
         "etcd_config_new", "Configuration", "endpoints, credentials, time limits and the log of a client",
         "etcd_config|etcd_config_(new|free|add_endpoint|set_(credentials|.*timeout_ms|selection_mode|max_.*|keys_prefix|v3_root|proxy|log"
-        "|protocol))|etcd_selection_mode|ETCD_SELECT_.*|etcd_log_.*|ETCD_LOG_.*|etcd_protocol|ETCD_PROTOCOL_.*|etcd_drop_fn",
+        "|protocol|namespace))|etcd_selection_mode|ETCD_SELECT_.*|etcd_log_.*|ETCD_LOG_.*|etcd_protocol|ETCD_PROTOCOL_.*"
+        "|etcd_drop_fn",
     ),
     Section(
         "etcd_config_add_ca_file", "TLS", "certificates and the authorities that are trusted",
@@ -52,7 +53,7 @@ SECTIONS = [
     ),
     Section(
         "etcd_client_health", "Health, versions and statistics", "what a server says of itself",
-        "etcd_client_(version|health|stats)|etcd_server_version.*",
+        "etcd_client_(version|health|stats)|etcd_server_version.*|etcd_alarm_type|ETCD_ALARM_.*",
     ),
     Section(
         "etcd_keys_get", "Reading keys", "read a key or list a directory", "etcd_keys_get|etcd_get_options.*",
@@ -76,6 +77,23 @@ SECTIONS = [
     Section(
         "etcd_watcher_new", "Watchers", "the changes of a key or a tree, one after another",
         "etcd_watcher|etcd_watcher_.*|etcd_watch_fn",
+    ),
+    Section("etcd_kv_get", "Key-value: reading", "read a key or a range of etcd v3", "etcd_kv_get|etcd_kv_get_options.*|ETCD_PREFIX"),
+    Section(
+        "etcd_kv_put", "Key-value: writing", "write a key of etcd v3, with or without a condition", "etcd_kv_put|etcd_kv_put_options.*",
+    ),
+    Section(
+        "etcd_kv_delete", "Key-value: deleting", "delete keys or old revisions of etcd v3",
+        "etcd_kv_(delete|compact)|etcd_kv_delete_options.*",
+    ),
+    Section(
+        "etcd_kv_commit", "Key-value: transactions", "compare, read and write several keys atomically",
+        "etcd_kv_commit|etcd_kv_txn.*|etcd_kv_field|ETCD_KV_.*|etcd_compare|ETCD_(EQUAL|NOT_EQUAL|GREATER|LESS)",
+    ),
+    Section("etcd_kv_scan_new", "Key-value: scans", "read a large range page by page", "etcd_kv_scan(?!.*_async).*"),
+    Section(
+        "etcd_kv_response_get", "Key-value: responses", "read the response to a key-value call",
+        "etcd_kv_response.*|etcd_kv|etcd_kv_(key|value|version|create_revision|mod_revision|lease)|etcd_event_type|ETCD_EVENT_.*",
     ),
     Section(
         "etcd_members_list", "Members", "list and change the members of a cluster",
