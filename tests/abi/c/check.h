@@ -130,6 +130,26 @@ static inline void remove_test_keys(etcd_client *client)
     etcd_delete_options_free(options);
 }
 
+/* The keys that etcd_kv_put wrote: they are in another store where the keys API speaks v2. */
+static inline void remove_test_kvs(etcd_client *client)
+{
+    etcd_kv_delete_options *options = etcd_kv_delete_options_new();
+    (void)etcd_kv_delete_options_set_prefix(options, 1);
+    (void)etcd_kv_delete(client, NULL, test_key(""), ETCD_STRLEN, options, NULL, NULL);
+    etcd_kv_delete_options_free(options);
+}
+
+/* Puts a value with the key-value API and gets it back. Any thread may call this. */
+static inline int kv_round_trip(etcd_client *client, const char *key, const char *value)
+{
+    etcd_kv_response *got = NULL;
+    int ok = etcd_kv_put(client, NULL, key, ETCD_STRLEN, value, ETCD_STRLEN, NULL, NULL, NULL) == ETCD_OK &&
+             etcd_kv_get(client, NULL, key, ETCD_STRLEN, NULL, &got, NULL) == ETCD_OK && etcd_kv_response_len(got) == 1 &&
+             strcmp(etcd_kv_value(etcd_kv_response_get(got, 0), NULL), value) == 0;
+    etcd_kv_response_free(got);
+    return ok;
+}
+
 static inline int64_t now_ms(void)
 {
     struct timespec now;

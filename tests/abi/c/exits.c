@@ -31,7 +31,8 @@ static void *blocked_get(void *argument)
 static void *busy_get(void *argument)
 {
     (void)argument;
-    while (etcd_keys_get(client, NULL, "/", NULL, NULL, NULL) == ETCD_OK) __atomic_add_fetch(&round_trips, 1, __ATOMIC_RELAXED);
+    while (etcd_keys_get(client, NULL, "/", NULL, NULL, NULL) == ETCD_OK && etcd_kv_get(client, NULL, "/", 1, NULL, NULL, NULL) == ETCD_OK)
+        __atomic_add_fetch(&round_trips, 1, __ATOMIC_RELAXED);
     return NULL;
 }
 
@@ -151,6 +152,7 @@ static etcd_status call_and_wait(void)
     etcd_context *soon = etcd_context_with_timeout_ms(NULL, 20);
     etcd_watcher *watcher = NULL;
     etcd_status status = etcd_keys_get(client, NULL, "/", NULL, NULL, NULL);
+    if (status == ETCD_OK) status = etcd_kv_get(client, NULL, "/", 1, NULL, NULL, NULL);
     if (status == ETCD_OK) status = etcd_watcher_new(client, "/never", NULL, &watcher, NULL);
     if (status == ETCD_OK) status = etcd_watcher_next(watcher, soon, NULL, NULL);
     etcd_watcher_free(watcher);

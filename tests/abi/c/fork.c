@@ -6,6 +6,7 @@
 
 static etcd_client *client;
 static etcd_watcher *watcher;
+static etcd_kv_scan *scan;
 static etcd_context *context;
 static etcd_response *response;
 static etcd_error *error;
@@ -18,7 +19,30 @@ static int child(void)
     etcd_error_free(error);
     MUST(strcmp(etcd_node_value(etcd_response_node(response), NULL), "parent") == 0);
     etcd_response_free(response);
+    FORKED(etcd_kv_scan_next(scan, NULL, NULL, NULL));
+    FORKED_ASYNC(etcd_kv_scan_next_async(scan, NULL));
+    etcd_kv_scan_free(scan);
     return inherited(client, watcher, context);
+}
+
+/* Leaves `scan` between its two pages. */
+static void start_scan(void)
+{
+    etcd_kv_get_options *prefix = etcd_kv_get_options_new();
+    (void)etcd_kv_get_options_set_prefix(prefix, 1);
+    CHECK(kv_round_trip(client, test_key("scan/a"), "a") && kv_round_trip(client, test_key("scan/b"), "b"), "puts in the parent");
+    CHECK_STATUS(ETCD_OK, etcd_kv_scan_new(client, test_key("scan/"), ETCD_STRLEN, prefix, 1, &scan, &error), &error, "scan in the parent");
+    CHECK_STATUS(ETCD_OK, etcd_kv_scan_next(scan, NULL, NULL, &error), &error, "its first page");
+    etcd_kv_get_options_free(prefix);
+}
+
+static void finish_scan(void)
+{
+    etcd_kv_response *page = NULL;
+    CHECK_STATUS(ETCD_OK, etcd_kv_scan_next(scan, NULL, &page, &error), &error, "the parent continues the scan that the child freed");
+    CHECK_TEXT("b", etcd_kv_value(etcd_kv_response_get(page, 0), NULL), "its second page");
+    etcd_kv_response_free(page);
+    etcd_kv_scan_free(scan);
 }
 
 /* The order in which a new client of eight endpoints tries them. */
@@ -76,6 +100,7 @@ int main(void)
     context = etcd_context_with_timeout_ms(NULL, 60000);
     CHECK_STATUS(ETCD_OK, etcd_watcher_new(client, test_key("child"), NULL, &watcher, &error), &error, "watcher in the parent");
     CHECK_STATUS(ETCD_OK, etcd_keys_set(client, context, test_key("a"), "parent", ETCD_STRLEN, NULL, &response, &error), &error, "set in the parent");
+    start_scan();
 
     pid = fork();
     if (pid == 0) {
@@ -94,7 +119,9 @@ int main(void)
     CHECK_STATUS(ETCD_OK, etcd_keys_get(client, context, test_key("child"), NULL, &response, &error), &error, "get in the parent");
     CHECK_TEXT("child", etcd_node_value(etcd_response_node(response), NULL), "what the child wrote");
     etcd_response_free(response);
+    finish_scan();
     remove_test_keys(client);
+    remove_test_kvs(client);
     etcd_context_free(context);
     etcd_watcher_free(watcher);
     etcd_client_free(client);

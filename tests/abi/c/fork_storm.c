@@ -31,6 +31,7 @@ static void *call(void *argument)
         etcd_strings *endpoints = NULL;
         *failed += etcd_keys_set(client, own, key, "v", 1, NULL, NULL, NULL) != ETCD_OK;
         *failed += etcd_keys_get(client, NULL, key, NULL, NULL, NULL) != ETCD_OK;
+        *failed += !kv_round_trip(client, key, "v");
         *failed += etcd_client_endpoints(client, &endpoints, NULL) != ETCD_OK;
         etcd_strings_free(endpoints);
         etcd_context_free(own);
@@ -124,8 +125,9 @@ static int storm(void)
     }
     CHECK(wrong == 0, "each child of %d forks among busy threads refuses what it inherited, makes a client, and ends", forks);
     CHECK(disturbed == 0, "no call of the parent failed (%d did)", disturbed);
-    CHECK(etcd_client_close(client, 10000, NULL) == ETCD_OK, "the parent closes its client");
     remove_test_keys(client);
+    remove_test_kvs(client);
+    CHECK(etcd_client_close(client, 10000, NULL) == ETCD_OK, "the parent closes its client");
     etcd_watcher_free(watcher);
     etcd_context_free(context);
     etcd_client_free(client);
@@ -138,6 +140,7 @@ static int use_everything(void)
     etcd_client *plain = test_client();
     etcd_client *tls = client_of("https://127.0.0.1:1", 1000);
     int ok = etcd_keys_set(plain, NULL, first_key, "v", 1, NULL, NULL, NULL) == ETCD_OK &&
+             etcd_kv_get(plain, NULL, first_key, ETCD_STRLEN, NULL, NULL, NULL) == ETCD_OK &&
              etcd_keys_get(tls, NULL, "/a", NULL, NULL, NULL) == ETCD_ERR_CLUSTER;
     etcd_client_free(plain);
     etcd_client_free(tls);

@@ -44,6 +44,7 @@ static uint64_t write_and_read(hammer *self)
     status = etcd_keys_get(shared, NULL, self->key, NULL, &response, NULL);
     expect(self, status == ETCD_OK && strcmp(etcd_node_value(etcd_response_node(response), NULL), value) == 0, "get", status);
     etcd_response_free(response);
+    expect(self, kv_round_trip(shared, self->key, value), "etcd_kv_put and etcd_kv_get", ETCD_OK);
     return index;
 }
 
@@ -90,7 +91,8 @@ static void watch_and_end(hammer *self, uint64_t index)
 static void cancel_a_call(hammer *self)
 {
     etcd_context *soon = etcd_context_with_timeout_ms(NULL, self->done % 2);
-    etcd_status status = etcd_keys_get(shared, soon, self->key, NULL, NULL, NULL);
+    etcd_status status = self->number < HAMMERS / 2 ? etcd_keys_get(shared, soon, self->key, NULL, NULL, NULL)
+                                                    : etcd_kv_get(shared, soon, self->key, ETCD_STRLEN, NULL, NULL, NULL);
     expect(self, status == ETCD_OK || status == ETCD_ERR_DEADLINE_EXCEEDED, "a call with a short deadline", status);
     etcd_context_free(soon);
 }
@@ -118,6 +120,8 @@ static void *make_and_free(void *argument)
         etcd_watcher *watcher = NULL;
         etcd_status status = etcd_keys_set(own, NULL, self->key, "v", 1, NULL, NULL, NULL);
         expect(self, status == ETCD_OK, "set of a client of one's own", status);
+        status = etcd_kv_get(own, NULL, self->key, ETCD_STRLEN, NULL, NULL, NULL);
+        expect(self, status == ETCD_OK, "etcd_kv_get of a client of one's own", status);
         status = etcd_watcher_new(own, self->key, NULL, &watcher, NULL);
         if (self->done % 2 == 0) status = etcd_client_start_auto_sync(own, 1, NULL);
         if (self->done % 3 == 0) status = etcd_client_close(own, 0, NULL);
@@ -158,6 +162,7 @@ int main(void)
     shared = test_client();
     run();
     remove_test_keys(shared);
+    remove_test_kvs(shared);
     CHECK(etcd_client_close(shared, 30000, NULL) == ETCD_OK, "close");
     etcd_client_free(shared);
     /* The clients that were freed, not closed, end by themselves. */

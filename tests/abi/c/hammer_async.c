@@ -45,6 +45,7 @@ static void count_call(void *user_data, etcd_future *future)
     seen *self = user_data;
     etcd_response *response = NULL;
     etcd_status status = etcd_future_take_response(future, &response, NULL);
+    if (status == ETCD_ERR_INVALID_ARGUMENT) status = etcd_future_take_kv_response(future, NULL, NULL);
     if (self->called++ != 0 || self->dropped != 0 || status == ETCD_ERR_NOT_READY) add(&wrong);
     if (etcd_keys_get(shared, NULL, "/", NULL, NULL, NULL) != ETCD_ERR_WOULD_DEADLOCK) add(&wrong);
     etcd_response_free(response);
@@ -67,11 +68,21 @@ static seen *new_seen(int is_watch)
     return self;
 }
 
-static void one_call(hammer *self, etcd_queue *place)
+static etcd_future *start_any_call(hammer *self, const etcd_context *context)
 {
     const char *key = "/c-test-hammer-async";
+    switch (rand_r(&self->seed) % 4) {
+    case 0: return etcd_keys_get_async(shared, context, key, NULL);
+    case 1: return etcd_keys_set_async(shared, context, key, "v", 1, NULL);
+    case 2: return etcd_kv_get_async(shared, context, key, ETCD_STRLEN, NULL);
+    default: return etcd_kv_put_async(shared, context, key, ETCD_STRLEN, "v", 1, NULL);
+    }
+}
+
+static void one_call(hammer *self, etcd_queue *place)
+{
     etcd_context *context = rand_r(&self->seed) % 4 == 0 ? etcd_context_new(NULL) : NULL;
-    etcd_future *future = rand_r(&self->seed) % 2 == 0 ? etcd_keys_get_async(shared, context, key, NULL) : etcd_keys_set_async(shared, context, key, "v", 1, NULL);
+    etcd_future *future = start_any_call(self, context);
     int order = rand_r(&self->seed) % KINDS;
     if (order == 0) etcd_future_cancel(future);
     if (order == 1) (void)etcd_future_wait(future, 5);

@@ -14,6 +14,7 @@ static inline int inherited_client(etcd_client *client)
     etcd_response *response = NULL;
     etcd_members *members = NULL;
     etcd_watcher *watcher = NULL;
+    etcd_kv_scan *scan = NULL;
     etcd_server_version *version = NULL;
     char *json = NULL;
     bool yes = false;
@@ -37,6 +38,7 @@ static inline int inherited_client(etcd_client *client)
     FORKED(etcd_keys_create_in_order(client, NULL, key, "v", 1, NULL, &response, NULL));
     FORKED(etcd_keys_delete(client, NULL, key, NULL, &response, NULL));
     FORKED(etcd_watcher_new(client, key, NULL, &watcher, NULL));
+    FORKED(etcd_kv_scan_new(client, key, ETCD_STRLEN, NULL, 0, &scan, NULL));
     FORKED(etcd_members_list(client, NULL, &members, NULL));
     FORKED(etcd_members_leader(client, NULL, &members, NULL));
     FORKED(etcd_members_add(client, NULL, "http://127.0.0.1:1", &members, NULL));
@@ -63,6 +65,24 @@ static inline int inherited_client(etcd_client *client)
     return 0;
 }
 
+/* Either the client or the context is inherited. */
+static inline int inherited_kv(etcd_client *client, const etcd_context *context)
+{
+    static const char key[] = "/never-asked";
+    etcd_kv_txn *txn = etcd_kv_txn_new();
+    FORKED(etcd_kv_get(client, context, key, ETCD_STRLEN, NULL, NULL, NULL));
+    FORKED(etcd_kv_put(client, context, key, ETCD_STRLEN, "v", 1, NULL, NULL, NULL));
+    FORKED(etcd_kv_delete(client, context, key, ETCD_STRLEN, NULL, NULL, NULL));
+    FORKED(etcd_kv_commit(client, context, txn, NULL, NULL));
+    FORKED(etcd_kv_compact(client, context, INT64_MAX, 0, NULL));
+    FORKED_ASYNC(etcd_kv_get_async(client, context, key, ETCD_STRLEN, NULL));
+    FORKED_ASYNC(etcd_kv_put_async(client, context, key, ETCD_STRLEN, "v", 1, NULL));
+    FORKED_ASYNC(etcd_kv_delete_async(client, context, key, ETCD_STRLEN, NULL));
+    FORKED_ASYNC(etcd_kv_commit_async(client, context, txn));
+    etcd_kv_txn_free(txn);
+    return 0;
+}
+
 static inline int inherited_watcher(etcd_watcher *watcher)
 {
     etcd_response *response = NULL;
@@ -71,6 +91,12 @@ static inline int inherited_watcher(etcd_watcher *watcher)
     FORKED(etcd_watcher_stop(watcher, 1000));
     MUST(response == NULL);
     return 0;
+}
+
+static inline void never_ended(void *user_data, const etcd_error *reason)
+{
+    (void)user_data, (void)reason;
+    _exit(99);
 }
 
 /* `fresh` is a client of this process: only the context is inherited. */
@@ -88,6 +114,8 @@ static inline int inherited_context(etcd_context *context, etcd_client *fresh)
     FORKED(etcd_context_status(child));
     FORKED(etcd_context_status(late));
     FORKED(etcd_context_status(context));
+    FORKED(etcd_context_wait(context, -1));
+    FORKED(etcd_context_on_end(context, NULL, never_ended, NULL, NULL));
     FORKED(etcd_keys_get(fresh, context, "/never-asked", NULL, NULL, &error));
     MUST(etcd_error_status(error) == ETCD_ERR_FORKED && etcd_error_outcome(error) == ETCD_NOT_APPLIED);
     etcd_error_free(error);
@@ -109,12 +137,14 @@ static inline int inherited(etcd_client *client, etcd_watcher *watcher, etcd_con
     int wrong;
     if ((wrong = inherited_client(client)) != 0) return wrong;
     if ((wrong = inherited_async(client, NULL)) != 0 || (wrong = inherited_async(fresh, context)) != 0) return wrong;
+    if ((wrong = inherited_kv(client, NULL)) != 0 || (wrong = inherited_kv(fresh, context)) != 0) return wrong;
     if ((wrong = inherited_watcher(watcher)) != 0) return wrong;
     if ((wrong = inherited_context(context, fresh)) != 0) return wrong;
     etcd_context_free(context);
     etcd_watcher_free(watcher);
     etcd_client_free(client);
     MUST(etcd_keys_set(fresh, NULL, test_key("child"), "child", ETCD_STRLEN, NULL, NULL, NULL) == ETCD_OK);
+    MUST(kv_round_trip(fresh, test_key("child-kv"), "child"));
     etcd_client_free(fresh);
     return 0;
 }

@@ -2,17 +2,6 @@
  * same, which brings ETCD_ERR_INVALID_ARGUMENT; everything else refuses, or answers harmlessly. */
 #include "refused.h"
 
-/* A call whose future brings the refusal. */
-#define REFUSED_LATER(parameter, call) check_refused_later((parameter), (call), __LINE__, #call)
-
-static void check_refused_later(const char *parameter, etcd_future *future, int line, const char *call)
-{
-    check_line(future != NULL, __FILE__, line, "%s: a future", call);
-    CHECK(etcd_future_wait(future, -1) == ETCD_OK, "it has ended");
-    check_refused(etcd_future_take(future, &error), parameter, line, call);
-    etcd_future_free(future);
-}
-
 static void nothing_ready(void *user_data, etcd_future *future)
 {
     (void)user_data;
@@ -24,6 +13,12 @@ static void nothing_watched(void *user_data, const etcd_response *response, cons
     (void)user_data;
     (void)response;
     (void)failure;
+}
+
+static void nothing_ended(void *user_data, const etcd_error *reason)
+{
+    (void)user_data;
+    (void)reason;
 }
 
 static int dropped;
@@ -195,9 +190,24 @@ static void test_queues_and_watches(etcd_client *client)
     etcd_watcher_free(watcher);
 }
 
+static void test_contexts(void)
+{
+    etcd_context *context = etcd_context_new(NULL);
+    etcd_queue *queue = etcd_queue_new();
+    INVALID(etcd_context_wait(NULL, 0));
+    dropped = 0;
+    INVALID(etcd_context_on_end(NULL, NULL, nothing_ended, NULL, count_drop));
+    INVALID(etcd_context_on_end(context, NULL, NULL, NULL, count_drop));
+    HARMLESS(dropped == 2);
+    HARMLESS(etcd_context_on_end(context, queue, nothing_ended, NULL, NULL) == ETCD_OK);
+    etcd_context_free(context);
+    etcd_queue_free(queue);
+}
+
 int main(void)
 {
     etcd_client *client = test_client();
+    test_contexts();
     test_keys(client);
     test_members_and_monitoring(client);
     test_auth(client);

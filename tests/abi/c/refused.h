@@ -20,6 +20,17 @@ static inline void check_refused(etcd_status status, const char *parameter, int 
     error = NULL;
 }
 
+/* A call whose future brings the refusal. */
+#define REFUSED_LATER(parameter, call) check_refused_later((parameter), (call), __LINE__, #call)
+
+static inline void check_refused_later(const char *parameter, etcd_future *future, int line, const char *call)
+{
+    check_line(future != NULL, __FILE__, line, "%s: a future", call);
+    CHECK(etcd_future_wait(future, -1) == ETCD_OK, "it has ended");
+    check_refused(etcd_future_take(future, &error), parameter, line, call);
+    etcd_future_free(future);
+}
+
 /* A call which is refused and has no error object. */
 #define INVALID(call) CHECK((call) == ETCD_ERR_INVALID_ARGUMENT, "%s: ETCD_ERR_INVALID_ARGUMENT", #call)
 

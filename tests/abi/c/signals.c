@@ -224,7 +224,7 @@ static void start_storm(int microseconds)
 }
 
 /* Set, see the event, get: on the thread that is interrupted all the time. */
-static int round_trip(etcd_client *client, etcd_watcher *watcher, const char *key, int round)
+static int round_trip(etcd_client *client, etcd_watcher *watcher, const char *key, const char *kv_key, int round)
 {
     etcd_response *event = NULL, *got = NULL;
     char value[32];
@@ -235,7 +235,7 @@ static int round_trip(etcd_client *client, etcd_watcher *watcher, const char *ke
            strcmp(etcd_node_value(etcd_response_node(got), NULL), value) == 0;
     etcd_response_free(event);
     etcd_response_free(got);
-    return good;
+    return good && kv_round_trip(client, kv_key, value);
 }
 
 static void count_callback(void *user_data, etcd_future *future)
@@ -273,13 +273,21 @@ static void test_interrupted_polls(void)
     etcd_client_free(client);
 }
 
+static void check_context_wait(void)
+{
+    etcd_context *context = etcd_context_new(NULL);
+    int64_t started = now_ms();
+    CHECK(etcd_context_wait(context, 30) == ETCD_ERR_NOT_READY && now_ms() - started >= 30, "signals do not shorten a wait for a context");
+    etcd_context_free(context);
+}
+
 static void test_interruptions(void)
 {
     etcd_client *client = test_client(), *refused = client_of("http://localhost:1", 5000);
     etcd_watcher_options *options = etcd_watcher_options_new();
     etcd_watcher *watcher = NULL;
     etcd_response *first = NULL;
-    const char *key = test_key("stormy");
+    const char *key = test_key("stormy"), *kv_key = test_key("stormy-kv");
     int64_t until;
     int round = 0, good = 0, refusals = 0, in_time = 0, waits = 0;
 
@@ -288,8 +296,9 @@ static void test_interruptions(void)
     etcd_response_free(first);
     etcd_watcher_options_free(options);
     start_storm(under_valgrind() ? 10000 : 100);
-    for (until = now_ms() + stress_ms(); now_ms() < until; round++) {
-        good += round_trip(client, watcher, key, round);
+    /* Under valgrind, the first round alone can use up the time. */
+    for (until = now_ms() + stress_ms(); now_ms() < until || interruptions <= 100; round++) {
+        good += round_trip(client, watcher, key, kv_key, round);
         if (round % 50 == 0) {
             etcd_context *soon = etcd_context_with_timeout_ms(NULL, 30);
             int64_t started = now_ms();
@@ -300,13 +309,13 @@ static void test_interruptions(void)
             waits++;
         }
     }
+    check_context_wait();
     CHECK_STATUS(ETCD_OK, etcd_client_sync(client, NULL, &error), &error, "sync in the storm");
     CHECK_STATUS(ETCD_OK, etcd_watcher_stop(watcher, 10000), NULL, "stop in the storm");
     CHECK_STATUS(ETCD_OK, etcd_client_close(client, 10000, &error), &error, "close in the storm");
     signal(SIGALRM, SIG_IGN);
     CHECK(good == round, "%d of %d rounds of set, watch and get are right among %d interruptions", good, round, (int)interruptions);
     CHECK(in_time == waits && refusals == waits, "%d of %d waits last their time, %d connections are refused", in_time, waits, refusals);
-    CHECK(interruptions > 100, "there were enough of them");
     etcd_watcher_free(watcher);
     etcd_client_free(refused);
     etcd_client_free(client);
@@ -321,6 +330,7 @@ int main(void)
     test_interrupted_polls();
     client = test_client();
     remove_test_keys(client);
+    remove_test_kvs(client);
     etcd_client_free(client);
     return checks_done();
 }
