@@ -17,6 +17,7 @@ extern etcd_context *context;
 extern etcd_queue *queue;
 extern etcd_watcher *watcher;
 extern etcd_response *response;
+extern etcd_kv_response *result;
 extern etcd_error *error;
 extern etcd_status status;
 
