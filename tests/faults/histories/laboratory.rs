@@ -12,6 +12,7 @@ use crate::schedule::{Fault, Kind, Victim};
 const LATER: Duration = Duration::from_millis(200);
 const LOSS_PERCENT: u8 = 20;
 const SLOW_SYNC: Duration = Duration::from_millis(100);
+const KILOBITS: u32 = 256;
 const HOUR: i64 = 3600;
 
 /// Held by one test at a time.
@@ -38,6 +39,7 @@ impl Faulty for Laboratory {
         match kind {
             Kind::RollingRestart => self.rolling_restart(),
             Kind::HandOver => drop(self.change_leader()),
+            Kind::Grow => self.dismiss(&self.add_member("fourth")),
             _ => return numbers(self, victim).into_iter().map(|number| inject_at(self, kind, number)).collect(),
         }
         Ok(Vec::new())
@@ -97,6 +99,8 @@ fn inject_at(laboratory: &Laboratory, kind: Kind, number: usize) -> Result<Broke
         Kind::ClockAhead => laboratory.jump_clock(number, HOUR),
         Kind::ClockBack => laboratory.jump_clock(number, -HOUR),
         Kind::Replace => Ok(laboratory.remove_member(number)),
-        Kind::RollingRestart | Kind::HandOver => panic!("{kind:?} happens to the cluster"),
+        Kind::Throttle => laboratory.limit_rate(number, KILOBITS),
+        Kind::CutLink => laboratory.cut_between(member, Node::Member((number + 1) % 3)),
+        Kind::RollingRestart | Kind::HandOver | Kind::Grow => panic!("{kind:?} happens to the cluster"),
     }
 }

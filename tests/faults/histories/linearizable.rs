@@ -122,7 +122,7 @@ fn without_second_copies(mut history: History) -> History {
 
 /// What makes the calls at the member that is asked end without an answer, though they are carried out: at once, or when it
 /// goes on.
-fn without_answers(cluster: &Laboratory, at_once: bool) -> Step {
+pub(crate) fn without_answers(cluster: &Laboratory, at_once: bool) -> Step {
     let kind = if at_once && cluster.without_namespaces().is_none() { Kind::LoseAnswers } else { Kind::Freeze };
     Step { fault: Fault { kind, victim: Victim::Pinned }, lasts: Lasts::RunningCalls }
 }

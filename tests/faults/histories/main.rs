@@ -8,6 +8,7 @@
 mod client_log;
 mod faults;
 mod forgotten_history;
+mod kv;
 mod laboratory;
 mod linearizable;
 mod queue;

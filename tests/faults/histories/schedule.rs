@@ -47,6 +47,12 @@ pub(crate) enum Kind {
     RollingRestart,
     /// Another member leads.
     HandOver,
+    /// Its link carries 256 kilobits a second.
+    Throttle,
+    /// Cut off from the next member alone.
+    CutLink,
+    /// A fourth member joins and leaves.
+    Grow,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -129,24 +135,32 @@ fn step(random: &mut Seeded, kind: Kind) -> Step {
         4 if kind.stops_a_majority() => Victim::Majority,
         number => Victim::Member(number as usize % 3),
     };
-    let lasts = match (kind, victim) {
-        (_, Victim::Majority) => Lasts::Undecided(4),
-        (Kind::FullDisk, _) => Lasts::Writes(UNTIL_A_SNAPSHOT),
-        _ if kind.slows() => Lasts::Writes(20),
-        _ => *random.choose(&[Lasts::Writes(20), Lasts::Writes(300), Lasts::RunningCalls]),
-    };
-    Step { fault: Fault { kind, victim }, lasts }
+    let lasts = || *random.choose(&[Lasts::Writes(20), Lasts::Writes(300), Lasts::RunningCalls]);
+    Step::new(Fault { kind, victim }, lasts)
+}
+
+impl Step {
+    /// `lasts` decides where the fault leaves a choice.
+    pub(crate) fn new(fault: Fault, lasts: impl FnOnce() -> Lasts) -> Step {
+        let lasts = match (fault.kind, fault.victim) {
+            (_, Victim::Majority) => Lasts::Undecided(4),
+            (Kind::FullDisk, _) => Lasts::Writes(UNTIL_A_SNAPSHOT),
+            _ if fault.kind.slows() => Lasts::Writes(20),
+            _ => lasts(),
+        };
+        Step { fault, lasts }
+    }
 }
 
 impl Kind {
     /// Whether nothing is decided while it happens to a majority.
-    fn stops_a_majority(self) -> bool {
+    pub(crate) fn stops_a_majority(self) -> bool {
         let stopping = [Kind::Kill, Kind::Freeze, Kind::CutOff, Kind::Isolate, Kind::Deafen, Kind::Mute, Kind::Unplug];
         stopping.contains(&self)
     }
 
     /// Whether many writes would take too long.
     pub(crate) fn slows(self) -> bool {
-        [Kind::LosePackets, Kind::Delay, Kind::SlowDisk, Kind::RollingRestart, Kind::HandOver].contains(&self)
+        [Kind::LosePackets, Kind::Delay, Kind::Throttle, Kind::SlowDisk, Kind::RollingRestart, Kind::HandOver].contains(&self)
     }
 }

@@ -1,7 +1,8 @@
 //! Judges of recorded histories: each says whether what many threads were told can have come from one etcd.
 //!
 //! [`linearizability`] judges the operations on single keys, [`in_order_queue`] the in-order creates in a directory,
-//! [`watch_events`] what watchers saw of a prefix. None knows the client that is tested: they see calls, answers and times.
+//! [`watch_events`] what watchers saw of a prefix, [`transactions`] the calls of the v3 key-value API.
+//! None knows the client that is tested: they see calls, answers and times.
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
 
 mod encoded;
@@ -14,6 +15,7 @@ mod search;
 mod seeded;
 #[cfg(test)]
 mod simulated;
+pub mod transactions;
 mod violation;
 pub mod watch_events;
 

@@ -6,7 +6,10 @@
 mod flat_keys;
 mod gateway;
 mod members;
+mod v3_store;
 mod without_v2;
+
+pub use v3_store::{Stored, V3Store};
 
 use std::time::Duration;
 

@@ -1,0 +1,99 @@
+//! Random requests on a few keys.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use etcd_test_checker::Seeded;
+use etcd_test_checker::transactions::{Compare, Entry, Reply, Request};
+
+const KEYS: u8 = 8;
+
+/// One thread's requests. Their conditions come from what it saw last, so that some hold and some fail.
+pub(super) struct Requests {
+    random: Seeded,
+    thread: usize,
+    puts: usize,
+    revision: i64,
+    seen: BTreeMap<u8, Entry>,
+}
+
+impl Requests {
+    pub(super) fn new(random: Seeded, thread: usize) -> Requests {
+        Requests { random, thread, puts: 0, revision: 0, seen: BTreeMap::new() }
+    }
+
+    pub(super) fn note(&mut self, revision: i64, reply: &Reply) {
+        self.revision = revision;
+        let entries = match reply {
+            Reply::Entries(entries) => entries.as_slice(),
+            Reply::Conflict(entry) => entry.as_slice(),
+            Reply::Txn { parts, .. } => return parts.iter().for_each(|part| self.note(revision, part)),
+        };
+        self.seen.extend(entries.iter().map(|entry| (entry.key, entry.clone())));
+    }
+
+    pub(super) fn choose(&mut self) -> Request {
+        let key = self.key(0..KEYS);
+        match self.random.below(16) {
+            0..3 => Request::Get { keys: 0..KEYS, revision: 0 },
+            3 => Request::Get { keys: key..key + 1, revision: 0 },
+            4 => Request::Get { keys: self.range(0..KEYS), revision: self.revision },
+            5..7 => self.put(key, None),
+            7..9 => self.put(key, Some(self.mod_revision(key))),
+            9 => self.put(key, Some(0)),
+            10 => Request::Delete { keys: self.range(0..KEYS), prev_revision: None },
+            11 => Request::Delete { keys: key..key + 1, prev_revision: Some(self.mod_revision(key)) },
+            _ => self.txn(0..KEYS),
+        }
+    }
+
+    fn txn(&mut self, writable: Range<u8>) -> Request {
+        // etcd refuses a branch that writes a key twice, so each operation has its own half.
+        let middle = (writable.start + writable.end) / 2;
+        let halves = [writable.start..middle, middle..writable.end];
+        Request::Txn {
+            compares: (0..self.random.below(3)).map(|_| self.compare()).collect(),
+            then: halves.clone().map(|half| self.operation(half)).into(),
+            otherwise: halves.map(|half| self.operation(half)).into(),
+        }
+    }
+
+    fn operation(&mut self, writable: Range<u8>) -> Request {
+        let key = self.key(writable.clone());
+        match self.random.below(8) {
+            0..3 => Request::Get { keys: self.range(0..KEYS), revision: 0 },
+            3 => Request::Delete { keys: self.range(writable), prev_revision: None },
+            4 if writable.len() > 1 => self.txn(writable),
+            _ => self.put(key, None),
+        }
+    }
+
+    fn compare(&mut self) -> Compare {
+        let key = self.key(0..KEYS);
+        match (self.random.below(4), self.seen.get(&key)) {
+            (0, Some(entry)) => Compare::ValueIs(key, entry.value.clone()),
+            (1, _) => Compare::ModRevisionIs(key, self.mod_revision(key)),
+            (2, _) => Compare::NotModifiedAfter(self.range(0..KEYS), self.revision),
+            _ => Compare::Exists(key),
+        }
+    }
+
+    /// No two puts have the same value.
+    fn put(&mut self, key: u8, prev_revision: Option<i64>) -> Request {
+        self.puts += 1;
+        Request::Put { key, value: format!("{}-{}", self.thread, self.puts), prev_revision }
+    }
+
+    fn mod_revision(&self, key: u8) -> i64 {
+        self.seen.get(&key).map_or(0, |entry| entry.mod_revision)
+    }
+
+    fn key(&mut self, among: Range<u8>) -> u8 {
+        among.start + self.random.below(among.len() as u64) as u8
+    }
+
+    fn range(&mut self, within: Range<u8>) -> Range<u8> {
+        let start = self.key(within.clone());
+        start..self.key(start..within.end) + 1
+    }
+}

@@ -1,0 +1,140 @@
+//! What one etcd does with a request. A key is one byte.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Entry {
+    pub key: u8,
+    pub value: String,
+    pub version: i64,
+    pub create_revision: i64,
+    pub mod_revision: i64,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Request {
+    /// Revision 0 is the newest.
+    Get { keys: Range<u8>, revision: i64 },
+    /// With `prev_revision` it is a compare-and-swap.
+    Put { key: u8, value: String, prev_revision: Option<i64> },
+    /// With `prev_revision` the range has one key.
+    Delete { keys: Range<u8>, prev_revision: Option<i64> },
+    /// All comparisons, also nested ones, see the store as it was before the transaction.
+    Txn { compares: Vec<Compare>, then: Vec<Request>, otherwise: Vec<Request> },
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Compare {
+    ModRevisionIs(u8, i64),
+    ValueIs(u8, String),
+    Exists(u8),
+    NotModifiedAfter(Range<u8>, i64),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Reply {
+    /// What a get found, or a write replaced.
+    Entries(Vec<Entry>),
+    /// A compare-and-swap found this state.
+    Conflict(Option<Entry>),
+    Txn {
+        succeeded: bool,
+        parts: Vec<Reply>,
+    },
+}
+
+type State = BTreeMap<u8, Entry>;
+
+/// The state after each revision that changed it.
+pub(super) struct Revisions(BTreeMap<i64, State>);
+
+impl Revisions {
+    pub(super) fn of(changes: &[Entry]) -> Revisions {
+        let mut state = State::new();
+        let mut states = BTreeMap::from([(i64::MIN, State::new())]);
+        for change in changes {
+            match change.version {
+                0 => state.remove(&change.key),
+                _ => state.insert(change.key, change.clone()),
+            };
+            states.insert(change.mod_revision, state.clone());
+        }
+        Revisions(states)
+    }
+
+    pub(super) fn at(&self, revision: i64) -> &State {
+        self.0.range(..=revision).next_back().expect("the empty state").1
+    }
+
+    /// One of the values that this revision put.
+    pub(super) fn value_put_at(&self, revision: i64) -> Option<&str> {
+        self.at(revision).values().find(|entry| entry.mod_revision == revision).map(|entry| entry.value.as_str())
+    }
+
+    /// The reply at this revision, if the request changes nothing there.
+    pub(super) fn reply_if_it_sees(&self, request: &Request, revision: i64) -> Option<Reply> {
+        let mut state = self.at(revision).clone();
+        let reply = self.apply(request, revision + 1, &mut state);
+        (state == *self.at(revision)).then_some(reply)
+    }
+
+    /// The reply, if the request turns the previous revision into this one.
+    pub(super) fn reply_if_it_makes(&self, request: &Request, revision: i64) -> Option<Reply> {
+        let mut state = self.at(revision - 1).clone();
+        let reply = self.apply(request, revision, &mut state);
+        (Some(&state) == self.0.get(&revision)).then_some(reply)
+    }
+
+    /// Runs a request whose writes get the revision `next`.
+    fn apply(&self, request: &Request, next: i64, state: &mut State) -> Reply {
+        let entries = |state: &State, keys: &Range<u8>| {
+            Reply::Entries(state.range(keys.clone()).map(|(_, entry)| entry.clone()).collect())
+        };
+        match request {
+            Request::Get { keys, revision: 0 } => entries(state, keys),
+            Request::Get { keys, revision } => entries(self.at(*revision), keys),
+            Request::Put { key, prev_revision: Some(expected), .. }
+            | Request::Delete { keys: Range { start: key, .. }, prev_revision: Some(expected) }
+                if !Compare::ModRevisionIs(*key, *expected).holds(state) =>
+            {
+                Reply::Conflict(state.get(key).cloned())
+            }
+            Request::Put { key, value, .. } => {
+                let (version, create_revision) =
+                    state.get(key).map_or((1, next), |old| (old.version + 1, old.create_revision));
+                let entry = Entry { key: *key, value: value.clone(), version, create_revision, mod_revision: next };
+                Reply::Entries(state.insert(*key, entry).into_iter().collect())
+            }
+            Request::Delete { keys, .. } => Reply::Entries(keys.clone().filter_map(|key| state.remove(&key)).collect()),
+            Request::Txn { compares, then, otherwise } => {
+                let succeeded = compares.iter().all(|compare| compare.holds(self.at(next - 1)));
+                let branch = if succeeded { then } else { otherwise };
+                Reply::Txn { succeeded, parts: branch.iter().map(|part| self.apply(part, next, state)).collect() }
+            }
+        }
+    }
+}
+
+impl Request {
+    pub(super) fn may_put(&self, wanted: &str) -> bool {
+        match self {
+            Request::Get { .. } | Request::Delete { .. } => false,
+            Request::Put { value, .. } => value == wanted,
+            Request::Txn { then, otherwise, .. } => then.iter().chain(otherwise).any(|part| part.may_put(wanted)),
+        }
+    }
+}
+
+impl Compare {
+    fn holds(&self, state: &State) -> bool {
+        match self {
+            Compare::ModRevisionIs(key, revision) => state.get(key).map_or(0, |entry| entry.mod_revision) == *revision,
+            Compare::ValueIs(key, value) => state.get(key).is_some_and(|entry| entry.value == *value),
+            Compare::Exists(key) => state.contains_key(key),
+            Compare::NotModifiedAfter(keys, revision) => {
+                state.range(keys.clone()).all(|(_, entry)| entry.mod_revision <= *revision)
+            }
+        }
+    }
+}
