@@ -94,9 +94,9 @@ test-rust: ## develop: Run the Rust tests, and the short forms of test-tls, test
 	RUST_TEST_THREADS=4 cargo test --workspace
 	@# Always --workspace: cargo would compile a single package again, with other features.
 	ETCD_TEST_TRANSPORT=tls cargo test --workspace --test real_etcd -- \
-		setting:: creating:: deleting:: comparing:: reading:: not_served:: auth:: faults:: --skip watch_faults::
+		setting:: creating:: deleting:: comparing:: reading:: not_served:: auth:: faults:: $(SHORT_KV) --skip watch_faults::
 	RUST_TEST_THREADS=4 ETCD_TEST_CALLS=async cargo test --workspace --test scripted --test catalogue -- $(NOT_ASYNC)
-	$(NEWEST_SERVER) cargo test --workspace --test real_etcd -- $(NEWEST) --skip members::a_leader
+	$(NEWEST_SERVER) cargo test --workspace --test real_etcd -- $(NEWEST) $(SHORT_KV) --skip members::a_leader
 
 .PHONY: test-c
 test-c: ## develop: Run the C tests under valgrind and the address sanitizer, the C examples and etcdc's tests
@@ -159,6 +159,8 @@ test-v3: ## develop: Run the tests with real etcds, the examples and etcdc on ea
 
 # The short form of test-v3 leaves out the tests that kill members.
 NEWEST := setting:: creating:: deleting:: comparing:: reading:: lifetimes:: names:: members:: auth:: watching::a_watch
+# The tests of etcd_kv_* without the catalogue, which starts many servers.
+SHORT_KV := kv:: --skip kv::clientv3::
 # Where 3.7 cannot be built, the installed etcd serves instead, with its v2 API switched off.
 NEWEST_SERVER = server=3.7; scripts/etcd-version $$server >/dev/null || { [ $$? -eq 3 ]; server=without-v2; }; ETCD_TEST_SERVER=$$server
 
@@ -248,10 +250,10 @@ differential: ## develop: Compare with the real Go client at length (needs Go)
 	@scripts/differential
 
 .PHONY: faults
-faults: ## develop: Break real clusters under load, check the histories, and write docs/faults.md (15 minutes, as root)
+faults: ## develop: Break real clusters under load, check the histories, and write docs/faults.md (20 minutes, as root)
 	@scripts/install-missing etcd gcc
 	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing ip nft strace || true
-	ETCD_FAULT_SECONDS=$${ETCD_FAULT_SECONDS:-60} cargo test --workspace --test histories
+	ETCD_FAULT_SECONDS=$${ETCD_FAULT_SECONDS:-60} cargo test --workspace --test histories -- --include-ignored
 	ETCD_FAULT_TABLE=1 cargo test --workspace --test recovery
 
 .PHONY: bench

@@ -1,4 +1,4 @@
-//! The table in README.md and the tests agree.
+//! The tables in README.md and clientv3.md agree with the tests.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -39,7 +39,8 @@ fn snake_case(go: &str) -> String {
 }
 
 fn rows() -> Vec<Row> {
-    let table = fs::read_to_string(here().join("README.md")).expect("the table");
+    let table =
+        ["README.md", "clientv3.md"].map(|name| fs::read_to_string(here().join(name)).expect("a table")).concat();
     let mut section = String::new();
     let mut rows = Vec::new();
     for line in table.lines() {
@@ -57,8 +58,13 @@ fn rows() -> Vec<Row> {
 
 /// The tests of each file, as file and function.
 fn tests() -> BTreeSet<(String, String)> {
+    let of_v3 = tests_in(&here().join("../real_etcd/kv/clientv3")).into_iter();
+    of_v3.map(|(file, name)| (format!("clientv3/{file}"), name)).chain(tests_in(&here())).collect()
+}
+
+fn tests_in(directory: &Path) -> BTreeSet<(String, String)> {
     let mut tests = BTreeSet::new();
-    for entry in fs::read_dir(here()).expect("the directory") {
+    for entry in fs::read_dir(directory).expect("the directory") {
         let path = entry.expect("an entry").path();
         if path.extension().is_none_or(|extension| extension != "rs") {
             continue;

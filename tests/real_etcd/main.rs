@@ -11,6 +11,7 @@ mod deleting;
 mod faults;
 mod grpc_proxy;
 mod in_between;
+mod kv;
 mod late_commit;
 mod lifetimes;
 mod load;

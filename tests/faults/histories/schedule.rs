@@ -161,6 +161,7 @@ impl Kind {
 
     /// Whether many writes would take too long.
     pub(crate) fn slows(self) -> bool {
-        [Kind::LosePackets, Kind::Delay, Kind::Throttle, Kind::SlowDisk, Kind::RollingRestart, Kind::HandOver].contains(&self)
+        [Kind::LosePackets, Kind::Delay, Kind::Throttle, Kind::SlowDisk, Kind::RollingRestart, Kind::HandOver]
+            .contains(&self)
     }
 }

@@ -1,0 +1,69 @@
+//! Users and their permissions.
+
+use etcd_test_harness::capi::auth_roles::{ETCD_READ, ETCD_READ_WRITE};
+use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::refusal_codes::*;
+use etcd_test_harness::{Client, KvGet, KvPut, Txn};
+use etcd_test_support::{EtcdServer, wait_until};
+
+use crate::kv::store::{assert_names, config, if_revision, refused, v3_only};
+
+const PASSWORD: &str = "bobs-secret";
+
+/// A server and its root. The user bob may write below `/own/` and read below `/public/`.
+fn start() -> (EtcdServer, Client) {
+    let server = v3_only().plain().auth("root", "toor").start();
+    let root = config(&server).credentials("root", "toor").build();
+    root.auth().user_add("bob", PASSWORD).expect("a user");
+    root.auth().role_add("app").expect("a role");
+    root.auth().role_grant("app", &["/own/*"], ETCD_READ_WRITE).expect("a permission");
+    root.auth().role_grant("app", &["/public/*"], ETCD_READ).expect("a permission");
+    root.auth().user_grant("bob", &["app"]).expect("a grant");
+    (server, root)
+}
+
+#[test]
+fn a_user_reaches_only_the_permitted_keys() {
+    let (server, _) = start();
+    let bob = config(&server).credentials("bob", PASSWORD).build();
+    let kv = bob.kv();
+    kv.commit(&Txn::new().get("/public/a").put("/own/a", "1")).expect("permitted");
+    for result in [
+        kv.get("/other"),
+        kv.get_with("/own/", &KvGet::from_key()),
+        kv.put("/public/a", "1"),
+        kv.put_with("/public/a", "1", &KvPut { ttl_ms: Some(100_000), ..if_revision(0) }),
+        kv.delete("/public/a"),
+        kv.commit(&Txn::new().delete("/own/a").otherwise().put("/public/a", "1")),
+        kv.commit(&Txn::new().if_value("/other", ETCD_EQUAL, "").otherwise().delete("/own/a")),
+    ] {
+        assert!(!refused(result, ETCD_API_PERMISSION_DENIED).detail.contains(PASSWORD));
+    }
+    wait_until("the unused lease is revoked", || server.oracle().v3().leases().is_empty());
+    let confined = config(&server).credentials("bob", PASSWORD).namespace("/own/").build();
+    assert_eq!(confined.kv().get_with("", &KvGet::from_key()).expect("permitted").keys(), ["a"]);
+}
+
+#[test]
+fn missing_and_wrong_credentials_have_their_numbers() {
+    let (server, _) = start();
+    let anonymous = refused(config(&server).build().kv().put("/own/a", "1"), ETCD_API_USER_EMPTY);
+    assert_names(&anonymous, &["etcd_config_set_credentials"]);
+    let wrong = config(&server).credentials("root", PASSWORD).build();
+    let failure = refused(wrong.kv().put("/own/a", "1"), ETCD_API_AUTH_FAILED);
+    assert!(!format!("{failure:?}").contains(PASSWORD));
+}
+
+#[test]
+fn a_write_with_an_invalid_token_is_applied_once_after_a_new_login() {
+    let (server, root) = start();
+    let bob = config(&server).credentials("bob", PASSWORD).build();
+    bob.kv().put("/own/a", "1").expect("a put");
+    // etcd drops the user's tokens, even for the same password.
+    root.auth().user_change_password("bob", PASSWORD).expect("a change");
+    let logins = server.count_of_calls("Authenticate");
+    bob.kv().put("/own/a", "2").expect("a put");
+    assert_eq!(bob.get("/own/a").expect("the keys API has the same login").value(), "2");
+    assert_eq!(server.count_of_calls("Authenticate"), logins + 1);
+    assert_eq!(server.oracle().v3().all()[0].version, 2);
+}

@@ -1,0 +1,9 @@
+//! What the tests of Go's v3 client check, under their names. `tests/catalogue/clientv3.md` is the table.
+
+mod kv;
+mod learner;
+mod namespace;
+mod ordering;
+mod outages;
+mod txn;
+mod user;

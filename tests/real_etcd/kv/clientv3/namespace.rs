@@ -1,0 +1,26 @@
+//! The prefix of a namespace.
+
+use etcd_test_harness::KvGet;
+
+use crate::kv::store::Store;
+
+#[test]
+fn namespace_put_get() {
+    let store = Store::empty();
+    let client = store.in_namespace("n/");
+    client.kv().put("a", "1").expect("a put");
+    assert_eq!(client.kv().get("a").expect("a get").keys(), ["a"]);
+    assert_eq!(store.content(), "n/a=1");
+}
+
+#[test]
+fn prefix_interval() {
+    let store = Store::with(&[&b"n/a"[..], b"n/b", b"n/c", b"n0", b"\xff\xffa", b"\xff\xff\xff"]);
+    let keys = |namespace: &[u8], end: &[u8]| {
+        store.in_namespace(namespace).kv().get_with("a", &KvGet::until(end)).expect("a get").keys()
+    };
+    assert_eq!(keys(b"n/", b""), ["a"]);
+    assert_eq!(keys(b"n/", b"c"), ["a", "b"]);
+    assert_eq!(keys(b"n/", b"\0"), ["a", "b", "c"]);
+    assert_eq!(keys(b"\xff\xff", b"\0"), ["a", r"\xff"]);
+}

@@ -1,0 +1,120 @@
+//! Stopped servers, lost leaders and cut connections.
+//!
+//! Differs from Go: a call fails when every endpoint has failed, and does not wait for one to come back.
+
+use std::thread;
+
+use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Client, Context, Kv, KvGet, KvResult, Txn};
+use etcd_test_support::transport::skips_over_tls;
+use etcd_test_support::{EtcdCluster, EtcdServer, RecordingProxy, wait_until};
+
+use crate::kv::store::{Store, config, if_revision, not_applied, puts, v3_only, with_ttl_ms};
+
+/// A server that was killed after the client had put `a`.
+fn stopped() -> (EtcdServer, Client) {
+    let server = v3_only().start();
+    let client = config(&server).build();
+    client.kv().put("a", "old").expect("a put");
+    server.kill();
+    // Once the client has seen the end of its connection, it knows that a write was not sent.
+    not_applied(client.kv().get("a"), ETCD_ERR_CLUSTER);
+    (server, client)
+}
+
+/// Cuts the connection after the server has run a request with the key `cut`. The client has a second way to that server.
+fn with_lost_answer(store: &Store, method: &str, call: impl FnOnce(Kv<'_>) -> KvResult + Send) -> KvResult {
+    let proxy = RecordingProxy::to(store.server.port());
+    let client = Client::starting_at_first(|| config(&store.server).endpoints(&[proxy.endpoint()]), &proxy.endpoint());
+    let before = store.server.count_of_calls(method);
+    proxy.lose_answers_to("cut");
+    thread::scope(|scope| {
+        let calling = scope.spawn(|| call(client.kv()));
+        wait_until("the server has the request", || store.server.count_of_calls(method) > before);
+        proxy.cut();
+        calling.join().expect("no panic")
+    })
+}
+
+fn skips() -> bool {
+    skips_over_tls("the proxy reads the request")
+}
+
+// Differs from Go: there is no such option. As by default in Go, the put waits for an election until its deadline.
+#[test]
+fn kv_put_with_require_leader() {
+    let cluster = EtcdCluster::start_with(2, v3_only().plain().without_auth());
+    cluster[1].kill();
+    let has_no_leader = || cluster[0].oracle().get("/metrics").text().contains("etcd_server_has_leader 0");
+    wait_until("the member has no leader", has_no_leader);
+    let client = config(&cluster[0]).build();
+    client.kv().get_with("a", &KvGet { serializable: true, ..KvGet::default() }).expect("it needs no leader");
+    let failure = client.kv_with(Some(&Context::with_timeout_ms(500))).put("a", "1").expect_err("no leader");
+    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_MAYBE_APPLIED), "{failure:?}");
+}
+
+#[test]
+fn kv_get_retry() {
+    if skips() {
+        return;
+    }
+    assert_eq!(with_lost_answer(&Store::with(&["cut"]), "Range", |kv| kv.get("cut")).expect("a get").value(), "old");
+}
+
+#[test]
+fn kv_put_fail_get_retry() {
+    let (server, client) = stopped();
+    not_applied(client.kv().put("a", "new"), ETCD_ERR_CLUSTER);
+    server.restart();
+    assert_eq!(client.kv().get("a").expect("a get").value(), "old");
+}
+
+#[test]
+fn kv_get_stopped_server_and_close() {
+    let (_server, client) = stopped();
+    client.close(30_000).expect("a close");
+}
+
+#[test]
+fn kv_put_stopped_server_and_close() {
+    let (_server, client) = stopped();
+    not_applied(client.kv().put_with("a", "new", &with_ttl_ms(100_000)), ETCD_ERR_CLUSTER);
+    client.close(30_000).expect("a close");
+}
+
+#[test]
+fn kv_put_at_most_once() {
+    if skips() {
+        return;
+    }
+    let store = Store::empty();
+    let assert_sent_once = |method, write: fn(Kv<'_>) -> KvResult| {
+        let before = store.server.count_of_calls(method);
+        let failure = with_lost_answer(&store, method, write).expect_err("no answer");
+        assert_eq!((failure.outcome, store.server.count_of_calls(method)), (ETCD_MAYBE_APPLIED, before + 1));
+    };
+    assert_sent_once("Put", |kv| kv.put("cut", "1"));
+    assert_sent_once("Txn", |kv| kv.put_with("cut", "2", &if_revision(0)));
+    assert_sent_once("Txn", |kv| kv.commit(&Txn::new().get("cut").otherwise().txn(&puts(1))));
+    assert_sent_once("DeleteRange", |kv| kv.delete("cut"));
+}
+
+#[test]
+fn txn_write_fail() {
+    let (server, client) = stopped();
+    not_applied(client.kv().commit(&Txn::new().put("a", "new")), ETCD_ERR_CLUSTER);
+    server.restart();
+    assert_eq!(client.kv().get("a").expect("a get").value(), "old");
+}
+
+#[test]
+fn txn_read_retry() {
+    if skips() {
+        return;
+    }
+    let (store, get) = (Store::with(&["cut"]), Txn::new().get("cut"));
+    for txn in [Txn::new().txn(&get), Txn::new().if_value("cut", ETCD_EQUAL, "old"), get] {
+        assert!(with_lost_answer(&store, "Txn", |kv| kv.commit(&txn)).expect("a commit").succeeded);
+    }
+}
