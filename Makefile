@@ -97,6 +97,7 @@ test-rust: ## develop: Run the Rust tests, and the short forms of test-tls, test
 		setting:: creating:: deleting:: comparing:: reading:: not_served:: auth:: faults:: $(SHORT_KV) --skip watch_faults::
 	RUST_TEST_THREADS=4 ETCD_TEST_CALLS=async cargo test --workspace --test scripted --test catalogue -- $(NOT_ASYNC)
 	$(NEWEST_SERVER) cargo test --workspace --test real_etcd -- $(NEWEST) $(SHORT_KV) --skip members::a_leader
+	$(NEWEST_SERVER) cargo test --workspace --test against_go kv::random_
 
 .PHONY: test-c
 test-c: ## develop: Run the C tests under valgrind and the address sanitizer, the C examples and etcdc's tests
@@ -245,7 +246,7 @@ scenarios: staged ## develop: Run the same scenarios in every language, and comp
 	@scripts/with-etcd scripts/check-scenarios $(STAGE)
 
 .PHONY: differential
-differential: ## develop: Compare with the real Go client at length (needs Go)
+differential: ## develop: Compare with Go's v2 client and clientv3 at length (needs Go)
 	@scripts/install-missing etcd
 	@scripts/differential
 

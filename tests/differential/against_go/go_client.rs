@@ -8,6 +8,7 @@ use std::sync::OnceLock;
 use etcd_test_support::child_process::spawn_for_life;
 use etcd_test_support::go_program::build;
 use serde::Serialize;
+use serde::de::DeserializeOwned;
 
 use crate::answer::Answer;
 use crate::operation::Operation;
@@ -41,9 +42,17 @@ impl GoClient {
     /// Starts it; None where there is no Go, or no network to fetch the client with, which is said on the terminal.
     pub(crate) fn start() -> Option<GoClient> {
         static DRIVER: OnceLock<Option<PathBuf>> = OnceLock::new();
-        let driver = DRIVER.get_or_init(|| {
-            build("tests/differential/against_go/go", "go-client-driver").inspect_err(|why| say_loudly(why)).ok()
-        });
+        GoClient::start_driver(&DRIVER, "tests/differential/against_go/go", "go-client-driver")
+    }
+
+    /// Like `start`, for `clientv3`.
+    pub(crate) fn start_v3() -> Option<GoClient> {
+        static DRIVER: OnceLock<Option<PathBuf>> = OnceLock::new();
+        GoClient::start_driver(&DRIVER, "tests/differential/against_go/kv/go", "go-clientv3-driver")
+    }
+
+    fn start_driver(built: &OnceLock<Option<PathBuf>>, directory: &str, name: &str) -> Option<GoClient> {
+        let driver = built.get_or_init(|| build(directory, name).inspect_err(|why| say_loudly(why)).ok());
         let is_required = std::env::var_os("ETCD_DIFFERENTIAL_REQUIRED").is_some();
         assert!(driver.is_some() || !is_required, "no Go client to compare with");
         let mut command = Command::new(driver.as_ref()?);
@@ -61,7 +70,12 @@ impl GoClient {
 
     /// Makes a call with a client of these settings.
     pub(crate) fn ask_with(&mut self, endpoints: &[String], settings: &Settings, operation: &Operation) -> Answer {
-        let mut call = serde_json::to_vec(&Call { endpoints, settings, operation }).expect("a call as JSON");
+        self.exchange(&Call { endpoints, settings, operation })
+    }
+
+    /// Sends one line to the driver, and reads one.
+    pub(crate) fn exchange<T: DeserializeOwned>(&mut self, call: &impl Serialize) -> T {
+        let mut call = serde_json::to_vec(call).expect("a call as JSON");
         call.push(b'\n');
         let calls = self.calls.as_mut().expect("the pipe goes only in drop");
         calls.write_all(&call).expect("send a call to the driver");

@@ -15,14 +15,15 @@ pub fn build(directory: &str, name: &str) -> Result<PathBuf, String> {
     }
     let program = profile_dir().join(name);
     let path = program.to_str().expect("a path that is text");
-    let built = run_go(&go, directory, &["build", "-buildvcs=false", "-mod=readonly", "-o", path, "."]);
+    // Built as scripts/etcd-version builds etcd, so that Go compiles their common packages once.
+    let built = run_go(&go, directory, &["build", "-buildvcs=false", "-mod=readonly", "-trimpath", "-o", path, "."]);
     assert!(built.status.success(), "{directory} does not build: {}", text_of(&built));
     Ok(program)
 }
 
 fn run_go(go: &Path, directory: &str, arguments: &[&str]) -> Output {
     let mut command = Command::new(go);
-    command.args(arguments).current_dir(repository().join(directory)).stdin(Stdio::null());
+    command.args(arguments).env("CGO_ENABLED", "0").current_dir(repository().join(directory)).stdin(Stdio::null());
     command.output().expect("run go")
 }
 
