@@ -13,7 +13,6 @@ use super::kv_response::etcd_kv_response;
 use super::status::etcd_status;
 use super::{future, guard, kv_arguments, kv_response};
 use crate::client::scan::Scan;
-use crate::common::error::Outcome;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out};
 use crate::types::value::Kind;
@@ -119,8 +118,7 @@ pub unsafe extern "C" fn etcd_kv_scan_next_async(
     let handle = guard::required("scan", scan.cast_const());
     let client = handle.clone().map(|handle| &handle.client);
     future::start_on(Kind::KvResponse, client, context, &mut |client, cancel, completed| {
-        let scan = handle.clone()?.scan.clone();
-        client.start(cancel, Outcome::NotApplied, completed, |dispatcher| scan.next(dispatcher))
+        handle.clone()?.scan.clone().start_next(client, cancel, completed)
     })
 }
 

@@ -5,10 +5,14 @@ use std::sync::Arc;
 use tokio::sync::Mutex;
 
 use super::Client;
+use super::admission::Queue;
 use super::dispatcher::Dispatcher;
+use super::futures::PendingResult;
 use crate::cluster::call::unless_interrupted;
-use crate::common::error::Result;
-use crate::types::kv::operation::Operation;
+use crate::common::error::{Outcome, Result};
+use crate::rt::context::Context;
+use crate::rt::lane::admission::AnsweredBy;
+use crate::types::kv::operation::{Action, Operation};
 use crate::types::kv::pages::{PageClaim, Pages};
 use crate::v3::scan;
 use crate::v3::scan::Cursor;
@@ -17,6 +21,7 @@ pub struct Scan {
     /// Calls wait for each other, because the application cannot know when that of a freed future ends.
     cursor: Mutex<Cursor>,
     pages: Arc<Pages>,
+    answered_by: AnsweredBy,
 }
 
 impl Scan {
@@ -24,7 +29,22 @@ impl Scan {
     pub fn new(client: &Client, get: &Operation<'_>, page_len: i64) -> Result<Scan> {
         client.ensure_open()?;
         let cursor = Cursor::new(get, page_len, client.cluster.config.max_body)?;
-        Ok(Scan { cursor: Mutex::new(cursor), pages: Arc::default() })
+        let answered_by = match get.action {
+            Action::Get(query) if query.serializable => AnsweredBy::Member,
+            _ => AnsweredBy::Cluster,
+        };
+        Ok(Scan { cursor: Mutex::new(cursor), pages: Arc::default(), answered_by })
+    }
+
+    /// Runs `next` on the background thread.
+    pub fn start_next(
+        self: Arc<Scan>,
+        client: &Arc<Client>,
+        cancel: &Context,
+        pending: &Arc<PendingResult>,
+    ) -> Result<Outcome> {
+        let queue = Queue::Native(self.answered_by);
+        client.spawn_call(queue, cancel, Outcome::NotApplied, pending, |dispatcher| self.next(dispatcher))
     }
 
     pub async fn next(self: Arc<Scan>, dispatcher: Dispatcher) -> Result<PageClaim> {
