@@ -23,6 +23,8 @@ struct ThreadState {
     exit_when_idle: bool,
     /// The number of reservations for callbacks that will be pushed later.
     reserved: usize,
+    /// Set if nobody will join the thread. Keeping its handle would then keep its stack.
+    is_detached: bool,
     thread: Option<Arc<JoinableThread>>,
 }
 
@@ -30,9 +32,9 @@ struct ThreadState {
 pub struct Reservation(Arc<CallbackThread>);
 
 impl CallbackThread {
-    /// For callbacks that belong to no client. The thread exits as soon as it has no work.
+    /// For callbacks that belong to no client. The thread exits as soon as it has no work, and is not joined.
     pub fn transient() -> Arc<CallbackThread> {
-        let state = Mutex::new(ThreadState { exit_when_idle: true, ..ThreadState::default() });
+        let state = Mutex::new(ThreadState { exit_when_idle: true, is_detached: true, ..ThreadState::default() });
         Arc::new(CallbackThread { jobs: CallbackQueue::default(), state })
     }
 
@@ -61,7 +63,7 @@ impl CallbackThread {
             Error::new(Status::Internal, format!("cannot start the thread that runs callbacks: {error}"))
         })?;
         state.is_running = true;
-        state.thread = Some(thread);
+        state.thread = (!state.is_detached).then_some(thread);
         Ok(())
     }
 
@@ -157,10 +159,10 @@ mod tests {
     }
 
     #[test]
-    fn a_passing_thread_needs_no_end() {
+    fn a_transient_thread_leaves_no_handle() {
         let callbacks = CallbackThread::transient();
         assert!(thread_name(&callbacks).is_some());
-        assert!(callbacks.stop(None));
+        assert!(callbacks.state().thread.is_none());
     }
 
     #[test]
