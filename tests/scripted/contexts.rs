@@ -49,7 +49,7 @@ fn a_deadline_ends_a_call_wherever_the_server_stalls(protocol: Protocol) {
         let took = started.elapsed();
         assert!(took >= Duration::from_millis(100) && took < Duration::from_secs(3), "{place:?}: {took:?}");
         assert_eq!(failure.endpoint, Some(member.endpoint()), "the error names the endpoint that it waited for");
-        member.wait_for_ended(1);
+        member.wait_for_abandoned(1);
     }
 }
 
@@ -73,8 +73,7 @@ fn cancelling_wakes_a_blocked_call_within_milliseconds(protocol: Protocol) {
             let took = returned.saturating_duration_since(cancelled);
             assert!(took < Duration::from_millis(500), "{place:?}: {took:?}");
         });
-        // The connection with the late answer is not used again.
-        member.wait_for_ended(1);
+        member.wait_for_abandoned(1);
     }
 }
 
@@ -224,5 +223,5 @@ fn close_wakes_blocked_calls_and_refuses_new_ones(protocol: Protocol) {
     });
     assert_eq!(client.get("/k").expect_err("closed").status, ETCD_ERR_CLOSED);
     client.close(0).expect("closing twice is fine");
-    silent.wait_for_ended(8);
+    silent.wait_for_ended(silent.connections());
 }

@@ -242,6 +242,14 @@ impl Member {
         }
     }
 
+    /// Blocks until the client has given up so many calls: by closing their connections, or by resetting their streams.
+    pub(crate) fn wait_for_abandoned(&self, count: usize) {
+        match self {
+            Member::V2(server) => server.wait_for_ended(count),
+            Member::V3(server) => server.wait_for_abandoned(count),
+        }
+    }
+
     /// Closes each connection that waits for a call, and returns how many there were.
     pub(crate) fn close_idle_connections(&self) -> usize {
         match self {

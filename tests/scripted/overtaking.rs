@@ -45,7 +45,7 @@ fn the_answer_of_an_endpoint_that_was_overtaken_still_counts(protocol: Protocol)
         gate.open();
         assert_eq!(call.join().expect("it returns").expect("the slow answer").value(), "/k");
     });
-    other.wait_for_ended(1);
+    other.wait_for_abandoned(1);
     get(&client, 3000).expect("the endpoint that answered is pinned");
     assert_eq!((slow.calls(), other.calls()), (2, 1));
 }

@@ -7,7 +7,7 @@ mod connection;
 pub mod frame;
 mod reply;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::{Ipv4Addr, Shutdown, SocketAddr, TcpListener, TcpStream};
 use std::os::fd::AsFd;
 use std::panic;
@@ -111,7 +111,10 @@ struct Book {
     ended: usize,
     /// Connections on which no HTTP/2 was spoken.
     strangers: usize,
-    pongs: usize,
+    /// The client's frames, except those of requests.
+    control: Vec<frame::Frame>,
+    /// The connection and stream of each call that the client reset.
+    reset: BTreeSet<(usize, u32)>,
     open: BTreeMap<usize, (Arc<TcpStream>, Phase)>,
 }
 
@@ -230,7 +233,32 @@ impl ScriptedGrpc {
 
     /// How many pings were answered.
     pub fn pongs(&self) -> usize {
-        self.record.change(|book| book.pongs)
+        self.frames(frame::PING).iter().filter(|ping| ping.has(frame::ACK)).count()
+    }
+
+    /// How many pings the client sent.
+    pub fn pings(&self) -> usize {
+        self.frames(frame::PING).iter().filter(|ping| !ping.has(frame::ACK)).count()
+    }
+
+    /// How many streams the client reset.
+    pub fn resets(&self) -> usize {
+        self.frames(frame::RST_STREAM).len()
+    }
+
+    /// The client's frames of one kind, on all connections. Headers and data are in `calls`.
+    pub fn frames(&self, kind: u8) -> Vec<frame::Frame> {
+        self.record.change(|book| book.control.iter().filter(|frame| frame.kind == kind).cloned().collect())
+    }
+
+    /// Blocks until `count` calls were reset by the client or lost their connection; panics after 30 seconds.
+    pub fn wait_for_abandoned(&self, count: usize) {
+        self.record.wait(&format!("{count} abandoned calls"), |book| {
+            let is_abandoned = |call: &&GrpcCall| {
+                book.reset.contains(&(call.connection, call.stream)) || !book.open.contains_key(&call.connection)
+            };
+            (book.calls.iter().filter(is_abandoned).count() >= count).then_some(())
+        });
     }
 
     /// Blocks until at least `count` connections have ended, by either side; panics after 30 seconds.
@@ -292,7 +320,7 @@ fn accept_all(listener: &TcpListener, record: &Arc<Record>, script: &Arc<Script>
             book.accepted += 1;
             book.accepted - 1
         });
-        let connection = Connection { stream, number, record: Arc::clone(record), script: Arc::clone(script) };
+        let connection = Connection::new(stream, number, Arc::clone(record), Arc::clone(script));
         threads.push(thread::spawn(move || connection.run()));
     }
 }

@@ -1,13 +1,20 @@
 //! One connection of a scripted gRPC server.
+//!
+//! While the reply to a complete request waits for a gate between two frames, other calls are served. Any other wait
+//! holds up the whole connection, as a slow link does.
 
 use std::collections::BTreeMap;
 use std::io::{self, Read, Write};
 use std::net::{Shutdown, TcpStream};
 use std::os::fd::AsFd;
-use std::sync::{Arc, PoisonError};
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::thread::{self, Scope};
 use std::time::Duration;
 
-use super::frame::{ACK, CONTINUATION, DATA, END_HEADERS, END_STREAM, Frame, HEADERS, PING, SETTINGS, WINDOW_UPDATE};
+use super::frame::{
+    ACK, CONTINUATION, DATA, END_HEADERS, END_STREAM, Frame, HEADERS, PING, RST_STREAM, SETTINGS, WINDOW_UPDATE,
+};
 use super::reply::{Step, go_away};
 use super::{GrpcCall, GrpcReply, Record, Script};
 use crate::gate::{Gate, wait_for_any};
@@ -16,10 +23,13 @@ use crate::scripted_server::{Cut, Phase, send_fin, send_reset, shut};
 const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 
 pub(super) struct Connection {
-    pub(super) stream: Arc<TcpStream>,
-    pub(super) number: usize,
-    pub(super) record: Arc<Record>,
-    pub(super) script: Arc<Script>,
+    stream: Arc<TcpStream>,
+    number: usize,
+    record: Arc<Record>,
+    script: Arc<Script>,
+    /// Keeps the frames of concurrent replies apart.
+    writing: Mutex<()>,
+    unfinished_replies: AtomicUsize,
 }
 
 /// The connection is to be closed, or the other side has closed it.
@@ -44,20 +54,26 @@ impl Read for Incoming<'_> {
 }
 
 impl Connection {
+    pub(super) fn new(stream: Arc<TcpStream>, number: usize, record: Arc<Record>, script: Arc<Script>) -> Self {
+        Self { stream, number, record, script, writing: Mutex::default(), unfinished_replies: AtomicUsize::new(0) }
+    }
+
     pub(super) fn run(self) {
-        let _ = self.serve();
-        shut(&self.stream);
+        thread::scope(|scope| {
+            let _ = self.serve(scope);
+            shut(&self.stream);
+        });
         self.record.change(|book| {
             book.open.remove(&self.number);
             book.ended += 1;
         });
     }
 
-    fn serve(&self) -> Result<(), Over> {
+    fn serve<'a>(&'a self, scope: &'a Scope<'a, '_>) -> Result<(), Over> {
         // As gRPC for Go: the settings go out before anything was read, even to an HTTP/1.1 client.
         self.send(&Frame::new(SETTINGS, 0, 0, []))?;
         let mut incoming = Incoming { stream: &self.stream, cut: self.cut(), came: 0 };
-        let served = self.serve_from(&mut incoming);
+        let served = self.serve_from(scope, &mut incoming);
         match incoming.cut {
             Some(cut) if cut.after == incoming.came && cut.by_reset => send_reset(&self.stream),
             Some(cut) if cut.after == incoming.came => self.end_and_discard(),
@@ -66,7 +82,7 @@ impl Connection {
         served
     }
 
-    fn serve_from(&self, incoming: &mut Incoming<'_>) -> Result<(), Over> {
+    fn serve_from<'a>(&'a self, scope: &'a Scope<'a, '_>, incoming: &mut Incoming<'_>) -> Result<(), Over> {
         let mut preface = [0; PREFACE.len()];
         incoming.read_exact(&mut preface).map_err(|_| Over)?;
         if preface != PREFACE {
@@ -77,17 +93,20 @@ impl Connection {
         let mut calls: BTreeMap<u32, GrpcCall> = BTreeMap::new();
         loop {
             let frame = Frame::read(incoming).map_err(|_| Over)?;
+            if !matches!(frame.kind, HEADERS | CONTINUATION | DATA) {
+                self.record.change(|book| book.control.push(frame.clone()));
+            }
             match frame.kind {
                 SETTINGS if !frame.has(ACK) => self.send(&Frame::new(SETTINGS, ACK, 0, []))?,
                 PING if !frame.has(ACK) => self.send(&Frame::new(PING, ACK, 0, frame.payload))?,
-                PING => self.record.change(|book| book.pongs += 1),
+                RST_STREAM => drop(self.record.change(|book| book.reset.insert((self.number, frame.stream)))),
                 HEADERS | CONTINUATION => {
                     block.extend_from_slice(&frame.payload);
                     if frame.has(END_HEADERS) {
                         let headers = heads.decode(&std::mem::take(&mut block)).expect("headers in HPACK");
                         let call = GrpcCall::new(headers, self.number, frame.stream);
                         match (self.script.hasty)(&call) {
-                            Some(reply) => self.answer(&call, &reply)?,
+                            Some(reply) => self.answer(scope, &call, reply)?,
                             None => drop(calls.insert(frame.stream, call)),
                         }
                     }
@@ -99,14 +118,14 @@ impl Connection {
                     if !frame.has(END_STREAM) {
                         let mut has_ended = false;
                         while let Some(message) = call.next_message().filter(|_| !has_ended) {
-                            has_ended = self.serve_call(message, false)?;
+                            has_ended = self.serve_call(scope, message, false)?;
                         }
                         if has_ended {
                             calls.remove(&frame.stream);
                         }
                     } else if let Some(call) = calls.remove(&frame.stream) {
                         let call = GrpcCall { length: incoming.came, is_whole: true, ..call };
-                        self.serve_call(call, incoming.cut.is_some())?;
+                        self.serve_call(scope, call, incoming.cut.is_some())?;
                         (incoming.cut, incoming.came) = (self.cut(), 0);
                     }
                 }
@@ -120,7 +139,7 @@ impl Connection {
     }
 
     /// A call that is cut off after its end is recorded but not answered. Returns whether the reply ends the call.
-    fn serve_call(&self, call: GrpcCall, is_cut_off: bool) -> Result<bool, Over> {
+    fn serve_call<'a>(&'a self, scope: &'a Scope<'a, '_>, call: GrpcCall, is_cut_off: bool) -> Result<bool, Over> {
         self.record.change(|book| book.calls.push(call.clone()));
         if is_cut_off {
             return Err(Over);
@@ -129,8 +148,9 @@ impl Connection {
             let mut answer = self.script.answer.lock().unwrap_or_else(PoisonError::into_inner);
             answer(&call)
         };
-        self.answer(&call, &reply)?;
-        Ok(reply.ends())
+        let ends = reply.ends();
+        self.answer(scope, &call, reply)?;
+        Ok(ends)
     }
 
     /// The client may send as much again.
@@ -142,14 +162,42 @@ impl Connection {
         Ok(())
     }
 
-    fn answer(&self, call: &GrpcCall, reply: &GrpcReply) -> Result<(), Over> {
+    fn answer<'a>(&'a self, scope: &'a Scope<'a, '_>, call: &GrpcCall, reply: GrpcReply) -> Result<(), Over> {
+        self.unfinished_replies.fetch_add(1, Ordering::Relaxed);
         self.record.change(|book| book.set_phase(self.number, Phase::Busy));
-        for step in &reply.steps {
+        let (stream, ends) = (call.stream, reply.ends());
+        let Some((position, gate)) = reply.first_wait_between_frames().filter(|_| call.is_whole) else {
+            return self.finish_reply(stream, &reply.steps, ends);
+        };
+        self.perform(stream, &reply.steps[..position], ends)?;
+        scope.spawn(move || {
+            let rest = &reply.steps[position + 1..];
+            if self.wait_for(Some(&gate), None).is_ok() && self.finish_reply(stream, rest, ends).is_err() {
+                shut(&self.stream);
+            }
+        });
+        Ok(())
+    }
+
+    fn finish_reply(&self, stream: u32, steps: &[Step], ends: bool) -> Result<(), Over> {
+        self.perform(stream, steps, ends)?;
+        self.record.change(|book| {
+            if self.unfinished_replies.fetch_sub(1, Ordering::Relaxed) == 1 {
+                book.set_phase(self.number, if ends { Phase::Idle } else { Phase::Held });
+            }
+        });
+        Ok(())
+    }
+
+    /// `ends` is whether the reply of these steps ends its call.
+    fn perform(&self, stream: u32, steps: &[Step], ends: bool) -> Result<(), Over> {
+        let _writing = self.lock_writing();
+        for step in steps {
             match step {
-                Step::OnStream(frame) => self.send(&Frame { stream: call.stream, ..frame.clone() })?,
-                Step::OnConnection(frame) => self.send(frame)?,
-                Step::GoAwayWithout => self.send(&go_away(call.stream.saturating_sub(2)))?,
-                Step::GoAwayAfter => self.send(&go_away(call.stream))?,
+                Step::OnStream(frame) => self.write(&Frame { stream, ..frame.clone() }.encode())?,
+                Step::OnConnection(frame) => self.write(&frame.encode())?,
+                Step::GoAwayWithout => self.write(&go_away(stream.saturating_sub(2)).encode())?,
+                Step::GoAwayAfter => self.write(&go_away(stream).encode())?,
                 Step::Raw(bytes) => self.write(bytes)?,
                 Step::Drip(bytes, size, pause) => {
                     for piece in bytes.chunks(*size) {
@@ -160,7 +208,7 @@ impl Connection {
                 Step::Flood(frame, gate) => self.flood(frame, gate)?,
                 Step::Wait(gate) => self.wait_for(Some(gate), None)?,
                 // After a complete response, nothing more comes that could meet the end.
-                Step::Close if reply.ends() => {
+                Step::Close if ends => {
                     send_fin(&self.stream);
                     return Err(Over);
                 }
@@ -174,8 +222,6 @@ impl Connection {
                 }
             }
         }
-        let phase = if reply.ends() { Phase::Idle } else { Phase::Held };
-        self.record.change(|book| book.set_phase(self.number, phase));
         Ok(())
     }
 
@@ -202,7 +248,12 @@ impl Connection {
         while (&*self.stream).read(&mut [0; 16 << 10]).is_ok_and(|count| count > 0) {}
     }
 
+    fn lock_writing(&self) -> MutexGuard<'_, ()> {
+        self.writing.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
     fn send(&self, frame: &Frame) -> Result<(), Over> {
+        let _writing = self.lock_writing();
         self.write(&frame.encode())
     }
 

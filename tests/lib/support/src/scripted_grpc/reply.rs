@@ -130,6 +130,12 @@ impl GrpcReply {
         self.then(Step::Wait(gate.clone()))
     }
 
+    /// The steps of another reply.
+    pub fn followed_by(mut self, rest: Self) -> Self {
+        self.steps.extend(rest.steps);
+        self
+    }
+
     /// Closes the connection.
     pub fn close(self) -> Self {
         self.then(Step::Close)
@@ -157,6 +163,18 @@ impl GrpcReply {
             _ => false,
         };
         self.steps.iter().any(ends)
+    }
+
+    /// The position and gate of the first wait, unless raw bytes before it may have left a frame unfinished.
+    pub(super) fn first_wait_between_frames(&self) -> Option<(usize, Gate)> {
+        for (position, step) in self.steps.iter().enumerate() {
+            match step {
+                Step::Wait(gate) if !gate.is_open() => return Some((position, gate.clone())),
+                Step::Raw(bytes) | Step::Drip(bytes, ..) if !bytes.is_empty() => return None,
+                _ => {}
+            }
+        }
+        None
     }
 
     fn then(mut self, step: Step) -> Self {
