@@ -6,12 +6,13 @@ use std::time::Instant;
 use bytes::Bytes;
 
 use super::call::{Call, CallResult};
-use super::channel::{Channel, Sharing};
+use super::channel::{Availability, Channel, Sharing};
 use super::error::ConnectionError;
 use super::request::GrpcRequest;
 use super::status::Refusal;
 use super::stream::{MAX_SMALL_REQUEST, Stream};
 use crate::common::error::Error;
+use crate::common::status::Status;
 use crate::net::deadline::Budget;
 use crate::net::exchange::{Session, failure, suspend_if_expired, within};
 use crate::net::http_errors::timeout;
@@ -19,6 +20,9 @@ use crate::net::message::{Failure, Target};
 use crate::net::progress::Progress;
 use crate::rt::future::boxed_cold;
 use crate::rt::{clock, lane};
+
+/// A server that ends this many connections under one request has failed, even if each looked merely stale.
+const MAX_STALE_CONNECTIONS: usize = 10;
 
 impl Session<'_> {
     /// Sends a request and reads its single response message.
@@ -36,6 +40,7 @@ impl Session<'_> {
         if self.pool.is_bounded() {
             _slot = self.slot(&target.origin, target, budget, started).await.map_err(failed)?;
         }
+        let mut stale_connections = 0;
         loop {
             let channel = match self.pool.channels().find(&target.origin, is_large) {
                 Some(channel) if is_verified(&channel, target) => channel,
@@ -60,7 +65,9 @@ impl Session<'_> {
             if tracked.has_head {
                 return Err(Failure::Unknown(self.explain_grpc_error(cause, target, "in the middle of the answer")));
             }
-            if !tracked.prepare_retry(request, &cause) {
+            let availability = tracked.call.channel().availability(is_large, clock::now());
+            stale_connections += usize::from(availability == Availability::Retired);
+            if !tracked.prepare_retry(request, &cause) || stale_connections >= MAX_STALE_CONNECTIONS {
                 return Err(failed(self.explain_grpc_error(cause, target, "before the answer")));
             }
         }
@@ -78,10 +85,13 @@ impl Session<'_> {
             let channel = self.channel(is_large_request, target, budget, started).await?;
             let Some(cluster) = target.cluster.filter(|_| !is_verified(&channel, target)) else { return Ok(channel) };
             let was_used = channel.with_connection(|connection| connection.has_answered());
+            let is_retired = || channel.with_connection(|connection| connection.is_retired());
             match self.check_cluster_id_by_grpc(&channel, cluster, target, budget, started).await {
                 Ok(()) => return Ok(channel),
                 // It was closed while idle, which says nothing about the server.
-                Err(_) if was_used && channel.with_connection(|connection| connection.is_retired()) => {}
+                Err(_) if was_used && is_retired() => {}
+                // The connection had no stream for the query. A failure after sending would have retired it.
+                Err(error) if error.status() == Status::Io && !is_retired() => {}
                 Err(error) => {
                     channel.retire();
                     return Err(error);
