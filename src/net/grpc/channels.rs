@@ -14,7 +14,7 @@ use crate::common::error::Result;
 use crate::net::slots::SLOTS_PER_ORIGIN;
 use crate::net::url::Origin;
 use crate::rt::clock;
-use crate::rt::future::{BoxFuture, first};
+use crate::rt::future::{BoxFuture, First, first};
 
 /// With this many channels to one origin, a call shares a busy one.
 const MAX_BUSY_CHANNELS: usize = SLOTS_PER_ORIGIN;
@@ -55,23 +55,37 @@ impl Channels {
         is_large_request: bool,
         connect: BoxFuture<'_, Result<Arc<Channel>>>,
     ) -> Result<Arc<Channel>> {
-        let mut may_wait = !is_large_request;
+        let mut awaited: Option<Arc<Connecting>> = None;
         let _guard = loop {
             let pending = {
                 let mut list = self.list();
                 if let Some(channel) = list.find(origin, is_large_request) {
                     return Ok(channel);
                 }
+                // If calls took turns at a server that fails slowly, their waits would add up.
+                let may_wait = !is_large_request && awaited.is_none();
                 match list.connecting.iter().find(|pending| may_wait && pending.origin == *origin) {
                     Some(pending) => pending.clone(),
                     None => break ConnectGuard(self, list.begin_connect(origin)),
                 }
             };
             first(pin!(pending.ended.cancelled()), pin!(clock::sleep_until(pending.overdue_at))).await;
-            // If calls took turns at a server that fails slowly, their waits would add up.
-            may_wait = false;
+            awaited = Some(pending);
         };
-        let channel = connect.await?;
+        let opened_by_other = async {
+            if let Some(pending) = awaited {
+                pending.ended.cancelled().await;
+                if let Some(channel) = self.find(origin, is_large_request) {
+                    return channel;
+                }
+            }
+            std::future::pending().await
+        };
+        // On a slow link, the other call is still ahead of this one.
+        let channel = match first(pin!(opened_by_other), pin!(connect)).await {
+            First::Left(channel) => return Ok(channel),
+            First::Right(connected) => connected?,
+        };
         let mut list = self.list();
         Ok(list.find(origin, is_large_request).unwrap_or_else(|| {
             list.open.push((origin.clone(), channel.clone()));
