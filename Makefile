@@ -135,7 +135,8 @@ test-installed: etcdc ## develop: Check the optimised build: installation, ABI, 
 	! grep -q 'a fault that a test asked for' $(SHARED)
 
 # These tests count the connections of blocking calls, which asynchronous calls do not use.
-NOT_ASYNC := --skip overload::more_calls_than_places --skip overload::a_call_that_waits_for_a_place \
+NOT_ASYNC := --skip shared_connections::stuck_callers --skip many_calls::more_blocking_threads \
+	--skip overload::more_calls_than_places --skip overload::a_call_that_waits_for_a_place \
 	--skip ring::each_endpoint_is_asked_once_per_call
 
 .PHONY: test-async
@@ -255,6 +256,7 @@ faults: ## develop: Break real clusters under load, check the histories, and wri
 	@scripts/install-missing etcd gcc
 	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing ip nft strace || true
 	ETCD_FAULT_SECONDS=$${ETCD_FAULT_SECONDS:-60} cargo test --workspace --test histories -- --include-ignored
+	cargo test --workspace --test scripted shared_connections::idle -- --ignored
 	ETCD_FAULT_TABLE=1 cargo test --workspace --test recovery
 
 .PHONY: bench

@@ -38,6 +38,7 @@ mod ring;
 mod scans;
 mod secret_keys;
 mod secrets;
+mod shared_connections;
 mod stats;
 mod sync;
 mod tls_connections;

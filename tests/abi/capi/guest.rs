@@ -12,7 +12,7 @@ use etcd_test_harness::capi::keys::*;
 use etcd_test_harness::capi::options::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::capi::strings::*;
-use etcd_test_harness::{Client, Config, Context, Get};
+use etcd_test_harness::{Client, Config, Context, Get, KvGet};
 use etcd_test_support::{EtcdServer, Reply, ScriptedServer, refused_endpoint, wait_until};
 
 use crate::alone::{allocated, descriptors, in_a_process_of_its_own, threads};
@@ -56,6 +56,28 @@ fn blocking_calls_to_numeric_addresses_start_no_thread() {
         // SAFETY: the client is alive.
         assert_eq!(told(|error| unsafe { etcd_client_close(client.get(), 0, error) }).status, ETCD_OK);
         assert_eq!(threads(), before);
+    });
+}
+
+#[test]
+fn blocking_calls_that_share_a_connection_start_no_thread() {
+    in_a_process_of_its_own("guest::blocking_calls_that_share_a_connection_start_no_thread", || {
+        let server = EtcdServer::start();
+        let client = Config::new(&[server.endpoint()]).patient().build();
+        let put_and_get = |key: String| {
+            client.kv().put(&key, &key).expect("a put");
+            assert_eq!(client.kv().get(&key).expect("a get").value(), key);
+        };
+        let before = threads();
+        thread::scope(|scope| {
+            for number in 0..64 {
+                scope.spawn(move || (0..5).for_each(|round| put_and_get(format!("{number}/{round}"))));
+            }
+        });
+        let has_started = || threads().iter().any(|thread| thread.1.starts_with("etcd-") && !before.contains(thread));
+        assert!(!has_started(), "{:?}", threads());
+        client.kv().get_async("key", &KvGet::default()).finish_kv().expect("a get");
+        assert!(has_started(), "a future needs the background thread");
     });
 }
 

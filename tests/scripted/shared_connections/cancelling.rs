@@ -1,0 +1,69 @@
+//! A call that gives up returns without the server's help, and the other calls get their answers.
+//!
+//! The first call on a connection reads for the others, which sleep. Each test ends one of either kind.
+
+use etcd_client::capi::status::*;
+use etcd_test_harness::{Context, KvPut};
+use etcd_test_support::{Gate, wait_until};
+
+use super::{calls_with, connected, holding, on_threads, promptly, status_and_outcome};
+
+const CALLS: usize = 6;
+
+/// Starts writes in order. The one at `position` has the context, and `end` runs when all have arrived.
+fn assert_leaves_alone(position: usize, make_context: fn() -> Context, end: fn(&Context), status: i32) {
+    let (gate, has_left) = (Gate::new(), Gate::new());
+    let server = holding(&gate);
+    let (client, context) = (connected(&server), make_context());
+    let write = |number| {
+        server.wait_for_calls(1 + number);
+        let result = client.kv_with((number == position).then_some(&context)).put("held", "v");
+        if number == position {
+            has_left.open();
+            assert_eq!(status_and_outcome(result), (status, ETCD_MAYBE_APPLIED));
+        } else {
+            result.expect("an answer");
+        }
+    };
+    on_threads(CALLS, write, || {
+        server.wait_for_calls(1 + CALLS);
+        end(&context);
+        promptly(|| has_left.wait());
+        server.wait_for_abandoned(1);
+        gate.open();
+    });
+    assert_eq!(calls_with(&server, "held").len(), CALLS, "nothing is sent twice");
+}
+
+#[test]
+fn a_cancelled_call_harms_no_other() {
+    for position in [0, 3] {
+        assert_leaves_alone(position, Context::new, Context::cancel, ETCD_ERR_CANCELED);
+    }
+}
+
+#[test]
+fn a_call_that_times_out_harms_no_other() {
+    for position in [0, 3] {
+        assert_leaves_alone(position, || Context::with_timeout_ms(1000), |_| {}, ETCD_ERR_DEADLINE_EXCEEDED);
+    }
+}
+
+#[test]
+fn a_cancelled_future_harms_no_other() {
+    for position in 0..CALLS {
+        let gate = Gate::new();
+        let server = holding(&gate);
+        let client = connected(&server);
+        let mut futures: Vec<_> = (0..CALLS).map(|_| client.kv().put_async("held", "v", &KvPut::default())).collect();
+        server.wait_for_calls(1 + CALLS);
+        let cancelled = futures.remove(position);
+        promptly(|| {
+            cancelled.cancel();
+            assert_eq!(status_and_outcome(cancelled.finish_kv()), (ETCD_ERR_CANCELED, ETCD_MAYBE_APPLIED));
+            wait_until("the reset of its stream", || server.resets() == 1);
+            gate.open();
+            futures.iter().for_each(|future| drop(future.finish_kv().expect("an answer")));
+        });
+    }
+}

@@ -1,0 +1,102 @@
+//! A connection fails under many calls. Each gets the right outcome, and the next call gets a new connection.
+
+use std::collections::BTreeSet;
+
+use etcd_client::capi::status::*;
+use etcd_test_harness::{Client, Context};
+use etcd_test_support::scripted_grpc::frame::{Frame, GOAWAY};
+use etcd_test_support::{Gate, GrpcCall, GrpcReply, ScriptedGrpc, wait_until};
+
+use super::{after, answer, assert_get, calls_with, connected, mentions, on_threads, promptly, status_and_outcome};
+
+const CALLS: usize = 16;
+
+/// Runs `call` on many threads. When all calls have arrived, those on the first connection get the reply of `fault`.
+/// Returns how many requests were sent again.
+fn resent_after(fault: fn(&GrpcCall) -> GrpcReply, call: impl Fn(&Client, usize) -> bool + Sync) -> usize {
+    let mut resent = 0;
+    // On a busy machine, late calls rightly avoid the silent connection.
+    wait_until("a round with all calls on one connection", || {
+        let gate = Gate::new();
+        let held = gate.clone();
+        let server = ScriptedGrpc::by(move |call| match call.connection == 0 && !mentions(call, "first") {
+            true => after(&held, fault(call)),
+            false => answer(call),
+        });
+        let client = connected(&server);
+        let is_shared = || server.wait_for_calls(1 + CALLS)[..=CALLS].iter().all(|call| call.connection == 0);
+        let release = || {
+            server.wait_for_calls(1 + CALLS);
+            gate.open();
+        };
+        on_threads(CALLS, |number| assert!(call(&client, number) || !is_shared(), "call {number}"), release);
+        resent = calls_with(&server, "key").len() - CALLS;
+        if is_shared() {
+            client.kv().put("next", "v").expect("a new connection");
+            assert_ne!(calls_with(&server, "next")[0].connection, 0);
+            server.wait_for_ended(1);
+        }
+        is_shared()
+    });
+    resent
+}
+
+#[test]
+fn a_broken_connection_repeats_reads_and_leaves_writes_undecided() {
+    let call = |client: &Client, number| match number % 2 {
+        0 => client.kv().get("key").is_ok(),
+        _ => client.kv().put("key", "v").is_err_and(|f| (f.status, f.outcome) == (ETCD_ERR_IO, ETCD_MAYBE_APPLIED)),
+    };
+    assert_eq!(resent_after(|_| GrpcReply::silence().reset(), call), CALLS / 2);
+    assert_eq!(resent_after(|_| GrpcReply::silence().close(), call), CALLS / 2);
+}
+
+#[test]
+fn goaway_repeats_only_the_writes_that_the_server_did_not_take() {
+    // The first call has stream 1, so the server takes five writes.
+    const LAST_STREAM: u32 = 11;
+    let go_away = |call: &GrpcCall| {
+        let notice = GrpcReply::silence().frame(Frame::new(GOAWAY, 0, 0, [LAST_STREAM.to_be_bytes(), [0; 4]].concat()));
+        if call.stream <= LAST_STREAM { notice.followed_by(answer(call)) } else { notice }
+    };
+    assert_eq!(resent_after(go_away, |client, _| client.kv().put("key", "v").is_ok()), CALLS - 5);
+}
+
+/// A connection that gets a key with `lost` never answers again.
+fn losing_connections() -> ScriptedGrpc {
+    let mut lost = BTreeSet::new();
+    ScriptedGrpc::by(move |call| {
+        lost.extend(mentions(call, "lost").then_some(call.connection));
+        if lost.contains(&call.connection) { GrpcReply::silence() } else { answer(call) }
+    })
+}
+
+#[test]
+fn a_silent_connection_leaves_writes_undecided_and_is_closed() {
+    let server = losing_connections();
+    let client = connected(&server);
+    let write = |_| {
+        let result = client.kv_with(Some(&Context::with_timeout_ms(1000))).put("lost", "v");
+        assert_eq!(status_and_outcome(result), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_MAYBE_APPLIED));
+    };
+    on_threads(CALLS, write, || {});
+    server.wait_for_ended(1);
+    promptly(|| client.kv().put("next", "v")).expect("a new connection");
+    assert_eq!(calls_with(&server, "lost").len(), CALLS);
+}
+
+#[test]
+fn new_calls_avoid_a_silent_connection_on_which_others_still_wait() {
+    let server = losing_connections();
+    let (client, context) = (connected(&server), Context::new());
+    let write = |_| drop(client.kv_with(Some(&context)).put("lost", "v"));
+    on_threads(CALLS, write, || {
+        server.wait_for_calls(1 + CALLS);
+        // The length of the silence is what the client judges by.
+        std::thread::sleep(std::time::Duration::from_millis(500));
+        let result = client.kv_with(Some(&Context::with_timeout_ms(4000))).put("next", "v");
+        context.cancel();
+        result.expect("a new connection");
+    });
+    assert_get(&client, "last");
+}

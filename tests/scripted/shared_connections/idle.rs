@@ -1,0 +1,45 @@
+//! A connection that died while idle costs a write nothing, and the client needs no pings for that.
+
+use std::thread;
+use std::time::Duration;
+
+use etcd_test_support::scripted_grpc::frame::{Frame, PING};
+use etcd_test_support::{Laboratory, ScriptedGrpc};
+
+use super::{answer, calls_with, config, connected, on_threads};
+
+#[test]
+fn writes_notice_a_closed_connection_before_they_are_sent() {
+    let server = ScriptedGrpc::by(answer);
+    let client = connected(&server);
+    for has_unread_input in [true, false] {
+        if has_unread_input {
+            server.say_to_idle(&Frame::new(PING, 0, 0, [0; 8]));
+        }
+        assert!(server.close_idle_connections() > 0);
+        on_threads(16, |_| drop(client.kv().put("key", "v").expect("a new connection")), || {});
+    }
+    assert_eq!((calls_with(&server, "key").len(), server.pings()), (32, 0));
+}
+
+#[test]
+#[ignore = "takes 40 seconds: make faults"]
+fn tcp_keepalive_notices_a_connection_that_was_cut_off() {
+    /// More than the kernel needs, and less than the time after which the client closes an idle connection.
+    const IDLE: Duration = Duration::from_secs(38);
+    let healthy = ScriptedGrpc::by(answer);
+    let healthy_client = connected(&healthy);
+    let laboratory = Laboratory::start(1);
+    laboratory.in_client_namespace(|| {
+        let client = config(laboratory.member(0).endpoint()).build();
+        client.kv().put("key", "1").expect("a connection");
+        let Ok(cut) = laboratory.cut_off(0) else { return };
+        // A restart makes the member forget the connection, which the client is not told.
+        drop(laboratory.kill(0));
+        thread::sleep(IDLE);
+        cut.end();
+        client.kv().put("key", "2").expect("a new connection");
+    });
+    healthy_client.kv().put("key", "v").expect("the same connection");
+    assert_eq!((healthy.connections(), healthy.pings()), (1, 0));
+}

@@ -1,0 +1,86 @@
+//! Many calls are in flight on one connection, and each gets its own answer.
+
+use std::collections::BTreeSet;
+
+use etcd_test_harness::{Client, KvGet};
+use etcd_test_support::certificates::LOCAL_NAMES;
+use etcd_test_support::{Authority, Gate, ScriptedGrpc, TlsFront, wait_until};
+
+use super::{assert_get, calls_with, config, holding, on_threads};
+use crate::member::Protocol;
+
+/// A client rightly opens another connection when a busy machine stalls the first, so the round is repeated then.
+fn assert_connections(expected: usize, round: impl Fn(&ScriptedGrpc, &Gate)) {
+    wait_until(&format!("a round on {expected} connections"), || {
+        let gate = Gate::new();
+        let server = holding(&gate);
+        round(&server, &gate);
+        server.calls().iter().map(|call| call.connection).collect::<BTreeSet<_>>().len() == expected
+    });
+}
+
+/// No call is answered before all have arrived.
+fn get_together(threads: usize, server: &ScriptedGrpc, gate: &Gate, get: impl Fn(&str) + Sync) {
+    let release = || {
+        server.wait_for_calls(threads);
+        gate.open();
+    };
+    on_threads(threads, |number| get(&format!("/held{number}")), release);
+}
+
+fn client_of(server: &ScriptedGrpc) -> Client {
+    config(server.endpoint()).build()
+}
+
+#[test]
+fn sixty_four_threads_use_one_connection() {
+    assert_connections(1, |server, gate| {
+        let client = client_of(server);
+        get_together(64, server, gate, |key| assert_get(&client, key));
+    });
+}
+
+#[test]
+fn sixty_four_threads_use_one_tls_connection() {
+    let authority = Authority::new("tests");
+    assert_connections(1, |server, gate| {
+        let tls = Protocol::V3.over_tls(authority.server(&LOCAL_NAMES).server_config(None));
+        let front = TlsFront::start(server.address(), tls, true);
+        let client = Protocol::V3.trusting(&authority, &[front.endpoint()]).patient().build();
+        get_together(64, server, gate, |key| assert_get(&client, key));
+    });
+}
+
+#[test]
+fn the_keys_api_shares_the_connection_with_native_calls() {
+    assert_connections(1, |server, gate| {
+        let client = client_of(server);
+        get_together(64, server, gate, |key| assert_eq!(client.get(key).expect(key).value(), key));
+        assert_get(&client, "native");
+    });
+}
+
+// The background thread carries out the calls that find no lane.
+#[test]
+fn more_blocking_threads_than_lanes_use_two_connections() {
+    assert_connections(2, |server, gate| {
+        let client = client_of(server);
+        get_together(100, server, gate, |key| assert_get(&client, key));
+    });
+}
+
+#[test]
+fn native_futures_run_256_at_a_time_on_one_connection() {
+    assert_connections(1, |server, gate| {
+        let client = client_of(server);
+        let keys: Vec<_> = (0..300).map(|number| format!("held{number}")).collect();
+        let options = KvGet { serializable: true, ..KvGet::default() };
+        let futures: Vec<_> = keys.iter().map(|key| client.kv().get_async(key, &options)).collect();
+        server.wait_for_calls(256);
+        assert_eq!(calls_with(server, "held").len(), 256);
+        gate.open();
+        for (key, future) in keys.iter().zip(futures) {
+            assert_eq!(future.finish_kv().expect(key).value(), key);
+        }
+    });
+}

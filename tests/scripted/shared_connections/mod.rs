@@ -1,0 +1,90 @@
+//! Calls over v3 share a connection, and none of them suffers from what happens to another.
+
+mod cancelling;
+mod connecting;
+mod failures;
+mod idle;
+mod large_messages;
+mod many_calls;
+mod stream_limits;
+mod stuck_callers;
+
+use std::sync::Barrier;
+use std::thread;
+
+use etcd_client::testing::messages::{PutResponse, ResponseHeader};
+use etcd_test_harness::{Client, Config, KvResult};
+use etcd_test_support::{Gate, GrpcCall, GrpcReply, ScriptedGrpc};
+use prost::Message;
+
+use crate::member::{Protocol, v3};
+
+/// Timeouts are so long that no timer rescues a call before its test has failed.
+fn config(endpoint: String) -> Config {
+    Protocol::V3.config(&[endpoint]).request_timeout_ms(120_000).connect_timeout_ms(120_000)
+}
+
+/// A client that has made one call.
+fn connected(server: &ScriptedGrpc) -> Client {
+    let client = config(server.endpoint()).build();
+    assert_get(&client, "first");
+    client
+}
+
+fn mentions(call: &GrpcCall, word: &str) -> bool {
+    call.body.windows(word.len()).any(|bytes| bytes == word.as_bytes())
+}
+
+fn calls_with(server: &ScriptedGrpc, word: &str) -> Vec<GrpcCall> {
+    server.calls().into_iter().filter(|call| mentions(call, word)).collect()
+}
+
+/// Every put succeeds, and every key holds its own name.
+fn answer(call: &GrpcCall) -> GrpcReply {
+    if !call.method.ends_with("/Put") {
+        return v3::answer(call);
+    }
+    let header = Some(ResponseHeader { revision: 30, ..ResponseHeader::default() });
+    GrpcReply::message(&PutResponse { header, ..PutResponse::default() }.encode_to_vec())
+}
+
+fn after(gate: &Gate, reply: GrpcReply) -> GrpcReply {
+    GrpcReply::silence().wait(gate).followed_by(reply)
+}
+
+/// A server whose answers for keys that contain `held` wait for the gate.
+fn holding(gate: &Gate) -> ScriptedGrpc {
+    let gate = gate.clone();
+    ScriptedGrpc::by(move |call| if mentions(call, "held") { after(&gate, answer(call)) } else { answer(call) })
+}
+
+fn assert_get(client: &Client, key: &str) {
+    assert_eq!(client.kv().get(key).expect(key).value(), key);
+}
+
+fn status_and_outcome(result: KvResult) -> (i32, i32) {
+    let failure = result.expect_err("a failure");
+    (failure.status, failure.outcome)
+}
+
+/// Runs `work` on `count` threads that start together, and `meanwhile` on this one.
+fn on_threads(count: usize, work: impl Fn(usize) + Sync, meanwhile: impl FnOnce()) {
+    let (start, work) = (&Barrier::new(count), &work);
+    thread::scope(|scope| {
+        for number in 0..count {
+            scope.spawn(move || {
+                start.wait();
+                work(number);
+            });
+        }
+        meanwhile();
+    });
+}
+
+/// Fails unless `work` ends well before the client's own timers would try another connection.
+fn promptly<T>(work: impl FnOnce() -> T) -> T {
+    let started = std::time::Instant::now();
+    let result = work();
+    assert!(started.elapsed().as_secs() < 4, "it took {:?}", started.elapsed());
+    result
+}
