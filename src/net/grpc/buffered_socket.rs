@@ -12,7 +12,10 @@ use super::error::ConnectionError;
 use crate::net::socket::{IdleState, Socket};
 
 /// The size of the input buffer. It holds several frames of the largest size.
-const MAX_INPUT: usize = 64 << 10;
+const INPUT_SIZE: usize = 64 << 10;
+
+/// Its size after a read has filled it. The more responses one read takes, the more calls are woken together.
+const LARGE_INPUT_SIZE: usize = 256 << 10;
 
 const CLOSED: &str = "the server closed it";
 
@@ -33,7 +36,7 @@ pub struct BufferedSocket {
 
 impl BufferedSocket {
     pub fn new(socket: Socket) -> BufferedSocket {
-        let (incoming, outgoing) = (Vec::with_capacity(MAX_INPUT), Vec::with_capacity(MAX_OUTPUT));
+        let (incoming, outgoing) = (Vec::with_capacity(INPUT_SIZE), Vec::with_capacity(MAX_OUTPUT));
         BufferedSocket { socket, incoming, outgoing, sent: 0, write_error: None }
     }
 
@@ -87,6 +90,16 @@ impl BufferedSocket {
             Poll::Ready(Ok(_)) => Ok(true),
             // The first error caused the others.
             Poll::Ready(Err(error)) => Err(self.write_error.take().unwrap_or(error).into()),
+        }
+    }
+
+    /// Discards the input that has been processed.
+    pub fn consume(&mut self, length: usize) {
+        let was_filled = self.incoming.len() == INPUT_SIZE;
+        self.incoming.drain(..length);
+        if was_filled {
+            // Without memory, the small buffer will do.
+            let _ = self.incoming.try_reserve_exact(LARGE_INPUT_SIZE - self.incoming.len());
         }
     }
 

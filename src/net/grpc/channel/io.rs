@@ -4,7 +4,7 @@
 //! meanwhile. A call that finds it gone relies on that call to look for more work when it puts the socket back.
 //!
 //! Calls whose responses arrived together tend to send their next requests together. So while woken calls have yet to
-//! return, requests are only queued, and the last of those calls sends them all with one system call.
+//! return, requests are only queued, and one system call sends them all after the last of those calls.
 
 use std::task::{Context, Poll, Waker};
 use std::time::Instant;
@@ -63,6 +63,9 @@ impl Channel {
 
     fn take_socket_if_needed(&self, state: &mut State, id: u32, interests: Interests) -> Option<Box<BufferedSocket>> {
         let is_gathering = state.connection.counts().returning > 0;
+        if is_gathering && state.reader.is_none() {
+            return None;
+        }
         let is_reader = *state.reader.get_or_insert(id) == id;
         let is_held_back = interests.space || (interests.input && state.checks_left > 0);
         let has_output = state.connection.has_output() && !is_held_back;
@@ -116,7 +119,7 @@ impl Channel {
             Ok(false) => interests.input = is_reader && (is_checking || state.checks_left == 0),
             Ok(true) => {
                 let length = state.connection.receive(&socket.incoming, now);
-                socket.incoming.drain(..length);
+                socket.consume(length);
                 state.checks_left = state.checks_left.saturating_sub(1);
                 state.silent_since = (state.connection.counts().waiting > 0).then_some(now);
             }
@@ -152,7 +155,8 @@ impl Channel {
         let mut signals = None;
         let sends = match counts.waiting {
             0 => must_flush,
-            _ => self.sharing == Sharing::Threads,
+            // A new reader sends them itself, and by then this thread may have queued its next request.
+            _ => self.sharing == Sharing::Threads && state.reader.is_some(),
         };
         if sends
             && state.connection.has_output()
