@@ -83,6 +83,7 @@ lint: ## develop: Check the Rust code with rustfmt and clippy, and the packaging
 	@scripts/install-missing gcc shellcheck python3 python3-venv ruby
 	scripts/lint-packaging
 	cargo fmt --all --check
+	rustfmt --edition 2024 --check tests/fuzz/src/main.rs
 	cargo clippy --workspace --all-targets -- -D warnings
 
 .PHONY: test-rust
@@ -201,6 +202,11 @@ check-cpp: staged
 .PHONY: miri
 miri: ## develop: Run the unit tests of unsafe code in Miri (needs a nightly Rust with miri and rust-src)
 	@scripts/miri
+
+.PHONY: fuzz
+fuzz: ## develop: Run the decoders of what servers send under libFuzzer, each for ETCD_FUZZ_SECONDS (60)
+	@scripts/install-missing gcc g++
+	@scripts/fuzz
 
 .PHONY: stress
 stress: ## develop: Run the C stress tests (forks, exits, signals, many threads), each for ETCD_STRESS_SECONDS (60)

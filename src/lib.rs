@@ -19,6 +19,8 @@
     clippy::print_stderr,
     clippy::disallowed_methods
 )]
+// Clippy does not recognise the fuzz targets as tests.
+#![cfg_attr(any(test, feature = "test-fuzz"), allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing))]
 // Newer compilers look deeper into futures for whether they are Send, and will not do without: rust#159228.
 #![recursion_limit = "256"]
 
@@ -38,10 +40,34 @@ mod v3;
 #[doc(hidden)]
 pub mod testing {
     pub use crate::common::faults;
+    #[cfg(any(test, feature = "test-fuzz"))]
+    pub use crate::common::fuzz::FuzzTarget;
     pub use crate::common::memory::LARGE;
     pub use crate::common::status::Status;
     pub use crate::v3::{known_refusals, messages};
 
     /// The path of the header that build.rs generated; a test compares it with the committed one.
     pub const GENERATED_HEADER: &str = env!("ETCD_GENERATED_HEADER");
+
+    #[cfg(any(test, feature = "test-fuzz"))]
+    pub const FUZZ_TARGETS: &[&[FuzzTarget]] = &[
+        crate::client::discovery::fuzz::TARGETS,
+        crate::compat::auth::fuzz::TARGETS,
+        crate::compat::keys::fuzz::TARGETS,
+        crate::net::fuzz::TARGETS,
+        crate::net::grpc::connection::fuzz::TARGETS,
+        crate::net::grpc::fuzz::TARGETS,
+        crate::net::http1::fuzz::TARGETS,
+        crate::net::http2::fuzz::TARGETS,
+        crate::net::tls::fuzz::TARGETS,
+        crate::v2::fuzz::TARGETS,
+        crate::v2::keys::fuzz::TARGETS,
+        crate::v2::watch::fuzz::TARGETS,
+        crate::v3::fuzz::TARGETS,
+    ];
+
+    #[test]
+    fn fuzz_targets_pass_seeded_mutations() {
+        FUZZ_TARGETS.iter().copied().flatten().for_each(|target| target.check_mutations(1000));
+    }
 }

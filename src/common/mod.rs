@@ -15,6 +15,8 @@ pub mod call_once;
 pub mod credentials;
 pub mod error;
 pub mod faults;
+#[cfg(any(test, feature = "test-fuzz"))]
+pub mod fuzz;
 pub mod key_value;
 pub mod log;
 pub mod memory;

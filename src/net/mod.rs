@@ -18,6 +18,8 @@ pub mod cluster_id_query;
 pub mod connector;
 pub mod deadline;
 pub mod exchange;
+#[cfg(any(test, feature = "test-fuzz"))]
+pub mod fuzz;
 pub mod grpc;
 pub mod http1;
 pub mod http2;

@@ -5,14 +5,17 @@ use std::io;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 use super::proxy::Via;
-use super::socket::Transport;
 use super::url::Origin;
 
 /// Limits the proxy's response, which is only a head.
 const MAX_HEAD_BYTES: usize = 16 << 10;
 
 /// Asks the proxy at the other end for a connection to `origin`.
-pub async fn open(transport: &mut Transport, origin: &Origin, via: &Via) -> Result<(), String> {
+pub async fn open(
+    transport: &mut (impl AsyncRead + AsyncWrite + Unpin),
+    origin: &Origin,
+    via: &Via,
+) -> Result<(), String> {
     let broken = |error: io::Error| format!("the connection to the proxy {} broke: {error}", via.origin);
     write_all(transport, request(origin, via).as_bytes()).await.map_err(broken)?;
     let head = read_head(transport).await.map_err(broken)?;
@@ -52,7 +55,7 @@ fn request(origin: &Origin, via: &Via) -> String {
     request
 }
 
-async fn write_all(transport: &mut Transport, mut bytes: &[u8]) -> io::Result<()> {
+async fn write_all(transport: &mut (impl AsyncWrite + Unpin), mut bytes: &[u8]) -> io::Result<()> {
     while !bytes.is_empty() {
         let written =
             std::future::poll_fn(|context| std::pin::Pin::new(&mut *transport).poll_write(context, bytes)).await?;
@@ -64,7 +67,7 @@ async fn write_all(transport: &mut Transport, mut bytes: &[u8]) -> io::Result<()
 const HEAD_END: &[u8] = b"\r\n\r\n";
 
 /// Never reads past the head: a gRPC server speaks first, and its bytes may already follow.
-async fn read_head(transport: &mut Transport) -> io::Result<String> {
+async fn read_head(transport: &mut (impl AsyncRead + Unpin)) -> io::Result<String> {
     let mut head = Vec::new();
     while !head.ends_with(HEAD_END) {
         let mut piece = [0; HEAD_END.len()];

@@ -17,6 +17,8 @@ pub mod auth_response;
 pub mod call;
 mod curl;
 pub mod failure;
+#[cfg(any(test, feature = "test-fuzz"))]
+pub mod fuzz;
 pub mod health;
 mod json_reader;
 mod json_writer;

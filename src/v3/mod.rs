@@ -19,6 +19,8 @@ mod api;
 pub mod cluster_id;
 pub mod decode;
 pub mod endpoint_session;
+#[cfg(any(test, feature = "test-fuzz"))]
+pub mod fuzz;
 pub mod known_refusals;
 pub mod kv;
 mod login;

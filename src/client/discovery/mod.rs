@@ -7,6 +7,8 @@
 //! `lookup.rs` has the timeouts, retries and TCP fallback, `message.rs` the wire format, and `order.rs` the order by
 //! priority and weight. `name_servers.rs` reads the system's configuration, on Windows through `network_adapters.rs`.
 
+#[cfg(any(test, feature = "test-fuzz"))]
+pub mod fuzz;
 mod lookup;
 mod message;
 mod name_servers;

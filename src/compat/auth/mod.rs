@@ -7,6 +7,8 @@
 //! Start reading at `users.rs`. `roles.rs` translates v2's read and write permissions for v3, `key_range.rs` translates
 //! their key patterns, and `subject.rs` translates refusals. Logging in is in `v3/login.rs`.
 
+#[cfg(any(test, feature = "test-fuzz"))]
+pub mod fuzz;
 mod key_range;
 pub mod roles;
 mod subject;

@@ -14,6 +14,8 @@ mod conditions;
 mod delete;
 mod depth;
 pub mod directory_locks;
+#[cfg(any(test, feature = "test-fuzz"))]
+pub mod fuzz;
 mod get;
 mod in_order;
 pub mod lease;

@@ -16,6 +16,8 @@ pub mod channels;
 pub mod connection;
 pub mod error;
 pub mod exchange;
+#[cfg(any(test, feature = "test-fuzz"))]
+pub mod fuzz;
 pub mod message;
 pub mod request;
 pub mod status;

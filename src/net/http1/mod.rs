@@ -11,6 +11,8 @@
 pub mod chunks;
 pub mod connection;
 pub mod framing;
+#[cfg(any(test, feature = "test-fuzz"))]
+pub mod fuzz;
 pub mod head;
 pub mod headers;
 mod last_head;

@@ -103,3 +103,7 @@ fn string(block: &mut &[u8]) -> Option<Vec<u8>> {
     let bytes = block.split_off(..length)?;
     if is_compressed { huffman::decode(bytes, MAX_HEADER_BYTES) } else { Some(bytes.to_vec()) }
 }
+
+#[cfg(test)]
+#[path = "header_decoder_tests.rs"]
+mod tests;

@@ -7,6 +7,8 @@
 //! decompress headers, and `header_encoder.rs` compresses them.
 
 pub mod frame;
+#[cfg(any(test, feature = "test-fuzz"))]
+pub mod fuzz;
 pub mod header_decoder;
 pub mod header_encoder;
 pub mod huffman;

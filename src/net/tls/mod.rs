@@ -15,6 +15,8 @@ mod client_certificate;
 mod der;
 mod elliptic_key;
 mod files;
+#[cfg(any(test, feature = "test-fuzz"))]
+pub mod fuzz;
 mod handshake;
 mod pem;
 mod probe;

@@ -9,6 +9,8 @@
 
 mod expiration;
 mod fast_parser;
+#[cfg(any(test, feature = "test-fuzz"))]
+pub mod fuzz;
 mod general_parser;
 pub mod refresh;
 pub mod request;

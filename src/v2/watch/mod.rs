@@ -15,6 +15,8 @@ mod check_schedule;
 mod documents;
 mod event;
 pub mod follower;
+#[cfg(any(test, feature = "test-fuzz"))]
+pub mod fuzz;
 mod opening;
 pub mod request;
 mod resync;

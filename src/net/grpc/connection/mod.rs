@@ -6,6 +6,8 @@
 //! Start reading at `mod.rs`, where streams begin and end. `sending.rs` turns them into frames, and `receiving.rs`
 //! applies the server's frames.
 
+#[cfg(any(test, feature = "test-fuzz"))]
+pub mod fuzz;
 mod receiving;
 mod sending;
 

@@ -166,3 +166,7 @@ impl Connection {
         self.sending.clone().into_iter().for_each(|id| self.withdraw(id, "the server was closing the connection"));
     }
 }
+
+#[cfg(test)]
+#[path = "receiving_tests.rs"]
+mod tests;

@@ -80,3 +80,7 @@ impl Connection {
 fn is_nearly_full(out: &[u8]) -> bool {
     out.len() > MAX_OUTPUT - HEADER_SPACE
 }
+
+#[cfg(test)]
+#[path = "sending_tests.rs"]
+mod tests;

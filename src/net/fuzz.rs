@@ -1,0 +1,33 @@
+//! The fuzz target for a proxy's response to CONNECT.
+
+use std::pin::pin;
+use std::task::{Context, Poll, Waker};
+
+use tokio::io::AsyncReadExt;
+
+use super::proxy::Via;
+use super::tunnel;
+use super::url::Url;
+use crate::common::fuzz::{FuzzTarget, texts};
+
+pub const TARGETS: &[FuzzTarget] = &[FuzzTarget { name: "proxy_tunnel", seeds: || texts(RESPONSES), check }];
+
+const RESPONSES: &[&str] = &["HTTP/1.1 200 Connection established\r\nVia: a\r\n\r\n\0\0\0\x04", "HTTP/1.0 207\r\n\r\n"];
+
+/// Returns the number of unread bytes if the tunnel opens.
+fn open((mut first, mut second): (&[u8], &[u8])) -> Option<usize> {
+    let via = Via { origin: Url::parse("http://proxy.test").expect("a URL").origin().clone(), credentials: None };
+    let mut transport = tokio::io::join((&mut first).chain(&mut second), tokio::io::sink());
+    let polled = pin!(tunnel::open(&mut transport, &via.origin, &via)).poll(&mut Context::from_waker(Waker::noop()));
+    (polled == Poll::Ready(Ok(()))).then_some(first.len() + second.len())
+}
+
+/// A tunnel opens only after a 2xx status, and exactly at the end of the head.
+fn check(input: &[u8]) -> bool {
+    let unread = open((input, &[]));
+    assert_eq!(open(input.split_at(input.len() * 3 / 4)), unread);
+    let Some(unread) = unread else { return false };
+    assert_eq!(input[9], b'2');
+    assert_eq!(input.windows(4).position(|bytes| bytes == b"\r\n\r\n"), Some(input.len() - unread - 4));
+    true
+}

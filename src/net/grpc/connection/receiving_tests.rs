@@ -1,0 +1,181 @@
+//! What the connection makes of particular frames, and what it sends in return.
+
+use std::time::Duration;
+
+use super::*;
+use crate::net::grpc::connection::fuzz::Sent;
+use crate::net::grpc::status::{Code, Refusal};
+use crate::net::http2::frame::{MAX_PAYLOAD, MAX_STREAM_ID};
+use crate::net::http2::fuzz::{HEAD, TRAILERS, conversation};
+
+const LAST: u8 = flag::END_HEADERS | flag::END_STREAM;
+
+/// A connection whose clock stands still.
+struct Client {
+    connection: Connection,
+    now: Instant,
+}
+
+impl Client {
+    fn new() -> Client {
+        Client { connection: Connection::established(), now: Instant::now() }
+    }
+
+    fn call(&mut self, length: usize, is_streaming: bool) -> Vec<Sent> {
+        self.connection.call(vec![0; length], is_streaming);
+        self.connection.take_frames(self.now)
+    }
+
+    fn receive(&mut self, kind: u8, flags: u8, id: u32, payload: &[u8]) -> Vec<Sent> {
+        let mut input = Vec::new();
+        frame::write(&mut input, kind, flags, id, payload);
+        self.connection.receive(&input, self.now);
+        self.connection.take_frames(self.now)
+    }
+
+    fn set_stream_window(&mut self, size: u8) -> Vec<Sent> {
+        self.receive(kind::SETTINGS, 0, 0, &[0, 4, 0, 0, 0, size])
+    }
+
+    fn result(&mut self, id: u32) -> Result<Result<bytes::Bytes, Refusal>, ConnectionError> {
+        let mut stream = self.connection.remove(id).expect("a stream");
+        assert!(stream.ending.is_some(), "stream {id} has not ended");
+        stream.take_response()
+    }
+}
+
+fn data_bytes(sent: &[Sent]) -> usize {
+    sent.iter().filter(|(kind, ..)| *kind == kind::DATA).map(|(.., payload)| payload.len()).sum()
+}
+
+#[test]
+fn padded_continued_and_interleaved_frames_reach_their_calls() {
+    let mut client = Client::new();
+    for is_streaming in [false, true, false, false, false] {
+        client.call(5, is_streaming);
+    }
+    client.connection.receive(&conversation(), client.now);
+    assert_eq!(client.result(1).expect("a response"), Ok("ok".into()));
+    assert_eq!(client.connection.take_piece(3).expect("a piece"), b"\0\0\0\0\x01a");
+    assert_eq!(client.result(5).expect("a response"), Err(Refusal::new(Code::UNAVAILABLE, "no leader")));
+    assert!(matches!(client.result(7), Err(ConnectionError::NotTaken(why)) if why.contains("REFUSED_STREAM")));
+    assert!(matches!(client.result(9), Err(ConnectionError::NotTaken(why)) if why.contains("GOAWAY")));
+    assert_eq!(client.connection.counts().waiting, 1);
+}
+
+#[test]
+fn an_invalid_frame_fails_the_connection() {
+    for (kind, flags, id, payload) in [
+        (kind::DATA, flag::PADDED, 1, &[2, 0][..]),
+        (kind::DATA, 0, 0, &[]),
+        (kind::DATA, 0, 1, &[0; MAX_PAYLOAD + 1]),
+        (kind::HEADERS, LAST, 3, HEAD),
+        (kind::CONTINUATION, flag::END_HEADERS, 1, HEAD),
+        (kind::SETTINGS, 0, 0, &[0, 4, 128, 0, 0, 0]),
+        (kind::PING, 0, 0, &[0; 7]),
+        (kind::PUSH_PROMISE, 0, 1, &[0, 0, 0, 2]),
+    ] {
+        let mut client = Client::new();
+        client.call(5, false);
+        client.receive(kind, flags, id, payload);
+        assert!(client.connection.has_failed(), "kind {kind} on stream {id}");
+    }
+}
+
+#[test]
+fn continued_headers_are_limited_and_cannot_be_interrupted() {
+    for (kind, expected) in [(kind::CONTINUATION, "larger than"), (kind::DATA, "in the middle")] {
+        let mut client = Client::new();
+        client.call(5, false);
+        client.receive(kind::HEADERS, 0, 1, HEAD);
+        for _ in 0..4 {
+            client.receive(kind, 0, 1, &[0; MAX_PAYLOAD]);
+        }
+        assert!(matches!(client.result(1), Err(ConnectionError::Malformed(why)) if why.contains(expected)));
+    }
+}
+
+#[test]
+fn a_window_that_shrinks_below_zero_holds_the_request_back() {
+    let mut client = Client::new();
+    client.set_stream_window(100);
+    assert_eq!(data_bytes(&client.call(200, false)), 100);
+    assert_eq!(data_bytes(&client.set_stream_window(40)), 0);
+    assert_eq!(data_bytes(&client.receive(kind::WINDOW_UPDATE, 0, 1, &[0, 0, 0, 61])), 1);
+    assert_eq!(data_bytes(&client.set_stream_window(50)), 10);
+}
+
+#[test]
+fn the_last_stream_id_is_used_and_later_calls_are_not_sent() {
+    let mut client = Client::new();
+    client.connection.next_id = MAX_STREAM_ID;
+    assert_eq!(client.call(5, false)[0].2, MAX_STREAM_ID);
+    assert!(client.call(5, false).is_empty() && client.connection.is_retired());
+    assert!(matches!(client.result(MAX_STREAM_ID + 2), Err(ConnectionError::NotTaken(_))));
+    client.receive(kind::HEADERS, flag::END_HEADERS, MAX_STREAM_ID, HEAD);
+    client.receive(kind::DATA, 0, MAX_STREAM_ID, &[0; 5]);
+    client.receive(kind::HEADERS, LAST, MAX_STREAM_ID, TRAILERS);
+    assert!(matches!(client.result(MAX_STREAM_ID), Ok(Ok(_))));
+}
+
+#[test]
+fn the_connection_window_is_refilled_even_for_the_padding_of_a_cancelled_call() {
+    let mut client = Client::new();
+    client.call(5, false);
+    client.connection.remove(1);
+    client.connection.used_window = MAX_WINDOW / 2 - 3;
+    let mut receive = || client.receive(kind::DATA, flag::PADDED, 1, &[2, 0, 0]);
+    assert_eq!(receive(), [(kind::RST_STREAM, 0, 1, vec![0, 0, 0, 8])]);
+    assert_eq!(receive(), [(kind::WINDOW_UPDATE, 0, 0, (MAX_WINDOW / 2 + 3).to_be_bytes().into())]);
+    assert!(receive().is_empty());
+}
+
+#[test]
+fn an_unread_stream_buffers_one_window_at_most() {
+    let mut client = Client::new();
+    client.call(5, true);
+    client.receive(kind::HEADERS, flag::END_HEADERS, 1, HEAD);
+    for _ in 0..SHARED_WINDOW as usize / MAX_PAYLOAD {
+        assert!(client.receive(kind::DATA, 0, 1, &[0; MAX_PAYLOAD]).is_empty());
+    }
+    assert_eq!(client.receive(kind::DATA, 0, 1, &[0])[0].0, kind::RST_STREAM);
+}
+
+#[test]
+fn only_the_bandwidth_ping_waits_for_a_later_or_blocked_request() {
+    let (mut client, ack) = (Client::new(), (kind::PING, flag::ACK, 0, BANDWIDTH_PING.to_vec()));
+    assert_eq!(client.receive(kind::PING, 0, 0, &[1; 8]), [(kind::PING, flag::ACK, 0, vec![1; 8])]);
+    assert!(client.receive(kind::PING, 0, 0, &BANDWIDTH_PING).is_empty());
+    assert!(!client.call(5, false).contains(&ack));
+    client.now += Duration::from_secs(1);
+    assert!(client.call(5, false).contains(&ack));
+    assert!(!client.call(5, false).contains(&ack));
+    assert!(client.receive(kind::PING, 0, 0, &BANDWIDTH_PING).is_empty());
+    assert!(client.call(100_000, false).contains(&ack));
+    assert_eq!(client.receive(kind::PING, 0, 0, &BANDWIDTH_PING), [ack]);
+}
+
+#[test]
+fn no_window_update_precedes_the_headers_of_its_stream() {
+    let mut client = Client::new();
+    let id = client.connection.call("request", true);
+    assert_eq!(client.connection.take_piece(id), None);
+    assert_eq!(client.connection.take_frames(client.now)[0].0, kind::HEADERS);
+}
+
+#[test]
+fn a_stream_that_both_sides_ended_is_not_reset() {
+    let mut client = Client::new();
+    client.call(5, false);
+    client.receive(kind::HEADERS, flag::END_HEADERS, 1, HEAD);
+    assert!(client.receive(kind::DATA, flag::END_STREAM, 1, &[0; 5]).is_empty());
+    assert!(matches!(client.result(1), Err(ConnectionError::Malformed(_))));
+}
+
+#[test]
+fn a_refusal_with_invalid_utf8_keeps_its_text() {
+    let mut client = Client::new();
+    client.call(5, false);
+    client.receive(kind::HEADERS, LAST, 1, b"\x88\0\x0bgrpc-status\x012\0\x0cgrpc-message\x04caf\xe9");
+    assert_eq!(client.result(1).expect("a response"), Err(Refusal::new(Code::UNKNOWN, "caf\u{fffd}")));
+}

@@ -1,0 +1,60 @@
+//! Fuzz targets for the framing of messages and for the status of a call.
+
+use bytes::Bytes;
+
+use super::message::{Malformed, MessageBuffer, PREFIX_LEN};
+use super::request::GrpcRequest;
+use super::stream::Stream;
+use crate::common::fuzz::{FuzzTarget, same_however_split, texts};
+use crate::net::http2::reader::Fields;
+
+pub const TARGETS: &[FuzzTarget] = &[
+    FuzzTarget { name: "grpc_messages", seeds: || texts(BODIES), check: check_messages },
+    FuzzTarget { name: "grpc_status", seeds: || texts(&["\x0eno leader%0A%E2%82%AC 100%"]), check: check_status },
+];
+
+const MAX_MESSAGE: usize = 12;
+const BODIES: &[&str] = &["\0\0\0\0\x03one", "\0\0\0\0\0\0\0\0\0\x0dfar too large\0\0\0\0\x03two"];
+
+fn stream() -> Box<Stream> {
+    let mut stream = Stream::new(GrpcRequest::read("/", Bytes::new(), None), MAX_MESSAGE);
+    stream.on_headers(Fields { http_status: Some(200), ..Fields::default() }, false);
+    stream
+}
+
+/// Streaming and unary calls find the same messages.
+fn check_messages(input: &[u8]) -> bool {
+    let messages = same_however_split(input, |pieces| {
+        let (mut buffer, mut messages) = (MessageBuffer::default(), Vec::new());
+        for piece in pieces {
+            buffer.add(Bytes::copy_from_slice(piece)).expect("memory");
+            while let Some(message) = buffer.take(MAX_MESSAGE).transpose() {
+                match message {
+                    Ok(message) => messages.push(message),
+                    Err(Malformed::TooLarge) => buffer.skip(),
+                    Err(_) => return messages,
+                }
+            }
+            assert!(buffer.buffered().len() < PREFIX_LEN + MAX_MESSAGE);
+        }
+        messages
+    });
+    let response = same_however_split(input, |mut pieces| {
+        let mut stream = stream();
+        pieces.try_for_each(|piece| stream.on_data(piece, piece.len() as u32, false)).ok()?;
+        stream.ending = Some(Ok(Ok(())));
+        stream.take_response().ok()?.ok()
+    });
+    assert_eq!(response.as_ref(), messages.first().filter(|only| PREFIX_LEN + only.len() == input.len()));
+    !messages.is_empty()
+}
+
+/// The input is a code and a message. The message is kept, on one line.
+fn check_status(input: &[u8]) -> bool {
+    let [code @ 1..=u8::MAX, text @ ..] = input else { return false };
+    let fields = Fields { grpc_status: Some((*code).into()), grpc_message: text.to_vec(), ..Fields::default() };
+    let Some(Ok(Err(refusal))) = stream().on_headers(fields, true) else { panic!("no refusal") };
+    assert_eq!((refusal.code.0, refusal.message.is_empty()), (u32::from(*code), text.is_empty()));
+    assert!(!refusal.message.contains(char::is_control) && refusal.message.chars().count() <= text.len());
+    true
+}
