@@ -113,7 +113,7 @@ impl Stream {
     pub fn on_headers(&mut self, fields: Fields, is_last: bool) -> Option<Ending> {
         let status = fields.grpc_status.map(|code| match Code(code) {
             Code::OK => Ok(()),
-            code => Err(Refusal::new(code, &percent::decode(str::from_utf8(&fields.grpc_message).unwrap_or_default()))),
+            code => Err(Refusal::new(code, &percent::decode(&String::from_utf8_lossy(&fields.grpc_message)))),
         });
         if self.has_head {
             return Some(status.ok_or_else(|| NO_STATUS.into()));
@@ -169,7 +169,7 @@ impl Stream {
     /// Widens the response's window to `size` when it is running out. Returns the increment to send.
     pub fn widen_window(&mut self, size: u32) -> Option<u32> {
         let is_needed = match self.request.is_streaming {
-            true => self.pieces.is_empty() && self.receive_window < size / 2,
+            true => self.has_head && self.pieces.is_empty() && self.receive_window < size / 2,
             false => self.receive_window < if self.is_large { size / 2 } else { MAX_PAYLOAD as u32 },
         };
         (is_needed && self.ending.is_none()).then(|| size - std::mem::replace(&mut self.receive_window, size))

@@ -86,7 +86,7 @@ impl Connection {
         let result = stream.on_data(bytes, padded_len, is_last);
         self.counts.large += usize::from(stream.is_large && !was_large);
         if let Err(error) = result {
-            if stream.started_at_byte.is_some() {
+            if stream.started_at_byte.is_some() && !(is_last && stream.has_sent_end()) {
                 frame::write_cancel(&mut self.control, id);
             }
             return self.end(id, Err(error));
