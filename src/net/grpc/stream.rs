@@ -169,10 +169,11 @@ impl Stream {
     /// Widens the response's window to `size` when it is running out. Returns the increment to send.
     pub fn widen_window(&mut self, size: u32) -> Option<u32> {
         let is_needed = match self.request.is_streaming {
-            true => self.has_head && self.pieces.is_empty() && self.receive_window < size / 2,
+            true => self.pieces.is_empty() && self.receive_window < size / 2,
             false => self.receive_window < if self.is_large { size / 2 } else { MAX_PAYLOAD as u32 },
         };
-        (is_needed && self.ending.is_none()).then(|| size - std::mem::replace(&mut self.receive_window, size))
+        (is_needed && self.has_head && self.ending.is_none())
+            .then(|| size - std::mem::replace(&mut self.receive_window, size))
     }
 
     /// The result of a unary call that has ended.
