@@ -116,7 +116,7 @@ fn large_answer(request: &Request) -> Reply {
         }
         "/v2/members" => {
             let member = r#"{"id":"1","name":"n","peerURLs":["http://h:1"],"clientURLs":["http://h:2"]}"#;
-            Reply::json(200, &format!(r#"{{"members":{}}}"#, repeated(member, 6_000)))
+            Reply::json(200, &format!(r#"{{"members":{}}}"#, repeated(member, 10_000)))
         }
         _ => small_answer(request),
     }
