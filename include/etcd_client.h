@@ -146,7 +146,7 @@
 #define ETCD_API_KEY_NOT_FOUND 100
 
 /**
- * Compare failed; the cause is "[wanted != actual]".
+ * Compare failed; the cause is "[wanted != actual]". etcd_kv_* returns ETCD_ERR_CONDITION instead.
  */
 #define ETCD_API_COMPARE_FAILED 101
 
@@ -1705,7 +1705,8 @@ ETCD_API size_t etcd_error_list_len(const struct etcd_error *error);
 ETCD_API const struct etcd_error *etcd_error_list_get(const struct etcd_error *error, size_t index);
 
 /**
- * Returns true if etcd reported that the key, or a part of its path, does not exist.
+ * Returns true if etcd reported that the key, or a part of its path, does not exist. Only etcd_keys_* and watchers
+ * report this; for etcd_kv_get and etcd_kv_delete, a missing key is no error.
  */
 ETCD_API bool etcd_error_is_key_not_found(const struct etcd_error *error);
 
@@ -4108,6 +4109,8 @@ etcd_status etcd_future_take_kv_response(struct etcd_future *future,
 /**
  * Creates a scan of the keys that etcd_kv_get would return for `key` and `options`, which are copied. Sends nothing.
  * The caller frees the scan with etcd_kv_scan_free. May be called from any thread and inside callbacks.
+ *
+ * Without _set_prefix, _set_from_key or _set_range_end in `options`, the scan covers only `key` itself.
  *
  * `page_len` is the most keys of a page; 0 lets the library choose. Any page may be shorter, and pages of large values
  * are, so that each stays within etcd_config_set_max_response_bytes. _set_limit limits the whole scan. All pages show

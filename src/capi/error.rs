@@ -165,7 +165,8 @@ pub unsafe extern "C" fn etcd_error_list_get(error: *const etcd_error, index: us
     read(error, ptr::null(), |text| handle::element(&text.list, index))
 }
 
-/// Returns true if etcd reported that the key, or a part of its path, does not exist.
+/// Returns true if etcd reported that the key, or a part of its path, does not exist. Only etcd_keys_* and watchers
+/// report this; for etcd_kv_get and etcd_kv_delete, a missing key is no error.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_is_key_not_found(error: *const etcd_error) -> bool {
     read(error, false, |text| Some(text.error.is_key_not_found()))

@@ -42,6 +42,8 @@ impl Handle for etcd_kv_scan {
 /// Creates a scan of the keys that etcd_kv_get would return for `key` and `options`, which are copied. Sends nothing.
 /// The caller frees the scan with etcd_kv_scan_free. May be called from any thread and inside callbacks.
 ///
+/// Without _set_prefix, _set_from_key or _set_range_end in `options`, the scan covers only `key` itself.
+///
 /// `page_len` is the most keys of a page; 0 lets the library choose. Any page may be shorter, and pages of large values
 /// are, so that each stays within etcd_config_set_max_response_bytes. _set_limit limits the whole scan. All pages show
 /// the revision of _set_revision, or else the store's revision at the first response. The library itself applies

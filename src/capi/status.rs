@@ -85,7 +85,7 @@ pub const ETCD_ERR_INTERNAL: etcd_status = 902;
 
 /// Key not found.
 pub const ETCD_API_KEY_NOT_FOUND: i32 = 100;
-/// Compare failed; the cause is "[wanted != actual]".
+/// Compare failed; the cause is "[wanted != actual]". etcd_kv_* returns ETCD_ERR_CONDITION instead.
 pub const ETCD_API_COMPARE_FAILED: i32 = 101;
 /// Not a file: the key is a directory.
 pub const ETCD_API_NOT_FILE: i32 = 102;
