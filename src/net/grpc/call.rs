@@ -17,9 +17,10 @@ use super::stream::Stream;
 use crate::rt::clock;
 
 /// How long a call relies on other threads before it looks at the socket itself. This is the delay that a stuck thread
-/// can cause. The interval doubles, so that a slow response costs few wakeups.
-const FIRST_TAKEOVER: Duration = Duration::from_millis(10);
+/// can cause. It starts at a multiple of the channel's response time and doubles, so that slow responses cost few wakeups.
+const MIN_TAKEOVER_INTERVAL: Duration = Duration::from_millis(10);
 const MAX_TAKEOVER_INTERVAL: Duration = Duration::from_millis(100);
+const RESPONSE_TIMES_BEFORE_TAKEOVER: u32 = 4;
 
 pub type CallResult = Result<Result<Bytes, Refusal>, ConnectionError>;
 
@@ -37,8 +38,10 @@ impl Call {
     /// Queues the request. From now on, another call may send it. `max_response` limits a unary response.
     pub fn start(channel: Arc<Channel>, request: GrpcRequest, max_response: usize) -> Call {
         let now = clock::now();
-        let id = channel.add(Stream::new(request, max_response), now);
-        let takeover_at = now.checked_add(FIRST_TAKEOVER).filter(|_| channel.sharing() == Sharing::Threads);
+        let (id, response_time) = channel.add(Stream::new(request, max_response), now);
+        let interval = response_time.saturating_mul(RESPONSE_TIMES_BEFORE_TAKEOVER);
+        let interval = interval.clamp(MIN_TAKEOVER_INTERVAL, MAX_TAKEOVER_INTERVAL);
+        let takeover_at = now.checked_add(interval).filter(|_| channel.sharing() == Sharing::Threads);
         Call { channel, id, started_at: now, takeover_at, may_be_processed: None }
     }
 
@@ -85,7 +88,7 @@ impl Call {
         if self.may_be_processed.is_some() {
             return None;
         }
-        let removed = self.channel.remove(self.id)?;
+        let removed = self.channel.remove(self.id, self.started_at)?;
         self.may_be_processed = Some(removed.may_be_processed);
         Some(removed.stream)
     }

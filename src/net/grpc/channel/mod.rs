@@ -76,6 +76,8 @@ struct State {
     silent_since: Option<Instant>,
     /// While it is positive, the socket is checked for a close before anything is written.
     checks_left: u8,
+    /// A moving average of the time from a request to its response.
+    response_time: Duration,
 }
 
 type Locked<'a> = MutexGuard<'a, State>;
@@ -98,6 +100,7 @@ impl Channel {
             reader: None,
             silent_since: None,
             checks_left: 0,
+            response_time: Duration::ZERO,
         };
         Arc::new(Channel { state: Mutex::new(state), sharing, byte_counts, cluster: OnceLock::new() })
     }
@@ -129,8 +132,9 @@ impl Channel {
         self.lock().used_at
     }
 
-    /// Queues a request, which is sent when its call is polled or with another one. Returns the id of its stream.
-    pub(super) fn add(&self, stream: Box<Stream>, now: Instant) -> u32 {
+    /// Queues a request, which is sent when its call is polled or with another one. Returns the id of its stream,
+    /// and how long recent calls took.
+    pub(super) fn add(&self, stream: Box<Stream>, now: Instant) -> (u32, Duration) {
         let mut state = self.lock();
         let is_first = state.connection.stream_count() == 0;
         let was_idle = now.saturating_duration_since(state.used_at) > MAX_UNCHECKED_IDLE;
@@ -138,11 +142,11 @@ impl Channel {
             state.checks_left = IDLE_CHECKS;
         }
         state.silent_since.get_or_insert(now);
-        state.connection.add(stream)
+        (state.connection.add(stream), state.response_time)
     }
 
     /// Removes a stream, ended or not, and passes its call's duties on.
-    pub(super) fn remove(&self, id: u32) -> Option<Removed> {
+    pub(super) fn remove(&self, id: u32, started_at: Instant) -> Option<Removed> {
         let mut state = self.lock();
         let stream = state.connection.remove(id)?;
         let may_be_processed = match (&stream.ending, stream.started_at_byte) {
@@ -159,6 +163,10 @@ impl Channel {
             }
         } else if may_be_processed && state.connection.counts().waiting == 0 {
             state.silent_since = None;
+        }
+        if stream.has_head && !stream.request.is_streaming {
+            // The last use of the socket saves a reading of the clock.
+            state.response_time = (state.response_time + state.used_at.saturating_duration_since(started_at)) / 2;
         }
         state.reader.take_if(|reader| *reader == id);
         self.leave(state, is_cancelled);
