@@ -16,12 +16,11 @@ mod subject;
 mod table;
 mod writer;
 
+use std::env;
 use std::io::Write;
 use std::time::{Duration, Instant};
-use std::{env, fs};
 
-use etcd_test_support::stage::repository;
-use etcd_test_support::{EtcdServer, Laboratory};
+use etcd_test_support::{EtcdServer, Laboratory, fault_page};
 
 use course::{Lasts, Stage};
 use go_client::GoProgram;
@@ -57,7 +56,7 @@ fn nothing_is_lost_and_everything_recovers_in_time() {
     if writes_table && only.is_empty() {
         let etcd = stage.laboratory().member(0).oracle().get("/version").json()["etcdserver"].to_string();
         let versions = Versions { etcd: etcd.replace('"', ""), ours: subjects[0].version(), go };
-        write_document(&document(&rows, &versions, LENGTH));
+        fault_page::write_head(&document(&rows, &versions, LENGTH));
     }
     let complaints: Vec<_> = rows.iter().flat_map(complaints).collect();
     assert!(complaints.is_empty(), "{}", complaints.join("\n"));
@@ -124,12 +123,6 @@ fn complaints_of(fault: &str, api: &str, judged: &Judgement) -> Vec<String> {
     complain(!events_lost.is_empty(), format!("events lost: {events_lost:?}"));
     complain(late(*latest_event, WATCHES_RECOVER), format!("the latest event came after {latest_event} us"));
     complaints
-}
-
-fn write_document(document: &str) {
-    let path = repository().join("docs/faults.md");
-    fs::create_dir_all(path.parent().expect("a directory")).expect("make the directory");
-    fs::write(&path, document).expect("write docs/faults.md");
 }
 
 /// Bypasses the capture of test output, so that the message is always visible.

@@ -1,9 +1,9 @@
 //! The table in Markdown, and what its words mean.
 
 use std::fmt::Write;
-use std::fs;
-use std::thread::available_parallelism;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
+
+use etcd_test_support::fault_page::{date, machine};
 
 use crate::judgement::Judgement;
 
@@ -112,22 +112,3 @@ const WORDS: &str = "\
 - **events lost**: acknowledged writes that the watcher has not seen 15 s after all members were healthy again.
 - **latest event**: the longest time from the acknowledgement of a write to its event at the watcher.
 ";
-
-fn date() -> String {
-    let since = SystemTime::now().duration_since(UNIX_EPOCH).expect("a clock after 1970");
-    let seconds = i64::try_from(since.as_secs()).expect("seconds fit");
-    time::OffsetDateTime::from_unix_timestamp(seconds).expect("a date").date().to_string()
-}
-
-/// The processor, how many there are, and the kernel.
-fn machine() -> String {
-    let read = |path: &str| fs::read_to_string(path).unwrap_or_default();
-    let cpu = read("/proc/cpuinfo");
-    let model = cpu.lines().find_map(|line| line.strip_prefix("model name")).unwrap_or(": unknown processor");
-    let count = available_parallelism().map_or(0, usize::from);
-    format!(
-        "{count} x {}, Linux {}",
-        model.trim_start_matches([' ', '\t', ':']),
-        read("/proc/sys/kernel/osrelease").trim()
-    )
-}

@@ -1,7 +1,8 @@
 //! Judges of recorded histories: each says whether what many threads were told can have come from one etcd.
 //!
 //! [`linearizability`] judges the operations on single keys, [`in_order_queue`] the in-order creates in a directory,
-//! [`watch_events`] what watchers saw of a prefix, [`transactions`] the calls of the v3 key-value API.
+//! [`watch_events`] what watchers saw of a prefix, [`transactions`] the calls of the v3 key-value API,
+//! [`watches`] its watchers and mirrors.
 //! None knows the client that is tested: they see calls, answers and times.
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
 
@@ -18,6 +19,7 @@ mod simulated;
 pub mod transactions;
 mod violation;
 pub mod watch_events;
+pub mod watches;
 
 pub use history::{Answer, Call, Clock, Held, History, Operation};
 pub use seeded::Seeded;

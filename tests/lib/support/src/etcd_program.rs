@@ -74,7 +74,7 @@ impl EtcdProgram {
     /// Whether it still has the flag; etcd 3.6 dropped it together with the v2 API.
     pub(crate) fn knows_enable_v2(&self) -> bool {
         match self.version.as_deref() {
-            Some("3.4" | "3.5") => true,
+            Some("3.4" | "3.5.5" | "3.5") => true,
             Some("3.6" | "3.7") => false,
             _ => {
                 static ANSWER: OnceLock<bool> = OnceLock::new();

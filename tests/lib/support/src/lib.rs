@@ -8,6 +8,7 @@
 //! use from tests that run in parallel, in one process or in many: ports come from the kernel, directories are
 //! private, and child processes die with the process that started them.
 
+pub mod balancer;
 pub mod certificates;
 pub mod child_process;
 pub mod dns_server;
@@ -15,6 +16,7 @@ mod etcd_builder;
 pub mod etcd_cluster;
 pub mod etcd_program;
 pub mod etcd_server;
+pub mod fault_page;
 pub mod gate;
 pub mod go_program;
 pub mod grpc_proxy;
@@ -33,6 +35,7 @@ pub mod tls_server;
 pub mod transport;
 pub mod waiting;
 
+pub use balancer::Balancer;
 pub use certificates::{Authority, Identity, TlsFiles};
 pub use dns_server::{DnsReply, DnsServer};
 pub use etcd_cluster::EtcdCluster;

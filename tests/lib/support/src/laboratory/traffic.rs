@@ -41,6 +41,21 @@ impl Laboratory {
         self.drop_packets(what, |network| vec![way(network, from, to)])
     }
 
+    /// Drops the packets of the client's open connections, as a NAT does that has forgotten them. New ones work.
+    pub fn forget_connections(&self) -> Result<Fault<'_>, Skipped> {
+        self.drop_packets("the client's connections are forgotten".into(), |network| {
+            let client = network.address_of(Node::Client);
+            let sockets = self.in_client_namespace(|| std::fs::read_to_string("/proc/thread-self/net/tcp"));
+            let sockets = sockets.expect("the client's sockets");
+            // The second column is the local ADDRESS:PORT, in hexadecimal digits.
+            let ports = sockets.lines().filter_map(|line| line.split_whitespace().nth(1)?.split(':').nth(1));
+            let both_ways = |port| {
+                [format!("ip saddr {client} tcp sport 0x{port}"), format!("ip daddr {client} tcp dport 0x{port}")]
+            };
+            ports.flat_map(both_ways).collect()
+        })
+    }
+
     /// Drops so many percent of all packets from and to a member.
     pub fn lose_packets(&self, number: usize, percent: u8) -> Result<Fault<'_>, Skipped> {
         let what = format!("member {number} loses {percent} % of its packets");

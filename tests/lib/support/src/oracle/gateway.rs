@@ -46,12 +46,15 @@ impl<'a> Gateway<'a> {
     }
 
     fn request(&self, path: &str, body: &Value) -> Result<Answer, Stop> {
+        Ok(self.oracle.send(self.prepare(path, body))?)
+    }
+
+    pub(super) fn prepare(&self, path: &str, body: &Value) -> reqwest::blocking::RequestBuilder {
         let request = self.oracle.prepare("POST", path).body(body.to_string());
-        let request = match &self.token {
+        match &self.token {
             Some(token) => request.header("Authorization", token),
             None => request,
-        };
-        Ok(self.oracle.send(request)?)
+        }
     }
 }
 

@@ -58,6 +58,21 @@ impl V3Store {
         number(&self.ask("/v3/kv/put", &request)["header"]["revision"])
     }
 
+    /// Puts the keys that have a value and deletes the others, in one transaction. Returns its revision if it is acknowledged.
+    pub fn try_write(&self, writes: &[(String, Option<String>)]) -> Option<i64> {
+        let operations = writes.iter().map(|(key, value)| match value {
+            Some(value) => json!({ "request_put": { "key": encoded(key), "value": encoded(value) } }),
+            None => json!({ "request_delete_range": { "key": encoded(key) } }),
+        });
+        let request = json!({ "success": operations.collect::<Vec<_>>() });
+        Some(number(&Gateway::enter(&self.0).ok()?.ask("/v3/kv/txn", &request).ok()?["header"]["revision"]))
+    }
+
+    /// How many watches the server has.
+    pub fn watch_count(&self) -> u64 {
+        super::without_v2::watchers(&self.0).unwrap_or_else(|error| no_answer(&error))
+    }
+
     /// Removes all keys and leases.
     pub fn clear(&self) {
         self.ask("/v3/kv/deleterange", &every_key());
@@ -84,11 +99,12 @@ impl V3Store {
         number(&self.ask("/v3/lease/timetolive", &json!({ "ID": lease.to_string() }))["grantedTTL"])
     }
 
-    /// Every change after that revision, in order. The server must not demand a login.
+    /// Every change after that revision, in order.
     pub fn changes_after(&self, revision: i64) -> Vec<Stored> {
         let (newest, mut watch) = (self.revision(), every_key());
         watch["start_revision"] = json!(revision + 1);
-        let request = self.0.prepare("POST", "/v3/watch").body(json!({ "create_request": watch }).to_string());
+        let gateway = wait_for("a login", || Gateway::enter(&self.0).ok());
+        let request = gateway.prepare("/v3/watch", &json!({ "create_request": watch }));
         let mut lines = BufReader::new(request.send().unwrap_or_else(|error| no_answer(&error))).lines();
         let mut changes: Vec<Stored> = Vec::new();
         while changes.last().map_or(revision, |change| change.mod_revision) < newest {

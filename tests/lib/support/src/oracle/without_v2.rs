@@ -46,7 +46,7 @@ pub(super) fn told(status: u16, body: &Value) -> Answer {
     Answer { status, headers: Vec::new(), body: body.to_string().into_bytes() }
 }
 
-fn watchers(oracle: &Oracle) -> reqwest::Result<u64> {
+pub(super) fn watchers(oracle: &Oracle) -> reqwest::Result<u64> {
     let metrics = oracle.send(oracle.prepare("GET", "/metrics"))?;
     let count = metrics.text().lines().find_map(|line| line.strip_prefix("etcd_debugging_mvcc_watcher_total "));
     Ok(count.and_then(|count| count.parse().ok()).expect("a count of the watchers"))
