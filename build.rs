@@ -106,6 +106,9 @@ const SECTIONS: &[&str] = &[
     "kv_entry",
     "kv_async",
     "kv_scan",
+    "lease",
+    "lease_info",
+    "session",
 ];
 
 /// The text before the declarations: the rules, the example, the version macros.

@@ -36,7 +36,7 @@ pub struct etcd_server_version {
 pub struct ClientHandle {
     client: Arc<Client>,
     /// The process that created the client. A forked child must not use the parent's locks and sockets.
-    process: u32,
+    pub(super) process: u32,
 }
 
 pub struct VersionText {
@@ -215,6 +215,10 @@ pub unsafe extern "C" fn etcd_client_free(client: *mut etcd_client) {
 /// Waits up to `timeout_ms` milliseconds (0 = no limit) until all calls have returned, all connections are closed and
 /// the background thread has exited. The client must still be freed. It is safe to close a client twice, or after a
 /// caught panic.
+///
+/// It also ends the client's sessions, locks and registrations, freed or not, and revokes their leases, except those of
+/// detached sessions. If etcd cannot be reached, it tries until shortly before the timeout, but no longer than the
+/// leases last. They then expire, which is no error.
 ///
 /// ETCD_ERR_DEADLINE_EXCEEDED: work was still in progress when the timeout expired. The client is closed anyway.
 /// ETCD_ERR_INVALID_ARGUMENT: client is NULL, or timeout_ms is negative.

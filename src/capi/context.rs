@@ -74,6 +74,7 @@ pub unsafe extern "C" fn etcd_context_cancel(context: *mut etcd_context) {
 /// Returns ETCD_OK while the context is active. After it has ended, returns ETCD_ERR_CANCELED or
 /// ETCD_ERR_DEADLINE_EXCEEDED, whichever happened first. May be called from any thread.
 ///
+/// ETCD_ERR_LEASE_LOST: the context or an ancestor belongs to a session or lock that was lost.
 /// ETCD_ERR_FORKED: the context or an ancestor was created in another process, before fork().
 /// ETCD_ERR_INVALID_ARGUMENT: context is NULL.
 #[unsafe(no_mangle)]

@@ -54,6 +54,8 @@ fn take_function(kind: Kind) -> &'static str {
         Kind::Bool => "etcd_future_take_bool",
         Kind::String => "etcd_future_take_string",
         Kind::Version => "etcd_future_take_version",
+        Kind::Lease => "etcd_future_take_lease",
+        Kind::Session => "etcd_future_take_session",
         Kind::Nothing => "etcd_future_take",
     }
 }
@@ -84,6 +86,11 @@ impl FutureHandle {
         let (cancel, callbacks) = (Context::new(None), CallbackThread::transient());
         let outcome = Outcome::NotApplied;
         FutureHandle { kind, completed, cancel, client: None, callbacks, outcome, process: process::id() }
+    }
+
+    /// The client of a call that has started.
+    pub(super) fn client(&self) -> Result<&Arc<ClientHandle>> {
+        self.client.as_ref().ok_or_else(|| Error::new(Status::Internal, "the call has not begun"))
     }
 
     pub(super) fn is_write(&self) -> bool {

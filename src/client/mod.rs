@@ -18,12 +18,14 @@ pub mod dispatcher;
 pub mod futures;
 mod keys;
 mod kv;
+mod lease;
 mod member_list;
 mod members;
 mod monitoring;
 mod probe;
 mod protocol;
 pub mod scan;
+pub mod session;
 mod sync;
 pub mod watcher;
 
@@ -33,6 +35,8 @@ use std::time::{Duration, Instant};
 use self::auto_sync::AutoSync;
 use self::dispatcher::{CallState, Dispatcher};
 use self::probe::{ClusterIdProbe, MemberProbe};
+use self::session::cleanup;
+use self::session::cleanup::Cleanups;
 use crate::cluster::Cluster;
 use crate::cluster::caller::{Boxed, Caller};
 use crate::cluster::config::Config;
@@ -63,6 +67,7 @@ pub struct Client {
     running: Arc<WaitGroup>,
     callbacks: Arc<CallbackThread>,
     auto_sync: AutoSync,
+    cleanups: Cleanups,
 }
 
 impl Client {
@@ -79,6 +84,7 @@ impl Client {
             running: Arc::default(),
             callbacks: Arc::default(),
             auto_sync: AutoSync::default(),
+            cleanups: Cleanups::default(),
         })
     }
 
@@ -261,16 +267,18 @@ impl Client {
         }
     }
 
-    /// Ends every running call with CLOSED, refuses new ones, and waits until all have returned and
-    /// every thread has ended.
-    pub fn close(&self, timeout: Option<Duration>) -> Result<()> {
+    /// Ends every running call with CLOSED, refuses new ones and revokes the leases of sessions. Waits until all calls
+    /// have returned and every thread has ended.
+    pub fn close(self: &Arc<Client>, timeout: Option<Duration>) -> Result<()> {
         if callback::is_inside() {
             return Err(Error::new(Status::WouldDeadlock, "close was called inside a callback of this library"));
         }
         let until = timeout.and_then(|timeout| Instant::now().checked_add(timeout));
+        cleanup::release_all(self);
         self.cluster.closed.close();
         self.lanes.wake_all();
         let left = self.running.wait_for_zero(until);
+        cleanup::wait(self, until);
         self.lanes.clear();
         // The callback thread stops last, so that it still delivers the results of the calls that have just ended.
         let has_stopped = left == 0 && self.background.stop(until) && self.callbacks.stop(until);

@@ -103,7 +103,7 @@ fn is_v3_refusal(error: &Error) -> bool {
 
 /// Passes an interruption through. Otherwise reports the missing v2 API first, as the more useful fact.
 fn neither_api_served(not_served: &Error, error: Error) -> Error {
-    if matches!(error.status(), Status::Canceled | Status::DeadlineExceeded | Status::Closed) {
+    if error.status().is_interruption() {
         return error;
     }
     let text = format!("{}; and v3 cannot be reached either: {}", not_served.message(), error.message());

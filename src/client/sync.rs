@@ -212,7 +212,7 @@ fn endpoint_for(
 
 /// Converts a failure to find the leader into NO_LEADER_ENDPOINT. Interruptions pass through unchanged.
 pub fn no_leader(error: Error) -> Error {
-    if matches!(error.status(), Status::Canceled | Status::DeadlineExceeded | Status::Closed) {
+    if error.status().is_interruption() {
         return error;
     }
     let text = format!("no leader endpoint available: {}", error.message());

@@ -21,6 +21,7 @@ use crate::net::message::HttpResponse;
 use crate::rt::clock;
 use crate::rt::closing::Closing;
 use crate::rt::context::Context;
+use crate::rt::future::boxed_cold;
 
 /// A response, with the details that are needed to report an error about it.
 #[derive(Debug)]
@@ -134,6 +135,7 @@ async fn poll_once<F: Future>(mut future: Pin<&mut F>) -> Poll<F::Output> {
 async fn interruption(context: Option<&Context>, closed: &Closing, deadline: Option<Instant>) -> Status {
     let mut cancelled = pin!(async {
         match context {
+            Some(context) if context.has_hold() => boxed_cold(|| context.cancelled_or_lost()).await,
             Some(context) => context.cancelled().await,
             None => std::future::pending().await,
         }
@@ -150,7 +152,7 @@ async fn interruption(context: Option<&Context>, closed: &Closing, deadline: Opt
             let status = context.map_or(Status::Canceled, Context::status);
             return Poll::Ready(if status == Status::Ok { Status::Canceled } else { status });
         }
-        if closed.as_mut().poll(waker).is_ready() {
+        if !context.is_some_and(Context::is_for_cleanup) && closed.as_mut().poll(waker).is_ready() {
             return Poll::Ready(Status::Closed);
         }
         // The clock is checked before the timer, which rounds up to the next millisecond.
@@ -171,6 +173,7 @@ fn describe_interruption(status: Status, started: Instant, context: Option<&Cont
             let what = context.map_or("the context", Context::cancelled_subject);
             format!("{what} was cancelled after {after} ms")
         }
+        Status::LeaseLost => format!("the session or lock of the context was lost after {after} ms"),
         Status::Closed => format!("the client was closed after {after} ms"),
         _ => format!("the deadline passed after {after} ms"),
     }

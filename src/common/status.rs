@@ -67,3 +67,10 @@ statuses! {
     Panic = 901, c"ETCD_ERR_PANIC", c"a bug in the library was caught; the client is not usable any more";
     Internal = 902, c"ETCD_ERR_INTERNAL", c"an internal error of the library";
 }
+
+impl Status {
+    /// Whether a call ends with this status when its context ends or its client is closed.
+    pub fn is_interruption(self) -> bool {
+        matches!(self, Status::Canceled | Status::DeadlineExceeded | Status::LeaseLost | Status::Closed)
+    }
+}

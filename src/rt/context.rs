@@ -5,12 +5,16 @@
 //! the waker is in `lane/wakeup.rs`, which ends the thread's wait for its sockets.
 
 use std::future::Future;
+use std::pin::pin;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use tokio_util::sync::CancellationToken;
 
+use super::clock;
 use super::context_end::Listeners;
+use super::future::first;
+use super::hold::{CHECK_INTERVAL, Dependent, End, Hold};
 use crate::common::status::Status;
 use crate::ffi::process;
 
@@ -25,7 +29,14 @@ struct Node {
     token: CancellationToken,
     /// The earliest deadline of this context and its ancestors.
     deadline: Option<Instant>,
-    cancelled_at: OnceLock<Instant>,
+    /// When and with which status this context itself was cancelled.
+    cancellation: OnceLock<(Instant, Status)>,
+    /// The lease or lock with which this context ends.
+    hold: Option<Hold>,
+    /// Whether this context or an ancestor has a hold.
+    has_hold: bool,
+    /// Whether calls continue while their client closes.
+    is_for_cleanup: bool,
     /// When the call started, if this context was created by `for_call`.
     call_began: Option<Instant>,
     /// Boxed, because few contexts have any.
@@ -54,9 +65,31 @@ impl Context {
         context
     }
 
+    /// A context for calls that release something, which closing the client does not interrupt.
+    pub fn for_cleanup(timeout: Duration) -> Context {
+        let mut context = Context::for_call(None, Some(timeout));
+        if let Some(node) = Arc::get_mut(&mut context.0) {
+            node.is_for_cleanup = true;
+        }
+        context
+    }
+
+    pub fn is_for_cleanup(&self) -> bool {
+        self.0.is_for_cleanup
+    }
+
+    pub(super) fn with_hold(parent: Option<&Context>, hold: &Hold) -> Context {
+        let mut context = Context::new(parent);
+        if let Some(node) = Arc::get_mut(&mut context.0) {
+            (node.hold, node.has_hold) = (Some(hold.clone()), true);
+        }
+        hold.add_dependent(context.0.clone());
+        context
+    }
+
     /// Names what was cancelled, for the error message.
     pub fn cancelled_subject(&self) -> &'static str {
-        if self.0.call_began.is_some() && self.0.cancelled_at.get().is_some() { "the call" } else { "the context" }
+        if self.0.call_began.is_some() && self.0.cancellation.get().is_some() { "the call" } else { "the context" }
     }
 
     /// When the context's call started. `None` for a context that the application created.
@@ -75,23 +108,31 @@ impl Context {
         };
         let token = parent.map_or_else(CancellationToken::new, |parent| parent.0.token.child_token());
         let process = parent.map_or_else(process::id, |parent| parent.0.process);
-        let (cancelled_at, listeners) = (OnceLock::new(), OnceLock::new());
-        let parent = parent.cloned();
-        Context(Arc::new(Node { process, parent, token, deadline, cancelled_at, call_began: None, listeners }))
+        Context::from_parts(process, parent, token, deadline)
     }
 
-    /// The child of a context from another process. It is equally unusable, and is not linked into the tree.
-    fn inherited(process: u32) -> Context {
-        let token = CancellationToken::new();
-        let (cancelled_at, listeners) = (OnceLock::new(), OnceLock::new());
+    /// A context that depends on an object of another process. It is equally unusable, and is not linked into a tree.
+    pub fn inherited(process: u32) -> Context {
+        Context::from_parts(process, None, CancellationToken::new(), None)
+    }
+
+    fn from_parts(
+        process: u32,
+        parent: Option<&Context>,
+        token: CancellationToken,
+        deadline: Option<Instant>,
+    ) -> Context {
         Context(Arc::new(Node {
             process,
-            parent: None,
+            parent: parent.cloned(),
             token,
-            deadline: None,
-            cancelled_at,
+            deadline,
+            cancellation: OnceLock::new(),
+            hold: None,
+            has_hold: parent.is_some_and(Context::has_hold),
+            is_for_cleanup: parent.is_some_and(Context::is_for_cleanup),
             call_began: None,
-            listeners,
+            listeners: OnceLock::new(),
         }))
     }
 
@@ -104,8 +145,8 @@ impl Context {
         if self.is_inherited() {
             return;
         }
-        self.0.cancelled_at.get_or_init(Instant::now);
-        self.0.token.cancel();
+        self.check_holds();
+        self.0.cancel(Status::Canceled);
     }
 
     pub fn deadline(&self) -> Option<Instant> {
@@ -117,23 +158,44 @@ impl Context {
         if self.is_inherited() {
             return Status::Forked;
         }
+        self.check_holds();
         let deadline_passed = |at: Instant| self.0.deadline.is_some_and(|deadline| deadline <= at);
         if self.0.token.is_cancelled() {
-            let cancelled_at = self.earliest_cancellation().unwrap_or_else(Instant::now);
-            return if deadline_passed(cancelled_at) { Status::DeadlineExceeded } else { Status::Canceled };
+            let (cancelled_at, status) = self.earliest_cancellation().unwrap_or((Instant::now(), Status::Canceled));
+            return if deadline_passed(cancelled_at) { Status::DeadlineExceeded } else { status };
         }
         if self.0.deadline.is_some() && deadline_passed(Instant::now()) { Status::DeadlineExceeded } else { Status::Ok }
     }
 
-    fn earliest_cancellation(&self) -> Option<Instant> {
-        let mut earliest = None;
-        let mut node = Some(self);
-        while let Some(context) = node {
-            let here = context.0.cancelled_at.get().copied();
-            earliest = [earliest, here].into_iter().flatten().min();
-            node = context.0.parent.as_ref();
+    fn earliest_cancellation(&self) -> Option<(Instant, Status)> {
+        self.with_ancestors().filter_map(|node| node.cancellation.get().copied()).min_by_key(|(at, _)| *at)
+    }
+
+    fn with_ancestors(&self) -> impl Iterator<Item = &Node> {
+        std::iter::successors(Some(&*self.0), |node| node.parent.as_ref().map(|parent| &*parent.0))
+    }
+
+    pub fn has_hold(&self) -> bool {
+        self.0.has_hold
+    }
+
+    /// Cancels the context if one of its holds has ended. Returns how soon to check again, or None if it has no hold.
+    pub(super) fn check_holds(&self) -> Option<Duration> {
+        let check = |node: &Node| {
+            let hold = node.hold.as_ref()?;
+            // The thread that has ended the hold may not have reached this context yet.
+            hold.ended().into_iter().for_each(|end| node.end_with(end));
+            Some(hold.left().min(CHECK_INTERVAL))
+        };
+        self.with_ancestors().take_while(|node| node.has_hold).filter_map(check).min()
+    }
+
+    /// Like `cancelled`, but does not rely on another thread to notice that a hold has expired. Needs `clock`.
+    pub async fn cancelled_or_lost(&self) {
+        while let Some(pause) = self.check_holds().filter(|_| !self.0.token.is_cancelled()) {
+            first(pin!(self.cancelled()), pin!(clock::sleep(pause))).await;
         }
-        earliest
+        self.cancelled().await;
     }
 
     pub fn cancelled(&self) -> impl Future<Output = ()> + Send + '_ {
@@ -146,6 +208,19 @@ impl Context {
 
     pub(super) fn listeners_or_default(&self) -> &Listeners {
         self.0.listeners.get_or_init(Box::default)
+    }
+}
+
+impl Node {
+    fn cancel(&self, status: Status) {
+        self.cancellation.get_or_init(|| (Instant::now(), status));
+        self.token.cancel();
+    }
+}
+
+impl Dependent for Node {
+    fn end_with(&self, end: End) {
+        self.cancel(end.context_status());
     }
 }
 

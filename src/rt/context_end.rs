@@ -2,6 +2,7 @@
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::{Wake, Waker};
+use std::time::Instant;
 use std::{fmt, mem, task};
 
 use super::alarm::Alarm;
@@ -45,7 +46,10 @@ pub fn wait(context: &Context, timeout: PollTimeout) -> Result<()> {
     if !has_ended(context)? && !matches!(timeout, PollTimeout::Zero) {
         callback::check_may_block()?;
         let until = if let PollTimeout::Until(until) = timeout { Some(until) } else { None };
-        park::wait_until(context.cancelled(), until.into_iter().chain(context.deadline()).min());
+        while !has_ended(context)? && until.is_none_or(|until| Instant::now() < until) {
+            let next_check = context.check_holds().map(|pause| Instant::now() + pause);
+            park::wait_until(context.cancelled(), [until, context.deadline(), next_check].into_iter().flatten().min());
+        }
     }
     if has_ended(context)? { Ok(()) } else { Err(Error::new(Status::NotReady, "the context has not ended")) }
 }

@@ -12,7 +12,7 @@
 //! which reaches a lane through `lane/wakeup.rs`; `closing.rs` ends calls when the client closes. `clock.rs` has
 //! timeouts and stall detection. `completion.rs` holds the result of an asynchronous call, `event_queue.rs` buffers
 //! watch events, and `callback/mod.rs` runs the application's callbacks. `poison.rs` disables a client after a panic.
-//! `context_end.rs` tells the application that a context has ended.
+//! `context_end.rs` tells the application that a context has ended, and `hold.rs` ends contexts with a lease or a lock.
 #![forbid(unsafe_code)]
 
 mod alarm;
@@ -25,6 +25,7 @@ pub mod context;
 pub mod context_end;
 pub mod event_queue;
 pub mod future;
+pub mod hold;
 pub mod lane;
 pub mod one_shot;
 pub mod park;

@@ -13,6 +13,7 @@ pub mod api_code;
 pub mod key_path;
 pub mod keys;
 pub mod kv;
+pub mod lease;
 pub mod member;
 pub mod peer_url;
 pub mod response;

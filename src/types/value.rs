@@ -1,5 +1,7 @@
 //! The result of an asynchronous call.
 
+use std::any::Any;
+
 use bytes::Bytes;
 
 use super::kv::pages::PageClaim;
@@ -30,10 +32,19 @@ pub enum Value {
     Flag(bool),
     Text(String),
     Version(ServerVersion),
+    /// A result whose type only the call and its taker know, such as a session.
+    Object(Box<dyn Any + Send>),
     Nothing,
 }
 
 impl Value {
+    pub fn into_object<T: 'static>(self) -> Result<T> {
+        match self {
+            Value::Object(object) => Ok(*object.downcast().map_err(|other| wrong_type(Value::Object(other)))?),
+            other => Err(wrong_type(other)),
+        }
+    }
+
     pub fn into_response(self) -> Result<Response> {
         match self {
             Value::Unparsed(parse) => parse(),
@@ -54,6 +65,8 @@ pub enum Kind {
     Bool,
     String,
     Version,
+    Lease,
+    Session,
     Nothing,
 }
 

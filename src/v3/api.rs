@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
+use super::lease::Leases;
 use super::login::Logins;
 use super::procedure::{GrpcAttempt, Procedure};
 use super::watch::slots::WatchSlots;
@@ -18,6 +19,8 @@ use crate::types::value::Value;
 #[derive(Default)]
 pub struct State {
     pub logins: Logins,
+    /// The leases that share the client's keep-alive stream.
+    pub leases: Leases,
     /// The watchers that share the client's watch stream.
     pub watches: WatchSlots,
     /// Whether the application has made a call that speaks v3 whatever the protocol of the client.

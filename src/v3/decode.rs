@@ -8,9 +8,9 @@ use prost::Message;
 use super::messages::response_op::Response;
 use super::messages::{
     AuthDoneResponse, AuthNamesResponse, AuthRoleGetResponse, AuthStatusResponse, AuthenticateResponse,
-    DeleteRangeResponse, LeaseGrantResponse, LeaseKeepAliveResponse, LeaseRevokeResponse, LeaseTimeToLiveResponse,
-    Member, MemberAddResponse, MemberListResponse, MemberRemoveResponse, MemberUpdateResponse, RangeResponse,
-    ResponseOp, StatusResponse, TxnResponse, WatchResponse,
+    DeleteRangeResponse, LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse, LeaseRevokeResponse,
+    LeaseTimeToLiveResponse, Member, MemberAddResponse, MemberListResponse, MemberRemoveResponse, MemberUpdateResponse,
+    RangeResponse, ResponseOp, StatusResponse, TxnResponse, WatchResponse,
 };
 use crate::common::error::Error;
 use crate::common::memory;
@@ -184,6 +184,7 @@ impl_decode! {
     WatchResponse { 6 => text(cancel_reason), 11 => plain(events) }
     LeaseGrantResponse { 4 => text(error) }
     LeaseTimeToLiveResponse { 5 => push(keys) }
+    LeaseLeasesResponse { 2 => plain(leases) }
     Member { 2 => text(name), 3 => texts(peer_urls), 4 => texts(client_urls) }
     MemberAddResponse { 2 => message(member), 3 => messages(members) }
     MemberRemoveResponse { 2 => messages(members) }

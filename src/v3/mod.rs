@@ -23,6 +23,7 @@ pub mod endpoint_session;
 pub mod fuzz;
 pub mod known_refusals;
 pub mod kv;
+pub mod lease;
 mod login;
 pub mod maintenance;
 #[rustfmt::skip]

@@ -3,6 +3,7 @@
 use super::range::{RangeEnd, UNBOUNDED};
 use crate::common::error::{Error, Result};
 use crate::common::memory;
+use crate::types::lease::ttl_seconds;
 
 /// The three ways to extend a key to a range. They exclude each other.
 #[derive(Debug, Default)]
@@ -106,10 +107,7 @@ impl PutOptions {
     }
 
     pub fn set_ttl_ms(&mut self, ms: i64) -> Result<()> {
-        if ms <= 0 {
-            return Err(Error::invalid_argument("ttl_ms", format_args!("is {ms}, but must be positive")));
-        }
-        self.ttl_seconds = Some((ms - 1) / 1000 + 1);
+        self.ttl_seconds = Some(ttl_seconds(ms)?);
         Ok(())
     }
 }

@@ -73,7 +73,7 @@ async fn grant_and_send(api: &Api, request: &KvRequest, granted: &mut Vec<i64>) 
 }
 
 fn was_interrupted_in_flight(error: &Error) -> bool {
-    matches!(error.status(), Status::Canceled | Status::DeadlineExceeded) && error.endpoint().is_some()
+    error.status().is_interruption() && error.endpoint().is_some()
 }
 
 /// Revokes leases and removes them from the list, until a request gets no response.

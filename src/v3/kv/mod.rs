@@ -17,4 +17,5 @@ mod request;
 mod writer;
 
 pub use self::call::{record_native_call, run};
+pub use self::leases::NewLease;
 pub use self::request::KvRequest;

@@ -200,6 +200,11 @@ unsafe impl Send for Context {}
 unsafe impl Sync for Context {}
 
 impl Context {
+    pub(crate) fn from_raw(context: *mut etcd_context) -> Context {
+        assert!(!context.is_null(), "a context");
+        Context(context)
+    }
+
     pub fn new() -> Context {
         // SAFETY: no parent.
         Context(unsafe { etcd_context_new(null()) })

@@ -11,9 +11,11 @@ mod cluster;
 mod error;
 mod future;
 mod kv;
+mod lease;
 mod members;
 mod options;
 mod response;
+mod session;
 mod strings;
 mod watcher;
 
@@ -25,9 +27,11 @@ pub use future::{Future, Queue, Told, take_response};
 pub use kv::{
     ETCD_PREFIX, ETCD_STRLEN, KeyValue, Kv, KvDelete, KvGet, KvPut, KvResponse, KvResult, Scan, Txn, kv_result,
 };
+pub use lease::{Lease, LeaseInfo};
 pub use members::Member;
 pub use options::{Delete, Get, Set};
 pub use response::{Node, Response};
+pub use session::Session;
 pub use watcher::{Watch, Watcher};
 
 pub use etcd_client::capi;

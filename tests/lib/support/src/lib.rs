@@ -52,4 +52,4 @@ pub use scripted_grpc::{GrpcCall, GrpcReply, ScriptedGrpc};
 pub use scripted_server::{Cut, Place, Reply, Request, ScriptedServer, Welcome};
 pub use tls_front::TlsFront;
 pub use tls_server::{ConnectProxy, RawServer};
-pub use waiting::{wait_for, wait_until};
+pub use waiting::{holds_for_some_ttl, wait_for, wait_until};

@@ -1,0 +1,218 @@
+//! Sessions: leases that renew themselves while the process lives.
+//!
+//! Main types: `Session` (a lease that is renewed until the last reference is dropped) and `Closing` (a session whose
+//! lease is yet to be revoked).
+//!
+//! Start reading at `mod.rs`. `cleanup.rs` removes in the background what the application has given up. `rt/hold.rs`
+//! decides when a session is lost, and `v3/lease/keeper.rs` renews it.
+
+pub(super) mod cleanup;
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+pub use self::cleanup::Step;
+use super::Client;
+use super::admission::Queue;
+use super::dispatcher::Dispatcher;
+use super::futures::PendingResult;
+use crate::cluster::caller::Boxed;
+use crate::common::error::{Error, Outcome, Result};
+use crate::common::status::Status;
+use crate::ffi::uptime;
+use crate::rt::context::Context;
+use crate::rt::hold::{End, Hold};
+use crate::rt::lane::admission::AnsweredBy;
+use crate::types::lease::{LeaseCall, Term, session_ttl_seconds};
+use crate::types::value::Value;
+use crate::v3::kv::NewLease;
+use crate::v3::lease::{Keeper, Lease, is_not_found};
+
+/// A lease whose grant was interrupted holds nothing, so its revocation gets little time.
+const UNUSED_LEASE_TIMEOUT: Duration = Duration::from_millis(500);
+
+const QUEUE: Queue = Queue::Native(AnsweredBy::Cluster);
+
+/// Where the lease of a session comes from.
+#[derive(Clone, Copy)]
+pub enum Source {
+    Grant { ttl_ms: i64 },
+    Resume(i64),
+}
+
+pub struct Session {
+    client: Arc<Client>,
+    lease: Arc<Lease>,
+    handle_hold: Hold,
+    is_resumed: bool,
+    revokes_on_drop: AtomicBool,
+}
+
+impl Session {
+    /// Starts a session with a new lease. A TTL of 0 selects the default.
+    pub fn grant(client: Arc<Client>, dispatcher: Dispatcher, ttl_ms: i64) -> Boxed<Arc<Session>> {
+        Session::open(client, dispatcher, Source::Grant { ttl_ms })
+    }
+
+    pub fn open(client: Arc<Client>, dispatcher: Dispatcher, source: Source) -> Boxed<Arc<Session>> {
+        Box::pin(async move {
+            let dispatcher = dispatcher.with_shared_deadline();
+            let mut term = match source {
+                Source::Grant { ttl_ms } => grant(&client, &dispatcher, ttl_ms).await?,
+                Source::Resume(id) => dispatcher.lease(LeaseCall::KeepAlive(id)).await?.into_object()?,
+            };
+            // After so slow an answer, the session would be lost from the start.
+            if term.lost_at() <= uptime::now() {
+                term = dispatcher.lease(LeaseCall::KeepAlive(term.id)).await?.into_object()?;
+            }
+            Session::start(client, term, matches!(source, Source::Resume(_)))
+        })
+    }
+
+    /// Starts `open` asynchronously.
+    pub fn start_open(
+        client: &Arc<Client>,
+        source: Source,
+        cancel: &Context,
+        pending: &Arc<PendingResult>,
+    ) -> Result<Outcome> {
+        let owner = client.clone();
+        client.spawn_call(QUEUE, cancel, Outcome::NotApplied, pending, move |dispatcher| async move {
+            Ok(Value::Object(Box::new(Session::open(owner, dispatcher, source).await?)))
+        })
+    }
+
+    fn start(client: Arc<Client>, term: Term, is_resumed: bool) -> Result<Arc<Session>> {
+        let (lease, leases) = (Lease::new(term), &client.state.v3.leases);
+        if is_resumed {
+            leases.forget_ended(lease.id);
+        }
+        let start_keeper =
+            || client.spawn(|pool| Keeper::new(client.dispatcher(pool.unbounded(), None).into_v3()).run());
+        if let Err(error) = leases.add(&lease, &start_keeper) {
+            if !is_resumed {
+                cleanup::revoke(&client, &lease);
+            }
+            return Err(error);
+        }
+        Ok(Arc::new(Session {
+            client,
+            handle_hold: lease.hold.child(),
+            lease,
+            is_resumed,
+            revokes_on_drop: AtomicBool::new(true),
+        }))
+    }
+
+    pub fn client(&self) -> &Arc<Client> {
+        &self.client
+    }
+
+    pub fn lease(&self) -> i64 {
+        self.lease.id
+    }
+
+    pub fn is_resumed(&self) -> bool {
+        self.is_resumed
+    }
+
+    /// The hold on the lease.
+    pub fn hold(&self) -> &Hold {
+        &self.lease.hold
+    }
+
+    /// Like `hold`, but also ends when the application frees the session. Its locks outlast that.
+    pub fn handle_hold(&self) -> &Hold {
+        &self.handle_hold
+    }
+
+    /// Lets the lease expire after the last drop, which would otherwise revoke it.
+    pub fn keep_lease_on_drop(&self) {
+        self.revokes_on_drop.store(false, Ordering::Relaxed);
+    }
+
+    /// Converts the error of a call that was cancelled because the application gave up the session.
+    pub fn explain(&self, error: Error) -> Error {
+        match (error.status(), self.handle_hold.ended()) {
+            (Status::Canceled, Some(End::Released | End::Detached)) => {
+                let text = "the session was closed, detached or freed during the call, or its client was closed";
+                Error::new(Status::Closed, text).with_outcome(error.outcome())
+            }
+            _ => error,
+        }
+    }
+
+    /// Repeats `step` in the background until it succeeds or the lease has ended in etcd.
+    pub fn clean_up(&self, step: Step) {
+        cleanup::start(&self.client, &self.lease, step);
+    }
+
+    pub fn detach(&self) -> Result<()> {
+        self.client.ensure_open()?;
+        self.hold().end(End::Detached).map_or(Ok(()), |end| Err(end.error()))
+    }
+
+    /// Ends the session at once, so that its holders know before etcd does.
+    pub fn close(self: &Arc<Session>) -> Result<Closing> {
+        let Some(end) = self.hold().end(End::Released) else { return Ok(Closing(self.clone())) };
+        // etcd may still have a lease that counts as lost here.
+        if end == End::Lost {
+            cleanup::revoke(&self.client, &self.lease);
+        }
+        Err(end.error())
+    }
+
+    /// Closes the session and waits for the revocation.
+    pub fn close_and_wait(self: &Arc<Session>, context: Option<&Context>) -> Result<()> {
+        self.client.run_task(context, &mut |dispatcher| Ok(self.close()?.revoke(dispatcher)))
+    }
+
+    /// Closes the session and starts the revocation.
+    pub fn start_close(self: &Arc<Session>, cancel: &Context, pending: &Arc<PendingResult>) -> Result<Outcome> {
+        self.client.ensure_open()?;
+        let closing = self.close()?;
+        self.client.spawn_call(QUEUE, cancel, Outcome::MaybeApplied, pending, |dispatcher| closing.revoke(dispatcher))
+    }
+}
+
+impl Drop for Session {
+    fn drop(&mut self) {
+        if self.hold().end(End::Released) != Some(End::Detached) && *self.revokes_on_drop.get_mut() {
+            cleanup::revoke(&self.client, &self.lease);
+        }
+    }
+}
+
+async fn grant(client: &Arc<Client>, dispatcher: &Dispatcher, ttl_ms: i64) -> Result<Term> {
+    let ttl_seconds = session_ttl_seconds(ttl_ms)?;
+    let id = NewLease::new(ttl_seconds)?.id;
+    let granted = dispatcher.lease(LeaseCall::GrantOwn { id, ttl_seconds }).await;
+    if granted.as_ref().is_err_and(|error| error.status().is_interruption() && error.endpoint().is_some()) {
+        cleanup::revoke(client, &Lease::new(Term { id, ttl: UNUSED_LEASE_TIMEOUT, sent_at: uptime::now() }));
+    }
+    granted?.into_object()
+}
+
+/// A session that has ended. Unless `revoke` succeeds, its lease is revoked in the background.
+pub struct Closing(Arc<Session>);
+
+impl Closing {
+    pub fn revoke(self, dispatcher: Dispatcher) -> Boxed<()> {
+        Box::pin(async move {
+            let result = match dispatcher.lease(LeaseCall::Revoke(self.0.lease())).await {
+                Ok(_) => Ok(()),
+                Err(error) if is_not_found(&error) => Err(End::Lost.error()),
+                Err(error) => return Err(error),
+            };
+            self.0.lease.set_gone();
+            result
+        })
+    }
+}
+
+impl Drop for Closing {
+    fn drop(&mut self) {
+        cleanup::revoke(&self.0.client, &self.0.lease);
+    }
+}

@@ -1,0 +1,207 @@
+//! `Hold`: the period for which this process has a lease or a lock. It ends once, by a call or when its time runs out.
+//!
+//! Whoever asks reads the clock and ends an expired hold. So the answer is right even if no other thread has run since
+//! the process was stopped.
+
+use std::mem;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::time::Duration;
+
+use super::context::Context;
+use crate::common::error::{Error, Result};
+use crate::common::status::Status;
+use crate::ffi::uptime;
+
+/// Timers stop during a suspend, so a wait for the end of a hold reads the clock at least this often.
+pub const CHECK_INTERVAL: Duration = Duration::from_millis(250);
+
+/// Why a hold has ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum End {
+    Lost,
+    /// The application released, closed or freed it, or closed the client.
+    Released,
+    /// The application left it to another process.
+    Detached,
+}
+
+impl End {
+    /// The error of a call on what was held.
+    pub fn error(self) -> Error {
+        let (status, text) = match self {
+            End::Lost => (Status::LeaseLost, "the session or lock was lost; stop the work that it protects"),
+            End::Released => (Status::LeaseLost, "the session or lock was closed or released before; get a new one"),
+            End::Detached => (Status::Closed, "the session was detached; etcd_session_resume continues its lease"),
+        };
+        Error::new(status, text)
+    }
+
+    pub(super) fn context_status(self) -> Status {
+        if self == End::Lost { Status::LeaseLost } else { Status::Canceled }
+    }
+}
+
+/// Something that ends with a hold: a context or another hold.
+pub(super) trait Dependent: Send + Sync {
+    fn end_with(&self, end: End);
+}
+
+#[derive(Debug, Clone)]
+pub struct Hold(Arc<Node>);
+
+#[derive(Debug)]
+struct Node {
+    parent: Option<Hold>,
+    state: Mutex<State>,
+}
+
+#[derive(Debug)]
+struct State {
+    end: Option<End>,
+    /// By `uptime`.
+    expires_at: Duration,
+    dependents: Vec<Weak<dyn Dependent>>,
+}
+
+impl Hold {
+    /// A hold that is lost when `uptime` reaches `expires_at`.
+    pub fn until(expires_at: Duration) -> Hold {
+        Hold::new(None, expires_at)
+    }
+
+    fn new(parent: Option<Hold>, expires_at: Duration) -> Hold {
+        Hold(Arc::new(Node { parent, state: Mutex::new(State { end: None, expires_at, dependents: Vec::new() }) }))
+    }
+
+    /// A hold that ends with this one, and can also end alone.
+    pub fn child(&self) -> Hold {
+        let child = Hold::new(Some(self.clone()), Duration::MAX);
+        self.add_dependent(child.0.clone());
+        child
+    }
+
+    /// A context that ends with this hold or with `parent`.
+    pub fn context(&self, parent: Option<&Context>) -> Context {
+        Context::with_hold(parent, self)
+    }
+
+    pub(super) fn add_dependent(&self, dependent: Arc<dyn Dependent>) {
+        match self.0.active_state() {
+            Ok(mut state) => {
+                let dependents = &mut state.dependents;
+                // Pruning only a full list keeps the cost for each dependent constant.
+                if dependents.len() == dependents.capacity() {
+                    dependents.retain(|dependent| dependent.strong_count() > 0);
+                    dependents.reserve(dependents.len());
+                }
+                dependents.push(Arc::downgrade(&dependent));
+            }
+            Err(end) => dependent.end_with(end),
+        }
+    }
+
+    /// Ends the hold. If it had ended before, changes nothing and returns that end.
+    pub fn end(&self, end: End) -> Option<End> {
+        self.0.active_state().map(|state| finish(state, end)).err()
+    }
+
+    pub fn ended(&self) -> Option<End> {
+        self.0.active_state().err()
+    }
+
+    pub fn check(&self) -> Result<()> {
+        self.ended().map_or(Ok(()), |end| Err(end.error()))
+    }
+
+    /// Moves the expiry, unless it has passed: a loss is final.
+    pub fn extend(&self, expires_at: Duration) {
+        if let Ok(mut state) = self.0.active_state() {
+            state.expires_at = expires_at;
+        }
+    }
+
+    /// The time until the hold expires; zero if it has ended.
+    pub fn left(&self) -> Duration {
+        let own = self.0.active_state().map_or(Duration::ZERO, |state| state.expires_at.saturating_sub(uptime::now()));
+        self.0.parent.as_ref().map_or(own, |parent| own.min(parent.left()))
+    }
+}
+
+impl Node {
+    /// Locks the state of a hold that is still active, or returns its end.
+    fn active_state(&self) -> std::result::Result<MutexGuard<'_, State>, End> {
+        let inherited = self.parent.as_ref().and_then(Hold::ended);
+        let state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
+        match state.end.or(inherited).or_else(|| (state.expires_at <= uptime::now()).then_some(End::Lost)) {
+            None => Ok(state),
+            Some(end) => {
+                finish(state, end);
+                Err(end)
+            }
+        }
+    }
+}
+
+impl Dependent for Node {
+    fn end_with(&self, _: End) {
+        // This finds the end of the parent.
+        drop(self.active_state());
+    }
+}
+
+fn finish(mut state: MutexGuard<'_, State>, end: End) {
+    state.end = Some(end);
+    let dependents = mem::take(&mut state.dependents);
+    drop(state);
+    dependents.iter().filter_map(Weak::upgrade).for_each(|dependent| dependent.end_with(end));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::rt::callback::queue::PollTimeout;
+    use crate::rt::{context_end, park};
+
+    fn is_woken(context: &Context) -> bool {
+        park::wait_until(context.cancelled(), Some(std::time::Instant::now())).is_some()
+    }
+
+    #[test]
+    fn an_expired_hold_cannot_be_extended_or_released() {
+        let hold = Hold::until(uptime::now());
+        hold.extend(Duration::MAX);
+        assert_eq!((hold.end(End::Released), hold.left()), (Some(End::Lost), Duration::ZERO));
+    }
+
+    #[test]
+    fn a_derived_context_notices_the_expiry_by_itself_and_wakes_the_others() {
+        let session = Hold::until(Duration::MAX);
+        let (derived, other) = (Context::new(Some(&session.child().context(None))), session.child().context(None));
+        assert_eq!(derived.status(), Status::Ok);
+        session.extend(uptime::now());
+        assert_eq!(derived.status(), Status::LeaseLost);
+        assert!(is_woken(&other));
+    }
+
+    #[test]
+    fn a_wait_ends_at_the_expiry_without_another_thread() {
+        let context = Hold::until(uptime::now() + Duration::from_millis(20)).context(None);
+        context_end::wait(&context, PollTimeout::Infinite).unwrap();
+        assert_eq!(context.status(), Status::LeaseLost);
+    }
+
+    #[test]
+    fn a_child_ends_alone_and_keeps_its_end() {
+        let session = Hold::until(Duration::MAX);
+        let lock = session.child();
+        assert_eq!((lock.end(End::Released), session.end(End::Lost)), (None, None));
+        assert_eq!(lock.context(None).status(), Status::Canceled);
+    }
+
+    #[test]
+    fn dropped_contexts_do_not_accumulate() {
+        let hold = Hold::until(Duration::MAX);
+        (0..1000).for_each(|_| drop(hold.context(None)));
+        assert!(hold.0.active_state().unwrap().dependents.capacity() < 10);
+    }
+}

@@ -1,0 +1,149 @@
+//! The single calls about leases: grant, revoke, keep alive once, inspect and list.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+
+use crate::cluster::caller::Boxed;
+use crate::common::error::{Effect, Error};
+use crate::common::memory;
+use crate::common::memory::SmallAllocations;
+use crate::common::status::Status;
+use crate::ffi::uptime;
+use crate::net::grpc::message::encode;
+use crate::net::grpc::status::{Code, Refusal};
+use crate::types::lease::{LeaseCall, LeaseInfo, Term};
+use crate::types::value::Value;
+use crate::v3::decode::DecodeError;
+use crate::v3::endpoint_session::{EndpointSession, Interrupted, Result, decode, decode_error};
+use crate::v3::messages::{
+    LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseLeasesRequest,
+    LeaseLeasesResponse, LeaseRevokeRequest, LeaseRevokeResponse, LeaseTimeToLiveRequest, LeaseTimeToLiveResponse,
+};
+use crate::v3::procedure::{Procedure, ProcedureFuture};
+use crate::v3::refusal_code::RefusalCode;
+use crate::v3::{Api, kv, method};
+
+/// etcd's limit. It also keeps the sums of times from overflowing.
+const MAX_TTL_SECONDS: i64 = 9_000_000_000;
+
+const KEYS: &str = "the keys of a lease";
+
+/// Runs a call at the client's endpoints. Boxed, so that the failover code is not compiled into each caller.
+#[inline(never)]
+pub fn run(api: Api, call: LeaseCall) -> Boxed<Value> {
+    kv::record_native_call(&api);
+    Box::pin(async move { api.run(&call).await })
+}
+
+pub fn is_not_found(error: &Error) -> bool {
+    error.status() == Status::Api
+        && error.server().is_some_and(|server| server.code == RefusalCode::LeaseNotFound.number())
+}
+
+/// Converts a TTL that a server has sent.
+pub(super) fn ttl(seconds: i64) -> Duration {
+    Duration::from_secs(seconds.clamp(0, MAX_TTL_SECONDS).unsigned_abs())
+}
+
+impl Procedure for LeaseCall {
+    fn effect(&self) -> Effect {
+        if matches!(self, LeaseCall::Grant { .. } | LeaseCall::Revoke(_)) { Effect::OneShotWrite } else { Effect::Read }
+    }
+
+    fn needs_quorum(&self) -> bool {
+        !matches!(self, LeaseCall::KeepAlive(_) | LeaseCall::Get { .. } | LeaseCall::List)
+    }
+
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+        Box::pin(async move {
+            // A login is slow, and must not count against the lease.
+            session.login(None).await?;
+            let mut call = *self;
+            loop {
+                let ((method, request), sent_at) = (request(call)?, uptime::now());
+                match (session.send_encoded(method, request, call.effect()).await, call) {
+                    // An earlier copy of the request was applied, at an unknown time.
+                    (Err(Interrupted::Refused(refusal)), LeaseCall::GrantOwn { id, .. })
+                        if RefusalCode::of(&refusal) == Some(RefusalCode::LeaseExists) =>
+                    {
+                        call = LeaseCall::KeepAlive(id);
+                    }
+                    (response, _) => return result(call, &session, method, response?, sent_at),
+                }
+            }
+        })
+    }
+}
+
+fn request(call: LeaseCall) -> Result<(&'static str, Bytes)> {
+    Ok(match call {
+        LeaseCall::Grant { id, ttl_seconds } | LeaseCall::GrantOwn { id, ttl_seconds } => {
+            (method::LEASE_GRANT, encode(&LeaseGrantRequest { id, ttl: ttl_seconds })?)
+        }
+        LeaseCall::Revoke(id) | LeaseCall::Discard(id) => (method::LEASE_REVOKE, encode(&LeaseRevokeRequest { id })?),
+        LeaseCall::KeepAlive(id) => (method::LEASE_KEEP_ALIVE, encode(&LeaseKeepAliveRequest { id })?),
+        LeaseCall::Get { id, with_keys } => {
+            (method::LEASE_TIME_TO_LIVE, encode(&LeaseTimeToLiveRequest { id, keys: with_keys })?)
+        }
+        LeaseCall::List => (method::LEASE_LEASES, encode(&LeaseLeasesRequest {})?),
+    })
+}
+
+fn result(
+    call: LeaseCall,
+    session: &EndpointSession<'_>,
+    method: &str,
+    response: Bytes,
+    sent_at: Duration,
+) -> Result<Value> {
+    let (url, effect, limit) = (session.endpoint.url(), call.effect(), session.api.config().max_body);
+    let malformed = |why: &str| decode_error(url, method, DecodeError::Malformed(why.to_owned()), effect, limit).into();
+    Ok(match call {
+        LeaseCall::Grant { .. } | LeaseCall::GrantOwn { .. } => {
+            let granted: LeaseGrantResponse = decode(url, method, response, effect, limit)?;
+            if granted.id == 0 || granted.ttl <= 0 {
+                return Err(malformed("it grants no lease"));
+            }
+            Value::Object(Box::new(Term { id: granted.id, ttl: ttl(granted.ttl), sent_at }))
+        }
+        LeaseCall::Revoke(_) | LeaseCall::Discard(_) => {
+            decode::<LeaseRevokeResponse>(url, method, response, effect, limit)?;
+            Value::Nothing
+        }
+        LeaseCall::KeepAlive(id) => match decode::<LeaseKeepAliveResponse>(url, method, response, effect, limit)? {
+            renewed if renewed.id != id => return Err(malformed("it is about another lease")),
+            renewed if renewed.ttl <= 0 => return Err(not_found()),
+            renewed => Value::Object(Box::new(Term { id, ttl: ttl(renewed.ttl), sent_at })),
+        },
+        LeaseCall::Get { .. } => {
+            let found: LeaseTimeToLiveResponse = decode(url, method, response, effect, limit)?;
+            if found.ttl < 0 {
+                return Err(not_found());
+            }
+            let keys = keys_below(session.api.config().namespace.prefix(), &found.keys)?;
+            Value::Object(Box::new(LeaseInfo { ttl: ttl(found.ttl), granted_ttl: ttl(found.granted_ttl), keys }))
+        }
+        LeaseCall::List => {
+            let listed: LeaseLeasesResponse = decode(url, method, response, effect, limit)?;
+            Value::Object(Box::new(memory::collect(listed.leases.iter().map(|lease| lease.id), "a list of leases")?))
+        }
+    })
+}
+
+/// etcd reports a missing lease to some calls by a TTL, and to the others by this refusal.
+fn not_found() -> Interrupted {
+    Interrupted::Refused(Refusal::new(Code::NOT_FOUND, "etcdserver: requested lease not found"))
+}
+
+fn keys_below(namespace: &[u8], keys: &[Bytes]) -> Result<Vec<Vec<u8>>> {
+    let (mut list, mut allocations) = (memory::vec_with_capacity(keys.len(), KEYS)?, SmallAllocations::default());
+    for key in keys.iter().filter_map(|key| key.strip_prefix(namespace)) {
+        allocations.add(key.len(), KEYS)?;
+        let mut copy = memory::vec_with_capacity(key.len() + 1, KEYS)?;
+        copy.extend_from_slice(key);
+        copy.push(0);
+        list.push(copy);
+    }
+    Ok(list)
+}

@@ -1,0 +1,242 @@
+//! The task that renews all leases of a client, each after a third of its TTL.
+//!
+//! It normally has one stream. If a lease has no answer after another third, the keeper adds a stream to the next member
+//! and sends on both. The first stream that answers remains.
+
+use std::pin::pin;
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::task::{Context, Poll};
+use std::time::Duration;
+
+use super::registry::Lease;
+use super::stream::Stream;
+use crate::cluster::endpoint::Endpoint;
+use crate::common::backoff::Backoff;
+use crate::common::log::Level;
+use crate::common::status::Status;
+use crate::ffi::uptime;
+use crate::rt::clock;
+use crate::rt::future::BoxFuture;
+use crate::rt::hold::CHECK_INTERVAL;
+use crate::types::lease::Term;
+use crate::v3::endpoint_session::{Interrupted, Result};
+use crate::v3::login::Login;
+use crate::v3::{Api, refusal};
+
+/// The pauses after streams that have failed.
+const PAUSES: Backoff = Backoff::between(Duration::from_millis(10), Duration::from_secs(1));
+
+/// A pass visits every lease, so it waits this long for more work.
+const PASS_DELAY: Duration = Duration::from_millis(20);
+
+/// Freed sessions do not wake the keeper. This limits how long their stream and memory remain.
+const MAX_PASS_INTERVAL: Duration = Duration::from_secs(2);
+
+const MAX_STREAMS: usize = 4;
+
+pub struct Keeper {
+    api: Api,
+    /// Oldest first.
+    members: Vec<Member>,
+    streams_opened: u64,
+    /// The endpoint that was tried last, if none has answered since.
+    last_tried: Option<Arc<Endpoint>>,
+    /// When a stream was last added or has failed, and the longest pause from then to the next one.
+    pause: (Duration, Duration),
+    pauses: Backoff,
+    /// A login that a member has rejected.
+    outdated: Option<Arc<Login>>,
+    /// All times are by `uptime`.
+    next_pass: Duration,
+}
+
+struct Member {
+    endpoint: Arc<Endpoint>,
+    link: Link,
+}
+
+enum Link {
+    Opening(BoxFuture<'static, Result<Stream>>),
+    Open { number: u64, stream: Box<Stream> },
+}
+
+impl Keeper {
+    pub fn new(api: Api) -> Keeper {
+        Keeper {
+            api,
+            members: Vec::new(),
+            streams_opened: 0,
+            last_tried: None,
+            pause: (Duration::ZERO, Duration::ZERO),
+            pauses: PAUSES,
+            outdated: None,
+            next_pass: Duration::ZERO,
+        }
+    }
+
+    /// Runs until the client has no leases.
+    pub async fn run(mut self) {
+        let state = self.api.state.clone();
+        loop {
+            if self.next_pass <= uptime::now() {
+                let leases = state.leases.current();
+                if leases.is_empty() {
+                    return;
+                }
+                self.pass(&leases);
+            }
+            let planned = self.next_pass;
+            let mut timer = pin!(clock::sleep(planned.saturating_sub(uptime::now()).min(CHECK_INTERVAL)));
+            let mut added = pin!(state.leases.added());
+            std::future::poll_fn(|context| {
+                while self.handle_event(context) {}
+                if added.as_mut().poll(context).is_ready() {
+                    self.plan_pass(uptime::now() + PASS_DELAY);
+                    return Poll::Ready(());
+                }
+                if self.next_pass < planned { Poll::Ready(()) } else { timer.as_mut().poll(context) }
+            })
+            .await;
+        }
+    }
+
+    fn plan_pass(&mut self, at: Duration) {
+        self.next_pass = self.next_pass.min(at);
+    }
+
+    /// Ends the holds that have expired, sends the renewals that are due, and plans the next pass.
+    fn pass(&mut self, leases: &[Arc<Lease>]) {
+        let (now, mut is_needed) = (uptime::now(), false);
+        self.next_pass = now + MAX_PASS_INTERVAL;
+        for lease in leases.iter().filter(|lease| lease.hold.ended().is_none()) {
+            is_needed = true;
+            let term = lease.term();
+            // Renewals that are almost due go along, so that many sessions share few passes and packets.
+            if now + term.ttl / 30 < due_at(&term) {
+                self.plan_pass(due_at(&term));
+                continue;
+            }
+            self.send(lease);
+            if self.next_member_at(&term) <= now {
+                self.add_member(now);
+            }
+            self.plan_pass(self.next_member_at(&term).min(term.lost_at()));
+        }
+        self.next_pass = self.next_pass.max(now + PASS_DELAY);
+        if !is_needed {
+            self.members.clear();
+        }
+    }
+
+    /// Sends a renewal on every stream that does not have one yet.
+    fn send(&mut self, lease: &Arc<Lease>) {
+        let sent_on = lease.sent_on.load(Ordering::Relaxed);
+        for member in &mut self.members {
+            if let Link::Open { number, stream } = &mut member.link
+                && *number > sent_on
+                && stream.send(lease)
+            {
+                lease.sent_on.fetch_max(*number, Ordering::Relaxed);
+            }
+        }
+    }
+
+    /// When a renewal that is due needs one more member. The last third of the TTL has room for several.
+    fn next_member_at(&self, term: &Term) -> Duration {
+        let (since, pause) = self.pause;
+        let earliest = since + pause.min(term.ttl / 15);
+        let has_stream = self.members.iter().any(|member| matches!(member.link, Link::Open { .. }));
+        if has_stream { earliest.max(due_at(term) + term.ttl / 3) } else { earliest }
+    }
+
+    fn add_member(&mut self, now: Duration) {
+        self.pause = (now, Duration::MAX);
+        let Some(endpoint) = self.next_endpoint() else { return };
+        if self.members.len() == MAX_STREAMS {
+            // The oldest stays, because it answers first if all members are slow.
+            self.members.remove(1);
+        }
+        self.api.config().log.write(Level::Debug, &format!("renews leases at {}", endpoint.url()));
+        let opening = Box::pin(Stream::open(self.api.clone(), endpoint.clone(), self.outdated.clone()));
+        self.last_tried = Some(endpoint.clone());
+        self.members.push(Member { endpoint, link: Link::Opening(opening) });
+    }
+
+    /// The endpoint after the last one. If there is only one, a new connection to it may still reach another member.
+    fn next_endpoint(&self) -> Option<Arc<Endpoint>> {
+        let endpoints = self.api.cluster().ring.current();
+        let (list, last) =
+            (endpoints.list(), self.last_tried.as_ref().or(self.members.last().map(|last| &last.endpoint)));
+        match last.and_then(|last| list.iter().position(|endpoint| endpoint.url() == last.url())) {
+            Some(position) => list.get(position + 1).or(list.first()).cloned(),
+            None => endpoints.round().next_endpoint().cloned(),
+        }
+    }
+
+    /// Handles one event of a stream. Returns false if there is none.
+    fn handle_event(&mut self, context: &mut Context<'_>) -> bool {
+        for (position, member) in self.members.iter_mut().enumerate() {
+            match &mut member.link {
+                Link::Opening(opening) => match opening.as_mut().poll(context) {
+                    Poll::Pending => continue,
+                    Poll::Ready(Ok(stream)) => {
+                        self.streams_opened += 1;
+                        member.link = Link::Open { number: self.streams_opened, stream: Box::new(stream) };
+                        self.next_pass = Duration::ZERO;
+                    }
+                    Poll::Ready(Err(why)) => self.fail(position, why),
+                },
+                Link::Open { stream, .. } => match stream.poll_answer(&self.api, context) {
+                    Poll::Pending => continue,
+                    Poll::Ready(Ok((lease, term))) => self.accept(position, &lease, term),
+                    Poll::Ready(Err(why)) => self.fail(position, why),
+                },
+            }
+            return true;
+        }
+        false
+    }
+
+    fn accept(&mut self, position: usize, lease: &Lease, term: Term) {
+        self.members.swap(0, position);
+        self.members.truncate(1);
+        self.last_tried = None;
+        self.pauses.reset();
+        lease.sent_on.store(0, Ordering::Relaxed);
+        if term.ttl.is_zero() {
+            lease.set_gone();
+        } else {
+            lease.renew(term);
+            self.plan_pass(due_at(&term).max(uptime::now() + PASS_DELAY));
+        }
+    }
+
+    fn fail(&mut self, position: usize, why: Interrupted) {
+        let Member { endpoint, link } = self.members.remove(position);
+        let mut level = Level::Warn;
+        if let (Link::Open { stream, .. }, Interrupted::Refused(refused)) = (&link, &why) {
+            if stream.login.as_ref().is_some_and(|login| login.is_outdated(refused)) {
+                (self.outdated, level) = (stream.login.clone(), Level::Debug);
+            } else if let Some(lease) = stream.oldest_unanswered() {
+                // etcd ends the stream if the user may not renew one lease. That must not hold up the others.
+                self.api.state.leases.move_to_end(lease);
+            }
+        }
+        let error = match why {
+            Interrupted::Refused(refused) | Interrupted::MaybeApplied(refused) => {
+                refusal::numbered(refused, &endpoint, Status::Api)
+            }
+            Interrupted::Answered(error) => error,
+            Interrupted::Failed(failed) => failed.into_error(),
+        };
+        self.api.config().log.write(level, &format!("keep-alive stream: {}", error.message()));
+        self.last_tried.get_or_insert(endpoint);
+        self.pause = (uptime::now(), self.pauses.next_pause());
+        self.next_pass = Duration::ZERO;
+    }
+}
+
+fn due_at(term: &Term) -> Duration {
+    term.sent_at + term.ttl / 3
+}

@@ -1,0 +1,16 @@
+//! Leases: the single calls, and the renewal of a client's sessions over one stream.
+//!
+//! Main types: `Lease` (a lease that this client renews), `Leases` (all of them) and `Keeper` (the task that renews
+//! them).
+//!
+//! Start reading at `keeper.rs`, which decides when a renewal is sent and to which member. `stream.rs` is one
+//! keep-alive stream, `registry.rs` has what the keeper shares with the sessions, and `call.rs` has the single calls.
+
+mod call;
+mod keeper;
+mod registry;
+mod stream;
+
+pub use self::call::{is_not_found, run};
+pub use self::keeper::Keeper;
+pub use self::registry::{Lease, Leases};

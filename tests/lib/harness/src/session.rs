@@ -1,0 +1,111 @@
+use std::ptr::dangling_mut;
+
+use ::etcd_client::capi::error::etcd_error;
+use ::etcd_client::capi::session::*;
+
+use crate::calls::is_asynchronous;
+use crate::client::raw;
+use crate::lease::checked;
+use crate::{Client, Context, Failure, Future};
+
+/// A session; freed when dropped.
+#[derive(Debug)]
+pub struct Session(*mut etcd_session);
+
+// SAFETY: the header says that a session may be used from many threads at once.
+unsafe impl Send for Session {}
+// SAFETY: as above.
+unsafe impl Sync for Session {}
+
+impl Client {
+    pub fn session(&self, context: Option<&Context>, ttl_ms: i64) -> Result<Session, Failure> {
+        if is_asynchronous() {
+            return self.session_async(context, ttl_ms).completed().take_session();
+        }
+        // SAFETY: client and context are alive, the out-parameters are ours.
+        session_result(|session, error| unsafe { etcd_session_new(self.raw(), raw(context), ttl_ms, session, error) })
+    }
+
+    pub fn resume_session(&self, context: Option<&Context>, lease: i64) -> Result<Session, Failure> {
+        if is_asynchronous() {
+            return self.resume_session_async(context, lease).completed().take_session();
+        }
+        // SAFETY: as above.
+        session_result(|session, error| unsafe { etcd_session_resume(self.raw(), raw(context), lease, session, error) })
+    }
+
+    pub fn session_async(&self, context: Option<&Context>, ttl_ms: i64) -> Future {
+        // SAFETY: client and context are alive.
+        Future::of(unsafe { etcd_session_new_async(self.raw(), raw(context), ttl_ms) })
+    }
+
+    pub fn resume_session_async(&self, context: Option<&Context>, lease: i64) -> Future {
+        // SAFETY: as above.
+        Future::of(unsafe { etcd_session_resume_async(self.raw(), raw(context), lease) })
+    }
+}
+
+impl Future {
+    pub fn take_session(&self) -> Result<Session, Failure> {
+        // SAFETY: the future is alive, the out-parameters are ours.
+        session_result(|session, error| unsafe { etcd_future_take_session(self.raw(), session, error) })
+    }
+}
+
+impl Session {
+    pub fn raw(&self) -> *mut etcd_session {
+        self.0
+    }
+
+    pub fn lease(&self) -> i64 {
+        // SAFETY: the session is alive.
+        unsafe { etcd_session_lease(self.0) }
+    }
+
+    pub fn status(&self) -> i32 {
+        // SAFETY: the session is alive.
+        unsafe { etcd_session_status(self.0) }
+    }
+
+    pub fn left_ms(&self) -> i64 {
+        // SAFETY: the session is alive.
+        unsafe { etcd_session_left_ms(self.0) }
+    }
+
+    pub fn context(&self, parent: Option<&Context>) -> Context {
+        // SAFETY: session and parent are alive.
+        Context::from_raw(unsafe { etcd_session_context(self.0, raw(parent)) })
+    }
+
+    pub fn close(&self, context: Option<&Context>) -> Result<(), Failure> {
+        if is_asynchronous() {
+            return self.close_async(context).completed().take_status();
+        }
+        // SAFETY: session and context are alive, the out-parameter is ours.
+        checked(|error| unsafe { etcd_session_close(self.0, raw(context), error) })
+    }
+
+    pub fn close_async(&self, context: Option<&Context>) -> Future {
+        // SAFETY: session and context are alive.
+        Future::of(unsafe { etcd_session_close_async(self.0, raw(context)) })
+    }
+
+    pub fn detach(&self) -> i32 {
+        // SAFETY: the session is alive.
+        unsafe { etcd_session_detach(self.0) }
+    }
+}
+
+impl Drop for Session {
+    fn drop(&mut self) {
+        // SAFETY: the session is ours.
+        unsafe { etcd_session_free(self.0) }
+    }
+}
+
+fn session_result(call: impl FnOnce(*mut *mut etcd_session, *mut *mut etcd_error) -> i32) -> Result<Session, Failure> {
+    let mut session = dangling_mut();
+    let result = checked(|error| call(&mut session, error));
+    assert_eq!(result.is_ok(), !session.is_null(), "a session on success and only then");
+    result.map(|()| Session(session))
+}
