@@ -180,7 +180,7 @@ fn a_header_timeout_ends_an_attempt(protocol: Protocol) {
     assert!(failure.list[0].message.contains("header timeout"), "{failure:?}");
     let failure = alone.create("/k", "v").expect_err("no headers");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED));
-    silent.wait_for_ended(silent.connections());
+    silent.wait_for_abandoned(3);
 }
 
 #[on_both_protocols]

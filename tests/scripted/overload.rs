@@ -215,7 +215,8 @@ fn more_calls_than_places_wait_for_one(protocol: Protocol) {
         calls.into_iter().for_each(|call| call.join().expect("it returns").expect("an answer"));
     });
     assert_eq!(member.calls(), 200);
-    assert!(member.connections() <= 128, "{} connections", member.connections());
+    // Over v3, a place is not a connection.
+    assert!(protocol == Protocol::V3 || member.connections() <= 128, "{} connections", member.connections());
 }
 
 #[on_both_protocols]

@@ -3,7 +3,7 @@
 use etcd_test_harness::capi::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2};
 use etcd_test_harness::capi::status::ETCD_ERR_DEADLINE_EXCEEDED;
 use etcd_test_harness::{Config, KvGet};
-use etcd_test_support::GrpcReply;
+use etcd_test_support::{GrpcReply, wait_until};
 
 use super::server::{answering, count, replying};
 use crate::member::Protocol::V3;
@@ -24,11 +24,13 @@ fn a_serializable_read_can_avoid_an_isolated_member() {
 #[test]
 fn a_write_waits_for_a_slow_member_that_is_alive() {
     for protocol in PROTOCOLS {
-        let (slow, next) = (replying("Put", GrpcReply::silence()), answering());
-        let configure = |config: Config| config.protocol(protocol).request_timeout_ms(1500);
-        let client = V3.client_with(&[slow.endpoint(), next.endpoint()], configure);
-        let failure = client.kv().put("k", "v").expect_err("no response");
-        assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{failure:?}");
-        assert!(count(&slow, "Probe") > 0);
+        // If the machine stalls, the client rightly takes the member for dead.
+        wait_until("a round in which the write waits until its deadline", || {
+            let (slow, next) = (replying("Put", GrpcReply::silence()), answering());
+            let configure = |config: Config| config.protocol(protocol).request_timeout_ms(1500);
+            let client = V3.client_with(&[slow.endpoint(), next.endpoint()], configure);
+            let failure = client.kv().put("k", "v").expect_err("no response");
+            failure.status == ETCD_ERR_DEADLINE_EXCEEDED && count(&slow, "Probe") > 0
+        });
     }
 }

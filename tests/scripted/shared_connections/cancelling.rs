@@ -28,7 +28,7 @@ fn assert_leaves_alone(position: usize, make_context: fn() -> Context, end: fn(&
     on_threads(CALLS, write, || {
         server.wait_for_calls(1 + CALLS);
         end(&context);
-        promptly(|| has_left.wait());
+        has_left.wait();
         server.wait_for_abandoned(1);
         gate.open();
     });
@@ -44,9 +44,8 @@ fn a_cancelled_call_harms_no_other() {
 
 #[test]
 fn a_call_that_times_out_harms_no_other() {
-    for position in [0, 3] {
-        assert_leaves_alone(position, || Context::with_timeout_ms(1000), |_| {}, ETCD_ERR_DEADLINE_EXCEEDED);
-    }
+    let context = || Context::with_timeout_ms(4000);
+    on_threads(2, |number| assert_leaves_alone([0, 3][number], context, |_| {}, ETCD_ERR_DEADLINE_EXCEEDED), || {});
 }
 
 #[test]

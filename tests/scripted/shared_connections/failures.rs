@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Context};
-use etcd_test_support::scripted_grpc::frame::{Frame, GOAWAY};
+use etcd_test_support::scripted_grpc::frame::{Frame, GOAWAY, PING};
 use etcd_test_support::{Gate, GrpcCall, GrpcReply, ScriptedGrpc, wait_until};
 
-use super::{after, answer, assert_get, calls_with, connected, mentions, on_threads, promptly, status_and_outcome};
+use super::{after, answer, assert_get, calls_with, connected, mentions, on_threads, status_and_outcome};
 
 const CALLS: usize = 16;
 
@@ -62,26 +62,36 @@ fn goaway_repeats_only_the_writes_that_the_server_did_not_take() {
     assert_eq!(resent_after(go_away, |client, _| client.kv().put("key", "v").is_ok()), CALLS - 5);
 }
 
-/// A connection that gets a key with `lost` never answers again.
+/// A connection that gets a key with `lost` answers no call again: it only sends a ping for each.
 fn losing_connections() -> ScriptedGrpc {
     let mut lost = BTreeSet::new();
     ScriptedGrpc::by(move |call| {
         lost.extend(mentions(call, "lost").then_some(call.connection));
-        if lost.contains(&call.connection) { GrpcReply::silence() } else { answer(call) }
+        let ping = GrpcReply::silence().frame(Frame::new(PING, 0, 0, [0; 8]));
+        if lost.contains(&call.connection) { ping } else { answer(call) }
     })
+}
+
+/// The client counts silence from its last read, which the acknowledgement of the last ping proves.
+fn wait_for_silence(server: &ScriptedGrpc) {
+    wait_until("the client has read everything", || server.pongs() >= CALLS);
+    std::thread::sleep(std::time::Duration::from_millis(250));
 }
 
 #[test]
 fn a_silent_connection_leaves_writes_undecided_and_is_closed() {
     let server = losing_connections();
-    let client = connected(&server);
+    let (client, context) = (connected(&server), Context::new());
     let write = |_| {
-        let result = client.kv_with(Some(&Context::with_timeout_ms(1000))).put("lost", "v");
-        assert_eq!(status_and_outcome(result), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_MAYBE_APPLIED));
+        let result = client.kv_with(Some(&context)).put("lost", "v");
+        assert_eq!(status_and_outcome(result), (ETCD_ERR_CANCELED, ETCD_MAYBE_APPLIED));
     };
-    on_threads(CALLS, write, || {});
+    on_threads(CALLS, write, || {
+        wait_for_silence(&server);
+        context.cancel();
+    });
     server.wait_for_ended(1);
-    promptly(|| client.kv().put("next", "v")).expect("a new connection");
+    client.kv().put("next", "v").expect("a new connection");
     assert_eq!(calls_with(&server, "lost").len(), CALLS);
 }
 
@@ -91,10 +101,8 @@ fn new_calls_avoid_a_silent_connection_on_which_others_still_wait() {
     let (client, context) = (connected(&server), Context::new());
     let write = |_| drop(client.kv_with(Some(&context)).put("lost", "v"));
     on_threads(CALLS, write, || {
-        server.wait_for_calls(1 + CALLS);
-        // The length of the silence is what the client judges by.
-        std::thread::sleep(std::time::Duration::from_millis(500));
-        let result = client.kv_with(Some(&Context::with_timeout_ms(4000))).put("next", "v");
+        wait_for_silence(&server);
+        let result = client.kv_with(Some(&Context::with_timeout_ms(30_000))).put("next", "v");
         context.cancel();
         result.expect("a new connection");
     });

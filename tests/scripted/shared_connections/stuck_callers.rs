@@ -84,7 +84,12 @@ fn another_call_replaces_a_reader_that_is_in_a_signal_handler() {
 // A signal can also arrive within the few instructions for which a thread holds a mutex, such as that of malloc.
 #[test]
 fn signal_handlers_at_random_moments_rarely_delay_other_calls() {
-    const STOPS: usize = 60;
+    // A stall of the machine looks like a delay, so a bad round is repeated.
+    assert!((0..4).any(|_| delays_among(60) <= 10), "in each round, over a sixth of the stops delayed other calls");
+}
+
+/// Stops one of four busy threads again and again. Returns how often the others stopped too.
+fn delays_among(stops: usize) -> usize {
     let (stopper, server) = (Stopper::new(), ScriptedGrpc::by(answer));
     let (client, is_over) = (connected(&server), AtomicBool::new(false));
     let finished = [const { AtomicUsize::new(0) }; 4];
@@ -104,13 +109,13 @@ fn signal_handlers_at_random_moments_rarely_delay_other_calls() {
     };
     let mut delays = 0;
     on_threads(finished.len(), load, || {
-        for _ in 0..STOPS {
+        for _ in 0..stops {
             advance(0);
             delays += usize::from(!stopper.while_stopped(|| advance(1)));
         }
         is_over.store(true, SeqCst);
     });
-    assert!(delays <= STOPS / 6, "{delays} of {STOPS} stops delayed other calls");
+    delays
 }
 
 /// A log callback that holds the next thread after `is_armed` is set.

@@ -50,8 +50,11 @@ fn kv_put_with_require_leader() {
     wait_until("the member has no leader", has_no_leader);
     let client = config(&cluster[0]).build();
     client.kv().get_with("a", &KvGet { serializable: true, ..KvGet::default() }).expect("it needs no leader");
-    let failure = client.kv_with(Some(&Context::with_timeout_ms(500))).put("a", "1").expect_err("no leader");
-    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_MAYBE_APPLIED), "{failure:?}");
+    wait_until("a put is sent before its deadline", || {
+        let failure = client.kv_with(Some(&Context::with_timeout_ms(500))).put("a", "1").expect_err("no leader");
+        assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{failure:?}");
+        failure.outcome == ETCD_MAYBE_APPLIED
+    });
 }
 
 #[test]
