@@ -33,5 +33,6 @@ mod resolver;
 pub mod slots;
 mod socket;
 pub mod tls;
+mod transport;
 mod tunnel;
 pub mod url;

@@ -1,246 +1,21 @@
-//! A connected socket, plain or TLS, with the byte counts that show whether a request was sent.
+//! A connected socket, plain or TLS: notices that it was closed while idle, and explains errors of TLS.
 
 use std::io;
 use std::io::Read;
 use std::pin::Pin;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use rustls::ProtocolVersion;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
-use tokio::net::TcpStream;
-#[cfg(unix)]
-use tokio::net::UnixStream;
 use tokio_rustls::client::TlsStream;
 
 use super::tls::advice;
+pub use super::transport::ByteCounts;
+use super::transport::Transport;
 #[cfg(unix)]
 use crate::ffi::poll;
-#[cfg(unix)]
-use crate::rt::lane::socket::LaneSocket;
-
-/// The traffic of a connection, readable while the connection is in use.
-#[derive(Debug, Default)]
-pub struct ByteCounts {
-    /// Request bytes passed to the kernel, encrypted or not. Excludes bytes that TLS still buffers.
-    written: AtomicU64,
-    /// Whether HTTP has started to write its request. Earlier TLS records, such as close_notify, are not counted.
-    request_started: AtomicBool,
-    /// HTTP bytes received. Excludes TLS's own records, such as session tickets and close_notify.
-    read: AtomicU64,
-}
-
-impl ByteCounts {
-    pub fn written(&self) -> u64 {
-        self.written.load(Ordering::Relaxed)
-    }
-
-    pub fn read(&self) -> u64 {
-        self.read.load(Ordering::Relaxed)
-    }
-
-    /// Only the connection's user writes the counters, so the addition need not be atomic.
-    fn count(counter: &AtomicU64, bytes: usize) {
-        counter.store(counter.load(Ordering::Relaxed).saturating_add(bytes as u64), Ordering::Relaxed);
-    }
-
-    /// Marks everything as unsent: the server rejected the connection, so it cannot have understood a request.
-    pub fn mark_unsent(&self) {
-        self.written.store(0, Ordering::Relaxed);
-    }
-}
-
-/// A task yields after this many bytes, so that a server that never pauses cannot block timeouts or starve other tasks.
-/// Few bytes can mean much work, such as a body with one chunk per byte.
-const MAX_BYTES_PER_POLL: usize = 256 << 10;
-
-/// The socket itself. It offers no vectored writes: `writev` knows no MSG_NOSIGNAL and would
-/// kill the host process with SIGPIPE when the server has gone.
-pub struct Transport {
-    kind: SocketKind,
-    byte_counts: Arc<ByteCounts>,
-    received: u64,
-    is_handshaking: bool,
-    /// Bytes read and written since the last yield or pending read.
-    bytes_since_yield: usize,
-}
-
-enum SocketKind {
-    #[cfg(unix)]
-    Lane(LaneSocket),
-    Tcp(TcpStream),
-    #[cfg(unix)]
-    Unix(UnixStream),
-}
-
-impl From<TcpStream> for Transport {
-    fn from(stream: TcpStream) -> Transport {
-        Transport {
-            kind: SocketKind::Tcp(stream),
-            byte_counts: Arc::default(),
-            received: 0,
-            is_handshaking: false,
-            bytes_since_yield: 0,
-        }
-    }
-}
-
-#[cfg(unix)]
-impl From<LaneSocket> for Transport {
-    fn from(socket: LaneSocket) -> Transport {
-        Transport {
-            kind: SocketKind::Lane(socket),
-            byte_counts: Arc::default(),
-            received: 0,
-            is_handshaking: false,
-            bytes_since_yield: 0,
-        }
-    }
-}
-
-#[cfg(unix)]
-impl From<UnixStream> for Transport {
-    fn from(stream: UnixStream) -> Transport {
-        Transport {
-            kind: SocketKind::Unix(stream),
-            byte_counts: Arc::default(),
-            received: 0,
-            is_handshaking: false,
-            bytes_since_yield: 0,
-        }
-    }
-}
-
-impl Transport {
-    /// Yields after `MAX_BYTES_PER_POLL`, even if the socket is still ready.
-    fn poll_yield(&mut self, context: &mut Context<'_>) -> Poll<()> {
-        if self.bytes_since_yield < MAX_BYTES_PER_POLL {
-            return Poll::Ready(());
-        }
-        self.bytes_since_yield = 0;
-        context.waker().wake_by_ref();
-        Poll::Pending
-    }
-
-    /// Prepares for use by several calls in turn.
-    pub fn share(&mut self) {
-        #[cfg(unix)]
-        if let SocketKind::Lane(socket) = &mut self.kind {
-            socket.share();
-        }
-    }
-
-    /// How many bytes the server has sent.
-    pub fn received(&self) -> u64 {
-        self.received
-    }
-
-    /// While set, write errors are ignored. A server that refuses the handshake sends an alert and closes, possibly
-    /// before we have written our part. The next read then reports the alert.
-    pub fn set_handshaking(&mut self, is_handshaking: bool) {
-        self.is_handshaking = is_handshaking;
-    }
-
-    /// Checks for input without consuming it. Never blocks, although a lane's socket does by default.
-    fn peek(&self) -> io::Result<usize> {
-        let byte = &mut [std::mem::MaybeUninit::uninit()];
-        #[cfg(unix)]
-        let peeked = self.socket().recv_with_flags(byte, libc::MSG_PEEK | libc::MSG_DONTWAIT);
-        #[cfg(not(unix))]
-        let peeked = self.socket().peek(byte);
-        peeked
-    }
-
-    pub fn socket(&self) -> socket2::SockRef<'_> {
-        match &self.kind {
-            #[cfg(unix)]
-            SocketKind::Lane(lane) => socket2::SockRef::from(lane.socket()),
-            SocketKind::Tcp(stream) => socket2::SockRef::from(stream),
-            #[cfg(unix)]
-            SocketKind::Unix(stream) => socket2::SockRef::from(stream),
-        }
-    }
-}
-
-impl AsyncRead for Transport {
-    fn poll_read(self: Pin<&mut Self>, context: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
-        let transport = self.get_mut();
-        ready!(transport.poll_yield(context));
-        let before = buffer.filled().len();
-        let polled = match &mut transport.kind {
-            #[cfg(unix)]
-            SocketKind::Lane(socket) => Pin::new(socket).poll_read(context, buffer),
-            SocketKind::Tcp(stream) => Pin::new(stream).poll_read(context, buffer),
-            #[cfg(unix)]
-            SocketKind::Unix(stream) => Pin::new(stream).poll_read(context, buffer),
-        };
-        let Poll::Ready(result) = polled else {
-            transport.bytes_since_yield = 0;
-            return Poll::Pending;
-        };
-        let received = buffer.filled().len().saturating_sub(before);
-        transport.received += received as u64;
-        transport.bytes_since_yield = transport.bytes_since_yield.saturating_add(received);
-        Poll::Ready(result)
-    }
-}
-
-impl AsyncWrite for Transport {
-    fn poll_write(self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
-        let transport = self.get_mut();
-        ready!(transport.poll_yield(context));
-        let result = ready!(match &mut transport.kind {
-            #[cfg(unix)]
-            SocketKind::Lane(socket) => Pin::new(socket).poll_write(context, bytes),
-            SocketKind::Tcp(stream) => Pin::new(stream).poll_write(context, bytes),
-            #[cfg(unix)]
-            SocketKind::Unix(stream) => poll_write_without_sigpipe(stream, context, bytes),
-        });
-        if result.is_err() && transport.is_handshaking {
-            return Poll::Ready(Ok(bytes.len()));
-        }
-        if let Ok(count) = &result {
-            transport.bytes_since_yield = transport.bytes_since_yield.saturating_add(*count);
-            if transport.byte_counts.request_started.load(Ordering::Relaxed) {
-                ByteCounts::count(&transport.byte_counts.written, *count);
-            }
-        }
-        Poll::Ready(result)
-    }
-
-    fn poll_flush(self: Pin<&mut Self>, _context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Poll::Ready(Ok(()))
-    }
-
-    fn poll_shutdown(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        match &mut self.get_mut().kind {
-            #[cfg(unix)]
-            SocketKind::Lane(socket) => Pin::new(socket).poll_shutdown(context),
-            SocketKind::Tcp(stream) => Pin::new(stream).poll_shutdown(context),
-            #[cfg(unix)]
-            SocketKind::Unix(stream) => Pin::new(stream).poll_shutdown(context),
-        }
-    }
-}
-
-/// The standard library writes to a Unix socket with plain `write`, which raises SIGPIPE.
-#[cfg(unix)]
-fn poll_write_without_sigpipe(stream: &UnixStream, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
-    #[cfg(any(target_os = "linux", target_os = "android"))]
-    const FLAGS: i32 = libc::MSG_NOSIGNAL;
-    #[cfg(not(any(target_os = "linux", target_os = "android")))]
-    const FLAGS: i32 = 0;
-    loop {
-        let send = || socket2::SockRef::from(stream).send_with_flags(bytes, FLAGS);
-        match stream.try_io(tokio::io::Interest::WRITABLE, send) {
-            Err(error) if error.kind() == io::ErrorKind::WouldBlock => ready!(stream.poll_write_ready(context))?,
-            Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
-            result => return Poll::Ready(result),
-        }
-    }
-}
 
 /// The first bytes of an alert record in every TLS version.
 const TLS_ALERT: &[u8] = &[21, 3];
@@ -259,8 +34,8 @@ pub struct Socket {
 impl Socket {
     pub fn new(stream: Stream) -> Socket {
         let byte_counts = match &stream {
-            Stream::Plain(transport) => transport.byte_counts.clone(),
-            Stream::Tls(stream) => stream.get_ref().0.byte_counts.clone(),
+            Stream::Plain(transport) => transport.byte_counts().clone(),
+            Stream::Tls(stream) => stream.get_ref().0.byte_counts().clone(),
         };
         Socket { stream, byte_counts }
     }
@@ -271,7 +46,7 @@ impl Socket {
 
     /// Prepares for a request. With `check_closed`, fails if the server has closed the connection.
     pub fn begin_request(&mut self, check_closed: bool) -> io::Result<()> {
-        self.byte_counts.request_started.store(false, Ordering::Relaxed);
+        self.byte_counts.set_request_started(false);
         match check_closed && self.is_dead() {
             true => Err(io::Error::new(io::ErrorKind::NotConnected, "the server closed the idle connection")),
             false => Ok(()),
@@ -404,7 +179,7 @@ impl AsyncRead for Socket {
         });
         let received = buffer.filled().get(before..).unwrap_or_default();
         let is_first = socket.byte_counts.read() == 0;
-        ByteCounts::count(&socket.byte_counts.read, received.len());
+        socket.byte_counts.add_read(received.len());
         if is_first && received.starts_with(TLS_ALERT) {
             // The server parsed the request as a TLS record and rejected it.
             socket.byte_counts.mark_unsent();
@@ -417,7 +192,7 @@ impl AsyncRead for Socket {
 impl AsyncWrite for Socket {
     fn poll_write(self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         let socket = self.get_mut();
-        socket.byte_counts.request_started.store(true, Ordering::Relaxed);
+        socket.byte_counts.set_request_started(true);
         let result = ready!(match &mut socket.stream {
             Stream::Plain(stream) => Pin::new(stream).poll_write(context, bytes),
             Stream::Tls(stream) => Pin::new(stream).poll_write(context, bytes),
@@ -445,63 +220,3 @@ impl AsyncWrite for Socket {
 /// A connection that has been idle for longer is checked for an unread FIN before its next use. The check costs a
 /// system call, so back-to-back calls make it only for requests that could not be sent again.
 pub const MAX_UNCHECKED_IDLE: Duration = Duration::from_millis(1);
-
-#[cfg(test)]
-#[cfg(unix)]
-mod tests {
-    use std::io::Write;
-    use std::net::TcpListener;
-
-    use super::*;
-    use crate::rt::lane::driver::Driver;
-
-    /// Reads until the transport yields.
-    async fn read_in_one_poll(transport: &mut Transport) -> usize {
-        let mut space = vec![0; 16 << 10];
-        std::future::poll_fn(|context| {
-            let mut read = 0;
-            loop {
-                let mut buffer = ReadBuf::new(&mut space);
-                match Pin::new(&mut *transport).poll_read(context, &mut buffer) {
-                    Poll::Ready(result) => result.expect("read"),
-                    Poll::Pending if read > 0 => return Poll::Ready(read),
-                    Poll::Pending => return Poll::Pending,
-                }
-                read += buffer.filled().len();
-            }
-        })
-        .await
-    }
-
-    #[test]
-    fn a_turn_ends_though_there_is_more_to_read() {
-        let listener = TcpListener::bind("127.0.0.1:0").expect("a listener");
-        let address = listener.local_addr().expect("an address");
-        // Writes until the kernel's buffers are full.
-        let fill = || {
-            let (mut peer, _) = listener.accept().expect("accepted");
-            peer.set_nonblocking(true).expect("nonblocking");
-            let mut written = 0;
-            while let Ok(bytes) = peer.write(&[0; 16 << 10]) {
-                written += bytes;
-            }
-            assert!(written > 2 * MAX_BYTES_PER_POLL, "{written} bytes");
-            peer
-        };
-        let mut driver = Driver::new().expect("a driver");
-        let on_a_lane = async {
-            let mut transport = Transport::from(LaneSocket::connect_tcp(address).await.expect("connected"));
-            let _peer = fill();
-            read_in_one_poll(&mut transport).await
-        };
-        let on_a_runtime = async {
-            let mut transport = Transport::from(TcpStream::connect(address).await.expect("connected"));
-            let _peer = fill();
-            read_in_one_poll(&mut transport).await
-        };
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build().expect("a runtime");
-        for read in [driver.block_on(|| on_a_lane, Some(&mut |_| {})), runtime.block_on(on_a_runtime)] {
-            assert!(read <= MAX_BYTES_PER_POLL + (16 << 10), "{read} bytes");
-        }
-    }
-}

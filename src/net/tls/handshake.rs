@@ -18,7 +18,7 @@ use super::{advice, client_certificate, files, pem, signatures, system_roots};
 use crate::common::error::{Error, Result};
 use crate::common::log::{Level, Log};
 use crate::common::status::Status;
-use crate::net::socket::Transport;
+use crate::net::transport::Transport;
 use crate::net::url::{Address, Origin};
 
 /// The minimum time between two checks of the files.
@@ -130,8 +130,13 @@ impl Tls {
 
     /// The configuration for a new connection.
     pub(super) fn config(&self) -> std::result::Result<Arc<ClientConfig>, String> {
-        let mut cache = self.cache.lock().unwrap_or_else(PoisonError::into_inner);
-        self.reload_if_changed(&mut cache);
+        let lock = || self.cache.lock().unwrap_or_else(PoisonError::into_inner);
+        // The application's log callback can take any time, so it runs without the lock.
+        let report = self.reload_if_changed(&mut lock());
+        if let Some((level, message)) = report {
+            self.log.write(level, &message);
+        }
+        let mut cache = lock();
         if let Some(config) = &cache.config {
             return Ok(config.clone());
         }
@@ -140,16 +145,17 @@ impl Tls {
         Ok(config)
     }
 
-    /// Keeps the old certificates if a changed file cannot be loaded: it may be only partly written.
-    fn reload_if_changed(&self, cache: &mut ConfigCache) {
+    /// Keeps the old certificates if a changed file cannot be loaded: it may be only partly written. Returns what
+    /// to log.
+    fn reload_if_changed(&self, cache: &mut ConfigCache) -> Option<(Level, String)> {
         if cache.stamps.is_empty() || cache.checked_at.elapsed() < FILE_CHECK_INTERVAL {
-            return;
+            return None;
         }
         cache.checked_at = Instant::now();
         // Stamp the files before reading them, so that the next check detects a change in between.
         let stamps = files::stamps(self.settings.files());
         if stamps == cache.stamps {
-            return;
+            return None;
         }
         match load_material(&self.settings) {
             Ok(material) => {
@@ -157,16 +163,13 @@ impl Tls {
                 cache.stamps = stamps;
                 cache.rejected_stamps = None;
                 cache.config = None;
-                self.log.write(Level::Info, "the TLS certificates were read again because their files have changed");
+                Some((Level::Info, "the TLS certificates were read again because their files have changed".to_owned()))
             }
             Err(why) if cache.rejected_stamps.as_ref() != Some(&stamps) => {
                 cache.rejected_stamps = Some(stamps);
-                self.log.write(
-                    Level::Warn,
-                    &format!("the TLS certificates have changed, but the old ones stay in use: {why}"),
-                );
+                Some((Level::Warn, format!("the TLS certificates have changed, but the old ones stay in use: {why}")))
             }
-            Err(_) => {}
+            Err(_) => None,
         }
     }
 
@@ -246,5 +249,25 @@ fn load_identity(identity: &Identity) -> std::result::Result<Arc<CertifiedKey>, 
             client_certificate::certified_key(&chain, &key)
                 .map_err(|why| format!("{} with {}: {why}", chain_path.display(), key_path.display()))
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::OnceLock;
+
+    use super::*;
+
+    #[test]
+    fn a_reload_is_logged_without_the_lock() {
+        static TLS: OnceLock<Tls> = OnceLock::new();
+        static WAS_UNLOCKED: OnceLock<bool> = OnceLock::new();
+        let sink = |_, _: &str| _ = WAS_UNLOCKED.set(TLS.wait().cache.try_lock().is_ok());
+        let mut tls = Tls::new(TlsSettings::default(), Log::new(Level::Info, Arc::new(sink))).expect("no files");
+        let cache = tls.cache.get_mut().expect("no panic");
+        cache.stamps.push(None);
+        cache.checked_at -= FILE_CHECK_INTERVAL;
+        drop(TLS.get_or_init(|| tls).config());
+        assert_eq!(WAS_UNLOCKED.get(), Some(&true));
     }
 }

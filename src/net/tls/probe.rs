@@ -11,7 +11,7 @@ use tokio_rustls::TlsConnector;
 
 use super::advice;
 use super::handshake::probe_config;
-use crate::net::socket::Transport;
+use crate::net::transport::Transport;
 use crate::net::url::Origin;
 use crate::rt::clock;
 
