@@ -16,7 +16,7 @@ use crate::common::log::Level;
 use crate::common::memory::over_limit_message;
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
-use crate::net::grpc::message::encode;
+use crate::net::grpc::message::{PREFIX_LEN, encode};
 use crate::net::grpc::request::GrpcRequest;
 use crate::net::grpc::status::Refusal;
 use crate::net::message::Target;
@@ -161,7 +161,8 @@ impl EndpointSession<'_> {
         match response {
             Ok(Ok(response)) => Ok(response),
             Ok(Err(refusal)) => {
-                let refusal = refusal::restore_code(refusal);
+                let request_size = request.message.len().saturating_sub(PREFIX_LEN);
+                let refusal = refusal::compare_size(refusal::restore_code(refusal), request_size);
                 Err(match refusal::classify(&refusal) {
                     RefusalKind::MaybeApplied if request.effect.is_write() => Interrupted::MaybeApplied(refusal),
                     RefusalKind::Refused | RefusalKind::MaybeApplied => Interrupted::Refused(refusal),

@@ -25,6 +25,9 @@ pub enum RefusalKind {
 }
 
 pub fn classify(refusal: &Refusal) -> RefusalKind {
+    if is_other_message_too_large(refusal) {
+        return RefusalKind::MaybeApplied;
+    }
     if let Some(known) = known_refusals::find(&refusal.message) {
         return known.kind;
     }
@@ -128,7 +131,10 @@ pub fn numbered(refusal: Refusal, endpoint: &Endpoint, status: Status) -> Error 
         return unauthorized(refusal, endpoint, status).with_api_code(code);
     }
     let (url, what) = (endpoint.url(), refusal.explanation.as_ref().unwrap_or(&refusal.message));
-    let text = match (max_request_bytes(&refusal.message), refusal_code) {
+    let text = match (max_request_bytes(&refusal), refusal_code) {
+        _ if is_other_message_too_large(&refusal) => {
+            format!("{what} at {url} ({}); ask for less at once, or raise that limit", refusal.message)
+        }
         (Some(limit), _) => format!(
             "the request is too large for {url} ({what}); the limit is etcd's --max-request-bytes, there {limit} bytes: \
              send less at once, or raise that flag"
@@ -150,11 +156,32 @@ pub fn numbered_failure(error: Error, endpoint: &Endpoint, status: Status) -> Er
     }
 }
 
-/// Derives the server's --max-request-bytes from `received message larger than max (9000000 vs. 2097152)`.
-pub fn max_request_bytes(refusal: &str) -> Option<usize> {
+const OTHER_MESSAGE_TOO_LARGE: &str = "a message other than the request, probably its response, was too large";
+
+/// Marks a refusal that names another size than the request's. A gRPC proxy refuses etcd's response in the same words
+/// in which etcd refuses a request.
+pub fn compare_size(mut refusal: Refusal, request_size: usize) -> Refusal {
+    if size_and_limit(&refusal.message).is_some_and(|(size, _)| size != request_size) {
+        refusal.explanation = Some(OTHER_MESSAGE_TOO_LARGE.to_owned());
+    }
+    refusal
+}
+
+fn is_other_message_too_large(refusal: &Refusal) -> bool {
+    refusal.explanation.as_deref() == Some(OTHER_MESSAGE_TOO_LARGE)
+}
+
+/// Derives the server's --max-request-bytes from its refusal of a request that is too large.
+pub fn max_request_bytes(refusal: &Refusal) -> Option<usize> {
     /// etcd's allowance for the rest of a message.
     const OVERHEAD: usize = 512 << 10;
-    let (_, numbers) = refusal.split_once("message larger than max (")?;
-    let limit: usize = numbers.split_once(" vs. ")?.1.trim_end_matches(')').parse().ok()?;
+    let (_, limit) = size_and_limit(&refusal.message).filter(|_| !is_other_message_too_large(refusal))?;
     limit.checked_sub(OVERHEAD)
+}
+
+/// The numbers of `received message larger than max (9000000 vs. 2097152)`.
+fn size_and_limit(message: &str) -> Option<(usize, usize)> {
+    let (_, numbers) = message.split_once("message larger than max (")?;
+    let (size, limit) = numbers.split_once(')')?.0.split_once(" vs. ")?;
+    Some((size.parse().ok()?, limit.parse().ok()?))
 }

@@ -128,7 +128,23 @@ fn after_a_learner_the_next_endpoint_is_tried() {
 
 #[test]
 fn the_size_limit_is_derived_from_the_text_of_grpc() {
-    let failure = refused_put(8, "grpc: received message larger than max (9000000 vs. 624288)");
+    let server = ScriptedGrpc::by(|call| {
+        GrpcReply::refusal(8, &format!("grpc: received message larger than max ({} vs. 624288)", call.message().len()))
+    });
+    let failure = V3.client(&[server.endpoint()]).kv().put("k", vec![0; 700_000]).expect_err("too large");
     assert_eq!((failure.api_code, failure.outcome), (ETCD_API_REQUEST_TOO_LARGE, ETCD_NOT_APPLIED));
     assert!(failure.message.contains("--max-request-bytes, there 100000 bytes"), "{}", failure.message);
+}
+
+#[test]
+fn a_write_whose_response_was_too_large_for_a_proxy_may_have_been_applied() {
+    for verb in ["received", "trying to send"] {
+        let text = format!("grpc: {verb} message larger than max (9000000 vs. 4194304)");
+        let server = ScriptedGrpc::always(GrpcReply::refusal(8, &text));
+        let keys = V3.client(&[server.endpoint()]).create("/k", "v").expect_err("too large");
+        for failure in [refused_put(8, &text), keys] {
+            assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED, "{failure:?}");
+            assert!(!failure.message.contains("--max-request-bytes"), "{failure:?}");
+        }
+    }
 }
