@@ -88,7 +88,7 @@ impl Channels {
         };
         let mut list = self.list();
         Ok(list.find(origin, is_large_request).unwrap_or_else(|| {
-            list.open.push((origin.clone(), channel.clone()));
+            list.add(origin, &channel);
             channel
         }))
     }
@@ -125,6 +125,15 @@ impl ChannelList {
         busy.into_iter().min_by_key(|(calls, _)| *calls).map(|(_, channel)| channel)
     }
 
+    /// Without a stream limit, a new channel would attract every waiting call and then turn most of them away.
+    fn add(&mut self, origin: &Arc<Origin>, channel: &Arc<Channel>) {
+        let mut others = self.open.iter().rev().filter(|(known, _)| known == origin);
+        if let Some(limit) = others.find_map(|(_, other)| other.with_connection(|other| other.stream_limit())) {
+            channel.with_connection(|connection| connection.inherit_stream_limit(limit));
+        }
+        self.open.push((origin.clone(), channel.clone()));
+    }
+
     fn begin_connect(&mut self, origin: &Arc<Origin>) -> Arc<Connecting> {
         let (overdue_at, ended) = (clock::now() + MAX_CONNECT_WAIT, CancellationToken::new());
         let connecting = Arc::new(Connecting { origin: origin.clone(), overdue_at, ended });
@@ -139,3 +148,7 @@ impl Drop for ConnectGuard<'_> {
         self.1.ended.cancel();
     }
 }
+
+#[cfg(test)]
+#[path = "sharing_tests.rs"]
+mod tests;

@@ -24,6 +24,10 @@ use crate::rt::{clock, lane};
 /// A server that ends this many connections under one request has failed, even if each looked merely stale.
 const MAX_STALE_CONNECTIONS: usize = 10;
 
+/// How many connections a request tries in all. Other calls may take a connection's last stream first, which is no
+/// fault of the server, so this limit is generous.
+const MAX_TRIES: usize = 100;
+
 impl Session<'_> {
     /// Sends a request and reads its single response message.
     pub async fn send_grpc(
@@ -40,7 +44,7 @@ impl Session<'_> {
         if self.pool.is_bounded() {
             _slot = self.slot(&target.origin, target, budget, started).await.map_err(failed)?;
         }
-        let mut stale_connections = 0;
+        let (mut tries, mut stale_connections) = (0, 0);
         loop {
             let channel = match self.pool.channels().find(&target.origin, is_large) {
                 Some(channel) if is_verified(&channel, target) => channel,
@@ -67,7 +71,11 @@ impl Session<'_> {
             }
             let availability = tracked.call.channel().availability(is_large, clock::now());
             stale_connections += usize::from(availability == Availability::Retired);
-            if !tracked.prepare_retry(request, &cause) || stale_connections >= MAX_STALE_CONNECTIONS {
+            tries += 1;
+            if !tracked.prepare_retry(request, &cause)
+                || stale_connections >= MAX_STALE_CONNECTIONS
+                || tries >= MAX_TRIES
+            {
                 return Err(failed(self.explain_grpc_error(cause, target, "before the answer")));
             }
         }
@@ -81,13 +89,16 @@ impl Session<'_> {
         budget: &Budget,
         started: Instant,
     ) -> Result<Arc<Channel>, Error> {
+        let mut tries = 0;
         loop {
+            tries += 1;
             let channel = self.channel(is_large_request, target, budget, started).await?;
             let Some(cluster) = target.cluster.filter(|_| !is_verified(&channel, target)) else { return Ok(channel) };
             let was_used = channel.with_connection(|connection| connection.has_answered());
             let is_retired = || channel.with_connection(|connection| connection.is_retired());
             match self.check_cluster_id_by_grpc(&channel, cluster, target, budget, started).await {
                 Ok(()) => return Ok(channel),
+                Err(error) if tries >= MAX_TRIES => return Err(error),
                 // It was closed while idle, which says nothing about the server.
                 Err(_) if was_used && is_retired() => {}
                 // The connection had no stream for the query. A failure after sending would have retired it.

@@ -45,6 +45,8 @@ pub struct Connection {
     stream_window: u32,
     /// None until the server's settings arrive.
     max_streams: Option<usize>,
+    /// The limit of an earlier connection to this server.
+    inherited_max_streams: Option<usize>,
     /// The received bytes that have not been added to the connection's window again.
     used_window: u32,
     /// The bytes received since the last frame of a response.
@@ -110,6 +112,7 @@ impl Connection {
             send_window: DEFAULT_WINDOW.into(),
             stream_window: DEFAULT_WINDOW,
             max_streams: None,
+            inherited_max_streams: None,
             used_window: 0,
             bytes_without_response: 0,
             has_answered: false,
@@ -175,6 +178,8 @@ impl Connection {
     fn end(&mut self, id: u32, ending: Ending) {
         let Some(stream) = self.streams.get_waiting(id) else { return };
         self.counts.stop_waiting(stream);
+        // Without the server's settings, requests are sent one at a time.
+        self.may_send |= self.max_streams.is_none() && !self.sending.is_empty();
         // The fault may lie with this connection, so the next call gets a new one.
         self.is_retired |= ending.is_err() && stream.started_at_byte.is_some();
         self.has_answered |= ending.is_ok();
@@ -216,7 +221,17 @@ impl Connection {
 
     /// Whether the server allows no further stream now.
     pub fn is_full(&self) -> bool {
-        self.max_streams.is_some_and(|max| self.counts.waiting >= max)
+        self.stream_limit().is_some_and(|max| self.counts.waiting >= max)
+    }
+
+    /// How many streams the server allows, or is expected to allow.
+    pub fn stream_limit(&self) -> Option<usize> {
+        self.max_streams.or(self.inherited_max_streams)
+    }
+
+    /// Assumes this limit until the server's settings arrive. At least one call is needed to read them.
+    pub fn inherit_stream_limit(&mut self, limit: usize) {
+        self.inherited_max_streams = Some(limit.max(1));
     }
 
     /// Whether a call has had a response. Only such a connection can have gone stale.

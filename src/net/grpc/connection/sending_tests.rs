@@ -156,3 +156,16 @@ fn h2_echoes_random_calls() {
     let answered: usize = (0..60).map(run).sum();
     assert!(answered > 500, "{answered} calls were answered");
 }
+
+#[test]
+fn calls_take_turns_at_a_server_that_sends_no_settings() {
+    let (mut connection, now) = (Connection::for_test(), Instant::now());
+    let [first, second] = ["first", "second"].map(|message| connection.call(message, false));
+    connection.write(&mut Vec::new(), 0, now);
+    assert_eq!(connection.counts().started, 1);
+    let mut refusal = Vec::new();
+    let flags = flag::END_HEADERS | flag::END_STREAM;
+    frame::write(&mut refusal, kind::HEADERS, flags, first, b"\x88\0\x0bgrpc-status\x015");
+    connection.receive(&refusal, now);
+    assert!(connection.take_frames(now).iter().any(|&(kind, _, id, _)| (kind, id) == (kind::HEADERS, second)));
+}

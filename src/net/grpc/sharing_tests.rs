@@ -1,0 +1,101 @@
+//! Calls on shared channels, polled one step at a time. The server never speaks.
+
+use std::net::TcpListener;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::task::{Context, Wake, Waker};
+
+use tokio::net::TcpStream;
+
+use super::*;
+use crate::net::grpc::call::Call;
+use crate::net::grpc::channel::Sharing;
+use crate::net::grpc::request::{Authority, GrpcRequest};
+use crate::net::http2::frame;
+use crate::net::socket::{Socket, Stream};
+use crate::net::url::Url;
+
+fn with_server(test: impl AsyncFnOnce(&TcpListener)) {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
+    runtime.block_on(test(&TcpListener::bind("127.0.0.1:0").expect("a listener")));
+}
+
+async fn connect(server: &TcpListener, sharing: Sharing) -> Arc<Channel> {
+    let stream = TcpStream::connect(server.local_addr().expect("an address")).await.expect("connected");
+    Channel::new(
+        Socket::new(Stream::Plain(stream.into())),
+        Authority { host: "h".into(), is_encrypted: false },
+        sharing,
+    )
+}
+
+fn start(channel: &Arc<Channel>) -> Call {
+    Call::start(channel.clone(), GrpcRequest::read("/test.Echo/Echo", "question".into(), None), 100)
+}
+
+#[derive(Default)]
+struct WasWoken(AtomicBool);
+
+impl Wake for WasWoken {
+    fn wake(self: Arc<Self>) {
+        self.0.store(true, Ordering::Relaxed);
+    }
+}
+
+#[test]
+fn a_reader_that_leaves_wakes_another_call() {
+    with_server(async |server| {
+        let channel = connect(server, Sharing::Tasks).await;
+        let (mut reader, mut other, was_woken) = (start(&channel), start(&channel), Arc::<WasWoken>::default());
+        assert!(reader.poll_response(&mut Context::from_waker(Waker::noop())).is_pending());
+        assert!(other.poll_response(&mut Context::from_waker(&was_woken.clone().into())).is_pending());
+        assert!(!was_woken.0.load(Ordering::Relaxed));
+        drop(reader);
+        assert!(was_woken.0.load(Ordering::Relaxed));
+    });
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn a_thread_blocks_signals_only_while_it_uses_the_socket_for_others() {
+    let signal_mask = || {
+        let status = std::fs::read_to_string("/proc/thread-self/status").expect("the thread's status");
+        status.lines().find(|line| line.starts_with("SigBlk:")).expect("a mask").to_owned()
+    };
+    with_server(async |server| {
+        for has_others in [false, true] {
+            let channel = connect(server, Sharing::Threads).await;
+            let (mut reader, _other) = (start(&channel), has_others.then(|| start(&channel)));
+            let (before, mut were_blocked) = (signal_mask(), false);
+            let polled = reader.poll_until(&mut Context::from_waker(Waker::noop()), &mut |_| {
+                were_blocked |= signal_mask() != before;
+                false
+            });
+            assert!(polled.is_pending());
+            assert_eq!((were_blocked, signal_mask()), (has_others, before));
+        }
+    });
+}
+
+#[test]
+fn a_new_channel_has_the_stream_limit_of_the_last_until_its_settings_arrive() {
+    let receive_settings = |channel: &Channel, payload: &[u8]| {
+        let mut input = Vec::new();
+        frame::write(&mut input, frame::kind::SETTINGS, 0, 0, payload);
+        channel.with_connection(|connection| connection.receive(&input, Instant::now()));
+    };
+    let is_full = |channel: &Channel| channel.with_connection(|connection| connection.is_full());
+    with_server(async |server| {
+        let origin = Arc::new(Url::parse("http://etcd.test").expect("a URL").origin().clone());
+        let channels = Channels::default();
+        let open = || channels.open(&origin, false, Box::pin(async { Ok(connect(server, Sharing::Tasks).await) }));
+        let first = open().await.expect("a channel");
+        receive_settings(&first, &[0, 3, 0, 0, 0, 1]);
+        let _on_first = start(&first);
+        let second = open().await.expect("another channel");
+        assert!(!is_full(&second));
+        let _on_second = start(&second);
+        assert!(is_full(&second));
+        receive_settings(&second, &[]);
+        assert!(!is_full(&second));
+    });
+}
