@@ -27,7 +27,7 @@ fn check(input: &[u8]) -> bool {
     let unread = open((input, &[]));
     assert_eq!(open(input.split_at(input.len() * 3 / 4)), unread);
     let Some(unread) = unread else { return false };
-    assert_eq!(input[9], b'2');
+    assert!(matches!(input[9..12], [b'2', b'0'..=b'9', b'0'..=b'9']));
     assert_eq!(input.windows(4).position(|bytes| bytes == b"\r\n\r\n"), Some(input.len() - unread - 4));
     true
 }

@@ -27,7 +27,12 @@ pub async fn open(
     };
     let reason = words.next().unwrap_or_default();
     match status {
-        _ if is_success(status) => Ok(()),
+        _ if is_success(status) && head.as_bytes().ends_with(HEAD_END) => Ok(()),
+        _ if is_success(status) => Err(format!(
+            "the answer of the proxy {} is longer than {} KiB; is it a proxy?",
+            via.origin,
+            MAX_HEAD_BYTES >> 10
+        )),
         "407" if via.credentials.is_none() => {
             Err(format!("the proxy {} demands a user name and password (HTTP 407); put them into its URL", via.origin))
         }
@@ -38,7 +43,7 @@ pub async fn open(
 
 /// RFC 9110, 9.3.6: any 2xx opens the tunnel.
 fn is_success(status: &str) -> bool {
-    status.len() == 3 && status.starts_with('2')
+    matches!(status.as_bytes(), [b'2', b'0'..=b'9', b'0'..=b'9'])
 }
 
 fn request(origin: &Origin, via: &Via) -> String {

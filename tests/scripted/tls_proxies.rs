@@ -55,6 +55,8 @@ fn a_tunnel_that_is_refused_is_told_with_proxy_and_status(protocol: Protocol) {
         ("HTTP/1.1 403 Forbidden\r\nContent-Length: 3\r\n\r\nno!", "refused the tunnel: HTTP 403 Forbidden"),
         ("HTTP/1.0 502 Bad Gateway\r\n\r\n", "refused the tunnel: HTTP 502 Bad Gateway"),
         ("HTTP/1.1 407 Proxy Authentication Required\r\n\r\n", "demands a user name and password (HTTP 407)"),
+        ("HTTP/1.1 2ab OK\r\n\r\n", "refused the tunnel: HTTP 2ab OK"),
+        (format!("HTTP/1.1 200 OK\r\nVia: {}", "x".repeat(17_000)).leak(), "is longer than 16 KiB"),
         ("SSH-2.0-x\r\n\r\n", "does not answer in HTTP"),
         ("", "broke: it closed without an answer"),
     ];
