@@ -54,6 +54,7 @@ pub mod testing {
         crate::client::discovery::fuzz::TARGETS,
         crate::compat::auth::fuzz::TARGETS,
         crate::compat::keys::fuzz::TARGETS,
+        crate::compat::watch::fuzz::TARGETS,
         crate::net::fuzz::TARGETS,
         crate::net::grpc::connection::fuzz::TARGETS,
         crate::net::grpc::fuzz::TARGETS,

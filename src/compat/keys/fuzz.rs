@@ -1,7 +1,8 @@
-//! The fuzz target for the tree that is made of stored keys, which any v3 program may have written.
+//! The fuzz targets for stored keys and their leases, which any v3 program may have written.
 
 use std::collections::BTreeSet;
 
+use super::lease::{Lease, is_ours, is_refreshed};
 use super::lifetimes::Lifetimes;
 use super::listing::Listing;
 use super::nodes::Nodes;
@@ -11,7 +12,10 @@ use crate::types::keys::KeysSettings;
 use crate::types::response::{Builder, Response};
 use crate::v3::messages::{KeyValue, RangeResponse};
 
-pub const TARGETS: &[FuzzTarget] = &[FuzzTarget { name: "compat_tree", seeds: || texts(&[KEYS]), check }];
+pub const TARGETS: &[FuzzTarget] = &[
+    FuzzTarget { name: "compat_tree", seeds: || texts(&[KEYS]), check: check_tree },
+    FuzzTarget { name: "compat_lease", seeds: leases, check: check_lease },
+];
 
 const KEYS: &str = " a a/b a-b b/ b/c/d b/c/e b0 _hidden c/_d c//e ../f é/";
 
@@ -28,7 +32,7 @@ fn list(keys: impl Iterator<Item = Vec<u8>>, is_recursive: bool) -> Response {
 }
 
 /// The input is keys between spaces. The children of a directory are directly below it, visible, distinct and sorted.
-fn check(input: &[u8]) -> bool {
+fn check_tree(input: &[u8]) -> bool {
     let names = input.split(|byte| *byte == b' ');
     let mut has_nodes = false;
     for is_recursive in [false, true] {
@@ -46,4 +50,20 @@ fn check(input: &[u8]) -> bool {
         }
     }
     has_nodes
+}
+
+fn leases() -> Vec<Vec<u8>> {
+    let leases = [(b"\0v2k\0abc", 0), (b"v2k\0abcd", 60), (b"v2k\x80abcd", i64::MAX)];
+    leases.map(|(id, ttl)| [*id, ttl.to_be_bytes()].concat()).into()
+}
+
+/// The input is an id and a TTL. Only an id that starts with the tag is the library's, or can hide an event as a refresh.
+fn check_lease(input: &[u8]) -> bool {
+    let (Some(id), Some(ttl)) = (input.first_chunk(), input.last_chunk()) else { return false };
+    let (id, ttl, has_tag) = (i64::from_be_bytes(*id), i64::from_be_bytes(*ttl), input.starts_with(b"v2k"));
+    assert_eq!((is_ours(id), is_refreshed(id, Some(id))), (has_tag, has_tag));
+    assert_eq!(is_refreshed(id, None), has_tag && input[3] >= 0x80);
+    let lifetimes = Lifetimes::from_granted(Lease { id, ttl, is_spare: false });
+    assert!(lifetimes.contains(id) && !lifetimes.contains(!id));
+    lifetimes.add(&mut Builder::with_text_capacity(0).expect("memory"), id).is_ok()
 }

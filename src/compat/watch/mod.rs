@@ -8,5 +8,7 @@
 
 mod changes;
 pub mod follower;
+#[cfg(any(test, feature = "test-fuzz"))]
+pub mod fuzz;
 mod lifetimes;
 mod resync;
