@@ -48,8 +48,8 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_lease(options: *mut etcd_kv_put
 
 /// Makes the key expire after `ttl_ms` milliseconds, rounded up to seconds and to etcd's minimum (2 s by default). Each
 /// put or commit first takes a new lease for this key alone. It revokes the lease if the put certainly did not happen;
-/// if etcd cannot be reached for that, the empty lease expires. A call refuses this option together with _set_lease or
-/// _set_ignore_lease.
+/// if etcd cannot be reached for that, the empty lease expires. A call whose context has ended waits at most 20 ms for
+/// the revocation. A call refuses this option together with _set_lease or _set_ignore_lease.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ttl_ms is 0 or negative.
 #[unsafe(no_mangle)]

@@ -6,11 +6,13 @@
 use std::time::Duration;
 
 use ring::rand::{SecureRandom, SystemRandom};
+use tokio_util::sync::CancellationToken;
 
 use super::request::KvRequest;
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::rt;
+use crate::rt::clock;
 use crate::rt::context::within;
 use crate::rt::future::BoxFuture;
 use crate::types::kv::response::{KvResponse, PartKind};
@@ -23,6 +25,10 @@ use crate::v3::{Api, method};
 
 /// The result of the call is already known and the lease expires anyway, so a revocation gets little time.
 const REVOKE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// How long a call that has to return still waits for its revocations. After a blocking call, no thread continues them
+/// until the next one.
+const LAST_WAIT: Duration = Duration::from_millis(20);
 
 /// A lease that is yet to be granted.
 #[derive(Clone, Copy)]
@@ -54,9 +60,14 @@ pub async fn run_with_leases(api: &Api, request: &KvRequest) -> Result<Box<KvRes
     };
     revoke(&api, &mut unused).await;
     if !unused.is_empty() {
-        // The call cannot wait any longer, for example because it was cancelled.
-        let detached = api.with_context(None);
-        rt::spawn(api.cluster().poison.guard(async move { revoke(&detached, &mut unused).await }));
+        // The call has to return, for example because it was cancelled.
+        let (detached, finished) = (api.with_context(None), CancellationToken::new());
+        let on_finish = finished.clone();
+        rt::spawn(api.cluster().poison.guard(async move {
+            revoke(&detached, &mut unused).await;
+            on_finish.cancel();
+        }));
+        let _ = clock::timeout(LAST_WAIT, finished.cancelled()).await;
     }
     result
 }

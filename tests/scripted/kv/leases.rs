@@ -113,10 +113,28 @@ fn a_put_that_is_cancelled_during_the_grant_revokes_its_lease_afterwards() {
     assert_eq!(count(&server, "Put"), 0);
 }
 
+// The call waits only briefly for the revocation, so a round on a stalled machine is repeated.
+#[test]
+fn a_cancelled_blocking_put_revokes_its_lease_without_a_further_call() {
+    wait_until("a round with a revocation", || {
+        let (server, context) = (replying("LeaseGrant", GrpcReply::silence()), Context::new());
+        let client = Client::of(&server.endpoint());
+        std::thread::scope(|scope| {
+            scope.spawn(|| {
+                server.wait_for_calls(1);
+                context.cancel();
+            });
+            let failure = client.kv_with(Some(&context)).put_with("k", "v", &ttl(5)).expect_err("cancelled");
+            assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CANCELED, ETCD_NOT_APPLIED));
+        });
+        revoked(&server) == [5]
+    });
+}
+
 #[test]
 fn an_unanswered_revocation_does_not_change_the_result() {
     let (server, no_deadline) = (replying("LeaseRevoke", GrpcReply::silence()), Context::new());
     let txn = Txn::new().otherwise().put_with("k", "v", &ttl(5));
     Client::of(&server.endpoint()).kv_with(Some(&no_deadline)).commit(&txn).expect("a commit");
-    assert_eq!(revoked(&server), [5]);
+    wait_until("the revocation", || revoked(&server) == [5]);
 }
