@@ -10,13 +10,10 @@ use crate::ffi::strings;
 use crate::types::kv::operation::Operation;
 use crate::types::kv::range::RangeEnd;
 
-/// `ETCD_PREFIX`.
-const PREFIX: usize = usize::MAX - 1;
-
 pub(super) unsafe fn range_end<'a>(range_end: *const c_char, len: usize) -> Result<RangeEnd<'a>> {
     match len {
-        PREFIX if range_end.is_null() => Ok(RangeEnd::Prefix),
-        PREFIX => Err(Error::invalid_argument("range_end", "must be NULL if its length is ETCD_PREFIX")),
+        strings::PREFIX if range_end.is_null() => Ok(RangeEnd::Prefix),
+        strings::PREFIX => Err(Error::invalid_argument("range_end", "must be NULL if its length is ETCD_PREFIX")),
         _ => strings::bytes("range_end", range_end, len).map(RangeEnd::Key),
     }
 }

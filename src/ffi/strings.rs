@@ -9,6 +9,9 @@ use crate::common::{memory, percent};
 /// `ETCD_STRLEN`: the length that means NUL-terminated.
 pub const STRLEN: usize = usize::MAX;
 
+/// `ETCD_PREFIX`: the length of a range end that selects a prefix.
+pub const PREFIX: usize = usize::MAX - 1;
+
 /// Far more than etcd accepts. A larger length is a caller's mistake, and is rejected before any byte is read.
 const MAX_BYTES: usize = 256 << 20;
 
@@ -66,6 +69,11 @@ pub unsafe fn bytes<'a>(argument: &str, bytes: *const c_char, len: usize) -> Res
     let up_to_nul = (len == STRLEN).then(|| unsafe { CStr::from_ptr(bytes) }.to_bytes());
     let len = up_to_nul.map_or(len, <[u8]>::len);
     if len > MAX_BYTES {
+        if len == PREFIX {
+            let why = "has the length ETCD_PREFIX, which is only for a NULL range_end; give its real length, and select \
+                       a prefix with the option _set_prefix";
+            return Err(Error::invalid_argument(argument, why));
+        }
         let why = format_args!("a length of {len} bytes is more than the {MAX_BYTES} that are accepted");
         return Err(Error::invalid_argument(argument, why));
     }
@@ -154,5 +162,12 @@ mod tests {
         let (longest, longer) = unsafe { (text("url", longest.as_ptr()), text("url", longer.as_ptr())) };
         assert!(longest.is_ok());
         assert!(longer.expect_err("too long").message().starts_with("url: has 65537 bytes"));
+    }
+
+    #[test]
+    fn the_length_etcd_prefix_is_refused_by_name() {
+        // SAFETY: this length is refused before any byte is read.
+        let error = unsafe { bytes("key", c"k".as_ptr(), PREFIX) }.expect_err("no length");
+        assert!(error.message().contains("ETCD_PREFIX") && error.message().contains("_set_prefix"), "{error}");
     }
 }
