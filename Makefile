@@ -88,7 +88,7 @@ lint: ## develop: Check the Rust code with rustfmt and clippy, and the packaging
 
 .PHONY: test-rust
 test-rust: ## develop: Run the Rust tests, and the short forms of test-tls, test-async and test-v3
-	@scripts/install-missing etcd gcc g++ clang pkg-config valgrind go python3
+	@scripts/install-missing etcd etcdctl gcc g++ clang pkg-config valgrind go python3
 	@# The fault laboratory breaks the network with these, as root. Without them it reports what it skips.
 	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing ip nft strace || true
 	@# More threads than processors: the tests mostly wait.
@@ -161,7 +161,7 @@ test-v3: ## develop: Run the tests with real etcds, the examples and etcdc on ea
 	done
 
 # The short form of test-v3 leaves out the tests that kill members.
-NEWEST := setting:: creating:: deleting:: comparing:: reading:: lifetimes:: names:: members:: auth:: watching::a_watch
+NEWEST := cluster:: setting:: creating:: deleting:: comparing:: reading:: lifetimes:: names:: members:: auth:: watching::a_watch
 # The tests of etcd_kv_* without the catalogue, which starts many servers.
 SHORT_KV := kv:: --skip kv::clientv3::
 # Where 3.7 cannot be built, the installed etcd serves instead, with its v2 API switched off.

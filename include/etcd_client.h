@@ -566,6 +566,11 @@
 #define ETCD_API_CORRUPT 1052
 
 /**
+ * A list of raised alarms. Immutable: any number of threads may read it.
+ */
+typedef struct etcd_alarms etcd_alarms;
+
+/**
  * A client for one etcd cluster. May be used from many threads at once. Calls in flight keep it alive.
  */
 typedef struct etcd_client etcd_client;
@@ -679,6 +684,12 @@ typedef struct etcd_leases etcd_leases;
 typedef struct etcd_member etcd_member;
 
 /**
+ * What a member reports about itself. Immutable: any number of threads may read it. Its strings are borrowed from it.
+ * Every accessor accepts NULL and then returns NULL, 0 or false.
+ */
+typedef struct etcd_member_status etcd_member_status;
+
+/**
  * A list of cluster members. Immutable: any number of threads may read it.
  */
 typedef struct etcd_members etcd_members;
@@ -695,6 +706,12 @@ typedef struct etcd_node etcd_node;
  * (etcd_queue_handle on Windows) and calls etcd_queue_poll(queue, 0, 0) when it is readable.
  */
 typedef struct etcd_queue etcd_queue;
+
+/**
+ * The key ranges of a role, each with its permission. Immutable: any number of threads may read it. Every accessor
+ * returns NULL or 0 for a NULL list, and for an index that is out of range.
+ */
+typedef struct etcd_ranges etcd_ranges;
 
 /**
  * The response to a keys call. Immutable: any number of threads may read it. Strings and nodes are borrowed from it,
@@ -785,6 +802,15 @@ typedef void (*etcd_context_fn)(void *user_data, const struct etcd_error *reason
 typedef int32_t etcd_outcome;
 
 /**
+ * Called when the cluster has become unreachable, or reachable again. `reason` is NULL if it is reachable. Otherwise
+ * it says why not, and is borrowed for the duration of the callback.
+ *
+ * The callback may start asynchronous calls, cancel, and free any object. Blocking calls return
+ * ETCD_ERR_WOULD_DEADLOCK. The callback must not throw or longjmp.
+ */
+typedef void (*etcd_reachability_fn)(void *user_data, bool reachable, const struct etcd_error *reason);
+
+/**
  * Whether a key must exist before it is set: ETCD_PREV_IGNORE, ETCD_PREV_EXIST or ETCD_PREV_NO_EXIST.
  */
 typedef int32_t etcd_prev_exist;
@@ -799,6 +825,18 @@ typedef int32_t etcd_action;
  * The permission to grant or revoke: ETCD_READ, ETCD_WRITE or ETCD_READ_WRITE.
  */
 typedef int32_t etcd_permission;
+
+/**
+ * Called after each chunk of a snapshot, on the thread that saves it. `received` and `remaining` are bytes, and add up
+ * to the size of the file. To stop, cancel the context. Blocking calls return ETCD_ERR_WOULD_DEADLOCK. The callback must
+ * not throw or longjmp. If it forks, the child must exec or _exit instead of returning.
+ */
+typedef void (*etcd_snapshot_fn)(void *user_data, uint64_t received, uint64_t remaining);
+
+/**
+ * A kind of alarm that a member of etcd v3 can raise.
+ */
+typedef int32_t etcd_alarm_type;
 
 /**
  * Called when an asynchronous call completes. `future` is the pointer that the call returned. It is borrowed, and is
@@ -835,11 +873,6 @@ typedef int32_t etcd_compare;
  * A kind of change to a key in etcd v3.
  */
 typedef int32_t etcd_event_type;
-
-/**
- * A kind of alarm that a member of etcd v3 can raise.
- */
-typedef int32_t etcd_alarm_type;
 
 /**
  * Success.
@@ -1979,6 +2012,52 @@ etcd_status etcd_client_stats(struct etcd_client *client,
                               struct etcd_error **error);
 
 /**
+ * Gets the client's counters in the text format of Prometheus, to append to a service's own page: calls and their
+ * duration, attempts, failovers, connections, reconnects and lag of watches, and lost leases. Every name begins with
+ * `prefix` and an underscore; NULL means "etcd_client". Clients that share a page need different prefixes.
+ *
+ * The caller frees the text with etcd_string_free. `len` receives its length without the NUL. Both may be NULL. Sends
+ * nothing and does not block. May be called from any thread, inside callbacks, and after etcd_client_close.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client is NULL, or prefix is not 1 to 200 letters, digits and underscores, or begins with
+ * a digit.
+ * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_client_metrics(struct etcd_client *client,
+                                const char *prefix,
+                                char **text,
+                                size_t *len,
+                                struct etcd_error **error);
+
+/**
+ * Calls `fn` whenever the cluster becomes unreachable or reachable again, even while the program makes no calls. The
+ * cluster counts as reachable at first, so the calls alternate and begin with false. Does not block. May be called
+ * from any thread, and more than once.
+ *
+ * The client sends a quorum read to one endpoint every `interval_ms` milliseconds; 0 means 1000. If that fails or takes
+ * 3 seconds, the next read goes to all endpoints, and the cluster is unreachable if it succeeds at none. So a cluster
+ * without a majority is unreachable, and one that refuses the client's user is not.
+ *
+ * This goes on until the context ends, the client is closed or freed, or the queue is freed. A NULL context means no
+ * limit. `fn` runs inside etcd_queue_poll on `queue`, or on the client's callback thread if queue is NULL. `drop` may be
+ * NULL. It is called once with user_data: after the last call of `fn`, or at once if this call fails.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client or fn is NULL, interval_ms is negative, or queue is not a queue.
+ * ETCD_ERR_INTERNAL: no thread could be started.
+ * ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_client_on_reachability(struct etcd_client *client,
+                                        const struct etcd_context *context,
+                                        int64_t interval_ms,
+                                        struct etcd_queue *queue,
+                                        etcd_reachability_fn fn,
+                                        void *user_data,
+                                        etcd_drop_fn drop,
+                                        struct etcd_error **error);
+
+/**
  * Looks up endpoints in the SRV records of `domain`, for use with etcd_config_add_endpoint or
  * etcd_client_set_endpoints. The caller frees the list. A NULL context means a timeout of 5 seconds and no
  * cancellation. This call blocks and needs no client.
@@ -2631,6 +2710,36 @@ etcd_status etcd_members_add(struct etcd_client *client,
                              struct etcd_error **error);
 
 /**
+ * Like etcd_members_add, but adds a learner: it receives the data, and does not count towards the quorum until
+ * etcd_members_promote. This call always speaks v3.
+ *
+ * Statuses as for etcd_members_add.
+ * ETCD_ERR_MEMBERS: also ETCD_API_TOO_MANY_LEARNERS. In its first seconds a cluster refuses with "unhealthy cluster" and
+ * ETCD_NOT_APPLIED: try again.
+ * ETCD_ERR_UNSUPPORTED: etcd is older than 3.4, and has added a voting member instead (ETCD_APPLIED).
+ */
+ETCD_API
+etcd_status etcd_members_add_learner(struct etcd_client *client,
+                                     const struct etcd_context *context,
+                                     const char *peer_url,
+                                     struct etcd_members **added,
+                                     struct etcd_error **error);
+
+/**
+ * Makes a learner a voting member. This call always speaks v3.
+ *
+ * Statuses as for etcd_members_add.
+ * ETCD_ERR_INVALID_ARGUMENT: client or member_id is NULL, or member_id is empty.
+ * ETCD_ERR_MEMBERS: ETCD_API_LEARNER_NOT_READY until the learner has caught up; ETCD_API_MEMBER_NOT_LEARNER;
+ * ETCD_API_MEMBER_NOT_FOUND.
+ */
+ETCD_API
+etcd_status etcd_members_promote(struct etcd_client *client,
+                                 const struct etcd_context *context,
+                                 const char *member_id,
+                                 struct etcd_error **error);
+
+/**
  * Removes a member permanently: its process exits and its id is never reused. Over v2, removing an already removed
  * member succeeds, as in the Go client. Over v3, etcd does not distinguish a removed member from an unknown one, so
  * that fails with HTTP 404.
@@ -2715,6 +2824,11 @@ ETCD_API const struct etcd_strings *etcd_member_peer_urls(const struct etcd_memb
 ETCD_API const struct etcd_strings *etcd_member_client_urls(const struct etcd_member *member);
 
 /**
+ * Returns whether the member is a learner. It is false if member is NULL, and in a list that came over v2.
+ */
+ETCD_API bool etcd_member_is_learner(const struct etcd_member *member);
+
+/**
  * Enables authentication in the cluster. The user root must exist (etcd_auth_user_add). From then on the client needs
  * credentials: see etcd_config_set_credentials. Requests without a user have the role guest, which has full access to
  * keys until its permissions are revoked. Over v3 there is no guest role, and such requests have no access.
@@ -2766,6 +2880,19 @@ etcd_status etcd_auth_status(struct etcd_client *client,
                              struct etcd_error **error);
 
 /**
+ * Gets the revision of the users and roles of v3, which rises with each change to them. `revision` may be NULL, and is
+ * 0 after a failure. This call always speaks v3.
+ *
+ * Statuses as for etcd_auth_status.
+ * ETCD_ERR_UNSUPPORTED: etcd is older than 3.5.
+ */
+ETCD_API
+etcd_status etcd_auth_revision(struct etcd_client *client,
+                               const struct etcd_context *context,
+                               uint64_t *revision,
+                               struct etcd_error **error);
+
+/**
  * Adds a user with a password. The user root gets the role root automatically.
  *
  * If the user exists, the call fails and the password is kept. The server and the Go client would replace it, so this
@@ -2787,6 +2914,20 @@ etcd_status etcd_auth_user_add(struct etcd_client *client,
                                const char *user,
                                const char *password,
                                struct etcd_error **error);
+
+/**
+ * Adds a user who has no password. A client acts as this user if it has no credentials, the common name of its
+ * certificate is the user's name, and etcd runs with --client-cert-auth. This call always speaks v3: grant the user's
+ * roles with a client that has ETCD_PROTOCOL_V3.
+ *
+ * Statuses as for etcd_auth_user_add.
+ * ETCD_ERR_UNSUPPORTED: etcd is older than 3.4.
+ */
+ETCD_API
+etcd_status etcd_auth_user_add_without_password(struct etcd_client *client,
+                                                const struct etcd_context *context,
+                                                const char *user,
+                                                struct etcd_error **error);
 
 /**
  * Changes the password of an existing user. It never creates a user. From then on etcd refuses clients that use the
@@ -2970,6 +3111,308 @@ etcd_status etcd_auth_role_revoke_kv(struct etcd_client *client,
                                      const struct etcd_strings *prefixes,
                                      etcd_permission permission,
                                      struct etcd_error **error);
+
+/**
+ * Grants a role a permission on the keys from `key` up to but excluding `range_end`. NULL and 0 mean only `key`; NULL
+ * and ETCD_PREFIX, all keys that begin with it; one zero byte, all keys from it on. These are whole keys: neither the
+ * namespace nor the v3 root applies. To change the permission of a range, revoke it first.
+ *
+ * This call blocks and always speaks v3. etcd 3.4 and 3.5 keep the roles of v2 apart, so add the role with a client that
+ * has ETCD_PROTOCOL_V3.
+ *
+ * Statuses as for etcd_auth_enable.
+ * ETCD_ERR_INVALID_ARGUMENT: client or role is NULL, role or a single key is empty, or the permission is unknown.
+ * ETCD_ERR_AUTH: ETCD_API_ROLE_NOT_FOUND, or ETCD_API_PERMISSION_DENIED without the role root.
+ */
+ETCD_API
+etcd_status etcd_auth_role_grant_range(struct etcd_client *client,
+                                       const struct etcd_context *context,
+                                       const char *role,
+                                       const char *key,
+                                       size_t key_len,
+                                       const char *range_end,
+                                       size_t range_end_len,
+                                       etcd_permission permission,
+                                       struct etcd_error **error);
+
+/**
+ * Revokes a role's permission on exactly this range.
+ *
+ * Statuses and arguments as for etcd_auth_role_grant_range.
+ * ETCD_ERR_AUTH: also ETCD_API_PERMISSION_NOT_GRANTED.
+ */
+ETCD_API
+etcd_status etcd_auth_role_revoke_range(struct etcd_client *client,
+                                        const struct etcd_context *context,
+                                        const char *role,
+                                        const char *key,
+                                        size_t key_len,
+                                        const char *range_end,
+                                        size_t range_end_len,
+                                        struct etcd_error **error);
+
+/**
+ * Lists the ranges of a role, ordered by key. If `ranges` is not NULL, the caller frees the list with etcd_ranges_free.
+ * This call blocks and always speaks v3.
+ *
+ * Statuses as for etcd_auth_status.
+ * ETCD_ERR_INVALID_ARGUMENT: client or role is NULL, or role is empty.
+ * ETCD_ERR_AUTH: ETCD_API_ROLE_NOT_FOUND, or ETCD_API_PERMISSION_DENIED if the user has neither this role nor root.
+ */
+ETCD_API
+etcd_status etcd_auth_role_ranges(struct etcd_client *client,
+                                  const struct etcd_context *context,
+                                  const char *role,
+                                  struct etcd_ranges **ranges,
+                                  struct etcd_error **error);
+
+/**
+ * Returns the number of ranges.
+ */
+ETCD_API size_t etcd_ranges_len(const struct etcd_ranges *ranges);
+
+/**
+ * Returns the first key of a range. It is borrowed, may contain any byte, and is followed by a NUL. `len` may be NULL,
+ * and receives the length without that NUL.
+ */
+ETCD_API const char *etcd_ranges_key(const struct etcd_ranges *ranges, size_t index, size_t *len);
+
+/**
+ * Like etcd_ranges_key, for the key before which the range ends. It is "" for a single key, and one zero byte for a
+ * range without an end.
+ */
+ETCD_API const char *etcd_ranges_range_end(const struct etcd_ranges *ranges, size_t index, size_t *len);
+
+/**
+ * Returns the permission on a range.
+ */
+ETCD_API etcd_permission etcd_ranges_permission(const struct etcd_ranges *ranges, size_t index);
+
+/**
+ * Frees a list of ranges. NULL is ignored. May be called from any thread.
+ */
+ETCD_API void etcd_ranges_free(struct etcd_ranges *ranges);
+
+/**
+ * Gets what one member reports about itself. This needs no quorum. If `status` is not NULL, the caller frees it with
+ * etcd_member_status_free. Like all maintenance calls, it speaks v3, blocks, and may be called from any thread.
+ *
+ * `endpoint` is the member's URL, or NULL for the first endpoint that responds. A URL that is not among the client's
+ * endpoints receives the client's credentials only if the server there demands a user, and not in plain text if all
+ * the client's endpoints are encrypted.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client is NULL, or endpoint is not one URL.
+ * ETCD_ERR_API: etcd refused the request, as with ETCD_API_PERMISSION_DENIED.
+ * ETCD_ERR_CONNECT, ETCD_ERR_DNS, ETCD_ERR_TLS, ETCD_ERR_IO, ETCD_ERR_TIMEOUT, ETCD_ERR_HTTP_STATUS,
+ * ETCD_ERR_NO_LEADER: the given endpoint failed.
+ * ETCD_ERR_CLUSTER: no endpoint was given, and none responded.
+ * ETCD_ERR_API_NOT_SERVED, ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_TOO_LARGE, ETCD_ERR_CANCELED,
+ * ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC,
+ * ETCD_ERR_NO_MEMORY, ETCD_ERR_INTERNAL.
+ */
+ETCD_API
+etcd_status etcd_maintenance_status(struct etcd_client *client,
+                                    const struct etcd_context *context,
+                                    const char *endpoint,
+                                    struct etcd_member_status **status,
+                                    struct etcd_error **error);
+
+/**
+ * Rewrites one member's database, which returns the space that compaction has freed to the file system. The member
+ * serves nothing meanwhile, so defragment one at a time. A NULL context means no limit, and the header timeout does
+ * not apply. etcd carries on if the context ends. Requires the role root while authentication is enabled.
+ *
+ * Statuses and `endpoint` as for etcd_maintenance_status.
+ * ETCD_ERR_INVALID_ARGUMENT: also if endpoint is NULL.
+ */
+ETCD_API
+etcd_status etcd_maintenance_defragment(struct etcd_client *client,
+                                        const struct etcd_context *context,
+                                        const char *endpoint,
+                                        struct etcd_error **error);
+
+/**
+ * Hashes one member's keys and their history up to `revision`; 0 means the newest. `hash_revision` receives the
+ * revision that was hashed, and `compact_revision` that of the last compaction, or -1 if there was none. Members that
+ * agree on both revisions but not on `hash` have different data. Each output may be NULL, and is 0 after a failure.
+ * Requires the role root while authentication is enabled.
+ *
+ * Statuses and `endpoint` as for etcd_maintenance_status.
+ * ETCD_ERR_INVALID_ARGUMENT: also if revision is negative.
+ * ETCD_ERR_API: also ETCD_API_COMPACTED and ETCD_API_FUTURE_REVISION.
+ */
+ETCD_API
+etcd_status etcd_maintenance_hash_kv(struct etcd_client *client,
+                                     const struct etcd_context *context,
+                                     const char *endpoint,
+                                     int64_t revision,
+                                     uint32_t *hash,
+                                     int64_t *hash_revision,
+                                     int64_t *compact_revision,
+                                     struct etcd_error **error);
+
+/**
+ * Makes a member the leader, and returns when it leads. Only the current leader can do that: the call looks for it
+ * among the client's endpoints, then at the URLs that the members advertise. Naming the current leader succeeds.
+ *
+ * Statuses as for etcd_maintenance_status.
+ * ETCD_ERR_INVALID_ARGUMENT: client or member_id is NULL, or the id is not hexadecimal.
+ * ETCD_ERR_API: ETCD_API_BAD_LEADER_TRANSFEREE for a learner or an unknown id; ETCD_API_NOT_LEADER during an election.
+ * ETCD_ERR_CLUSTER: the leader was not reached.
+ */
+ETCD_API
+etcd_status etcd_maintenance_move_leader(struct etcd_client *client,
+                                         const struct etcd_context *context,
+                                         const char *member_id,
+                                         struct etcd_error **error);
+
+/**
+ * Saves one member's database in the file `path`, for `etcdutl snapshot restore`. The namespace does not apply. Memory
+ * use does not grow with the database. A NULL context means no limit, and the header timeout does not apply. `progress`
+ * may be NULL. Requires the role root while authentication is enabled.
+ *
+ * The snapshot is written beside `path` with mode 0600, checked against etcd's digest, flushed to the disk, and then
+ * renamed to `path`. After a failure `path` is as it was. Only a process that dies meanwhile leaves the temporary
+ * file, etcd-snapshot-NUMBER.part.
+ *
+ * Statuses and `endpoint` as for etcd_maintenance_status.
+ * ETCD_ERR_INVALID_ARGUMENT: also if endpoint or path is NULL, path is a directory or device, or no file can be created
+ * beside it.
+ * ETCD_ERR_IO: also if the file cannot be written, as on a full disk.
+ * ETCD_ERR_INVALID_RESPONSE: the digest is missing or wrong.
+ */
+ETCD_API
+etcd_status etcd_maintenance_snapshot(struct etcd_client *client,
+                                      const struct etcd_context *context,
+                                      const char *endpoint,
+                                      const char *path,
+                                      etcd_snapshot_fn progress,
+                                      void *user_data,
+                                      struct etcd_error **error);
+
+/**
+ * Returns the member's id in hexadecimal, as etcd_member_id does.
+ */
+ETCD_API const char *etcd_member_status_member_id(const struct etcd_member_status *status);
+
+/**
+ * Returns the id of the member's cluster in hexadecimal.
+ */
+ETCD_API const char *etcd_member_status_cluster_id(const struct etcd_member_status *status);
+
+/**
+ * Returns the id of the leader in hexadecimal, or "0" if the member knows none.
+ */
+ETCD_API const char *etcd_member_status_leader_id(const struct etcd_member_status *status);
+
+/**
+ * Returns the version of etcd, such as "3.6.4".
+ */
+ETCD_API const char *etcd_member_status_version(const struct etcd_member_status *status);
+
+/**
+ * Returns the version of the database's format, such as "3.6.0". It is "" before etcd 3.6.
+ */
+ETCD_API const char *etcd_member_status_storage_version(const struct etcd_member_status *status);
+
+/**
+ * Returns the revision of the member's store, which can lag behind the leader's.
+ */
+ETCD_API int64_t etcd_member_status_revision(const struct etcd_member_status *status);
+
+/**
+ * Returns the size of the database in bytes. The quota applies to this size.
+ */
+ETCD_API int64_t etcd_member_status_db_size(const struct etcd_member_status *status);
+
+/**
+ * Returns the bytes of the database that are in use. etcd_maintenance_defragment frees the rest.
+ */
+ETCD_API int64_t etcd_member_status_db_size_in_use(const struct etcd_member_status *status);
+
+/**
+ * Returns the size in bytes at which the member raises ETCD_ALARM_NOSPACE. It is 0 before etcd 3.6.
+ */
+ETCD_API int64_t etcd_member_status_db_quota(const struct etcd_member_status *status);
+
+/**
+ * Returns the index of the last Raft entry that the member knows to be committed.
+ */
+ETCD_API uint64_t etcd_member_status_raft_index(const struct etcd_member_status *status);
+
+/**
+ * Returns the member's Raft term, which rises with each election.
+ */
+ETCD_API uint64_t etcd_member_status_raft_term(const struct etcd_member_status *status);
+
+/**
+ * Returns the index of the last Raft entry that the member has applied.
+ */
+ETCD_API uint64_t etcd_member_status_raft_applied_index(const struct etcd_member_status *status);
+
+/**
+ * Returns whether the member is a learner.
+ */
+ETCD_API bool etcd_member_status_is_learner(const struct etcd_member_status *status);
+
+/**
+ * Returns the problems that the member reports, such as alarms or a missing leader. The list is borrowed: do not
+ * modify or free it.
+ */
+ETCD_API const struct etcd_strings *etcd_member_status_errors(const struct etcd_member_status *status);
+
+/**
+ * Frees a status. NULL is ignored. May be called from any thread.
+ */
+ETCD_API void etcd_member_status_free(struct etcd_member_status *status);
+
+/**
+ * Lists the raised alarms of all members. This needs a quorum. If `alarms` is not NULL, the caller frees the list with
+ * etcd_alarms_free.
+ *
+ * Statuses as for etcd_maintenance_status.
+ */
+ETCD_API
+etcd_status etcd_maintenance_alarms(struct etcd_client *client,
+                                    const struct etcd_context *context,
+                                    struct etcd_alarms **alarms,
+                                    struct etcd_error **error);
+
+/**
+ * Disarms alarms. A NULL member_id means every member, and ETCD_ALARM_NONE every type. It is no error if none matches.
+ * etcd raises an alarm again while its cause remains. Alarms are disarmed one by one: a failure after the first has
+ * the outcome ETCD_MAYBE_APPLIED.
+ *
+ * Statuses as for etcd_maintenance_status.
+ * ETCD_ERR_INVALID_ARGUMENT: client is NULL, member_id is not hexadecimal, or alarm is unknown.
+ */
+ETCD_API
+etcd_status etcd_maintenance_disarm(struct etcd_client *client,
+                                    const struct etcd_context *context,
+                                    const char *member_id,
+                                    etcd_alarm_type alarm,
+                                    struct etcd_error **error);
+
+/**
+ * Returns the number of alarms, or 0 if alarms is NULL.
+ */
+ETCD_API size_t etcd_alarms_len(const struct etcd_alarms *alarms);
+
+/**
+ * Returns the hexadecimal id of the member that raised an alarm, or NULL if index is out of range or alarms is NULL.
+ * The string is borrowed.
+ */
+ETCD_API const char *etcd_alarms_member_id(const struct etcd_alarms *alarms, size_t index);
+
+/**
+ * Returns the type of an alarm, or ETCD_ALARM_NONE if index is out of range or alarms is NULL.
+ */
+ETCD_API etcd_alarm_type etcd_alarms_type(const struct etcd_alarms *alarms, size_t index);
+
+/**
+ * Frees a list of alarms. NULL is ignored. May be called from any thread.
+ */
+ETCD_API void etcd_alarms_free(struct etcd_alarms *alarms);
 
 /**
  * Creates an empty list. The caller frees it with etcd_strings_free. Returns NULL only when out of memory.

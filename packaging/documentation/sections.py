@@ -53,7 +53,11 @@ SECTIONS = [
     ),
     Section(
         "etcd_client_health", "Health, versions and statistics", "what a server says of itself",
-        "etcd_client_(version|health|stats)|etcd_server_version.*|etcd_alarm_type|ETCD_ALARM_.*",
+        "etcd_client_(version|health|stats)|etcd_server_version.*",
+    ),
+    Section(
+        "etcd_client_metrics", "Metrics", "a client's counters, and whether it reaches its cluster",
+        "etcd_client_(metrics|on_reachability)|etcd_reachability_fn",
     ),
     Section(
         "etcd_keys_get", "Reading keys", "read a key or list a directory", "etcd_keys_get|etcd_get_options.*",
@@ -97,13 +101,17 @@ SECTIONS = [
     ),
     Section(
         "etcd_members_list", "Members", "list and change the members of a cluster",
-        "etcd_members?|etcd_members?_(?!.*_async).*",
+        "etcd_members?|etcd_members?_(?!status|.*_async).*",
     ),
-    Section("etcd_auth_enable", "Authentication", "switch users and passwords on and off", "etcd_auth_(enable|disable|status)"),
+    Section(
+        "etcd_maintenance_status", "Maintenance", "status, alarms, defragmentation, leadership and snapshots",
+        "etcd_maintenance_.*|etcd_member_status.*|etcd_alarm.*|ETCD_ALARM_.*|etcd_snapshot_fn",
+    ),
+    Section("etcd_auth_enable", "Authentication", "switch users and passwords on and off", "etcd_auth_(enable|disable|status|revision)"),
     Section("etcd_auth_user_add", "Users", "users, their passwords and their roles", "etcd_auth_user_(?!.*_async).*"),
     Section(
         "etcd_auth_role_add", "Roles", "roles, and the keys that they may read and write",
-        "etcd_auth_role_(?!.*_async).*|etcd_permission|ETCD_(READ|WRITE|READ_WRITE)",
+        "etcd_auth_role_(?!.*_async).*|etcd_ranges.*|etcd_permission|ETCD_(READ|WRITE|READ_WRITE)",
     ),
     Section("etcd_strings_new", "Lists of strings", "lists of names and URLs, and texts", "etcd_strings.*|etcd_string_free"),
     Section(

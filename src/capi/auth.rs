@@ -69,3 +69,22 @@ pub unsafe extern "C" fn etcd_auth_status(
         Ok(())
     })
 }
+
+/// Gets the revision of the users and roles of v3, which rises with each change to them. `revision` may be NULL, and is
+/// 0 after a failure. This call always speaks v3.
+///
+/// Statuses as for etcd_auth_status.
+/// ETCD_ERR_UNSUPPORTED: etcd is older than 3.5.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_auth_revision(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    revision: *mut u64,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(revision, 0);
+    client::call(client, context, error, |client, context| {
+        out::put(revision, client.run(context, Dispatcher::auth_revision)?);
+        Ok(())
+    })
+}

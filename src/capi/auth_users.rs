@@ -41,6 +41,25 @@ pub unsafe extern "C" fn etcd_auth_user_add(
     })
 }
 
+/// Adds a user who has no password. A client acts as this user if it has no credentials, the common name of its
+/// certificate is the user's name, and etcd runs with --client-cert-auth. This call always speaks v3: grant the user's
+/// roles with a client that has ETCD_PROTOCOL_V3.
+///
+/// Statuses as for etcd_auth_user_add.
+/// ETCD_ERR_UNSUPPORTED: etcd is older than 3.4.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_auth_user_add_without_password(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    user: *const c_char,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    client::write(client, context, error, |client, context| {
+        let user = strings::owned_text("user", user)?;
+        client.run(context, |dispatcher| dispatcher.auth_user_add_without_password(user))
+    })
+}
+
 /// Changes the password of an existing user. It never creates a user. From then on etcd refuses clients that use the
 /// old password, including this client if it changed its own.
 ///

@@ -31,6 +31,7 @@ pub struct MemberText {
     name: CString,
     peer_urls: Object<Vec<CString>>,
     client_urls: Object<Vec<CString>>,
+    is_learner: bool,
 }
 
 impl Handle for etcd_members {
@@ -53,6 +54,7 @@ impl MemberText {
             name: strings::large_c_string(&member.name, "the name of a member")?,
             peer_urls: list(&member.peer_urls)?,
             client_urls: list(&member.client_urls)?,
+            is_learner: member.is_learner,
         })
     }
 }
@@ -126,6 +128,51 @@ pub unsafe extern "C" fn etcd_members_add(
             out::put(added, give(&[member]).map_err(|error| error.with_outcome(Outcome::Applied))?);
         }
         Ok(())
+    })
+}
+
+/// Like etcd_members_add, but adds a learner: it receives the data, and does not count towards the quorum until
+/// etcd_members_promote. This call always speaks v3.
+///
+/// Statuses as for etcd_members_add.
+/// ETCD_ERR_MEMBERS: also ETCD_API_TOO_MANY_LEARNERS. In its first seconds a cluster refuses with "unhealthy cluster" and
+/// ETCD_NOT_APPLIED: try again.
+/// ETCD_ERR_UNSUPPORTED: etcd is older than 3.4, and has added a voting member instead (ETCD_APPLIED).
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_members_add_learner(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    peer_url: *const c_char,
+    added: *mut *mut etcd_members,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(added, ptr::null_mut());
+    client::write(client, context, error, |client, context| {
+        let peer_url = strings::owned_text("peer_url", peer_url)?;
+        let member = client.run(context, |dispatcher| dispatcher.members_add_learner(peer_url))?;
+        if !added.is_null() {
+            out::put(added, give(&[member]).map_err(|error| error.with_outcome(Outcome::Applied))?);
+        }
+        Ok(())
+    })
+}
+
+/// Makes a learner a voting member. This call always speaks v3.
+///
+/// Statuses as for etcd_members_add.
+/// ETCD_ERR_INVALID_ARGUMENT: client or member_id is NULL, or member_id is empty.
+/// ETCD_ERR_MEMBERS: ETCD_API_LEARNER_NOT_READY until the learner has caught up; ETCD_API_MEMBER_NOT_LEARNER;
+/// ETCD_API_MEMBER_NOT_FOUND.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_members_promote(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    member_id: *const c_char,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    client::write(client, context, error, |client, context| {
+        let member_id = strings::owned_text("member_id", member_id)?;
+        client.run(context, |dispatcher| dispatcher.members_promote(member_id))
     })
 }
 
@@ -237,4 +284,10 @@ pub unsafe extern "C" fn etcd_member_peer_urls(member: *const etcd_member) -> *c
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_member_client_urls(member: *const etcd_member) -> *const etcd_strings {
     handle::borrow(member).map_or(ptr::null(), |member| handle::inside(&member.client_urls))
+}
+
+/// Returns whether the member is a learner. It is false if member is NULL, and in a list that came over v2.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_member_is_learner(member: *const etcd_member) -> bool {
+    handle::borrow(member).is_some_and(|member| member.is_learner)
 }

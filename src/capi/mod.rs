@@ -24,8 +24,10 @@
 //! contract need no `unsafe` block here. All others have a block and a SAFETY comment.
 #![allow(non_camel_case_types, unsafe_op_in_unsafe_fn, clippy::missing_safety_doc)]
 
+pub mod alarms;
 pub mod auth;
 pub mod auth_async;
+pub mod auth_ranges;
 pub mod auth_roles;
 pub mod auth_roles_async;
 pub mod auth_users;
@@ -52,8 +54,11 @@ pub mod kv_txn;
 pub mod kv_write_options;
 pub mod lease;
 pub mod lease_info;
+pub mod maintenance;
+pub mod member_status;
 pub mod members;
 pub mod members_async;
+pub mod metrics;
 pub mod monitoring;
 pub mod options;
 pub mod queue;

@@ -1,9 +1,11 @@
 //! The auth API: enables and disables authentication, and manages users and roles.
 
+use bytes::Bytes;
+
 use super::dispatcher::Dispatcher;
-use crate::common::error::Result;
+use crate::common::error::{Error, Result};
 use crate::compat;
-use crate::types::role::{Permission, RolePrefixes};
+use crate::types::role::{Permission, RangePermission, RolePrefixes};
 use crate::v2::call::run_and_decode;
 use crate::v2::{auth_request as request, auth_response as response, user_add};
 
@@ -119,4 +121,33 @@ impl Dispatcher {
         };
         self.dispatch(v2, |api| Box::pin(compat::auth::roles::revoke(api, role, prefixes, permission))).await
     }
+}
+
+/// The calls that only v3 has.
+impl Dispatcher {
+    pub async fn auth_revision(self) -> Result<u64> {
+        compat::auth::revision(self.into_native()).await
+    }
+
+    pub async fn auth_user_add_without_password(self, user: String) -> Result<()> {
+        // Refuses a name with which the other calls could not manage the user.
+        request::user_get(&user)?;
+        compat::auth::users::add_without_password(self.into_native(), user).await
+    }
+
+    pub async fn auth_role_grant_range(self, role: String, granted: RangePermission) -> Result<()> {
+        compat::auth::ranges::grant(self.into_native(), role_name(role)?, granted).await
+    }
+
+    pub async fn auth_role_revoke_range(self, role: String, key: Bytes, range_end: Bytes) -> Result<()> {
+        compat::auth::ranges::revoke(self.into_native(), role_name(role)?, key, range_end).await
+    }
+
+    pub async fn auth_role_ranges(self, role: String) -> Result<Vec<RangePermission>> {
+        compat::auth::ranges::list(self.into_native(), role_name(role)?).await
+    }
+}
+
+fn role_name(role: String) -> Result<String> {
+    if role.is_empty() { Err(Error::invalid_argument("role", "is empty")) } else { Ok(role) }
 }

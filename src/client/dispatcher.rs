@@ -1,7 +1,7 @@
 //! `Dispatcher`: one call of a client, before the protocol is chosen.
 //!
 //! Its methods are the operations of the C API. They are in `keys.rs`, `members.rs`, `member_list.rs`, `auth.rs`,
-//! `monitoring.rs` and `sync.rs`; `protocol.rs` chooses between v2 and v3 for them.
+//! `monitoring.rs`, `maintenance.rs` and `sync.rs`; `protocol.rs` chooses between v2 and v3 for them.
 
 use std::sync::Arc;
 
@@ -39,6 +39,13 @@ impl Dispatcher {
 
     pub(super) fn with_context(&self, context: Option<Context>) -> Dispatcher {
         Dispatcher { caller: Caller { context, ..self.caller.clone() }, state: self.state.clone() }
+    }
+
+    /// For a call that speaks v3 whatever the protocol of the client.
+    pub(super) fn into_native(self) -> v3::Api {
+        let api = self.into_v3();
+        v3::kv::record_native_call(&api);
+        api
     }
 
     pub(super) fn into_v3(self) -> v3::Api {

@@ -1,7 +1,7 @@
 //! The members API: lists, adds, removes and updates members, and finds the leader.
 
 use super::dispatcher::Dispatcher;
-use crate::common::error::Result;
+use crate::common::error::{Error, Result};
 use crate::compat;
 use crate::types::member::Member;
 use crate::types::peer_url;
@@ -22,9 +22,20 @@ impl Dispatcher {
         let (request, peer_urls) = (request::add(&peer_url)?, peer_url::canonical("peer_url", [&*peer_url])?);
         self.dispatch(
             |caller| run_and_decode(caller, request, response::added),
-            |api| Box::pin(compat::members::add(api, peer_urls)),
+            |api| Box::pin(compat::members::add(api, peer_urls, false)),
         )
         .await
+    }
+
+    pub async fn members_add_learner(self, peer_url: String) -> Result<Member> {
+        compat::members::add(self.into_native(), peer_url::canonical("peer_url", [&*peer_url])?, true).await
+    }
+
+    pub async fn members_promote(self, id: String) -> Result<()> {
+        if id.is_empty() {
+            return Err(Error::invalid_argument("member_id", "is empty"));
+        }
+        compat::members::promote(self.into_native(), id).await
     }
 
     pub async fn members_remove(self, id: String) -> Result<()> {

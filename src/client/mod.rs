@@ -19,13 +19,17 @@ pub mod futures;
 mod keys;
 mod kv;
 mod lease;
+mod maintenance;
 mod member_list;
 mod members;
 mod monitoring;
 mod probe;
 mod protocol;
+mod reachability;
 pub mod scan;
 pub mod session;
+mod snapshot;
+mod snapshot_file;
 mod sync;
 pub mod watcher;
 
@@ -44,6 +48,7 @@ use crate::cluster::protocol::Protocol;
 use crate::common::call_once::CallOnce;
 use crate::common::error::{Error, Result};
 use crate::common::log::Level;
+use crate::common::metrics::Metrics;
 use crate::common::short_list;
 use crate::common::status::Status;
 use crate::net::pool::Pool;
@@ -131,6 +136,10 @@ impl Client {
 
     fn cluster(&self) -> &Arc<Cluster> {
         &self.cluster
+    }
+
+    pub fn metrics(&self) -> &Metrics {
+        &self.cluster.metrics
     }
 
     /// Returns `Auto` until the protocol is detected.

@@ -8,6 +8,7 @@ use crate::cluster::caller::{Boxed, Destination};
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::protocol::Protocol;
 use crate::cluster::ring::Endpoints;
+use crate::cluster::unavailable::unwrap_single_error;
 use crate::common::error::{Error, Result};
 use crate::common::redacted_url;
 use crate::common::status::Status;
@@ -61,7 +62,7 @@ impl Dispatcher {
     }
 
     /// A destination with just this URL. It gets the client's credentials only if it is one of the client's endpoints.
-    fn single_destination(&self, url: &str) -> Result<Destination> {
+    pub(super) fn single_destination(&self, url: &str) -> Result<Destination> {
         let mut given = self.cluster().config.endpoints_from("endpoint", url)?;
         let (Some(parsed), true) = (given.pop(), given.is_empty()) else {
             return Err(Error::invalid_argument("endpoint", "names several; one is asked"));
@@ -119,12 +120,4 @@ fn stats_unsupported() -> Error {
     let text =
         "etcd has these statistics with its v2 API alone, which this cluster does not serve; its /metrics have more";
     Error::new(Status::Unsupported, text)
-}
-
-/// Replaces a cluster error that lists a single error with that error.
-fn unwrap_single_error(error: Error) -> Error {
-    match (error.status(), error.list()) {
-        (Status::Cluster, [single]) => single.clone(),
-        _ => error,
-    }
 }

@@ -176,7 +176,7 @@ impl Advertised {
 
 /// Returns the endpoint for an advertised URL, or the reason why this client cannot use it. etcd's grpc-proxy
 /// advertises addresses without a scheme; they use TLS if the endpoint that listed them does.
-fn endpoint_for(
+pub(super) fn endpoint_for(
     url: &str,
     list: &MemberList,
     configured: &[Arc<Endpoint>],

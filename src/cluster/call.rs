@@ -16,6 +16,7 @@ use super::ring::{Endpoints, Round};
 use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::faults;
 use crate::common::faults::Site;
+use crate::common::metrics::Metrics;
 use crate::common::status::Status;
 use crate::net::message::HttpResponse;
 use crate::rt::clock;
@@ -43,6 +44,8 @@ impl<T> Answered<T> {
 /// The protocol-independent description of a call.
 pub struct CallInfo<'a> {
     pub effect: Effect,
+    /// Whether the server may be silent for any length of time. The call then has no header timeout and is not hedged.
+    pub is_lengthy: bool,
     /// The text that tests match to inject a panic.
     pub fault_text: &'a [u8],
 }
@@ -63,9 +66,9 @@ pub async fn run<A: Attempt>(
     };
     let limits = Limits {
         deadline,
-        header_timeout: config.header_timeout,
+        header_timeout: config.header_timeout.filter(|_| !info.is_lengthy),
         connect_timeout: config.connect_timeout,
-        may_hedge: true,
+        may_hedge: !info.is_lengthy,
     };
     let mut round = endpoints.round();
     let mut call_log = CallLog::new(info.effect);
@@ -87,6 +90,7 @@ pub async fn run<A: Attempt>(
         })
         .await
     };
+    record_metrics(&caller.cluster.metrics, started, &call_log, matches!(result, Ok(Ok(_))));
     match result {
         Ok(Ok((answer, endpoint))) => {
             let outcome = call_log.outcome();
@@ -104,6 +108,17 @@ pub async fn run<A: Attempt>(
             let stalled = deadline.is_some_and(clock::detect_stall);
             Err(interrupted(status, describe_interruption(status, started, context), &round, call_log, !stalled))
         }
+    }
+}
+
+fn record_metrics(metrics: &Metrics, started: Instant, call_log: &CallLog<'_>, is_answered: bool) {
+    metrics.call_duration.observe(clock::now().saturating_duration_since(started));
+    metrics.attempts.add(call_log.attempts().into());
+    if call_log.attempts() > 1 {
+        metrics.failovers.add(call_log.failovers());
+    }
+    if !is_answered {
+        metrics.failed_calls.add(1);
     }
 }
 

@@ -19,6 +19,9 @@ pub struct CallLog<'a> {
     /// Nearly always holds one entry.
     visits: SmallVec<[Visit<'a>; 1]>,
     outcome: Outcome,
+    /// Counted apart from `visits`, which `take_errors` empties.
+    endpoints_tried: u32,
+    resends: u32,
 }
 
 /// The call's attempts at one endpoint: one, or two if the request was resent while the first was pending.
@@ -38,11 +41,19 @@ pub struct VisitNumber(usize);
 
 impl<'a> CallLog<'a> {
     pub fn new(effect: Effect) -> CallLog<'a> {
-        CallLog { effect, visits: SmallVec::new(), outcome: Outcome::NotApplied }
+        CallLog { effect, visits: SmallVec::new(), outcome: Outcome::NotApplied, endpoints_tried: 0, resends: 0 }
     }
 
     pub fn effect(&self) -> Effect {
         self.effect
+    }
+
+    pub fn attempts(&self) -> u32 {
+        self.endpoints_tried + self.resends
+    }
+
+    pub fn failovers(&self) -> u64 {
+        self.endpoints_tried.saturating_sub(1).into()
     }
 
     /// The combined outcome of all attempts, including the running ones.
@@ -56,6 +67,7 @@ impl<'a> CallLog<'a> {
 
     pub fn begin(&mut self, endpoint: &'a Arc<Endpoint>) -> (VisitNumber, Arc<Progress>) {
         let progress = Arc::new(Progress::default());
+        self.endpoints_tried += 1;
         self.visits.push(Visit {
             endpoint,
             started: clock::now(),
@@ -73,6 +85,7 @@ impl<'a> CallLog<'a> {
         let progress = Arc::new(Progress::default());
         visit.running.push(progress.clone());
         visit.was_resent = true;
+        self.resends += 1;
         Some((VisitNumber(number), visit.endpoint, progress))
     }
 

@@ -24,7 +24,7 @@ pub mod member_check;
 pub mod protocol;
 mod recheck;
 pub mod ring;
-mod unavailable;
+pub mod unavailable;
 pub mod watch;
 
 use std::sync::Arc;
@@ -37,6 +37,7 @@ use self::protocol::Decision;
 use self::ring::Ring;
 use crate::common::error::Result;
 use crate::common::log::Log;
+use crate::common::metrics::Metrics;
 use crate::common::secrets::Secrets;
 use crate::net::cluster_id_query::ClusterIdQuery;
 use crate::net::connector::Connector;
@@ -55,6 +56,7 @@ pub struct Cluster {
     pub supports_refresh: AtomicBool,
     pub ring: Ring,
     pub connector: Connector,
+    pub metrics: Arc<Metrics>,
     /// The passwords and tokens to remove from errors and from the log.
     pub secrets: Arc<Secrets>,
     pub closed: Closing,
@@ -82,11 +84,13 @@ impl Cluster {
         config.log = with_clock_update(config.log.redacted(&secrets));
         let ring = Ring::new(config.endpoints.iter().cloned().map(Endpoint::new).map(Arc::new).collect())?;
         let tls = Tls::new(config.tls.clone(), config.log.clone())?;
+        let metrics = Arc::<Metrics>::default();
         Ok(Cluster {
             protocol: Decision::new(config.protocol),
             supports_refresh: AtomicBool::new(false),
             ring,
-            connector: Connector::new(proxies, tls, cluster_id_query),
+            connector: Connector::new(proxies, tls, metrics.clone(), cluster_id_query),
+            metrics,
             secrets,
             closed: Closing::default(),
             poison: Arc::new(Poison::new(config.log.clone())),

@@ -35,6 +35,14 @@ pub fn cluster_unavailable(list: Vec<Error>) -> Error {
     Error::new(Status::Cluster, text).with_list(list)
 }
 
+/// Replaces a cluster error that lists a single error with that error.
+pub fn unwrap_single_error(error: Error) -> Error {
+    match (error.status(), error.list()) {
+        (Status::Cluster, [single]) => single.clone(),
+        _ => error,
+    }
+}
+
 /// Joins the messages. A long list is grouped by reason, because many endpoints usually fail in the same way.
 fn summarize(list: &[Error]) -> String {
     if list.len() <= short_list::MAX_SHOWN {

@@ -20,6 +20,7 @@ pub mod fuzz;
 pub mod key_value;
 pub mod log;
 pub mod memory;
+pub mod metrics;
 pub mod percent;
 pub mod random;
 pub mod redacted_url;

@@ -6,16 +6,17 @@ use crate::cluster::attempt::Failed;
 use crate::cluster::call::Answered;
 use crate::cluster::caller::Destination;
 use crate::cluster::endpoint::Endpoint;
-use crate::common::error::{Effect, Error, Result, ServerError};
+use crate::common::error::{Effect, Error, Outcome, Result, ServerError};
 use crate::common::memory;
 use crate::common::status::Status;
 use crate::net::grpc::status::Refusal;
-use crate::types::member::Member;
+use crate::types::member::{self, Member};
 use crate::types::value::Value;
 use crate::v3::endpoint_session::{EndpointSession, Interrupted};
 use crate::v3::messages::{
-    MemberAddRequest, MemberAddResponse, MemberListRequest, MemberListResponse, MemberRemoveRequest,
-    MemberRemoveResponse, MemberUpdateRequest, MemberUpdateResponse, StatusRequest, StatusResponse,
+    MemberAddRequest, MemberAddResponse, MemberListRequest, MemberListResponse, MemberPromoteRequest,
+    MemberRemoveRequest, MemberRemoveResponse, MemberUpdateRequest, MemberUpdateResponse, StatusRequest,
+    StatusResponse,
 };
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::refusal_code::RefusalCode;
@@ -32,11 +33,23 @@ pub async fn list_at(api: &Api, destination: &Destination) -> Result<Answered<Me
     unary::run_at(api, destination, method::MEMBER_LIST, &request, Effect::Read, refusals(&|_| None)).await
 }
 
-pub async fn add(api: Api, peer_urls: Vec<String>) -> Result<Member> {
-    let request = MemberAddRequest { peer_urls, is_learner: false };
+pub async fn add(api: Api, peer_urls: Vec<String>, is_learner: bool) -> Result<Member> {
+    let request = MemberAddRequest { peer_urls, is_learner };
     let call = unary::run(&api, method::MEMBER_ADD, &request, Effect::OneShotWrite, refusals(&explain));
     let response: MemberAddResponse = call.await?;
-    Ok(member(response.member.unwrap_or_default()))
+    let added = member(response.member.unwrap_or_default());
+    if is_learner && !added.is_learner {
+        let text =
+            format!("etcd before 3.4 has no learners, and has added {} as a voter; start or remove it", added.id);
+        return Err(Error::new(Status::Unsupported, text).with_outcome(Outcome::Applied));
+    }
+    Ok(added)
+}
+
+pub async fn promote(api: Api, id: String) -> Result<()> {
+    let request = MemberPromoteRequest { id: parse_id(&id)? };
+    let explain = |refusal: &Refusal| explain_with_id(refusal, &id);
+    unary::run(&api, method::MEMBER_PROMOTE, &request, Effect::OneShotWrite, refusals(&explain)).await
 }
 
 pub async fn remove(api: Api, id: String) -> Result<()> {
@@ -63,14 +76,12 @@ pub async fn leader(api: &Api, destination: &Destination) -> Result<Member> {
 
 /// Formats the id in lower-case hexadecimal, as v2 does.
 fn member(member: messages::Member) -> Member {
-    let messages::Member { id, name, peer_urls, client_urls, .. } = member;
-    Member { id: format!("{id:x}"), name, peer_urls, client_urls }
+    let messages::Member { id, name, peer_urls, client_urls, is_learner } = member;
+    Member { id: format!("{id:x}"), name, peer_urls, client_urls, is_learner }
 }
 
 fn parse_id(id: &str) -> Result<u64> {
-    let digits = id.bytes().all(|byte| byte.is_ascii_hexdigit()).then_some(id);
-    let number = digits.and_then(|digits| u64::from_str_radix(digits, 16).ok());
-    number.ok_or_else(|| {
+    member::parse_id(id).ok_or_else(|| {
         let V2Error { http_status, message, advice } = no_such_member(id);
         let error = Error::new(Status::Members, format!("{message}; {advice}")).with_http_status(http_status);
         error.with_server(ServerError { code: RefusalCode::MemberNotFound.number(), message, ..ServerError::default() })

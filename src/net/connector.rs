@@ -22,6 +22,7 @@ use super::transport::Transport;
 use super::tunnel;
 use super::url::{Address, Origin};
 use crate::common::error::{Error, Result};
+use crate::common::metrics::Metrics;
 use crate::common::status::Status;
 use crate::rt::clock;
 #[cfg(unix)]
@@ -44,12 +45,18 @@ pub struct Connector {
     proxies: Proxies,
     tls: Tls,
     probe: TlsProbe,
+    metrics: Arc<Metrics>,
     pub cluster_id_query: &'static dyn ClusterIdQuery,
 }
 
 impl Connector {
-    pub fn new(proxies: Proxies, tls: Tls, cluster_id_query: &'static dyn ClusterIdQuery) -> Connector {
-        Connector { resolver: Resolver::default(), proxies, tls, probe: TlsProbe::default(), cluster_id_query }
+    pub fn new(
+        proxies: Proxies,
+        tls: Tls,
+        metrics: Arc<Metrics>,
+        cluster_id_query: &'static dyn ClusterIdQuery,
+    ) -> Connector {
+        Connector { resolver: Resolver::default(), proxies, tls, probe: TlsProbe::default(), metrics, cluster_id_query }
     }
 
     /// Returns the proxy that forwards requests for `origin`, if any. A tunnel does not count: it sees no requests.
@@ -146,10 +153,11 @@ impl Connector {
     }
 
     async fn transport(&self, origin: &Origin, until: Option<Instant>) -> Result<Transport> {
-        match &origin.address {
+        let connected = match &origin.address {
             Address::Tcp { host, port } => self.connect_tcp(origin, host, *port, until).await,
             Address::Unix { path } => connect_unix(origin, path).await,
-        }
+        };
+        connected.inspect(|_| self.metrics.connections.add(1))
     }
 
     async fn connect_tcp(&self, origin: &Origin, host: &str, port: u16, until: Option<Instant>) -> Result<Transport> {

@@ -2,7 +2,7 @@
 //! backpressure reaches the server and memory use stays bounded.
 
 use std::collections::VecDeque;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::Notify;
 
@@ -15,6 +15,15 @@ pub struct EventQueue<T> {
     added: Notify,
     taken: Notify,
     awaited: Notify,
+}
+
+/// Closes the queue however the producer's task ends.
+pub struct Producer<T>(pub Arc<EventQueue<T>>);
+
+impl<T> Drop for Producer<T> {
+    fn drop(&mut self) {
+        self.0.close();
+    }
 }
 
 struct QueueState<T> {
@@ -143,7 +152,6 @@ impl<T> QueueState<T> {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Arc;
     use std::time::Instant;
 
     use super::*;

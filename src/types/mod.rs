@@ -14,6 +14,7 @@ pub mod key_path;
 pub mod keys;
 pub mod kv;
 pub mod lease;
+pub mod maintenance;
 pub mod member;
 pub mod peer_url;
 pub mod response;

@@ -1,5 +1,7 @@
 //! The permissions of a role.
 
+use bytes::Bytes;
+
 /// What a role may do below a prefix.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Permission {
@@ -23,4 +25,13 @@ impl Permission {
 pub struct RolePrefixes {
     pub read: Vec<String>,
     pub write: Vec<String>,
+}
+
+/// A permission on a key range of v3.
+#[derive(Debug)]
+pub struct RangePermission {
+    pub key: Bytes,
+    /// Empty for one key.
+    pub range_end: Bytes,
+    pub permission: Permission,
 }

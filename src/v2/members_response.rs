@@ -44,6 +44,7 @@ fn member(value: Value<'_>) -> ReadResult<Member> {
         // Missing or null for a member that was added and has never started.
         peer_urls: json_reader::list(value.get("peerURLs"), Value::text)?,
         client_urls: json_reader::list(value.get("clientURLs"), Value::text)?,
+        is_learner: false,
     })
 }
 

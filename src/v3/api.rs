@@ -69,7 +69,11 @@ impl Api {
         let Destination { endpoints, with_credentials } = destination;
         let with_credentials = *with_credentials;
         let attempt = GrpcAttempt { api: self, procedure, with_credentials };
-        let info = CallInfo { effect: procedure.effect(), fault_text: procedure.subject() };
+        let info = CallInfo {
+            effect: procedure.effect(),
+            is_lengthy: procedure.is_lengthy(),
+            fault_text: procedure.subject(),
+        };
         let running = call::run(&self.caller, &attempt, info, endpoints);
         let Answered { response: answer, endpoint, outcome, errors } = Box::pin(running).await?;
         match answer {

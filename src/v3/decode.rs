@@ -7,10 +7,10 @@ use prost::Message;
 
 use super::messages::response_op::Response;
 use super::messages::{
-    AuthDoneResponse, AuthNamesResponse, AuthRoleGetResponse, AuthStatusResponse, AuthenticateResponse,
-    DeleteRangeResponse, LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse, LeaseRevokeResponse,
-    LeaseTimeToLiveResponse, Member, MemberAddResponse, MemberListResponse, MemberRemoveResponse, MemberUpdateResponse,
-    RangeResponse, ResponseOp, StatusResponse, TxnResponse, WatchResponse,
+    AlarmResponse, AuthDoneResponse, AuthNamesResponse, AuthRoleGetResponse, AuthStatusResponse, AuthenticateResponse,
+    DeleteRangeResponse, HashKvResponse, LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse,
+    LeaseRevokeResponse, LeaseTimeToLiveResponse, Member, MemberAddResponse, MemberListResponse, MemberRemoveResponse,
+    MemberUpdateResponse, RangeResponse, ResponseOp, SnapshotResponse, StatusResponse, TxnResponse, WatchResponse,
 };
 use crate::common::error::Error;
 use crate::common::memory;
@@ -191,6 +191,7 @@ impl_decode! {
     MemberUpdateResponse { 2 => messages(members) }
     MemberListResponse { 2 => messages(members) }
     StatusResponse { 2 => text(version), 8 => texts(errors), 11 => text(storage_version) }
+    AlarmResponse { 2 => plain(alarms) }
     AuthenticateResponse { 2 => text(token) }
     AuthNamesResponse { 2 => texts(names) }
     AuthRoleGetResponse { 2 => plain(perm) }
@@ -200,6 +201,10 @@ impl Decode for LeaseRevokeResponse {}
 impl Decode for LeaseKeepAliveResponse {}
 impl Decode for AuthDoneResponse {}
 impl Decode for AuthStatusResponse {}
+impl Decode for HashKvResponse {}
+impl Decode for SnapshotResponse {}
+/// A response whose fields are all ignored.
+impl Decode for () {}
 
 impl Decode for ResponseOp {
     fn decode_field(&mut self, number: u64, field: Bytes, decoder: &mut Decoder) -> Handled {

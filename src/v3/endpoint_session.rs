@@ -162,25 +162,24 @@ impl EndpointSession<'_> {
             Ok(Ok(response)) => Ok(response),
             Ok(Err(refusal)) => {
                 let request_size = request.message.len().saturating_sub(PREFIX_LEN);
-                let refusal = refusal::compare_size(refusal::restore_code(refusal), request_size);
-                Err(match refusal::classify(&refusal) {
-                    RefusalKind::MaybeApplied if request.effect.is_write() => Interrupted::MaybeApplied(refusal),
-                    RefusalKind::Refused | RefusalKind::MaybeApplied => Interrupted::Refused(refusal),
-                    RefusalKind::NotStarted => {
-                        Interrupted::Failed(Failed::NotSent(refusal::failure(refusal, self.endpoint)))
-                    }
-                    RefusalKind::Undecided => {
-                        Interrupted::Failed(Failed::Pending(refusal::failure(refusal, self.endpoint)))
-                    }
-                    RefusalKind::Unknown => {
-                        Interrupted::Failed(Failed::Unknown(refusal::failure(refusal, self.endpoint)))
-                    }
-                })
+                Err(self.interruption(refusal::compare_size(refusal, request_size), request.effect))
             }
             Err(failure) => {
                 let explained = Box::pin(session.connector.explain_failure(failure, self.endpoint.origin())).await;
                 Err(Interrupted::Failed(Failed::classify(explained, request.effect)))
             }
+        }
+    }
+
+    /// What a refusal means for the attempt.
+    pub fn interruption(&self, refusal: Refusal, effect: Effect) -> Interrupted {
+        let refusal = refusal::restore_code(refusal);
+        match refusal::classify(&refusal) {
+            RefusalKind::MaybeApplied if effect.is_write() => Interrupted::MaybeApplied(refusal),
+            RefusalKind::Refused | RefusalKind::MaybeApplied => Interrupted::Refused(refusal),
+            RefusalKind::NotStarted => Interrupted::Failed(Failed::NotSent(refusal::failure(refusal, self.endpoint))),
+            RefusalKind::Undecided => Interrupted::Failed(Failed::Pending(refusal::failure(refusal, self.endpoint))),
+            RefusalKind::Unknown => Interrupted::Failed(Failed::Unknown(refusal::failure(refusal, self.endpoint))),
         }
     }
 }

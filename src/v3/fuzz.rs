@@ -108,6 +108,7 @@ fn check_messages(input: &[u8]) -> bool {
         check_message::<MemberUpdateResponse>,
         check_message::<MemberListResponse>,
         check_message::<StatusResponse>,
+        check_message::<AlarmResponse>,
         check_message::<AuthenticateResponse>,
         check_message::<AuthNamesResponse>,
         check_message::<AuthRoleGetResponse>,

@@ -124,6 +124,10 @@ pub const KNOWN: &[KnownRefusal] = &[
     numbered(AuthOldRevision, "etcdserver: revision of auth store is old", [3; 4], Refused),
     // The text of the previous entry before 3.4.19 and 3.5.2.
     numbered(AuthOldRevision, "auth: revision in header is old", [2, 2, 0, 0], Refused),
+    // The Maintenance service of older versions does not translate these.
+    numbered(UserEmpty, "auth: user name is empty", [2, 2, 0, 0], Refused),
+    numbered(PermissionDenied, "auth: permission denied", [2, 2, 0, 0], Refused),
+    numbered(InvalidAuthToken, "auth: invalid auth token", [2, 2, 0, 0], Refused),
 ];
 
 impl KnownRefusal {

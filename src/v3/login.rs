@@ -35,9 +35,8 @@ impl Login {
             Code::UNAUTHENTICATED => true,
             _ if contains("invalid auth token") || is_auth_revision_old(refusal) => true,
             // Auth was enabled after the login. With a client certificate, the request may have run as another user.
-            Code::INVALID_ARGUMENT => self.token.is_none() && contains("user name is empty"),
             Code::PERMISSION_DENIED => self.token.is_none(),
-            _ => false,
+            _ => self.token.is_none() && (contains("user name is empty") || contains("auth: permission denied")),
         }
     }
 }

@@ -41,6 +41,11 @@ pub trait Procedure: Send + Sync {
         false
     }
 
+    /// See `CallInfo::is_lengthy`.
+    fn is_lengthy(&self) -> bool {
+        false
+    }
+
     /// The status for refusals that the procedure does not convert itself.
     fn refusal_status(&self) -> Status {
         Status::Api

@@ -12,7 +12,13 @@ const MEMBER: &str = r#"{"id":"94088180e21eb87b","name":"node2","peerURLs":["htt
 
 pub(crate) fn member(id: &str, name: &str, peer_urls: &[&str], client_urls: &[&str]) -> Member {
     let list = |urls: &[&str]| urls.iter().map(|url| (*url).to_owned()).collect();
-    Member { id: id.into(), name: name.into(), peer_urls: list(peer_urls), client_urls: list(client_urls) }
+    Member {
+        id: id.into(),
+        name: name.into(),
+        peer_urls: list(peer_urls),
+        client_urls: list(client_urls),
+        is_learner: false,
+    }
 }
 
 fn node2() -> Member {

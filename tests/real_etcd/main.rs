@@ -5,6 +5,7 @@
 
 mod auth;
 mod certificates;
+mod cluster;
 mod comparing;
 mod creating;
 mod deleting;

@@ -6,7 +6,13 @@ use etcd_test_support::{Reply, ScriptedServer};
 
 fn member(id: &str, name: &str, peer_urls: &[&str], client_urls: &[&str]) -> Member {
     let list = |urls: &[&str]| urls.iter().map(|url| (*url).to_owned()).collect();
-    Member { id: id.into(), name: name.into(), peer_urls: list(peer_urls), client_urls: list(client_urls) }
+    Member {
+        id: id.into(),
+        name: name.into(),
+        peer_urls: list(peer_urls),
+        client_urls: list(client_urls),
+        is_learner: false,
+    }
 }
 
 fn list(body: &str) -> Result<Vec<Member>, Failure> {

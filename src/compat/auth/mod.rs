@@ -5,11 +5,13 @@
 //! Main types: `Subject` (the user and role of a request) and `KeyRange` (the keys of a permission).
 //!
 //! Start reading at `users.rs`. `roles.rs` translates v2's read and write permissions for v3, `key_range.rs` translates
-//! their key patterns, and `subject.rs` translates refusals. Logging in is in `v3/login.rs`.
+//! their key patterns, and `subject.rs` translates refusals. `ranges.rs` has v3's own permissions.
+//! Logging in is in `v3/login.rs`.
 
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
 mod key_range;
+pub mod ranges;
 pub mod roles;
 mod subject;
 pub mod users;
@@ -65,6 +67,16 @@ async fn refuse(api: &Api, why: &str) -> Error {
 
 pub async fn is_enabled(api: &Api) -> Result<bool> {
     api.run(&IsEnabled).await?.try_into()
+}
+
+pub async fn revision(api: Api) -> Result<u64> {
+    match Subject::default().read::<AuthStatusResponse>(&api, method::AUTH_STATUS, &AuthEmptyRequest {}).await {
+        Ok(status) => Ok(status.response.auth_revision),
+        Err(error) if error.status() == Status::ApiNotServed => {
+            Err(Error::new(Status::Unsupported, "the revision of users and roles needs etcd 3.5 or newer"))
+        }
+        Err(error) => Err(error),
+    }
 }
 
 /// Sent without a token, so it needs no permission: an auth failure also shows that auth is enabled.

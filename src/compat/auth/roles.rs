@@ -188,7 +188,7 @@ fn without(current: Permission, revoked: Permission) -> Option<Permission> {
     }
 }
 
-fn to_v2_permission(permission: Type) -> Permission {
+pub(super) fn to_v2_permission(permission: Type) -> Permission {
     match permission {
         Type::Read => Permission::Read,
         Type::Write => Permission::Write,
@@ -196,7 +196,7 @@ fn to_v2_permission(permission: Type) -> Permission {
     }
 }
 
-fn to_v3_permission(permission: Permission) -> Type {
+pub(super) fn to_v3_permission(permission: Permission) -> Type {
     match permission {
         Permission::Read => Type::Read,
         Permission::Write => Type::Write,

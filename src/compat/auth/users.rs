@@ -3,22 +3,36 @@
 use super::roles;
 use super::subject::{Subject, with_partial_changes};
 use crate::cluster::call::Answered;
-use crate::common::error::Result;
+use crate::common::error::{Error, Result};
+use crate::common::status::Status;
 use crate::v3::messages::{
     AuthEmptyRequest, AuthNameRequest, AuthNamesResponse, AuthUserGrantRoleRequest, AuthUserPasswordRequest,
-    AuthUserRevokeRoleRequest,
+    AuthUserRevokeRoleRequest, StatusRequest, StatusResponse, UserAddOptions,
 };
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::{Api, method};
 
 /// Needs only one request, because the server refuses an existing user.
 pub async fn add(api: Api, user: String, password: String) -> Result<()> {
-    let request = AuthUserPasswordRequest { name: user, password };
+    let request = AuthUserPasswordRequest { name: user, password, options: None };
+    Subject { user: &request.name, role: "" }.write(&api, method::USER_ADD, &request).await
+}
+
+/// Checks the version first: an older etcd would ignore the option, and let anybody log in with an empty password.
+pub async fn add_without_password(api: Api, user: String) -> Result<()> {
+    let api = api.with_shared_deadline();
+    let status = Subject::default().read::<StatusResponse>(&api, method::STATUS, &StatusRequest {}).await?;
+    if ["3.0.", "3.1.", "3.2.", "3.3."].iter().any(|old| status.response.version.starts_with(old)) {
+        let text = format!("a user without a password needs etcd 3.4, and {} is older", status.endpoint);
+        return Err(Error::new(Status::Unsupported, text).at(&status.endpoint));
+    }
+    let options = Some(UserAddOptions { no_password: true });
+    let request = AuthUserPasswordRequest { name: user, password: String::new(), options };
     Subject { user: &request.name, role: "" }.write(&api, method::USER_ADD, &request).await
 }
 
 pub async fn change_password(api: Api, user: String, password: String) -> Result<()> {
-    let request = AuthUserPasswordRequest { name: user, password };
+    let request = AuthUserPasswordRequest { name: user, password, options: None };
     Subject { user: &request.name, role: "" }.write(&api, method::USER_CHANGE_PASSWORD, &request).await
 }
 

@@ -21,6 +21,11 @@ impl Call {
         self.with_connection(|connection, id| connection.send_more(id, Some(message)));
     }
 
+    /// Ends the request after the queued messages.
+    pub fn end_request(&self) {
+        self.with_connection(|connection, id| connection.send_more(id, None));
+    }
+
     /// Returns the next message, or the call's final status. `incoming` keeps what has arrived of later messages.
     /// Cancel-safe: the future can be dropped and the wait resumed later.
     pub async fn next(&mut self, incoming: &mut MessageBuffer, max_size: usize) -> Result<Next, ConnectionError> {
@@ -48,7 +53,7 @@ impl Call {
     pub async fn first_message(&mut self, max_size: usize) -> CallResult {
         match self.next(&mut MessageBuffer::default(), max_size).await? {
             Next::Message(message) => {
-                self.with_connection(|connection, id| connection.send_more(id, None));
+                self.end_request();
                 // One poll sends the end, or leaves that to the call that has the socket.
                 let send = |context: &mut Context<'_>| {
                     let _ = self.poll_until(context, &mut |stream| stream.has_sent_end());

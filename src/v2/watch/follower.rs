@@ -218,6 +218,9 @@ impl V2Follower {
         if progressed {
             self.backoff.reset();
         }
+        if !matches!(ended, WatchEnd::Clean) {
+            self.caller.cluster.metrics.watch_reconnects.add(1);
+        }
         match ended {
             WatchEnd::Clean => watch.body.return_to_pool(&self.caller.pool, &watch.target),
             WatchEnd::Broken(_) if progressed => {}

@@ -125,6 +125,9 @@ impl Keeper {
             self.pauses.reset();
             self.renewals = 0;
         }
+        if matches!(ended, StreamEnd::Broken(_) | StreamEnd::Distrusted(_)) {
+            self.api.cluster().metrics.watch_reconnects.add(1);
+        }
         let endpoint = stream.endpoint.clone();
         let failed = match ended {
             StreamEnd::Unneeded => return Ok(true),

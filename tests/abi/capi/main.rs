@@ -25,6 +25,7 @@ mod queues;
 mod raw;
 mod refusing_allocator;
 mod settings;
+mod snapshot_memory;
 mod statuses;
 mod text;
 mod tls;

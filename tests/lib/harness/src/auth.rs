@@ -1,5 +1,8 @@
-use std::ptr::null_mut;
+use std::ptr::{null, null_mut};
 
+use ::etcd_client::capi::auth::etcd_auth_revision;
+use ::etcd_client::capi::auth_ranges::*;
+use ::etcd_client::capi::auth_users::etcd_auth_user_add_without_password;
 use ::etcd_client::capi::client::etcd_client;
 use ::etcd_client::capi::context::etcd_context;
 use ::etcd_client::capi::error::etcd_error;
@@ -12,8 +15,9 @@ use crate::calls::{
     etcd_auth_user_remove, etcd_auth_user_revoke,
 };
 use crate::client::{outcome, raw};
+use crate::kv::bytes;
 use crate::strings::{List, take};
-use crate::{Client, Context, Failure, c};
+use crate::{Client, Context, ETCD_PREFIX, Failure, c};
 
 type Handles = (*mut etcd_client, *const etcd_context);
 type Done = Result<(), Failure>;
@@ -161,5 +165,60 @@ impl Auth<'_> {
         self.done(|(client, context), error| unsafe {
             etcd_auth_role_revoke_kv(client, context, role.as_ptr(), prefixes.raw(), permission, error)
         })
+    }
+}
+
+/// The calls that only v3 has. A range whose `end` is None is a prefix.
+impl Auth<'_> {
+    pub fn revision(&self) -> Result<u64, Failure> {
+        let mut revision = 0;
+        // SAFETY: everything lives for the call.
+        self.done(|(client, context), error| unsafe { etcd_auth_revision(client, context, &mut revision, error) })?;
+        Ok(revision)
+    }
+
+    pub fn user_add_without_password(&self, user: &str) -> Done {
+        // SAFETY: everything lives for the call.
+        self.done(|(client, context), error| unsafe {
+            etcd_auth_user_add_without_password(client, context, c(user).as_ptr(), error)
+        })
+    }
+
+    pub fn role_grant_range(&self, role: &str, key: &str, end: Option<&str>, permission: i32) -> Done {
+        let ((key, key_len), (end, end_len)) = (bytes(&key), end.as_ref().map_or((null(), ETCD_PREFIX), bytes));
+        // SAFETY: everything lives for the call.
+        self.done(|(client, context), error| unsafe {
+            etcd_auth_role_grant_range(client, context, c(role).as_ptr(), key, key_len, end, end_len, permission, error)
+        })
+    }
+
+    pub fn role_revoke_range(&self, role: &str, key: &str, end: Option<&str>) -> Done {
+        let ((key, key_len), (end, end_len)) = (bytes(&key), end.as_ref().map_or((null(), ETCD_PREFIX), bytes));
+        // SAFETY: everything lives for the call.
+        self.done(|(client, context), error| unsafe {
+            etcd_auth_role_revoke_range(client, context, c(role).as_ptr(), key, key_len, end, end_len, error)
+        })
+    }
+
+    /// The key and end of each range, and its permission.
+    pub fn role_ranges(&self, role: &str) -> Result<Vec<([String; 2], i32)>, Failure> {
+        let mut ranges = null_mut();
+        // SAFETY: everything lives for the call; the list is ours and is freed last.
+        unsafe {
+            self.done(|(client, context), error| {
+                etcd_auth_role_ranges(client, context, c(role).as_ptr(), &mut ranges, error)
+            })?;
+            let range = |index| {
+                let bounds = [etcd_ranges_key, etcd_ranges_range_end].map(|accessor| {
+                    let mut len = 0;
+                    let start = accessor(ranges, index, &mut len);
+                    String::from_utf8_lossy(std::slice::from_raw_parts(start.cast(), len)).into_owned()
+                });
+                (bounds, etcd_ranges_permission(ranges, index))
+            };
+            let copies = (0..etcd_ranges_len(ranges)).map(range).collect();
+            etcd_ranges_free(ranges);
+            Ok(copies)
+        }
     }
 }

@@ -12,7 +12,9 @@ mod error;
 mod future;
 mod kv;
 mod lease;
+mod maintenance;
 mod members;
+mod metrics;
 mod options;
 mod response;
 mod session;
@@ -28,6 +30,7 @@ pub use kv::{
     ETCD_PREFIX, ETCD_STRLEN, KeyValue, Kv, KvDelete, KvGet, KvPut, KvResponse, KvResult, Scan, Txn, kv_result,
 };
 pub use lease::{Lease, LeaseInfo};
+pub use maintenance::{Maintenance, MemberStatus};
 pub use members::Member;
 pub use options::{Delete, Get, Set};
 pub use response::{Node, Response};

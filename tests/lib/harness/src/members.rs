@@ -17,6 +17,7 @@ pub struct Member {
     pub name: String,
     pub peer_urls: Vec<String>,
     pub client_urls: Vec<String>,
+    pub is_learner: bool,
 }
 
 /// Copies the members and frees the list.
@@ -31,6 +32,7 @@ fn take(members: *mut etcd_members) -> Vec<Member> {
                 name: text(etcd_member_name(member)).expect("a name"),
                 peer_urls: read(etcd_member_peer_urls(member)),
                 client_urls: read(etcd_member_client_urls(member)),
+                is_learner: etcd_member_is_learner(member),
             }
         };
         let copies = (0..etcd_members_len(members)).map(member).collect();
@@ -61,6 +63,21 @@ impl Client {
         let status =
             unsafe { etcd_members_add(self.raw(), raw(context), c(peer_url).as_ptr(), &mut members, &mut error) };
         outcome(status, error).map(|()| one(take(members)))
+    }
+
+    pub fn members_add_learner(&self, peer_url: &str) -> Result<Member, Failure> {
+        let (mut members, mut error) = (null_mut(), null_mut());
+        // SAFETY: everything lives for the call.
+        let status =
+            unsafe { etcd_members_add_learner(self.raw(), raw(None), c(peer_url).as_ptr(), &mut members, &mut error) };
+        outcome(status, error).map(|()| one(take(members)))
+    }
+
+    pub fn members_promote(&self, id: &str) -> Result<(), Failure> {
+        let mut error = null_mut();
+        // SAFETY: everything lives for the call.
+        let status = unsafe { etcd_members_promote(self.raw(), raw(None), c(id).as_ptr(), &mut error) };
+        outcome(status, error)
     }
 
     pub fn members_remove(&self, context: Option<&Context>, id: &str) -> Result<(), Failure> {

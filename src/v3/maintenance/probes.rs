@@ -1,14 +1,14 @@
 //! Procedures that query a server: its version, its health and whether it serves v3. The first two are for members that
 //! serve only gRPC because `--listen-client-http-urls` moved HTTP elsewhere.
 
-use super::endpoint_session::{EndpointSession, Interrupted};
-use super::messages::{RangeRequest, RangeResponse, StatusRequest, StatusResponse};
-use super::method;
-use super::procedure::{Procedure, ProcedureFuture};
 use crate::cluster::attempt::Failed;
 use crate::common::status::Status;
 use crate::types::value::Value;
 use crate::types::version::ServerVersion;
+use crate::v3::endpoint_session::{EndpointSession, Interrupted};
+use crate::v3::messages::{RangeRequest, RangeResponse, StatusRequest, StatusResponse};
+use crate::v3::method;
+use crate::v3::procedure::{Procedure, ProcedureFuture};
 
 pub struct Version;
 

@@ -1,0 +1,157 @@
+//! Maintenance of a cluster: status, hash, defragmentation, leadership and snapshots.
+
+use std::ffi::{c_char, c_void};
+use std::ptr;
+
+use super::client::etcd_client;
+use super::context::etcd_context;
+use super::error::etcd_error;
+use super::member_status::etcd_member_status;
+use super::status::etcd_status;
+use super::{client, member_status};
+use crate::ffi::{out, strings};
+use crate::rt::callback;
+use crate::types::maintenance::KvHash;
+
+/// Called after each chunk of a snapshot, on the thread that saves it. `received` and `remaining` are bytes, and add up
+/// to the size of the file. To stop, cancel the context. Blocking calls return ETCD_ERR_WOULD_DEADLOCK. The callback must
+/// not throw or longjmp. If it forks, the child must exec or _exit instead of returning.
+pub type etcd_snapshot_fn = Option<unsafe extern "C" fn(user_data: *mut c_void, received: u64, remaining: u64)>;
+
+/// Gets what one member reports about itself. This needs no quorum. If `status` is not NULL, the caller frees it with
+/// etcd_member_status_free. Like all maintenance calls, it speaks v3, blocks, and may be called from any thread.
+///
+/// `endpoint` is the member's URL, or NULL for the first endpoint that responds. A URL that is not among the client's
+/// endpoints receives the client's credentials only if the server there demands a user, and not in plain text if all
+/// the client's endpoints are encrypted.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, or endpoint is not one URL.
+/// ETCD_ERR_API: etcd refused the request, as with ETCD_API_PERMISSION_DENIED.
+/// ETCD_ERR_CONNECT, ETCD_ERR_DNS, ETCD_ERR_TLS, ETCD_ERR_IO, ETCD_ERR_TIMEOUT, ETCD_ERR_HTTP_STATUS,
+/// ETCD_ERR_NO_LEADER: the given endpoint failed.
+/// ETCD_ERR_CLUSTER: no endpoint was given, and none responded.
+/// ETCD_ERR_API_NOT_SERVED, ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_TOO_LARGE, ETCD_ERR_CANCELED,
+/// ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC,
+/// ETCD_ERR_NO_MEMORY, ETCD_ERR_INTERNAL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_maintenance_status(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    endpoint: *const c_char,
+    status: *mut *mut etcd_member_status,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(status, ptr::null_mut());
+    client::call(client, context, error, |client, context| {
+        let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
+        let reported = client.run(context, |dispatcher| dispatcher.member_status(endpoint))?;
+        if !status.is_null() {
+            out::put(status, member_status::give(reported)?);
+        }
+        Ok(())
+    })
+}
+
+/// Rewrites one member's database, which returns the space that compaction has freed to the file system. The member
+/// serves nothing meanwhile, so defragment one at a time. A NULL context means no limit, and the header timeout does
+/// not apply. etcd carries on if the context ends. Requires the role root while authentication is enabled.
+///
+/// Statuses and `endpoint` as for etcd_maintenance_status.
+/// ETCD_ERR_INVALID_ARGUMENT: also if endpoint is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_maintenance_defragment(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    endpoint: *const c_char,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    client::write(client, context, error, |client, context| {
+        let endpoint = strings::owned_text("endpoint", endpoint)?;
+        client.run(context, |dispatcher| dispatcher.defragment(endpoint))
+    })
+}
+
+/// Hashes one member's keys and their history up to `revision`; 0 means the newest. `hash_revision` receives the
+/// revision that was hashed, and `compact_revision` that of the last compaction, or -1 if there was none. Members that
+/// agree on both revisions but not on `hash` have different data. Each output may be NULL, and is 0 after a failure.
+/// Requires the role root while authentication is enabled.
+///
+/// Statuses and `endpoint` as for etcd_maintenance_status.
+/// ETCD_ERR_INVALID_ARGUMENT: also if revision is negative.
+/// ETCD_ERR_API: also ETCD_API_COMPACTED and ETCD_API_FUTURE_REVISION.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_maintenance_hash_kv(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    endpoint: *const c_char,
+    revision: i64,
+    hash: *mut u32,
+    hash_revision: *mut i64,
+    compact_revision: *mut i64,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    let mut hashed = KvHash::default();
+    let status = client::call(client, context, error, |client, context| {
+        let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
+        hashed = client.run(context, |dispatcher| dispatcher.hash_kv(endpoint, revision))?;
+        Ok(())
+    });
+    out::put(hash, hashed.hash);
+    out::put(hash_revision, hashed.revision);
+    out::put(compact_revision, hashed.compact_revision);
+    status
+}
+
+/// Makes a member the leader, and returns when it leads. Only the current leader can do that: the call looks for it
+/// among the client's endpoints, then at the URLs that the members advertise. Naming the current leader succeeds.
+///
+/// Statuses as for etcd_maintenance_status.
+/// ETCD_ERR_INVALID_ARGUMENT: client or member_id is NULL, or the id is not hexadecimal.
+/// ETCD_ERR_API: ETCD_API_BAD_LEADER_TRANSFEREE for a learner or an unknown id; ETCD_API_NOT_LEADER during an election.
+/// ETCD_ERR_CLUSTER: the leader was not reached.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_maintenance_move_leader(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    member_id: *const c_char,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    client::write(client, context, error, |client, context| {
+        let member_id = strings::owned_text("member_id", member_id)?;
+        client.run(context, |dispatcher| dispatcher.move_leader(member_id))
+    })
+}
+
+/// Saves one member's database in the file `path`, for `etcdutl snapshot restore`. The namespace does not apply. Memory
+/// use does not grow with the database. A NULL context means no limit, and the header timeout does not apply. `progress`
+/// may be NULL. Requires the role root while authentication is enabled.
+///
+/// The snapshot is written beside `path` with mode 0600, checked against etcd's digest, flushed to the disk, and then
+/// renamed to `path`. After a failure `path` is as it was. Only a process that dies meanwhile leaves the temporary
+/// file, etcd-snapshot-NUMBER.part.
+///
+/// Statuses and `endpoint` as for etcd_maintenance_status.
+/// ETCD_ERR_INVALID_ARGUMENT: also if endpoint or path is NULL, path is a directory or device, or no file can be created
+/// beside it.
+/// ETCD_ERR_IO: also if the file cannot be written, as on a full disk.
+/// ETCD_ERR_INVALID_RESPONSE: the digest is missing or wrong.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_maintenance_snapshot(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    endpoint: *const c_char,
+    path: *const c_char,
+    progress: etcd_snapshot_fn,
+    user_data: *mut c_void,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    let on_progress = |received, remaining| {
+        if let Some(progress) = progress {
+            // SAFETY: the application passed the function with this user data, and its call has not returned.
+            callback::inside(|| unsafe { progress(user_data, received, remaining) });
+        }
+    };
+    client::call(client, context, error, |client, context| {
+        client.snapshot(context, strings::owned_text("endpoint", endpoint)?, strings::text("path", path)?, &on_progress)
+    })
+}

@@ -1,0 +1,152 @@
+//! Maintenance calls and learners: where requests go, and failures that a real etcd rarely shows.
+
+use std::thread;
+
+use etcd_client::capi::status::*;
+use etcd_client::testing::messages::*;
+use etcd_test_harness::{Client, Config, Context, MemberStatus};
+use etcd_test_support::{Gate, GrpcReply, ScriptedGrpc, refused_endpoint};
+use prost::Message;
+
+use crate::member::Protocol::V3;
+
+fn reply(message: impl Message) -> GrpcReply {
+    GrpcReply::message(&message.encode_to_vec())
+}
+
+fn count(server: &ScriptedGrpc, method: &str) -> usize {
+    server.calls().iter().filter(|call| call.method.ends_with(method)).count()
+}
+
+fn client(endpoints: &[String]) -> Client {
+    V3.client_with(endpoints, Config::patient)
+}
+
+#[test]
+fn a_status_comes_from_the_named_endpoint_or_the_first_that_responds() {
+    let server = ScriptedGrpc::always(reply(StatusResponse {
+        header: Some(ResponseHeader { cluster_id: u64::MAX, member_id: 0xa, revision: 1, raft_term: 0 }),
+        leader: 0xb,
+        version: "3.6.4".into(),
+        storage_version: "3.6.0".into(),
+        db_size: 2,
+        db_size_in_use: 3,
+        db_size_quota: 4,
+        raft_index: 5,
+        raft_term: 6,
+        raft_applied_index: 7,
+        is_learner: true,
+        errors: vec!["full".into()],
+    }));
+    let expected = MemberStatus {
+        cluster_id: "f".repeat(16),
+        member_id: "a".into(),
+        revision: 1,
+        leader_id: "b".into(),
+        version: "3.6.4".into(),
+        storage_version: "3.6.0".into(),
+        db_size: 2,
+        db_size_in_use: 3,
+        db_quota: 4,
+        raft_index: 5,
+        raft_term: 6,
+        raft_applied_index: 7,
+        is_learner: true,
+        errors: vec!["full".into()],
+    };
+    let dead = refused_endpoint();
+    let client = client(&[dead.endpoint(), server.endpoint()]);
+    assert_eq!(client.maintenance().status(None), Ok(expected));
+    assert_eq!(client.maintenance().status(Some(&dead.endpoint())).expect_err("dead").status, ETCD_ERR_CONNECT);
+}
+
+#[test]
+fn another_url_gets_no_password_unasked_or_in_plain_text() {
+    let own = refused_endpoint();
+    let demands_user = GrpcReply::refusal(3, "etcdserver: user name is empty");
+    for (scheme, answer, succeeds) in [("http", reply(()), true), ("https", demands_user, false)] {
+        let other = ScriptedGrpc::always(answer);
+        let client =
+            Config::new(&[format!("{scheme}://{}", own.address())]).credentials("root", "secret").patient().build();
+        assert_eq!(client.maintenance().status(Some(&other.endpoint())).is_ok(), succeeds);
+        assert_eq!(count(&other, "Authenticate"), 0);
+    }
+}
+
+#[test]
+fn a_learner_is_asked_with_the_token_of_a_voter() {
+    let voter = ScriptedGrpc::by(|call| match call.header("token") {
+        None => reply(AuthenticateResponse { header: None, token: "from-the-voter".into() }),
+        Some(_) => reply(()),
+    });
+    let learner = ScriptedGrpc::by(|call| match call.header("token") {
+        None => GrpcReply::refusal(9, "etcdserver: rpc not supported for learner"),
+        Some(_) => reply(StatusResponse { is_learner: true, ..StatusResponse::default() }),
+    });
+    let client = Config::new(&[learner.endpoint(), voter.endpoint()]).credentials("root", "secret").patient().build();
+    assert!(client.maintenance().status(Some(&learner.endpoint())).expect("a status").is_learner);
+}
+
+#[test]
+fn a_defragmentation_outlasts_timeouts_and_liveness_checks() {
+    let done = Gate::new();
+    let server = ScriptedGrpc::always(GrpcReply::silence().wait(&done).followed_by(reply(())));
+    let client = Config::new(&[server.endpoint()]).request_timeout_ms(1).header_timeout_ms(1).build();
+    thread::scope(|scope| {
+        let unlimited = scope.spawn(|| client.maintenance().defragment(&server.endpoint()));
+        server.wait_for_calls(1);
+        // Another write would have checked its member after 2.5 seconds.
+        let limited = client.maintenance_with(Some(&Context::with_timeout_ms(3000))).defragment(&server.endpoint());
+        done.open();
+        assert_eq!(limited.expect_err("too slow").status, ETCD_ERR_DEADLINE_EXCEEDED);
+        unlimited.join().expect("no panic").expect("defragmented");
+    });
+    assert_eq!(count(&server, "Range"), 0);
+}
+
+#[test]
+fn a_transfer_passes_followers_and_a_deposed_leader() {
+    let member = |member_id, leader, transfer: GrpcReply| {
+        let header = Some(ResponseHeader { member_id, ..ResponseHeader::default() });
+        ScriptedGrpc::by(move |call| match call.method.rsplit('/').next() {
+            Some("Status") => reply(StatusResponse { header, leader, ..StatusResponse::default() }),
+            Some("MoveLeader") => transfer.clone(),
+            _ => reply(()),
+        })
+    };
+    let members = [
+        member(1, 2, reply(())),
+        member(2, 2, GrpcReply::refusal(9, "etcdserver: not leader")),
+        member(3, 3, reply(())),
+    ];
+    client(&members.each_ref().map(ScriptedGrpc::endpoint)).maintenance().move_leader("1").expect("moved");
+    assert_eq!(members.each_ref().map(|member| count(member, "MoveLeader")), [0, 1, 1]);
+}
+
+#[test]
+fn a_change_of_members_reports_its_outcome_and_is_sent_once() {
+    let peer = refused_endpoint();
+    for (answer, expected) in [
+        (GrpcReply::refusal(14, "etcdserver: unhealthy cluster"), (ETCD_ERR_MEMBERS, ETCD_NOT_APPLIED)),
+        (GrpcReply::head().close(), (ETCD_ERR_IO, ETCD_MAYBE_APPLIED)),
+    ] {
+        let (first, second) = (ScriptedGrpc::always(answer), ScriptedGrpc::always(reply(())));
+        let client = || client(&[first.endpoint(), second.endpoint()]);
+        for result in [client().members_add_learner(&peer.endpoint()).map(drop), client().members_promote("a")] {
+            assert_eq!(result.map_err(|failure| (failure.status, failure.outcome)), Err(expected));
+        }
+    }
+}
+
+#[test]
+fn a_server_that_ignores_an_option_is_reported() {
+    let server = ScriptedGrpc::by(|call| match call.method.ends_with("Status") {
+        true => reply(StatusResponse { version: "3.3.27".into(), ..StatusResponse::default() }),
+        false => reply(()),
+    });
+    let client = client(&[server.endpoint()]);
+    let failure = client.auth().user_add_without_password("bob").expect_err("too old");
+    assert_eq!((failure.status, count(&server, "UserAdd")), (ETCD_ERR_UNSUPPORTED, 0));
+    let failure = client.members_add_learner(&server.endpoint()).expect_err("too old");
+    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_UNSUPPORTED, ETCD_APPLIED));
+}
