@@ -114,6 +114,9 @@ const SECTIONS: &[&str] = &[
     "lease",
     "lease_info",
     "session",
+    "kv_watcher",
+    "kv_watcher_options",
+    "kv_events",
 ];
 
 /// The text before the declarations: the rules, the example, the version macros.

@@ -629,6 +629,13 @@ typedef struct etcd_kv etcd_kv;
 typedef struct etcd_kv_delete_options etcd_kv_delete_options;
 
 /**
+ * A batch of an etcd_kv_watcher: the whole state, or all changes of one or more revisions, in order. Its key-values
+ * are borrowed from it. Immutable: any number of threads may read it. Every accessor accepts NULL and then returns
+ * NULL, 0 or false, except etcd_kv_events_type.
+ */
+typedef struct etcd_kv_events etcd_kv_events;
+
+/**
  * Options for etcd_kv_get and etcd_kv_txn_get. Setters copy their arguments. Many threads may share the options while
  * none modifies them.
  *
@@ -677,6 +684,16 @@ typedef struct etcd_lease_info etcd_lease_info;
  * A list of lease ids. Immutable: any number of threads may read it.
  */
 typedef struct etcd_leases etcd_leases;
+ * A watch on one key or range of etcd v3. Keeps its client alive. May be used from many threads at once, but only one
+ * call at a time can wait for events. All watchers of a client share one stream.
+ */
+typedef struct etcd_kv_watcher etcd_kv_watcher;
+
+/**
+ * Options for etcd_kv_watcher_new. Many threads may share them while none modifies them. Like etcd_kv_get_options,
+ * they remember the first setter that failed.
+ */
+typedef struct etcd_kv_watcher_options etcd_kv_watcher_options;
 
 /**
  * A cluster member. It is borrowed from its list: do not free it. Every accessor accepts NULL.
@@ -868,6 +885,12 @@ typedef int32_t etcd_kv_field;
  * How a field in the store must relate to the operand of a comparison.
  */
 typedef int32_t etcd_compare;
+
+/**
+ * Receives a batch or an error, as etcd_kv_watcher_next would return it. Exactly one of the two is not NULL. Both are
+ * valid only during the callback; use etcd_kv_events_clone to keep a batch. The rules of etcd_watch_fn apply.
+ */
+typedef void (*etcd_kv_watch_fn)(void *user_data, const struct etcd_kv_events *events, const struct etcd_error *error);
 
 /**
  * A kind of change to a key in etcd v3.
@@ -4745,6 +4768,278 @@ struct etcd_future *etcd_lease_keep_alive_async(struct etcd_client *client,
 /**
  * Like etcd_future_take_response, for etcd_lease_grant_async and etcd_lease_keep_alive_async. Gives the id of the lease
  * and its TTL in milliseconds. Either output may be NULL, and is 0 after a failure.
+ * Creates a watcher of `key`, or of the range that `options` describe. Both are copied, and options may be NULL. Sends
+ * nothing: the watch starts with etcd_kv_watcher_ready, the first etcd_kv_watcher_next or etcd_kv_watcher_start. The
+ * caller frees the watcher with etcd_kv_watcher_free. May be called from any thread and inside callbacks.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client or watcher is NULL, the key is empty without a range, the options contradict each
+ * other, or one of their setters has failed.
+ * ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_kv_watcher_new(struct etcd_client *client,
+                                const char *key,
+                                size_t key_len,
+                                const struct etcd_kv_watcher_options *options,
+                                struct etcd_kv_watcher **watcher,
+                                struct etcd_error **error);
+
+/**
+ * Starts the watch, and waits until etcd has accepted it. After ETCD_OK no later change is missed, so call it before
+ * asking somebody for a change. With _set_state it also reads the state. It takes no batch, and may be called again,
+ * beside etcd_kv_watcher_next, and after etcd_kv_watcher_start. A NULL context means the client's request timeout.
+ *
+ * Returns the statuses of etcd_kv_watcher_next, except ETCD_ERR_BUSY. etcd reports a compacted history only after it
+ * has accepted the watch, so ETCD_API_COMPACTED can follow ETCD_OK.
+ */
+ETCD_API
+etcd_status etcd_kv_watcher_ready(struct etcd_kv_watcher *watcher,
+                                  const struct etcd_context *context,
+                                  struct etcd_error **error);
+
+/**
+ * Waits for the next batch. If `events` is NULL, the batch is skipped. The caller frees it with etcd_kv_events_free. A
+ * NULL context waits without a limit.
+ *
+ * All changes of one revision come in one batch, in order, none twice and none missing, whichever member sends them.
+ * Between calls about 8 MiB are buffered. A slower reader continues from etcd's history.
+ *
+ * ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION, ETCD_ERR_CLOSED, ETCD_ERR_FORKED and ETCD_ERR_PANIC are final: every
+ * later call returns the same error. After any other error, call again. The watcher continues at the same position,
+ * after a pause of up to 3 seconds.
+ *
+ * ETCD_ERR_API: etcd refused the watch or the login, or the history is lost and the watcher has no _set_state. After
+ * ETCD_API_COMPACTED, etcd_error_api_index is the revision before the first one that etcd still has.
+ * ETCD_API_FUTURE_REVISION means that the cluster has not reached the watcher's revision, or is another cluster.
+ * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. No batch is lost.
+ * ETCD_ERR_CLOSED: the watcher was stopped or the client closed, or the watcher was freed during the wait.
+ * ETCD_ERR_BUSY: another call waits for events, or etcd_kv_watcher_start has registered a callback.
+ * ETCD_ERR_CLUSTER: every endpoint failed in turn while the call waited.
+ * ETCD_ERR_TOO_LARGE: the changes of one revision exceed both 64 MiB and etcd_config_set_max_response_bytes, or a
+ * key-value of the state exceeds the latter.
+ * ETCD_ERR_INVALID_ARGUMENT: watcher is NULL.
+ * ETCD_ERR_API_NOT_SERVED, ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK,
+ * ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+ */
+ETCD_API
+etcd_status etcd_kv_watcher_next(struct etcd_kv_watcher *watcher,
+                                 const struct etcd_context *context,
+                                 struct etcd_kv_events **events,
+                                 struct etcd_error **error);
+
+/**
+ * Starts etcd_kv_watcher_next asynchronously; see etcd_kv_get_async. etcd_future_take_kv_events gives the batch. The
+ * caller frees the future with etcd_future_free. Stopping or freeing the watcher ends the call with ETCD_ERR_CLOSED.
+ *
+ * The next call may start once this future is ready, cancelled, or freed without a callback. The batch of a future
+ * that is freed untaken comes with the next call. etcd_kv_watcher_next and a callback always get the oldest untaken
+ * batch; a ready future then has ETCD_ERR_ALREADY_TAKEN.
+ */
+ETCD_API
+struct etcd_future *etcd_kv_watcher_next_async(struct etcd_kv_watcher *watcher,
+                                               const struct etcd_context *context);
+
+/**
+ * Starts the watch and calls `fn` with user_data for each batch and error, in order and never concurrently. It runs
+ * inside etcd_queue_poll on `queue`, or on the client's callback thread if queue is NULL. Does not wait: a watch from
+ * now on begins some time later, and etcd_kv_watcher_ready waits for that.
+ *
+ * A final error (see etcd_kv_watcher_next) is the last callback. There is none after etcd_kv_watcher_stop or
+ * etcd_kv_watcher_free. `drop` may be NULL. It is called once with user_data: after the last callback, on the thread
+ * that runs callbacks; or when this call fails; or when the queue is freed, which ends the watch.
+ *
+ * ETCD_ERR_BUSY: the watcher already has a callback, or a call waits for its events.
+ * ETCD_ERR_API: an earlier call has reported that the history is lost.
+ * ETCD_ERR_CLOSED: the watcher was stopped or the client closed.
+ * ETCD_ERR_INVALID_ARGUMENT: watcher or fn is NULL, or queue is not a queue.
+ * ETCD_ERR_INTERNAL: no thread could be started.
+ * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_kv_watcher_start(struct etcd_kv_watcher *watcher,
+                                  struct etcd_queue *queue,
+                                  etcd_kv_watch_fn fn,
+                                  void *user_data,
+                                  etcd_drop_fn drop,
+                                  struct etcd_error **error);
+
+/**
+ * Stops the watch permanently. Waiting and later calls return ETCD_ERR_CLOSED, and the callback is not called again.
+ * Waits up to `timeout_ms` milliseconds (0 = no limit) for a blocking call or a callback to return, except inside this
+ * watcher's own callback. The watcher must still be freed. May be called twice, and from any thread.
+ *
+ * ETCD_ERR_DEADLINE_EXCEEDED: a call or callback did not return in time. The watcher is stopped anyway.
+ * ETCD_ERR_WOULD_DEADLOCK: it would have to wait inside another callback. The watcher is stopped anyway.
+ * ETCD_ERR_INVALID_ARGUMENT: watcher is NULL, or timeout_ms is negative.
+ * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API etcd_status etcd_kv_watcher_stop(struct etcd_kv_watcher *watcher, int64_t timeout_ms);
+
+/**
+ * Returns the revision up to which all changes were delivered. Save it to resume later with _set_after_revision. While
+ * the watched keys do not change, it follows the store's revision within a few seconds. It falls only with the state of
+ * a replaced cluster. The batch of a running callback counts inside that callback, and for other threads after it.
+ *
+ * Returns 0 if watcher is NULL or was inherited through fork, and while the watch has no position yet. May be called
+ * from any thread, also after the watcher has ended.
+ */
+ETCD_API int64_t etcd_kv_watcher_revision(const struct etcd_kv_watcher *watcher);
+
+/**
+ * Stops the watch and frees the watcher. NULL is ignored. Never blocks: a call that waits on another thread or in a
+ * future returns ETCD_ERR_CLOSED. May be called from any thread and inside callbacks. In a forked child, an inherited
+ * watcher is left untouched.
+ */
+ETCD_API void etcd_kv_watcher_free(struct etcd_kv_watcher *watcher);
+
+/**
+ * Creates options with default values. The caller frees them with etcd_kv_watcher_options_free. Never returns NULL:
+ * without memory, it returns options with which every setter and call fails with ETCD_ERR_NO_MEMORY.
+ */
+ETCD_API struct etcd_kv_watcher_options *etcd_kv_watcher_options_new(void);
+
+/**
+ * Frees the options. NULL is ignored. Watchers that were given them are not affected.
+ */
+ETCD_API void etcd_kv_watcher_options_free(struct etcd_kv_watcher_options *options);
+
+/**
+ * If `on` is nonzero, watches all keys that begin with the key. An empty key then means all keys. A call refuses options
+ * in which _set_prefix, _set_from_key and _set_range_end contradict each other.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API
+etcd_status etcd_kv_watcher_options_set_prefix(struct etcd_kv_watcher_options *options,
+                                               int on);
+
+/**
+ * If `on` is nonzero, watches the key and all greater keys, in byte order. An empty key then means all keys.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_watcher_options_set_from_key(struct etcd_kv_watcher_options *options, int on);
+
+/**
+ * Watches the keys from the key up to but excluding `range_end`, in byte order. NULL with length 0, the default, means
+ * only the key. NULL with length ETCD_PREFIX is like _set_prefix. One zero byte with length 1 is like _set_from_key.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or range_end does not fit its length.
+ * ETCD_ERR_NO_MEMORY: out of memory for the copy.
+ */
+ETCD_API
+etcd_status etcd_kv_watcher_options_set_range_end(struct etcd_kv_watcher_options *options,
+                                                  const char *range_end,
+                                                  size_t range_end_len);
+
+/**
+ * Starts with the first change after `revision`, such as that of a response, a batch or an earlier watcher. By default
+ * the watch begins when etcd accepts it. A revision that the cluster has not reached counts as lost history.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or revision is 0 (which a failed get gives) or negative.
+ */
+ETCD_API
+etcd_status etcd_kv_watcher_options_set_after_revision(struct etcd_kv_watcher_options *options,
+                                                       int64_t revision);
+
+/**
+ * If `on` is nonzero, the first batch is the whole state (etcd_kv_events_is_state), and the changes follow without a
+ * gap. The state comes again in place of an error if the history was compacted, the cluster was replaced, or one
+ * revision is too large. With _set_after_revision it comes only then. It is read page by page, so only memory limits
+ * its size. Default: 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_watcher_options_set_state(struct etcd_kv_watcher_options *options, int on);
+
+/**
+ * If `on` is nonzero, each change has the key-value before it: see etcd_kv_events_prev_kv. Default: 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_watcher_options_set_prev_kv(struct etcd_kv_watcher_options *options, int on);
+
+/**
+ * If `on` is nonzero, etcd omits the changes that are puts. A state is still whole. Default: 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_watcher_options_set_skip_puts(struct etcd_kv_watcher_options *options, int on);
+
+/**
+ * If `on` is nonzero, etcd omits the changes that are deletes. Default: 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_watcher_options_set_skip_deletes(struct etcd_kv_watcher_options *options, int on);
+
+/**
+ * Sets the time, in milliseconds, within which the watch leaves a member that is stopped, unreachable or cut off from
+ * the majority, as etcd_watcher_options_set_idle_timeout_ms does. The shortest timeout of a client's watchers applies
+ * to all. 0 disables the checks. Default: 10000.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ms is negative.
+ */
+ETCD_API etcd_status etcd_kv_watcher_options_set_idle_timeout_ms(struct etcd_kv_watcher_options *options, int64_t ms);
+
+/**
+ * Returns true if the batch is the whole state, which replaces everything known before. Its events are puts, in the
+ * order of keys. Only a state can be empty.
+ */
+ETCD_API bool etcd_kv_events_is_state(const struct etcd_kv_events *events);
+
+/**
+ * Returns the revision up to which all changes were delivered with this batch. Another watch can start after it.
+ */
+ETCD_API int64_t etcd_kv_events_revision(const struct etcd_kv_events *events);
+
+/**
+ * Returns the number of events.
+ */
+ETCD_API size_t etcd_kv_events_len(const struct etcd_kv_events *events);
+
+/**
+ * Returns ETCD_EVENT_PUT or ETCD_EVENT_DELETE, or -1 if events is NULL or index is out of range. Later versions will
+ * deliver other types only where an option asks for them.
+ */
+ETCD_API etcd_event_type etcd_kv_events_type(const struct etcd_kv_events *events, size_t index);
+
+/**
+ * Returns the key-value after an event, borrowed from the batch, or NULL if index is out of range. After a delete it
+ * has only the key and the mod revision.
+ */
+ETCD_API const struct etcd_kv *etcd_kv_events_kv(const struct etcd_kv_events *events, size_t index);
+
+/**
+ * Returns the key-value before an event, borrowed from the batch. Returns NULL without
+ * etcd_kv_watcher_options_set_prev_kv, in a state, if the key did not exist, if etcd has compacted the previous value,
+ * or if index is out of range.
+ */
+ETCD_API const struct etcd_kv *etcd_kv_events_prev_kv(const struct etcd_kv_events *events, size_t index);
+
+/**
+ * Returns all events in one block, like etcd_kv_response_packed, but with seven int64_t for each: the event's type,
+ * and then the six numbers of its key-value. Previous key-values are not in it. The block is borrowed from the batch.
+ * `len` may be NULL, and receives its size in bytes. Returns NULL if events is NULL or there is no memory for the block.
+ */
+ETCD_API
+const char *etcd_kv_events_packed(const struct etcd_kv_events *events,
+                                  size_t *len);
+
+/**
+ * Returns a batch that can outlive the original and its callback, or NULL if events is NULL. No data is copied. The
+ * caller frees it with etcd_kv_events_free.
+ */
+ETCD_API struct etcd_kv_events *etcd_kv_events_clone(const struct etcd_kv_events *events);
+
+/**
+ * Frees a batch. NULL and the argument of a callback are ignored. Needs no client. May be called from any thread.
+ */
+ETCD_API void etcd_kv_events_free(struct etcd_kv_events *events);
+
+/**
+ * Like etcd_future_take_response, for etcd_kv_watcher_next_async. If `events` is NULL, the batch is skipped. The
+ * caller frees it with etcd_kv_events_free.
  *
  * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
  * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
@@ -4934,6 +5229,9 @@ ETCD_API etcd_status etcd_session_detach(struct etcd_session *session);
  * untouched.
  */
 ETCD_API void etcd_session_free(struct etcd_session *session);
+etcd_status etcd_future_take_kv_events(struct etcd_future *future,
+                                       struct etcd_kv_events **events,
+                                       struct etcd_error **error);
 
 #ifdef __cplusplus
 }  // extern "C"

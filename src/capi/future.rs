@@ -47,6 +47,7 @@ pub type etcd_future_fn = Option<unsafe extern "C" fn(user_data: *mut c_void, fu
 fn take_function(kind: Kind) -> &'static str {
     match kind {
         Kind::Response => "etcd_future_take_response",
+        Kind::KvEvents => "etcd_future_take_kv_events",
         Kind::KvResponse => "etcd_future_take_kv_response",
         Kind::Members => "etcd_future_take_members",
         Kind::Strings => "etcd_future_take_strings",
@@ -233,6 +234,17 @@ pub(super) unsafe fn start_on(
         let future = start().unwrap_or_else(|error| FutureHandle::failed(kind, mark_after_panic(error)));
         Counted::<etcd_future>::new(future).give()
     })
+}
+
+/// Like `start_on`, for a call that may take any length of time: a NULL context means no limit.
+pub(super) unsafe fn start_waiting(
+    kind: Kind,
+    client: Result<&Arc<ClientHandle>>,
+    context: *const etcd_context,
+    body: Body<'_>,
+) -> *mut etcd_future {
+    let unlimited = context.is_null().then(|| handle::Object::borrowed::<etcd_context>(Context::new(None)));
+    start_on(kind, client, unlimited.as_ref().map_or(context, handle::inside), body)
 }
 
 /// A panic may have happened after the call had started.

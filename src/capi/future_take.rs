@@ -87,6 +87,7 @@ pub unsafe extern "C" fn etcd_future_take(future: *mut etcd_future, error: *mut 
     let body = |value, is_write| match value {
         // A malformed response is an error even if the caller discards it.
         Value::Unparsed(parse) => client::mark_write_after_panic(|| is_write, panics::catch(|| parse().map(drop))),
+        Value::Events(claim) => claim.take(&mut |_| Ok(())),
         Value::Page(claim) => claim.take(&|_| Ok(())),
         _ => Ok(()),
     };

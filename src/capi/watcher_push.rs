@@ -97,6 +97,6 @@ fn call(
     kept
 }
 
-fn borrowed(error: Error) -> Object<ErrorText> {
+pub(super) fn borrowed(error: Error) -> Object<ErrorText> {
     Object::borrowed::<etcd_error>(ErrorText::new(error))
 }

@@ -70,14 +70,25 @@ impl Client {
             let call = make_call(dispatcher);
             Box::pin(async move { call.await.map(Into::into) })
         });
-        self.spawn_boxed_call(queue, cancel, outcome_if_lost, pending, make_call).map(|()| outcome_if_lost)
+        self.spawn_boxed_call(Some(queue), cancel, outcome_if_lost, pending, make_call).map(|()| outcome_if_lost)
+    }
+
+    /// Starts a call that may wait for any length of time. It needs no admission, so that it delays no other call.
+    pub(super) fn start_waiting(
+        self: &Arc<Client>,
+        cancel: &Context,
+        outcome_if_lost: Outcome,
+        pending: &Arc<PendingResult>,
+        make_call: MakeCall,
+    ) -> Result<Outcome> {
+        self.spawn_boxed_call(None, cancel, outcome_if_lost, pending, make_call).map(|()| outcome_if_lost)
     }
 
     /// Not generic, so that it is compiled only once.
     #[inline(never)]
     fn spawn_boxed_call(
         self: &Arc<Client>,
-        queue: Queue,
+        queue: Option<Queue>,
         cancel: &Context,
         outcome_if_lost: Outcome,
         pending: &Arc<PendingResult>,
@@ -89,11 +100,13 @@ impl Client {
         let guard = CompleteOnDrop { pending: pending.clone(), outcome_if_lost };
         self.spawn(|pool| {
             let call = async move {
-                let _admitted = match state.admission.try_admit(queue) {
-                    Some(admitted) => admitted,
-                    None => boxed_cold(|| wait_for_admission(&cluster, &state.admission, &context, queue)).await?,
+                let _admitted = match queue.map(|queue| state.admission.try_admit(queue).ok_or(queue)).transpose() {
+                    Ok(admitted) => admitted,
+                    Err(queue) => {
+                        Some(boxed_cold(|| wait_for_admission(&cluster, &state.admission, &context, queue)).await?)
+                    }
                 };
-                let pool = if matches!(queue, Queue::Native(_)) { pool.unbounded() } else { pool };
+                let pool = if matches!(queue, None | Some(Queue::Native(_))) { pool.unbounded() } else { pool };
                 make_call(Dispatcher { caller: Caller { cluster, pool, context: Some(context) }, state: state.clone() })
                     .await
             };

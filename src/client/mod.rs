@@ -18,6 +18,7 @@ pub mod dispatcher;
 pub mod futures;
 mod keys;
 mod kv;
+pub mod kv_watcher;
 mod lease;
 mod maintenance;
 mod member_list;

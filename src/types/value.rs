@@ -4,6 +4,7 @@ use std::any::Any;
 
 use bytes::Bytes;
 
+use super::kv::events::EventsClaim;
 use super::kv::pages::PageClaim;
 use super::kv::response::KvResponse;
 use super::member::Member;
@@ -22,6 +23,7 @@ pub enum Value {
     /// A v3 response that is not decoded yet.
     Message(Bytes),
     Kv(Box<KvResponse>),
+    Events(Box<dyn EventsClaim>),
     /// A page of a scan, or its end.
     Page(PageClaim),
     Members(Vec<Member>),
@@ -58,6 +60,7 @@ impl Value {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
     Response,
+    KvEvents,
     KvResponse,
     Members,
     Strings,
@@ -102,6 +105,7 @@ macro_rules! outputs {
 }
 
 outputs! {
+    Box<dyn EventsClaim> => Value::Events, Kind::KvEvents;
     Box<KvResponse> => Value::Kv, Kind::KvResponse;
     PageClaim => Value::Page, Kind::KvResponse;
     bool => Value::Flag, Kind::Bool;

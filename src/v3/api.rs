@@ -6,6 +6,7 @@ use std::sync::atomic::AtomicBool;
 use super::lease::Leases;
 use super::login::Logins;
 use super::procedure::{GrpcAttempt, Procedure};
+use super::watch::history::ReadPermits;
 use super::watch::slots::WatchSlots;
 use crate::cluster::call::{Answered, CallInfo};
 use crate::cluster::caller::{Caller, Destination};
@@ -23,6 +24,7 @@ pub struct State {
     pub leases: Leases,
     /// The watchers that share the client's watch stream.
     pub watches: WatchSlots,
+    pub watch_reads: ReadPermits,
     /// Whether the application has made a call that speaks v3 whatever the protocol of the client.
     pub has_native_calls: AtomicBool,
 }

@@ -124,13 +124,19 @@ pub fn refused(refusal: Refusal, endpoint: &Endpoint, status: Status) -> Error {
 
 /// The error for a refusal, with its `RefusalCode` and advice.
 pub fn numbered(refusal: Refusal, endpoint: &Endpoint, status: Status) -> Error {
-    let refusal_code = RefusalCode::of(&refusal);
-    let code = refusal_code.map_or(0, RefusalCode::number);
     // Programs recognise this failure of the members and auth APIs by v2's text and HTTP status.
     if status != Status::Api && is_auth_failure(&refusal) {
+        let code = RefusalCode::of(&refusal).map_or(0, RefusalCode::number);
         return unauthorized(refusal, endpoint, status).with_api_code(code);
     }
-    let (url, what) = (endpoint.url(), refusal.explanation.as_ref().unwrap_or(&refusal.message));
+    numbered_at(refusal, endpoint.url(), status)
+}
+
+/// Like `numbered`, outside the members and auth APIs.
+pub fn numbered_at(refusal: Refusal, url: &str, status: Status) -> Error {
+    let refusal_code = RefusalCode::of(&refusal);
+    let code = refusal_code.map_or(0, RefusalCode::number);
+    let what = refusal.explanation.as_ref().unwrap_or(&refusal.message);
     let text = match (max_request_bytes(&refusal), refusal_code) {
         _ if is_other_message_too_large(&refusal) => {
             format!("{what} at {url} ({}); ask for less at once, or raise that limit", refusal.message)

@@ -4,72 +4,68 @@
 use std::future::poll_fn;
 use std::pin::pin;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use std::task::Poll;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use tokio::sync::oneshot;
 
-use super::{ReadGuard, Watcher};
-use crate::common::error::{Error, Result};
-use crate::common::status::Status;
+use super::lifecycle::Lifecycle;
+use crate::common::error::Result;
 use crate::rt::callback::target::CallbackTarget;
 use crate::rt::callback::task::{CallbackTask, next_step};
 use crate::rt::callback::thread::Reservation;
 use crate::rt::clock;
-use crate::types::response::Response;
 
 /// Returns the event if there was no memory for it. The event is then delivered again.
-pub trait Callback: FnMut(Result<Response>) -> Option<Response> + Send {}
+pub trait Callback<E>: FnMut(Result<E>) -> Option<E> + Send {}
 
-impl<F: FnMut(Result<Response>) -> Option<Response> + Send> Callback for F {}
+impl<E, F: FnMut(Result<E>) -> Option<E> + Send> Callback<E> for F {}
 
-impl Watcher {
-    /// Starts delivering events to `callback`. `next` can no longer be used afterwards.
-    pub fn start(self: &Arc<Watcher>, target: CallbackTarget, callback: impl Callback + 'static) -> Result<()> {
-        // Either `close` waits for this call, or the call sees the close.
-        let _running = self.client.enter()?;
-        self.ensure_active(None, Instant::now())?;
-        let reader = ReadGuard::enter(&self.is_being_read)?;
-        let reserved = target.reserve()?;
-        self.start_task()?;
-        reader.hold_forever();
-        let delivery = deliver(self.clone(), target.clone(), reserved, callback);
-        // Not wrapped in an async block, which would store the future twice.
-        CallbackTask::begin(target, self.client.shared_poison().guard(delivery));
-        Ok(())
-    }
+/// A watcher of either API.
+pub trait Source: Send + Sync + 'static {
+    type Event: Send;
 
-    /// The error that explains why the watch has ended. None if the application ended it.
-    fn final_error(&self) -> Option<Result<Response>> {
-        if self.is_ended.load(Ordering::Acquire) {
-            return None;
-        }
-        let unexpected_end = || Error::new(Status::Internal, format!("the watch of {} has ended by itself", self.key));
-        let reason = self.client.ensure_open().and_then(|()| self.client.poison().check());
-        Some(Err(reason.err().unwrap_or_else(unexpected_end)))
-    }
+    fn lifecycle(&self) -> &Lifecycle;
 
-    fn run_callback(&self, event: Option<Result<Response>>, callback: &mut impl Callback) -> AfterCallback {
-        // Entered before the check, so that `stop` either waits for this callback or prevents it.
-        let _reading = self.reading.enter();
-        let is_last = event.is_none() || self.stopped.is_cancelled();
-        let event = if is_last { self.final_error() } else { event };
-        let mut returned = None;
-        if let Some(event) = event {
-            let _calling = self.enter_callback();
-            returned = callback(event);
-        }
-        match returned {
-            _ if is_last => AfterCallback::Stop,
-            None => AfterCallback::Next,
-            Some(event) => {
-                self.put_back(event);
-                AfterCallback::Retry
-            }
-        }
-    }
+    /// Returns None if the watcher's task has ended.
+    fn next_event(&self) -> impl Future<Output = Option<Result<Self::Event>>> + Send;
 
+    /// Keeps an event that the callback has returned. Returns whether more events may follow.
+    fn after_callback(&self, returned: Option<Self::Event>) -> bool;
+}
+
+/// Starts delivering the watcher's events to `callback`.
+pub fn begin<S: Source>(
+    watcher: Arc<S>,
+    target: CallbackTarget,
+    reserved: Option<Reservation>,
+    callback: impl Callback<S::Event> + 'static,
+) {
+    let poison = watcher.lifecycle().client.shared_poison();
+    let delivery = deliver(StopOnDrop(watcher), target.clone(), reserved, callback);
+    // Not wrapped in an async block, which would store the future twice.
+    CallbackTask::begin(target, poison.guard(delivery));
+}
+
+fn run_callback<S: Source>(
+    watcher: &S,
+    event: Option<Result<S::Event>>,
+    callback: &mut impl Callback<S::Event>,
+) -> AfterCallback {
+    let lifecycle = watcher.lifecycle();
+    // Entered before the check, so that `stop` either waits for this callback or prevents it.
+    let _reading = lifecycle.reading.enter();
+    let is_last = event.is_none() || lifecycle.is_stopped();
+    let event = if is_last { lifecycle.final_error().map(Err) } else { event };
+    let returned = event.and_then(|event| {
+        let _calling = lifecycle.enter_callback();
+        callback(event)
+    });
+    let next = if returned.is_some() { AfterCallback::Retry } else { AfterCallback::Next };
+    if watcher.after_callback(returned) && !is_last { next } else { AfterCallback::Stop }
+}
+
+impl Lifecycle {
     /// Waits before a retry. The timer runs on the background thread, because the application's thread must not block.
     async fn pause(&self) {
         let (sender, receiver) = oneshot::channel::<()>();
@@ -94,18 +90,20 @@ enum AfterCallback {
 /// The delay after an allocation failure. An immediate retry would fail too.
 const NO_MEMORY_DELAY: Duration = Duration::from_secs(1);
 
-async fn deliver(
-    watcher: Arc<Watcher>,
+async fn deliver<S: Source>(
+    stop_on_drop: StopOnDrop<S>,
     target: CallbackTarget,
     _reserved: Option<Reservation>,
-    mut callback: impl Callback,
+    mut callback: impl Callback<S::Event>,
 ) {
-    let _guard = StopOnDrop(watcher.clone());
+    // A local is dropped before the callback, so the watch has ended when the application hears of that.
+    let guard = stop_on_drop;
+    let watcher = &*guard.0;
     loop {
         let event = {
             // Polled side by side, because nested futures are larger and thousands of idle watches wait here.
-            let mut event = pin!(watcher.events.take());
-            let (mut stopped, mut gone) = (pin!(watcher.stopped.cancelled()), pin!(target.queue_freed()));
+            let mut event = pin!(watcher.next_event());
+            let (mut stopped, mut gone) = (pin!(watcher.lifecycle().stopped.cancelled()), pin!(target.queue_freed()));
             poll_fn(|waker| match event.as_mut().poll(waker) {
                 Poll::Ready(event) => Poll::Ready(event),
                 Poll::Pending if stopped.as_mut().poll(waker).is_ready() => Poll::Ready(None),
@@ -114,21 +112,21 @@ async fn deliver(
             })
             .await
         };
-        match watcher.run_callback(event, &mut callback) {
+        match run_callback(watcher, event, &mut callback) {
             AfterCallback::Next => next_step().await,
             // Boxed, so that this rare path does not enlarge the task.
-            AfterCallback::Retry => Box::pin(watcher.pause()).await,
+            AfterCallback::Retry => Box::pin(watcher.lifecycle().pause()).await,
             AfterCallback::Stop => return,
         }
     }
 }
 
 /// Stops the watch when delivery ends, even if the task is dropped early.
-struct StopOnDrop(Arc<Watcher>);
+struct StopOnDrop<S: Source>(Arc<S>);
 
-impl Drop for StopOnDrop {
+impl<S: Source> Drop for StopOnDrop<S> {
     fn drop(&mut self) {
-        self.0.stopped.cancel();
+        self.0.lifecycle().stopped.cancel();
     }
 }
 

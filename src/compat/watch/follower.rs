@@ -124,7 +124,9 @@ impl V3Follower {
                     Box::pin(self.on_created(&header, &endpoint)).await?;
                     guard.created = Some((endpoint, index(header.revision)));
                 }
-                SlotUpdate::Events(response) => self.on_events(response, &mut guard).await?,
+                SlotUpdate::Events(response) => self.on_events(*response, &mut guard).await?,
+                SlotUpdate::Progress(revision) => self.position.skip_to(index(revision).saturating_add(1)),
+                SlotUpdate::Batch(_) | SlotUpdate::Committed(..) => {}
                 SlotUpdate::Ended(ending) => return Box::pin(self.on_end(ending, &guard)).await,
             }
         }
@@ -223,10 +225,6 @@ impl V3Follower {
     }
 
     async fn on_end(&mut self, ending: SlotEnd, guard: &SlotGuard) -> std::result::Result<(), Stopped> {
-        let complete_until = guard.slot.complete_until();
-        if complete_until > 0 {
-            self.position.skip_to(complete_until.saturating_add(1));
-        }
         match ending {
             SlotEnd::Interrupted => Ok(()),
             SlotEnd::TooSlow => {

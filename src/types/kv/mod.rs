@@ -6,6 +6,7 @@
 //! etcd's ranges and defines the namespace. `txn.rs` has the limits of a transaction, and `response.rs` the memory
 //! layout of a result.
 
+pub mod events;
 pub mod operation;
 pub mod options;
 pub mod packed;
@@ -13,6 +14,7 @@ pub mod pages;
 pub mod range;
 pub mod response;
 pub mod txn;
+pub mod watch;
 
 use self::operation::Operation;
 use self::txn::Txn;

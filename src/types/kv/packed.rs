@@ -14,15 +14,26 @@ pub struct Packed {
 
 impl Packed {
     pub fn new<'a>(buffer: &[u8], entries: impl Iterator<Item = &'a Entry> + Clone) -> Result<Packed> {
+        Packed::with_types(entries.map(|entry| (None, buffer, entry)))
+    }
+
+    /// Each entry has its own buffer. The type of an event comes before the six numbers.
+    pub fn with_types<'a, 'b>(
+        rows: impl Iterator<Item = (Option<i32>, &'a [u8], &'b Entry)> + Clone,
+    ) -> Result<Packed> {
         let size = |entry: &Entry| size_of_val(&numbers(entry)) + entry.key.len as usize + entry.value.len as usize;
-        let capacity = entries.clone().map(size).sum::<usize>() + NUMBER_LEN;
+        let sizes = rows.clone().map(|(kind, _, entry)| kind.map_or(0, |_| NUMBER_LEN) + size(entry));
+        let capacity = sizes.sum::<usize>() + NUMBER_LEN;
         let mut bytes = memory::vec_with_capacity::<u8>(capacity, "packed key-values")?;
         let padding = bytes.as_ptr().addr().wrapping_neg() % NUMBER_LEN;
         bytes.resize(padding, 0);
-        for entry in entries.clone() {
+        for (kind, _, entry) in rows.clone() {
+            if let Some(kind) = kind {
+                bytes.extend_from_slice(&i64::from(kind).to_ne_bytes());
+            }
             bytes.extend_from_slice(numbers(entry).map(i64::to_ne_bytes).as_flattened());
         }
-        for entry in entries {
+        for (_, buffer, entry) in rows {
             bytes.extend_from_slice(entry.key.of(buffer));
             bytes.extend_from_slice(entry.value.of(buffer));
         }

@@ -45,6 +45,11 @@ impl<'a> KeyRange<'a> {
         Ok(KeyRange { key: if key.is_empty() { UNBOUNDED } else { key }.into(), end })
     }
 
+    pub fn try_to_owned(&self) -> Result<KeyRange<'static>> {
+        let copy = |key| memory::copy_bytes(key, "a key").map(Cow::Owned);
+        Ok(KeyRange { key: copy(&self.key)?, end: copy(&self.end)? })
+    }
+
     pub fn is_single(&self) -> bool {
         self.end.is_empty()
     }
@@ -98,6 +103,12 @@ impl Namespace {
 
     pub fn prefix(&self) -> &[u8] {
         &self.prefix
+    }
+
+    /// The start and the end of a range in the store.
+    pub fn in_store(&self, range: &KeyRange<'_>) -> Result<(Vec<u8>, Vec<u8>)> {
+        let join = |[first, second]: [&[u8]; 2]| memory::collect(first.iter().chain(second).copied(), "a key");
+        Ok((join([&self.prefix, &range.key])?, join(self.range_end(&range.end))?))
     }
 
     /// The end of a range in the store, as two pieces to concatenate. An unbounded range ends with the namespace.

@@ -80,25 +80,8 @@ impl<'a> Decoder<'a> {
         Ok(None)
     }
 
-    fn add_entry(&mut self, mut reader: Reader<'_>, part: &mut Part) -> Result<()> {
-        let mut entry = Entry::default();
-        while !reader.is_empty() {
-            match reader.field().ok_or_else(invalid_field)? {
-                (1, Delimited(key)) => {
-                    entry.key = key.strip_prefix(self.namespace).map_or(Span::default(), |key| key.span())
-                }
-                (2, Number(revision)) => entry.create_revision = revision,
-                (3, Number(revision)) => entry.mod_revision = revision,
-                (4, Number(version)) => entry.version = version,
-                (5, Delimited(value)) => entry.value = value.span(),
-                (6, Number(lease)) => entry.lease = lease,
-                (1..=6, _) => return Err(invalid_field()),
-                _ => {}
-            }
-        }
-        if entry.key.len == 0 {
-            return Err(malformed("a key is empty or outside the namespace"));
-        }
+    fn add_entry(&mut self, reader: Reader<'_>, part: &mut Part) -> Result<()> {
+        let entry = read_entry(reader, self.namespace)?;
         if part.kind == Put && !part.entries.is_empty() {
             return Err(malformed("a put has two previous values"));
         }
@@ -114,6 +97,28 @@ impl<'a> Decoder<'a> {
         table.push(row);
         Ok(())
     }
+}
+
+/// Reads a `KeyValue`, whose key must begin with `namespace`.
+#[inline(always)]
+pub fn read_entry(mut reader: Reader<'_>, namespace: &[u8]) -> Result<Entry> {
+    let mut entry = Entry::default();
+    while !reader.is_empty() {
+        match reader.field().ok_or_else(invalid_field)? {
+            (1, Delimited(key)) => entry.key = key.strip_prefix(namespace).map_or(Span::default(), |key| key.span()),
+            (2, Number(revision)) => entry.create_revision = revision,
+            (3, Number(revision)) => entry.mod_revision = revision,
+            (4, Number(version)) => entry.version = version,
+            (5, Delimited(value)) => entry.value = value.span(),
+            (6, Number(lease)) => entry.lease = lease,
+            (1..=6, _) => return Err(invalid_field()),
+            _ => {}
+        }
+    }
+    if entry.key.len == 0 {
+        return Err(malformed("a key is empty or outside the namespace"));
+    }
+    Ok(entry)
 }
 
 /// Returns the one response that a `ResponseOp` holds.
@@ -134,7 +139,7 @@ fn read_operation(mut reader: Reader<'_>) -> Result<(PartKind, Reader<'_>)> {
     found.ok_or_else(|| malformed("an operation has no response"))
 }
 
-fn read_revision(mut header: Reader<'_>, revision: &mut i64) -> Option<()> {
+pub fn read_revision(mut header: Reader<'_>, revision: &mut i64) -> Option<()> {
     while !header.is_empty() {
         if let (3, Number(number)) = header.field()? {
             *revision = number;
@@ -144,7 +149,7 @@ fn read_revision(mut header: Reader<'_>, revision: &mut i64) -> Option<()> {
 }
 
 /// Copies the message only if it shares its buffer.
-fn into_mutable(message: Bytes) -> Result<BytesMut> {
+pub fn into_mutable(message: Bytes) -> Result<BytesMut> {
     message.try_into_mut().or_else(|shared| {
         let copy = memory::copy_bytes(&shared, WHAT).map_err(DecodeError::Failed)?;
         Ok(Bytes::from(copy).into())
@@ -154,18 +159,23 @@ fn into_mutable(message: Bytes) -> Result<BytesMut> {
 /// Terminates all keys and values, and gives nested transactions the revision that etcd omits there.
 fn finish(part: &mut Part, buffer: &mut [u8]) {
     for entry in &mut part.entries {
-        terminate(&mut entry.key, buffer);
-        match entry.value.len {
-            // An empty value is not in the message, so it shares the NUL of its key.
-            0 => entry.value.start = entry.key.start + entry.key.len,
-            _ => terminate(&mut entry.value, buffer),
-        }
+        terminate_entry(entry, buffer);
     }
     for nested in &mut part.parts {
         if nested.revision == 0 {
             nested.revision = part.revision;
         }
         finish(nested, buffer);
+    }
+}
+
+#[inline(always)]
+pub fn terminate_entry(entry: &mut Entry, buffer: &mut [u8]) {
+    terminate(&mut entry.key, buffer);
+    match entry.value.len {
+        // An empty value is not in the message, so it shares the NUL of its key.
+        0 => entry.value.start = entry.key.start + entry.key.len,
+        _ => terminate(&mut entry.value, buffer),
     }
 }
 
@@ -181,7 +191,7 @@ fn terminate(span: &mut Span, buffer: &mut [u8]) {
     }
 }
 
-fn invalid_field() -> DecodeError {
+pub fn invalid_field() -> DecodeError {
     malformed("a field is truncated or has the wrong type")
 }
 

@@ -6,7 +6,6 @@ use super::page_size::PageSize;
 use super::window::Window;
 use crate::common::error::{Error, Result};
 use crate::common::key_value::Entry;
-use crate::common::memory;
 use crate::types::kv::operation::{Action, Operation};
 use crate::types::kv::options::{Query, Revisions, non_negative};
 use crate::types::kv::range::{KeyRange, UNBOUNDED};
@@ -42,9 +41,8 @@ impl Cursor {
             Action::Get(query) if !query.count_only => query,
             _ => return refuse("a scan refuses _set_count_only; use etcd_kv_get"),
         };
-        let copy = |key| memory::copy_bytes(key, "a key").map(Cow::Owned);
         Ok(Cursor {
-            remainder: KeyRange { key: copy(&get.range.key)?, end: copy(&get.range.end)? },
+            remainder: get.range.try_to_owned()?,
             query,
             count: None,
             read: 0,
@@ -53,6 +51,11 @@ impl Cursor {
             size: PageSize::new(non_negative("page_len", page_len)?.unsigned_abs(), max_response_bytes),
             window: Window::default(),
         })
+    }
+
+    /// The revision that the scan shows. It may be 0 before the first response.
+    pub fn revision(&self) -> i64 {
+        self.query.revision
     }
 
     /// Whether a member has answered at the scan's revision, which therefore exists.

@@ -55,6 +55,12 @@ impl OpenStream {
         self.call.send_message(encode(request)?);
         Ok(())
     }
+
+    /// Queues a quorum read on the stream's own connection, so that the result applies to it and its server.
+    pub fn start_quorum_read(&self) -> Result<Call, Error> {
+        let request = one_member::probe_request(false, self.login.as_deref())?;
+        Ok(Call::start(self.call.channel().clone(), request, MIN_RESPONSE_LIMIT))
+    }
 }
 
 pub struct StreamAttempt<'a> {

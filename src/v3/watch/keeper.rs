@@ -2,7 +2,7 @@
 //! another endpoint if necessary.
 //!
 //! The keeper does not restore the watches. Each watcher registers again from its own position, in
-//! `compat/watch/follower.rs`.
+//! `follower.rs` or `compat/watch/follower.rs`.
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -42,6 +42,8 @@ pub struct Keeper {
     /// The login that a member rejected. `renewals` counts such rejections in a row.
     outdated: Option<Arc<Login>>,
     renewals: u32,
+    /// See `StreamLoop`.
+    silent_streams: u32,
     /// Set if the last stream could not be opened because etcd refused the login.
     login_refusal: OnceLock<Refusal>,
     /// Set on a normal exit, after which another keeper may be running.
@@ -74,6 +76,7 @@ impl Keeper {
             pauses: PAUSES,
             outdated: None,
             renewals: 0,
+            silent_streams: 0,
             login_refusal: OnceLock::new(),
             has_ended: false,
         }
@@ -114,7 +117,7 @@ impl Keeper {
         self.waiting.extend(self.api.state.watches.take().added);
         let mut stream = Stream::new(open, endpoint, self.renewals < MAX_RENEWALS);
         let (ended, progressed, was_trusted) = {
-            let mut stream_loop = StreamLoop::new(&self.api, &mut stream);
+            let mut stream_loop = StreamLoop::new(&self.api, &mut stream, &mut self.silent_streams);
             let ended = stream_loop.serve(std::mem::take(&mut self.waiting)).await;
             (ended, stream_loop.has_progressed(), stream_loop.was_trusted())
         };

@@ -7,10 +7,20 @@
 //! checks a silent member, and `slot.rs` limits the queue of a slow watcher.
 //!
 //! The keeper does not restore watches after a reconnect. When a stream ends, so do all its slots, and each watcher
-//! registers a new slot from its own position: see `compat/watch/follower.rs`.
+//! registers a new slot from its own position: see `follower.rs`, and `compat/watch/follower.rs` for the keys API.
+//!
+//! For native watches, `events.rs` decodes a message, `assembler.rs` joins fragments, and `history.rs` reads the state.
+//! `reporting.rs` and `progress.rs` advance the watches whose keys do not change.
 
+mod assembler;
 pub mod connect;
+mod events;
+pub mod follower;
+pub mod history;
 pub mod keeper;
+mod lost;
+mod progress;
+mod reporting;
 pub mod requests;
 pub mod serving;
 pub mod slot;

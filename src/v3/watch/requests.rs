@@ -1,24 +1,24 @@
 //! The requests that a client sends on a watch stream.
 
-use std::ops::Range;
-
 use bytes::Bytes;
 
+use super::slot::WatchSlot;
 use crate::v3::messages::watch_create_request::FilterType;
 use crate::v3::messages::watch_request::RequestUnion;
 use crate::v3::messages::{WatchCancelRequest, WatchCreateRequest, WatchProgressRequest, WatchRequest};
 
-/// Creates a watch of `keys` with the given id.
-pub fn create(watch_id: i64, keys: Range<Bytes>, start_revision: u64) -> WatchRequest {
+/// Creates the watch of a slot with the given id.
+pub fn create(watch_id: i64, slot: &WatchSlot) -> WatchRequest {
+    let filters = [slot.skip_puts.then_some(FilterType::Noput), slot.skip_deletes.then_some(FilterType::Nodelete)];
     request(RequestUnion::CreateRequest(WatchCreateRequest {
-        key: keys.start,
-        range_end: keys.end,
-        start_revision: i64::try_from(start_revision).unwrap_or(i64::MAX),
+        key: slot.keys.start.clone(),
+        range_end: slot.keys.end.clone(),
+        start_revision: i64::try_from(slot.start_revision).unwrap_or(i64::MAX),
         progress_notify: true,
-        prev_kv: true,
+        filters: filters.into_iter().flatten().map(Into::into).collect(),
+        prev_kv: slot.prev_kv,
         watch_id,
-        fragment: true,
-        ..Default::default()
+        fragment: slot.wants_fragments,
     }))
 }
 

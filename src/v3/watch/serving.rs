@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 
 use super::connect::{accepts_login, explain};
+use super::reporting::Reporting;
 use super::requests::MIN_RESPONSE_LIMIT;
 use super::slot::{WatchSlot, shortest_idle_timeout};
 use super::slots::Changes;
@@ -22,9 +23,10 @@ use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::status::Refusal;
 use crate::net::grpc::streaming::Next;
 use crate::rt::clock;
+use crate::types::kv::watch::Reports;
 use crate::types::watch::DEFAULT_IDLE_TIMEOUT;
 use crate::v3::refusal::RefusalKind;
-use crate::v3::{Api, one_member, refusal};
+use crate::v3::{Api, refusal};
 
 /// The fraction of the idle timeout for which a member may be silent. The remainder is for checking it.
 const SILENCE_FRACTION: f64 = 0.7;
@@ -63,10 +65,9 @@ pub struct StreamLoop<'a> {
     proved_at: Instant,
     /// The silence allowed before a check. It is short after an event and doubles with each check that passes.
     trusted_for: Duration,
-    /// When the last progress request was sent.
-    progress_requested_at: Instant,
-    /// When the last probe was sent on the stream.
-    probed_at: Instant,
+    reporting: Reporting,
+    /// The number of streams in a row that went silent at a member that passed its checks.
+    silent_streams: &'a mut u32,
     /// The shortest idle timeout of all watchers. None disables the checks.
     idle_timeout: Option<Duration>,
     /// When the last watcher left.
@@ -88,15 +89,15 @@ struct QuorumCheck {
 }
 
 enum Event {
-    Received(std::result::Result<Next, ConnectionError>),
-    /// Watchers were added or removed.
+    Received(Result<Next, ConnectionError>),
+    /// Watchers were added or removed, or a request was queued.
     Changed,
-    Checked(std::result::Result<std::result::Result<Bytes, Refusal>, ConnectionError>),
+    Checked(Result<Result<Bytes, Refusal>, ConnectionError>),
     Timer,
 }
 
 impl<'a> StreamLoop<'a> {
-    pub fn new(api: &'a Api, stream: &'a mut Stream) -> StreamLoop<'a> {
+    pub fn new(api: &'a Api, stream: &'a mut Stream, silent_streams: &'a mut u32) -> StreamLoop<'a> {
         let now = Instant::now();
         StreamLoop {
             api,
@@ -104,8 +105,8 @@ impl<'a> StreamLoop<'a> {
             opened_at: now,
             proved_at: now,
             trusted_for: STABLE_AFTER,
-            progress_requested_at: now,
-            probed_at: now,
+            reporting: Reporting::new(),
+            silent_streams,
             idle_timeout: None,
             unneeded_since: None,
             check: None,
@@ -150,13 +151,15 @@ impl<'a> StreamLoop<'a> {
         }
     }
 
-    fn apply_changes(&mut self, changes: Changes) -> std::result::Result<(), ConnectionError> {
+    fn apply_changes(&mut self, changes: Changes) -> Result<(), ConnectionError> {
         let idle_timeout = [self.idle_timeout, shortest_idle_timeout(changes.added.iter())].into_iter().flatten().min();
         if idle_timeout != self.idle_timeout && self.check.is_some() {
             // A new watcher has a shorter timeout than the running check allows for, so restart the check.
-            (self.check, self.probed_at) = (None, Instant::now());
+            self.check = None;
+            self.stream.probed_at = self.stream.probed_at.map(|_| Instant::now());
         }
         self.idle_timeout = idle_timeout;
+        self.reporting.reports = changes.added.iter().map(|slot| slot.reports).fold(self.reporting.reports, Ord::max);
         self.stream.apply_changes(changes)?;
         self.unneeded_since = match self.stream.has_watchers() {
             true => None,
@@ -175,13 +178,16 @@ impl<'a> StreamLoop<'a> {
         let limit = self.api.config().max_body.max(MIN_RESPONSE_LIMIT);
         let mut timer = pin!(clock::sleep_until(self.next_timer()));
         let mut changed = pin!(self.api.state.watches.changed());
-        let (stream, check) = (&mut *self.stream, &mut self.check);
+        let (stream, check, reporting) = (&mut *self.stream, &mut self.check, &mut self.reporting);
         std::future::poll_fn(|context| {
             if let Poll::Ready(received) = pin!(stream.next(limit)).poll(context) {
                 return Poll::Ready(Event::Received(received));
             }
             if let Some(Poll::Ready(result)) = check.as_mut().map(|check| check.request.poll_response(context)) {
                 return Poll::Ready(Event::Checked(result));
+            }
+            if let Poll::Ready(sent) = reporting.poll(context, stream) {
+                return Poll::Ready(sent.map_or_else(|error| Event::Received(Err(error)), |()| Event::Changed));
             }
             if changed.as_mut().poll(context).is_ready() {
                 return Poll::Ready(Event::Changed);
@@ -191,17 +197,18 @@ impl<'a> StreamLoop<'a> {
         .await
     }
 
-    fn handle(&mut self, event: Event) -> std::result::Result<(), StreamEnd> {
+    fn handle(&mut self, event: Event) -> Result<(), StreamEnd> {
         match event {
             Event::Received(Ok(Next::Message(message))) => {
                 self.bytes_since_yield = self.bytes_since_yield.saturating_add(message.len().max(MIN_RESPONSE_WEIGHT));
-                match self.stream.dispatch(message, self.api.config().max_body.max(MIN_RESPONSE_LIMIT)) {
+                match self.stream.dispatch(message, self.api.config()) {
                     Ok(Evidence::Alive) => Ok(()),
                     Ok(Evidence::OutdatedLogin) => Err(StreamEnd::OutdatedLogin),
                     Ok(Evidence::Events) => {
                         self.has_delivered = true;
                         self.trusted_for = STABLE_AFTER;
                         self.record_proof();
+                        self.stream.probed_at = self.stream.probed_at.map(|_| self.proved_at);
                         Ok(())
                     }
                     Err(error) => Err(self.on_error(error)),
@@ -216,10 +223,7 @@ impl<'a> StreamLoop<'a> {
         }
     }
 
-    fn on_check_response(
-        &mut self,
-        response: std::result::Result<Bytes, Refusal>,
-    ) -> std::result::Result<(), StreamEnd> {
+    fn on_check_response(&mut self, response: Result<Bytes, Refusal>) -> Result<(), StreamEnd> {
         let endpoint = &self.stream.endpoint;
         // etcd checks permissions after the read, so such a refusal also proves the quorum.
         let failure = response.err().filter(|refusal| refusal::classify(refusal) != RefusalKind::Refused);
@@ -249,49 +253,61 @@ impl<'a> StreamLoop<'a> {
     fn next_timer(&self) -> Instant {
         let next_check = match &self.check {
             Some(check) => Some(check.next),
-            None => self.idle_timeout.map(|limit| self.proved_at + self.silence(limit)),
+            None => self.idle_timeout.map(|limit| self.next_check(limit)),
         };
         let linger_end = self.unneeded_since.map(|since| since + LINGER);
-        let next_progress = self.progress_requested_at + self.progress_interval();
-        [next_check, linger_end].into_iter().flatten().fold(next_progress, Instant::min)
+        [next_check, linger_end].into_iter().flatten().fold(self.next_round(), Instant::min)
     }
 
-    fn silence(&self, limit: Duration) -> Duration {
-        silence(limit).min(self.trusted_for)
+    fn next_round(&self) -> Instant {
+        self.reporting.next_round(self.stream, self.progress_interval())
+    }
+
+    /// A probe without a response brings the check forward.
+    fn next_check(&self, idle_timeout: Duration) -> Instant {
+        let regular = self.proved_at + silence(idle_timeout).min(self.trusted_for);
+        self.stream.probed_at.map_or(regular, |at| regular.min(at.max(self.proved_at) + STABLE_AFTER))
     }
 
     fn progress_interval(&self) -> Duration {
         silence(self.idle_timeout.unwrap_or(DEFAULT_IDLE_TIMEOUT))
     }
 
-    fn on_timer(&mut self) -> std::result::Result<(), StreamEnd> {
+    fn on_timer(&mut self) -> Result<(), StreamEnd> {
         let now = Instant::now();
         if self.unneeded_since.is_some_and(|since| now >= since + LINGER) {
             return Err(StreamEnd::Unneeded);
         }
         self.idle_timeout = shortest_idle_timeout(self.stream.watchers());
-        let is_silent = self.idle_timeout.is_some_and(|limit| now >= self.proved_at + self.silence(limit));
+        self.reporting.reports = self.stream.watchers().map(|slot| slot.reports).fold(Reports::Changes, Ord::max);
+        let is_silent = self.idle_timeout.is_some_and(|limit| now >= self.next_check(limit));
         if self.check.as_ref().is_some_and(|check| now >= check.next) {
             self.resend_or_fail_check(now)
         } else if is_silent && self.check.is_none() {
             self.start_check()
-        } else if now >= self.progress_requested_at + self.progress_interval() {
-            self.progress_requested_at = now;
-            self.stream.request_progress().map_err(|error| self.on_error(error))
+        } else if now >= self.next_round() {
+            self.reporting.begin_round(self.stream).map_err(|error| self.on_error(error))
         } else {
             Ok(())
         }
     }
 
     /// Starts a quorum check, and probes the stream itself.
-    fn start_check(&mut self) -> std::result::Result<(), StreamEnd> {
+    fn start_check(&mut self) -> Result<(), StreamEnd> {
         let now = Instant::now();
-        if !self.stream.is_probe_pending() {
-            (self.progress_requested_at, self.probed_at) = (now, now);
-            self.stream.send_probe().map_err(|error| self.on_error(error))?;
-        } else if now >= clock::wait_start(self.probed_at) + self.progress_interval() {
+        // A member that prepares one huge response is silent too, and starts again on the next stream.
+        let patience = self.progress_interval().saturating_mul(1 << (*self.silent_streams).min(4));
+        if self.stream.probed_at.is_some_and(|at| now.duration_since(clock::wait_start(at)) >= patience) {
+            *self.silent_streams = self.silent_streams.saturating_add(1);
             let text = format!("{} answers, but no longer on its watch stream", self.stream.endpoint.url());
             return Err(StreamEnd::Distrusted(Error::new(Status::Timeout, text)));
+        }
+        if self.stream.probed_at.is_none() && self.opened_at.elapsed() > patience {
+            *self.silent_streams = 0;
+        }
+        self.stream.send_probe().map_err(|error| self.on_error(error))?;
+        if self.reporting.reports == Reports::Changes && self.stream.last_round_at().elapsed() >= STABLE_AFTER {
+            self.stream.request_progress().map_err(|error| self.on_error(error))?;
         }
         let (request, next) = (self.check_request()?, now + self.quorum_check_timeout().mul_f64(RESEND_FRACTION));
         self.check = Some(QuorumCheck { request, began_at: now, next });
@@ -303,14 +319,11 @@ impl<'a> StreamLoop<'a> {
         response_timeout(self.idle_timeout).mul_f64(0.8).max(MIN_CHECK_TIMEOUT)
     }
 
-    /// Queues a quorum read on the stream's own connection, so that the result applies to it and its server.
-    fn check_request(&self) -> std::result::Result<Call, StreamEnd> {
-        let open = &self.stream.open;
-        let request = one_member::probe_request(false, open.login.as_deref()).map_err(StreamEnd::Broken)?;
-        Ok(Call::start(open.call.channel().clone(), request, MIN_RESPONSE_LIMIT))
+    fn check_request(&self) -> Result<Call, StreamEnd> {
+        self.stream.open.start_quorum_read().map_err(StreamEnd::Broken)
     }
 
-    fn resend_or_fail_check(&mut self, now: Instant) -> std::result::Result<(), StreamEnd> {
+    fn resend_or_fail_check(&mut self, now: Instant) -> Result<(), StreamEnd> {
         let (request, timeout) = (self.check_request()?, self.quorum_check_timeout());
         if let Some(check) = &mut self.check {
             // A stall of this process does not count against the member.
@@ -338,7 +351,7 @@ impl<'a> StreamLoop<'a> {
     }
 
     /// A member ends the stream with a refusal when it loses its leader or shuts down.
-    fn on_end(&self, ended: std::result::Result<(), Refusal>) -> StreamEnd {
+    fn on_end(&self, ended: Result<(), Refusal>) -> StreamEnd {
         match ended {
             Ok(()) => self.on_error(std::io::Error::from(std::io::ErrorKind::UnexpectedEof).into()),
             Err(refused) => StreamEnd::Distrusted(refusal::failure(refused, &self.stream.endpoint)),

@@ -3,29 +3,31 @@
 use std::collections::VecDeque;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tokio::sync::Notify;
 
+use super::assembler::Assembler;
+use super::events::Envelope;
+use super::progress::Backlog;
+use crate::cluster::config::Config;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::Error;
 use crate::common::memory;
 use crate::net::grpc::status::Refusal;
+use crate::types::kv::events::Events;
+use crate::types::kv::watch::{Reports, WatchSettings};
+use crate::v3::decode::{DecodeError, index};
 use crate::v3::messages::{ResponseHeader, WatchResponse};
 
 /// The limits of a slot's queue. A watcher that exceeds them loses its slot, so that it does not delay the others. They
 /// are generous because etcd then has to resend what was dropped. An empty queue accepts a response of any size.
 const MAX_UPDATES: usize = 1024;
 const MAX_WEIGHT: usize = 16 << 20;
+const MAX_NATIVE_WEIGHT: usize = 8 << 20;
 
 const MAX_MERGED_EVENTS: usize = 64;
-
-/// etcd sends a watch at most this many revisions of history at once, so a smaller batch is the last.
-const HISTORY_BATCH: usize = 1000;
-
-/// A member reads this many revisions of history in less than the interval between two progress requests.
-const SHORT_HISTORY: u64 = 100_000;
 
 /// A slot lasts until the stream ends or drops the watch. The watcher then registers a new one from its position.
 pub struct WatchSlot {
@@ -35,6 +37,13 @@ pub struct WatchSlot {
     pub start_revision: u64,
     /// The time within which a stopped member must be noticed. None disables the checks.
     pub idle_timeout: Option<Duration>,
+    pub prev_kv: bool,
+    pub skip_puts: bool,
+    pub skip_deletes: bool,
+    pub wants_fragments: bool,
+    pub reports: Reports,
+    /// Whether changes are queued as `SlotUpdate::Batch`. The keys API gets `SlotUpdate::Events`.
+    pub is_native: bool,
     state: Mutex<SlotState>,
     notify: Notify,
 }
@@ -45,14 +54,10 @@ struct SlotState {
     weight: usize,
     /// The watch id on the stream.
     id: Option<i64>,
-    /// The store's revision at the last progress request.
-    store_revision: u64,
-    /// All events up to this revision have arrived.
+    /// The highest revision of `SlotUpdate::Progress`.
     complete: u64,
-    /// Whether the member had no more history to send at its last response. Until then the watch's position is unknown.
-    has_caught_up: bool,
-    /// The number of events so far in a fragmented response.
-    fragment_events: usize,
+    backlog: Backlog,
+    assembler: Assembler,
     /// Set once the watcher has given the slot up.
     is_released: bool,
 }
@@ -61,7 +66,12 @@ struct SlotState {
 pub enum SlotUpdate {
     /// A member has created the watch. Events after the header's revision will follow.
     Created(ResponseHeader, Arc<Endpoint>),
-    Events(WatchResponse),
+    Events(Box<WatchResponse>),
+    Batch(Events),
+    /// All events up to this revision have arrived.
+    Progress(i64),
+    /// The cluster had committed nothing after this revision at this time.
+    Committed(i64, Instant),
     /// The last update of the slot.
     Ended(SlotEnd),
 }
@@ -87,9 +97,28 @@ pub enum SlotEnd {
 pub struct TooSlow;
 
 impl WatchSlot {
+    /// A slot for the keys API.
     pub fn new(keys: Range<Bytes>, start_revision: u64, idle_timeout: Option<Duration>) -> WatchSlot {
-        let (state, notify) = (Mutex::default(), Notify::new());
-        WatchSlot { keys, start_revision, idle_timeout, state, notify }
+        let settings = WatchSettings { prev_kv: true, idle_timeout, ..WatchSettings::default() };
+        WatchSlot { start_revision, is_native: false, ..WatchSlot::native(keys, &settings, true) }
+    }
+
+    pub fn native(keys: Range<Bytes>, settings: &WatchSettings, wants_fragments: bool) -> WatchSlot {
+        let WatchSettings { after_revision, prev_kv, skip_puts, skip_deletes, idle_timeout, reports, .. } = *settings;
+        let start_revision = if after_revision == 0 { 0 } else { index(after_revision) + 1 };
+        WatchSlot {
+            keys,
+            start_revision,
+            idle_timeout,
+            prev_kv,
+            skip_puts,
+            skip_deletes,
+            wants_fragments,
+            reports,
+            is_native: true,
+            state: Mutex::default(),
+            notify: Notify::new(),
+        }
     }
 
     /// Waits for the next update. Only the watcher calls this.
@@ -122,68 +151,103 @@ impl WatchSlot {
         Some(update)
     }
 
-    /// Records that the member has created the watch with this id.
-    pub fn on_created(&self, id: i64, header: ResponseHeader, endpoint: &Arc<Endpoint>) {
+    /// Records that the member has created the watch with this id, on a stream of this many watches.
+    pub fn on_created(&self, id: i64, header: ResponseHeader, endpoint: &Arc<Endpoint>, watches: usize) {
+        let now = index(header.revision);
+        let after = self.start_revision.checked_sub(1).unwrap_or(now);
         let mut state = self.state();
         state.id = Some(id);
-        let now = u64::try_from(header.revision).unwrap_or(0);
-        state.has_caught_up = self.start_revision == 0 || now.saturating_sub(self.start_revision) < SHORT_HISTORY;
-        drop(state);
-        self.push(SlotUpdate::Created(header, endpoint.clone()));
+        state.backlog = Backlog::new(now.saturating_sub(after), self.skip_puts || self.skip_deletes, watches);
+        state.assembler = Assembler::after(after.cast_signed());
+        self.push(state, SlotUpdate::Created(header, endpoint.clone()));
     }
 
-    /// Queues events. If the queue is full, ends the slot with `SlotEnd::TooSlow` instead.
+    /// Queues events for the keys API. If the queue is full, ends the slot with `SlotEnd::TooSlow` instead.
     pub fn push_events(&self, response: WatchResponse) -> Result<(), TooSlow> {
-        let (count, is_unfinished) = (response.events.len(), response.fragment);
-        let update = SlotUpdate::Events(response);
+        let WatchResponse { watch_id, fragment: is_fragment, .. } = response;
+        let (revision, event_count) = (response.header.unwrap_or_default().revision, response.events.len());
+        let last = response.events.last().and_then(|event| event.kv.as_ref()).map_or(0, |kv| kv.mod_revision);
         let mut state = self.state();
-        let count = state.fragment_events.saturating_add(count);
-        state.fragment_events = if is_unfinished { count } else { 0 };
-        state.has_caught_up = !is_unfinished && count < HISTORY_BATCH;
-        let has_room = state.has_room_for(update.weight());
-        drop(state);
-        if has_room {
-            self.push(update);
+        state.backlog.on_events(&Envelope { watch_id, revision, is_fragment, event_count }, last);
+        self.push_if_room(state, SlotUpdate::Events(Box::new(response)))
+    }
+
+    /// Like `push_events`, for the message of a native watch.
+    pub fn push_message(
+        &self,
+        message: Bytes,
+        envelope: &Envelope,
+        config: &Config,
+    ) -> Result<Result<(), TooSlow>, DecodeError> {
+        let mut state = self.state();
+        let batch = state.assembler.add(message, envelope, self.prev_kv, config)?;
+        state.backlog.on_events(envelope, batch.as_ref().map_or(0, |batch| batch.revision));
+        Ok(batch.map_or(Ok(()), |batch| self.push_if_room(state, SlotUpdate::Batch(batch))))
+    }
+
+    fn push_if_room(&self, mut state: MutexGuard<'_, SlotState>, update: SlotUpdate) -> Result<(), TooSlow> {
+        let weight = state.weight.saturating_add(update.weight());
+        let fits = match self.is_native {
+            true => weight <= MAX_NATIVE_WEIGHT,
+            false => weight <= MAX_WEIGHT && state.queue.len() < MAX_UPDATES,
+        };
+        let is_first = state.weight == 0 && (self.is_native || state.queue.len() < MAX_UPDATES);
+        // Also reserves room for the reports and the end that may follow.
+        if (fits || is_first) && state.queue.try_reserve(4).is_ok() {
+            self.push(state, update);
             return Ok(());
         }
+        drop(state);
         self.end(SlotEnd::TooSlow);
         Err(TooSlow)
     }
 
     pub fn end(&self, ending: SlotEnd) {
-        self.push(SlotUpdate::Ended(ending));
+        let mut state = self.state();
+        state.assembler = Assembler::default();
+        self.push(state, SlotUpdate::Ended(ending));
     }
 
-    fn push(&self, update: SlotUpdate) {
-        let mut state = self.state();
+    fn push(&self, mut state: MutexGuard<'_, SlotState>, update: SlotUpdate) {
         state.weight = state.weight.saturating_add(update.weight());
         state.queue.push_back(update);
         drop(state);
         self.notify.notify_one();
     }
 
-    /// Records a progress notification for this watch, which is ordered with its events: all up to `revision` have
-    /// arrived.
+    /// Records a progress notification for this watch, which is ordered with its events.
     pub fn on_watch_progress(&self, revision: u64) {
         let mut state = self.state();
-        state.complete = state.complete.max(revision);
-        state.has_caught_up = true;
-    }
-
-    /// Records the response to a progress request. Before etcd 3.4.25 and 3.5.8 it can precede earlier events, and is
-    /// sent even while a watch still reads history. So only a watch that has caught up advances, and only to the
-    /// revision of the previous response.
-    pub fn on_stream_progress(&self, revision: u64) {
-        let mut state = self.state();
-        if state.has_caught_up {
-            state.complete = state.complete.max(state.store_revision);
+        if !state.backlog.is_between_fragments() {
+            state.backlog = Backlog::default();
+            self.advance(state, revision);
         }
-        state.store_revision = revision;
     }
 
-    /// The revision up to which all events have arrived.
-    pub fn complete_until(&self) -> u64 {
-        self.state().complete
+    /// Records the result of `Rounds::end`.
+    pub fn on_round(&self, revision: u64) {
+        let mut state = self.state();
+        if state.backlog.on_round(self.reports != Reports::Changes) {
+            self.advance(state, revision);
+        }
+    }
+
+    /// Reports do not pile up for a watcher that nobody reads.
+    fn advance(&self, mut state: MutexGuard<'_, SlotState>, revision: u64) {
+        if revision > state.complete {
+            state.complete = revision;
+            if matches!(state.queue.back(), Some(SlotUpdate::Progress(_))) {
+                state.queue.pop_back();
+            }
+            self.push(state, SlotUpdate::Progress(revision.cast_signed()));
+        }
+    }
+
+    pub fn on_committed(&self, revision: i64, at: Instant) {
+        let state = self.state();
+        if self.reports == Reports::Currency && state.queue.len() < MAX_UPDATES / 2 {
+            self.push(state, SlotUpdate::Committed(revision, at));
+        }
     }
 
     /// Gives the slot up and discards its queue.
@@ -206,17 +270,13 @@ impl WatchSlot {
     }
 }
 
-impl SlotState {
-    /// Also reserves room for a later `SlotEnd::TooSlow`.
-    fn has_room_for(&mut self, weight: usize) -> bool {
-        let fits = self.queue.len() < MAX_UPDATES && self.weight.saturating_add(weight) <= MAX_WEIGHT;
-        (fits || self.queue.is_empty()) && self.queue.try_reserve(2).is_ok()
-    }
-}
-
 impl SlotUpdate {
     fn weight(&self) -> usize {
-        let SlotUpdate::Events(response) = self else { return 0 };
+        let response = match self {
+            SlotUpdate::Events(response) => response,
+            SlotUpdate::Batch(events) => return events.weight(),
+            _ => return 0,
+        };
         let length = |bytes: &Bytes| bytes.len();
         let kvs = response.events.iter().flat_map(|event| [&event.kv, &event.prev_kv]).flatten();
         kvs.map(|kv| length(&kv.key).saturating_add(length(&kv.value)).saturating_add(200)).sum()
@@ -230,10 +290,7 @@ pub fn shortest_idle_timeout<'a>(watchers: impl Iterator<Item = &'a Arc<WatchSlo
 
 #[cfg(test)]
 mod tests {
-    use std::time::Instant;
-
     use super::*;
-    use crate::net::url::Url;
     use crate::rt::park::wait_until;
     use crate::v3::messages::{Event, KeyValue};
 
@@ -266,46 +323,5 @@ mod tests {
             assert!(events == taken && matches!(ending, Some(SlotUpdate::Ended(SlotEnd::TooSlow))));
             assert!(next(&slot).is_none());
         }
-    }
-
-    fn created_slot(start_revision: u64, now: i64) -> WatchSlot {
-        let slot = WatchSlot::new(Bytes::new()..Bytes::new(), start_revision, None);
-        let endpoint = Arc::new(Url::parse("http://127.0.0.1:1").map(Endpoint::new).expect("an endpoint"));
-        slot.on_created(7, ResponseHeader { revision: now, ..Default::default() }, &endpoint);
-        slot
-    }
-
-    /// The position of a watch after two progress responses.
-    fn complete_until(slot: &WatchSlot) -> u64 {
-        [500_000, 600_000].into_iter().for_each(|revision| slot.on_stream_progress(revision));
-        slot.complete_until()
-    }
-
-    #[test]
-    fn a_quiet_watch_moves_to_where_the_store_was_one_question_ago() {
-        for start_revision in [0, 399_000, 400_001] {
-            let slot = created_slot(start_revision, 400_000);
-            slot.on_stream_progress(400_010);
-            assert_eq!(slot.complete_until(), 0, "an event of before may still be on its way");
-            assert_eq!(complete_until(&slot), 500_000);
-            slot.on_watch_progress(650_000);
-            slot.on_watch_progress(640_000);
-            assert_eq!(slot.complete_until(), 650_000);
-        }
-    }
-
-    #[test]
-    fn a_watch_moves_only_when_it_has_read_its_history() {
-        let slot = created_slot(1, 400_000);
-        assert_eq!(complete_until(&slot), 0, "the first events may take a while to be found");
-        let response = |count, fragment| WatchResponse { events: vec![Event::default(); count], fragment, ..events(0) };
-        for response in [response(HISTORY_BATCH, false), response(900, true)] {
-            slot.push_events(response).expect("room");
-            assert_eq!(complete_until(&slot), 0);
-        }
-        slot.push_events(response(100, false)).expect("room");
-        assert_eq!(complete_until(&slot), 0, "1000 in two parts");
-        slot.push_events(response(999, false)).expect("room");
-        assert_eq!(complete_until(&slot), 600_000);
     }
 }

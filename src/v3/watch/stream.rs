@@ -2,15 +2,21 @@
 
 use std::collections::HashMap;
 use std::sync::Arc;
+use std::time::Instant;
 
 use bytes::Bytes;
 use prost::Message;
 
+use super::assembler::revision_limit;
 use super::connect::{OpenStream, is_ambiguous, parse_refusal};
+use super::events::Envelope;
+use super::progress::Rounds;
 use super::requests;
-use super::slot::{SlotEnd, WatchSlot};
+use super::requests::MIN_RESPONSE_LIMIT;
+use super::slot::{SlotEnd, TooSlow, WatchSlot};
 use super::slots::Changes;
 use super::unanswered::Unanswered;
+use crate::cluster::config::Config;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::Error;
 use crate::common::memory::over_limit_message;
@@ -32,7 +38,12 @@ pub struct Stream {
     registered: HashMap<i64, Arc<WatchSlot>>,
     /// None stands for a probe.
     unanswered: Unanswered<Option<Arc<WatchSlot>>>,
-    is_probe_pending: bool,
+    /// When a probe was sent, until any create request gets a response.
+    pub probed_at: Option<Instant>,
+    /// Set while the probe of a round has no response: with the time of the quorum read before it, if there was one.
+    round_probe: Option<Option<Instant>>,
+    rounds: Rounds,
+    last_round_at: Instant,
     /// A refused watch for which an outdated login may be the only cause.
     ambiguous: Option<(Arc<WatchSlot>, Refusal)>,
     may_log_in_again: bool,
@@ -52,12 +63,22 @@ pub enum Evidence {
 impl Stream {
     pub fn new(open: OpenStream, endpoint: Arc<Endpoint>, may_log_in_again: bool) -> Stream {
         let (registered, unanswered) = (HashMap::new(), Unanswered::new(open.uses_requested_ids));
-        let (is_probe_pending, ambiguous) = (false, None);
-        Stream { open, endpoint, registered, unanswered, is_probe_pending, ambiguous, may_log_in_again }
+        Stream {
+            open,
+            endpoint,
+            registered,
+            unanswered,
+            probed_at: None,
+            round_probe: None,
+            rounds: Rounds::default(),
+            last_round_at: Instant::now(),
+            ambiguous: None,
+            may_log_in_again,
+        }
     }
 
     pub fn has_watchers(&self) -> bool {
-        self.watchers().next().is_some()
+        !self.registered.is_empty() || self.unanswered.iter().any(Option::is_some)
     }
 
     pub fn watchers(&self) -> impl Iterator<Item = &Arc<WatchSlot>> {
@@ -65,7 +86,7 @@ impl Stream {
     }
 
     /// Creates watches for the added slots and cancels those of the removed ones.
-    pub fn apply_changes(&mut self, changes: Changes) -> std::result::Result<(), ConnectionError> {
+    pub fn apply_changes(&mut self, changes: Changes) -> Result<(), ConnectionError> {
         // Add them all before sending, so that they are notified even if the stream has broken.
         for slot in changes.added.into_iter().filter(|slot| !slot.is_released()) {
             self.unanswered.add(Some(slot));
@@ -87,10 +108,10 @@ impl Stream {
     }
 
     /// Sends the create requests that may be sent now.
-    fn send_pending(&mut self) -> std::result::Result<(), ConnectionError> {
+    fn send_pending(&mut self) -> Result<(), ConnectionError> {
         while let Some((id, pending)) = self.unanswered.next_to_send() {
             let request = match pending {
-                Some(watch) => requests::create(id, watch.keys.clone(), watch.start_revision),
+                Some(watch) => requests::create(id, watch),
                 None => requests::probe(id, self.open.key.clone()),
             };
             self.open.send(&request)?;
@@ -98,28 +119,66 @@ impl Stream {
         Ok(())
     }
 
-    /// Probes the stream and requests progress. The response to any create request shows that the stream is alive.
-    pub fn send_probe(&mut self) -> std::result::Result<(), ConnectionError> {
-        self.is_probe_pending = true;
+    /// The response to any create request shows that the stream is alive.
+    pub fn send_probe(&mut self) -> Result<(), ConnectionError> {
+        self.probed_at.get_or_insert_with(Instant::now);
         if self.unanswered.is_empty() {
             self.unanswered.add(None);
         }
-        self.send_pending()?;
+        self.send_pending()
+    }
+
+    /// Begins a round. Does nothing at a grpc-proxy, which does not support the request.
+    pub fn request_progress(&mut self) -> Result<(), ConnectionError> {
+        self.last_round_at = Instant::now();
+        if !self.unanswered.uses_requested_ids() {
+            return Ok(());
+        }
+        self.rounds.begin();
+        self.open.send(&requests::progress())
+    }
+
+    /// Begins a round with a probe, unless an earlier probe has no response yet. The member has all that the cluster
+    /// had committed at `current_at`.
+    pub fn probe_and_request_progress(&mut self, current_at: Option<Instant>) -> Result<(), ConnectionError> {
+        if self.round_probe.is_some() {
+            self.last_round_at = Instant::now();
+            return Ok(());
+        }
+        self.round_probe = Some(current_at);
+        self.unanswered.add(None);
+        self.send_probe()?;
         self.request_progress()
     }
 
-    /// Does nothing at a grpc-proxy, which does not support the request.
-    pub fn request_progress(&mut self) -> std::result::Result<(), ConnectionError> {
-        if self.unanswered.uses_requested_ids() { self.open.send(&requests::progress()) } else { Ok(()) }
+    /// When a round last began or ended.
+    pub fn last_round_at(&self) -> Instant {
+        self.last_round_at
     }
 
-    pub fn is_probe_pending(&self) -> bool {
-        self.is_probe_pending
+    fn on_probe_response(&mut self, revision: i64) {
+        // The probe of a round is the last one sent.
+        let is_last = self.unanswered.iter().all(Option::is_some);
+        let Some(current_at) = self.round_probe.take_if(|_| is_last) else { return };
+        if let Some(at) = current_at.filter(|_| revision > 0 && self.unanswered.uses_requested_ids()) {
+            self.registered.values().for_each(|slot| slot.on_committed(revision, at));
+        }
+        // Newer servers ignore a progress request while any watch starts after the store's revision.
+        if self.registered.values().any(|slot| slot.start_revision > index(revision)) {
+            self.end_round(index(revision));
+        }
+    }
+
+    fn end_round(&mut self, store_revision: u64) {
+        self.last_round_at = Instant::now();
+        if let Some(revision) = self.rounds.end(store_revision) {
+            self.registered.values().for_each(|slot| slot.on_round(revision));
+        }
     }
 
     /// Returns the next response or the end of the stream. A message that exceeds the limit or the available memory is
     /// skipped, and its watch fails.
-    pub async fn next(&mut self, limit: usize) -> std::result::Result<Next, ConnectionError> {
+    pub async fn next(&mut self, limit: usize) -> Result<Next, ConnectionError> {
         loop {
             let OpenStream { call, incoming, .. } = &mut self.open;
             match call.next(incoming, limit).await {
@@ -143,42 +202,68 @@ impl Stream {
         Error::new(Status::TooLarge, text)
     }
 
+    fn cancel(&mut self, id: i64) -> Result<(), ConnectionError> {
+        self.registered.remove(&id);
+        self.open.send(&requests::cancel(id))
+    }
+
     /// Ends one watch with an error.
-    fn fail(&mut self, id: i64, error: Error) -> std::result::Result<(), ConnectionError> {
+    fn fail(&mut self, id: i64, error: Error) -> Result<(), ConnectionError> {
         let Some(slot) = self.registered.remove(&id) else { return Ok(()) };
         slot.end(SlotEnd::Failed(Arc::new(error.at(self.endpoint.url()))));
         self.open.send(&requests::cancel(id))
     }
 
-    /// Decodes a response, whose lists may take up to `limit` bytes, and routes it to its slot.
-    pub fn dispatch(&mut self, message: Bytes, limit: usize) -> std::result::Result<Evidence, ConnectionError> {
-        let response: WatchResponse = match decode::read(message.clone(), limit) {
-            Ok(response) => response,
-            Err(DecodeError::Malformed(why)) => {
-                return Err(ConnectionError::Malformed(format!("an answer to a watch that is none: {why}")));
-            }
-            Err(why) => {
-                let error = if let DecodeError::Failed(error) = why { error } else { self.too_large(limit) };
-                self.fail(peek_watch_id(&message), error)?;
+    /// Decodes a response and routes it to its slot.
+    pub fn dispatch(&mut self, message: Bytes, config: &Config) -> Result<Evidence, ConnectionError> {
+        if let Some(envelope) = Envelope::of_events(&message) {
+            self.rounds.on_events(index(envelope.revision));
+            let id = envelope.watch_id;
+            // The watcher may have left while the response was in flight.
+            let Some(slot) = self.registered.get(&id) else { return Ok(Evidence::Events) };
+            if slot.is_native {
+                match slot.push_message(message, &envelope, config) {
+                    Ok(Ok(())) => {}
+                    Ok(Err(TooSlow)) => self.cancel(id)?,
+                    Err(why) => self.on_decode_error(id, why, revision_limit(config))?,
+                }
                 return Ok(Evidence::Events);
             }
-        };
+        }
+        let limit = config.max_body.max(MIN_RESPONSE_LIMIT);
+        match decode::read(message.clone(), limit) {
+            Ok(response) => self.on_response(response),
+            Err(why) => self.on_decode_error(peek_watch_id(&message), why, limit).map(|()| Evidence::Events),
+        }
+    }
+
+    fn on_decode_error(&mut self, id: i64, why: DecodeError, limit: usize) -> Result<(), ConnectionError> {
+        match why {
+            DecodeError::Malformed(why) => {
+                Err(ConnectionError::Malformed(format!("an answer to a watch that is none: {why}")))
+            }
+            DecodeError::TooLarge => self.fail(id, self.too_large(limit)),
+            DecodeError::Failed(error) => self.fail(id, error),
+        }
+    }
+
+    fn on_response(&mut self, response: WatchResponse) -> Result<Evidence, ConnectionError> {
         if response.created {
             return self.on_created(response);
         }
         let revision = response.header.as_ref().map_or(0, |header| index(header.revision));
         if response.watch_id == ALL_WATCHES {
-            self.registered.values().for_each(|slot| slot.on_stream_progress(revision));
+            self.end_round(revision);
             return Ok(Evidence::Alive);
         }
-        // The watcher may have left while the response was in flight.
         let Some(slot) = self.registered.get(&response.watch_id) else { return Ok(Evidence::Alive) };
         if response.canceled {
             slot.end(match response.compact_revision {
                 0 => SlotEnd::Interrupted,
                 first => SlotEnd::Compacted(index(first)),
             });
-            self.registered.remove(&response.watch_id);
+            // etcd keeps a compacted watch until it is cancelled, and ignores progress requests meanwhile.
+            self.cancel(response.watch_id)?;
             return Ok(Evidence::Alive);
         }
         if response.events.is_empty() {
@@ -186,27 +271,33 @@ impl Stream {
             return Ok(Evidence::Alive);
         }
         let id = response.watch_id;
+        if slot.is_native {
+            return Err(ConnectionError::Malformed("events in an encoding that etcd does not use".to_owned()));
+        }
         if slot.push_events(response).is_err() {
-            self.registered.remove(&id);
-            self.open.send(&requests::cancel(id))?;
+            self.cancel(id)?;
         }
         Ok(Evidence::Events)
     }
 
     /// Handles the response to a create request.
-    fn on_created(&mut self, response: WatchResponse) -> std::result::Result<Evidence, ConnectionError> {
-        self.is_probe_pending = false;
+    fn on_created(&mut self, response: WatchResponse) -> Result<Evidence, ConnectionError> {
+        self.probed_at = None;
         let id = response.watch_id;
         let pending = self.unanswered.resolve(id);
         let pending =
             pending.ok_or_else(|| ConnectionError::Malformed("a watch that nobody has asked for".to_owned()))?;
         self.send_pending()?;
+        let header = response.header.unwrap_or_default();
+        if pending.is_none() {
+            self.on_probe_response(header.revision);
+        }
         if response.canceled {
             return Ok(pending.map_or(Evidence::Alive, |slot| self.on_refused(slot, id, &response.cancel_reason)));
         }
         match pending.filter(|slot| !slot.is_released()) {
             Some(slot) => {
-                slot.on_created(id, response.header.unwrap_or_default(), &self.endpoint);
+                slot.on_created(id, header, &self.endpoint, self.registered.len() + self.unanswered.len());
                 self.registered.insert(id, slot);
             }
             None => self.open.send(&requests::cancel(id))?,

@@ -34,6 +34,10 @@ impl<T> Unanswered<T> {
         self.sent.values().chain(&self.waiting)
     }
 
+    pub fn len(&self) -> usize {
+        self.sent.len() + self.waiting.len()
+    }
+
     pub fn is_empty(&self) -> bool {
         self.sent.is_empty() && self.waiting.is_empty()
     }

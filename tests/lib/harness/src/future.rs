@@ -8,12 +8,14 @@ use ::etcd_client::capi::error::etcd_error;
 use ::etcd_client::capi::future::*;
 use ::etcd_client::capi::future_take::*;
 use ::etcd_client::capi::keys_async::*;
+use ::etcd_client::capi::kv_events::etcd_kv_events;
+use ::etcd_client::capi::kv_watcher::etcd_kv_watcher_start;
 use ::etcd_client::capi::queue::*;
 use ::etcd_client::capi::response::{etcd_response, etcd_response_clone};
 use ::etcd_client::capi::watcher_push::etcd_watcher_start;
 
 use crate::client::{Client, Context, outcome, raw};
-use crate::{Failure, Response, Watcher, c};
+use crate::{Failure, KvEvents, KvWatcher, Response, Watcher, c};
 
 /// A call in flight; freed when dropped.
 pub struct Future(*mut etcd_future);
@@ -206,6 +208,7 @@ struct UserData {
 enum Body {
     Context(Box<dyn FnMut(Failure) + Send>),
     Future(Box<dyn FnMut(*mut etcd_future) + Send>),
+    KvWatch(Box<dyn FnMut(Result<KvEvents, Failure>) + Send>),
     Watch(Box<dyn FnMut(Result<Response, Failure>) + Send>),
 }
 
@@ -246,6 +249,17 @@ unsafe extern "C" fn watched(user_data: *mut c_void, response: *const etcd_respo
     }
 }
 
+unsafe extern "C" fn kv_watched(user_data: *mut c_void, events: *const etcd_kv_events, error: *const etcd_error) {
+    assert_ne!(events.is_null(), error.is_null(), "one of the two");
+    // SAFETY: `free` has not been called yet.
+    let user_data = unsafe { &*user_data.cast::<UserData>() };
+    user_data.call(|body| {
+        if let Body::KvWatch(body) = body {
+            body(if error.is_null() { Ok(KvEvents::read(events)) } else { Err(Failure::read(error)) });
+        }
+    });
+}
+
 unsafe extern "C" fn ended(user_data: *mut c_void, reason: *const etcd_error) {
     // SAFETY: `free` has not been called yet.
     let user_data = unsafe { &*user_data.cast::<UserData>() };
@@ -271,6 +285,23 @@ impl Context {
         let (told, user_data) = Told::new(Body::Context(Box::new(body)));
         // SAFETY: context and queue are alive; the user data is freed by the drop function.
         (unsafe { etcd_context_on_end(raw(Some(self)), of(queue), Some(ended), user_data, Some(free)) }, told)
+    }
+}
+
+impl KvWatcher {
+    /// Gives the events to `body`; gives the status and what becomes of it.
+    pub fn start(
+        &self,
+        queue: Option<&Queue>,
+        body: impl FnMut(Result<KvEvents, Failure>) + Send + 'static,
+    ) -> (Result<(), Failure>, Told) {
+        let (told, user_data) = Told::new(Body::KvWatch(Box::new(body)));
+        let mut error = null_mut();
+        // SAFETY: watcher and queue are alive; the user data is freed by the drop function.
+        let status = unsafe {
+            etcd_kv_watcher_start(self.raw(), of(queue), Some(kv_watched), user_data, Some(free), &mut error)
+        };
+        (outcome(status, error), told)
     }
 }
 

@@ -27,7 +27,8 @@ pub use cluster::discover;
 pub use error::Failure;
 pub use future::{Future, Queue, Told, take_response};
 pub use kv::{
-    ETCD_PREFIX, ETCD_STRLEN, KeyValue, Kv, KvDelete, KvGet, KvPut, KvResponse, KvResult, Scan, Txn, kv_result,
+    ETCD_PREFIX, ETCD_STRLEN, KeyValue, Kv, KvDelete, KvEvent, KvEvents, KvGet, KvPut, KvResponse, KvResult, KvWatch,
+    KvWatcher, Scan, Txn, kv_result,
 };
 pub use lease::{Lease, LeaseInfo};
 pub use maintenance::{Maintenance, MemberStatus};

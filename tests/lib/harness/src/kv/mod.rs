@@ -4,11 +4,13 @@ mod options;
 mod response;
 mod scan;
 mod txn;
+mod watcher;
 
 pub use options::{KvDelete, KvGet, KvPut};
 pub use response::{KeyValue, KvResponse};
 pub use scan::Scan;
 pub use txn::Txn;
+pub use watcher::{KvEvent, KvEvents, KvWatch, KvWatcher};
 
 use std::ffi::c_char;
 use std::ptr::null_mut;
