@@ -3,10 +3,11 @@
 use etcd_test_harness::capi::auth_roles::{ETCD_READ, ETCD_READ_WRITE};
 use etcd_test_harness::capi::kv_constants::*;
 use etcd_test_harness::capi::refusal_codes::*;
-use etcd_test_harness::{Client, KvGet, KvPut, Txn};
+use etcd_test_harness::{Client, KvGet, KvPut, KvWatch, Txn};
 use etcd_test_support::{EtcdServer, wait_until};
 
 use crate::kv::store::{assert_names, config, if_revision, refused, v3_only};
+use crate::kv::watchers::{assert_state, ready, text};
 
 const PASSWORD: &str = "bobs-secret";
 
@@ -42,6 +43,21 @@ fn a_user_reaches_only_the_permitted_keys() {
     wait_until("the unused lease is revoked", || server.oracle().v3().leases().is_empty());
     let confined = config(&server).credentials("bob", PASSWORD).namespace("/own/").build();
     assert_eq!(confined.kv().get_with("", &KvGet::from_key()).expect("permitted").keys(), ["a"]);
+}
+
+#[test]
+fn a_user_watches_the_permitted_keys_and_others_once_they_are_granted() {
+    let (server, root) = start();
+    let bob = config(&server).credentials("bob", PASSWORD).build();
+    let revision = root.kv().put("/public/a", "1").expect("a put").revision;
+    let other = bob.kv().watch("/other/a", &KvWatch::default().after(revision)).expect("a watcher");
+    refused(other.result(), ETCD_API_PERMISSION_DENIED);
+    let public = ready(&bob, "/public/", KvWatch::prefix().after(1000).with_state());
+    assert_state(&public, "/public/a=1");
+    root.kv().commit(&Txn::new().delete("/public/a").put("/other/a", "2")).expect("a commit");
+    assert_eq!(text(&public.batch().events), "-/public/a");
+    root.auth().role_grant("app", &["/other/*"], ETCD_READ).expect("a permission");
+    wait_until("the watch is accepted", || other.result().is_ok_and(|batch| text(&batch.events) == "/other/a=2"));
 }
 
 #[test]

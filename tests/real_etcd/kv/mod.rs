@@ -13,4 +13,5 @@ mod namespaces;
 mod responses;
 mod store;
 mod transactions;
+mod watchers;
 mod writes;

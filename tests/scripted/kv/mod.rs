@@ -5,3 +5,4 @@ mod leases;
 mod outcomes;
 mod probes;
 mod server;
+mod watchers;

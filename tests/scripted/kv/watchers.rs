@@ -1,0 +1,220 @@
+//! Native watchers at servers that split, repeat, lag and refuse.
+
+use std::sync::mpsc;
+use std::time::{Duration, Instant};
+
+use etcd_client::testing::messages::watch_request::RequestUnion;
+use etcd_client::testing::messages::*;
+use etcd_test_harness::capi::refusal_codes::*;
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Client, Config, Context, KvWatch, KvWatcher};
+use etcd_test_support::{GrpcReply, ScriptedGrpc, wait_until};
+use prost::Message;
+
+use super::server::{REVISION, answer, count, method, requests};
+
+/// Without checks of the member, which a stalled machine could fail.
+fn unchecked() -> KvWatch<'static> {
+    KvWatch { idle_timeout_ms: Some(0), ..KvWatch::default() }
+}
+
+fn at(revision: i64) -> WatchResponse {
+    let header = Some(ResponseHeader { revision, cluster_id: 1, ..ResponseHeader::default() });
+    WatchResponse { header, ..WatchResponse::default() }
+}
+
+fn created(revision: i64) -> WatchResponse {
+    WatchResponse { created: true, ..at(revision) }
+}
+
+fn cancelled() -> WatchResponse {
+    WatchResponse { canceled: true, ..at(REVISION) }
+}
+
+fn puts(revisions: &[i64]) -> WatchResponse {
+    let kv = |mod_revision| Some(KeyValue { key: "k".into(), mod_revision, ..KeyValue::default() });
+    let events = revisions.iter().map(|revision| Event { kv: kv(*revision), ..Event::default() }).collect();
+    WatchResponse { events, ..at(REVISION) }
+}
+
+fn fragment(revisions: &[i64]) -> WatchResponse {
+    WatchResponse { fragment: true, ..puts(revisions) }
+}
+
+/// Gives each watch the next list of responses, and repeats the last one. It ignores progress requests.
+fn serving(mut script: Vec<Vec<WatchResponse>>) -> ScriptedGrpc {
+    ScriptedGrpc::by(move |call| {
+        if method(call) != "Watch" {
+            return answer(call);
+        }
+        let request = WatchRequest::decode(call.message()).expect("a request").request_union;
+        let Some(RequestUnion::CreateRequest(create)) = request else { return GrpcReply::silence() };
+        let responses = match script.len() {
+            _ if !create.progress_notify => vec![created(0)],
+            1 => script[0].clone(),
+            _ => script.remove(0),
+        };
+        let head = if call.earlier == 0 { GrpcReply::head() } else { GrpcReply::default() };
+        let encode = |response| WatchResponse { watch_id: create.watch_id, ..response }.encode_to_vec();
+        responses.into_iter().fold(head, |reply, response| reply.data(&encode(response)))
+    })
+}
+
+fn watch(server: &ScriptedGrpc, options: KvWatch<'_>) -> KvWatcher {
+    Config::new(&[server.endpoint()]).patient().build().kv().watch("k", &options).expect("a watcher")
+}
+
+fn stream_requests(server: &ScriptedGrpc) -> impl Iterator<Item = RequestUnion> {
+    requests::<WatchRequest>(server, "Watch").into_iter().filter_map(|request| request.request_union)
+}
+
+fn watches(server: &ScriptedGrpc) -> Vec<WatchCreateRequest> {
+    let watch = |request| if let RequestUnion::CreateRequest(create) = request { Some(create) } else { None };
+    stream_requests(server).filter_map(watch).filter(|create| create.progress_notify).collect()
+}
+
+fn start_revisions(server: &ScriptedGrpc) -> Vec<i64> {
+    watches(server).iter().map(|create| create.start_revision).collect()
+}
+
+fn wait_for_cancel(server: &ScriptedGrpc) {
+    let cancel = RequestUnion::CancelRequest(WatchCancelRequest { watch_id: watches(server)[0].watch_id });
+    wait_until("the watch is cancelled", || stream_requests(server).any(|request| request == cancel));
+}
+
+fn revisions(watcher: &KvWatcher) -> Vec<i64> {
+    watcher.batch().events.iter().map(|event| event.kv.mod_revision).collect()
+}
+
+#[test]
+fn fragments_are_joined_and_an_unfinished_revision_is_asked_for_again() {
+    let server = serving(vec![
+        vec![created(10), fragment(&[11, 12]), fragment(&[12]), fragment(&[12, 13]), at(20), cancelled()],
+        vec![created(20), fragment(&[13]), puts(&[13, 14])],
+    ]);
+    let watcher = watch(&server, unchecked());
+    assert_eq!([(); 3].map(|()| revisions(&watcher)), [vec![11], vec![12, 12, 12], vec![13, 13, 14]]);
+    assert_eq!(start_revisions(&server), [0, 13]);
+}
+
+#[test]
+fn a_member_that_lags_or_repeats_itself_brings_nothing_twice() {
+    let server = serving(vec![
+        vec![created(20), cancelled()],
+        vec![created(5), puts(&[6]), at(7), puts(&[20, 21]), puts(&[21]), puts(&[21, 22])],
+    ]);
+    let watcher = watch(&server, unchecked());
+    assert_eq!([(); 2].map(|()| revisions(&watcher)), [[21], [22]]);
+    assert_eq!(start_revisions(&server), [0, 21]);
+    assert!(!requests::<RangeRequest>(&server, "Range")[0].serializable);
+}
+
+#[test]
+fn progress_counts_only_after_the_batches_before_it_and_moves_the_resume_point() {
+    let server = serving(vec![vec![created(20), puts(&[11]), at(25), cancelled()], vec![created(25)]]);
+    let watcher = watch(&server, unchecked().after(10));
+    assert_eq!((watcher.revision(), server.connections()), (10, 0));
+    watcher.ready().expect("a watch");
+    wait_until("the watch resumes", || start_revisions(&server) == [11, 26]);
+    assert_eq!((watcher.revision(), watcher.batch().revision, watcher.revision()), (10, 11, 25));
+    assert_eq!(count(&server, "Range"), 0);
+    assert!(!watches(&server)[0].fragment, "etcd is slow at splitting many small events");
+}
+
+#[test]
+fn another_cluster_is_a_lost_history_whatever_its_revision() {
+    let mut other = created(100);
+    other.header.as_mut().expect("a header").cluster_id = 2;
+    let script = vec![vec![created(10), cancelled()], vec![other, puts(&[11])]];
+    let [first, second] = [script.clone(), script].map(serving);
+    assert_eq!(watch(&first, unchecked()).result().expect_err("an error").api_code, ETCD_API_FUTURE_REVISION);
+    assert!(watch(&second, unchecked().after(10).with_state()).batch().is_state);
+}
+
+#[test]
+fn a_compacted_watch_is_cancelled_at_the_server() {
+    let server = serving(vec![vec![created(20), WatchResponse { compact_revision: 15, ..cancelled() }]]);
+    let watcher = watch(&server, unchecked().after(10));
+    assert_eq!(watcher.result().expect_err("an error").api_index, 14);
+    wait_for_cancel(&server);
+}
+
+#[test]
+fn a_watcher_that_nobody_reads_leaves_the_stream_and_resumes_after_what_it_kept() {
+    let large = |revision| {
+        let mut response = puts(&[revision]);
+        response.events[0].kv.as_mut().expect("a key").value = vec![0; 1 << 20].into();
+        response
+    };
+    let all: Vec<_> = (11..=20).collect();
+    let first = [created(10)].into_iter().chain((11..=20).map(large)).collect();
+    let server = serving(vec![first, vec![created(20), puts(&all)]]);
+    let watcher = watch(&server, unchecked());
+    watcher.ready().expect("a watch");
+    wait_for_cancel(&server);
+    assert_eq!(start_revisions(&server), [0]);
+    assert!(watcher.events(10).iter().map(|event| event.kv.mod_revision).eq(all));
+    assert!(watches(&server)[1].fragment, "a history of large values comes in pieces");
+}
+
+#[test]
+fn a_refused_watcher_pauses_and_continues() {
+    let cancel_reason = "rpc error: code = PermissionDenied desc = etcdserver: permission denied".into();
+    let mut script = vec![vec![WatchResponse { created: true, cancel_reason, ..cancelled() }]; 3];
+    script.push(vec![created(10), puts(&[11])]);
+    let server = serving(script);
+    let (watcher, started) = (watch(&server, unchecked()), Instant::now());
+    for failure in [watcher.ready().err(), watcher.result().err(), watcher.ready().err()] {
+        let failure = failure.expect("a refusal");
+        assert_eq!((failure.status, failure.api_code), (ETCD_ERR_API, ETCD_API_PERMISSION_DENIED));
+        assert_eq!(failure.api_message.as_deref(), Some("etcdserver: permission denied"));
+    }
+    assert_eq!(revisions(&watcher), [11]);
+    assert!(started.elapsed() >= Duration::from_millis(150));
+}
+
+#[test]
+fn malformed_events_are_not_delivered() {
+    let mut unknown_type = puts(&[11]);
+    unknown_type.events[0].r#type = 2;
+    for malformed in [puts(&[12, 11]), puts(&[0]), unknown_type] {
+        let server = serving(vec![vec![created(10), malformed], vec![created(10), puts(&[15])]]);
+        assert_eq!(revisions(&watch(&server, unchecked())), [15]);
+    }
+}
+
+#[test]
+fn without_a_context_only_ready_has_a_timeout() {
+    let server = serving(vec![vec![]]);
+    let client = Config::new(&[server.endpoint()]).request_timeout_ms(20).build();
+    let watcher = client.kv().watch("k", &unchecked()).expect("a watcher");
+    let future = watcher.next_async(None);
+    assert_eq!(watcher.ready().expect_err("no answer").status, ETCD_ERR_DEADLINE_EXCEEDED);
+    assert_eq!(future.wait(100), ETCD_ERR_NOT_READY);
+}
+
+#[test]
+fn a_waiting_call_excludes_others_and_ends_with_the_watcher_or_its_client() {
+    let server = serving(vec![vec![created(10)]]);
+    let (client, context) = (Client::of(&server.endpoint()), Context::new());
+    let [stopped, freed, closed, started] = [(); 4].map(|()| client.kv().watch("k", &unchecked()).expect("a watcher"));
+    std::thread::scope(|scope| {
+        let waiting = scope.spawn(|| stopped.next_with(Some(&context)));
+        wait_until("the call waits", || !watches(&server).is_empty());
+        assert_eq!(stopped.next_with(None).expect_err("a second call").status, ETCD_ERR_BUSY);
+        assert_eq!(stopped.stop(0), ETCD_OK);
+        assert_eq!(waiting.join().expect("no panic").expect_err("stopped").status, ETCD_ERR_CLOSED);
+    });
+    let future = freed.next_async(Some(&context));
+    assert_eq!(freed.next_with(None).expect_err("a second call").status, ETCD_ERR_BUSY);
+    drop(freed);
+    context.cancel();
+    assert_eq!(future.finish_events().expect_err("freed").status, ETCD_ERR_CLOSED);
+    assert_eq!(stopped.next_with(Some(&context)).expect_err("stopped").status, ETCD_ERR_CLOSED);
+
+    let (future, (sender, received)) = (closed.next_async(None), mpsc::channel());
+    started.start(None, move |result| sender.send(result).expect("a receiver")).0.expect("a start");
+    client.close(0).expect("a close");
+    let results = received.iter().chain([future.finish_events()]);
+    assert_eq!(results.map(|result| result.expect_err("closed").status).collect::<Vec<_>>(), [ETCD_ERR_CLOSED; 2]);
+}
