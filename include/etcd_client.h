@@ -676,14 +676,6 @@ typedef struct etcd_kv_scan etcd_kv_scan;
 typedef struct etcd_kv_txn etcd_kv_txn;
 
 /**
- * The times and keys of a lease. Immutable: any number of threads may read it.
- */
-typedef struct etcd_lease_info etcd_lease_info;
-
-/**
- * A list of lease ids. Immutable: any number of threads may read it.
- */
-typedef struct etcd_leases etcd_leases;
  * A watch on one key or range of etcd v3. Keeps its client alive. May be used from many threads at once, but only one
  * call at a time can wait for events. All watchers of a client share one stream.
  */
@@ -694,6 +686,16 @@ typedef struct etcd_kv_watcher etcd_kv_watcher;
  * they remember the first setter that failed.
  */
 typedef struct etcd_kv_watcher_options etcd_kv_watcher_options;
+
+/**
+ * The times and keys of a lease. Immutable: any number of threads may read it.
+ */
+typedef struct etcd_lease_info etcd_lease_info;
+
+/**
+ * A list of lease ids. Immutable: any number of threads may read it.
+ */
+typedef struct etcd_leases etcd_leases;
 
 /**
  * A cluster member. It is borrowed from its list: do not free it. Every accessor accepts NULL.
@@ -4768,12 +4770,203 @@ struct etcd_future *etcd_lease_keep_alive_async(struct etcd_client *client,
 /**
  * Like etcd_future_take_response, for etcd_lease_grant_async and etcd_lease_keep_alive_async. Gives the id of the lease
  * and its TTL in milliseconds. Either output may be NULL, and is 0 after a failure.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+ * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_future_take_lease(struct etcd_future *future,
+                                   int64_t *lease,
+                                   int64_t *ttl_ms,
+                                   struct etcd_error **error);
+
+/**
+ * Returns the milliseconds that the lease had left, which etcd rounds down to seconds. Returns 0 if info is NULL.
+ */
+ETCD_API int64_t etcd_lease_info_ttl_ms(const struct etcd_lease_info *info);
+
+/**
+ * Returns the TTL in milliseconds with which the lease was granted, or 0 if info is NULL.
+ */
+ETCD_API int64_t etcd_lease_info_granted_ttl_ms(const struct etcd_lease_info *info);
+
+/**
+ * Returns the number of keys. Returns 0 if they were not requested or info is NULL.
+ */
+ETCD_API size_t etcd_lease_info_key_count(const struct etcd_lease_info *info);
+
+/**
+ * Returns a key, borrowed from `info` and followed by a NUL. The keys are in no particular order. `len` receives the
+ * length without the NUL, and may be NULL. Returns NULL and the length 0 past the end, or if info is NULL.
+ */
+ETCD_API const char *etcd_lease_info_key(const struct etcd_lease_info *info, size_t index, size_t *len);
+
+/**
+ * Frees the result of etcd_lease_get. NULL is ignored. May be called from any thread.
+ */
+ETCD_API void etcd_lease_info_free(struct etcd_lease_info *info);
+
+/**
+ * Returns the number of leases, or 0 if leases is NULL.
+ */
+ETCD_API size_t etcd_leases_len(const struct etcd_leases *leases);
+
+/**
+ * Returns the id of a lease. Returns 0 past the end, or if leases is NULL.
+ */
+ETCD_API int64_t etcd_leases_get(const struct etcd_leases *leases, size_t index);
+
+/**
+ * Frees the result of etcd_lease_list. NULL is ignored. May be called from any thread.
+ */
+ETCD_API void etcd_leases_free(struct etcd_leases *leases);
+
+/**
+ * Grants a lease and renews it after each third of its TTL, on the client's background thread. All sessions of a client
+ * share one stream. Keys that are put with etcd_session_lease disappear at most `ttl_ms` milliseconds after the process
+ * dies. 0 means 60 seconds; other values are rounded up to seconds and to the server's minimum.
+ *
+ * The context limits this call, not the session; NULL means the client's request timeout. The caller frees the session
+ * with etcd_session_free. May be called from any thread. The other statuses are those of etcd_lease_grant.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client or session is NULL, or ttl_ms is negative.
+ */
+ETCD_API
+etcd_status etcd_session_new(struct etcd_client *client,
+                             const struct etcd_context *context,
+                             int64_t ttl_ms,
+                             struct etcd_session **session,
+                             struct etcd_error **error);
+
+/**
+ * Like etcd_session_new, for a lease that exists, such as one from before a restart. Renews it at once, and keeps its
+ * TTL. The caller frees the session with etcd_session_free.
+ *
+ * ETCD_ERR_API with ETCD_API_LEASE_NOT_FOUND: the lease has expired or was revoked.
+ */
+ETCD_API
+etcd_status etcd_session_resume(struct etcd_client *client,
+                                const struct etcd_context *context,
+                                int64_t lease,
+                                struct etcd_session **session,
+                                struct etcd_error **error);
+
+/**
+ * Starts etcd_session_new asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_session. The
+ * caller frees the future with etcd_future_free, which revokes the lease of a session that was not taken.
+ */
+ETCD_API
+struct etcd_future *etcd_session_new_async(struct etcd_client *client,
+                                           const struct etcd_context *context,
+                                           int64_t ttl_ms);
+
+/**
+ * Starts etcd_session_resume asynchronously; see etcd_session_new_async. The caller frees the future with
+ * etcd_future_free.
+ */
+ETCD_API
+struct etcd_future *etcd_session_resume_async(struct etcd_client *client,
+                                              const struct etcd_context *context,
+                                              int64_t lease);
+
+/**
+ * Like etcd_future_take_response, for etcd_session_new_async and etcd_session_resume_async. The caller frees the
+ * session with etcd_session_free.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ * ETCD_ERR_INVALID_ARGUMENT: future or session is NULL, or the future is of another call; the result is not consumed.
+ */
+ETCD_API
+etcd_status etcd_future_take_session(struct etcd_future *future,
+                                     struct etcd_session **session,
+                                     struct etcd_error **error);
+
+/**
+ * Returns the id of the session's lease, also after the session has ended. Returns 0 if session is NULL.
+ */
+ETCD_API int64_t etcd_session_lease(const struct etcd_session *session);
+
+/**
+ * Returns ETCD_OK while the session is held. Sends nothing and never blocks.
+ *
+ * A session counts as lost before etcd can let its lease expire, even if the process was stopped or the machine
+ * suspended. A loss is final. A lease that somebody revokes is noticed at the next renewal.
+ *
+ * ETCD_ERR_LEASE_LOST: the session was lost or closed, or its client was closed.
+ * ETCD_ERR_CLOSED: the session was detached.
+ * ETCD_ERR_INVALID_ARGUMENT: session is NULL.
+ * ETCD_ERR_FORKED.
+ */
+ETCD_API etcd_status etcd_session_status(const struct etcd_session *session);
+
+/**
+ * Returns the milliseconds until the session counts as lost if no further renewal succeeds. Returns 0 if
+ * etcd_session_status is not ETCD_OK, as for NULL. Never blocks.
+ */
+ETCD_API int64_t etcd_session_left_ms(const struct etcd_session *session);
+
+/**
+ * Creates a context that ends with the session or with `parent`, which may be NULL. Its status, which every call that
+ * it interrupts returns too, is ETCD_ERR_LEASE_LOST after a loss. It is ETCD_ERR_CANCELED after the session is closed,
+ * detached or freed, or its client is closed. Cancelling the context does not end the session.
+ *
+ * If session is NULL or parent is not a context, the context has already ended with ETCD_ERR_LEASE_LOST. The caller
+ * frees it with etcd_context_free. Returns NULL only when out of memory.
+ */
+ETCD_API
+struct etcd_context *etcd_session_context(const struct etcd_session *session,
+                                          const struct etcd_context *parent);
+
+/**
+ * Ends the session and revokes its lease, which deletes its keys and frees its locks at once. If the request fails, the
+ * session has still ended, and the library revokes the lease in the background. The session must still be freed.
+ *
+ * A NULL context means the client's request timeout. Do not pass the session's own context, which this call ends. The
+ * other statuses are those of etcd_lease_grant.
+ *
+ * ETCD_ERR_LEASE_LOST: the session had been lost or closed before.
+ * ETCD_ERR_CLOSED: the session was detached, or its client was closed.
+ * ETCD_ERR_INVALID_ARGUMENT: session is NULL.
+ */
+ETCD_API
+etcd_status etcd_session_close(struct etcd_session *session,
+                               const struct etcd_context *context,
+                               struct etcd_error **error);
+
+/**
+ * Starts etcd_session_close asynchronously; see etcd_kv_get_async. The session has ended when this returns, and may be
+ * freed at once. Take the status with etcd_future_take. The caller frees the future with etcd_future_free.
+ */
+ETCD_API struct etcd_future *etcd_session_close_async(struct etcd_session *session, const struct etcd_context *context);
+
+/**
+ * Stops the renewal and leaves the lease, its keys and its locks in etcd, so that another process can call
+ * etcd_session_resume before the lease expires. Neither etcd_session_free nor etcd_client_close releases them. Later
+ * calls on the session and its locks return ETCD_ERR_CLOSED. Sends nothing and never blocks.
+ *
+ * ETCD_ERR_LEASE_LOST: the session had been lost or closed before.
+ * ETCD_ERR_CLOSED: the session was detached before, or its client was closed.
+ * ETCD_ERR_INVALID_ARGUMENT: session is NULL.
+ * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API etcd_status etcd_session_detach(struct etcd_session *session);
+
+/**
+ * Frees a session. Calls that wait on it return ETCD_ERR_CLOSED. The renewal stops when its locks are freed too. Its
+ * keys stay until the lease expires or etcd_client_close revokes it; etcd_session_close removes them at once.
+ *
+ * NULL is ignored. Never blocks. May be called from any thread. In a forked child, an inherited session is left
+ * untouched.
+ */
+ETCD_API void etcd_session_free(struct etcd_session *session);
+
+/**
  * Creates a watcher of `key`, or of the range that `options` describe. Both are copied, and options may be NULL. Sends
  * nothing: the watch starts with etcd_kv_watcher_ready, the first etcd_kv_watcher_next or etcd_kv_watcher_start. The
  * caller frees the watcher with etcd_kv_watcher_free. May be called from any thread and inside callbacks.
  *
  * ETCD_ERR_INVALID_ARGUMENT: client or watcher is NULL, the key is empty without a range, the options contradict each
- * other, or one of their setters has failed.
+ * other, the range is empty, or one of their setters has failed.
  * ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
  */
 ETCD_API
@@ -5045,190 +5238,6 @@ ETCD_API void etcd_kv_events_free(struct etcd_kv_events *events);
  * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
  */
 ETCD_API
-etcd_status etcd_future_take_lease(struct etcd_future *future,
-                                   int64_t *lease,
-                                   int64_t *ttl_ms,
-                                   struct etcd_error **error);
-
-/**
- * Returns the milliseconds that the lease had left, which etcd rounds down to seconds. Returns 0 if info is NULL.
- */
-ETCD_API int64_t etcd_lease_info_ttl_ms(const struct etcd_lease_info *info);
-
-/**
- * Returns the TTL in milliseconds with which the lease was granted, or 0 if info is NULL.
- */
-ETCD_API int64_t etcd_lease_info_granted_ttl_ms(const struct etcd_lease_info *info);
-
-/**
- * Returns the number of keys. Returns 0 if they were not requested or info is NULL.
- */
-ETCD_API size_t etcd_lease_info_key_count(const struct etcd_lease_info *info);
-
-/**
- * Returns a key, borrowed from `info` and followed by a NUL. The keys are in no particular order. `len` receives the
- * length without the NUL, and may be NULL. Returns NULL and the length 0 past the end, or if info is NULL.
- */
-ETCD_API const char *etcd_lease_info_key(const struct etcd_lease_info *info, size_t index, size_t *len);
-
-/**
- * Frees the result of etcd_lease_get. NULL is ignored. May be called from any thread.
- */
-ETCD_API void etcd_lease_info_free(struct etcd_lease_info *info);
-
-/**
- * Returns the number of leases, or 0 if leases is NULL.
- */
-ETCD_API size_t etcd_leases_len(const struct etcd_leases *leases);
-
-/**
- * Returns the id of a lease. Returns 0 past the end, or if leases is NULL.
- */
-ETCD_API int64_t etcd_leases_get(const struct etcd_leases *leases, size_t index);
-
-/**
- * Frees the result of etcd_lease_list. NULL is ignored. May be called from any thread.
- */
-ETCD_API void etcd_leases_free(struct etcd_leases *leases);
-
-/**
- * Grants a lease and renews it after each third of its TTL, on the client's background thread. All sessions of a client
- * share one stream. Keys that are put with etcd_session_lease disappear at most `ttl_ms` milliseconds after the process
- * dies. 0 means 60 seconds; other values are rounded up to seconds and to the server's minimum.
- *
- * The context limits this call, not the session; NULL means the client's request timeout. The caller frees the session
- * with etcd_session_free. May be called from any thread. The other statuses are those of etcd_lease_grant.
- *
- * ETCD_ERR_INVALID_ARGUMENT: client or session is NULL, or ttl_ms is negative.
- */
-ETCD_API
-etcd_status etcd_session_new(struct etcd_client *client,
-                             const struct etcd_context *context,
-                             int64_t ttl_ms,
-                             struct etcd_session **session,
-                             struct etcd_error **error);
-
-/**
- * Like etcd_session_new, for a lease that exists, such as one from before a restart. Renews it at once, and keeps its
- * TTL. The caller frees the session with etcd_session_free.
- *
- * ETCD_ERR_API with ETCD_API_LEASE_NOT_FOUND: the lease has expired or was revoked.
- */
-ETCD_API
-etcd_status etcd_session_resume(struct etcd_client *client,
-                                const struct etcd_context *context,
-                                int64_t lease,
-                                struct etcd_session **session,
-                                struct etcd_error **error);
-
-/**
- * Starts etcd_session_new asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_session. The
- * caller frees the future with etcd_future_free, which revokes the lease of a session that was not taken.
- */
-ETCD_API
-struct etcd_future *etcd_session_new_async(struct etcd_client *client,
-                                           const struct etcd_context *context,
-                                           int64_t ttl_ms);
-
-/**
- * Starts etcd_session_resume asynchronously; see etcd_session_new_async. The caller frees the future with
- * etcd_future_free.
- */
-ETCD_API
-struct etcd_future *etcd_session_resume_async(struct etcd_client *client,
-                                              const struct etcd_context *context,
-                                              int64_t lease);
-
-/**
- * Like etcd_future_take_response, for etcd_session_new_async and etcd_session_resume_async. The caller frees the
- * session with etcd_session_free.
- *
- * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_FORKED or ETCD_ERR_PANIC.
- * ETCD_ERR_INVALID_ARGUMENT: future or session is NULL, or the future is of another call; the result is not consumed.
- */
-ETCD_API
-etcd_status etcd_future_take_session(struct etcd_future *future,
-                                     struct etcd_session **session,
-                                     struct etcd_error **error);
-
-/**
- * Returns the id of the session's lease, also after the session has ended. Returns 0 if session is NULL.
- */
-ETCD_API int64_t etcd_session_lease(const struct etcd_session *session);
-
-/**
- * Returns ETCD_OK while the session is held. Sends nothing and never blocks.
- *
- * A session counts as lost before etcd can let its lease expire, even if the process was stopped or the machine
- * suspended. A loss is final. A lease that somebody revokes is noticed at the next renewal.
- *
- * ETCD_ERR_LEASE_LOST: the session was lost or closed, or its client was closed.
- * ETCD_ERR_CLOSED: the session was detached.
- * ETCD_ERR_INVALID_ARGUMENT: session is NULL.
- * ETCD_ERR_FORKED.
- */
-ETCD_API etcd_status etcd_session_status(const struct etcd_session *session);
-
-/**
- * Returns the milliseconds until the session counts as lost if no further renewal succeeds. Returns 0 if
- * etcd_session_status is not ETCD_OK, as for NULL. Never blocks.
- */
-ETCD_API int64_t etcd_session_left_ms(const struct etcd_session *session);
-
-/**
- * Creates a context that ends with the session or with `parent`, which may be NULL. Its status, which every call that
- * it interrupts returns too, is ETCD_ERR_LEASE_LOST after a loss. It is ETCD_ERR_CANCELED after the session is closed,
- * detached or freed, or its client is closed. Cancelling the context does not end the session.
- *
- * If session is NULL or parent is not a context, the context has already ended with ETCD_ERR_LEASE_LOST. The caller
- * frees it with etcd_context_free. Returns NULL only when out of memory.
- */
-ETCD_API
-struct etcd_context *etcd_session_context(const struct etcd_session *session,
-                                          const struct etcd_context *parent);
-
-/**
- * Ends the session and revokes its lease, which deletes its keys and frees its locks at once. If the request fails, the
- * session has still ended, and the library revokes the lease in the background. The session must still be freed.
- *
- * A NULL context means the client's request timeout. Do not pass the session's own context, which this call ends. The
- * other statuses are those of etcd_lease_grant.
- *
- * ETCD_ERR_LEASE_LOST: the session had been lost or closed before.
- * ETCD_ERR_CLOSED: the session was detached, or its client was closed.
- * ETCD_ERR_INVALID_ARGUMENT: session is NULL.
- */
-ETCD_API
-etcd_status etcd_session_close(struct etcd_session *session,
-                               const struct etcd_context *context,
-                               struct etcd_error **error);
-
-/**
- * Starts etcd_session_close asynchronously; see etcd_kv_get_async. The session has ended when this returns, and may be
- * freed at once. Take the status with etcd_future_take. The caller frees the future with etcd_future_free.
- */
-ETCD_API struct etcd_future *etcd_session_close_async(struct etcd_session *session, const struct etcd_context *context);
-
-/**
- * Stops the renewal and leaves the lease, its keys and its locks in etcd, so that another process can call
- * etcd_session_resume before the lease expires. Neither etcd_session_free nor etcd_client_close releases them. Later
- * calls on the session and its locks return ETCD_ERR_CLOSED. Sends nothing and never blocks.
- *
- * ETCD_ERR_LEASE_LOST: the session had been lost or closed before.
- * ETCD_ERR_CLOSED: the session was detached before, or its client was closed.
- * ETCD_ERR_INVALID_ARGUMENT: session is NULL.
- * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
- */
-ETCD_API etcd_status etcd_session_detach(struct etcd_session *session);
-
-/**
- * Frees a session. Calls that wait on it return ETCD_ERR_CLOSED. The renewal stops when its locks are freed too. Its
- * keys stay until the lease expires or etcd_client_close revokes it; etcd_session_close removes them at once.
- *
- * NULL is ignored. Never blocks. May be called from any thread. In a forked child, an inherited session is left
- * untouched.
- */
-ETCD_API void etcd_session_free(struct etcd_session *session);
 etcd_status etcd_future_take_kv_events(struct etcd_future *future,
                                        struct etcd_kv_events **events,
                                        struct etcd_error **error);
