@@ -3381,6 +3381,16 @@ ETCD_API uint64_t etcd_member_status_raft_applied_index(const struct etcd_member
 ETCD_API bool etcd_member_status_is_learner(const struct etcd_member_status *status);
 
 /**
+ * Returns whether a downgrade of the cluster is enabled. It is false before etcd 3.6.
+ */
+ETCD_API bool etcd_member_status_is_downgrading(const struct etcd_member_status *status);
+
+/**
+ * Returns the version to which the cluster is being downgraded, or "" if there is none.
+ */
+ETCD_API const char *etcd_member_status_downgrade_version(const struct etcd_member_status *status);
+
+/**
  * Returns the problems that the member reports, such as alarms or a missing leader. The list is borrowed: do not
  * modify or free it.
  */

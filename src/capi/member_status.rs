@@ -23,6 +23,7 @@ pub struct StatusText {
     leader_id: CString,
     version: CString,
     storage_version: CString,
+    downgrade_version: CString,
     errors: Object<Vec<CString>>,
 }
 
@@ -39,6 +40,7 @@ pub(super) fn give(reported: MemberStatus) -> Result<*mut etcd_member_status> {
         leader_id: id_text(reported.leader_id),
         version: strings::large_c_string(&reported.version, "a version")?,
         storage_version: strings::large_c_string(&reported.storage_version, "a version")?,
+        downgrade_version: strings::large_c_string(&reported.downgrade_version, "a version")?,
         errors: Object::borrowed::<etcd_strings>(string_list::c_strings(&reported.errors)?),
         reported,
     }))
@@ -124,6 +126,18 @@ pub unsafe extern "C" fn etcd_member_status_raft_applied_index(status: *const et
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_member_status_is_learner(status: *const etcd_member_status) -> bool {
     handle::borrow(status).is_some_and(|status| status.reported.is_learner)
+}
+
+/// Returns whether a downgrade of the cluster is enabled. It is false before etcd 3.6.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_member_status_is_downgrading(status: *const etcd_member_status) -> bool {
+    handle::borrow(status).is_some_and(|status| status.reported.is_downgrading)
+}
+
+/// Returns the version to which the cluster is being downgraded, or "" if there is none.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_member_status_downgrade_version(status: *const etcd_member_status) -> *const c_char {
+    handle::borrow(status).map_or(ptr::null(), |status| status.downgrade_version.as_ptr())
 }
 
 /// Returns the problems that the member reports, such as alarms or a missing leader. The list is borrowed: do not

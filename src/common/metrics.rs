@@ -23,6 +23,8 @@ pub struct Metrics {
     pub failovers: Counter,
     pub connections: Counter,
     pub watch_reconnects: Counter,
+    pub watch_lag: Histogram,
+    pub lost_leases: Counter,
 }
 
 #[derive(Debug, Default)]
@@ -86,6 +88,8 @@ impl Metrics {
     fn write(&self, text: &mut String, prefix: &str) -> fmt::Result {
         let name = format!("{prefix}_call_duration_seconds");
         let calls = self.call_duration.write(text, &name, "Time of a call, with all its attempts.")?;
+        let name = format!("{prefix}_watch_lag_seconds");
+        self.watch_lag.write(text, &name, "Time that a batch of events waited for the application.")?;
         for (name, value, help) in [
             ("calls", calls, "Calls to the cluster that have ended."),
             ("failed_calls", self.failed_calls.get(), "Calls that ended without a response from etcd."),
@@ -93,6 +97,7 @@ impl Metrics {
             ("failovers", self.failovers.get(), "Times that a call went on to another endpoint."),
             ("connections", self.connections.get(), "Connections opened."),
             ("watch_reconnects", self.watch_reconnects.get(), "Watch connections that broke or were given up."),
+            ("lost_leases", self.lost_leases.get(), "Leases of sessions, locks and registrations that were lost."),
         ] {
             let name = format!("{prefix}_{name}_total");
             writeln!(text, "# HELP {name} {help}\n# TYPE {name} counter\n{name} {value}")?;

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use super::context::Context;
 use crate::common::error::{Error, Result};
+use crate::common::metrics::Metrics;
 use crate::common::status::Status;
 use crate::ffi::uptime;
 
@@ -41,7 +42,7 @@ impl End {
     }
 }
 
-/// Something that ends with a hold: a context or another hold.
+/// Something that ends with a hold: a context or another hold. The client's metrics hear of the end in this way too.
 pub(super) trait Dependent: Send + Sync {
     fn end_with(&self, end: End);
 }
@@ -83,6 +84,11 @@ impl Hold {
     /// A context that ends with this hold or with `parent`.
     pub fn context(&self, parent: Option<&Context>) -> Context {
         Context::with_hold(parent, self)
+    }
+
+    /// Counts a lost lease if this hold is lost.
+    pub fn count_loss_in(&self, metrics: Arc<Metrics>) {
+        self.add_dependent(metrics);
     }
 
     pub(super) fn add_dependent(&self, dependent: Arc<dyn Dependent>) {
@@ -146,6 +152,14 @@ impl Dependent for Node {
     fn end_with(&self, _: End) {
         // This finds the end of the parent.
         drop(self.active_state());
+    }
+}
+
+impl Dependent for Metrics {
+    fn end_with(&self, end: End) {
+        if end == End::Lost {
+            self.lost_leases.add(1);
+        }
     }
 }
 

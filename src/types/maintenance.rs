@@ -17,6 +17,8 @@ pub struct MemberStatus {
     pub raft_term: u64,
     pub raft_applied_index: u64,
     pub is_learner: bool,
+    pub is_downgrading: bool,
+    pub downgrade_version: String,
     pub errors: Vec<String>,
 }
 

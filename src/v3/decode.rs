@@ -8,9 +8,10 @@ use prost::Message;
 use super::messages::response_op::Response;
 use super::messages::{
     AlarmResponse, AuthDoneResponse, AuthNamesResponse, AuthRoleGetResponse, AuthStatusResponse, AuthenticateResponse,
-    DeleteRangeResponse, HashKvResponse, LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse,
-    LeaseRevokeResponse, LeaseTimeToLiveResponse, Member, MemberAddResponse, MemberListResponse, MemberRemoveResponse,
-    MemberUpdateResponse, RangeResponse, ResponseOp, SnapshotResponse, StatusResponse, TxnResponse, WatchResponse,
+    DeleteRangeResponse, DowngradeInfo, HashKvResponse, LeaseGrantResponse, LeaseKeepAliveResponse,
+    LeaseLeasesResponse, LeaseRevokeResponse, LeaseTimeToLiveResponse, Member, MemberAddResponse, MemberListResponse,
+    MemberRemoveResponse, MemberUpdateResponse, RangeResponse, ResponseOp, SnapshotResponse, StatusResponse,
+    TxnResponse, WatchResponse,
 };
 use crate::common::error::Error;
 use crate::common::memory;
@@ -190,7 +191,8 @@ impl_decode! {
     MemberRemoveResponse { 2 => messages(members) }
     MemberUpdateResponse { 2 => messages(members) }
     MemberListResponse { 2 => messages(members) }
-    StatusResponse { 2 => text(version), 8 => texts(errors), 11 => text(storage_version) }
+    StatusResponse { 2 => text(version), 8 => texts(errors), 11 => text(storage_version), 13 => message(downgrade_info) }
+    DowngradeInfo { 2 => text(target_version) }
     AlarmResponse { 2 => plain(alarms) }
     AuthenticateResponse { 2 => text(token) }
     AuthNamesResponse { 2 => texts(names) }

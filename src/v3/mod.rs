@@ -11,9 +11,9 @@
 //!
 //! A new native operation goes here, not in compat. Write it as a `Procedure` in a file named after its etcd service:
 //! kv for a put, lease for a grant; `maintenance/leader.rs` is an example.
-//! Add its path to `method.rs`, its messages to
-//! `etcd.proto` (`make messages` regenerates `messages.rs`) and its response to `decode.rs`. Then expose it with a
-//! method of `Dispatcher` (`client/dispatcher.rs`) and a function in the capi folder.
+//! Add its path to `method.rs`, its messages to `etcd.proto` (`make messages` regenerates `messages.rs`) and its
+//! response to `decode.rs`. Then expose it with a method of `Dispatcher` (`client/dispatcher.rs`) and a
+//! function in the capi folder.
 #![forbid(unsafe_code)]
 
 mod api;

@@ -5,7 +5,7 @@ use std::time::Instant;
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Config};
 use etcd_test_on_both_protocols::on_both_protocols;
-use etcd_test_support::refused_endpoint;
+use etcd_test_support::{refused_endpoint, wait_until};
 
 use crate::member::Does::*;
 use crate::member::Protocol;
@@ -37,7 +37,7 @@ fn a_broken_watch_counts_as_a_reconnect(protocol: Protocol) {
     let member = protocol.member_in_turn([BringsAndResets(7, vec![8]), Brings(8, vec![9])]);
     let client = protocol.client_of([&member]);
     let watcher = client.watch_key("/k");
-    etcd_test_support::wait_until("the reconnect is counted", || {
+    wait_until("the reconnect is counted", || {
         let _ = watcher.next_within(10);
         client.metric("watch_reconnects_total") >= 1.0
     });

@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 use std::sync::Weak;
+use std::time::Instant;
 
 use crate::client::futures::PendingResult;
 use crate::common::error::{Error, Result};
@@ -20,7 +21,8 @@ pub enum Reader {
 
 #[derive(Default)]
 pub struct Inbox {
-    batches: VecDeque<Events>,
+    /// Each with the time at which it was added.
+    batches: VecDeque<(Events, Instant)>,
     weight: usize,
     /// All changes up to this revision are in `batches` or were taken.
     received: i64,
@@ -54,7 +56,7 @@ impl Inbox {
     pub fn add(&mut self, events: Events) {
         self.received = events.revision;
         self.weight += events.weight();
-        self.batches.push_back(events);
+        self.batches.push_back((events, Instant::now()));
         self.failure = None;
     }
 
@@ -168,10 +170,11 @@ impl Inbox {
         is_valid
     }
 
-    /// Passes the oldest batch to `receive`. It stays if that fails.
-    pub fn take(&mut self, receive: Receive<'_>) -> Result<()> {
-        let batch = self.batches.front_mut().ok_or_else(|| Error::new(Status::Internal, "a watcher has no batch"))?;
-        let weight = batch.weight();
+    /// Passes the oldest batch to `receive`. It stays if that fails. Returns when it was added.
+    pub fn take(&mut self, receive: Receive<'_>) -> Result<Instant> {
+        let (batch, added_at) =
+            self.batches.front_mut().ok_or_else(|| Error::new(Status::Internal, "a watcher has no batch"))?;
+        let (weight, added_at) = (batch.weight(), *added_at);
         receive(batch)?;
         self.weight -= weight;
         if matches!(self.reader, Some((_, Reader::Callback))) {
@@ -185,7 +188,7 @@ impl Inbox {
             self.batches = VecDeque::new();
             self.advance(self.received);
         }
-        Ok(())
+        Ok(added_at)
     }
 }
 

@@ -64,7 +64,7 @@ impl KvWatcher {
             ));
         }
         let settings = WatchSettings { reports: Reports::Progress, ..options.settings };
-        let shared = Arc::<SharedInbox>::default();
+        let shared = Arc::new(SharedInbox::new(client.cluster.metrics.clone()));
         shared.lock().advance(settings.after_revision);
         Ok(KvWatcher { lifecycle: Lifecycle::new(client)?, range, settings, shared })
     }

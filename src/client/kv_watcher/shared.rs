@@ -6,18 +6,23 @@ use tokio::sync::Notify;
 
 use super::inbox::Inbox;
 use crate::common::error::{Error, Result};
+use crate::common::metrics::Metrics;
 use crate::common::status::Status;
 use crate::types::kv::events::{EventsClaim, Receive};
 use crate::v3::watch::follower::{Follower, Update};
 
-#[derive(Default)]
 pub struct SharedInbox {
     inbox: Mutex<Inbox>,
     wakes_readers: Notify,
     wakes_task: Notify,
+    metrics: Arc<Metrics>,
 }
 
 impl SharedInbox {
+    pub fn new(metrics: Arc<Metrics>) -> SharedInbox {
+        SharedInbox { inbox: Mutex::default(), wakes_readers: Notify::new(), wakes_task: Notify::new(), metrics }
+    }
+
     pub fn lock(&self) -> MutexGuard<'_, Inbox> {
         self.inbox.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -67,7 +72,8 @@ impl SharedInbox {
             return Err(Error::new(Status::AlreadyTaken, "a later call on the watcher has taken these events"));
         }
         let had_room = inbox.wants_more();
-        inbox.take(receive).inspect_err(|_| self.wakes_readers.notify_waiters())?;
+        let added_at = inbox.take(receive).inspect_err(|_| self.wakes_readers.notify_waiters())?;
+        self.metrics.watch_lag.observe(added_at.elapsed());
         if !had_room && inbox.wants_more() {
             self.wakes_task.notify_one();
         }

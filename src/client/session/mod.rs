@@ -96,6 +96,7 @@ impl Session {
             }
             return Err(error);
         }
+        lease.hold.count_loss_in(client.cluster.metrics.clone());
         Ok(Arc::new(Session {
             client,
             handle_hold: lease.hold.child(),

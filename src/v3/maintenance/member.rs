@@ -10,6 +10,7 @@ use crate::v3::method;
 pub async fn status(member: Recipient) -> Result<MemberStatus> {
     let status: StatusResponse = member.send(method::STATUS, encode(&StatusRequest {})?, Effect::Read).await?;
     let header = status.header.unwrap_or_default();
+    let downgrade = status.downgrade_info.unwrap_or_default();
     Ok(MemberStatus {
         cluster_id: header.cluster_id,
         member_id: header.member_id,
@@ -24,6 +25,8 @@ pub async fn status(member: Recipient) -> Result<MemberStatus> {
         raft_term: status.raft_term,
         raft_applied_index: status.raft_applied_index,
         is_learner: status.is_learner,
+        is_downgrading: downgrade.enabled,
+        downgrade_version: downgrade.target_version,
         errors: status.errors,
     })
 }

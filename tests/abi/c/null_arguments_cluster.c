@@ -62,6 +62,7 @@ static void test_status(etcd_client *client)
     HARMLESS(etcd_member_status_raft_applied_index(NULL) == 0);
     HARMLESS(etcd_member_status_is_learner(NULL) == 0);
     HARMLESS(etcd_member_status_errors(NULL) == NULL);
+    HARMLESS(!etcd_member_status_is_downgrading(NULL) && etcd_member_status_downgrade_version(NULL) == NULL);
     etcd_member_status_free(NULL);
     FINE(etcd_maintenance_status(client, NULL, NULL, NULL, &error));
     FINE(etcd_maintenance_status(client, NULL, NULL, &status, &error));

@@ -2,6 +2,7 @@
 
 mod learners;
 mod maintenance;
+mod metrics;
 mod users;
 
 use std::fmt::Debug;

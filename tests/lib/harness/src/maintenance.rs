@@ -36,6 +36,8 @@ pub struct MemberStatus {
     pub raft_term: u64,
     pub raft_applied_index: u64,
     pub is_learner: bool,
+    pub is_downgrading: bool,
+    pub downgrade_version: String,
     pub errors: Vec<String>,
 }
 
@@ -83,6 +85,8 @@ impl Maintenance<'_> {
                 raft_term: etcd_member_status_raft_term(status),
                 raft_applied_index: etcd_member_status_raft_applied_index(status),
                 is_learner: etcd_member_status_is_learner(status),
+                is_downgrading: etcd_member_status_is_downgrading(status),
+                downgrade_version: text(etcd_member_status_downgrade_version(status)).expect("a text"),
                 errors: read(etcd_member_status_errors(status)),
             };
             etcd_member_status_free(status);
