@@ -39,7 +39,7 @@ fn the_file_is_private_and_gets_its_name_last() {
     let (caller, mut reports) = (thread::current().id(), Vec::new());
     let progress = |received, remaining| {
         assert_eq!((thread::current().id(), path.exists(), modes(&directory)), (caller, false, vec![0o600]));
-        assert_eq!(client.kv().get("a").expect_err("inside a callback").status, ETCD_ERR_WOULD_DEADLOCK);
+        assert_eq!(client.maintenance().alarms().expect_err("inside a callback").status, ETCD_ERR_WOULD_DEADLOCK);
         reports.push((received, remaining));
     };
     client.maintenance().snapshot(&server.endpoint(), &path, progress).expect("saved");
