@@ -161,7 +161,7 @@ test-v3: ## develop: Run the tests with real etcds, the examples and etcdc on ea
 	done
 
 # The short form of test-v3 leaves out the tests that kill members.
-NEWEST := cluster:: setting:: creating:: deleting:: comparing:: reading:: lifetimes:: names:: members:: auth:: watching::a_watch
+NEWEST := locks::queue:: cluster:: setting:: creating:: deleting:: comparing:: reading:: lifetimes:: names:: members:: auth:: watching::a_watch
 # The tests of etcd_kv_* without the catalogue, which starts many servers.
 SHORT_KV := kv:: --skip kv::clientv3::
 # Where 3.7 cannot be built, the installed etcd serves instead, with its v2 API switched off.
@@ -285,6 +285,11 @@ bench-v3: ## release: Measure etcd_kv_*, Go's clientv3 and gRPC C++ on etcd 3.7,
 bench-scan: build ## release: Compare a scan of a million keys with etcdctl, on a quiet machine (3 minutes)
 	@scripts/install-missing etcd etcdctl gcc
 	benches/scan $(TARGET)/release
+
+.PHONY: bench-locks
+bench-locks: build ## release: Measure the handover of a lock beside Go's Mutex, on a quiet machine (2 minutes)
+	@scripts/install-missing gcc python3 go
+	benches/locks $(TARGET)/release
 
 .PHONY: profile
 profile: ## release: Regenerate packaging/calls.profdata when the compiler changes or the counts rise (rustup component add llvm-tools)

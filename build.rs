@@ -117,6 +117,10 @@ const SECTIONS: &[&str] = &[
     "kv_watcher",
     "kv_watcher_options",
     "kv_events",
+    "lock_acquire",
+    "lock",
+    "lock_holder",
+    "lock_fence",
 ];
 
 /// The text before the declarations: the rules, the example, the version macros.

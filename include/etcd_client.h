@@ -698,6 +698,12 @@ typedef struct etcd_lease_info etcd_lease_info;
 typedef struct etcd_leases etcd_leases;
 
 /**
+ * A lock that was acquired, and may have been released or lost since. Keeps its session renewed and its client alive.
+ * May be used from many threads at once.
+ */
+typedef struct etcd_lock etcd_lock;
+
+/**
  * A cluster member. It is borrowed from its list: do not free it. Every accessor accepts NULL.
  */
 typedef struct etcd_member etcd_member;
@@ -4302,8 +4308,8 @@ etcd_status etcd_kv_txn_get(struct etcd_kv_txn *txn,
  * Adds a put to the current branch. `options` may be NULL. With _set_ttl_ms, each commit takes a new lease, and
  * revokes it if this branch did not run.
  *
- * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, the options have _set_prev_revision, or etcd_kv_put would
- * refuse the arguments.
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, the options have _set_prev_revision or _set_lock, or
+ * etcd_kv_put would refuse the arguments.
  * ETCD_ERR_NO_MEMORY: the transaction could not grow.
  */
 ETCD_API
@@ -4317,8 +4323,8 @@ etcd_status etcd_kv_txn_put(struct etcd_kv_txn *txn,
 /**
  * Adds a delete to the current branch. `options` may be NULL.
  *
- * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, the options have _set_prev_revision, or etcd_kv_delete would
- * refuse the arguments.
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, the options have _set_prev_revision or _set_lock, or
+ * etcd_kv_delete would refuse the arguments.
  * ETCD_ERR_NO_MEMORY: the transaction could not grow.
  */
 ETCD_API
@@ -4331,7 +4337,8 @@ etcd_status etcd_kv_txn_delete(struct etcd_kv_txn *txn,
  * Adds a copy of `nested` to the current branch. Its comparisons see the store as it was before the outermost
  * transaction. At most 128 levels can be nested in a transaction.
  *
- * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, or nested is NULL, is too deep or has a failed builder call.
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, or nested is NULL, is too deep, has a lock or has a failed
+ * builder call.
  * ETCD_ERR_NO_MEMORY: the transaction could not grow.
  */
 ETCD_API etcd_status etcd_kv_txn_txn(struct etcd_kv_txn *txn, const struct etcd_kv_txn *nested);
@@ -4382,6 +4389,7 @@ etcd_status etcd_kv_get(struct etcd_client *client,
  *
  * Statuses as for etcd_kv_get, and:
  * ETCD_ERR_CONDITION: _set_prev_revision found another state, which etcd_error_kv returns. Nothing was changed.
+ * ETCD_ERR_LEASE_LOST: the lock of _set_lock is no longer held. Nothing was changed.
  * ETCD_ERR_API: for example ETCD_API_REQUEST_TOO_LARGE, ETCD_API_LEASE_NOT_FOUND or ETCD_API_NO_SPACE.
  * ETCD_ERR_IO, ETCD_ERR_TIMEOUT, ETCD_ERR_HTTP_STATUS: the endpoint failed after the write was sent.
  */
@@ -5251,6 +5259,294 @@ ETCD_API
 etcd_status etcd_future_take_kv_events(struct etcd_future *future,
                                        struct etcd_kv_events **events,
                                        struct etcd_error **error);
+
+/**
+ * Waits until the session holds the lock `name`. Sessions get a lock in the order in which they asked, and threads
+ * that share a session exclude each other too. A leader publishes `value`; a plain lock has NULL with length 0. The
+ * caller frees the lock with etcd_lock_free. A NULL context means no time limit. The context limits this call, not the
+ * lock. Any number of threads may call it at once.
+ *
+ * The keys are those of Go's concurrency package and of etcdctl: the name, a slash, and the lease in hexadecimal. So
+ * the lock "n" also waits for the holders of "n/b". After etcd_session_resume, the call takes over the entry that the
+ * lease already has, with its place and revision, and sets its value.
+ *
+ * A waiter keeps its place while endpoints fail. A call that fails removes its entry. It waits up to 250 ms for that,
+ * even past its deadline, and then leaves it to the background thread.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: session or lock is NULL, or name is empty, ends in a slash or is longer than 64 KiB.
+ * ETCD_ERR_LEASE_LOST: the session has ended, or somebody deleted the waiter's entry.
+ * ETCD_ERR_CLOSED: the session is detached, or it was freed or closed during the call, or the client was closed.
+ * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
+ * ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, and the statuses of etcd_kv_put.
+ */
+ETCD_API
+etcd_status etcd_lock_acquire(struct etcd_session *session,
+                              const struct etcd_context *context,
+                              const char *name,
+                              size_t name_len,
+                              const char *value,
+                              size_t value_len,
+                              struct etcd_lock **lock,
+                              struct etcd_error **error);
+
+/**
+ * Like etcd_lock_acquire, but does not wait for a holder. A NULL context means the client's request timeout. If a
+ * resumed session has an entry that is not the first, the call removes it. The caller frees the lock with
+ * etcd_lock_free.
+ *
+ * Statuses as for etcd_lock_acquire, and:
+ * ETCD_ERR_LOCKED: another session or thread holds the lock. etcd_error_kv is the holder's key-value, and
+ * etcd_error_api_index the store's revision.
+ */
+ETCD_API
+etcd_status etcd_lock_try(struct etcd_session *session,
+                          const struct etcd_context *context,
+                          const char *name,
+                          size_t name_len,
+                          const char *value,
+                          size_t value_len,
+                          struct etcd_lock **lock,
+                          struct etcd_error **error);
+
+/**
+ * Like etcd_lock_acquire, with a new session that ends with the lock. `ttl_ms` is its TTL in milliseconds, as for
+ * etcd_session_new; 0 means 60 s. The caller frees the lock with etcd_lock_free.
+ *
+ * Statuses as for etcd_lock_acquire, and:
+ * ETCD_ERR_INVALID_ARGUMENT: client is NULL, or ttl_ms is negative.
+ */
+ETCD_API
+etcd_status etcd_client_lock(struct etcd_client *client,
+                             const struct etcd_context *context,
+                             const char *name,
+                             size_t name_len,
+                             const char *value,
+                             size_t value_len,
+                             int64_t ttl_ms,
+                             struct etcd_lock **lock,
+                             struct etcd_error **error);
+
+/**
+ * Like etcd_lock_try, with a new session as in etcd_client_lock. The caller frees the lock with etcd_lock_free.
+ *
+ * Statuses as for etcd_client_lock, and ETCD_ERR_LOCKED.
+ */
+ETCD_API
+etcd_status etcd_client_try_lock(struct etcd_client *client,
+                                 const struct etcd_context *context,
+                                 const char *name,
+                                 size_t name_len,
+                                 const char *value,
+                                 size_t value_len,
+                                 int64_t ttl_ms,
+                                 struct etcd_lock **lock,
+                                 struct etcd_error **error);
+
+/**
+ * Starts etcd_lock_acquire asynchronously; see etcd_kv_get_async. A NULL context means no time limit. Take the result
+ * with etcd_future_take_lock. The caller frees the future with etcd_future_free, which releases a lock that was not
+ * taken. Waiters do not delay other asynchronous calls.
+ */
+ETCD_API
+struct etcd_future *etcd_lock_acquire_async(struct etcd_session *session,
+                                            const struct etcd_context *context,
+                                            const char *name,
+                                            size_t name_len,
+                                            const char *value,
+                                            size_t value_len);
+
+/**
+ * Starts etcd_lock_try asynchronously; see etcd_lock_acquire_async. A NULL context means the client's request timeout.
+ */
+ETCD_API
+struct etcd_future *etcd_lock_try_async(struct etcd_session *session,
+                                        const struct etcd_context *context,
+                                        const char *name,
+                                        size_t name_len,
+                                        const char *value,
+                                        size_t value_len);
+
+/**
+ * Like etcd_future_take_response, for etcd_lock_acquire_async and etcd_lock_try_async. The caller frees the lock with
+ * etcd_lock_free.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_FORKED, ETCD_ERR_PANIC, or:
+ * ETCD_ERR_INVALID_ARGUMENT: future or lock is NULL, or the future has another kind of result, which is not consumed.
+ */
+ETCD_API
+etcd_status etcd_future_take_lock(struct etcd_future *future,
+                                  struct etcd_lock **lock,
+                                  struct etcd_error **error);
+
+/**
+ * Releases the lock. It is given up whatever the call returns: if etcd cannot be reached, the background thread
+ * removes its key as soon as it can. The caller still frees the lock. A NULL context means the client's request
+ * timeout.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: lock is NULL.
+ * ETCD_ERR_LEASE_LOST: the lock had been lost or released before.
+ * ETCD_ERR_CLOSED: the session is detached; or during the call the lock was freed, or its session or client closed.
+ * ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, and the statuses of etcd_kv_put.
+ */
+ETCD_API
+etcd_status etcd_lock_release(struct etcd_lock *lock,
+                              const struct etcd_context *context,
+                              struct etcd_error **error);
+
+/**
+ * Starts etcd_lock_release asynchronously; see etcd_kv_get_async. The lock is given up when this function returns.
+ * Take the status with etcd_future_take. Freeing the lock ends the call with ETCD_ERR_CLOSED, but not the removal of
+ * its key.
+ */
+ETCD_API struct etcd_future *etcd_lock_release_async(struct etcd_lock *lock, const struct etcd_context *context);
+
+/**
+ * Publishes another value, if the lock is still held in the store. The lock keeps its revision. A NULL context means
+ * the client's request timeout.
+ *
+ * Statuses as for etcd_lock_release, and:
+ * ETCD_ERR_INVALID_ARGUMENT: value is NULL with a nonzero length.
+ */
+ETCD_API
+etcd_status etcd_lock_set_value(struct etcd_lock *lock,
+                                const struct etcd_context *context,
+                                const char *value,
+                                size_t value_len,
+                                struct etcd_error **error);
+
+/**
+ * Starts etcd_lock_set_value asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take.
+ */
+ETCD_API
+struct etcd_future *etcd_lock_set_value_async(struct etcd_lock *lock,
+                                              const struct etcd_context *context,
+                                              const char *value,
+                                              size_t value_len);
+
+/**
+ * Returns ETCD_OK while the lock is held. Sends nothing. When the session's time runs out, it reports the loss before
+ * etcd can give the lock to another. If somebody deletes the key or revokes the lease, it reports the loss when that
+ * event arrives.
+ *
+ * ETCD_ERR_LEASE_LOST: the lock was lost or released, or its session or client was closed.
+ * ETCD_ERR_CLOSED: the session is detached.
+ * ETCD_ERR_INVALID_ARGUMENT: lock is NULL.
+ * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API etcd_status etcd_lock_status(const struct etcd_lock *lock);
+
+/**
+ * Returns the lock's key without the client's namespace, or NULL if lock is NULL. It is NUL-terminated and borrowed
+ * from the lock. `len` may be NULL, and receives its length.
+ */
+ETCD_API const char *etcd_lock_key(const struct etcd_lock *lock, size_t *len);
+
+/**
+ * Returns the create revision of the lock's key, or 0 if lock is NULL. It rises from holder to holder, so other
+ * systems can use it as a fencing token.
+ */
+ETCD_API int64_t etcd_lock_revision(const struct etcd_lock *lock);
+
+/**
+ * Creates a context that ends with the lock or with `parent`, which may be NULL. The caller frees it with
+ * etcd_context_free. Returns NULL only when out of memory.
+ *
+ * Its status becomes ETCD_ERR_LEASE_LOST when the lock is lost or its key deleted, and at once if lock is NULL. It
+ * becomes ETCD_ERR_CANCELED when the lock is released or freed, its session closed or detached, or its client closed.
+ */
+ETCD_API struct etcd_context *etcd_lock_context(const struct etcd_lock *lock, const struct etcd_context *parent);
+
+/**
+ * Frees a lock. If it is still held, the background thread releases it; call etcd_client_close before the process
+ * exits to wait for that. Calls on the lock end with ETCD_ERR_CLOSED. NULL is ignored. May be called from any thread.
+ * In a forked child, and after etcd_session_detach, it releases nothing.
+ */
+ETCD_API void etcd_lock_free(struct etcd_lock *lock);
+
+/**
+ * Reads who holds the lock `name`. The response has the holder's key-value, or none if nobody holds the lock. Its
+ * count includes the waiters. `response` may be NULL. The caller frees it with etcd_kv_response_free. Context and
+ * threads are as for etcd_kv_get.
+ *
+ * Statuses as for etcd_kv_get, and:
+ * ETCD_ERR_INVALID_ARGUMENT: name is empty, ends in a slash or is longer than 64 KiB.
+ */
+ETCD_API
+etcd_status etcd_lock_holder(struct etcd_client *client,
+                             const struct etcd_context *context,
+                             const char *name,
+                             size_t name_len,
+                             struct etcd_kv_response **response,
+                             struct etcd_error **error);
+
+/**
+ * Starts etcd_lock_holder asynchronously; see etcd_kv_get_async.
+ */
+ETCD_API
+struct etcd_future *etcd_lock_holder_async(struct etcd_client *client,
+                                           const struct etcd_context *context,
+                                           const char *name,
+                                           size_t name_len);
+
+/**
+ * Like etcd_lock_holder, but waits until the holder or its value has changed. `known_revision` is the mod revision of
+ * the key-value in the last response, or 0 at first and after a response without one. So with 0 it waits while nobody
+ * holds the lock. It returns the current state, and may skip states in between. A NULL context means no time limit.
+ * Once etcd has answered, the call keeps waiting while endpoints fail. The caller frees the response with
+ * etcd_kv_response_free.
+ *
+ * Statuses as for etcd_lock_holder, and:
+ * ETCD_ERR_INVALID_ARGUMENT: known_revision is negative.
+ */
+ETCD_API
+etcd_status etcd_lock_observe(struct etcd_client *client,
+                              const struct etcd_context *context,
+                              const char *name,
+                              size_t name_len,
+                              int64_t known_revision,
+                              struct etcd_kv_response **response,
+                              struct etcd_error **error);
+
+/**
+ * Starts etcd_lock_observe asynchronously; see etcd_kv_get_async. A NULL context means no time limit.
+ */
+ETCD_API
+struct etcd_future *etcd_lock_observe_async(struct etcd_client *client,
+                                            const struct etcd_context *context,
+                                            const char *name,
+                                            size_t name_len,
+                                            int64_t known_revision);
+
+/**
+ * Fences the put: it happens only if `lock` is still held in the store, whatever the client believes. Otherwise the
+ * call returns ETCD_ERR_LEASE_LOST and changes nothing. The options copy the lock's key and revision, and do not keep
+ * it held. A second call replaces the lock. An operation of a transaction refuses this option; use
+ * etcd_kv_txn_set_lock.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options or lock is NULL.
+ * ETCD_ERR_NO_MEMORY: out of memory for the copy.
+ */
+ETCD_API etcd_status etcd_kv_put_options_set_lock(struct etcd_kv_put_options *options, const struct etcd_lock *lock);
+
+/**
+ * Fences the delete; see etcd_kv_put_options_set_lock.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options or lock is NULL.
+ * ETCD_ERR_NO_MEMORY: out of memory for the copy.
+ */
+ETCD_API
+etcd_status etcd_kv_delete_options_set_lock(struct etcd_kv_delete_options *options,
+                                            const struct etcd_lock *lock);
+
+/**
+ * Fences the whole transaction: neither branch runs unless `lock` is still held in the store. Otherwise like
+ * etcd_kv_put_options_set_lock. May be called at any point while the transaction is built. The fence counts as one
+ * operation against etcd's limit. A fenced transaction cannot be nested.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: txn or lock is NULL.
+ * ETCD_ERR_NO_MEMORY: out of memory for the copy.
+ */
+ETCD_API etcd_status etcd_kv_txn_set_lock(struct etcd_kv_txn *txn, const struct etcd_lock *lock);
 
 #ifdef __cplusplus
 }  // extern "C"

@@ -107,6 +107,10 @@ SECTIONS = [
         "etcd_maintenance_status", "Maintenance", "status, alarms, defragmentation, leadership and snapshots",
         "etcd_maintenance_.*|etcd_member_status.*|etcd_alarm.*|ETCD_ALARM_.*|etcd_snapshot_fn",
     ),
+    Section(
+        "etcd_lock_acquire", "Locks and leaders", "let one process at a time do something",
+        "etcd_lock(?!.*_async).*|etcd_client_(try_)?lock",
+    ),
     Section("etcd_auth_enable", "Authentication", "switch users and passwords on and off", "etcd_auth_(enable|disable|status|revision)"),
     Section("etcd_auth_user_add", "Users", "users, their passwords and their roles", "etcd_auth_user_(?!.*_async).*"),
     Section(

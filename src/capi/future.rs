@@ -57,6 +57,7 @@ fn take_function(kind: Kind) -> &'static str {
         Kind::Version => "etcd_future_take_version",
         Kind::Lease => "etcd_future_take_lease",
         Kind::Session => "etcd_future_take_session",
+        Kind::Lock => "etcd_future_take_lock",
         Kind::Nothing => "etcd_future_take",
     }
 }

@@ -77,6 +77,7 @@ pub unsafe extern "C" fn etcd_kv_get(
 ///
 /// Statuses as for etcd_kv_get, and:
 /// ETCD_ERR_CONDITION: _set_prev_revision found another state, which etcd_error_kv returns. Nothing was changed.
+/// ETCD_ERR_LEASE_LOST: the lock of _set_lock is no longer held. Nothing was changed.
 /// ETCD_ERR_API: for example ETCD_API_REQUEST_TOO_LARGE, ETCD_API_LEASE_NOT_FOUND or ETCD_API_NO_SPACE.
 /// ETCD_ERR_IO, ETCD_ERR_TIMEOUT, ETCD_ERR_HTTP_STATUS: the endpoint failed after the write was sent.
 #[unsafe(no_mangle)]
@@ -91,9 +92,7 @@ pub unsafe extern "C" fn etcd_kv_put(
     response: *mut *mut etcd_kv_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call(client, context, response, error, &|| {
-        kv_arguments::put(key, key_len, value, value_len, options).map(KvCall::Single)
-    })
+    call(client, context, response, error, &|| kv_arguments::put(key, key_len, value, value_len, options))
 }
 
 /// Deletes a key, or with options a range of keys. A missing key is not an error; etcd_kv_response_count returns the
@@ -111,7 +110,7 @@ pub unsafe extern "C" fn etcd_kv_delete(
     response: *mut *mut etcd_kv_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call(client, context, response, error, &|| kv_arguments::delete(key, key_len, options).map(KvCall::Single))
+    call(client, context, response, error, &|| kv_arguments::delete(key, key_len, options))
 }
 
 /// Runs a transaction atomically; all its writes get one revision. A comparison that does not hold is not an error:

@@ -7,6 +7,8 @@ use super::kv_get_options::etcd_kv_get_options;
 use super::kv_write_options::{etcd_kv_delete_options, etcd_kv_put_options};
 use crate::common::error::{Error, Result};
 use crate::ffi::strings;
+use crate::types::kv::KvCall;
+use crate::types::kv::fence::Fence;
 use crate::types::kv::operation::Operation;
 use crate::types::kv::range::RangeEnd;
 
@@ -34,9 +36,11 @@ pub(super) unsafe fn put<'a>(
     value: *const c_char,
     value_len: usize,
     options: *const etcd_kv_put_options,
-) -> Result<Operation<'a>> {
+) -> Result<KvCall<'a>> {
     let (key, value) = (strings::bytes("key", key, key_len)?, strings::bytes("value", value, value_len)?);
-    Operation::put(key, value, builder::optional("options", options)?)
+    let fenced = builder::optional("options", options)?;
+    let put = Operation::put(key, value, fenced.map(|fenced| &fenced.options))?;
+    Ok(write(put, fenced.and_then(|fenced| fenced.fence.as_ref())))
 }
 
 #[inline(never)]
@@ -44,6 +48,15 @@ pub(super) unsafe fn delete<'a>(
     key: *const c_char,
     key_len: usize,
     options: *const etcd_kv_delete_options,
-) -> Result<Operation<'a>> {
-    Operation::delete(strings::bytes("key", key, key_len)?, builder::optional("options", options)?)
+) -> Result<KvCall<'a>> {
+    let (key, fenced) = (strings::bytes("key", key, key_len)?, builder::optional("options", options)?);
+    let delete = Operation::delete(key, fenced.map(|fenced| &fenced.options))?;
+    Ok(write(delete, fenced.and_then(|fenced| fenced.fence.as_ref())))
+}
+
+fn write<'a>(operation: Operation<'a>, fence: Option<&'a Fence>) -> KvCall<'a> {
+    match fence {
+        Some(fence) => KvCall::Fenced(operation, fence),
+        None => KvCall::Single(operation),
+    }
 }

@@ -63,7 +63,7 @@ pub unsafe extern "C" fn etcd_kv_put_async(
     value_len: usize,
     options: *const etcd_kv_put_options,
 ) -> *mut etcd_future {
-    start(client, context, &|| kv_arguments::put(key, key_len, value, value_len, options).map(KvCall::Single))
+    start(client, context, &|| kv_arguments::put(key, key_len, value, value_len, options))
 }
 
 /// Starts etcd_kv_delete asynchronously; see etcd_kv_get_async.
@@ -75,7 +75,7 @@ pub unsafe extern "C" fn etcd_kv_delete_async(
     key_len: usize,
     options: *const etcd_kv_delete_options,
 ) -> *mut etcd_future {
-    start(client, context, &|| kv_arguments::delete(key, key_len, options).map(KvCall::Single))
+    start(client, context, &|| kv_arguments::delete(key, key_len, options))
 }
 
 /// Starts etcd_kv_commit asynchronously; see etcd_kv_get_async. The transaction may be changed or freed as soon as this

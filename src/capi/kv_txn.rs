@@ -130,8 +130,8 @@ pub unsafe extern "C" fn etcd_kv_txn_get(
 /// Adds a put to the current branch. `options` may be NULL. With _set_ttl_ms, each commit takes a new lease, and
 /// revokes it if this branch did not run.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, the options have _set_prev_revision, or etcd_kv_put would
-/// refuse the arguments.
+/// ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, the options have _set_prev_revision or _set_lock, or
+/// etcd_kv_put would refuse the arguments.
 /// ETCD_ERR_NO_MEMORY: the transaction could not grow.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_txn_put(
@@ -143,14 +143,14 @@ pub unsafe extern "C" fn etcd_kv_txn_put(
     options: *const etcd_kv_put_options,
 ) -> etcd_status {
     builder::change(txn, "etcd_kv_txn_put", &|txn| {
-        txn.add(&kv_arguments::put(key, key_len, value, value_len, options)?)
+        txn.add_write(&kv_arguments::put(key, key_len, value, value_len, options)?)
     })
 }
 
 /// Adds a delete to the current branch. `options` may be NULL.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, the options have _set_prev_revision, or etcd_kv_delete would
-/// refuse the arguments.
+/// ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, the options have _set_prev_revision or _set_lock, or
+/// etcd_kv_delete would refuse the arguments.
 /// ETCD_ERR_NO_MEMORY: the transaction could not grow.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_txn_delete(
@@ -159,13 +159,14 @@ pub unsafe extern "C" fn etcd_kv_txn_delete(
     key_len: usize,
     options: *const etcd_kv_delete_options,
 ) -> etcd_status {
-    builder::change(txn, "etcd_kv_txn_delete", &|txn| txn.add(&kv_arguments::delete(key, key_len, options)?))
+    builder::change(txn, "etcd_kv_txn_delete", &|txn| txn.add_write(&kv_arguments::delete(key, key_len, options)?))
 }
 
 /// Adds a copy of `nested` to the current branch. Its comparisons see the store as it was before the outermost
 /// transaction. At most 128 levels can be nested in a transaction.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, or nested is NULL, is too deep or has a failed builder call.
+/// ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, or nested is NULL, is too deep, has a lock or has a failed
+/// builder call.
 /// ETCD_ERR_NO_MEMORY: the transaction could not grow.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_txn_txn(txn: *mut etcd_kv_txn, nested: *const etcd_kv_txn) -> etcd_status {

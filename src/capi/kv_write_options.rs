@@ -7,6 +7,7 @@ use super::status::etcd_status;
 use super::{builder, guard, kv_arguments};
 use crate::ffi::handle;
 use crate::ffi::handle::Handle;
+use crate::types::kv::fence::Fenced;
 use crate::types::kv::options::{DeleteOptions, PutOptions, non_negative};
 
 /// Options for etcd_kv_put and etcd_kv_txn_put. Setters copy their arguments. Many threads may share the options while
@@ -19,7 +20,7 @@ pub struct etcd_kv_put_options {
 }
 
 impl Handle for etcd_kv_put_options {
-    type Value = Builder<PutOptions>;
+    type Value = Builder<Fenced<PutOptions>>;
     type Storage = handle::Boxed;
     const TAG: u64 = 0x656b_7670_7574_6f70;
 }
@@ -43,7 +44,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_free(options: *mut etcd_kv_put_opti
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or lease is 0.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_put_options_set_lease(options: *mut etcd_kv_put_options, lease: i64) -> etcd_status {
-    builder::change(options, "etcd_kv_put_options_set_lease", &|options| options.set_lease(lease))
+    builder::change(options, "etcd_kv_put_options_set_lease", &|Fenced { options, .. }| options.set_lease(lease))
 }
 
 /// Makes the key expire after `ttl_ms` milliseconds, rounded up to seconds and to etcd's minimum (2 s by default). Each
@@ -54,7 +55,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_lease(options: *mut etcd_kv_put
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ttl_ms is 0 or negative.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_put_options_set_ttl_ms(options: *mut etcd_kv_put_options, ttl_ms: i64) -> etcd_status {
-    builder::change(options, "etcd_kv_put_options_set_ttl_ms", &|options| options.set_ttl_ms(ttl_ms))
+    builder::change(options, "etcd_kv_put_options_set_ttl_ms", &|Fenced { options, .. }| options.set_ttl_ms(ttl_ms))
 }
 
 /// If `on` is nonzero, the response holds the key-value that the put replaced, if there was one.
@@ -62,7 +63,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_ttl_ms(options: *mut etcd_kv_pu
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_put_options_set_prev_kv(options: *mut etcd_kv_put_options, on: c_int) -> etcd_status {
-    builder::change(options, "etcd_kv_put_options_set_prev_kv", &|options| {
+    builder::change(options, "etcd_kv_put_options_set_prev_kv", &|Fenced { options, .. }| {
         options.prev_kv = on != 0;
         Ok(())
     })
@@ -77,7 +78,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_ignore_value(
     options: *mut etcd_kv_put_options,
     on: c_int,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_put_options_set_ignore_value", &|options| {
+    builder::change(options, "etcd_kv_put_options_set_ignore_value", &|Fenced { options, .. }| {
         options.ignore_value = on != 0;
         Ok(())
     })
@@ -92,7 +93,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_ignore_lease(
     options: *mut etcd_kv_put_options,
     on: c_int,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_put_options_set_ignore_lease", &|options| {
+    builder::change(options, "etcd_kv_put_options_set_ignore_lease", &|Fenced { options, .. }| {
         options.ignore_lease = on != 0;
         Ok(())
     })
@@ -108,7 +109,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_prev_revision(
     options: *mut etcd_kv_put_options,
     revision: i64,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_put_options_set_prev_revision", &|options| {
+    builder::change(options, "etcd_kv_put_options_set_prev_revision", &|Fenced { options, .. }| {
         options.prev_revision = Some(non_negative("revision", revision)?);
         Ok(())
     })
@@ -124,7 +125,7 @@ pub struct etcd_kv_delete_options {
 }
 
 impl Handle for etcd_kv_delete_options {
-    type Value = Builder<DeleteOptions>;
+    type Value = Builder<Fenced<DeleteOptions>>;
     type Storage = handle::Boxed;
     const TAG: u64 = 0x656b_7664_656c_6f70;
 }
@@ -152,7 +153,7 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_prefix(
     options: *mut etcd_kv_delete_options,
     on: c_int,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_delete_options_set_prefix", &|options| {
+    builder::change(options, "etcd_kv_delete_options_set_prefix", &|Fenced { options, .. }| {
         options.range.prefix = on != 0;
         Ok(())
     })
@@ -166,7 +167,7 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_from_key(
     options: *mut etcd_kv_delete_options,
     on: c_int,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_delete_options_set_from_key", &|options| {
+    builder::change(options, "etcd_kv_delete_options_set_from_key", &|Fenced { options, .. }| {
         options.range.from_key = on != 0;
         Ok(())
     })
@@ -183,7 +184,7 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_range_end(
     range_end: *const c_char,
     range_end_len: usize,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_delete_options_set_range_end", &|options| {
+    builder::change(options, "etcd_kv_delete_options_set_range_end", &|Fenced { options, .. }| {
         options.range.set_end(kv_arguments::range_end(range_end, range_end_len)?)
     })
 }
@@ -196,7 +197,7 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_prev_kv(
     options: *mut etcd_kv_delete_options,
     on: c_int,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_delete_options_set_prev_kv", &|options| {
+    builder::change(options, "etcd_kv_delete_options_set_prev_kv", &|Fenced { options, .. }| {
         options.prev_kv = on != 0;
         Ok(())
     })
@@ -212,7 +213,7 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_prev_revision(
     options: *mut etcd_kv_delete_options,
     revision: i64,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_delete_options_set_prev_revision", &|options| {
+    builder::change(options, "etcd_kv_delete_options_set_prev_revision", &|Fenced { options, .. }| {
         options.prev_revision = Some(non_negative("revision", revision)?);
         Ok(())
     })

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use super::admission::AsyncAdmission;
+use super::lock::Locks;
 use crate::cluster::Cluster;
 use crate::cluster::caller::Caller;
 use crate::rt::context::Context;
@@ -16,6 +17,7 @@ use crate::{compat, v3};
 #[derive(Default)]
 pub struct CallState {
     pub admission: AsyncAdmission,
+    pub locks: Arc<Locks>,
     pub v2_watches: Arc<WatchState>,
     pub v3: Arc<v3::State>,
     pub compat: Arc<compat::State>,

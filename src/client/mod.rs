@@ -20,6 +20,7 @@ mod keys;
 mod kv;
 pub mod kv_watcher;
 mod lease;
+pub mod lock;
 mod maintenance;
 mod member_list;
 mod members;

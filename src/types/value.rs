@@ -70,6 +70,7 @@ pub enum Kind {
     Version,
     Lease,
     Session,
+    Lock,
     Nothing,
 }
 

@@ -25,6 +25,7 @@ pub mod fuzz;
 pub mod known_refusals;
 pub mod kv;
 pub mod lease;
+pub mod lock_queue;
 mod login;
 pub mod maintenance;
 #[rustfmt::skip]

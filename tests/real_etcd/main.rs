@@ -17,6 +17,7 @@ mod late_commit;
 mod lifetimes;
 mod load;
 mod lock_queue;
+mod locks;
 mod login;
 mod members;
 mod mirror;

@@ -7,6 +7,7 @@
 //! layout of a result.
 
 pub mod events;
+pub mod fence;
 pub mod operation;
 pub mod options;
 pub mod packed;
@@ -16,12 +17,18 @@ pub mod response;
 pub mod txn;
 pub mod watch;
 
+use self::fence::Fence;
 use self::operation::Operation;
 use self::txn::Txn;
 
 /// A key-value call with its arguments.
 pub enum KvCall<'a> {
     Single(Operation<'a>),
+    /// A put or delete that happens only while a lock is held.
+    Fenced(Operation<'a>, &'a Fence),
     Commit(&'a Txn),
-    Compact { revision: i64, physical: bool },
+    Compact {
+        revision: i64,
+        physical: bool,
+    },
 }

@@ -22,6 +22,8 @@ pub enum Operand {
     /// Compared with the operation's value.
     Value,
     Lease(i64),
+    /// The create revision of a lock's key, which has its namespace already.
+    Fence(i64),
 }
 
 #[derive(Debug, Clone, Copy)]

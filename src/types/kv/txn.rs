@@ -1,5 +1,7 @@
 //! A transaction as a flat list of steps. Nesting appends to the list, so copying and dropping need no recursion.
 
+use super::KvCall;
+use super::fence::Fence;
 use super::operation::{Action, Operation};
 use super::range::KeyRange;
 use crate::common::error::{Error, Result};
@@ -48,6 +50,8 @@ pub struct Txn {
     section: Section,
     nesting: usize,
     has_operations: bool,
+    /// Neither branch runs unless it holds.
+    pub fence: Option<Fence>,
 }
 
 impl Txn {
@@ -71,7 +75,20 @@ impl Txn {
         Ok(())
     }
 
+    /// Adds a put or a delete.
+    pub fn add_write(&mut self, write: &KvCall<'_>) -> Result<()> {
+        let KvCall::Single(operation) = write else {
+            let why = "_set_lock does not work on an operation of a transaction; use etcd_kv_txn_set_lock";
+            return Err(Error::invalid_argument("options", why));
+        };
+        self.add(operation)
+    }
+
     pub fn add_nested(&mut self, nested: &Txn) -> Result<()> {
+        if nested.fence.is_some() {
+            let why = "has a lock; call etcd_kv_txn_set_lock on the outermost transaction instead";
+            return Err(Error::invalid_argument("nested", why));
+        }
         if nested.nesting >= MAX_NESTING {
             let why = format!("transactions nest at most {MAX_NESTING} levels deep; use fewer levels");
             return Err(Error::invalid_argument("nested", why));
@@ -98,7 +115,8 @@ impl Txn {
 
     pub fn try_clone(&self) -> Result<Txn> {
         let steps = memory::collect(self.steps.iter().copied(), WHAT)?;
-        Ok(Txn { steps, bytes: memory::copy_bytes(&self.bytes, WHAT)?, ..*self })
+        let fence = self.fence.as_ref().map(Fence::try_clone).transpose()?;
+        Ok(Txn { steps, bytes: memory::copy_bytes(&self.bytes, WHAT)?, fence, ..*self })
     }
 
     /// The number of levels below this transaction.

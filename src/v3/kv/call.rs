@@ -77,10 +77,14 @@ impl KvRequest {
         match self.rewrite {
             Rewrite::None => {}
             Rewrite::AddedRead => response.root.parts.clear(),
+            Rewrite::Fenced if !response.root.succeeded => return Err(fence_failed(endpoint)),
+            Rewrite::CompareAndSwap { .. } if response.root.parts.iter().any(|part| !part.succeeded) => {
+                return Err(fence_failed(endpoint));
+            }
             Rewrite::CompareAndSwap { expected } if !response.root.succeeded => {
                 return Err(condition_failed(response, expected, endpoint));
             }
-            Rewrite::CompareAndSwap { .. } => {
+            Rewrite::CompareAndSwap { .. } | Rewrite::Fenced => {
                 if let Some(write) = response.root.parts.pop() {
                     response.root = Part { revision: response.root.revision, ..write };
                 }
@@ -100,6 +104,12 @@ impl KvRequest {
         }
         Ok(response)
     }
+}
+
+#[cold]
+fn fence_failed(endpoint: &str) -> Error {
+    let text = format!("the lock is no longer held at {endpoint}, so nothing was changed; acquire it again");
+    Error::new(Status::LeaseLost, text).at(endpoint)
 }
 
 /// The error of a compare-and-swap whose transaction read the key instead of writing it.

@@ -110,14 +110,14 @@ fn write_operation(
         Action::Compare(relation, operand) => {
             let (target, field, number) = match *operand {
                 Operand::Version(number) => (0, 4, Some(number)),
-                Operand::CreateRevision(number) => (1, 5, Some(number)),
+                Operand::CreateRevision(number) | Operand::Fence(number) => (1, 5, Some(number)),
                 Operand::ModRevision(number) => (2, 6, Some(number)),
                 Operand::Value => (3, 7, None),
                 Operand::Lease(number) => (4, 8, Some(number)),
             };
             writer.number(1, *relation as i64);
             writer.number(2, target);
-            writer.bytes(3, key);
+            writer.bytes(3, if matches!(operand, Operand::Fence(_)) { [b"", &operation.range.key] } else { key });
             match number {
                 Some(number) => writer.explicit_number(field, number),
                 None => writer.explicit_bytes(field, value),

@@ -8,7 +8,7 @@ use std::time::Duration;
 use ring::rand::{SecureRandom, SystemRandom};
 use tokio_util::sync::CancellationToken;
 
-use super::request::KvRequest;
+use super::request::{KvRequest, Rewrite};
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::rt;
@@ -53,7 +53,9 @@ pub async fn run_with_leases(api: &Api, request: &KvRequest) -> Result<Box<KvRes
     let mut granted = Vec::new();
     let result = grant_and_send(&api, request, &mut granted).await;
     let mut unused = match &result {
-        Ok(response) if response.root.kind == PartKind::Txn => request.outline.unused_leases(&response.root),
+        Ok(response) if response.root.kind == PartKind::Txn => {
+            request.outline.unused_leases(&response.root, matches!(request.rewrite, Rewrite::Fenced))
+        }
         Err(error) if error.outcome() == Outcome::NotApplied => granted,
         // Revoking the lease of a put that was applied would delete its key.
         _ => Vec::new(),

@@ -31,10 +31,11 @@ impl Outline {
         walk(&mut self.0.iter(), Some(response), &mut |_| {}).is_some()
     }
 
-    /// The new leases of the branches that did not run.
-    pub fn unused_leases(&self, response: &Part) -> Vec<i64> {
+    /// The new leases of the branches that did not run. With `is_fenced`, `response` is that of the nested transaction.
+    pub fn unused_leases(&self, response: &Part, is_fenced: bool) -> Vec<i64> {
         let mut unused = Vec::new();
-        walk(&mut self.0.iter(), Some(response), &mut |lease| unused.push(lease));
+        let steps = self.0.get(usize::from(is_fenced)..).unwrap_or_default();
+        walk(&mut steps.iter(), Some(response), &mut |lease| unused.push(lease));
         unused
     }
 }

@@ -10,22 +10,26 @@ use crate::common::error::{Effect, Error, Result};
 use crate::common::memory;
 use crate::common::status::Status;
 use crate::types::kv::KvCall;
+use crate::types::kv::fence::Fence;
 use crate::types::kv::operation::{Action, Operand, Operation, Relation};
 use crate::types::kv::options::{PutOptions, Query};
 use crate::types::kv::range::{KeyRange, Namespace};
 use crate::types::kv::response::PartKind;
-use crate::types::kv::txn::{Step, Txn};
+use crate::types::kv::txn::{Step, Txn, Visitor};
 
 /// How the request differs from what the caller asked for. The response is converted back.
 #[derive(Clone, Copy)]
 pub(super) enum Rewrite {
     None,
-    /// A put or delete became a transaction that compares the mod revision, and otherwise reads the key.
+    /// A put or delete became a transaction that compares the mod revision, and otherwise reads the key. With a fence,
+    /// a nested transaction after that read tells which comparison failed.
     CompareAndSwap {
         expected: i64,
     },
     /// A transaction of only comparisons gained a read.
     AddedRead,
+    /// The write, or the caller's whole transaction, became the only operation of one that checks a lock.
+    Fenced,
 }
 
 /// Owns all that a call needs, so that it can move to another thread.
@@ -59,7 +63,11 @@ impl KvRequest {
         request.message = match call {
             KvCall::Single(operation) => match operation.action.prev_revision() {
                 None => request.encode_single(operation, namespace),
-                Some(expected) => request.encode_compare_and_swap(operation, expected, namespace),
+                Some(expected) => request.encode_compare_and_swap(operation, expected, None, namespace),
+            },
+            KvCall::Fenced(write, fence) => match write.action.prev_revision() {
+                None => request.encode_fenced(&|visitor| visitor(Step::Operation(write)), fence, namespace),
+                Some(expected) => request.encode_compare_and_swap(write, expected, Some(fence), namespace),
             },
             KvCall::Commit(txn) => request.encode_commit(txn, namespace),
             KvCall::Compact { revision, physical } => {
@@ -81,17 +89,40 @@ impl KvRequest {
         &mut self,
         write: &Operation<'_>,
         expected: i64,
+        fence: Option<&Fence>,
         namespace: &Namespace,
     ) -> Result<Bytes> {
         self.rewrite = Rewrite::CompareAndSwap { expected };
         let compare = write.on_same_key(Action::Compare(Relation::Equal, Operand::ModRevision(expected)));
         let read = write.on_same_key(Action::Get(Query::default()));
         let steps = [Step::Operation(&compare), Step::Operation(write), Step::Else, Step::Operation(&read)];
-        self.encode_steps(&|visitor| steps.into_iter().try_for_each(visitor), namespace)
+        let Some(is_held) = fence.map(Fence::comparison) else {
+            return self.encode_steps(&|visitor| steps.into_iter().try_for_each(visitor), namespace);
+        };
+        // The write stays at the top level, because some versions of etcd check no permissions below it.
+        self.nesting = 1;
+        let is_held = Step::Operation(&is_held);
+        let steps = [&[is_held][..], &steps, &[Step::Begin, is_held, Step::End]].concat();
+        self.encode_steps(&|visitor| steps.iter().copied().try_for_each(visitor), namespace)
+    }
+
+    fn encode_fenced(&mut self, operation: Steps<'_>, fence: &Fence, namespace: &Namespace) -> Result<Bytes> {
+        self.rewrite = Rewrite::Fenced;
+        let is_held = fence.comparison();
+        self.encode_steps(&|visitor| visitor(Step::Operation(&is_held)).and_then(|()| operation(visitor)), namespace)
     }
 
     fn encode_commit(&mut self, txn: &Txn, namespace: &Namespace) -> Result<Bytes> {
         self.nesting = txn.nesting();
+        if let Some(fence) = &txn.fence {
+            self.nesting += 1;
+            let nested = |visitor: Visitor<'_>| {
+                visitor(Step::Begin)?;
+                txn.visit(visitor)?;
+                visitor(Step::End)
+            };
+            return self.encode_fenced(&nested, fence, namespace);
+        }
         let Some(key) = txn.key_if_only_comparisons() else {
             return self.encode_steps(&|visitor| txn.visit(visitor), namespace);
         };

@@ -12,6 +12,7 @@ mod error;
 mod future;
 mod kv;
 mod lease;
+mod lock;
 mod maintenance;
 mod members;
 mod metrics;
@@ -31,6 +32,7 @@ pub use kv::{
     KvWatcher, Scan, Txn, kv_result,
 };
 pub use lease::{Lease, LeaseInfo};
+pub use lock::Lock;
 pub use maintenance::{Maintenance, MemberStatus};
 pub use members::Member;
 pub use options::{Delete, Get, Set};

@@ -260,6 +260,13 @@ impl EtcdServer {
         metrics.lines().filter(is_count).map(count).sum()
     }
 
+    /// The value of a metric that has no labels.
+    pub fn metric(&self, name: &str) -> u64 {
+        let (_, metrics) =
+            self.inside(|| plain_http::get(&self.health_endpoint(), "/metrics")).expect("the server's metrics");
+        metrics.lines().find_map(|line| line.strip_prefix(name)?.trim().parse().ok()).expect("the metric")
+    }
+
     /// Where health is told in plain text.
     fn health_endpoint(&self) -> String {
         if self.tls.is_some() { self.metrics_port.endpoint() } else { self.endpoint.clone() }

@@ -22,10 +22,11 @@ use ::etcd_client::capi::error::etcd_error;
 use ::etcd_client::capi::kv::etcd_kv_compact;
 use ::etcd_client::capi::kv_async::*;
 use ::etcd_client::capi::kv_response::etcd_kv_response;
+use ::etcd_client::capi::lock_fence::*;
 
 use crate::calls::{etcd_kv_commit, etcd_kv_delete, etcd_kv_get, etcd_kv_put};
 use crate::client::{outcome, raw};
-use crate::{Client, Config, Context, Failure, Future};
+use crate::{Client, Config, Context, Failure, Future, Lock};
 
 // These two are macros of the header.
 pub const ETCD_STRLEN: usize = usize::MAX;
@@ -98,6 +99,24 @@ impl Kv<'_> {
         // SAFETY: everything lives for the call.
         options.with(|options| {
             kv_result(|out, error| unsafe { etcd_kv_delete(client, context, key.0, key.1, options, out, error) })
+        })
+    }
+
+    pub fn put_fenced(&self, key: impl AsRef<[u8]>, value: impl AsRef<[u8]>, options: &KvPut, lock: &Lock) -> KvResult {
+        let ((client, context), key, value) = (self.handles(), bytes(&key), bytes(&value));
+        // SAFETY: everything lives for the call.
+        options.with(|options| unsafe {
+            etcd_kv_put_options_set_lock(options.cast_mut(), lock.raw());
+            kv_result(|out, error| etcd_kv_put(client, context, key.0, key.1, value.0, value.1, options, out, error))
+        })
+    }
+
+    pub fn delete_fenced(&self, key: impl AsRef<[u8]>, options: &KvDelete<'_>, lock: &Lock) -> KvResult {
+        let ((client, context), key) = (self.handles(), bytes(&key));
+        // SAFETY: everything lives for the call.
+        options.with(|options| unsafe {
+            etcd_kv_delete_options_set_lock(options.cast_mut(), lock.raw());
+            kv_result(|out, error| etcd_kv_delete(client, context, key.0, key.1, options, out, error))
         })
     }
 

@@ -29,7 +29,7 @@ impl Txn {
         self.status
     }
 
-    fn add(mut self, call: impl FnOnce(*mut etcd_kv_txn) -> i32) -> Txn {
+    pub(crate) fn add(mut self, call: impl FnOnce(*mut etcd_kv_txn) -> i32) -> Txn {
         self.status = call(self.raw);
         self
     }

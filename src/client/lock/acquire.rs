@@ -1,0 +1,220 @@
+//! Acquires a lock: takes the slot's turn, creates an entry, and waits until no older one is left.
+
+use std::pin::pin;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use tokio::sync::OwnedSemaphorePermit;
+
+use super::changes::Changes;
+use super::entry::{Entry, Stored};
+use super::requests::{found, is_refusal, read_until_answered, send_limited, wait};
+use super::slot::Slot;
+use super::{Call, Lock, OwnedLock, entry_deleted};
+use crate::client::Client;
+use crate::client::dispatcher::Dispatcher;
+use crate::client::session::Session;
+use crate::cluster::caller::Boxed;
+use crate::common::error::{Error, Outcome, Result, ServerError};
+use crate::common::key_value::KeyValue;
+use crate::common::memory;
+use crate::common::status::Status;
+use crate::rt::clock;
+use crate::rt::context::within;
+use crate::rt::future::{First, first};
+use crate::rt::hold::End;
+use crate::types::kv::KvCall;
+use crate::types::kv::response::KvResponse;
+use crate::types::value::Value;
+use crate::v3::decode::index;
+use crate::v3::lock_queue::{EntryKey, LockQueue, Mode};
+use crate::v3::refusal_code::RefusalCode;
+
+/// How long a call that gives up waits for the removal of its entry, even past its deadline.
+const REMOVAL_WAIT: Duration = Duration::from_millis(250);
+
+/// How often a try looks for a holder while another thread of its session is entering or leaving the queue.
+const TRY_INTERVAL: Duration = Duration::from_millis(20);
+
+/// The session of a lock.
+pub enum Owner {
+    Shared(Arc<Session>),
+    /// A new session, which ends with the lock.
+    Private {
+        client: Arc<Client>,
+        ttl_ms: i64,
+    },
+}
+
+pub struct Acquisition {
+    owner: Owner,
+    mode: Mode,
+    queue: LockQueue,
+    value: Vec<u8>,
+}
+
+impl Acquisition {
+    /// The call must run on the background thread. Its value is an `OwnedLock`.
+    pub fn prepare(owner: Owner, mode: Mode, name: &[u8], value: &[u8]) -> Result<Call> {
+        let queue = LockQueue::new(name)?;
+        if let Owner::Shared(session) = &owner {
+            session.hold().check()?;
+        }
+        let acquisition = Acquisition { owner, mode, queue, value: memory::copy_bytes(value, "a value")? };
+        Ok(Box::new(|dispatcher| acquisition.run(dispatcher)))
+    }
+
+    fn run(self, dispatcher: Dispatcher) -> Boxed<Value> {
+        Box::pin(async move {
+            let Acquisition { owner, mode, queue, value } = self;
+            let (session, owns_session) = match owner {
+                Owner::Shared(session) => (session, false),
+                Owner::Private { client, ttl_ms } => (Session::grant(client, dispatcher.clone(), ttl_ms).await?, true),
+            };
+            let context = session.handle_hold().context(dispatcher.caller.context.as_ref());
+            let dispatcher = dispatcher.with_context(Some(context));
+            let slot = dispatcher.state.locks.slot(EntryKey::new(queue, session.lease()));
+            let turn = take_turn(&dispatcher, &slot, mode).await.map_err(|error| explain(&session, error))?;
+            let mut entry = Entry::new(session.clone(), slot.clone(), turn);
+            let handle = session.hold().child();
+            let hold = handle.child();
+            slot.set_user(&hold);
+
+            let candidate = Candidate { dispatcher: &dispatcher, session: &session, slot: &slot, mode };
+            match candidate.win(&mut entry, &value).await {
+                Ok((revision, deletion)) => {
+                    let entry = Mutex::new(Some(entry));
+                    let lock = Arc::new(Lock { session, owns_session, slot, revision, handle, hold, entry });
+                    lock.watch_entry(&dispatcher, deletion);
+                    Ok(Value::Object(Box::new(OwnedLock(lock))))
+                }
+                Err(error) => {
+                    handle.end(End::Released);
+                    let error = explain(&session, error);
+                    give_up(&dispatcher, entry, owns_session.then_some(&session)).await;
+                    Err(error)
+                }
+            }
+        })
+    }
+}
+
+async fn take_turn(dispatcher: &Dispatcher, slot: &Slot, mode: Mode) -> Result<OwnedSemaphorePermit> {
+    let mut turn = slot.turn.clone().try_acquire_owned().ok();
+    let mut next_turn = pin!(slot.turn.clone().acquire_owned());
+    loop {
+        if let Some(turn) = turn {
+            return Ok(turn);
+        }
+        if mode == Mode::Try && slot.is_in_use() {
+            let KvResponse { buffer, root } =
+                *send_limited(dispatcher, &KvCall::Single(slot.key.queue.get_holder()?)).await?;
+            if let Some(&entry) = root.entries.first() {
+                return Err(locked(Some(KeyValue { buffer, entry }), root.revision));
+            }
+        }
+        let waiting = async {
+            if mode == Mode::Wait {
+                turn = next_turn.as_mut().await.ok();
+            } else if let First::Left(permit) = first(next_turn.as_mut(), pin!(clock::sleep(TRY_INTERVAL))).await {
+                turn = permit.ok();
+            }
+        };
+        wait(dispatcher, Box::pin(waiting)).await?;
+    }
+}
+
+struct Candidate<'a> {
+    dispatcher: &'a Dispatcher,
+    session: &'a Session,
+    slot: &'a Slot,
+    mode: Mode,
+}
+
+impl Candidate<'_> {
+    /// Returns the entry's create revision, and the watch for its deletion.
+    async fn win(&self, entry: &mut Entry, value: &[u8]) -> Result<(i64, Box<Changes>)> {
+        let (revision, mut queue) = self.enqueue(entry, value).await?;
+        let mut deletion = Changes::deletions(self.dispatcher, self.slot.key.bytes(), queue.root.revision)?;
+        // Each waiter watches only its predecessor, so that a release wakes one of them.
+        while let Some(KeyValue { buffer, entry: predecessor }) = found(&queue, 0) {
+            let key = predecessor.key.of(&buffer);
+            let mut departure = Changes::deletions(self.dispatcher, key, 0)?;
+            while found(&queue, 0).is_some_and(|found| found.entry.key.of(&found.buffer) == key) {
+                let seen = queue.root.revision;
+                let either = async { _ = first(pin!(deletion.after(seen)), pin!(departure.after(seen))).await };
+                wait(self.dispatcher, Box::pin(either)).await.map_err(while_waiting)?;
+                queue = self.read_predecessor(revision).await?;
+            }
+        }
+        // The answer may be older than the end of the session.
+        self.session.handle_hold().check()?;
+        Ok((revision, deletion))
+    }
+
+    /// Creates the entry or takes it over. Returns its create revision, and a response that has its predecessor.
+    async fn enqueue(&self, entry: &mut Entry, value: &[u8]) -> Result<(i64, Box<KvResponse>)> {
+        let (dispatcher, key) = (self.dispatcher, &self.slot.key);
+        let result = send_limited(dispatcher, &KvCall::Commit(&key.enqueue(self.mode, value)?)).await;
+        if result.as_ref().is_err_and(|error| error.outcome() != Outcome::NotApplied) {
+            entry.expect_late_arrival(dispatcher);
+        }
+        let response = result?;
+        if response.root.succeeded {
+            entry.stored = Stored::CreatedAt(response.root.revision);
+            return Ok((response.root.revision, response));
+        }
+        let other = found(&response, 0);
+        let Some(existing) = found(&response, 1) else { return Err(locked(other, response.root.revision)) };
+        let revision = existing.entry.create_revision;
+        entry.stored = Stored::CreatedAt(revision);
+        if self.mode == Mode::Try && other.as_ref().is_some_and(|holder| holder.entry.create_revision < revision) {
+            return Err(locked(other, response.root.revision));
+        }
+        if existing.entry.value.of(&existing.buffer) != value || existing.entry.lease != self.session.lease() {
+            send_limited(dispatcher, &KvCall::Commit(&key.set_value(revision, value)?)).await?;
+        }
+        Ok((revision, self.read_predecessor(revision).await?))
+    }
+
+    /// The same request proves that the own entry still exists, and with it the lease.
+    async fn read_predecessor(&self, revision: i64) -> Result<Box<KvResponse>> {
+        let txn = self.slot.key.get_predecessor(revision)?;
+        let response = read_until_answered(self.dispatcher, &KvCall::Commit(&txn)).await?;
+        if response.root.succeeded { Ok(response) } else { Err(entry_deleted()) }
+    }
+}
+
+/// Removes the entry, or revokes the lock's own session. What takes too long continues in the background.
+async fn give_up(dispatcher: &Dispatcher, entry: Entry, own_session: Option<&Arc<Session>>) {
+    let dispatcher = dispatcher.with_context(within(None, Some(REMOVAL_WAIT)));
+    let closing = own_session.and_then(|session| session.close().ok());
+    let removed = entry.remove();
+    _ = match closing {
+        Some(closing) => closing.revoke(dispatcher).await,
+        None => wait(&dispatcher, Box::pin(removed.cancelled())).await,
+    };
+}
+
+fn explain(session: &Session, error: Error) -> Error {
+    if is_refusal(&error, RefusalCode::LeaseNotFound) {
+        session.hold().end(End::Lost);
+    }
+    match session.handle_hold().ended() {
+        None => error,
+        Some(End::Lost) => End::Lost.error().with_outcome(error.outcome()),
+        Some(_) => Error::new(Status::Closed, "the session was freed, closed or detached during the call")
+            .with_outcome(error.outcome()),
+    }
+}
+
+fn while_waiting(error: Error) -> Error {
+    error.with_message(format!("{error}, while somebody else held the lock; etcd_lock_holder tells who"))
+}
+
+#[cold]
+fn locked(holder: Option<KeyValue>, revision: i64) -> Error {
+    let text = "somebody else holds the lock; etcd_error_kv has the holder's key, and etcd_lock_acquire waits for it";
+    let server = ServerError { index: index(revision), ..ServerError::default() };
+    Error::new(Status::Locked, text).with_server(server).with_key_value(holder)
+}

@@ -1,0 +1,80 @@
+//! A watch that tells its reader when to read again, and that outlasts outages and compactions.
+
+use crate::client::dispatcher::Dispatcher;
+use crate::common::error::Result;
+use crate::common::status::Status;
+use crate::rt::future::BoxFuture;
+use crate::types::kv::range::KeyRange;
+use crate::types::kv::watch::WatchSettings;
+use crate::v3::Api;
+use crate::v3::watch::follower::{Follower, Update};
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Change {
+    /// etcd has sent an event.
+    Certain,
+    /// The watch may have missed one.
+    Possible,
+}
+
+pub struct Changes {
+    api: Api,
+    range: KeyRange<'static>,
+    settings: WatchSettings,
+    follower: Follower,
+    /// Whether the watch begins at a revision that etcd has not told yet.
+    is_starting: bool,
+}
+
+impl Changes {
+    /// Without `after_revision` the watch begins now, which may cost the reader a second read. In return events come at
+    /// once: etcd serves a watch that begins in the past from a timer of 100 ms.
+    pub fn new(dispatcher: &Dispatcher, range: KeyRange<'_>, settings: WatchSettings) -> Result<Box<Changes>> {
+        let api = dispatcher.v3().with_context(None);
+        let follower = Follower::new(&api, &range, settings)?;
+        let range = range.try_to_owned()?;
+        Ok(Box::new(Changes { api, range, settings, follower, is_starting: settings.after_revision == 0 }))
+    }
+
+    pub fn deletions(dispatcher: &Dispatcher, key: &[u8], after_revision: i64) -> Result<Box<Changes>> {
+        let settings = WatchSettings { after_revision, skip_puts: true, ..WatchSettings::default() };
+        Changes::new(dispatcher, KeyRange::single(key)?, settings)
+    }
+
+    /// Waits until a read that saw `revision` may be out of date. Safe to cancel.
+    #[inline(never)]
+    pub fn after(&mut self, revision: i64) -> BoxFuture<'_, Change> {
+        Box::pin(async move {
+            loop {
+                match self.follower.next().await {
+                    Ok(Update::Events(events)) if events.iter().any(|event| event.entry.mod_revision > revision) => {
+                        return Change::Certain;
+                    }
+                    // A lower revision can be that of a cluster that was restored from an older copy.
+                    Ok(Update::Events(_)) => return Change::Possible,
+                    Ok(Update::Created(start)) => {
+                        if std::mem::take(&mut self.is_starting) && start != revision {
+                            return Change::Possible;
+                        }
+                    }
+                    Ok(_) => {}
+                    Err(error) if error.status() == Status::Cluster => {}
+                    // If etcd refuses the watch, the read reports why.
+                    Err(_) => {
+                        self.restart_if_ended();
+                        return Change::Possible;
+                    }
+                }
+            }
+        })
+    }
+
+    fn restart_if_ended(&mut self) {
+        let from_now = WatchSettings { after_revision: 0, ..self.settings };
+        if self.follower.has_ended()
+            && let Ok(follower) = Follower::new(&self.api, &self.range, from_now)
+        {
+            (self.follower, self.is_starting) = (follower, true);
+        }
+    }
+}

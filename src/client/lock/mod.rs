@@ -1,0 +1,227 @@
+//! Locks and leaders, on top of sessions and watches. `v3/lock_queue.rs` has their keys and requests.
+//!
+//! Main types: `Acquisition` (a call that asks for a lock), `Lock` (one that was acquired) and `Entry` (its key in
+//! etcd, which is removed when it is dropped).
+//!
+//! Start reading at `acquire.rs`, then `entry.rs`. `slot.rs` orders the threads that share a session. `holder.rs` is for
+//! those who only look at a lock. `call.rs` chooses the thread, `requests.rs` sends, and `changes.rs` watches.
+
+mod acquire;
+mod call;
+mod changes;
+mod entry;
+pub mod holder;
+mod requests;
+mod slot;
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+pub use self::acquire::{Acquisition, Owner};
+pub use self::call::{Call, CallKind};
+use self::changes::{Change, Changes};
+use self::entry::{Entry, Stored};
+use self::requests::{read_until_answered, send, wait};
+pub use self::slot::Locks;
+use self::slot::Slot;
+use super::dispatcher::Dispatcher;
+use super::session::Session;
+use crate::common::error::{Error, Result};
+use crate::common::status::Status;
+use crate::rt;
+use crate::rt::future::BoxFuture;
+use crate::rt::hold::{End, Hold};
+use crate::types::kv::KvCall;
+use crate::types::kv::fence::Fence;
+use crate::types::kv::txn::Txn;
+use crate::types::value::Value;
+pub use crate::v3::lock_queue::Mode;
+
+pub struct Lock {
+    session: Arc<Session>,
+    owns_session: bool,
+    slot: Arc<Slot>,
+    /// The create revision of the entry.
+    revision: i64,
+    /// Ends with the session, or when the lock is freed. That interrupts the calls on the lock.
+    handle: Hold,
+    /// Ends with `handle`, or when the lock is released or its entry deleted.
+    hold: Hold,
+    entry: Mutex<Option<Entry>>,
+}
+
+/// The application's reference. Dropping it releases the lock in the background.
+pub struct OwnedLock(pub Arc<Lock>);
+
+impl Drop for OwnedLock {
+    fn drop(&mut self) {
+        self.0.handle.end(End::Released);
+        self.0.remove_in_background();
+    }
+}
+
+impl Lock {
+    /// Without the namespace. A NUL follows it.
+    pub fn key(&self) -> &[u8] {
+        self.slot.key.bytes()
+    }
+
+    pub fn revision(&self) -> i64 {
+        self.revision
+    }
+
+    pub fn hold(&self) -> &Hold {
+        &self.hold
+    }
+
+    pub fn fence(&self) -> Result<Fence> {
+        Fence::new(&self.session.client().cluster().config.namespace, self.key(), self.revision)
+    }
+
+    /// Gives the lock up at once. The call removes the entry; if it fails or never runs, the background thread does.
+    pub fn release(self: Arc<Lock>) -> Result<Call> {
+        let mut entry = self.entry();
+        if let Some(end) = self.hold.end(End::Released) {
+            drop(entry);
+            if end == End::Lost {
+                self.remove_in_background();
+            }
+            return Err(end.error());
+        }
+        let release = Release { lock: self.clone(), entry: entry.take() };
+        Ok(Box::new(|dispatcher| Box::pin(release.run(dispatcher.with_shared_deadline()))))
+    }
+
+    pub fn set_value(self: Arc<Lock>, value: &[u8]) -> Result<Call> {
+        self.hold.check()?;
+        let txn = self.slot.key.set_value(self.revision, value)?;
+        Ok(Box::new(|dispatcher| {
+            Box::pin(async move {
+                if self.commit(&dispatcher.with_shared_deadline(), &txn).await? {
+                    return Ok(Value::Nothing);
+                }
+                self.lose();
+                Err(entry_deleted())
+            })
+        }))
+    }
+
+    /// Returns whether the entry still existed.
+    async fn commit(&self, dispatcher: &Dispatcher, txn: &Txn) -> Result<bool> {
+        let dispatcher = dispatcher.with_context(Some(self.handle.context(dispatcher.caller.context.as_ref())));
+        match (send(&dispatcher, &KvCall::Commit(txn)).await, self.handle.ended()) {
+            (Err(error), Some(End::Released | End::Detached)) if error.status() == Status::Canceled => {
+                let text = "the lock was freed, or its session closed or detached, during the call";
+                Err(Error::new(Status::Closed, text).with_outcome(error.outcome()))
+            }
+            (result, _) => Ok(result?.root.succeeded),
+        }
+    }
+
+    /// Ends the lock when its entry is deleted, and frees the slot when the session ends.
+    fn watch_entry(self: &Arc<Lock>, dispatcher: &Dispatcher, mut deletion: Box<Changes>) {
+        let (lock, held) = (self.clone(), dispatcher.with_context(Some(self.hold.context(None))));
+        spawn(
+            dispatcher,
+            Box::pin(async move {
+                if lock.wait_for_deletion(&held, &mut deletion).await.is_ok() {
+                    lock.lose();
+                }
+                if lock.session.hold().ended().is_some() {
+                    // Removing the entry now would take away the holder's time to stop its work.
+                    lock.forget_entry();
+                }
+            }),
+        );
+    }
+
+    async fn wait_for_deletion(&self, dispatcher: &Dispatcher, deletion: &mut Changes) -> Result<()> {
+        let (get, mut change) = (KvCall::Single(self.slot.key.get()?), Change::Possible);
+        loop {
+            wait(dispatcher, Box::pin(async { change = deletion.after(self.revision).await })).await?;
+            if change == Change::Certain {
+                return Ok(());
+            }
+            if let Ok(response) = read_until_answered(dispatcher, &get).await
+                && response.root.entries.first().is_none_or(|entry| entry.create_revision != self.revision)
+            {
+                return Ok(());
+            }
+        }
+    }
+
+    fn lose(&self) {
+        if self.hold.end(End::Lost).is_none() {
+            if self.owns_session {
+                // Calls in progress must report the loss, and not the closing of the session.
+                self.handle.end(End::Lost);
+            }
+            self.close_own_session();
+            self.forget_entry();
+        }
+    }
+
+    fn remove_in_background(&self) {
+        self.close_own_session();
+        drop(self.entry().take());
+        // etcd may still have a lease that counts as lost here, for a whole TTL after an election.
+        if !self.owns_session
+            && self.session.hold().ended() == Some(End::Lost)
+            && let Ok(turn) = self.slot.turn.clone().try_acquire_owned()
+        {
+            let mut entry = Entry::new(self.session.clone(), self.slot.clone(), turn);
+            entry.stored = Stored::CreatedAt(self.revision);
+            entry.remove();
+        }
+    }
+
+    fn close_own_session(&self) {
+        if self.owns_session {
+            drop(self.session.close());
+        }
+    }
+
+    fn forget_entry(&self) {
+        // Under the mutex, so that a thread that finds no entry also finds the turn passed on.
+        self.entry().take().into_iter().for_each(Entry::forget);
+    }
+
+    fn entry(&self) -> MutexGuard<'_, Option<Entry>> {
+        self.entry.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+struct Release {
+    lock: Arc<Lock>,
+    entry: Option<Entry>,
+}
+
+impl Release {
+    async fn run(mut self, dispatcher: Dispatcher) -> Result<Value> {
+        let lock = &self.lock;
+        let was_held = lock.commit(&dispatcher, &lock.slot.key.delete(lock.revision)?).await?;
+        self.entry.take().into_iter().for_each(Entry::forget);
+        if lock.owns_session
+            && let Ok(closing) = lock.session.close()
+        {
+            // The lock is free already, and a failed revocation continues in the background.
+            _ = closing.revoke(dispatcher).await;
+        }
+        if was_held { Ok(Value::Nothing) } else { Err(entry_deleted()) }
+    }
+}
+
+impl Drop for Release {
+    fn drop(&mut self) {
+        self.lock.close_own_session();
+    }
+}
+
+/// Starts a task beside a call that runs on the background thread.
+fn spawn(dispatcher: &Dispatcher, task: BoxFuture<'static, ()>) {
+    rt::spawn(dispatcher.cluster().poison.guard(task));
+}
+
+#[cold]
+fn entry_deleted() -> Error {
+    Error::new(Status::LeaseLost, "the lock's key was deleted, or its lease has ended; acquire the lock again")
+}

@@ -1,0 +1,123 @@
+//! The requests on a lock's queue. As in Go's `concurrency` package, an entry is the key `NAME/LEASE`, with the lease in
+//! hexadecimal, and the entry with the lowest create revision holds the lock. No request leaves the prefix `NAME/`.
+
+use crate::common::error::{Error, Result};
+use crate::common::memory;
+use crate::types::kv::operation::{Action, Operand, Operation, Relation};
+use crate::types::kv::options::{PutOptions, Query, Revisions, Sort, SortField};
+use crate::types::kv::range::{KeyRange, RangeEnd};
+use crate::types::kv::txn::Txn;
+
+/// Keeps the copies of a key small enough for infallible allocation.
+const MAX_NAME_LEN: usize = memory::LARGE;
+
+/// Whether a call waits for a lock that is held.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Mode {
+    Wait,
+    Try,
+}
+
+pub struct LockQueue {
+    prefix: Vec<u8>,
+}
+
+impl LockQueue {
+    pub fn new(name: &[u8]) -> Result<LockQueue> {
+        match name {
+            [] => Err(Error::invalid_argument("name", "is empty or NULL")),
+            [.., b'/'] => {
+                Err(Error::invalid_argument("name", "ends in a slash; omit it, because the library adds one"))
+            }
+            _ if name.len() > MAX_NAME_LEN => {
+                Err(Error::invalid_argument("name", format_args!("is longer than {MAX_NAME_LEN} bytes")))
+            }
+            _ => Ok(LockQueue { prefix: [name, b"/"].concat() }),
+        }
+    }
+
+    pub fn range(&self) -> Result<KeyRange<'_>> {
+        KeyRange::new(&self.prefix, RangeEnd::Prefix)
+    }
+
+    pub fn get_holder(&self) -> Result<Operation<'_>> {
+        self.get_one(false, Query::default())
+    }
+
+    /// Reads the key of the last entry up to the create revision `max`; 0 means the last of all.
+    fn get_last(&self, max: i64) -> Result<Operation<'_>> {
+        self.get_one(true, Query { keys_only: true, create_revisions: Revisions { min: 0, max }, ..Query::default() })
+    }
+
+    fn get_one(&self, descending: bool, query: Query) -> Result<Operation<'_>> {
+        let sort = Some(Sort { field: SortField::CreateRevision, descending });
+        Ok(Operation { action: Action::Get(Query { limit: 1, sort, ..query }), range: self.range()?, value: b"" })
+    }
+}
+
+/// The key of one lease in a queue. Successive entries share it, so requests name an entry by its create revision.
+pub struct EntryKey {
+    pub queue: LockQueue,
+    lease: i64,
+    key_with_nul: Vec<u8>,
+}
+
+impl EntryKey {
+    pub fn new(queue: LockQueue, lease: i64) -> EntryKey {
+        // Go writes a negative number with a sign, not in two's complement.
+        let suffix = format!("{}{:x}\0", if lease < 0 { "-" } else { "" }, lease.unsigned_abs());
+        EntryKey { key_with_nul: [&queue.prefix, suffix.as_bytes()].concat(), queue, lease }
+    }
+
+    /// A NUL follows it.
+    pub fn bytes(&self) -> &[u8] {
+        self.key_with_nul.split_last().map_or(&[], |(_, key)| key)
+    }
+
+    /// Creates the entry unless it exists; `Try` also needs an empty queue. The first part of the response has the last
+    /// entry (`Wait`) or the holder (`Try`) from before. The second has this entry, if it existed.
+    pub fn enqueue(&self, mode: Mode, value: &[u8]) -> Result<Txn> {
+        let (must_be_empty, get_other) = match mode {
+            Mode::Wait => (KeyRange::single(self.bytes())?, self.queue.get_last(0)?),
+            Mode::Try => (self.queue.range()?, self.queue.get_holder()?),
+        };
+        let mut txn = if_created_at(must_be_empty, 0, &get_other)?;
+        txn.add(&self.put(value)?)?;
+        txn.start_else()?;
+        txn.add(&get_other)?;
+        txn.add(&self.get()?)?;
+        Ok(txn)
+    }
+
+    pub fn get(&self) -> Result<Operation<'_>> {
+        Operation::get(self.bytes(), None)
+    }
+
+    pub fn get_predecessor(&self, revision: i64) -> Result<Txn> {
+        self.if_exists(revision, &self.queue.get_last(revision.saturating_sub(1))?)
+    }
+
+    pub fn set_value(&self, revision: i64, value: &[u8]) -> Result<Txn> {
+        self.if_exists(revision, &self.put(value)?)
+    }
+
+    /// Safe to repeat, and harmless if it arrives late: a later entry has another revision.
+    pub fn delete(&self, revision: i64) -> Result<Txn> {
+        self.if_exists(revision, &Operation::delete(self.bytes(), None)?)
+    }
+
+    fn put<'a>(&'a self, value: &'a [u8]) -> Result<Operation<'a>> {
+        Operation::put(self.bytes(), value, Some(&PutOptions { lease: self.lease, ..PutOptions::default() }))
+    }
+
+    fn if_exists(&self, revision: i64, then: &Operation<'_>) -> Result<Txn> {
+        if_created_at(KeyRange::single(self.bytes())?, revision, then)
+    }
+}
+
+fn if_created_at(range: KeyRange<'_>, revision: i64, then: &Operation<'_>) -> Result<Txn> {
+    let (mut txn, action) = (Txn::default(), Action::Compare(Relation::Equal, Operand::CreateRevision(revision)));
+    txn.add(&Operation { action, range, value: b"" })?;
+    txn.add(then)?;
+    Ok(txn)
+}

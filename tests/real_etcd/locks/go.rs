@@ -1,0 +1,61 @@
+//! Locks that are shared with Go's `Mutex` and `Election`, in etcdctl and in etcd's own Lock and Election services.
+
+use std::io::{BufRead, BufReader};
+use std::process::{Child, Command, Stdio};
+
+use etcd_test_harness::capi::status::*;
+use etcd_test_support::child_process::{signal, spawn_for_life};
+use etcd_test_support::wait_until;
+use serde_json::json;
+
+use super::fixture::*;
+
+fn etcdctl(etcd: &Etcd, arguments: &[&str]) -> Child {
+    let mut command = Command::new("etcdctl");
+    command.args(["--dial-timeout=60s", "--endpoints", &etcd.server.endpoint()]).args(arguments).stdout(Stdio::piped());
+    spawn_for_life(command).expect("etcdctl; scripts/install-missing etcdctl installs it")
+}
+
+#[test]
+fn etcdctl_lock_and_elect_take_turns_with_ours() {
+    let etcd = Etcd::empty();
+    for (arguments, value) in [(["lock", "--ttl=600", NAME], ""), (["elect", NAME, "theirs"], "theirs")] {
+        let (lock, session) = (etcd.hold("first"), etcd.session());
+        let mut theirs = etcdctl(&etcd, &arguments);
+        etcd.wait_for_values(&["first", value]);
+        let waiter = etcd.enqueue(&session, "last");
+        lock.release(None).expect("released");
+        let mut lines = BufReader::new(theirs.stdout.take().expect("a pipe")).lines();
+        let key = lines.next().expect("etcdctl wins").expect("text");
+        assert_eq!(etcd.client.lock_holder(None, NAME).expect("a holder").keys(), [key]);
+        assert_waits(&waiter);
+        signal(&theirs, libc::SIGINT);
+        theirs.wait().expect("etcdctl ends");
+        won(&waiter).release(None).expect("released");
+    }
+}
+
+#[test]
+fn a_mutex_waits_for_ours_and_an_election_names_our_leader() {
+    let etcd = Etcd::empty();
+    let (lock, oracle, lease) = (etcd.hold("job"), etcd.oracle.clone(), etcd.oracle.grant());
+    let name_in_base64 = "am9i";
+    assert_eq!(oracle.ask("/v3/election/leader", &json!({"name": name_in_base64}))["kv"]["value"], name_in_base64);
+    let mutex = std::thread::spawn(move || oracle.ask("/v3/lock/lock", &json!({"name": name_in_base64, "lease": lease})));
+    wait_until("the mutex has an entry", || etcd.values().len() == 2);
+    assert!(!mutex.is_finished());
+    drop(lock);
+    mutex.join().expect("the mutex is locked");
+    assert_eq!(fails(etcd.session().try_lock(None, NAME, ""), ETCD_ERR_LOCKED).kv.expect("a holder").lease, lease);
+}
+
+#[test]
+fn the_key_of_a_short_or_negative_lease_is_that_of_a_mutex() {
+    let etcd = Etcd::empty();
+    for lease in [0xab, -0xab] {
+        etcd.oracle.ask("/v3/lease/grant", &json!({"ID": lease, "TTL": 600}));
+        etcd.oracle.ask("/v3/lock/lock", &json!({"name": "am9i", "lease": lease}));
+        let session = etcd.client.resume_session(None, lease).expect("resumed");
+        session.try_lock(None, NAME, "").expect("the mutex's entry").release(None).expect("released");
+    }
+}

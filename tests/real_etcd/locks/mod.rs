@@ -1,0 +1,11 @@
+//! `etcd_lock_*` and fenced writes on real servers.
+
+mod crowds;
+mod endings;
+mod faults;
+mod faulty_link;
+mod fences;
+mod fixture;
+mod go;
+mod leaders;
+mod queue;
