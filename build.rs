@@ -114,6 +114,7 @@ const SECTIONS: &[&str] = &[
     "lease",
     "lease_info",
     "session",
+    "registration",
     "kv_watcher",
     "kv_watcher_options",
     "kv_events",

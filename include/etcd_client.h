@@ -739,6 +739,11 @@ typedef struct etcd_queue etcd_queue;
 typedef struct etcd_ranges etcd_ranges;
 
 /**
+ * Keeps one key in etcd while the process lives. Keeps its client alive. May be used from many threads at once.
+ */
+typedef struct etcd_registration etcd_registration;
+
+/**
  * The response to a keys call. Immutable: any number of threads may read it. Strings and nodes are borrowed from it,
  * and remain valid until it and all its clones are freed.
  */
@@ -4977,6 +4982,82 @@ ETCD_API etcd_status etcd_session_detach(struct etcd_session *session);
  * untouched.
  */
 ETCD_API void etcd_session_free(struct etcd_session *session);
+
+/**
+ * Starts to keep `key` in etcd, on the client's background thread, and returns at once. The registration writes the key
+ * with a lease of its own and renews that. It writes the key again after a loss of the lease, a deletion, or a
+ * replacement of the cluster, and keeps trying after any failure. The user needs the rights to read and write the key.
+ *
+ * The first write replaces whatever is there. If another program overwrites the key later, the registration ends and
+ * leaves the key alone.
+ *
+ * `ttl_ms` is how many milliseconds the key may outlast the process; see etcd_session_new. Key and value are copied. The
+ * caller frees the registration with etcd_registration_free. May be called from any thread and inside callbacks.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client or registration is NULL, key is NULL or empty, or ttl_ms is negative.
+ * ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+ */
+ETCD_API
+etcd_status etcd_registration_new(struct etcd_client *client,
+                                  const char *key,
+                                  size_t key_len,
+                                  const char *value,
+                                  size_t value_len,
+                                  int64_t ttl_ms,
+                                  struct etcd_registration **registration,
+                                  struct etcd_error **error);
+
+/**
+ * Waits until etcd confirms that it has the key with the latest value. Each call asks etcd anew. Failures of endpoints
+ * do not end the wait. A NULL context means the client's request timeout.
+ *
+ * ETCD_ERR_API: etcd refused the lease or the write. The registration keeps trying.
+ * ETCD_ERR_CONDITION: another program has overwritten the key; etcd_error_kv has what it wrote.
+ * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. The error names the last failure.
+ * ETCD_ERR_CLOSED: the registration was closed or freed, or its client was closed.
+ * ETCD_ERR_INVALID_ARGUMENT: registration is NULL.
+ * ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_registration_wait(struct etcd_registration *registration,
+                                   const struct etcd_context *context,
+                                   struct etcd_error **error);
+
+/**
+ * Changes the value, which is copied and written in the background. Of values that follow each other quickly, only the
+ * last may be written. Never blocks; etcd_registration_wait waits for the write.
+ *
+ * ETCD_ERR_CONDITION: another program has overwritten the key.
+ * ETCD_ERR_INVALID_ARGUMENT: registration is NULL, or value is NULL with a length other than 0.
+ * ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_registration_set_value(struct etcd_registration *registration,
+                                        const char *value,
+                                        size_t value_len);
+
+/**
+ * Ends the registration and deletes its key. If a request fails, the registration has still ended, and the library
+ * deletes the key in the background. The registration must still be freed. A NULL context means the client's request
+ * timeout. The other statuses are those of etcd_lease_grant.
+ *
+ * ETCD_ERR_CONDITION: another program has overwritten the key, which stays; etcd_error_kv has what it wrote.
+ * ETCD_ERR_CLOSED: the registration or its client was closed before.
+ * ETCD_ERR_INVALID_ARGUMENT: registration is NULL.
+ */
+ETCD_API
+etcd_status etcd_registration_close(struct etcd_registration *registration,
+                                    const struct etcd_context *context,
+                                    struct etcd_error **error);
+
+/**
+ * Frees a registration. Its key is deleted in the background, unless another program has overwritten it;
+ * etcd_client_close waits for that. Calls that wait on the registration return ETCD_ERR_CLOSED.
+ *
+ * NULL is ignored. Never blocks. May be called from any thread. In a forked child, an inherited registration is left
+ * untouched.
+ */
+ETCD_API void etcd_registration_free(struct etcd_registration *registration);
 
 /**
  * Creates a watcher of `key`, or of the range that `options` describe. Both are copied, and options may be NULL. Sends

@@ -70,6 +70,7 @@ pub mod monitoring;
 pub mod options;
 pub mod queue;
 pub mod refusal_codes;
+pub mod registration;
 pub mod response;
 pub mod session;
 pub mod status;

@@ -28,6 +28,7 @@ mod monitoring;
 mod probe;
 mod protocol;
 mod reachability;
+pub mod registration;
 pub mod scan;
 pub mod session;
 mod snapshot;

@@ -18,6 +18,11 @@ macro_rules! statuses {
                 self as i32
             }
 
+            /// Whether a call ends with this status when its context ends or its client is closed.
+            pub fn is_interruption(self) -> bool {
+                matches!(self, Status::Canceled | Status::DeadlineExceeded | Status::LeaseLost | Status::Closed)
+            }
+
             pub fn name(self) -> &'static std::ffi::CStr {
                 match self { $(Status::$variant => $name,)* }
             }
@@ -66,11 +71,4 @@ statuses! {
     NoMemory = 900, c"ETCD_ERR_NO_MEMORY", c"there is not enough memory for a size that the caller or an answer asked for";
     Panic = 901, c"ETCD_ERR_PANIC", c"a bug in the library was caught; the client is not usable any more";
     Internal = 902, c"ETCD_ERR_INTERNAL", c"an internal error of the library";
-}
-
-impl Status {
-    /// Whether a call ends with this status when its context ends or its client is closed.
-    pub fn is_interruption(self) -> bool {
-        matches!(self, Status::Canceled | Status::DeadlineExceeded | Status::LeaseLost | Status::Closed)
-    }
 }

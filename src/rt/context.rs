@@ -295,16 +295,7 @@ mod tests {
     fn a_chain_of_a_million_contexts_is_freed_without_recursion() {
         let mut context = Context::new(None);
         for _ in 0..1_000_000 {
-            let node = Node {
-                process: process::id(),
-                parent: Some(context),
-                token: CancellationToken::new(),
-                deadline: None,
-                cancelled_at: OnceLock::new(),
-                call_began: None,
-                listeners: OnceLock::new(),
-            };
-            context = Context(Arc::new(node));
+            context = Context::from_parts(process::id(), Some(&context), CancellationToken::new(), None);
         }
         drop(context);
     }

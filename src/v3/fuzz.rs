@@ -102,6 +102,7 @@ fn check_messages(input: &[u8]) -> bool {
         check_message::<TxnResponse>,
         check_message::<WatchResponse>,
         check_message::<LeaseGrantResponse>,
+        check_message::<LeaseLeasesResponse>,
         check_message::<LeaseTimeToLiveResponse>,
         check_message::<MemberAddResponse>,
         check_message::<MemberRemoveResponse>,

@@ -41,6 +41,7 @@ mod ring;
 mod scans;
 mod secret_keys;
 mod secrets;
+mod sessions;
 mod shared_connections;
 mod snapshots;
 mod stats;

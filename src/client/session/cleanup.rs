@@ -11,6 +11,7 @@ use crate::client::Client;
 use crate::client::dispatcher::Dispatcher;
 use crate::cluster::caller::Boxed;
 use crate::common::backoff::Backoff;
+use crate::common::error::Result;
 use crate::common::log::Level;
 use crate::common::status::Status;
 use crate::rt::clock;
@@ -91,16 +92,25 @@ pub fn revoke(client: &Arc<Client>, lease: &Arc<Lease>) {
 
 fn revoke_once(dispatcher: Dispatcher, lease: Arc<Lease>) -> Boxed<()> {
     Box::pin(async move {
-        match dispatcher.lease(LeaseCall::Discard(lease.id)).await {
-            Err(error) if error.status() != Status::Api => return Err(error),
-            Err(error) if !is_not_found(&error) => {
+        match discard(&dispatcher, &lease).await {
+            // Another try would be refused too.
+            Err(error) if error.status() == Status::Api => {
                 let text = format!("lease {:x} stays until it expires: {}", lease.id, error.message());
                 dispatcher.cluster().config.log.write(Level::Warn, &text);
+                Ok(())
             }
-            _ => lease.set_gone(),
+            result => result,
         }
-        Ok(())
     })
+}
+
+/// Revokes a lease that may be gone already.
+pub(super) async fn discard(dispatcher: &Dispatcher, lease: &Lease) -> Result<()> {
+    match dispatcher.lease(LeaseCall::Discard(lease.id)).await {
+        Err(error) if !is_not_found(&error) => return Err(error),
+        _ => lease.set_gone(),
+    }
+    Ok(())
 }
 
 /// Ends all sessions of a client that closes, and starts to revoke those that are not detached.

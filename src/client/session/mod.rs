@@ -164,6 +164,12 @@ impl Session {
         Err(end.error())
     }
 
+    /// Ends the session and makes sure that its lease is gone, even if it counts as lost.
+    pub async fn discard(&self, dispatcher: &Dispatcher) -> Result<()> {
+        self.hold().end(End::Released);
+        cleanup::discard(dispatcher, &self.lease).await
+    }
+
     /// Closes the session and waits for the revocation.
     pub fn close_and_wait(self: &Arc<Session>, context: Option<&Context>) -> Result<()> {
         self.client.run_task(context, &mut |dispatcher| Ok(self.close()?.revoke(dispatcher)))

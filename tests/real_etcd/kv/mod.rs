@@ -1,4 +1,4 @@
-//! `etcd_kv_*` on real servers.
+//! The native v3 API on real servers.
 
 mod auth;
 mod bytes;
@@ -7,10 +7,13 @@ mod comparisons;
 mod gets;
 mod invalid;
 mod keys_api;
+mod lease_calls;
 mod leases;
 mod limits;
 mod namespaces;
+mod registrations;
 mod responses;
+mod sessions;
 mod store;
 mod transactions;
 mod watchers;

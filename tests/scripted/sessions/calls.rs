@@ -1,0 +1,59 @@
+//! Which requests are repeated, and which responses are refused.
+
+use etcd_test_harness::Context;
+use etcd_test_harness::capi::status::*;
+use etcd_test_support::{GrpcReply, ScriptedGrpc, holds_for_some_ttl, wait_until};
+
+use super::server::*;
+
+#[test]
+fn a_grant_or_revocation_that_may_have_arrived_is_not_sent_again() {
+    for name in [GRANT, REVOKE] {
+        let (first, second) = (serving(name, |_| GrpcReply::silence().close()), ScriptedGrpc::by(answer));
+        let client = client_of(&[&first, &second]);
+        let result =
+            if name == GRANT { client.lease_grant(None, 1000, 7).map(drop) } else { client.lease_revoke(None, 7) };
+        assert_eq!(result.expect_err("a failure").outcome, ETCD_MAYBE_APPLIED);
+        assert_eq!((calls(&first, name).len(), calls(&second, name).len()), (1, 0));
+    }
+}
+
+#[test]
+fn a_session_adopts_its_lease_if_the_response_to_the_grant_was_lost() {
+    let first = serving(GRANT, |_| GrpcReply::silence().close());
+    let second = serving(GRANT, |_| GrpcReply::refusal(9, "etcdserver: lease already exists"));
+    let session = client_of(&[&first, &second]).session(None, HOUR_MS).expect("a session");
+    assert_eq!(calls(&first, GRANT)[0].body, calls(&second, GRANT)[0].body);
+    assert_eq!(lease(&calls(&second, RENEW)[0]), session.lease());
+}
+
+#[test]
+fn a_cancelled_grant_of_a_session_is_revoked() {
+    holds_for_some_ttl(|_| {
+        let (server, context) = (serving(GRANT, |_| GrpcReply::silence()), Context::new());
+        let client = client_of(&[&server]);
+        let future = client.session_async(Some(&context), 0);
+        wait_until("the grant", || !calls(&server, GRANT).is_empty());
+        context.cancel();
+        assert_eq!(future.completed().take_session().expect_err("no session").status, ETCD_ERR_CANCELED);
+        client.close(0).expect("closed");
+        !calls(&server, REVOKE).is_empty()
+    });
+}
+
+#[test]
+fn a_response_without_the_lease_is_invalid() {
+    let server = ScriptedGrpc::always(GrpcReply::message(b""));
+    let client = client_of(&[&server]);
+    for result in [client.session(None, 0), client.resume_session(None, 7)] {
+        assert_eq!(result.expect_err("no session").status, ETCD_ERR_INVALID_RESPONSE);
+    }
+}
+
+#[test]
+fn the_largest_ttl_does_not_overflow() {
+    let server = ScriptedGrpc::by(answer);
+    let client = client_of(&[&server]);
+    assert!(client.session(None, i64::MAX).expect("a session").left_ms() > HOUR_MS);
+    client.close(0).expect("closed");
+}

@@ -1,0 +1,67 @@
+//! Closing a session or its client while etcd does not answer.
+
+use std::thread;
+
+use etcd_test_harness::KvGet;
+use etcd_test_harness::capi::status::*;
+use etcd_test_support::{Gate, GrpcReply, ScriptedGrpc, holds_for_some_ttl, wait_until};
+
+use super::server::*;
+
+#[test]
+fn a_failed_close_revokes_in_the_background_even_after_everything_is_freed() {
+    let mut failures = 0..3;
+    let server = serving(REVOKE, move |call| match failures.next() {
+        Some(_) => GrpcReply::refusal(14, "etcdserver: request timed out"),
+        None => answer(call),
+    });
+    let session = client_of(&[&server]).session(None, HOUR_MS).expect("a session");
+    assert_eq!(session.close(None).expect_err("a failure").outcome, ETCD_MAYBE_APPLIED);
+    assert_eq!(session.status(), ETCD_ERR_LEASE_LOST);
+    drop(session);
+    wait_until("a revocation succeeds", || calls(&server, REVOKE).len() >= 4);
+}
+
+#[test]
+fn closing_the_client_ends_calls_and_sessions_before_it_waits_for_the_revocation() {
+    let gate = Gate::new();
+    let held = GrpcReply::silence().wait(&gate);
+    let server = ScriptedGrpc::by(move |call| match method(call) {
+        GRANT => answer(call),
+        _ => held.clone().followed_by(answer(call)),
+    });
+    let client = client_of(&[&server]);
+    let (session, get) =
+        (client.session(None, HOUR_MS).expect("a session"), client.kv().get_async("k", &KvGet::default()));
+    thread::scope(|scope| {
+        let closing = scope.spawn(|| client.close(0).map(|()| gate.is_open()));
+        wait_until("the revocation", || !calls(&server, REVOKE).is_empty());
+        let seen = (session.status(), get.finish_kv().map_err(|failure| failure.status));
+        gate.open();
+        assert_eq!((seen, closing.join().expect("no panic")), ((ETCD_ERR_LEASE_LOST, Err(ETCD_ERR_CLOSED)), Ok(true)));
+    });
+}
+
+#[test]
+fn closing_the_client_waits_no_longer_than_the_lease_lasts() {
+    let server = ScriptedGrpc::by(|call| match method(call) {
+        REVOKE => GrpcReply::silence(),
+        RENEW => renewal(call, lease(call), 1),
+        _ => answer(call),
+    });
+    let client = client_of(&[&server]);
+    drop(client.session(None, 1000).expect("a session"));
+    let closing = thread::spawn(move || client.close(0));
+    wait_until("the client is closed", || closing.is_finished());
+    assert_eq!(closing.join().expect("no panic"), Ok(()));
+}
+
+#[test]
+fn closing_the_client_leaves_time_to_stop_its_threads() {
+    holds_for_some_ttl(|ms| {
+        let server = serving(REVOKE, |_| GrpcReply::silence());
+        let client = client_of(&[&server]);
+        drop(client.session(None, HOUR_MS).expect("a session"));
+        client.close(ms / 2).is_ok()
+    });
+}
