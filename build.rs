@@ -122,6 +122,7 @@ const SECTIONS: &[&str] = &[
     "lock",
     "lock_holder",
     "lock_fence",
+    "mirror",
 ];
 
 /// The text before the declarations: the rules, the example, the version macros.

@@ -720,6 +720,12 @@ typedef struct etcd_member_status etcd_member_status;
 typedef struct etcd_members etcd_members;
 
 /**
+ * A copy in memory of all keys below a prefix, which follows etcd. Keeps its client alive. May be used from many
+ * threads at once.
+ */
+typedef struct etcd_mirror etcd_mirror;
+
+/**
  * A key or directory in a response. It is borrowed: do not free it. Every accessor accepts NULL.
  */
 typedef struct etcd_node etcd_node;
@@ -5628,6 +5634,102 @@ etcd_status etcd_kv_delete_options_set_lock(struct etcd_kv_delete_options *optio
  * ETCD_ERR_NO_MEMORY: out of memory for the copy.
  */
 ETCD_API etcd_status etcd_kv_txn_set_lock(struct etcd_kv_txn *txn, const struct etcd_lock *lock);
+
+/**
+ * Creates a mirror of all keys that begin with `prefix`, which is copied. An empty prefix means all keys. The caller
+ * frees the mirror with etcd_mirror_free. Does not block. May be called from any thread and inside callbacks.
+ *
+ * In the background, the mirror reads the keys and then watches them. It retries after every failure, and reads all
+ * keys again if the history that it needs was compacted or the cluster was replaced.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client or mirror is NULL, or prefix is NULL with a length other than 0.
+ * ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+ */
+ETCD_API
+etcd_status etcd_mirror_new(struct etcd_client *client,
+                            const char *prefix,
+                            size_t prefix_len,
+                            struct etcd_mirror **mirror,
+                            struct etcd_error **error);
+
+/**
+ * Waits until the mirror has all changes up to `revision`, also if etcd has not reached it yet. To read your own
+ * write, pass the revision of its response. 0 waits for the first state. -1 asks etcd, and waits until the mirror has
+ * all that was committed before this call. A NULL context means no limit. Failures of endpoints do not end the wait.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: mirror is NULL, or revision is less than -1.
+ * ETCD_ERR_API: etcd refused the mirror, for example with ETCD_API_PERMISSION_DENIED; the mirror keeps trying.
+ * ETCD_API_FUTURE_REVISION means that a cluster with a lower revision has replaced the old one during the wait.
+ * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended. The message says what keeps the mirror from etcd.
+ * ETCD_ERR_CLOSED: the mirror was freed, or the client was closed.
+ * ETCD_ERR_API_NOT_SERVED, ETCD_ERR_UNSUPPORTED, ETCD_ERR_TOO_LARGE, ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED,
+ * ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_mirror_wait(struct etcd_mirror *mirror,
+                             const struct etcd_context *context,
+                             int64_t revision,
+                             struct etcd_error **error);
+
+/**
+ * Like etcd_kv_get, but from memory. The key includes the prefix. The response shows all changes up to its revision
+ * and no later ones. `options` and `response` may be NULL. The caller frees the response with etcd_kv_response_free;
+ * it may outlive the mirror. Does not block. May be called from many threads at once and inside callbacks.
+ *
+ * While etcd is unreachable, gets succeed with the last known state: see etcd_mirror_age_ms. Keys that are equal in
+ * the field of _set_sort come in ascending order.
+ *
+ * ETCD_ERR_NOT_READY: the first state has not arrived; see etcd_mirror_wait.
+ * ETCD_ERR_INVALID_ARGUMENT: mirror is NULL, the key or range is not completely below the prefix, the options have
+ * _set_revision, or etcd_kv_get would refuse the arguments.
+ * ETCD_ERR_TOO_LARGE: the response would have 4 GiB or more.
+ * ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_mirror_get(struct etcd_mirror *mirror,
+                            const char *key,
+                            size_t key_len,
+                            const struct etcd_kv_get_options *options,
+                            struct etcd_kv_response **response,
+                            struct etcd_error **error);
+
+/**
+ * Returns the revision up to which the mirror has all changes. It also rises while only other keys change, and falls
+ * only if the cluster is replaced. Returns 0 before the first state, for NULL, and in a forked child.
+ */
+ETCD_API int64_t etcd_mirror_revision(const struct etcd_mirror *mirror);
+
+/**
+ * Waits until a key of the mirror has changed after `known_revision`. The first state counts as a change, so 0 waits
+ * for that. `revision` may be NULL. It receives the mirror's revision, which is the next call's `known_revision`, or 0
+ * after a failure. A NULL context means no limit. Failures of endpoints do not end the wait.
+ *
+ * After the cluster was replaced, the next call on this mirror returns at once, whatever its `known_revision`. So each
+ * thread that follows changes needs a mirror of its own.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: mirror is NULL, or known_revision is negative.
+ * The other statuses are those of etcd_mirror_wait.
+ */
+ETCD_API
+etcd_status etcd_mirror_changed(struct etcd_mirror *mirror,
+                                const struct etcd_context *context,
+                                int64_t known_revision,
+                                int64_t *revision,
+                                struct etcd_error **error);
+
+/**
+ * Returns the milliseconds since the mirror was last known to have all that the cluster had committed. While it is
+ * connected, that stays below 5000, even if nothing changes. Returns -1 before the first state, for NULL, and in a
+ * forked child.
+ */
+ETCD_API int64_t etcd_mirror_age_ms(const struct etcd_mirror *mirror);
+
+/**
+ * Frees a mirror and ends its watch. Calls that wait in etcd_mirror_wait or etcd_mirror_changed return
+ * ETCD_ERR_CLOSED; no other call on it may be running. NULL is ignored. May be called from any thread. In a forked
+ * child, an inherited mirror is left untouched.
+ */
+ETCD_API void etcd_mirror_free(struct etcd_mirror *mirror);
 
 #ifdef __cplusplus
 }  // extern "C"

@@ -94,6 +94,7 @@ SECTIONS = [
         "etcd_kv_commit", "Key-value: transactions", "compare, read and write several keys atomically",
         "etcd_kv_commit|etcd_kv_txn.*|etcd_kv_field|ETCD_KV_.*|etcd_compare|ETCD_(EQUAL|NOT_EQUAL|GREATER|LESS)",
     ),
+    Section("etcd_mirror_new", "Key-value: mirrors", "read from a local copy of a prefix", "etcd_mirror.*"),
     Section("etcd_kv_scan_new", "Key-value: scans", "read a large range page by page", "etcd_kv_scan(?!.*_async).*"),
     Section(
         "etcd_kv_response_get", "Key-value: responses", "read the response to a key-value call",

@@ -5,10 +5,12 @@ use std::ptr;
 use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
+use smallvec::SmallVec;
 
 use super::kv_entry::{EntryView, etcd_kv};
 use super::{guard, kv_entry};
 use crate::common::error::{Outcome, Result};
+use crate::common::key_value::KeyValue;
 use crate::common::memory;
 use crate::common::memory::SmallAllocations;
 use crate::ffi::handle::{Handle, Object};
@@ -38,7 +40,7 @@ pub struct PartView {
     count: i64,
     more: bool,
     succeeded: bool,
-    entries: Vec<Object<EntryView>>,
+    entries: SmallVec<[Object<EntryView>; 1]>,
     parts: Vec<Object<Arc<PartView>>>,
     packed: OnceLock<Packed>,
 }
@@ -56,8 +58,13 @@ impl PartView {
     /// Not inlined, so that the frames of the recursion stay small.
     #[inline(never)]
     fn with_parts(buffer: Bytes, part: &Part, parts: Vec<Object<Arc<PartView>>>) -> Result<Arc<PartView>> {
-        let mut entries = memory::vec_with_capacity(part.entries.len(), WHAT)?;
-        entries.extend(part.entries.iter().map(|entry| kv_entry::view(&buffer, *entry)));
+        let entries = if let [only] = part.entries.as_slice() {
+            SmallVec::from_buf([kv_entry::view(&buffer, *only)])
+        } else {
+            let mut entries = memory::vec_with_capacity(part.entries.len(), WHAT)?;
+            entries.extend(part.entries.iter().map(|entry| kv_entry::view(&buffer, *entry)));
+            entries.into()
+        };
         let Part { revision, count, more, succeeded, .. } = *part;
         Ok(Arc::new(PartView { buffer, revision, count, more, succeeded, entries, parts, packed: OnceLock::new() }))
     }
@@ -83,6 +90,20 @@ pub(super) unsafe fn put(output: *mut *mut etcd_kv_response, response: KvRespons
         out::put(output, handle::give(view.map_err(|error| error.with_outcome(outcome))?));
     }
     Ok(())
+}
+
+/// Like `put`, for the get of one key from a mirror.
+pub(super) unsafe fn put_one(output: *mut *mut etcd_kv_response, found: Option<KeyValue>, revision: i64) {
+    if output.is_null() {
+        return;
+    }
+    let (count, entries, buffer) = match found {
+        Some(KeyValue { buffer, entry }) => (1, SmallVec::from_buf([kv_entry::view(&buffer, entry)]), buffer),
+        None => Default::default(),
+    };
+    let (parts, packed) = Default::default();
+    let view = PartView { buffer, revision, count, more: false, succeeded: true, entries, parts, packed };
+    out::put(output, handle::give(Arc::new(view)));
 }
 
 /// Like `put`, for a page of a scan. Leaves `output` as it is after the last page.

@@ -66,6 +66,7 @@ pub mod member_status;
 pub mod members;
 pub mod members_async;
 pub mod metrics;
+pub mod mirror;
 pub mod monitoring;
 pub mod options;
 pub mod queue;

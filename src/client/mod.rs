@@ -24,6 +24,7 @@ pub mod lock;
 mod maintenance;
 mod member_list;
 mod members;
+pub mod mirror;
 mod monitoring;
 mod probe;
 mod protocol;

@@ -32,6 +32,7 @@ pub mod maintenance;
 #[allow(clippy::all, clippy::pedantic)]
 pub mod messages;
 pub mod method;
+pub mod mirror;
 pub mod one_member;
 pub mod procedure;
 pub mod refusal;

@@ -2,12 +2,22 @@
 
 use bytes::Bytes;
 
-use crate::common::key_value::Entry;
+use crate::common::key_value::{Entry, KeyValue};
 
 pub struct KvResponse {
     /// Holds the keys and values of all parts.
     pub buffer: Bytes,
     pub root: Part,
+}
+
+/// The result of a get from a mirror.
+pub enum LocalResponse {
+    /// The common case, which needs no tables.
+    Key {
+        revision: i64,
+        found: Option<KeyValue>,
+    },
+    Range(KvResponse),
 }
 
 /// What a response answers.

@@ -8,6 +8,7 @@ static etcd_client *client;
 static etcd_watcher *watcher;
 static etcd_kv_scan *scan;
 static etcd_context *context;
+static etcd_mirror *mirror;
 static etcd_response *response;
 static etcd_error *error;
 
@@ -19,6 +20,12 @@ static int child(void)
     etcd_error_free(error);
     MUST(strcmp(etcd_node_value(etcd_response_node(response), NULL), "parent") == 0);
     etcd_response_free(response);
+    FORKED(etcd_mirror_wait(mirror, NULL, 0, NULL));
+    FORKED(etcd_mirror_changed(mirror, NULL, 0, NULL, NULL));
+    FORKED(etcd_mirror_get(mirror, test_key("a"), ETCD_STRLEN, NULL, NULL, NULL));
+    MUST(etcd_mirror_revision(mirror) == 0 && etcd_mirror_age_ms(mirror) == -1);
+    etcd_mirror_free(mirror);
+    FORKED(etcd_mirror_new(client, "a", 1, &mirror, NULL));
     FORKED(etcd_kv_scan_next(scan, NULL, NULL, NULL));
     FORKED_ASYNC(etcd_kv_scan_next_async(scan, NULL));
     etcd_kv_scan_free(scan);
@@ -34,6 +41,16 @@ static void start_scan(void)
     CHECK_STATUS(ETCD_OK, etcd_kv_scan_new(client, test_key("scan/"), ETCD_STRLEN, prefix, 1, &scan, &error), &error, "scan in the parent");
     CHECK_STATUS(ETCD_OK, etcd_kv_scan_next(scan, NULL, NULL, &error), &error, "its first page");
     etcd_kv_get_options_free(prefix);
+}
+
+/* Closes the mirror's client, so that no other thread runs at the fork. */
+static void load_mirror(void)
+{
+    etcd_client *owner = test_client();
+    CHECK_STATUS(ETCD_OK, etcd_mirror_new(owner, test_key(""), ETCD_STRLEN, &mirror, &error), &error, "mirror in the parent");
+    CHECK_STATUS(ETCD_OK, etcd_mirror_wait(mirror, context, 0, &error), &error, "its first state");
+    CHECK_STATUS(ETCD_OK, etcd_client_close(owner, 60000, &error), &error, "close of its client");
+    etcd_client_free(owner);
 }
 
 static void finish_scan(void)
@@ -100,6 +117,7 @@ int main(void)
     context = etcd_context_with_timeout_ms(NULL, 60000);
     CHECK_STATUS(ETCD_OK, etcd_watcher_new(client, test_key("child"), NULL, &watcher, &error), &error, "watcher in the parent");
     CHECK_STATUS(ETCD_OK, etcd_keys_set(client, context, test_key("a"), "parent", ETCD_STRLEN, NULL, &response, &error), &error, "set in the parent");
+    load_mirror();
     start_scan();
 
     pid = fork();
@@ -119,6 +137,7 @@ int main(void)
     CHECK_STATUS(ETCD_OK, etcd_keys_get(client, context, test_key("child"), NULL, &response, &error), &error, "get in the parent");
     CHECK_TEXT("child", etcd_node_value(etcd_response_node(response), NULL), "what the child wrote");
     etcd_response_free(response);
+    etcd_mirror_free(mirror);
     finish_scan();
     remove_test_keys(client);
     remove_test_kvs(client);

@@ -17,6 +17,7 @@ mod large_answers;
 mod little_memory;
 mod log;
 mod memory;
+mod mirror_memory;
 mod objects;
 mod ownership;
 mod panics;

@@ -10,6 +10,7 @@ mod keys_api;
 mod lease_calls;
 mod leases;
 mod limits;
+mod mirror;
 mod namespaces;
 mod registrations;
 mod responses;

@@ -30,7 +30,7 @@ pub use error::Failure;
 pub use future::{Future, Queue, Told, take_response};
 pub use kv::{
     ETCD_PREFIX, ETCD_STRLEN, KeyValue, Kv, KvDelete, KvEvent, KvEvents, KvGet, KvPut, KvResponse, KvResult, KvWatch,
-    KvWatcher, Scan, Txn, kv_result,
+    KvWatcher, Mirror, Scan, Txn, kv_result,
 };
 pub use lease::{Lease, LeaseInfo};
 pub use lock::Lock;

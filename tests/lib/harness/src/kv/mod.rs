@@ -1,11 +1,13 @@
 //! The key-value calls of etcd v3: `client.kv().put("a", "1")`.
 
+mod mirror;
 mod options;
 mod response;
 mod scan;
 mod txn;
 mod watcher;
 
+pub use mirror::Mirror;
 pub use options::{KvDelete, KvGet, KvPut};
 pub use response::{KeyValue, KvResponse};
 pub use scan::Scan;

@@ -1,0 +1,132 @@
+//! Proves by reads that the mirror is current.
+//!
+//! Writes outside the prefix raise the store's revision without an event. The watch learns of them a second or two
+//! later, and through etcd's gRPC proxy never. But if no key of the prefix is newer than the mirror, and there are as
+//! many as it has, then they are the same keys.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicI64, Ordering};
+use std::time::{Duration, Instant};
+
+use tokio::sync::Notify;
+
+use super::Replica;
+use super::snapshot::{Link, Snapshot};
+use crate::common::error::Result;
+use crate::common::status::Status;
+use crate::rt::clock;
+use crate::rt::context::within;
+use crate::types::kv::KvCall;
+use crate::types::kv::operation::{Action, Operand, Operation, Relation};
+use crate::types::kv::options::Query;
+use crate::types::kv::response::Part;
+use crate::types::kv::txn::Txn;
+use crate::v3::kv::KvRequest;
+use crate::v3::{Api, kv};
+
+/// A mirror that gets this old is confirmed without a demand.
+const MAX_AGE: Duration = Duration::from_millis(3200);
+const AGE_CHECK_INTERVAL: Duration = Duration::from_millis(500);
+
+/// etcd reads every key for a comparison, so the watch first gets several times as long as that would take.
+const GRACE: Duration = Duration::from_millis(2);
+const GRACE_PER_KEY: Duration = Duration::from_micros(10);
+
+/// The client's request timeout may be unlimited, and a read that hangs would prevent all later ones.
+const READ_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Stands for the absence of a demand.
+const NO_REVISION: i64 = i64::MAX;
+
+/// The lowest revision that callers wait for. They repeat their demand for as long as they wait.
+pub struct Demand {
+    revision: AtomicI64,
+    raised: Notify,
+}
+
+impl Default for Demand {
+    fn default() -> Demand {
+        Demand { revision: AtomicI64::new(NO_REVISION), raised: Notify::new() }
+    }
+}
+
+impl Demand {
+    /// Asks for a confirmation, provided that the store has reached `revision`.
+    pub fn raise(&self, revision: i64) {
+        self.revision.fetch_min(revision, Ordering::AcqRel);
+        self.raised.notify_one();
+    }
+}
+
+pub async fn run(replica: &Replica, api: &Api) {
+    loop {
+        let _ = clock::timeout(AGE_CHECK_INTERVAL, replica.demand.raised.notified()).await;
+        let wanted = replica.demand.revision.swap(NO_REVISION, Ordering::AcqRel);
+        let latest = replica.snapshots.latest();
+        let is_old = latest.current_at.is_some_and(|at| at.elapsed() >= MAX_AGE);
+        let result = if matches!(latest.link, Link::Following) && (is_old || wanted != NO_REVISION) {
+            confirm(replica, api, &latest, if is_old { 0 } else { wanted }).await
+        } else if latest.is_refused() && wanted != NO_REVISION {
+            // The watch pauses for seconds, and a caller should learn sooner whether etcd still refuses.
+            read(api, &KvCall::Single(count(replica))).await.map(drop)
+        } else {
+            Ok(())
+        };
+        if let Some(refusal) = result.err().filter(|error| error.status() == Status::Api).map(Arc::new) {
+            replica.snapshots.publish(&|next| next.add_refusal(&refusal));
+        }
+    }
+}
+
+async fn confirm(replica: &Replica, api: &Api, before: &Snapshot, wanted: i64) -> Result<()> {
+    let (snapshots, count, asked_at) = (&replica.snapshots, count(replica), Instant::now());
+    let store = read(api, &KvCall::Single(count.on_same_key(count.action))).await?.revision;
+    // A store that is behind the mirror has been replaced, which the watch will find out.
+    if store < wanted.max(before.revision) {
+        return Ok(());
+    }
+    let is_same_history =
+        |snapshot: &Snapshot| matches!(snapshot.link, Link::Following) && snapshot.replacements == before.replacements;
+    let is_decided = |snapshot: &Snapshot| snapshot.revision >= store || !is_same_history(snapshot);
+    let mut grace = GRACE + GRACE_PER_KEY * u32::try_from(before.tree.len()).unwrap_or(u32::MAX);
+    while clock::timeout(grace, snapshots.wait_for(&is_decided)).await.is_err() {
+        let compared = snapshots.latest();
+        // A failure decides nothing, because the watch may still catch up.
+        if let Ok(Some(revision)) = unchanged_until(replica, api, &compared).await {
+            snapshots.publish(&|next| {
+                if is_same_history(next) && next.last_change == compared.last_change {
+                    next.revision = next.revision.max(revision);
+                }
+            });
+        }
+        grace = grace.max(MAX_AGE.min(grace * 2));
+    }
+    snapshots.publish(&|next| {
+        if is_same_history(next) {
+            next.current_at = next.current_at.max(Some(asked_at));
+        }
+    });
+    Ok(())
+}
+
+/// Returns the store's revision if its keys are those of the snapshot.
+async fn unchanged_until(replica: &Replica, api: &Api, snapshot: &Snapshot) -> Result<Option<i64>> {
+    let is_not_newer = Action::Compare(Relation::Less, Operand::ModRevision(snapshot.revision.saturating_add(1)));
+    let mut txn = Txn::default();
+    txn.add(&Operation { action: is_not_newer, ..count(replica) })?;
+    txn.add(&count(replica))?;
+    let response = read(api, &KvCall::Commit(&txn)).await?;
+    let is_as_large = response.parts.first().is_some_and(|part| part.count == snapshot.tree.len() as i64);
+    Ok((response.succeeded && is_as_large).then_some(response.revision))
+}
+
+fn count(replica: &Replica) -> Operation<'_> {
+    let action = Action::Get(Query { count_only: true, ..Query::default() });
+    Operation { action, range: replica.range(), value: b"" }
+}
+
+async fn read(api: &Api, call: &KvCall<'_>) -> Result<Part> {
+    let request = KvRequest::new(call, &api.config().namespace)?;
+    let api = api.with_context(within(None, Some(READ_TIMEOUT)));
+    Ok(Box::pin(kv::run(&api, &request)).await?.root)
+}

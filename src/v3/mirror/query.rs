@@ -1,0 +1,97 @@
+//! Answers a get from a tree as etcd does: count the range, filter, sort, and then apply the limit.
+
+use std::cmp::Ordering;
+use std::ops::Range;
+
+use super::record::Record;
+use super::tree::Tree;
+use crate::common::error::{Error, Result};
+use crate::common::key_value::{Entry, Span};
+use crate::common::memory;
+use crate::common::status::Status;
+use crate::types::kv::options::{Query, Revisions, Sort, SortField};
+use crate::types::kv::range::{KeyRange, UNBOUNDED};
+use crate::types::kv::response::{KvResponse, Part, PartKind};
+
+const WHAT: &str = "an answer";
+
+pub fn run(tree: &Tree, revision: i64, range: &KeyRange<'_>, query: &Query) -> Result<KvResponse> {
+    let ranks = ranks(tree, range);
+    let count = ranks.len() as i64;
+    let (records, more) = if query.count_only { (Vec::new(), false) } else { select(tree, ranks, query)? };
+    let (buffer, entries) = copy(&records, query.keys_only)?;
+    let root = Part { revision, count, more, entries, ..Part::empty(PartKind::Get) };
+    Ok(KvResponse { buffer: buffer.into(), root })
+}
+
+pub fn has_filters(query: &Query) -> bool {
+    [query.mod_revisions, query.create_revisions] != [Revisions::default(); 2]
+}
+
+fn ranks(tree: &Tree, range: &KeyRange<'_>) -> Range<usize> {
+    let start = tree.rank(&range.key);
+    match &*range.end {
+        [] => start..start + usize::from(tree.get(&range.key).is_some()),
+        UNBOUNDED => start..tree.len(),
+        end => start..tree.rank(end).max(start),
+    }
+}
+
+/// Returns the records of the response, and whether the limit left out any.
+fn select<'a>(tree: &'a Tree, mut ranks: Range<usize>, query: &Query) -> Result<(Vec<&'a Record>, bool)> {
+    let limit = usize::try_from(query.limit).ok().filter(|limit| *limit > 0).unwrap_or(usize::MAX);
+    let sort = query.sort.unwrap_or(Sort { field: SortField::Key, descending: false });
+    if sort.field == SortField::Key && !has_filters(query) && ranks.len() > limit {
+        // One record beyond the limit shows that there are more.
+        ranks = if sort.descending { ranks.end - limit - 1..ranks.end } else { ranks.start..ranks.start + limit + 1 };
+    }
+    let mut selected = memory::vec_with_capacity(ranks.len(), WHAT)?;
+    tree.visit(ranks, &mut |records| selected.extend(records.iter().filter(|record| passes(record, query))));
+    if query.sort.is_some() {
+        selected.sort_unstable_by(|left, right| compare(left, right, sort));
+    }
+    let more = selected.len() > limit;
+    selected.truncate(limit);
+    Ok((selected, more))
+}
+
+fn passes(record: &Record, query: &Query) -> bool {
+    let is_within = |revision, Revisions { min, max }| (min == 0 || revision >= min) && (max == 0 || revision <= max);
+    let entry = record.entry();
+    is_within(entry.mod_revision, query.mod_revisions) && is_within(entry.create_revision, query.create_revisions)
+}
+
+/// Ties ascend by key, as etcd leaves them in short lists. Not inlined, because a sort compares in many places.
+#[inline(never)]
+fn compare(left: &Record, right: &Record, sort: Sort) -> Ordering {
+    let (first, second) = if sort.descending { (right, left) } else { (left, right) };
+    let order = match sort.field {
+        SortField::Key => first.key().cmp(second.key()),
+        SortField::Value => first.value().cmp(second.value()),
+        SortField::Version => first.entry().version.cmp(&second.entry().version),
+        SortField::CreateRevision => first.entry().create_revision.cmp(&second.entry().create_revision),
+        SortField::ModRevision => first.entry().mod_revision.cmp(&second.entry().mod_revision),
+    };
+    order.then_with(|| left.key().cmp(right.key()))
+}
+
+fn copy<'a>(records: &[&'a Record], keys_only: bool) -> Result<(Vec<u8>, Vec<Entry>)> {
+    let value = |record: &'a Record| if keys_only { b"".as_slice() } else { record.value() };
+    let size: usize = records.iter().map(|record| record.key().len() + value(record).len() + 2).sum();
+    if u32::try_from(size).is_err() {
+        let text = "the response would have 4 GiB or more; read the range in parts, with _set_limit and _set_after_key";
+        return Err(Error::new(Status::TooLarge, text));
+    }
+    let mut buffer = memory::vec_with_capacity(size, WHAT)?;
+    let mut entries = memory::vec_with_capacity(records.len(), WHAT)?;
+    let mut append = |bytes: &[u8]| {
+        let span = Span { start: buffer.len() as u32, len: bytes.len() as u32 };
+        buffer.extend_from_slice(bytes);
+        buffer.push(0);
+        span
+    };
+    for record in records {
+        entries.push(Entry { key: append(record.key()), value: append(value(record)), ..record.entry() });
+    }
+    Ok((buffer, entries))
+}

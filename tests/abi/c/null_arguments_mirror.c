@@ -1,0 +1,70 @@
+/* Mirrors: each NULL argument, calls inside a callback, and the order of frees. */
+#include "refused.h"
+
+static void test_null_arguments(etcd_client *client, etcd_mirror *mirror)
+{
+    etcd_mirror *other = mirror;
+    int64_t revision = 7;
+    REFUSED("client", etcd_mirror_new(NULL, "a", 1, &other, &error));
+    HARMLESS(other == NULL);
+    REFUSED("prefix", etcd_mirror_new(client, NULL, 1, &other, &error));
+    REFUSED("mirror", etcd_mirror_new(client, "a", 1, NULL, &error));
+    REFUSED("mirror", etcd_mirror_wait(NULL, NULL, 0, &error));
+    REFUSED("mirror", etcd_mirror_changed(NULL, NULL, 0, &revision, &error));
+    HARMLESS(revision == 0);
+    REFUSED("mirror", etcd_mirror_get(NULL, "a", 1, NULL, NULL, &error));
+    REFUSED("key", etcd_mirror_get(mirror, NULL, 0, NULL, NULL, &error));
+    HARMLESS(etcd_mirror_revision(NULL) == 0);
+    HARMLESS(etcd_mirror_age_ms(NULL) == -1);
+    etcd_mirror_free(NULL);
+
+    FINE(etcd_mirror_changed(mirror, NULL, 0, NULL, &error));
+    FINE(etcd_mirror_get(mirror, test_key("small"), ETCD_STRLEN, NULL, NULL, &error));
+    FINE(etcd_mirror_new(client, NULL, 0, &other, &error));
+    etcd_mirror_free(other);
+}
+
+static void use_mirror(void *mirror, const etcd_error *reason)
+{
+    (void)reason;
+    FINE(etcd_mirror_get(mirror, test_key("small"), ETCD_STRLEN, NULL, NULL, &error));
+    CHECK_STATUS(ETCD_ERR_WOULD_DEADLOCK, etcd_mirror_wait(mirror, NULL, -1, &error), &error, "a wait in a callback");
+}
+
+static void test_a_callback_may_read_but_not_wait(etcd_mirror *mirror)
+{
+    etcd_context *context = etcd_context_new(NULL);
+    etcd_queue *queue = etcd_queue_new();
+    FINE(etcd_context_on_end(context, queue, use_mirror, mirror, NULL));
+    etcd_context_cancel(context);
+    HARMLESS(etcd_queue_poll(queue, 60000, 1) == 1);
+    etcd_context_free(context);
+    etcd_queue_free(queue);
+}
+
+int main(void)
+{
+    static char value[5000];
+    etcd_client *client = test_client();
+    etcd_kv_response *copied = NULL, *shared = NULL;
+    etcd_mirror *mirror = NULL;
+    memset(value, 'v', sizeof value - 1);
+    FINE(etcd_mirror_new(client, test_key(""), ETCD_STRLEN, &mirror, &error));
+    HARMLESS(kv_round_trip(client, test_key("small"), "v") && kv_round_trip(client, test_key("large"), value));
+    test_null_arguments(client, mirror);
+    test_a_callback_may_read_but_not_wait(mirror);
+
+    FINE(etcd_mirror_wait(mirror, NULL, -1, &error));
+    FINE(etcd_mirror_get(mirror, test_key("small"), ETCD_STRLEN, NULL, &copied, &error));
+    FINE(etcd_mirror_get(mirror, test_key("large"), ETCD_STRLEN, NULL, &shared, &error));
+    remove_test_kvs(client);
+    FINE(etcd_mirror_wait(mirror, NULL, -1, &error));
+    FINE(etcd_client_close(client, 60000, &error));
+    etcd_client_free(client);
+    etcd_mirror_free(mirror);
+    CHECK_TEXT("v", etcd_kv_value(etcd_kv_response_get(copied, 0), NULL), "a value from a freed mirror");
+    HARMLESS(strcmp(value, etcd_kv_value(etcd_kv_response_get(shared, 0), NULL)) == 0);
+    etcd_kv_response_free(copied);
+    etcd_kv_response_free(shared);
+    return checks_done();
+}
