@@ -56,7 +56,7 @@ install-library:
 .PHONY: install-etcdc
 install-etcdc:
 	$(MKDIR) '$(DESTDIR)$(PREFIX)/bin'
-	$(CC) -std=c11 -O2 -Iinclude $(CPPFLAGS) $(CFLAGS) $(sort $(wildcard examples-c/etcdc/*.c)) $(LDFLAGS) '$(SHARED)' -lm -pthread \
+	$(CC) -std=c11 -O2 -Iinclude $(CPPFLAGS) $(CFLAGS) $(sort $(wildcard examples-c/etcdc/*.c examples-c/etcdc/ctl/*.c)) $(LDFLAGS) '$(SHARED)' -lm -pthread \
 		$(if $(ETCDC_RPATH),-Xlinker -rpath -Xlinker '$(ETCDC_RPATH)') -o '$(DESTDIR)$(PREFIX)/bin/etcdc'
 	chmod 755 '$(DESTDIR)$(PREFIX)/bin/etcdc'
 	install -D -m 644 docs/man/etcdc.1 '$(DESTDIR)$(MAN_DIR)/man1/etcdc.1'

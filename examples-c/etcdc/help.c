@@ -13,6 +13,7 @@ const char help_text[] =
     "  members           list the members of the cluster\n"
     "  health            ask each member how it is\n"
     "  version           versions of library, server and cluster\n"
+    "  ctl COMMAND...    the commands of etcdctl v3, with their own options and exit codes: etcdc ctl --help\n"
     "\n"
     "  --endpoints URLS  URLs with commas between (ETCD_ENDPOINTS; else http://127.0.0.1:2379)\n"
     "  --timeout SECONDS limit of the whole call, 5 unless given, 0 for none; watch has none unless given\n"

@@ -1,6 +1,7 @@
 /* etcdc: a command-line etcd client. The commands are in separate files and use only the API of etcd_client.h. */
 #include "commands.h"
 #include "connection.h"
+#include "ctl/ctl.h"
 #include "failure.h"
 #include "output.h"
 
@@ -33,7 +34,9 @@ static const struct command *find_command(const char *name)
 int main(int count, char **words)
 {
     struct options options;
+    int ctl = ctl_position(count, words);
 
+    if (ctl >= 0) return ctl_main(count, words, ctl);
     read_options(&options, count, words);
     const struct command *command = find_command(options.command);
     if (options.argument_count < command->least_arguments || options.argument_count > command->most_arguments)

@@ -2,6 +2,7 @@
 
 #include "options.h"
 
+#include "ctl/ctl.h"
 #include "failure.h"
 #include "help.h"
 #include "output.h"
@@ -111,7 +112,8 @@ static void print_and_end(const char *text, const char *more)
 /* getopt_long has already printed the error. */
 static _Noreturn void end_after_getopt(void)
 {
-    fputs("A KEY or VALUE that begins with '-' stands after --, as in: etcdc set KEY -- -1\nTry 'etcdc --help'.\n", stderr);
+    fputs("A KEY or VALUE that begins with '-' stands after --, as in: etcdc set KEY -- -1\n"
+          "The options of etcdctl belong to 'etcdc ctl'.\nTry 'etcdc --help'.\n", stderr);
     exit(EXIT_USAGE);
 }
 
@@ -146,6 +148,15 @@ static void take_option(struct options *options, int option, const char *argumen
     }
 }
 
+/* Runs before the command's options are read, which would be unknown too. */
+static void refuse_etcdctl_command(const char *name)
+{
+    bool is_own = strcmp(name, "get") == 0 || strcmp(name, "watch") == 0 || strcmp(name, "version") == 0;
+
+    if (strcmp(name, "ctl") == 0) refuse_usage("ctl takes only its own options: see 'etcdc ctl --help'");
+    if (!is_own && ctl_has_command(name)) refuse_usage("there is no command '%s'; that of etcdctl is 'etcdc ctl %s'", name, name);
+}
+
 /* Moves the command and its arguments to the front of `words`, over entries that were already parsed. If getopt_long
  * reordered them itself, we could not tell which ones came after "--". */
 static void take_words(struct options *options, int count, char **words)
@@ -154,6 +165,7 @@ static void take_words(struct options *options, int count, char **words)
 
     while ((option = getopt_long(count, words, "-vh", known, NULL)) != -1) {
         if (option == A_WORD) {
+            if (taken == 1) refuse_etcdctl_command(optarg);
             words[taken++] = optarg;
             continue;
         }

@@ -18,8 +18,7 @@ const char *colour(FILE *stream, const char *sequence)
     return isatty(fileno(stream)) ? sequence : "";
 }
 
-/* Returns the length of the first UTF-8 character, or 0 if it is invalid (RFC 3629: no surrogates, no overlong forms). */
-static size_t character_length(const unsigned char *bytes, size_t length)
+size_t character_length(const unsigned char *bytes, size_t length)
 {
     unsigned char first = bytes[0], low = 0x80, high = 0xBF;
     size_t size = first < 0x80 ? 1 : first < 0xC2 ? 0 : first < 0xE0 ? 2 : first < 0xF0 ? 3 : first < 0xF5 ? 4 : 0;
@@ -57,7 +56,7 @@ static bool json_string(FILE *stream, const char *bytes, size_t length)
     return is_text;
 }
 
-static void base64(FILE *stream, const unsigned char *bytes, size_t length)
+void base64(FILE *stream, const unsigned char *bytes, size_t length)
 {
     static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
@@ -95,8 +94,7 @@ void json_strings(FILE *stream, const etcd_strings *strings)
     fputc(']', stream);
 }
 
-/* Returns the length of the first character if it is non-ASCII and affects how a terminal shows other text; otherwise 0. */
-static size_t command_length(const unsigned char *bytes, size_t length)
+size_t command_length(const unsigned char *bytes, size_t length)
 {
     /* The control characters from U+0080 on, which some terminals obey, and the Arabic letter mark. */
     if (length >= 2 && bytes[0] == 0xC2 && bytes[1] < 0xA0) return 2;

@@ -14,6 +14,13 @@
 /* Returns `sequence`, or "" if the stream is not a terminal, the terminal is dumb, or NO_COLOR is set. */
 const char *colour(FILE *stream, const char *sequence);
 
+/* Returns the length of the first UTF-8 character, or 0 if it is invalid (RFC 3629: no surrogates, no overlong forms). */
+size_t character_length(const unsigned char *bytes, size_t length);
+/* Returns the length of the first character if it is non-ASCII and affects how a terminal shows other text; otherwise 0. */
+size_t command_length(const unsigned char *bytes, size_t length);
+
+void base64(FILE *stream, const unsigned char *bytes, size_t length);
+
 /* Prints "name":"bytes". Invalid UTF-8 becomes U+FFFD, and "nameBase64" then follows with the exact bytes. */
 void json_bytes(FILE *stream, const char *name, const char *bytes, size_t length);
 /* Prints a quoted JSON string. Invalid UTF-8 becomes U+FFFD. */

@@ -28,7 +28,7 @@ int command_set(const struct options *options, etcd_client *client)
     etcd_error *error = NULL;
 
     if (strcmp(value, "-") == 0 && options->literal_from > 1) {
-        from_stdin = read_stdin(&length);
+        from_stdin = read_stdin("set", &length);
         if (!from_stdin) {
             etcd_set_options_free(how);
             return EXIT_OTHER;

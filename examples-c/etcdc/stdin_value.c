@@ -8,14 +8,14 @@
 /* Above the library's size limit, so that the library reports a value that is just too large. */
 #define MOST ((size_t)257 << 20)
 
-static char *refuse(char *value, const char *why)
+static char *refuse(const char *command, char *value, const char *why)
 {
-    fprintf(stderr, "etcdc: set: the value cannot be read from stdin: %s\n", why);
+    fprintf(stderr, "etcdc: %s: the value cannot be read from stdin: %s\n", command, why);
     free(value);
     return NULL;
 }
 
-char *read_stdin(size_t *length)
+char *read_stdin(const char *command, size_t *length)
 {
     size_t size = 64 * 1024;
     char *value = malloc(size);
@@ -24,12 +24,12 @@ char *read_stdin(size_t *length)
     while (value && *length < MOST) {
         size_t count = fread(value + *length, 1, size - *length, stdin);
         *length += count;
-        if (ferror(stdin)) return refuse(value, strerror(errno));
+        if (ferror(stdin)) return refuse(command, value, strerror(errno));
         if (count == 0) return value;
         if (*length < size) continue;
         char *larger = realloc(value, size *= 2);
         if (!larger) free(value);
         value = larger;
     }
-    return refuse(value, value ? "it is larger than 256 MiB" : "there is not enough memory");
+    return refuse(command, value, value ? "it is larger than 256 MiB" : "there is not enough memory");
 }

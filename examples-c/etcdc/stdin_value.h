@@ -5,6 +5,6 @@
 #include <stddef.h>
 
 /* Returns all of stdin, including a final newline; release it with free(). On failure, prints why to stderr and returns NULL. */
-char *read_stdin(size_t *length);
+char *read_stdin(const char *command, size_t *length);
 
 #endif

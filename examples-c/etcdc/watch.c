@@ -3,54 +3,12 @@
 
 #include "commands.h"
 #include "failure.h"
+#include "interruption.h"
 #include "output.h"
 
 #include <inttypes.h>
-#include <pthread.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-
-struct ending {
-    pthread_t thread;
-    sigset_t signals;
-    etcd_context *running;
-};
-
-/* A signal handler must not call the library, which takes locks, so a thread waits for the signal. */
-static void *wait_for_signal(void *argument)
-{
-    struct ending *ending = argument;
-    int number;
-    sigwait(&ending->signals, &number);
-    etcd_context_cancel(ending->running);
-    return NULL;
-}
-
-static void begin_ending(struct ending *ending, const struct options *options)
-{
-    struct sigaction interrupt;
-
-    sigemptyset(&ending->signals);
-    sigaddset(&ending->signals, SIGTERM);
-    /* A shell's background command ignores SIGINT so that ^C ends only the foreground command. Keep it ignored. */
-    if (sigaction(SIGINT, NULL, &interrupt) == 0 && interrupt.sa_handler != SIG_IGN) sigaddset(&ending->signals, SIGINT);
-    ending->running = options->has_timeout && options->timeout_ms > 0 ? etcd_context_with_timeout_ms(NULL, options->timeout_ms)
-                                                                    : etcd_context_new(NULL);
-    /* Block the signals before creating threads, which inherit the mask. */
-    if (pthread_sigmask(SIG_BLOCK, &ending->signals, NULL) != 0 ||
-        pthread_create(&ending->thread, NULL, wait_for_signal, ending) != 0) {
-        fputs("etcdc: watch: no thread to be had\n", stderr);
-        exit(EXIT_OTHER);
-    }
-}
-
-static void finish_ending(struct ending *ending)
-{
-    pthread_kill(ending->thread, SIGTERM); /* wakes the thread if no signal came; otherwise harmless */
-    pthread_join(ending->thread, NULL);
-    etcd_context_free(ending->running);
-}
 
 static void print_tree(const etcd_node *node)
 {
@@ -152,7 +110,7 @@ int command_watch(const struct options *options, etcd_client *client)
     etcd_watcher_options *how = etcd_watcher_options_new();
     etcd_watcher *watcher = NULL;
     etcd_error *error = NULL;
-    struct ending ending;
+    struct interruption interruption;
 
     must(etcd_watcher_options_set_recursive(how, options->recursive), "--recursive");
     must(etcd_watcher_options_set_after_index(how, options->after_index), "--after");
@@ -160,9 +118,9 @@ int command_watch(const struct options *options, etcd_client *client)
     etcd_status status = etcd_watcher_new(client, options->arguments[0], how, &watcher, &error);
     etcd_watcher_options_free(how);
     if (status != ETCD_OK) return report_failure(options, options->arguments[0], status, error);
-    begin_ending(&ending, options);
-    int code = follow(options, watcher, ending.running);
+    catch_interruption(&interruption, options->has_timeout ? options->timeout_ms : 0);
+    int code = follow(options, watcher, interruption.context);
     etcd_watcher_free(watcher);
-    finish_ending(&ending);
+    free_interruption(&interruption);
     return code;
 }

@@ -18,7 +18,7 @@ cases() {
     while read -r option argument letter; do
         [[ $commands == *" $option "* ]] || global+=" $option ${letter:+-$letter}"
     done <<<"$options"
-    echo "etcdc |$(sorted "$(cut -d ' ' -f 1 <<<"$commands")")"
+    echo "etcdc |$(sorted "ctl $(cut -d ' ' -f 1 <<<"$commands")")"
     echo "etcdc -|$(sorted "$global")"
     while read -r command own; do
         echo "etcdc $command -|$(sorted "$global $own")"
@@ -49,6 +49,9 @@ etcdc --ttl 5 se|set
 etcdc --recursive wa|watch
 etcdc set ls watch --t|--timeout --ttl
 etcdc get |
+etcdc ctl l|lease lock
+etcdc ctl -w json endpoint h|hashkv health
+etcdc ctl del a --pre|--prefix --prev-kv
 etcdc set /a -- --t|
 etcdc set /a - < ce|cert.pem
 END
@@ -63,7 +66,7 @@ for shell in bash zsh fish; do
     if ! command -v $shell >/dev/null; then
         echo "SKIPPED: etcdc: completion: $shell is missing" >&2
     elif ! cut -d '|' -f 1 "$SCRATCH/expected" |
-        HOME=$SCRATCH timeout 60 python3 "$here/complete.py" $shell "$source/completions/etcdc.$shell" |
+        PATH=${ETCDC%/*}:$PATH HOME=$SCRATCH timeout 60 python3 "$here/complete.py" $shell "$source/completions/etcdc.$shell" |
         diff -U 0 --label expected --label $shell "$SCRATCH/expected" - >&2; then
         echo "${0##*/}: $shell does not complete what etcdc accepts: update examples-c/etcdc/completions/etcdc.$shell" >&2
         failed=1

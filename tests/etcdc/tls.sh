@@ -29,3 +29,7 @@ etcdc --cacert ca.pem --cert both.pem get /k; expect_code 0; expect_out v
 etcdc --cacert ca.pem get /k; expect_code 4; expect_err_has "certificate"
 etcdc --cacert other.pem --cert client.pem --key client.key get /k; expect_code 4; expect_err_has "certificate"
 etcdc --cacert ca.pem --cert client.pem --key other.key get /k; expect_code 2
+
+export ETCDCTL_ENDPOINTS=${endpoints#https://} ETCDCTL_CACERT=ca.pem
+etcdc ctl put k v; expect_code 1; expect_err_has "certificate"
+ETCDCTL_CERT=client.pem ETCDCTL_KEY=client.key etcdc ctl put k v; expect_code 0

@@ -11,6 +11,8 @@ wrong() { # MESSAGE ARGUMENT...
 }
 wrong "a command is missing"
 wrong "there is no command 'frob'" frob
+wrong "that of etcdctl is 'etcdc ctl put'" put a b --prev-kv
+wrong "The options of etcdctl belong to 'etcdc ctl'" get a --prefix
 wrong "usage: etcdc get KEY" get
 wrong "usage: etcdc get KEY" get /a /b
 wrong "usage: etcdc set KEY VALUE" set /a

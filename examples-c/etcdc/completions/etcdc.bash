@@ -15,7 +15,7 @@ _etcdc_read_words() {
 }
 
 _etcdc() {
-    local commands='get set mk rm ls watch members health version'
+    local commands='get set mk rm ls watch members health version ctl'
     local options='--endpoints --timeout --cacert --cert --key --user --v3-root --json -v --verbose -h --help --version'
     local with_file='--cacert --cert --key'
     local with_value="$with_file --endpoints --timeout --user --v3-root --ttl --prev-value --prev-index --after --count"
@@ -37,6 +37,10 @@ _etcdc() {
     done
     [[ $value_of || $options_ended || $current != --*=* ]] || value_of=${current%%=*}
 
+    if [[ ${words[1]} == ctl && $command && ! $value_of && ! $options_ended ]]; then
+        mapfile -t COMPREPLY < <(compgen -W "$("${words[0]}" ctl __complete "${words[@]:2}" 2>/dev/null)" -- "$current")
+        return
+    fi
     case $command in
     get) options+=' --quorum --print-value-only' ;;
     set) options+=' --ttl --prev-value --prev-index --create --update' ;;

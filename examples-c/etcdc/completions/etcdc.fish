@@ -15,6 +15,12 @@ function __etcdc_command_is
     contains -- "$words[1]" $argv
 end
 
+function __etcdc_ctl_candidates
+    set -l words (commandline -opc)
+    set -l current (commandline -ct)
+    $words[1] ctl __complete $words[3..-1] "$current" 2>/dev/null
+end
+
 # Keys and values are not file names.
 complete -c etcdc -f
 
@@ -27,18 +33,20 @@ complete -c etcdc -n '__etcdc_command_is ""' -a watch -d 'Print changes as they 
 complete -c etcdc -n '__etcdc_command_is ""' -a members -d 'List the members of the cluster'
 complete -c etcdc -n '__etcdc_command_is ""' -a health -d 'Check the health of each member'
 complete -c etcdc -n '__etcdc_command_is ""' -a version -d 'Print the versions of library, server and cluster'
+complete -c etcdc -n '__etcdc_command_is ""' -a ctl -d 'Run a command of etcdctl'
+complete -c etcdc -n '__etcdc_command_is ctl' -a '(__etcdc_ctl_candidates)'
 
 complete -c etcdc -l endpoints -x -d 'Connect to these comma-separated URLs'
-complete -c etcdc -l timeout -x -d 'Limit the whole call to this many seconds'
+complete -c etcdc -n 'not __etcdc_command_is ctl' -l timeout -x -d 'Limit the whole call to this many seconds'
 complete -c etcdc -l cacert -rF -d 'Trust only these certificate authorities'
 complete -c etcdc -l cert -rF -d 'Use this client certificate'
 complete -c etcdc -l key -rF -d 'Use this private key for the client certificate'
 complete -c etcdc -l user -x -d 'Authenticate as this user'
-complete -c etcdc -l v3-root -x -d 'On etcd v3, work below this path'
-complete -c etcdc -l json -d 'Print one JSON object on each line'
-complete -c etcdc -s v -l verbose -d 'Print indexes and failed endpoints; twice, every attempt'
+complete -c etcdc -n 'not __etcdc_command_is ctl' -l v3-root -x -d 'On etcd v3, work below this path'
+complete -c etcdc -n 'not __etcdc_command_is ctl' -l json -d 'Print one JSON object on each line'
+complete -c etcdc -n 'not __etcdc_command_is ctl' -s v -l verbose -d 'Print indexes and failed endpoints; twice, every attempt'
 complete -c etcdc -s h -l help -d 'Print the usage'
-complete -c etcdc -l version -d 'Print the version of the library'
+complete -c etcdc -n 'not __etcdc_command_is ctl' -l version -d 'Print the version of the library'
 
 complete -c etcdc -n '__etcdc_command_is get ls' -l quorum -d 'Read through the majority'
 complete -c etcdc -n '__etcdc_command_is get' -l print-value-only -d 'Print the value without a newline'

@@ -11,6 +11,7 @@ local -a etcdc_commands=(
     'members:list the members of the cluster'
     'health:check the health of each member'
     'version:print the versions of library, server and cluster'
+    'ctl:run a command of etcdctl'
 )
 local -a specs=(
     '--endpoints=[connect to these URLs]:comma-separated URLs: '
@@ -33,6 +34,11 @@ local -a comparisons=(
     '(--create)--prev-value=[require this previous value]:value: '
     '(--create)--prev-index=[require this index of the last change]:index: '
 )
+
+if ((CURRENT > 2)) && [[ $words[2] == ctl && $words[CURRENT-1] != --(cacert|cert|key) ]]; then
+    compadd -- ${(f)"$($words[1] ctl __complete "${(@)words[3,CURRENT]}" 2>/dev/null)"}
+    return
+fi
 
 # The command is the first word that is neither an option nor the value of one.
 local -i i

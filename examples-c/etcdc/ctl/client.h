@@ -1,0 +1,25 @@
+/* The program's client, made from the global flags. */
+#ifndef ETCDC_CTL_CLIENT_H
+#define ETCDC_CTL_CLIENT_H
+
+#include "command_line.h"
+
+#include <etcd_client.h>
+
+/* Remembers the flags, which must outlive the client. */
+void configure_client(const struct command_line *line);
+
+/* Creates the client at its first use, so that wrong arguments are refused before a password prompt. */
+etcd_client *client(void);
+void close_client(void);
+
+/* Returns another client, for one endpoint. The caller frees it. */
+etcd_client *client_of_endpoint(const char *endpoint);
+
+/* Returns the endpoints as they were written, or with --cluster those of all members. The caller frees the list. */
+etcd_strings *chosen_endpoints(void);
+
+/* Adds the scheme to HOST:PORT. The caller frees the result. */
+char *endpoint_url(const char *endpoint);
+
+#endif

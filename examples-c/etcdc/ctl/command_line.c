@@ -1,0 +1,144 @@
+#define _POSIX_C_SOURCE 200809L
+
+#include "command_line.h"
+
+#include "errors.h"
+#include "text.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+static void set_flag(struct command_line *line, enum flag flag, const char *value)
+{
+    if (flag == ENDPOINTS && line->flags[flag]) {
+        char *joined = text_printf("%s,%s", line->flags[flag], value);
+        free(line->joined_endpoints);
+        value = line->joined_endpoints = joined;
+    }
+    line->flags[flag] = value;
+}
+
+struct command_line split_command_line(int count, struct word *words)
+{
+    struct command_line line = {.arguments = words};
+    int next = 0;
+
+    for (; next < count && strcmp(words[next].text, "--") != 0; next++) {
+        const char *word = words[next].text, *value = NULL;
+        if (word[0] != '-' || word[1] == '\0') {
+            words[line.count++] = words[next];
+            continue;
+        }
+        enum flag flag = find_flag(word, &value);
+        /* What follows the name may be a password. */
+        int name_length = word[1] == '-' ? (int)strcspn(word, "=") : 2;
+        if (flag == NO_FLAG) fail(CTL_ERROR, "unknown flag: %.*s; put -- before an argument that begins with '-'", name_length, word);
+        if (!value && flag_descriptions[flag].value) {
+            if (++next == count) fail(CTL_ERROR, "%s needs a value", word);
+            value = words[next].text;
+        }
+        set_flag(&line, flag, value ? value : "true");
+    }
+    for (next++; next < count; line.literal_count++) words[line.count++] = words[next++];
+    return line;
+}
+
+void read_environment(struct command_line *line)
+{
+    for (enum flag flag = ENDPOINTS; flag < FIRST_COMMAND_FLAG; flag++) {
+        char *name = text_printf("ETCDCTL_%s", flag_descriptions[flag].name);
+        for (char *letter = name; *letter; letter++) *letter = *letter == '-' ? '_' : (char)toupper((unsigned char)*letter);
+        const char *value = getenv(name);
+        if (value && *value && !line->flags[flag]) line->flags[flag] = value;
+        free(name);
+    }
+}
+
+int leading_flags(int count, char **words)
+{
+    int next = 0;
+    while (next < count) {
+        const char *value = NULL;
+        enum flag flag = find_flag(words[next], &value);
+        if (flag == NO_FLAG) break;
+        next += !value && flag_descriptions[flag].value ? 2 : 1;
+    }
+    return next;
+}
+
+bool is_on(const struct command_line *line, enum flag flag)
+{
+    static const char *const values[] = {"false", "true", "f", "t", "0", "1", NULL};
+    return flag_choice(line, flag, values) % 2 == 1;
+}
+
+bool is_off(const struct command_line *line, enum flag flag)
+{
+    return line->flags[flag] && !is_on(line, flag);
+}
+
+int flag_choice(const struct command_line *line, enum flag flag, const char *const *choices)
+{
+    const struct flag_description *known = &flag_descriptions[flag];
+    const char *value = line->flags[flag];
+
+    if (!value || (known->value && *value == '\0')) return 0;
+    for (int i = 0; choices[i]; i++)
+        if (strcasecmp(choices[i], value) == 0) return i;
+    if (!known->value) fail(CTL_ERROR, "--%s takes true or false, not '%s'", known->name, value);
+    fail(CTL_BAD_FEATURE, "--%s %s cannot be '%s': %s", known->name, known->value, value, known->help);
+}
+
+int64_t parse_number(const char *text, int base, const char *what, int code)
+{
+    char *end = NULL;
+
+    errno = 0;
+    long long number = strtoll(text, &end, base);
+    if (end == text || *end != '\0' || errno != 0)
+        fail(code, "%s: '%s' is not a %s number of 64 bits", what, text, base == 16 ? "hexadecimal" : "whole");
+    return number;
+}
+
+int64_t flag_number(const struct command_line *line, enum flag flag, int64_t fallback)
+{
+    return line->flags[flag] ? parse_number(line->flags[flag], 10, flag_descriptions[flag].name, CTL_ERROR) : fallback;
+}
+
+/* Reads one number with its unit, as in 1m30s. Returns NAN if there is none. */
+static double read_duration_ms(const char **text)
+{
+    static const struct {
+        const char *name;
+        double ms;
+    } units[] = {{"ns", 1e-6}, {"us", 1e-3}, {"\xc2\xb5s", 1e-3}, {"ms", 1}, {"s", 1e3}, {"m", 6e4}, {"h", 36e5}};
+    char *end = NULL;
+    double number = strtod(*text, &end);
+
+    for (size_t i = 0; end != *text && number >= 0 && i < sizeof units / sizeof units[0]; i++) {
+        if (!starts_with(end, units[i].name)) continue;
+        *text = end + strlen(units[i].name);
+        return number * units[i].ms;
+    }
+    return NAN;
+}
+
+int64_t flag_duration_ms(const struct command_line *line, enum flag flag, int64_t fallback)
+{
+    const char *rest = line->flags[flag];
+    double ms = 0;
+
+    if (!rest) return fallback;
+    if (strcmp(rest, "0") == 0) return 0;
+    do {
+        ms += read_duration_ms(&rest);
+        if (isnan(ms) || ms > 1e12)
+            fail(CTL_ERROR, "--%s: '%s' is not a duration such as 500ms or 1m30s", flag_descriptions[flag].name, line->flags[flag]);
+    } while (*rest != '\0');
+    /* Round up: a short timeout must not become 0, which means no limit. */
+    return (int64_t)ceil(ms);
+}

@@ -1,0 +1,45 @@
+/* Splits a command line into flags and arguments, and reads their values. Every function exits on a mistake. */
+#ifndef ETCDC_CTL_COMMAND_LINE_H
+#define ETCDC_CTL_COMMAND_LINE_H
+
+#include "flags.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* A word of a transaction can contain any byte. A NUL always follows it. */
+struct word {
+    char *text;
+    size_t length;
+};
+
+struct command_line {
+    const char *flags[FLAG_COUNT]; /* NULL = not given */
+    char *joined_endpoints;        /* owned; set if --endpoints was repeated */
+    struct word *arguments;
+    int count;
+    int literal_count; /* how many of the arguments came after "--" */
+};
+
+/* The result points into `words`, which are reordered. */
+struct command_line split_command_line(int count, struct word *words);
+
+/* Takes the global flags that were not given from ETCDCTL_* variables. */
+void read_environment(struct command_line *line);
+
+/* Returns how many of the first words are known flags and their values. */
+int leading_flags(int count, char **words);
+
+bool is_on(const struct command_line *line, enum flag flag);
+/* For a switch that is on by default. */
+bool is_off(const struct command_line *line, enum flag flag);
+int64_t flag_number(const struct command_line *line, enum flag flag, int64_t fallback);
+int64_t flag_duration_ms(const struct command_line *line, enum flag flag, int64_t fallback);
+/* Returns the index of the value in `choices`, which ends with NULL. Ignores case. The first is the default. */
+int flag_choice(const struct command_line *line, enum flag flag, const char *const *choices);
+
+/* `code` is the exit code for a text that is no number. */
+int64_t parse_number(const char *text, int base, const char *what, int code);
+
+#endif

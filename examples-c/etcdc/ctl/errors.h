@@ -1,0 +1,39 @@
+/* Error messages, and the exit codes of etcdctl. */
+#ifndef ETCDC_CTL_ERRORS_H
+#define ETCDC_CTL_ERRORS_H
+
+#include <etcd_client.h>
+
+enum {
+    CTL_OK = 0,
+    CTL_ERROR = 1,
+    CTL_BAD_CONNECTION = 2,
+    CTL_INVALID_INPUT = 3,
+    CTL_BAD_FEATURE = 4,
+    CTL_INTERRUPTED = 5,
+    CTL_IO = 6,
+    CTL_BAD_ARGUMENTS = 128
+};
+
+/* Prints an error and exits with `code`. */
+_Noreturn void fail(int code, const char *format, ...) __attribute__((format(printf, 2, 3)));
+
+/* Prints a library error after `label`, with what is known of the write, and frees it. */
+void report(const char *label, etcd_error *error);
+
+/* Unless `status` is ETCD_OK, reports `*error` and exits with `code`. */
+void check_as(int code, etcd_status status, etcd_error **error);
+
+/* The same with CTL_ERROR, or with CTL_BAD_CONNECTION for a failed login. */
+void check(etcd_status status, etcd_error **error);
+
+/* Whether the cluster could not be reached, which a long-running command waits out. */
+bool is_outage(etcd_status status);
+
+/* Returns `pointer`, or exits if it is NULL. */
+void *allocated(void *pointer);
+
+/* Flushes stdout, and exits if it cannot be written. */
+void flush_or_fail(void);
+
+#endif

@@ -1,0 +1,78 @@
+/* get, put, del and compaction. */
+#include "../stdin_value.h"
+#include "client.h"
+#include "commands.h"
+#include "errors.h"
+#include "format.h"
+#include "kv_options.h"
+#include "kv_output.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+static int print_and_free(enum operation_kind kind, etcd_kv_response *response)
+{
+    print_kv_response(kind, response, false);
+    etcd_kv_response_free(response);
+    return CTL_OK;
+}
+
+int ctl_get(const struct command_line *line)
+{
+    etcd_kv_get_options *options = get_options(line);
+    etcd_kv_response *response = NULL;
+    etcd_error *error = NULL;
+
+    if (is_on(line, COUNT_ONLY) && output.format == SIMPLE) fail(CTL_BAD_ARGUMENTS, "--count-only needs -w fields or -w json");
+    if (output.is_value_only && output.format != SIMPLE) fail(CTL_BAD_ARGUMENTS, "--print-value-only needs -w simple");
+    check(etcd_kv_get(client(), NULL, line->arguments[0].text, ETCD_STRLEN, options, &response, &error), &error);
+    etcd_kv_get_options_free(options);
+    return print_and_free(GET, response);
+}
+
+int ctl_put(const struct command_line *line)
+{
+    etcd_kv_put_options *options = put_options(line);
+    etcd_kv_response *response = NULL;
+    etcd_error *error = NULL;
+    struct word value = line->count > 1 ? line->arguments[1] : (struct word){NULL, 0};
+    bool reads_stdin = line->count == 1 && !is_on(line, IGNORE_VALUE);
+
+    if (reads_stdin) {
+        value.text = read_stdin("put", &value.length);
+        if (!value.text) exit(CTL_IO);
+        if (value.length == 0) fail(CTL_BAD_ARGUMENTS, "put needs a VALUE, or one on stdin; an empty one is written \"\"");
+    }
+    check(etcd_kv_put(client(), NULL, line->arguments[0].text, ETCD_STRLEN, value.text, value.length, options, &response, &error), &error);
+    if (reads_stdin) free(value.text);
+    etcd_kv_put_options_free(options);
+    return print_and_free(PUT, response);
+}
+
+int ctl_del(const struct command_line *line)
+{
+    etcd_kv_delete_options *options = delete_options(line);
+    etcd_kv_response *response = NULL;
+    etcd_error *error = NULL;
+
+    /* "del a b" is easily meant as two keys. */
+    if (line->count > 1 && !is_on(line, RANGE) && isatty(STDERR_FILENO)) {
+        fputs("Warning: in 2 seconds this deletes ALL keys from the first to the second. Ctrl-C cancels; --range skips the pause.\n", stderr);
+        sleep(2);
+    }
+    check(etcd_kv_delete(client(), NULL, line->arguments[0].text, ETCD_STRLEN, options, &response, &error), &error);
+    etcd_kv_delete_options_free(options);
+    return print_and_free(DEL, response);
+}
+
+int ctl_compaction(const struct command_line *line)
+{
+    int64_t revision = parse_number(line->arguments[0].text, 10, "REVISION", CTL_ERROR);
+    etcd_error *error = NULL;
+
+    check(etcd_kv_compact(client(), NULL, revision, is_on(line, PHYSICAL), &error), &error);
+    printf("compacted revision %" PRId64 "\n", revision);
+    return CTL_OK;
+}

@@ -1,0 +1,17 @@
+/* Turns the flags of get, put and del into the library's options, for these commands and for transactions. */
+#ifndef ETCDC_CTL_KV_OPTIONS_H
+#define ETCDC_CTL_KV_OPTIONS_H
+
+#include "command_line.h"
+
+#include <etcd_client.h>
+
+/* Returns the range end that the flags or the argument at `index` give, in the library's form. */
+const char *range_end_of(const struct command_line *line, int index, size_t *length);
+
+/* The caller frees the results. A setter that failed makes the call with them fail. */
+etcd_kv_get_options *get_options(const struct command_line *line);
+etcd_kv_put_options *put_options(const struct command_line *line);
+etcd_kv_delete_options *delete_options(const struct command_line *line);
+
+#endif

@@ -1,0 +1,66 @@
+#define _POSIX_C_SOURCE 200809L
+
+#include "text.h"
+
+#include "errors.h"
+
+#include <math.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+char *text_printf(const char *format, ...)
+{
+    va_list arguments;
+    char *text = NULL;
+    size_t length = 0;
+    FILE *stream = allocated(open_memstream(&text, &length));
+
+    va_start(arguments, format);
+    vfprintf(stream, format, arguments);
+    va_end(arguments);
+    return allocated(fclose(stream) == 0 ? text : NULL);
+}
+
+char *text_joined(const etcd_strings *list, const char *separator)
+{
+    char *text = NULL;
+    size_t length = 0;
+    FILE *stream = allocated(open_memstream(&text, &length));
+
+    for (size_t i = 0; i < etcd_strings_len(list); i++) fprintf(stream, "%s%s", i ? separator : "", etcd_strings_get(list, i));
+    return allocated(fclose(stream) == 0 ? text : NULL);
+}
+
+char *text_size(uint64_t bytes)
+{
+    static const char *const units[] = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
+    double size = (double)bytes;
+    size_t unit = 0;
+
+    for (; size >= 1000; unit++) size /= 1000;
+    size = floor(size * 10 + 0.5) / 10;
+    return text_printf("%.*f %s", unit > 0 && size < 10 ? 1 : 0, size, units[unit]);
+}
+
+bool starts_with(const char *text, const char *prefix)
+{
+    return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
+void add_string(etcd_strings *list, const char *text)
+{
+    etcd_status status = etcd_strings_add(list, text);
+    if (status != ETCD_OK) fail(CTL_BAD_ARGUMENTS, "names and URLs must be UTF-8: %s", etcd_status_text(status));
+}
+
+etcd_strings *split_at_commas(const char *text)
+{
+    etcd_strings *list = etcd_strings_new();
+    char *copy = allocated(strdup(text)), *rest = NULL;
+
+    for (char *item = strtok_r(copy, ", ", &rest); item; item = strtok_r(NULL, ", ", &rest)) add_string(list, item);
+    free(copy);
+    return list;
+}

@@ -1,0 +1,17 @@
+/* Builds strings and lists. The caller frees every result. Without memory the program exits. */
+#ifndef ETCDC_CTL_TEXT_H
+#define ETCDC_CTL_TEXT_H
+
+#include <etcd_client.h>
+
+char *text_printf(const char *format, ...) __attribute__((format(printf, 1, 2)));
+char *text_joined(const etcd_strings *list, const char *separator);
+/* As in "20 kB" and "2.1 GB". */
+char *text_size(uint64_t bytes);
+
+bool starts_with(const char *text, const char *prefix);
+
+etcd_strings *split_at_commas(const char *text);
+void add_string(etcd_strings *list, const char *text);
+
+#endif

@@ -1,0 +1,227 @@
+/* txn: reads comparisons, the operations for success and those for failure. An empty line ends each list. */
+#define _POSIX_C_SOURCE 200809L
+
+#include "client.h"
+#include "commands.h"
+#include "errors.h"
+#include "format.h"
+#include "json.h"
+#include "kv_options.h"
+#include "kv_output.h"
+#include "quoting.h"
+#include "text.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define SPACE " \t\r\n"
+
+enum { MAX_WORDS = 64 };
+
+struct input {
+    char *buffer, *rest;
+    size_t size, line_number;
+};
+
+/* A response does not say which kind of operation it answers. */
+struct branch {
+    enum operation_kind *kinds;
+    size_t count;
+};
+
+/* Does not quote the line, because a value may be a secret. */
+static _Noreturn void refuse_line(const struct input *input, const char *expected)
+{
+    fail(CTL_INVALID_INPUT, "line %zu of the transaction: expected %s; nothing was sent", input->line_number, expected);
+}
+
+/* Returns whether the line has more. */
+static bool skip_space(struct input *input)
+{
+    input->rest += strspn(input->rest, SPACE);
+    return *input->rest != '\0';
+}
+
+static bool skip(struct input *input, const char *token)
+{
+    if (!skip_space(input) || !starts_with(input->rest, token)) return false;
+    input->rest += strlen(token);
+    return true;
+}
+
+/* Returns false for an empty line. Input that was cut short must not run as a smaller transaction. */
+static bool read_line(struct input *input)
+{
+    ssize_t length = getline(&input->buffer, &input->size, stdin);
+
+    input->line_number++;
+    if (length <= 0 || input->buffer[length - 1] != '\n') refuse_line(input, "an empty line after each of the three lists");
+    if (strlen(input->buffer) != (size_t)length) refuse_line(input, "text, with \"\\x00\" for a zero byte");
+    input->rest = input->buffer;
+    if (input->line_number == 1) skip(input, "\xef\xbb\xbf");
+    return skip_space(input);
+}
+
+static etcd_kv_field read_field(struct input *input)
+{
+    if (skip(input, "version(") || skip(input, "ver(")) return ETCD_KV_VERSION;
+    if (skip(input, "create(") || skip(input, "c(")) return ETCD_KV_CREATE_REVISION;
+    if (skip(input, "mod(") || skip(input, "m(")) return ETCD_KV_MOD_REVISION;
+    if (skip(input, "value(") || skip(input, "val(")) return ETCD_KV_VALUE;
+    if (skip(input, "lease(")) return ETCD_KV_LEASE;
+    refuse_line(input, "a comparison of version, create, mod, value or lease, as in mod(\"key\") > \"0\"");
+}
+
+static etcd_compare read_operator(struct input *input)
+{
+    if (skip(input, "=")) return ETCD_EQUAL;
+    if (skip(input, "!=")) return ETCD_NOT_EQUAL;
+    if (skip(input, "<")) return ETCD_LESS;
+    if (skip(input, ">")) return ETCD_GREATER;
+    refuse_line(input, "=, !=, < or >");
+}
+
+static struct word read_string(struct input *input)
+{
+    struct word word;
+    if (!skip_space(input) || !read_quoted(&input->rest, &word)) refuse_line(input, "a string in quotes, with valid escapes");
+    return word;
+}
+
+static struct word read_word(struct input *input)
+{
+    if (*input->rest == '"' || *input->rest == '\'') return read_string(input);
+
+    struct word word = {input->rest, strcspn(input->rest, SPACE)};
+    /* There is at least the newline behind it. */
+    word.text[word.length] = '\0';
+    input->rest += word.length + 1;
+    return word;
+}
+
+static void add_comparison(etcd_kv_txn *txn, struct input *input)
+{
+    etcd_kv_field target = read_field(input);
+    struct word key = read_string(input);
+    if (!skip(input, ")")) refuse_line(input, "')' after the key");
+    etcd_compare compare = read_operator(input);
+    struct word value = read_string(input);
+    if (skip_space(input)) refuse_line(input, "one comparison on a line");
+
+    if (target == ETCD_KV_VALUE) {
+        etcd_kv_txn_if_value(txn, key.text, key.length, compare, value.text, value.length);
+        return;
+    }
+    int64_t number = parse_number(value.text, target == ETCD_KV_LEASE ? 16 : 10, "a comparison", CTL_INVALID_INPUT);
+    etcd_kv_txn_if(txn, key.text, key.length, target, compare, number);
+}
+
+static enum operation_kind add_operation(etcd_kv_txn *txn, struct input *input)
+{
+    struct word words[MAX_WORDS];
+    int count = 0;
+
+    while (skip_space(input)) {
+        if (count == MAX_WORDS) refuse_line(input, "quotes around a value with spaces");
+        words[count++] = read_word(input);
+    }
+    struct command_line line = split_command_line(count, words);
+    const struct command *command = find_command(&line);
+    if (!command || (command->run != ctl_get && command->run != ctl_put && command->run != ctl_del)) refuse_line(input, "get, put or del");
+    for (enum flag flag = ENDPOINTS; flag < FIRST_COMMAND_FLAG; flag++)
+        if (line.flags[flag]) refuse_line(input, "only the flags of get, put or del");
+    accept_command(command, &line);
+
+    struct word key = line.arguments[0], value = line.count > 1 ? line.arguments[1] : (struct word){NULL, 0};
+    if (command->run == ctl_get) {
+        etcd_kv_get_options *options = get_options(&line);
+        etcd_kv_txn_get(txn, key.text, key.length, options);
+        etcd_kv_get_options_free(options);
+        return GET;
+    }
+    if (command->run == ctl_del) {
+        etcd_kv_delete_options *options = delete_options(&line);
+        etcd_kv_txn_delete(txn, key.text, key.length, options);
+        etcd_kv_delete_options_free(options);
+        return DEL;
+    }
+    if (!value.text && !is_on(&line, IGNORE_VALUE)) refuse_line(input, "put KEY VALUE");
+    etcd_kv_put_options *options = put_options(&line);
+    etcd_kv_txn_put(txn, key.text, key.length, value.text, value.length, options);
+    etcd_kv_put_options_free(options);
+    return PUT;
+}
+
+static struct branch read_branch(etcd_kv_txn *txn, struct input *input)
+{
+    struct branch branch = {NULL, 0};
+    while (read_line(input)) {
+        branch.kinds = allocated(realloc(branch.kinds, (branch.count + 1) * sizeof *branch.kinds));
+        branch.kinds[branch.count++] = add_operation(txn, input);
+    }
+    return branch;
+}
+
+static void print_json_parts(const etcd_kv_response *response, struct branch branch)
+{
+    json_open("responses", '[');
+    for (size_t i = 0; i < branch.count; i++) {
+        json_open(NULL, '{');
+        json_open("Response", '{');
+        print_kv_response(branch.kinds[i], etcd_kv_response_part(response, i), true);
+        json_close('}');
+        json_close('}');
+    }
+    json_close(']');
+}
+
+static void print_txn(const etcd_kv_response *response, struct branch branch)
+{
+    bool succeeded = etcd_kv_response_succeeded(response);
+
+    if (output.format == SIMPLE) puts(succeeded ? "SUCCESS" : "FAILURE");
+    else begin_response(NULL, header_at(etcd_kv_response_revision(response)));
+    if (output.format == JSON) {
+        json_flag("succeeded", succeeded);
+        if (branch.count > 0) print_json_parts(response, branch);
+        end_response();
+        return;
+    }
+    if (output.format == FIELDS) field("Succeeded", "%s", bool_text(succeeded));
+    for (size_t i = 0; i < branch.count; i++) {
+        if (output.format == SIMPLE) putchar('\n');
+        print_kv_response(branch.kinds[i], etcd_kv_response_part(response, i), true);
+    }
+}
+
+static void prompt(const struct command_line *line, const char *text)
+{
+    if (is_on(line, INTERACTIVE)) puts(text);
+    flush_or_fail();
+}
+
+int ctl_txn(const struct command_line *line)
+{
+    struct input input = {.buffer = NULL};
+    etcd_kv_txn *txn = etcd_kv_txn_new();
+    etcd_kv_response *response = NULL;
+    etcd_error *error = NULL;
+
+    prompt(line, "compares:");
+    while (read_line(&input)) add_comparison(txn, &input);
+    prompt(line, "success requests (get, put, del):");
+    struct branch success = read_branch(txn, &input);
+    etcd_kv_txn_else(txn);
+    prompt(line, "failure requests (get, put, del):");
+    struct branch failure = read_branch(txn, &input);
+
+    check(etcd_kv_commit(client(), NULL, txn, &response, &error), &error);
+    print_txn(response, etcd_kv_response_succeeded(response) ? success : failure);
+    etcd_kv_response_free(response);
+    etcd_kv_txn_free(txn);
+    free(success.kinds);
+    free(failure.kinds);
+    free(input.buffer);
+    return CTL_OK;
+}

@@ -1,0 +1,60 @@
+#!/usr/bin/env bash
+# What `etcdc ctl` does beyond etcdctl, or what needs a server of its own: lost locks, outages, alarms, progress.
+# shellcheck disable=SC1091,SC2154,SC2016 # the two files below define the variables; the programs expand their own
+set -euo pipefail
+. "$(dirname "$0")/expect.sh"
+. "$(dirname "$0")/etcds.sh"
+
+start_cluster 1 --quota-backend-bytes 1000000
+export ETCDCTL_ENDPOINTS=$endpoints ETCDCTL_COMMAND_TIMEOUT=30s
+wait_until is_healthy --endpoints "$endpoints"
+has_entries() { [ "$("$ETCDC" ctl get job/ --prefix --keys-only | grep -c .)" = "$1" ]; }
+exit_code_of() { code=0; wait "$1" || code=$?; }
+
+# Flags may precede "ctl", and win over variables.
+ETCDCTL_ENDPOINTS=127.0.0.1:1 etcdc --endpoints "$endpoints" ctl put a 1; expect_code 0; expect_out OK
+etcdc ctl put a 2 -w table; expect_code 4
+etcdc ctl txn <<<$'\nput a "2\n\n'; expect_code 3; expect_err_has "line 2 of the transaction"
+ETCDCTL_API=2 etcdc ctl del a; expect_code 1
+etcdc ctl get a --print-value-only; expect_out 1
+etcdc ctl get a --pasword=secret; expect_code 1; [[ $err != *secret* ]] || fail "the message has the password"
+etcdc ctl get a --dial-timeout 5; expect_code 1; expect_err_has "not a duration"
+etcdc ctl lease grant --help; expect_code 0; expect_out_has "lease grant SECONDS"
+
+# A waiter that is interrupted leaves the queue, and a holder that loses its lock stops its program.
+"$ETCDC" ctl lock job --ttl 60 -- sh -c 'echo "$ETCD_LOCK_KEY"; exec sleep 600' >"$SCRATCH/held" 2>"$SCRATCH/holder" &
+holder=$!
+wait_until test -s "$SCRATCH/held"
+"$ETCDC" ctl lock job --ttl 60 true 2>/dev/null &
+wait_until has_entries 2
+kill $!; exit_code_of $!; expect_code 1
+has_entries 1 || fail "the waiter's entry is left"
+etcdc ctl del "$(<"$SCRATCH/held")"; expect_out 1
+wait_until grep -q lost "$SCRATCH/holder"
+exit_code_of $holder; expect_code 1
+
+# A watch waits for a future revision, and outlives its server.
+revision=$("$ETCDC" ctl get a -w fields | sed -n 's/^"Revision" : //p')
+"$ETCDC" ctl watch w --rev $((revision + 2)) >"$SCRATCH/watched" 2>/dev/null &
+watch=$!
+etcdc ctl put w early; etcdc ctl put w first
+wait_until grep -q first "$SCRATCH/watched"
+kill_etcd 0; start_etcd 0 --quota-backend-bytes 1000000
+wait_until is_healthy --endpoints "$endpoints"
+etcdc ctl put w second
+wait_until grep -q second "$SCRATCH/watched"
+kill $watch
+out=$(xargs <"$SCRATCH/watched"); expect_out "PUT w first PUT w second"
+
+# Progress is shown only on a terminal.
+on_terminal() { out=$(python3 -c 'import pty, sys; pty.spawn(sys.argv[1:])' "$ETCDC" ctl "$@" </dev/null); }
+on_terminal snapshot save "$SCRATCH/backup"; expect_out_has "(100 %)"
+on_terminal defrag; expect_out_has "(1 of 1)"
+etcdc ctl snapshot save "$SCRATCH/backup"; expect_code 0; expect_err ""
+
+etcdc ctl endpoint status --endpoints "127.0.0.1:1,$endpoints"; expect_code 1; expect_out_has "$endpoints, "; expect_err_has "127.0.0.1:1"
+etcdc ctl put large < <(head -c 1200000 /dev/zero); expect_code 1; expect_err_has "database space exceeded"
+etcdc ctl endpoint health; expect_code 1; expect_err_has "Active Alarm(s): NOSPACE"
+etcdc ctl alarm list -w json; expect_out_has '"alarm":1}]'
+etcdc ctl alarm disarm; expect_out_has " alarm:NOSPACE"
+etcdc ctl endpoint health; expect_code 0

@@ -1,0 +1,6 @@
+// etcd's own command, with which the tests compare `etcdc ctl`.
+package main
+
+import "go.etcd.io/etcd/etcdctl/v3/ctlv3"
+
+func main() { ctlv3.MustStart() }
