@@ -65,6 +65,7 @@ pub mod testing {
         crate::v2::keys::fuzz::TARGETS,
         crate::v2::watch::fuzz::TARGETS,
         crate::v3::fuzz::TARGETS,
+        crate::v3::watch::fuzz::TARGETS,
     ];
 
     #[test]

@@ -86,3 +86,23 @@ impl Assembler {
         Ok(())
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use prost::Message;
+
+    use super::*;
+    use crate::v3::messages::{Event, KeyValue, WatchResponse};
+
+    #[test]
+    fn a_revision_that_never_ends_is_refused_at_the_limit() {
+        let kv = KeyValue { key: "k".into(), value: vec![0; 1 << 20].into(), mod_revision: 7, ..KeyValue::default() };
+        let events = vec![Event { kv: Some(kv), ..Event::default() }];
+        let message = Bytes::from(WatchResponse { events, fragment: true, ..WatchResponse::default() }.encode_to_vec());
+        let envelope = Envelope::of_events(&message).expect("events");
+        let (mut assembler, mut config) = (Assembler::default(), Config::default());
+        config.set_max_body(1).expect("a limit");
+        let accepted = (0..100).take_while(|_| assembler.add(message.clone(), &envelope, false, &config).is_ok());
+        assert_eq!(accepted.count(), MIN_REVISION_LIMIT >> 20);
+    }
+}

@@ -27,11 +27,11 @@ use crate::v3::{Api, kv, refusal};
 /// So a watch asks for fragments only after events of at least this many bytes, or a message that was too large.
 const LARGE_EVENT: usize = 2 << 10;
 
+/// etcd sometimes sends a response whole although the watch has asked for fragments.
+const FRAGMENT_TRIES: u8 = 3;
+
 /// The longest pause after an outage. The keeper paces the connections, so this only paces the errors.
 const MAX_OUTAGE_PAUSE: Duration = Duration::from_millis(500);
-
-/// How long a check for a fault of old servers may delay the events of a watch that has no state.
-const OPTIONAL_CHECK_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The most quorum reads that wait for the position to reach their revision.
 const MAX_COMMITS: usize = 4;
@@ -64,6 +64,8 @@ pub struct Follower {
     /// Revisions with the times at which they were the cluster's newest, oldest first.
     commits: VecDeque<(i64, Instant)>,
     wants_fragments: bool,
+    /// The responses in a row that were too large.
+    oversized: u8,
     pauses: Backoff,
     /// When the next slot may be registered, or the current one was.
     register_at: Instant,
@@ -84,6 +86,7 @@ impl Follower {
             known_put: None,
             commits: VecDeque::new(),
             wants_fragments: false,
+            oversized: 0,
             pauses: RETRY_BACKOFF,
             register_at: Instant::now(),
             final_error: None,
@@ -177,16 +180,13 @@ impl Follower {
                 return Ok(Some(Lost::Future { current: revision }));
             }
         }
-        if self.settings.state {
-            let found = self.check_history(revision).await;
-            return found.or_else(|error| if error.status() == Status::Cluster { Err(error) } else { Ok(None) });
-        }
         // A program may start at the first revision that etcd still has, whatever is left of it.
-        if self.cluster_id.is_none() {
+        if !self.settings.state && self.cluster_id.is_none() {
             return Ok(None);
         }
-        let found = clock::timeout(OPTIONAL_CHECK_TIMEOUT, Box::pin(self.check_history(revision))).await;
-        Ok(found.ok().and_then(Result::ok).flatten())
+        // A server that refuses these reads can still serve the watch.
+        let found = self.check_history(revision).await;
+        found.or_else(|error| if error.status() == Status::Cluster { Err(error) } else { Ok(None) })
     }
 
     /// Looks for the losses that etcd does not report.
@@ -224,6 +224,7 @@ impl Follower {
 
     fn on_events(&mut self, events: Events) -> Update {
         self.settings.after_revision = events.revision;
+        self.oversized = 0;
         // A state with large values can still be followed by a delete of all its keys.
         self.wants_fragments = !events.is_state && events.weight() / events.len().max(1) >= LARGE_EVENT;
         if self.settings.state
@@ -242,7 +243,6 @@ impl Follower {
     }
 
     fn on_end(&mut self, ending: SlotEnd) -> Result<Option<Update>> {
-        let had_fragments = self.slot.as_ref().is_some_and(|slot| slot.wants_fragments);
         let was_stable = self.register_at.elapsed() >= STABLE_AFTER;
         self.release();
         match ending {
@@ -257,7 +257,10 @@ impl Follower {
             }
             SlotEnd::Compacted(first) => return Ok(self.on_lost(Lost::Compacted { first: first.cast_signed() })),
             SlotEnd::Failed(error) => match error.status() {
-                Status::TooLarge | Status::NoMemory if !had_fragments => self.wants_fragments = true,
+                Status::TooLarge | Status::NoMemory if self.oversized < FRAGMENT_TRIES => {
+                    self.oversized += 1;
+                    self.wants_fragments = true;
+                }
                 // A state has no limit, because it comes in pages.
                 Status::TooLarge if self.settings.state => self.forget_position(),
                 _ => return Err((*error).clone()),

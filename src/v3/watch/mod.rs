@@ -16,6 +16,8 @@ mod assembler;
 pub mod connect;
 mod events;
 pub mod follower;
+#[cfg(any(test, feature = "test-fuzz"))]
+pub mod fuzz;
 pub mod history;
 pub mod keeper;
 mod lost;

@@ -47,6 +47,8 @@ pub struct Stream {
     /// A refused watch for which an outdated login may be the only cause.
     ambiguous: Option<(Arc<WatchSlot>, Refusal)>,
     may_log_in_again: bool,
+    /// The native watch whose message is being skipped, and its error.
+    skipping: Option<(i64, Error)>,
 }
 
 /// What a response shows about the member.
@@ -73,6 +75,7 @@ impl Stream {
             rounds: Rounds::default(),
             last_round_at: Instant::now(),
             ambiguous: None,
+            skipping: None,
             may_log_in_again,
         }
     }
@@ -180,19 +183,24 @@ impl Stream {
     /// skipped, and its watch fails.
     pub async fn next(&mut self, limit: usize) -> Result<Next, ConnectionError> {
         loop {
-            let OpenStream { call, incoming, .. } = &mut self.open;
-            match call.next(incoming, limit).await {
-                Err(ConnectionError::TooLarge) => {
-                    let id = peek_watch_id(incoming.partial_message());
-                    incoming.skip();
-                    self.fail(id, self.too_large(limit))?;
-                }
-                Err(ConnectionError::Failed(error)) if error.status() == Status::NoMemory => {
-                    let id = peek_watch_id(incoming.partial_message());
-                    incoming.skip();
-                    self.fail(id, error)?;
-                }
+            let next = self.open.call.next(&mut self.open.incoming, limit).await;
+            if let Some((id, error)) = self.skipping.take() {
+                self.fail(id, error)?;
+            }
+            let error = match next {
+                Err(ConnectionError::TooLarge) => self.too_large(limit),
+                Err(ConnectionError::Failed(error)) if error.status() == Status::NoMemory => error,
                 next => return next,
+            };
+            let id = peek_watch_id(self.open.incoming.partial_message());
+            self.open.incoming.skip();
+            if self.registered.get(&id).is_some_and(|slot| slot.is_native) {
+                // etcd does not split the first response of a watch that is created while it is busy sending. So the
+                // watcher may ask for fragments only after this message, which the response to a probe follows.
+                self.skipping = Some((id, error));
+                self.send_probe()?;
+            } else {
+                self.fail(id, error)?;
             }
         }
     }

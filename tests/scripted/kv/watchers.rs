@@ -37,6 +37,12 @@ fn puts(revisions: &[i64]) -> WatchResponse {
     WatchResponse { events, ..at(REVISION) }
 }
 
+fn large(revision: i64) -> WatchResponse {
+    let mut response = puts(&[revision]);
+    response.events[0].kv.as_mut().expect("a key").value = vec![0; 1 << 20].into();
+    response
+}
+
 fn fragment(revisions: &[i64]) -> WatchResponse {
     WatchResponse { fragment: true, ..puts(revisions) }
 }
@@ -141,11 +147,6 @@ fn a_compacted_watch_is_cancelled_at_the_server() {
 
 #[test]
 fn a_watcher_that_nobody_reads_leaves_the_stream_and_resumes_after_what_it_kept() {
-    let large = |revision| {
-        let mut response = puts(&[revision]);
-        response.events[0].kv.as_mut().expect("a key").value = vec![0; 1 << 20].into();
-        response
-    };
     let all: Vec<_> = (11..=20).collect();
     let first = [created(10)].into_iter().chain((11..=20).map(large)).collect();
     let server = serving(vec![first, vec![created(20), puts(&all)]]);
@@ -155,6 +156,21 @@ fn a_watcher_that_nobody_reads_leaves_the_stream_and_resumes_after_what_it_kept(
     assert_eq!(start_revisions(&server), [0]);
     assert!(watcher.events(10).iter().map(|event| event.kv.mod_revision).eq(all));
     assert!(watches(&server)[1].fragment, "a history of large values comes in pieces");
+}
+
+#[test]
+fn a_response_that_stays_too_large_is_an_error_or_a_state_and_never_a_gap() {
+    let oversized = WatchResponse { events: vec![large(11).events.remove(0); 9], ..at(11) };
+    for state in [false, true] {
+        let mut script = vec![vec![created(10), oversized.clone(), puts(&[12])]; 4];
+        script.push(vec![created(10)]);
+        let server = serving(script);
+        let client = Config::new(&[server.endpoint()]).max_response_bytes(1000).build();
+        let watcher = client.kv().watch("k", &KvWatch { state, ..unchecked() }.after(10)).expect("a watcher");
+        let result = watcher.result().map(|batch| batch.is_state).map_err(|failure| failure.status);
+        assert_eq!(result, if state { Ok(true) } else { Err(ETCD_ERR_TOO_LARGE) });
+        assert!(watches(&server).iter().take(4).map(|create| create.fragment).eq([false, true, true, true]));
+    }
 }
 
 #[test]

@@ -1,9 +1,11 @@
 //! What the options put into a batch.
 
-use etcd_test_harness::{KeyValue, KvWatch, Txn};
+use etcd_test_harness::capi::config::ETCD_PROTOCOL_V2;
+use etcd_test_harness::{Config, KeyValue, KvWatch, Txn};
+use etcd_test_support::GrpcProxy;
 
 use super::{assert_state, ready, text};
-use crate::kv::store::{Store, invalid, with_lease};
+use crate::kv::store::{Store, invalid, v3_only, with_lease};
 
 #[test]
 fn each_watcher_gets_its_part_of_a_transaction_in_one_batch() {
@@ -80,6 +82,20 @@ fn a_namespace_bounds_the_watch_and_is_not_in_its_keys() {
     let events = watcher.batch().events;
     assert_eq!(text(&events), "-a");
     assert_eq!(events[0].prev_kv.as_ref().expect("a previous value").key, b"a");
+}
+
+// The proxy merges the two watches, and reports no revision to the second.
+#[test]
+fn watchers_speak_v3_through_a_grpc_proxy_whatever_the_protocol_of_the_client() {
+    let server = v3_only().plain().without_auth().start();
+    let (proxy, oracle) = (GrpcProxy::of(&server), server.oracle().v3());
+    let client = Config::new(&[proxy.endpoint()]).patient().protocol(ETCD_PROTOCOL_V2).build();
+    let revision = oracle.put("k", "old");
+    let watchers = [(); 2].map(|()| ready(&client, "k", KvWatch::default()));
+    oracle.put("k", "new");
+    for watcher in watchers {
+        assert_eq!((watcher.revision(), &*text(&watcher.batch().events)), (revision, "k=new"));
+    }
 }
 
 #[test]

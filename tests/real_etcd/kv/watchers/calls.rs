@@ -12,7 +12,7 @@ use crate::kv::store::{Store, not_applied};
 #[test]
 fn an_ended_context_and_an_untaken_future_lose_no_batch() {
     let store = Store::empty();
-    let watcher = ready(&store.client, "k", KvWatch::default());
+    let watcher = ready(&store.client, "k", KvWatch { idle_timeout_ms: Some(0), ..KvWatch::default() });
     not_applied(watcher.next_within(10), ETCD_ERR_DEADLINE_EXCEEDED);
     not_applied(watcher.next_async(Some(&Context::with_timeout_ms(10))).finish_events(), ETCD_ERR_DEADLINE_EXCEEDED);
     drop(watcher.next_async(None));

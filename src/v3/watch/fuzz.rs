@@ -1,0 +1,57 @@
+//! The fuzz target for the decoder of events, which is compared with prost.
+
+use prost::Message;
+
+use super::events::{Envelope, EventDecoder};
+use crate::common::fuzz::FuzzTarget;
+use crate::common::key_value::{Entry, Span};
+use crate::v3::messages::{Event, KeyValue, WatchResponse};
+
+pub const TARGETS: &[FuzzTarget] = &[FuzzTarget { name: "v3_events", seeds, check }];
+
+fn seeds() -> Vec<Vec<u8>> {
+    let put =
+        KeyValue { key: "/a".into(), value: "b".into(), create_revision: 2, mod_revision: 9, version: 4, lease: 0 };
+    let delete = KeyValue { key: "/a".into(), mod_revision: 300, ..KeyValue::default() };
+    let events = vec![
+        Event { r#type: 0, kv: Some(put.clone()), prev_kv: None },
+        Event { r#type: 1, kv: Some(delete), prev_kv: Some(put) },
+    ];
+    vec![WatchResponse { watch_id: 7, fragment: true, events, ..WatchResponse::default() }.encode_to_vec()]
+}
+
+/// prost merges repeated messages, which etcd never sends. So the results are compared after it has encoded them again.
+fn check(input: &[u8]) -> bool {
+    if let Ok(expected) = WatchResponse::decode(input)
+        && let Some((envelope, events)) = decode(&expected.encode_to_vec())
+    {
+        assert_eq!((envelope.watch_id, envelope.is_fragment), (expected.watch_id, expected.fragment));
+        assert_eq!(events, expected.events);
+    }
+    decode(input).is_some()
+}
+
+fn decode(input: &[u8]) -> Option<(Envelope, Vec<Event>)> {
+    let envelope = Envelope::of_events(input)?;
+    let decoder = EventDecoder { namespace: b"/", prev_kv: true, after_revision: 0 };
+    let chunk = decoder.decode(input.to_vec().into(), envelope.event_count).ok()?;
+    assert!(chunk.entries.is_sorted_by_key(|entry| entry.mod_revision));
+    let text = |prefix: &[u8], span: Span| {
+        assert_eq!(chunk.buffer[span.end()], 0, "C reads up to a NUL");
+        [prefix, span.of(&chunk.buffer)].concat().into()
+    };
+    let convert = |&Entry { key, value, version, create_revision, mod_revision, lease }: &Entry| KeyValue {
+        key: text(b"/", key),
+        value: text(b"", value),
+        version,
+        create_revision,
+        mod_revision,
+        lease,
+    };
+    let event = |(index, entry)| Event {
+        r#type: chunk.is_delete(index).into(),
+        kv: Some(convert(entry)),
+        prev_kv: chunk.previous.get(index).filter(|previous: &&Entry| previous.key.len > 0).map(convert),
+    };
+    Some((envelope, chunk.entries.iter().enumerate().map(event).collect()))
+}
