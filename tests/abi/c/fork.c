@@ -6,11 +6,17 @@
 
 static etcd_client *client;
 static etcd_watcher *watcher;
+static etcd_kv_watcher *kv_watcher;
 static etcd_kv_scan *scan;
 static etcd_context *context;
 static etcd_mirror *mirror;
 static etcd_response *response;
 static etcd_error *error;
+
+static void ignore_events(void *user_data, const etcd_kv_events *events, const etcd_error *failure)
+{
+    (void)user_data, (void)events, (void)failure;
+}
 
 /* In the child: the line of the first thing that is wrong, or 0. */
 static int child(void)
@@ -26,6 +32,14 @@ static int child(void)
     MUST(etcd_mirror_revision(mirror) == 0 && etcd_mirror_age_ms(mirror) == -1);
     etcd_mirror_free(mirror);
     FORKED(etcd_mirror_new(client, "a", 1, &mirror, NULL));
+    FORKED(etcd_kv_watcher_ready(kv_watcher, NULL, NULL));
+    FORKED(etcd_kv_watcher_next(kv_watcher, NULL, NULL, NULL));
+    FORKED_ASYNC(etcd_kv_watcher_next_async(kv_watcher, NULL));
+    FORKED(etcd_kv_watcher_start(kv_watcher, NULL, ignore_events, NULL, NULL, NULL));
+    FORKED(etcd_kv_watcher_stop(kv_watcher, 0));
+    MUST(etcd_kv_watcher_revision(kv_watcher) == 0);
+    etcd_kv_watcher_free(kv_watcher);
+    FORKED(etcd_kv_watcher_new(client, "a", 1, NULL, &kv_watcher, NULL));
     FORKED(etcd_kv_scan_next(scan, NULL, NULL, NULL));
     FORKED_ASYNC(etcd_kv_scan_next_async(scan, NULL));
     etcd_kv_scan_free(scan);
@@ -118,6 +132,7 @@ int main(void)
     CHECK_STATUS(ETCD_OK, etcd_watcher_new(client, test_key("child"), NULL, &watcher, &error), &error, "watcher in the parent");
     CHECK_STATUS(ETCD_OK, etcd_keys_set(client, context, test_key("a"), "parent", ETCD_STRLEN, NULL, &response, &error), &error, "set in the parent");
     load_mirror();
+    CHECK_STATUS(ETCD_OK, etcd_kv_watcher_new(client, "a", 1, NULL, &kv_watcher, &error), &error, "a native watcher in the parent");
     start_scan();
 
     pid = fork();
@@ -138,6 +153,7 @@ int main(void)
     CHECK_TEXT("child", etcd_node_value(etcd_response_node(response), NULL), "what the child wrote");
     etcd_response_free(response);
     etcd_mirror_free(mirror);
+    etcd_kv_watcher_free(kv_watcher);
     finish_scan();
     remove_test_keys(client);
     remove_test_kvs(client);
