@@ -98,11 +98,13 @@ SECTIONS = [
     Section("etcd_kv_scan_new", "Key-value: scans", "read a large range page by page", "etcd_kv_scan(?!.*_async).*"),
     Section(
         "etcd_kv_response_get", "Key-value: responses", "read the response to a key-value call",
-        "etcd_kv_response.*|etcd_kv|etcd_kv_(key|value|version|create_revision|mod_revision|lease)|etcd_event_type|ETCD_EVENT_.*",
+        "etcd_kv_response.*|etcd_kv|etcd_kv_(key|value|version|create_revision|mod_revision|lease)",
     ),
     Section("etcd_lease_grant", "Leases", "grant, renew, inspect and revoke leases", "etcd_lease(?!.*_async).*"),
     Section("etcd_session_new", "Sessions", "a lease that renews itself", "etcd_session(?!.*_async).*"),
     Section("etcd_registration_new", "Registrations", "keep a key in etcd while the process lives", "etcd_registration.*"),
+    Section("etcd_kv_watcher_new", "Key-value: watchers", "the state and the changes of a range", "etcd_kv_watch(?!.*_async).*"),
+    Section("etcd_kv_events_kv", "Key-value: events", "read a batch of a watcher", "etcd_kv_events.*|etcd_event_type|ETCD_EVENT_.*"),
     Section(
         "etcd_members_list", "Members", "list and change the members of a cluster",
         "etcd_members?|etcd_members?_(?!status|.*_async).*",
