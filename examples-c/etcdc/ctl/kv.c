@@ -53,7 +53,8 @@ int ctl_put(const struct command_line *line)
 
 int ctl_del(const struct command_line *line)
 {
-    etcd_kv_delete_options *options = delete_options(line);
+    struct word key;
+    etcd_kv_delete_options *options = delete_options(line, &key);
     etcd_kv_response *response = NULL;
     etcd_error *error = NULL;
 
@@ -62,7 +63,7 @@ int ctl_del(const struct command_line *line)
         fputs("Warning: in 2 seconds this deletes ALL keys from the first to the second. Ctrl-C cancels; --range skips the pause.\n", stderr);
         sleep(2);
     }
-    check(etcd_kv_delete(client(), NULL, line->arguments[0].text, ETCD_STRLEN, options, &response, &error), &error);
+    check(etcd_kv_delete(client(), NULL, key.text, key.length, options, &response, &error), &error);
     etcd_kv_delete_options_free(options);
     return print_and_free(DEL, response);
 }

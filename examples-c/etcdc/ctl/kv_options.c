@@ -50,13 +50,20 @@ etcd_kv_put_options *put_options(const struct command_line *line)
     return options;
 }
 
-etcd_kv_delete_options *delete_options(const struct command_line *line)
+etcd_kv_delete_options *delete_options(const struct command_line *line, struct word *key)
 {
     etcd_kv_delete_options *options = etcd_kv_delete_options_new();
     size_t end_length = 0;
     const char *end = range_end_of(line, 1, &end_length);
 
-    etcd_kv_delete_options_set_range_end(options, end, end_length);
+    /* The library refuses to delete everything by an empty key, but in etcdctl that is the usual way. One zero byte is the first key. */
+    *key = line->arguments[0];
+    if (key->length == 0 && (is_on(line, PREFIX) || is_on(line, FROM_KEY))) {
+        key->length = 1;
+        etcd_kv_delete_options_set_from_key(options, 1);
+    } else {
+        etcd_kv_delete_options_set_range_end(options, end, end_length);
+    }
     etcd_kv_delete_options_set_prev_kv(options, is_on(line, PREV_KV));
     return options;
 }

@@ -141,7 +141,7 @@ static enum operation_kind add_operation(etcd_kv_txn *txn, struct input *input)
         return GET;
     }
     if (command->run == ctl_del) {
-        etcd_kv_delete_options *options = delete_options(&line);
+        etcd_kv_delete_options *options = delete_options(&line, &key);
         etcd_kv_txn_delete(txn, key.text, key.length, options);
         etcd_kv_delete_options_free(options);
         return DEL;
