@@ -56,10 +56,10 @@ staged:
 	@$(MAKE) --silent install-library $(INTO_STAGE)
 
 .PHONY: docs
-docs: ## use: Build the documentation site in target/docs/html (doxygen; a warning is an error)
-	@scripts/install-missing doxygen python3
-	@rm -rf target/docs && mkdir -p target/docs
-	PROJECT_NUMBER=$(VERSION) doxygen docs/Doxyfile
+docs: ## use: Build the documentation site in target/docs/html (a warning is an error)
+	@scripts/install-missing python3 python3-venv
+	packaging/pictures --check
+	packaging/site target/docs
 
 .PHONY: man
 man: ## use: Build the manual pages in target/man, and check them
@@ -111,8 +111,8 @@ test-c: ## develop: Run the C tests under valgrind and the address sanitizer, th
 
 .PHONY: test-docs
 test-docs: check-docs ## develop: Check the documentation, and build the site and the manual pages
-	@if scripts/install-missing doxygen mandoc; then $(MAKE) --no-print-directory docs man; \
-	else echo "SKIPPED: the site and the manual pages: doxygen and mandoc cannot be installed here." >&2; fi
+	@if scripts/install-missing python3-venv mandoc; then $(MAKE) --no-print-directory docs man; \
+	else echo "SKIPPED: the site and the manual pages: python3-venv and mandoc cannot be installed here." >&2; fi
 
 .PHONY: test-cpp
 test-cpp: check-cpp ## develop: Test the C++ header and the programs of examples-cpp

@@ -1,72 +1,75 @@
-"""What doxygen reads in place of a file: the header with its groups, and Markdown whose links doxygen understands."""
+"""Writes the input of Sphinx: the documents that docs/README.md lists, and the reference."""
 
+import posixpath
 import re
-from pathlib import Path, PurePosixPath
+import shutil
+import sys
+from pathlib import Path
 
-from . import header
-from .markdown import HEADING, LINK, blocks_of, headings_of
-from .sections import SECTIONS, section_of
+from . import reference
+from .header import ROOT
+from .markdown import HEADING, LINK, blocks_of
 
-
-def header_for_doxygen():
-    """Each comment of a declaration says to which group it belongs; the groups themselves stand at the end."""
-
-    def with_group(found):
-        group = section_of(header.declaration_of(found).name).page
-        return f"/**\n * @ingroup {group}_group\n{found['comment']}\n */\n{found['text']}"
-
-    text = header.DECLARATION.sub(with_group, header.HEADER.read_text())
-    groups = [f"/** @defgroup {section.page}_group {section.title} */" for section in SECTIONS]
-    return "\n".join(["/** @file */", text, *groups, ""])
+CONTENTS = "docs/README.md"
 
 
-def label(path, anchor=""):
-    """The name of a heading, or of a whole file, on the site."""
-    return re.sub(r"\W", "_", f"{path}_{anchor}" if anchor else str(path))
-
-
-def files_of_the_site():
-    """The documents that the site has, from the top of the source tree."""
-    files = [header.ROOT / "README.md", *header.ROOT.glob("docs/*.md"), *header.ROOT.glob("docs/guide/*.md")]
-    return {file.relative_to(header.ROOT).as_posix() for file in files}
-
-
-def resolve(path, target):
+def resolve(path: str, target: str) -> str:
     """Where a link of the document at `path` leads, from the top of the source tree."""
-    parts = []
-    for part in (PurePosixPath(path).parent / target).parts:
-        if part == "..":
-            parts = parts[:-1]
-        else:
-            parts.append(part)
-    return "/".join(parts)
+    return posixpath.normpath(posixpath.join(posixpath.dirname(path), target))
 
 
-def markdown_for_doxygen(path):
-    """Headings with labels, and links by them. What the site does not have stays as text: the source tree has it."""
-    text = (header.ROOT / path).read_text()
-    files = files_of_the_site()
-    _, prose = blocks_of(text)
-    anchors = dict(headings_of(prose))
-    lines = text.split("\n")
+def chapters() -> dict[str, list[str]]:
+    """The headings of the contents, each with the documents in the first column of its tables."""
+    found: dict[str, list[str]] = {}
+    title = ""
+    for line in (ROOT / CONTENTS).read_text().splitlines():
+        if heading := HEADING.match(line):
+            title = heading[1]
+        elif line.startswith("| [") and (link := LINK.match(line, 2)) and link["target"].endswith(".md"):
+            found.setdefault(title, []).append(resolve(CONTENTS, link["target"]))
+    return found
 
-    def replace(link):
-        target = link["target"]
-        if re.match(r"\w+:", target):
+
+def page_of(path: str, places: dict[str, str], directory: Path) -> str:
+    """Returns a document with its links adjusted, and copies its images. A link to what the site lacks becomes text."""
+
+    def replace(link: re.Match[str]) -> str:
+        file, mark, anchor = link["target"].partition("#")
+        other = resolve(path, file)
+        if not file or re.match(r"\w+:", file):
             return link[0]
-        file, _, anchor = target.partition("#")
-        other = resolve(path, file) if file else path
-        if link["image"] and (header.ROOT / other).exists():
-            return f"![{link['text']}]({Path(other).name})"
-        if other in files:
-            return f"[{link['text']}](@ref {label(other, anchor)})"
-        return link["text"]
+        if link["image"]:
+            (directory / other).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copyfile(ROOT / other, directory / other)
+            return link[0]
+        if other not in places:
+            return link["text"]
+        return f"[{link['text']}]({posixpath.relpath(places[other], posixpath.dirname(path) or '.')}{mark}{anchor})"
 
-    is_first = True
-    for number, line in prose:
-        if number in anchors:
-            words = HEADING.match(line)[1]
-            line = line[: line.index(" ") + 1] + f"{words} {{#{label(path) if is_first else label(path, anchors[number])}}}"
-            is_first = False
+    text = (ROOT / path).read_text()
+    lines = text.split("\n")
+    for number, line in blocks_of(text)[1]:
         lines[number - 1] = LINK.sub(replace, line)
     return "\n".join(lines)
+
+
+def navigation(paths: list[str], caption: str = "") -> str:
+    options = [":hidden:", f":caption: {caption}"] if caption else [":hidden:"]
+    return "\n".join(["", "```{toctree}", *options, "", *(f"/{path}" for path in paths), "```", ""])
+
+
+def main() -> None:
+    directory, listed = Path(sys.argv[1]), chapters()
+    documents = {"README.md": "index.md", CONTENTS: CONTENTS} | {path: path for paths in listed.values() for path in paths}
+    places = documents | {"include/etcd_client.h": reference.INDEX}
+    pages = reference.pages()
+    pages[reference.INDEX] += navigation([path for path in pages if path != reference.INDEX])
+    pages |= {place: page_of(path, places, directory) for path, place in documents.items()}
+    pages["index.md"] += navigation([CONTENTS, reference.INDEX]) + "".join(navigation(paths, title) for title, paths in listed.items())
+    for path, text in pages.items():
+        (directory / path).parent.mkdir(parents=True, exist_ok=True)
+        (directory / path).write_text(text)
+
+
+if __name__ == "__main__":
+    main()
