@@ -18,12 +18,14 @@ fn memory_does_not_grow_with_the_database() {
         }
         let (before, mut peak) = (allocated(), 0);
         let progress = |received, _| {
-            if received < 1 << 20 {
-                thread::sleep(Duration::from_millis(20));
+            // The first chunk takes until the library stops receiving.
+            while received <= 32 << 10 && allocated() > peak {
+                peak = allocated();
+                thread::sleep(Duration::from_millis(500));
             }
             peak = peak.max(allocated());
         };
         client.maintenance().snapshot(&server.endpoint(), &directory.path().join("a.db"), progress).expect("saved");
-        assert!(peak < before + (25 << 20), "{before} bytes grew to {peak}");
+        assert!(peak < before + (20 << 20), "{before} bytes grew to {peak}");
     });
 }
