@@ -55,9 +55,11 @@ impl Watcher {
         let started = Instant::now();
         self.ensure_active(context, started)?;
         let _reader = ReadGuard::enter(&self.is_being_read)?;
+        // The wait begins before the task starts, because the task reports an outage only to a waiting reader.
+        let mut waiting = std::pin::pin!(self.wait(context));
+        let queued = park::wait_until(waiting.as_mut(), Some(started));
         self.start_task()?;
-        let deadline = context.and_then(Context::deadline);
-        match park::wait_until(self.wait(context), deadline) {
+        match queued.or_else(|| park::wait_until(waiting.as_mut(), context.and_then(Context::deadline))) {
             Some(Some(event)) => event,
             None | Some(None) => {
                 self.ensure_active(context, started)?;
