@@ -55,6 +55,20 @@ fn a_reader_that_leaves_wakes_another_call() {
 }
 
 #[test]
+fn the_last_call_to_leave_sends_the_reset_of_a_cancelled_one() {
+    with_server(async |server| {
+        let channel = connect(server, Sharing::Tasks).await;
+        let (mut cancelled, last) = (start(&channel), start(&channel));
+        assert!(cancelled.poll_response(&mut Context::from_waker(Waker::noop())).is_pending());
+        drop(cancelled);
+        let before = channel.byte_counts().written();
+        last.with_connection(|connection, id| connection.withdraw(id, "the test ends it"));
+        drop(last);
+        assert!(channel.byte_counts().written() > before);
+    });
+}
+
+#[test]
 #[cfg(target_os = "linux")]
 fn a_thread_blocks_signals_only_while_it_uses_the_socket_for_others() {
     let signal_mask = || {

@@ -41,7 +41,8 @@ fn a_mutex_waits_for_ours_and_an_election_names_our_leader() {
     let (lock, oracle, lease) = (etcd.hold("job"), etcd.oracle.clone(), etcd.oracle.grant());
     let name_in_base64 = "am9i";
     assert_eq!(oracle.ask("/v3/election/leader", &json!({"name": name_in_base64}))["kv"]["value"], name_in_base64);
-    let mutex = std::thread::spawn(move || oracle.ask("/v3/lock/lock", &json!({"name": name_in_base64, "lease": lease})));
+    let mutex =
+        std::thread::spawn(move || oracle.ask("/v3/lock/lock", &json!({"name": name_in_base64, "lease": lease})));
     wait_until("the mutex has an entry", || etcd.values().len() == 2);
     assert!(!mutex.is_finished());
     drop(lock);

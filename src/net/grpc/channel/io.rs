@@ -136,6 +136,7 @@ impl Channel {
         state.used_at = state.used_at.max(now);
         if state.checks_left == 0 && socket.outgoing.is_empty() {
             state.connection.write(&mut socket.outgoing, self.byte_counts.written(), now);
+            state.has_unsent_cancel = false;
         }
     }
 
@@ -153,12 +154,12 @@ impl Channel {
             return unlock(state);
         }
         let mut signals = None;
-        let sends = match counts.waiting {
-            0 => must_flush,
+        let mut sends = match counts.waiting {
+            0 => state.has_unsent_cancel,
             // A new reader sends them itself, and by then this thread may have queued its next request.
             _ => self.sharing == Sharing::Threads && state.reader.is_some(),
         };
-        if sends
+        while sends
             && state.connection.has_output()
             && let Some(mut socket) = state.socket.take_if(|socket| socket.outgoing.is_empty())
         {
@@ -168,6 +169,8 @@ impl Channel {
             socket.send(&mut Context::from_waker(Waker::noop()));
             state = self.lock();
             state.socket = Some(socket);
+            // The last call may have been cancelled while this one had the socket.
+            sends = state.connection.counts().waiting == 0 && std::mem::take(&mut state.has_unsent_cancel);
         }
         let unused = state.pass_on();
         unlock(state);

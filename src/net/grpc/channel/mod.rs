@@ -76,6 +76,8 @@ struct State {
     silent_since: Option<Instant>,
     /// While it is positive, the socket is checked for a close before anything is written.
     checks_left: u8,
+    /// Whether a call was cancelled after the last write. The last call to leave then writes once more.
+    has_unsent_cancel: bool,
     /// A moving average of the time from a request to its response.
     response_time: Duration,
 }
@@ -100,6 +102,7 @@ impl Channel {
             reader: None,
             silent_since: None,
             checks_left: 0,
+            has_unsent_cancel: false,
             response_time: Duration::ZERO,
         };
         Arc::new(Channel { state: Mutex::new(state), sharing, byte_counts, cluster: OnceLock::new() })
@@ -169,6 +172,7 @@ impl Channel {
             state.response_time = (state.response_time + state.used_at.saturating_duration_since(started_at)) / 2;
         }
         state.reader.take_if(|reader| *reader == id);
+        state.has_unsent_cancel |= is_cancelled;
         self.leave(state, is_cancelled);
         Some(Removed { stream, may_be_processed })
     }
