@@ -18,8 +18,7 @@ use super::admission::Queue;
 use super::dispatcher::Dispatcher;
 use super::futures::PendingResult;
 use crate::cluster::caller::Boxed;
-use crate::common::error::{Error, Outcome, Result};
-use crate::common::status::Status;
+use crate::common::error::{Outcome, Result};
 use crate::ffi::uptime;
 use crate::rt::context::Context;
 use crate::rt::hold::{End, Hold};
@@ -131,17 +130,6 @@ impl Session {
     /// Lets the lease expire after the last drop, which would otherwise revoke it.
     pub fn keep_lease_on_drop(&self) {
         self.revokes_on_drop.store(false, Ordering::Relaxed);
-    }
-
-    /// Converts the error of a call that was cancelled because the application gave up the session.
-    pub fn explain(&self, error: Error) -> Error {
-        match (error.status(), self.handle_hold.ended()) {
-            (Status::Canceled, Some(End::Released | End::Detached)) => {
-                let text = "the session was closed, detached or freed during the call, or its client was closed";
-                Error::new(Status::Closed, text).with_outcome(error.outcome())
-            }
-            _ => error,
-        }
     }
 
     /// Repeats `step` in the background until it succeeds or the lease has ended in etcd.
