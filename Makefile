@@ -59,6 +59,7 @@ staged:
 docs: ## use: Build the documentation site in target/docs/html (a warning is an error)
 	@scripts/install-missing python3 python3-venv
 	packaging/pictures --check
+	packaging/messages-page --check
 	packaging/site target/docs
 
 .PHONY: man

@@ -36,7 +36,6 @@
  *
  *     // Sets /foo to bar and reads it back. ETCD_ENDPOINTS says where the cluster is.
  *     #include <etcd_client.h>
- *     #include <inttypes.h>
  *     #include <stdio.h>
  *     #include <stdlib.h>
  *
@@ -47,32 +46,20 @@
  *
  *         etcd_config *config = etcd_config_new();
  *         etcd_client *client = NULL;
- *         etcd_response *set = NULL, *got = NULL;
+ *         etcd_kv_response *got = NULL;
  *         etcd_error *error = NULL;
  *
  *         etcd_config_add_endpoint(config, endpoints); // etcd_client_new reports an invalid URL
  *         etcd_status status = etcd_client_new(config, &client, &error);
+ *         if (status == ETCD_OK) status = etcd_kv_put(client, NULL, "/foo", ETCD_STRLEN, "bar", ETCD_STRLEN, NULL, NULL, &error);
+ *         if (status == ETCD_OK) status = etcd_kv_get(client, NULL, "/foo", ETCD_STRLEN, NULL, &got, &error);
+ *         if (status != ETCD_OK) fprintf(stderr, "%s: %s\n", etcd_status_name(status), etcd_error_message(error));
  *
- *         if (status == ETCD_OK) status = etcd_keys_set(client, NULL, "/foo", "bar", ETCD_STRLEN, NULL, &set, &error);
- *         if (status == ETCD_OK) {
- *             const etcd_node *node = etcd_response_node(set);
- *             printf("Set:  action %s, index %" PRIu64 ", cluster %s\n", etcd_response_action_name(set),
- *                    etcd_response_index(set), etcd_response_cluster_id(set));
- *             printf("      key %s, createdIndex %" PRIu64 ", modifiedIndex %" PRIu64 "\n", etcd_node_key(node, NULL),
- *                    etcd_node_created_index(node), etcd_node_modified_index(node));
- *         }
+ *         const etcd_kv *kv = etcd_kv_response_get(got, 0); // NULL if there is no such key
+ *         if (kv != NULL) printf("The key %s has the value %s\n", etcd_kv_key(kv, NULL), etcd_kv_value(kv, NULL));
  *
- *         if (status == ETCD_OK) status = etcd_keys_get(client, NULL, "/foo", NULL, &got, &error);
- *         if (status == ETCD_OK) {
- *             const etcd_node *node = etcd_response_node(got);
- *             printf("Get:  key %s has the value %s\n", etcd_node_key(node, NULL), etcd_node_value(node, NULL));
- *         }
- *
- *         if (status != ETCD_OK)
- *             fprintf(stderr, "%s: %s\n", etcd_status_name(status), error ? etcd_error_message(error) : endpoints);
  *         etcd_error_free(error);
- *         etcd_response_free(got);
- *         etcd_response_free(set);
+ *         etcd_kv_response_free(got);
  *         etcd_client_free(client);
  *         etcd_config_free(config);
  *         return status == ETCD_OK ? EXIT_SUCCESS : EXIT_FAILURE;
@@ -923,177 +910,247 @@ typedef int32_t etcd_event_type;
 
 /**
  * An argument is invalid; the message starts with its name. Nothing was sent.
+ *
+ * Correct the argument.
  */
 #define ETCD_ERR_INVALID_ARGUMENT 1
 
 /**
- * The client was closed, before or during the call.
+ * The client was closed, or the object of the call was closed, stopped, detached or freed.
+ *
+ * Stop using the object, and free it.
  */
 #define ETCD_ERR_CLOSED 2
 
 /**
  * A blocking call was refused because it was made inside a library callback.
+ *
+ * Use the call's asynchronous form, or make it after the callback has returned.
  */
 #define ETCD_ERR_WOULD_DEADLOCK 3
 
 /**
  * The object was created before fork(); the child can only free it.
+ *
+ * Create a new client in the child.
  */
 #define ETCD_ERR_FORKED 4
 
 /**
  * Another call of this kind is running on the same object.
+ *
+ * Let one thread or callback at a time read from the object.
  */
 #define ETCD_ERR_BUSY 5
 
 /**
  * The result was already taken.
+ *
+ * Keep the result of the first call.
  */
 #define ETCD_ERR_ALREADY_TAKEN 6
 
 /**
  * The result is not available yet.
+ *
+ * Wait for it, or try later.
  */
 #define ETCD_ERR_NOT_READY 7
 
 /**
  * Not supported by this version, this server or this system; the message says which.
+ *
+ * Do without the feature, or upgrade etcd.
  */
 #define ETCD_ERR_UNSUPPORTED 8
 
 /**
  * The context was cancelled.
+ *
+ * After a write, check etcd_error_outcome.
  */
 #define ETCD_ERR_CANCELED 100
 
 /**
  * The context's deadline or the client's request timeout expired.
+ *
+ * After a write, check etcd_error_outcome. Then try with more time, or check that the cluster has a quorum.
  */
 #define ETCD_ERR_DEADLINE_EXCEEDED 101
 
 /**
  * No endpoint returned a usable response. The error's list gives the reason for each endpoint.
+ *
+ * Every endpoint has been tried, so pause before the next call. If it lasts, correct what etcd_error_detail names.
  */
 #define ETCD_ERR_CLUSTER 200
 
 /**
  * The list of endpoints is empty.
+ *
+ * Give at least one endpoint.
  */
 #define ETCD_ERR_NO_ENDPOINTS 201
 
 /**
  * The leader's endpoint could not be found.
+ *
+ * Try again after the election, and check the leader's --advertise-client-urls.
  */
 #define ETCD_ERR_NO_LEADER_ENDPOINT 202
 
 /**
  * No responding server serves the API that the client uses (etcd_config_set_protocol); the message says what to do.
+ *
+ * Check that the endpoint is etcd's client port, and that the protocol suits the server.
  */
 #define ETCD_ERR_API_NOT_SERVED 203
 
 /**
  * The connection could not be established.
+ *
+ * Check that etcd runs, and that its --listen-client-urls include this address.
  */
 #define ETCD_ERR_CONNECT 300
 
 /**
  * The endpoint's host name could not be resolved.
+ *
+ * Check the name and the system's resolver.
  */
 #define ETCD_ERR_DNS 301
 
 /**
  * TLS failed: the client or the server rejected a certificate, a certificate file is unusable, or only one side uses
  * TLS.
+ *
+ * The message names the certificate, file or scheme to change.
  */
 #define ETCD_ERR_TLS 302
 
 /**
  * The connection was lost.
+ *
+ * After a write, check etcd_error_outcome. The next call connects again.
  */
 #define ETCD_ERR_IO 303
 
 /**
  * The endpoint did not respond within the attempt's time limit.
+ *
+ * After a write, check etcd_error_outcome. If it recurs, check the member's disk and network.
  */
 #define ETCD_ERR_TIMEOUT 304
 
 /**
  * The endpoint returned an HTTP status of 500 or above.
+ *
+ * After a write, check etcd_error_outcome. Read the log of the member, or of a proxy in front of it.
  */
 #define ETCD_ERR_HTTP_STATUS 305
 
 /**
  * The endpoint reported that it has no leader.
+ *
+ * Try again after the election. If it lasts, check that a majority of the members can reach each other.
  */
 #define ETCD_ERR_NO_LEADER 306
 
 /**
  * The endpoint redirected more often than the configuration allows.
+ *
+ * Look for a loop between proxies, or raise etcd_config_set_max_redirects.
  */
 #define ETCD_ERR_TOO_MANY_REDIRECTS 307
 
 /**
  * The endpoint redirected to a location that is unusable or not allowed.
+ *
+ * Use the member's own URL, or correct the proxy.
  */
 #define ETCD_ERR_BAD_REDIRECT 308
 
 /**
  * etcd refused the request; etcd_error_api_code returns the reason.
+ *
+ * Handle that code.
  */
 #define ETCD_ERR_API 400
 
 /**
  * etcd's auth API refused the request.
+ *
+ * Read etcd_error_api_message, and over v3 etcd_error_api_code.
  */
 #define ETCD_ERR_AUTH 401
 
 /**
  * etcd's members API refused the request.
+ *
+ * Read etcd_error_api_message, and over v3 etcd_error_api_code.
  */
 #define ETCD_ERR_MEMBERS 402
 
 /**
  * The response is malformed; the endpoint is probably not etcd.
+ *
+ * Check the endpoint's port, and any proxy on the way.
  */
 #define ETCD_ERR_INVALID_RESPONSE 403
 
 /**
  * The response has an empty body.
+ *
+ * After a write, check etcd_error_outcome. Check any proxy on the way.
  */
 #define ETCD_ERR_EMPTY_BODY 404
 
 /**
  * The response exceeds the size limit.
+ *
+ * Read less at once, as with etcd_kv_scan_new, or raise etcd_config_set_max_response_bytes.
  */
 #define ETCD_ERR_TOO_LARGE 405
 
 /**
  * A guarded write found another state and changed nothing; etcd_error_kv returns that state.
+ *
+ * Decide again from that state, and use its mod revision as the next guard.
  */
 #define ETCD_ERR_CONDITION 406
 
 /**
- * Somebody else holds the lock. No call of this version returns it.
+ * Somebody else holds the lock.
+ *
+ * Try later, or wait for it with etcd_lock_acquire.
  */
 #define ETCD_ERR_LOCKED 407
 
 /**
- * The session has ended, or the lock is no longer held. No call of this version returns it.
+ * The session has ended, or the lock is no longer held.
+ *
+ * Stop the work that it protects. Then get a new session or lock.
  */
 #define ETCD_ERR_LEASE_LOST 408
 
 /**
  * Out of memory for an argument or a response. The outcome says whether a write was applied.
+ *
+ * Free memory, or send and read less at once. The client remains usable.
  */
 #define ETCD_ERR_NO_MEMORY 900
 
 /**
  * The library caught an internal bug. Further calls on the affected client fail with this status.
+ *
+ * Create a new client, and report the message.
  */
 #define ETCD_ERR_PANIC 901
 
 /**
  * An internal error, such as running out of file descriptors.
+ *
+ * Raise the limit that the message names, or else report it.
  */
 #define ETCD_ERR_INTERNAL 902
 

@@ -3,6 +3,7 @@
 import re
 
 from . import header, mdoc
+from .examples import example_of
 from .sections import by_section, section_of
 
 SUMMARY = "etcd client for C and C++"
@@ -72,6 +73,8 @@ def page_of_section(section, members, names, date, version):
         )
     if any(function.result == "etcd_status" for function in functions):
         lines += [".Sh RETURN VALUES", *mdoc.paragraph(STATUSES, names)]
+    purpose, code = example_of(section)
+    lines += [".Sh EXAMPLES", *mdoc.paragraph(purpose, names), ".Bd -literal", *map(mdoc.escape, code.split("\n")), ".Ed"]
     lines += [".Sh SEE ALSO", *see_also(section, members, names)]
     return "\n".join(lines) + "\n"
 

@@ -3,6 +3,7 @@
 import re
 
 from . import header, manual
+from .examples import example_of
 from .sections import Section, by_section
 
 INDEX = "reference/index.md"
@@ -33,7 +34,8 @@ def signature_of(member: header.Declaration) -> str:
 
 
 def page_of(section: Section, members: list[header.Declaration], targets: dict[str, str]) -> str:
-    parts = [f"# {section.title}", f"{section.does[0].upper()}{section.does[1:]}."]
+    purpose, code = example_of(section)
+    parts = [f"# {section.title}", f"{section.does[0].upper()}{section.does[1:]}.", "## Example", purpose, f"```c\n{code}\n```"]
     for member in sorted(members, key=lambda member: (member.name != section.page, member.kind == "constant")):
         parts += [f"## {member.name}", f"```c\n{signature_of(member)}\n```", description_of(member.comment, targets)]
     return "\n\n".join(parts) + "\n"

@@ -129,7 +129,7 @@ SECTIONS = [
         "etcd_future|etcd_future_.*",
     ),
     Section("etcd_queue_new", "Queues", "callbacks in an event loop", "etcd_queue|etcd_queue_.*"),
-    Section("etcd_keys_get_async", "Calls that do not block", "begin a call and return at once", "etcd_.*_async"),
+    Section("etcd_kv_get_async", "Calls that do not block", "begin a call and return at once", "etcd_.*_async"),
 ]
 
 

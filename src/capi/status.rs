@@ -12,75 +12,145 @@ pub type etcd_status = i32;
 /// Success.
 pub const ETCD_OK: etcd_status = 0;
 /// An argument is invalid; the message starts with its name. Nothing was sent.
+///
+/// Correct the argument.
 pub const ETCD_ERR_INVALID_ARGUMENT: etcd_status = 1;
-/// The client was closed, before or during the call.
+/// The client was closed, or the object of the call was closed, stopped, detached or freed.
+///
+/// Stop using the object, and free it.
 pub const ETCD_ERR_CLOSED: etcd_status = 2;
 /// A blocking call was refused because it was made inside a library callback.
+///
+/// Use the call's asynchronous form, or make it after the callback has returned.
 pub const ETCD_ERR_WOULD_DEADLOCK: etcd_status = 3;
 /// The object was created before fork(); the child can only free it.
+///
+/// Create a new client in the child.
 pub const ETCD_ERR_FORKED: etcd_status = 4;
 /// Another call of this kind is running on the same object.
+///
+/// Let one thread or callback at a time read from the object.
 pub const ETCD_ERR_BUSY: etcd_status = 5;
 /// The result was already taken.
+///
+/// Keep the result of the first call.
 pub const ETCD_ERR_ALREADY_TAKEN: etcd_status = 6;
 /// The result is not available yet.
+///
+/// Wait for it, or try later.
 pub const ETCD_ERR_NOT_READY: etcd_status = 7;
 /// Not supported by this version, this server or this system; the message says which.
+///
+/// Do without the feature, or upgrade etcd.
 pub const ETCD_ERR_UNSUPPORTED: etcd_status = 8;
 /// The context was cancelled.
+///
+/// After a write, check etcd_error_outcome.
 pub const ETCD_ERR_CANCELED: etcd_status = 100;
 /// The context's deadline or the client's request timeout expired.
+///
+/// After a write, check etcd_error_outcome. Then try with more time, or check that the cluster has a quorum.
 pub const ETCD_ERR_DEADLINE_EXCEEDED: etcd_status = 101;
 /// No endpoint returned a usable response. The error's list gives the reason for each endpoint.
+///
+/// Every endpoint has been tried, so pause before the next call. If it lasts, correct what etcd_error_detail names.
 pub const ETCD_ERR_CLUSTER: etcd_status = 200;
 /// The list of endpoints is empty.
+///
+/// Give at least one endpoint.
 pub const ETCD_ERR_NO_ENDPOINTS: etcd_status = 201;
 /// The leader's endpoint could not be found.
+///
+/// Try again after the election, and check the leader's --advertise-client-urls.
 pub const ETCD_ERR_NO_LEADER_ENDPOINT: etcd_status = 202;
 /// No responding server serves the API that the client uses (etcd_config_set_protocol); the message says what to do.
+///
+/// Check that the endpoint is etcd's client port, and that the protocol suits the server.
 pub const ETCD_ERR_API_NOT_SERVED: etcd_status = 203;
 /// The connection could not be established.
+///
+/// Check that etcd runs, and that its --listen-client-urls include this address.
 pub const ETCD_ERR_CONNECT: etcd_status = 300;
 /// The endpoint's host name could not be resolved.
+///
+/// Check the name and the system's resolver.
 pub const ETCD_ERR_DNS: etcd_status = 301;
 /// TLS failed: the client or the server rejected a certificate, a certificate file is unusable, or only one side uses
 /// TLS.
+///
+/// The message names the certificate, file or scheme to change.
 pub const ETCD_ERR_TLS: etcd_status = 302;
 /// The connection was lost.
+///
+/// After a write, check etcd_error_outcome. The next call connects again.
 pub const ETCD_ERR_IO: etcd_status = 303;
 /// The endpoint did not respond within the attempt's time limit.
+///
+/// After a write, check etcd_error_outcome. If it recurs, check the member's disk and network.
 pub const ETCD_ERR_TIMEOUT: etcd_status = 304;
 /// The endpoint returned an HTTP status of 500 or above.
+///
+/// After a write, check etcd_error_outcome. Read the log of the member, or of a proxy in front of it.
 pub const ETCD_ERR_HTTP_STATUS: etcd_status = 305;
 /// The endpoint reported that it has no leader.
+///
+/// Try again after the election. If it lasts, check that a majority of the members can reach each other.
 pub const ETCD_ERR_NO_LEADER: etcd_status = 306;
 /// The endpoint redirected more often than the configuration allows.
+///
+/// Look for a loop between proxies, or raise etcd_config_set_max_redirects.
 pub const ETCD_ERR_TOO_MANY_REDIRECTS: etcd_status = 307;
 /// The endpoint redirected to a location that is unusable or not allowed.
+///
+/// Use the member's own URL, or correct the proxy.
 pub const ETCD_ERR_BAD_REDIRECT: etcd_status = 308;
 /// etcd refused the request; etcd_error_api_code returns the reason.
+///
+/// Handle that code.
 pub const ETCD_ERR_API: etcd_status = 400;
 /// etcd's auth API refused the request.
+///
+/// Read etcd_error_api_message, and over v3 etcd_error_api_code.
 pub const ETCD_ERR_AUTH: etcd_status = 401;
 /// etcd's members API refused the request.
+///
+/// Read etcd_error_api_message, and over v3 etcd_error_api_code.
 pub const ETCD_ERR_MEMBERS: etcd_status = 402;
 /// The response is malformed; the endpoint is probably not etcd.
+///
+/// Check the endpoint's port, and any proxy on the way.
 pub const ETCD_ERR_INVALID_RESPONSE: etcd_status = 403;
 /// The response has an empty body.
+///
+/// After a write, check etcd_error_outcome. Check any proxy on the way.
 pub const ETCD_ERR_EMPTY_BODY: etcd_status = 404;
 /// The response exceeds the size limit.
+///
+/// Read less at once, as with etcd_kv_scan_new, or raise etcd_config_set_max_response_bytes.
 pub const ETCD_ERR_TOO_LARGE: etcd_status = 405;
 /// A guarded write found another state and changed nothing; etcd_error_kv returns that state.
+///
+/// Decide again from that state, and use its mod revision as the next guard.
 pub const ETCD_ERR_CONDITION: etcd_status = 406;
-/// Somebody else holds the lock. No call of this version returns it.
+/// Somebody else holds the lock.
+///
+/// Try later, or wait for it with etcd_lock_acquire.
 pub const ETCD_ERR_LOCKED: etcd_status = 407;
-/// The session has ended, or the lock is no longer held. No call of this version returns it.
+/// The session has ended, or the lock is no longer held.
+///
+/// Stop the work that it protects. Then get a new session or lock.
 pub const ETCD_ERR_LEASE_LOST: etcd_status = 408;
 /// Out of memory for an argument or a response. The outcome says whether a write was applied.
+///
+/// Free memory, or send and read less at once. The client remains usable.
 pub const ETCD_ERR_NO_MEMORY: etcd_status = 900;
 /// The library caught an internal bug. Further calls on the affected client fail with this status.
+///
+/// Create a new client, and report the message.
 pub const ETCD_ERR_PANIC: etcd_status = 901;
 /// An internal error, such as running out of file descriptors.
+///
+/// Raise the limit that the message names, or else report it.
 pub const ETCD_ERR_INTERNAL: etcd_status = 902;
 
 /// Key not found.
