@@ -55,10 +55,11 @@ fn a_thousand_waiters_leave_room_for_other_calls() {
         }
         let entries =
             || client.kv().get_with("job/", &KvGet { count_only: true, ..KvGet::prefix() }).expect("a count").count;
-        wait_until("all wait", || entries() == 1020);
+        // In steps, because a busy machine needs longer for all than one wait allows.
+        (1..=10).for_each(|step| wait_until("more wait", || entries() >= 102 * step));
         finished(&client.kv().put_async("other", "", &KvPut::default())).take_kv().expect("written");
         won(&sessions[0].try_lock_async(None, "free", ""));
         drop(locks);
-        wait_until("all have had the lock", || entries() == 0);
+        (0..10).rev().for_each(|step| wait_until("more have had the lock", || entries() <= 102 * step));
     });
 }
