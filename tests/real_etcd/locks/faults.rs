@@ -144,6 +144,8 @@ fn releasing_a_lost_lock_removes_the_entry_that_etcd_still_has() {
     // Without a lease the entry cannot expire. After a stall it is gone already, and this changes nothing.
     drop(other.kv().put_fenced(lock.key(), "", &KvPut::default(), &lock));
     assert_ends(&lock.context(None), ETCD_ERR_LEASE_LOST);
+    // After this call, the background thread has seen the loss too.
+    finished(&cut_off.lock_holder_async(None, NAME));
     link.set_down(false);
     wait_until("the entry is removed", || {
         fails(lock.release(None), ETCD_ERR_LEASE_LOST);
