@@ -93,6 +93,11 @@ impl Channels {
         }))
     }
 
+    /// Makes later calls to this origin open a new channel. Running calls keep theirs.
+    pub fn forget(&self, origin: &Origin) {
+        self.list().open.retain(|(known, _)| **known != *origin);
+    }
+
     /// Drops the channels that have been unused for `idle_timeout`. Returns the earliest last use among the rest.
     pub fn close_expired(&self, now: Instant, idle_timeout: Duration) -> Option<Instant> {
         let open = &mut self.list().open;

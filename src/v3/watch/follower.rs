@@ -58,7 +58,7 @@ pub struct Follower {
     slot: Option<Arc<WatchSlot>>,
     /// The cluster id and revision of a member that has created the watch, until they are checked.
     unchecked: Option<(u64, i64)>,
-    /// Set once a member has had the watch. 0 if it reported no id, as a grpc-proxy may.
+    /// Set once a member has had the watch, or a failure has followed a state. 0 if the id is unknown.
     cluster_id: Option<u64>,
     known_put: Option<Box<KnownPut>>,
     /// Revisions with the times at which they were the cluster's newest, oldest first.
@@ -191,7 +191,9 @@ impl Follower {
 
     /// Looks for the losses that etcd does not report.
     async fn check_history(&self, revision: i64) -> Result<Option<Lost>> {
-        let has_resumed = self.cluster_id.is_some();
+        // The cluster can also be replaced between a state and a watch that is slow to begin.
+        let is_late = self.known_put.is_some() && self.register_at.elapsed() >= STABLE_AFTER;
+        let has_resumed = self.cluster_id.is_some() || is_late;
         if let Some(put) = self.known_put.as_ref().filter(|_| has_resumed)
             && self.history.lacks(put).await?
         {
@@ -301,6 +303,9 @@ impl Follower {
     /// Gives the slot up, and delays the next one.
     fn pause(&mut self, is_short: bool) {
         self.release();
+        if self.known_put.is_some() {
+            self.cluster_id.get_or_insert(0);
+        }
         let pause = self.pauses.next_pause();
         self.register_at = Instant::now() + if is_short { pause.min(MAX_OUTAGE_PAUSE) } else { pause };
     }

@@ -131,6 +131,10 @@ impl Keeper {
         if matches!(ended, StreamEnd::Broken(_) | StreamEnd::Distrusted(_)) {
             self.api.cluster().metrics.watch_reconnects.add(1);
         }
+        if matches!(ended, StreamEnd::Distrusted(_)) {
+            // A NAT that has forgotten this connection has probably also forgotten the one for logins and reads.
+            self.api.caller.pool.channels().forget(&stream.open.target.origin);
+        }
         let endpoint = stream.endpoint.clone();
         let failed = match ended {
             StreamEnd::Unneeded => return Ok(true),

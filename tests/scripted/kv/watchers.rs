@@ -138,6 +138,14 @@ fn another_cluster_is_a_lost_history_whatever_its_revision() {
 }
 
 #[test]
+fn a_state_is_checked_against_the_history_if_its_watch_fails_to_begin() {
+    let server = serving(vec![vec![WatchResponse { created: true, ..cancelled() }], vec![created(REVISION)]]);
+    let watcher = watch(&server, unchecked().with_state());
+    wait_until("the watch is accepted", || watcher.ready().is_ok());
+    assert!(requests::<RangeRequest>(&server, "Range").iter().any(|read| read.revision == REVISION));
+}
+
+#[test]
 fn a_compacted_watch_is_cancelled_at_the_server() {
     let server = serving(vec![vec![created(20), WatchResponse { compact_revision: 15, ..cancelled() }]]);
     let watcher = watch(&server, unchecked().after(10));
