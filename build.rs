@@ -98,6 +98,7 @@ const SECTIONS: &[&str] = &[
     "queue",
     "watcher_push",
     "keys_async",
+    "keys_keep_alive",
     "members_async",
     "auth_async",
     "auth_roles_async",

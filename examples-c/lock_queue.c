@@ -12,19 +12,6 @@
 
 static int turns = 3;
 
-/* Deleting twice is harmless, and an entry that cannot be deleted expires. */
-static void unlock(const struct ticket *ticket)
-{
-    int is_gone = 0;
-
-    while (!is_gone && now() < ticket->valid_until) {
-        etcd_error *error = NULL;
-        is_gone = etcd_keys_delete(client, NULL, ticket->key, NULL, NULL, &error) == ETCD_OK ||
-                  etcd_error_is_key_not_found(error);
-        etcd_error_free(error);
-    }
-}
-
 static void *work(void *number)
 {
     static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
@@ -47,14 +34,14 @@ static void *work(void *number)
         pthread_mutex_lock(&mutex);
         owners--;
         pthread_mutex_unlock(&mutex);
-        /* Longer work must renew the entry, and must stop once valid_until has passed. */
-        if (now() >= ticket.valid_until) printf("%s was too slow\n", ticket.value);
+        /* Longer work must check this between its steps. A stopped process can learn it too late. */
+        if (etcd_future_is_ready(ticket.alive)) printf("%s lost the lock\n", ticket.value);
         else printf("%s had the lock from %.6f to %.6f\n", ticket.value, start, now());
         if (owners_now != 1) {
             fprintf(stderr, "%d owners at once\n", owners_now);
             exit(EXIT_FAILURE);
         }
-        unlock(&ticket);
+        leave_queue(&ticket);
     }
     return NULL;
 }

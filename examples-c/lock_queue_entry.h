@@ -13,7 +13,7 @@ static const char *directory = "/example/lock";
 struct ticket {
     char value[128]; /* unique; identifies the owner */
     char key[256];
-    double valid_until; /* the entry cannot expire before this time on our clock */
+    etcd_future *alive; /* becomes ready when the entry is no longer kept alive */
 };
 
 static double now(void)
@@ -58,7 +58,6 @@ static void enter_queue(struct ticket *ticket)
         etcd_error *error = NULL;
         const etcd_node *entry = NULL;
 
-        ticket->valid_until = now() + TTL_MS / 1e3;
         etcd_status status = etcd_keys_create_in_order(client, NULL, directory, ticket->value, ETCD_STRLEN, options,
                                                        &response, &error);
         if (etcd_error_outcome(error) == ETCD_MAYBE_APPLIED) {
@@ -75,4 +74,5 @@ static void enter_queue(struct ticket *ticket)
         etcd_response_free(response);
     }
     etcd_create_in_order_options_free(options);
+    ticket->alive = etcd_keys_keep_alive_async(client, NULL, ticket->key, NULL, 0, TTL_MS);
 }

@@ -3,7 +3,7 @@
 
 #define ROOT "/example/skydns"
 
-/* A service registers when it starts. A real one would refresh its key before the TTL expires (see ttl.c). */
+/* A service registers when it starts. A real one would keep its key alive (see keep_alive.c). */
 static void register_services(etcd_client *client)
 {
     static const struct {

@@ -1,4 +1,4 @@
-/* Keeps a key alive: sets a TTL, then refreshes it without changing the value. */
+/* Sets a TTL, changes it without changing the value, and removes it. */
 #include "example.h"
 
 static void print_life(etcd_client *client, const char *key)

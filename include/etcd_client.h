@@ -3879,6 +3879,49 @@ struct etcd_future *etcd_keys_delete_async(struct etcd_client *client,
                                            const struct etcd_delete_options *options);
 
 /**
+ * Keeps an existing key alive, over v2 and v3: sets its TTL to `ttl_ms` milliseconds, rounded up to seconds, at once
+ * and then after every third of that time, with a refresh (etcd_set_options_set_refresh). Unless `prev_value` is empty
+ * (NULL, 0), only a key with that value is refreshed, so that the call ends when another program has taken the key.
+ * Failures of endpoints are logged as warnings and retried. Any number of threads may call it at once.
+ *
+ * It blocks, and returns only with an error; a NULL context sets no limit. It never creates or deletes the key, which
+ * expires `ttl_ms` after the last refresh. The outcome is ETCD_APPLIED if any refresh succeeded. The return can come
+ * after the key's expiry if the process was stopped or the machine suspended.
+ *
+ * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
+ * ETCD_ERR_API: etcd refused a refresh: ETCD_API_KEY_NOT_FOUND if the key has expired or was deleted,
+ * ETCD_API_COMPARE_FAILED if it has another value.
+ * ETCD_ERR_LEASE_LOST: the key may expire. Nine tenths of the TTL have passed since the last confirmed refresh was
+ * sent, or since the call began.
+ * ETCD_ERR_INVALID_ARGUMENT: client, key or prev_value is invalid as for etcd_keys_set, or ttl_ms is not between 1 ms
+ * and 200 years.
+ * ETCD_ERR_UNSUPPORTED: etcd is older than 2.3, or the key is a directory on v3.
+ * ETCD_ERR_API_NOT_SERVED, ETCD_ERR_TOO_LARGE, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK,
+ * ETCD_ERR_NO_MEMORY, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+ */
+ETCD_API
+etcd_status etcd_keys_keep_alive(struct etcd_client *client,
+                                 const struct etcd_context *context,
+                                 const char *key,
+                                 const char *prev_value,
+                                 size_t prev_value_len,
+                                 int64_t ttl_ms,
+                                 struct etcd_error **error);
+
+/**
+ * Starts etcd_keys_keep_alive in the background. The future becomes ready when the key is no longer kept alive, and
+ * etcd_future_take says why. To stop, cancel the future or the context, or close the client: freeing them is not
+ * enough. It does not count as a call in flight, and a NULL context sets no limit; otherwise see etcd_keys_get_async.
+ */
+ETCD_API
+struct etcd_future *etcd_keys_keep_alive_async(struct etcd_client *client,
+                                               const struct etcd_context *context,
+                                               const char *key,
+                                               const char *prev_value,
+                                               size_t prev_value_len,
+                                               int64_t ttl_ms);
+
+/**
  * Starts etcd_members_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
  */
 ETCD_API struct etcd_future *etcd_members_list_async(struct etcd_client *client, const struct etcd_context *context);

@@ -2178,6 +2178,30 @@ public:
             dir_text, options);
     }
 
+    /// Refreshes a key's TTL while it has `prev_value`, or any value if that is empty (etcd_keys_keep_alive). Ends only with an error.
+    result<void> keep_alive(std::string_view key, std::string_view prev_value, duration ttl, const context& context = {}) const
+    {
+        const detail::text key_text(key, key_has_nul);
+        return detail::call<void>(
+            "etcd_keys_keep_alive",
+            [&](auto... out) {
+                return etcd_keys_keep_alive(c(), context.get(), key_text.c_str(), prev_value.data(), prev_value.size(),
+                                            ttl.milliseconds(), out...);
+            },
+            key_text);
+    }
+    future<void> keep_alive_async(std::string_view key, std::string_view prev_value, duration ttl, const context& context = {}) const
+    {
+        const detail::text key_text(key, key_has_nul);
+        return detail::begin<void>(
+            "etcd_keys_keep_alive_async",
+            [&] {
+                return etcd_keys_keep_alive_async(c(), context.get(), key_text.c_str(), prev_value.data(), prev_value.size(),
+                                                  ttl.milliseconds());
+            },
+            key_text);
+    }
+
     /// Deletes a key, or a directory if the options allow it (etcd_keys_delete).
     result<response> remove(std::string_view key, const delete_options& options = {}, const context& context = {}) const
     {

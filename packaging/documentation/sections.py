@@ -64,7 +64,7 @@ SECTIONS = [
     ),
     Section(
         "etcd_keys_set", "Writing keys", "set, create or update a key, with or without a condition",
-        "etcd_keys_(set|create|update)|etcd_set_options.*|etcd_prev_exist|ETCD_PREV_.*",
+        "etcd_keys_(set|create|update|keep_alive)|etcd_set_options.*|etcd_prev_exist|ETCD_PREV_.*",
     ),
     Section(
         "etcd_keys_create_in_order", "In-order keys", "create keys whose names sort by creation",

@@ -43,6 +43,7 @@ pub mod future;
 pub mod future_take;
 pub mod keys;
 pub mod keys_async;
+pub mod keys_keep_alive;
 pub mod kv;
 pub mod kv_async;
 pub mod kv_constants;

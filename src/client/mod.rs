@@ -16,6 +16,7 @@ mod auto_sync;
 pub mod discovery;
 pub mod dispatcher;
 pub mod futures;
+pub mod keep_alive;
 mod keys;
 mod kv;
 pub mod kv_watcher;

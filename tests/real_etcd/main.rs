@@ -12,6 +12,7 @@ mod deleting;
 mod faults;
 mod grpc_proxy;
 mod in_between;
+mod keep_alive;
 mod kv;
 mod late_commit;
 mod lifetimes;

@@ -17,6 +17,7 @@ mod credentials;
 mod discovery;
 mod health;
 mod isolation;
+mod keep_alive;
 mod kv;
 mod limits;
 mod log;

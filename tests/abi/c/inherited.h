@@ -52,6 +52,7 @@ static inline int inherited_client(etcd_client *client)
     FORKED(etcd_keys_create(client, NULL, key, "v", 1, &response, NULL));
     FORKED(etcd_keys_update(client, NULL, key, "v", 1, &response, NULL));
     FORKED(etcd_keys_create_in_order(client, NULL, key, "v", 1, NULL, &response, NULL));
+    FORKED(etcd_keys_keep_alive(client, NULL, key, NULL, 0, 1000, NULL));
     FORKED(etcd_keys_delete(client, NULL, key, NULL, &response, NULL));
     FORKED(etcd_watcher_new(client, key, NULL, &watcher, NULL));
     FORKED(etcd_kv_scan_new(client, key, ETCD_STRLEN, NULL, 0, &scan, NULL));

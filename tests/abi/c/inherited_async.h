@@ -34,6 +34,7 @@ static inline int inherited_async(etcd_client *client, const etcd_context *conte
     FORKED_ASYNC(etcd_keys_set_async(client, context, key, "v", 1, NULL));
     FORKED_ASYNC(etcd_keys_create_async(client, context, key, "v", 1));
     FORKED_ASYNC(etcd_keys_update_async(client, context, key, "v", 1));
+    FORKED_ASYNC(etcd_keys_keep_alive_async(client, context, key, NULL, 0, 1000));
     FORKED_ASYNC(etcd_keys_create_in_order_async(client, context, key, "v", 1, NULL));
     FORKED_ASYNC(etcd_keys_delete_async(client, context, key, NULL));
     FORKED_ASYNC(etcd_members_list_async(client, context));

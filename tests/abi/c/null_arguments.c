@@ -214,6 +214,9 @@ static void test_keys_functions(etcd_client *client)
     REFUSED("dir", etcd_keys_create_in_order(client, NULL, NULL, "v", 1, NULL, &response, &error));
     REFUSED("value", etcd_keys_create_in_order(client, NULL, key, NULL, 1, NULL, &response, &error));
     INVALID(etcd_keys_create_in_order(NULL, NULL, NULL, NULL, 1, NULL, NULL, NULL));
+    REFUSED("client", etcd_keys_keep_alive(NULL, NULL, key, NULL, 0, 1000, &error));
+    REFUSED("key", etcd_keys_keep_alive(client, NULL, NULL, NULL, 0, 1000, &error));
+    REFUSED("prev_value", etcd_keys_keep_alive(client, NULL, key, NULL, 1, 1000, &error));
     REFUSED("client", etcd_keys_delete(NULL, NULL, key, NULL, &response, &error));
     REFUSED("key", etcd_keys_delete(client, NULL, NULL, NULL, &response, &error));
     INVALID(etcd_keys_delete(NULL, NULL, NULL, NULL, NULL, NULL));

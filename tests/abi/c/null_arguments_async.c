@@ -43,6 +43,8 @@ static void test_keys(etcd_client *client)
     REFUSED_LATER("client", etcd_keys_update_async(NULL, NULL, "/a", "v", 1));
     REFUSED_LATER("key", etcd_keys_update_async(client, NULL, NULL, "v", 1));
     REFUSED_LATER("value", etcd_keys_update_async(client, NULL, "/a", NULL, 1));
+    REFUSED_LATER("client", etcd_keys_keep_alive_async(NULL, NULL, "/a", NULL, 0, 1000));
+    REFUSED_LATER("key", etcd_keys_keep_alive_async(client, NULL, NULL, NULL, 0, 1000));
     REFUSED_LATER("client", etcd_keys_create_in_order_async(NULL, NULL, "/a", "v", 1, NULL));
     REFUSED_LATER("dir", etcd_keys_create_in_order_async(client, NULL, NULL, "v", 1, NULL));
     REFUSED_LATER("value", etcd_keys_create_in_order_async(client, NULL, "/a", NULL, 1, NULL));

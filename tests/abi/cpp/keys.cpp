@@ -169,6 +169,14 @@ static void directories_are_ranges_of_cpp20(const etcd::client& client)
 static void directories_are_ranges_of_cpp20(const etcd::client&) {}
 #endif
 
+static void a_keep_alive_ends_at_another_value(const etcd::client& client)
+{
+    const std::string key = check::key("alive");
+    (void)client.set(key, "theirs");
+    for (const auto& end : {client.keep_alive(key, "mine", 60s), client.keep_alive_async(key, "mine", 60s).await()})
+        CHECK(!end && end.error().api_code() == etcd::api_code::compare_failed, "a keep-alive ends at another value");
+}
+
 static void a_response_lives_on_in_its_clones(const etcd::client& client)
 {
     etcd::response kept(nullptr);
@@ -192,6 +200,7 @@ int main()
     times_to_live_are_durations(client);
     directories_are_ranges(client);
     directories_are_ranges_of_cpp20(client);
+    a_keep_alive_ends_at_another_value(client);
     a_response_lives_on_in_its_clones(client);
     (void)client.remove(check::key(""), etcd::delete_options().recursive());
     return check::done();

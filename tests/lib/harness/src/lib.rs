@@ -10,6 +10,7 @@ mod client;
 mod cluster;
 mod error;
 mod future;
+mod keep_alive;
 mod kv;
 mod lease;
 mod lock;

@@ -1,0 +1,126 @@
+//! Keeps a key of the keys API alive, by refreshing its TTL on the background thread.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use super::Client;
+use super::dispatcher::Dispatcher;
+use super::futures::PendingResult;
+use crate::cluster::call::unless_interrupted;
+use crate::cluster::caller::Boxed;
+use crate::common::backoff::Backoff;
+use crate::common::error::{Error, Outcome, Result};
+use crate::common::log::Level;
+use crate::common::memory;
+use crate::common::status::Status;
+use crate::rt::context::{Context, within};
+use crate::rt::{callback, clock};
+use crate::types::keys::{Operation, PREV_VALUE_LABEL, PrevExist, SetOptions, Ttl};
+use crate::types::value::Value;
+
+const FIRST_RETRY: Duration = Duration::from_millis(50);
+const LONGEST_RETRY: Duration = Duration::from_secs(1);
+
+pub struct KeepAlive {
+    key: String,
+    options: SetOptions,
+    ttl: Duration,
+}
+
+impl KeepAlive {
+    /// An empty `prev_value` matches any value, because v2 cannot compare with the empty one.
+    pub fn new(key: &str, prev_value: &[u8], ttl_ms: i64) -> Result<KeepAlive> {
+        let ttl = Ttl::from_ms(ttl_ms).map_err(|_| {
+            Error::invalid_argument("ttl_ms", format_args!("{ttl_ms} is not between 1 ms and 200 years"))
+        })?;
+        let options = SetOptions {
+            prev_value: Some(memory::copy_bytes(prev_value, PREV_VALUE_LABEL)?).filter(|value| !value.is_empty()),
+            prev_exist: PrevExist::Exist,
+            ttl: Some(ttl),
+            refresh: true,
+            no_value_on_success: true,
+            ..SetOptions::default()
+        };
+        Ok(KeepAlive { key: memory::copy(key, "a key")?, options, ttl: Duration::from_secs(ttl.seconds()) })
+    }
+
+    fn boxed(self, mut dispatcher: Dispatcher) -> Boxed<Value> {
+        // Over v2, refreshes that are due together would otherwise open a connection each.
+        dispatcher.caller.pool = dispatcher.caller.pool.bounded();
+        Box::pin(self.run(dispatcher))
+    }
+
+    /// Ends only with an error.
+    async fn run(self, dispatcher: Dispatcher) -> Result<Value> {
+        let (context, cluster) = (dispatcher.caller.context.as_ref(), dispatcher.cluster());
+        let interval = self.ttl / 3;
+        // The last tenth is a margin for clocks that run at different rates.
+        let lifetime = self.ttl / 10 * 9;
+        // A silent endpoint must leave time for the next one.
+        let timeout = cluster.config.request_timeout.map_or(interval, |timeout| timeout.min(interval));
+        let mut retries = Backoff::between(FIRST_RETRY, LONGEST_RETRY.min(interval / 2));
+        let (mut confirmed_at, mut pause) = (Instant::now(), Duration::ZERO);
+        let (mut outcome, mut last_failure) = (Outcome::NotApplied, None);
+        loop {
+            let waited = unless_interrupted(context, &cluster.closed, clock::sleep(pause)).await;
+            waited.map_err(|error| error.with_outcome(outcome))?;
+            let Some(left) = lifetime.checked_sub(confirmed_at.elapsed()) else {
+                return Err(unconfirmed(confirmed_at, last_failure).with_outcome(outcome));
+            };
+            let sent_at = Instant::now();
+            match self.refresh(dispatcher.with_context(within(context, Some(timeout.min(left)))))?.await {
+                Ok(_) => {
+                    (confirmed_at, outcome, last_failure) = (sent_at, Outcome::Applied, None);
+                    retries.reset();
+                    pause = interval.saturating_sub(sent_at.elapsed());
+                }
+                Err(error) if is_transient(error.status()) => {
+                    cluster.config.log.write(Level::Warn, &format!("a keep-alive could not refresh its key: {error}"));
+                    (outcome, last_failure) = (outcome.max(error.outcome()), Some(error));
+                    pause = retries.next_pause().min(lifetime.saturating_sub(confirmed_at.elapsed()));
+                }
+                Err(error) => return Err(error.with_outcome(outcome)),
+            }
+        }
+    }
+
+    /// Boxed, so that the task is small while it waits.
+    fn refresh(&self, dispatcher: Dispatcher) -> Result<Boxed<Value>> {
+        let operation = Operation::Set { key: &self.key, value: b"", options: &self.options };
+        Ok(Box::pin(dispatcher.keys(operation.try_to_owned()?)))
+    }
+}
+
+/// Whether the endpoints have failed, not the request. Refreshing twice is harmless, so the outcome does not matter.
+fn is_transient(status: Status) -> bool {
+    use Status::*;
+    matches!(
+        status,
+        DeadlineExceeded | Cluster | Tls | Io | Timeout | HttpStatus | NoLeader | InvalidResponse | EmptyBody
+    )
+}
+
+fn unconfirmed(confirmed_at: Instant, last_failure: Option<Error>) -> Error {
+    let ms = confirmed_at.elapsed().as_millis();
+    let why = last_failure.as_ref().map_or("this process did not run", Error::message);
+    let text = format!("no refresh was confirmed for {ms} ms, so the key may expire and must be set again: {why}");
+    Error::new(Status::LeaseLost, text).with_list(last_failure.map(|error| error.list().to_vec()).unwrap_or_default())
+}
+
+impl Client {
+    /// Runs on the background thread, so that it does not occupy a lane between refreshes.
+    pub fn keep_alive(&self, keep_alive: KeepAlive, context: Option<&Context>) -> Result<()> {
+        callback::check_may_block()?;
+        let _running = self.enter()?;
+        self.background.run(|pool| keep_alive.boxed(self.dispatcher(pool, context.cloned())))?.map(drop)
+    }
+
+    pub fn start_keep_alive(
+        self: &Arc<Client>,
+        keep_alive: KeepAlive,
+        cancel: &Context,
+        pending: &Arc<PendingResult>,
+    ) -> Result<Outcome> {
+        self.start_waiting(cancel, Outcome::MaybeApplied, pending, Box::new(|dispatcher| keep_alive.boxed(dispatcher)))
+    }
+}
