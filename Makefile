@@ -258,11 +258,16 @@ differential: ## develop: Compare with Go's v2 client and clientv3 at length (ne
 	@scripts/install-missing etcd
 	@scripts/differential
 
+.PHONY: lock-contest
+lock-contest: ## develop: Let 20 processes compete for a lock under faults, also beside Go's, and write docs/faults.md (11 minutes, as root)
+	@scripts/install-missing etcd gcc go ip nft
+	ETCD_FAULT_SECONDS=$${ETCD_FAULT_SECONDS:-600} cargo test --workspace --test histories locks::twenty -- --ignored --nocapture
+
 .PHONY: faults
 faults: ## develop: Break real clusters under load, check the histories, and write docs/faults.md (20 minutes, as root)
 	@scripts/install-missing etcd gcc
 	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing ip nft strace || true
-	ETCD_FAULT_SECONDS=$${ETCD_FAULT_SECONDS:-60} cargo test --workspace --test histories -- --include-ignored
+	ETCD_FAULT_SECONDS=$${ETCD_FAULT_SECONDS:-60} cargo test --workspace --test histories -- --include-ignored --skip locks::twenty
 	cargo test --workspace --test scripted shared_connections::idle -- --ignored
 	ETCD_FAULT_TABLE=1 cargo test --workspace --test recovery
 

@@ -11,6 +11,7 @@ mod forgotten_history;
 mod kv;
 mod laboratory;
 mod linearizable;
+mod locks;
 mod queue;
 mod schedule;
 mod settings;

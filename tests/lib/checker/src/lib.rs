@@ -3,6 +3,7 @@
 //! [`linearizability`] judges the operations on single keys, [`in_order_queue`] the in-order creates in a directory,
 //! [`watch_events`] what watchers saw of a prefix, [`transactions`] the calls of the v3 key-value API,
 //! [`watches`] its watchers and mirrors.
+//! [`locks`] checks who held a lock, and who wrote under it.
 //! None knows the client that is tested: they see calls, answers and times.
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
 
@@ -11,6 +12,7 @@ pub mod history;
 pub mod in_order_queue;
 pub mod linearizability;
 mod linearized;
+pub mod locks;
 mod register;
 mod search;
 mod seeded;

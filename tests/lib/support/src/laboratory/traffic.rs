@@ -65,6 +65,19 @@ impl Laboratory {
         })
     }
 
+    /// Cuts off the processes on the client's machine that have this group id.
+    pub fn cut_off_group(&self, group: u32) -> Result<Fault<'_>, Skipped> {
+        let what = format!("the client's group {group} is cut off from everybody");
+        let network = self.network(&what)?;
+        let table = format!("ip fault{}", network.fault_number());
+        let chain =
+            |hook| format!("chain {hook} {{\ntype filter hook {hook} priority 0;\nmeta skgid {group} drop\n}}\n");
+        let nft = |script: &str| network.client().run("nft", &["-f", "-"], script);
+        nft(&format!("table {table} {{\n{}{}}}\n", chain("input"), chain("output")))
+            .map_err(|why| Skipped::because(&what, &why))?;
+        Ok(Fault::new(what, move || nft(&format!("delete table {table}\n")).expect("lift the client's rules")))
+    }
+
     /// Drops the packets that nft's expressions match. Only IP is dropped: as behind a firewall, hosts go on to
     /// resolve each other's addresses, so no sender learns that a host is unreachable.
     fn drop_packets(&self, what: String, matches: impl FnOnce(&Network) -> Vec<String>) -> Result<Fault<'_>, Skipped> {

@@ -52,6 +52,12 @@ impl V3Store {
         list(&self.ask("/v3/kv/range", &every_key())["kvs"]).map(stored).collect()
     }
 
+    /// Like `all`, but None after a refusal, which an election can cause.
+    pub fn try_all(&self) -> Option<Vec<Stored>> {
+        let answer = Gateway::enter(&self.0).ok()?.ask("/v3/kv/range", &every_key()).ok()?;
+        Some(list(&answer["kvs"]).map(stored).collect())
+    }
+
     /// Returns the revision of the put.
     pub fn put(&self, key: impl AsRef<[u8]>, value: impl AsRef<[u8]>) -> i64 {
         let request = json!({ "key": encoded(key), "value": encoded(value) });

@@ -1,0 +1,84 @@
+//! Processes compete for one lock while they and the members fail: no two hold it at once, no write of a former holder
+//! is stored, and no entry is orphaned.
+//!
+//! `contender.c` and `go/` are the processes, `contest.rs` injects the faults, and `record.rs` counts.
+
+mod contenders;
+mod contest;
+mod notes;
+mod record;
+mod table;
+
+use std::path::Path;
+use std::thread;
+use std::time::{Duration, Instant};
+
+use etcd_test_support::{fault_page, go_program, stage};
+
+use self::contest::Step::{self, *};
+use self::record::Record;
+use crate::schedule::Kind::{CutOff, Freeze, Isolate, Kill};
+use crate::settings::{Seed, length};
+
+const CONTENDER: &str = "tests/faults/histories/locks/contender.c";
+const PROCESSES: usize = 20;
+const TTL_SECONDS: u64 = 5;
+
+/// A shorter run does not replace the table.
+const FULL_LENGTH: Duration = Duration::from_secs(600);
+
+#[test]
+fn one_process_at_a_time_holds_the_lock() {
+    let program = stage::compile_c(CONTENDER, &[]);
+    let steps = [CutOffHolder, Leader(Kill), StopHolder, KillHolder];
+    contest::run(&[program.as_ref(); 4], 2, Seed::choose("locks"), steps.into_iter()).score(0..4).assert_correct();
+}
+
+#[test]
+#[ignore = "long: make lock-contest"]
+fn twenty_processes_compete_alone_and_beside_go() {
+    let program = stage::compile_c(CONTENDER, &[]);
+    let go = go_program::build("tests/faults/histories/locks/go", "go-contender").expect("Go");
+    let (seed, half) = (Seed::choose("locks"), PROCESSES / 2);
+    let ours: [&Path; PROCESSES] = [program.as_ref(); PROCESSES];
+    let mut both = ours;
+    both[half..].fill(&go);
+    let (alone, mixed) = thread::scope(|scope| {
+        let mixed = scope.spawn(|| long_contest(&both, seed.next()));
+        (long_contest(&ours, seed), mixed.join().expect("the mixed contest"))
+    });
+    let scores = [alone.score(0..PROCESSES), mixed.score(0..half), mixed.score(half..PROCESSES)];
+    let text = format!("{}\n\n{}\n{}", introduction(&alone, &mixed), table::table(&scores), table::METHOD);
+    println!("{text}");
+    scores[0].assert_correct();
+    scores[1].assert_correct();
+    if length() >= FULL_LENGTH {
+        fault_page::write_section("Locks", &text);
+    }
+}
+
+/// Alternates between faults of processes and of members.
+fn long_contest(programs: &[&Path], seed: Seed) -> Record {
+    let of_processes = [CutOffHolder, KillHolder, StopHolder, KillHolder, CutOffHolder, StopAny].into_iter().cycle();
+    let of_members =
+        [Freeze, Kill, CutOff, Isolate].into_iter().flat_map(|kind| [Leader(kind), Follower(kind)]).cycle();
+    let steps = of_processes.zip(of_members).flat_map(<[Step; 2]>::from);
+    let mut started = None;
+    let in_time = steps.take_while(|_| started.get_or_insert_with(Instant::now).elapsed() < length());
+    contest::run(programs, TTL_SECONDS, seed, in_time)
+}
+
+fn introduction(alone: &Record, mixed: &Record) -> String {
+    let go = include_str!("go/go.mod").lines().find(|line| line.contains("etcd/client/v3")).expect("a version").trim();
+    format!(
+        "Written by `make lock-contest` on {}: {}, etcd {} (three members), a debug build; Go: {go}.\n\n\
+         {PROCESSES} processes compete for one lock for {} s, with a TTL of {TTL_SECONDS} s: ours alone ({} faults), and \
+         mixed, half of them Go's ({} faults).",
+        fault_page::date(),
+        fault_page::machine(),
+        alone.etcd_version,
+        length().as_secs(),
+        alone.faults,
+        mixed.faults,
+    )
+}
