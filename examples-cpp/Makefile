@@ -8,7 +8,7 @@ PROGRAMS := $(basename $(wildcard *.cpp))
 .PHONY: all
 all: $(PROGRAMS)
 
-$(PROGRAMS): %: %.cpp example.hpp
+$(PROGRAMS): %: %.cpp $(wildcard *.hpp)
 	$(CXX) $(CXXFLAGS) $< $$(pkg-config --cflags --libs etcd_client) -o $@
 
 .PHONY: run
