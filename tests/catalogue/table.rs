@@ -39,8 +39,9 @@ fn snake_case(go: &str) -> String {
 }
 
 fn rows() -> Vec<Row> {
-    let table =
-        ["README.md", "clientv3.md"].map(|name| fs::read_to_string(here().join(name)).expect("a table")).concat();
+    let table = ["README.md", "clientv3.md", "clientv3-leases.md"]
+        .map(|name| fs::read_to_string(here().join(name)).expect("a table"))
+        .concat();
     let mut section = String::new();
     let mut rows = Vec::new();
     for line in table.lines() {

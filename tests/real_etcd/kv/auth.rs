@@ -9,10 +9,10 @@ use etcd_test_support::{EtcdServer, wait_until};
 use crate::kv::store::{assert_names, config, if_revision, refused, v3_only};
 use crate::kv::watchers::{assert_state, ready, text};
 
-const PASSWORD: &str = "bobs-secret";
+pub(super) const PASSWORD: &str = "bobs-secret";
 
 /// A server and its root. The user bob may write below `/own/` and read below `/public/`.
-fn start() -> (EtcdServer, Client) {
+pub(super) fn start() -> (EtcdServer, Client) {
     let server = v3_only().plain().auth("root", "toor").start();
     let root = config(&server).credentials("root", "toor").build();
     root.auth().user_add("bob", PASSWORD).expect("a user");

@@ -1,7 +1,11 @@
 //! What the tests of Go's v3 client check, under their names. `tests/catalogue/clientv3.md` is the table.
 
+mod election;
 mod kv;
 mod learner;
+mod lease;
+mod lease_outages;
+mod mutex;
 mod namespace;
 mod ordering;
 mod outages;
