@@ -131,3 +131,27 @@ async fn changed_tree(base: &Snapshot, events: &Events) -> Result<(Tree, i64)> {
     }
     Ok((tree, newest.min(events.revision)))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::common::key_value::{Entry, Span};
+    use crate::rt::park::wait_until;
+    use crate::types::kv::events::Chunk;
+
+    #[test]
+    fn events_that_a_confirmation_has_overtaken_do_not_change_the_keys() {
+        let snapshots = Snapshots::default();
+        snapshots.publish(&|next| next.revision = 9);
+        let put = |mod_revision| {
+            let entries = vec![Entry { key: Span { start: 0, len: 1 }, mod_revision, ..Entry::default() }];
+            let chunk = Chunk { buffer: "k\0".into(), entries, deletes: vec![false], ..Chunk::default() };
+            let events = Events { is_state: false, revision: mod_revision, chunks: vec![chunk] };
+            wait_until(apply(&snapshots, &events, false, Instant::now()), None).unwrap().unwrap();
+            let latest = snapshots.latest();
+            (latest.revision, latest.last_change, latest.tree.len())
+        };
+        assert_eq!(put(7), (9, 7, 0));
+        assert_eq!(put(10), (10, 10, 1));
+    }
+}

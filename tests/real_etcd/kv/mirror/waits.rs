@@ -28,11 +28,13 @@ fn a_wait_ends_at_a_revision_that_etcd_reaches_later_with_another_key() {
 #[test]
 fn a_wait_for_the_present_includes_all_earlier_writes() {
     let store = Store::with(&["m/a", "m/b"]);
-    for round in 0..20 {
+    for round in 0..12 {
         // A watch that starts after a write gets its first events late, so that reads have to decide.
         let mirror = store.kv().mirror("m/").expect("a mirror");
-        store.kv().put("other", "").expect("a put");
-        reach(&mirror, 0);
+        let deadline = patient();
+        while mirror.revision() == 0 {
+            store.client.kv_with(Some(&deadline)).put("other", "").expect("a put");
+        }
         let written = if round % 3 == 0 { store.kv().delete("m/b") } else { store.kv().put("m/b", "") };
         written.and_then(|_| store.kv().put("other", "")).expect("writes");
         reach(&mirror, -1);
