@@ -287,6 +287,11 @@ bench-v3: ## release: Measure etcd_kv_*, Go's clientv3 and gRPC C++ on etcd 3.7,
 	@scripts/install-missing gcc g++ pkg-config python3 go grpc++
 	benches/v3
 
+.PHONY: bench-watch
+bench-watch: ## release: Measure v3 watchers and mirrors beside Go's clientv3 and std::map, on a quiet machine (3 minutes): docs/performance.md
+	@scripts/install-missing gcc g++ python3 go
+	benches/watch --write
+
 .PHONY: bench-scan
 bench-scan: build ## release: Compare a scan of a million keys with etcdctl, on a quiet machine (3 minutes)
 	@scripts/install-missing etcd etcdctl gcc

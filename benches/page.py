@@ -274,7 +274,7 @@ def where_and_when(subject, head):
     measured = head["measured"]
     versions = ", ".join(f"{name} {version.removeprefix(name + ' ')}" for name, version in measured["versions"].items())
     disturbed = f"; {head['disturbed']} of {head['runs']} runs were kept although others used more than " \
-                f"{FOREIGN_LIMIT * 100:.0f} % of a processor meanwhile" if head["disturbed"] else ""
+                f"{FOREIGN_LIMIT * 100:.0f} % of a processor meanwhile" if head.get("disturbed") else ""
     length = f" of {head['seconds']} s" if subject in TIMED else ""
     return (f"{measured['date']}: {measured['processors']} x {measured['processor']}, Linux {measured['kernel']}, "
             f"virtualisation: {measured['virtualisation']}; {versions}. Medians of {head['repeats']} repeats{length}{disturbed}.")

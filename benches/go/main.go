@@ -2,6 +2,7 @@
 //
 //	bench-go WORKLOAD GOROUTINES SECONDS URL [NAME=VALUE...]    as benches/measure.h
 //	bench-go idle|follow|fan-out N URL [NAME=VALUE...]          as benches/watches.c
+//	bench-go watchers|state|mirror KEYS URL changes=N           as benches/kv_watches.c; needs the tag v3
 //
 // ca=FILE is the authority of an https URL. pool=wide keeps 256 idle connections instead of net/http's 2. Built with the
 // tag v3, the calls are those of the v3 client.
@@ -20,6 +21,9 @@ import (
 
 	client "go.etcd.io/etcd/client/v2"
 )
+
+// watchOverV3 is set with the tag v3.
+var watchOverV3 func(workload, url string, keys, changes int)
 
 // arguments are those of the form NAME=VALUE.
 type arguments map[string]string
@@ -84,6 +88,8 @@ func main() {
 		follow(connect(os.Args[3], arguments), uint64(count), uint64(arguments.number("burst", float64(count))), after, key)
 	case "fan-out":
 		fanOut(connect(os.Args[3], arguments), count, int(arguments.number("events", 50)), key, arguments.text("set", key), after)
+	case "watchers", "state", "mirror":
+		watchOverV3(name, os.Args[3], count, int(arguments.number("changes", 0)))
 	default:
 		seconds, _ := strconv.ParseFloat(os.Args[3], 64)
 		measure(arguments, os.Args[4], name, count, seconds)
