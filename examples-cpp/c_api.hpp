@@ -10,9 +10,12 @@
 struct deleter {
     void operator()(etcd_context* context) const { etcd_context_free(context); }
     void operator()(etcd_error* error) const { etcd_error_free(error); }
+    void operator()(etcd_kv_get_options* options) const { etcd_kv_get_options_free(options); }
     void operator()(etcd_kv_put_options* options) const { etcd_kv_put_options_free(options); }
     void operator()(etcd_kv_response* response) const { etcd_kv_response_free(response); }
+    void operator()(etcd_kv_txn* txn) const { etcd_kv_txn_free(txn); }
     void operator()(etcd_lock* lock) const { etcd_lock_free(lock); }
+    void operator()(etcd_mirror* mirror) const { etcd_mirror_free(mirror); }
     void operator()(etcd_registration* registration) const { etcd_registration_free(registration); }
 };
 

@@ -1,0 +1,59 @@
+/* A configuration that reloads itself. Settings that were written together are always loaded together. */
+#include "example.h"
+
+#define CONFIG "/example/settings/"
+
+/* Stands for an operator, who would run elsewhere. */
+static void deploy(etcd_client *client, const char *host, const char *port)
+{
+    etcd_kv_txn *txn = etcd_kv_txn_new();
+    etcd_error *error = NULL;
+    etcd_kv_txn_put(txn, CONFIG "host", ETCD_STRLEN, host, ETCD_STRLEN, NULL);
+    if (port != NULL) etcd_kv_txn_put(txn, CONFIG "port", ETCD_STRLEN, port, ETCD_STRLEN, NULL);
+    else etcd_kv_txn_delete(txn, CONFIG "port", ETCD_STRLEN, NULL);
+    must(etcd_kv_commit(client, NULL, txn, NULL, &error), "commit", &error);
+    etcd_kv_txn_free(txn);
+}
+
+/* Reads all settings with one get, because two gets could show two revisions. Returns the revision. */
+static int64_t load(etcd_mirror *mirror)
+{
+    etcd_kv_get_options *all = etcd_kv_get_options_new();
+    etcd_kv_response *settings = NULL;
+    etcd_error *error = NULL;
+    etcd_kv_get_options_set_prefix(all, 1);
+    must(etcd_mirror_get(mirror, CONFIG, ETCD_STRLEN, all, &settings, &error), "get", &error);
+    printf("loaded");
+    for (size_t i = 0; i < etcd_kv_response_len(settings); i++) {
+        const etcd_kv *setting = etcd_kv_response_get(settings, i);
+        printf(" %s=%s", etcd_kv_key(setting, NULL) + sizeof CONFIG - 1, etcd_kv_value(setting, NULL));
+    }
+    printf("\n");
+    int64_t revision = etcd_kv_response_revision(settings);
+    etcd_kv_response_free(settings);
+    etcd_kv_get_options_free(all);
+    return revision;
+}
+
+int main(void)
+{
+    etcd_client *client = connect_to_cluster();
+    etcd_mirror *mirror = NULL;
+    etcd_error *error = NULL;
+    int64_t loaded = 0;
+
+    deploy(client, "db1", "5432");
+    must(etcd_mirror_new(client, CONFIG, ETCD_STRLEN, &mirror, &error), "mirror", &error);
+    /* A server would run this loop in a thread, and end it by cancelling a context. */
+    for (int round = 0; round < 3; round++) {
+        must(etcd_mirror_changed(mirror, NULL, loaded, NULL, &error), "wait", &error);
+        loaded = load(mirror);
+        if (round == 0) deploy(client, "db2", "6432");
+        if (round == 1) deploy(client, "db3", NULL);
+    }
+
+    must(etcd_kv_delete(client, NULL, CONFIG "host", ETCD_STRLEN, NULL, NULL, &error), "delete", &error);
+    etcd_mirror_free(mirror);
+    etcd_client_free(client);
+    return EXIT_SUCCESS;
+}
