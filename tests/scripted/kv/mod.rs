@@ -2,6 +2,7 @@
 
 mod arguments;
 mod leases;
+mod mirrors;
 mod outcomes;
 mod probes;
 mod server;
