@@ -304,7 +304,7 @@ bench-locks: build ## release: Measure the handover of a lock beside Go's Mutex,
 
 .PHONY: profile
 profile: ## release: Regenerate packaging/calls.profdata when the compiler changes or the counts rise (rustup component add llvm-tools)
-	@scripts/install-missing etcd gcc openssl python3
+	@scripts/install-missing etcd gcc g++ openssl python3
 	benches/profile
 
 .PHONY: bench-counts

@@ -30,6 +30,12 @@ def compile_program(name: str, *flags: str, folder: Path = PROGRAMS) -> str:
     return str(folder / name)
 
 
+def compile_cpp_program(name: str, *flags: str) -> str:
+    command = [os.environ.get("CXX", "g++"), "-std=gnu++17", "-O2", "-Wall", "-Werror", "-pthread", f"-I{REPOSITORY / 'include'}"]
+    subprocess.run([*command, BENCHES / f"{name}.cc", "-o", PROGRAMS / name, *flags], check=True)
+    return str(PROGRAMS / name)
+
+
 def has_package(name):
     return subprocess.run(["pkg-config", "--exists", name], check=False).returncode == 0
 
