@@ -300,7 +300,7 @@ bench-scan: build ## release: Compare a scan of a million keys with etcdctl, on 
 .PHONY: bench-locks
 bench-locks: build ## release: Measure the handover of a lock beside Go's Mutex, on a quiet machine (2 minutes)
 	@scripts/install-missing gcc python3 go
-	benches/locks $(TARGET)/release
+	benches/locks --write $(TARGET)/release
 
 .PHONY: profile
 profile: ## release: Regenerate packaging/calls.profdata when the compiler changes or the counts rise (rustup component add llvm-tools)

@@ -18,6 +18,7 @@ from running import FOREIGN_LIMIT  # noqa: E402
 
 REPOSITORY = Path(__file__).resolve().parent.parent
 PAGE = REPOSITORY / "docs" / "performance-results.md"
+PAGE_V3 = REPOSITORY / "docs" / "performance-v3.md"
 SUMMARY = REPOSITORY / "docs" / "performance.md"
 DATA = REPOSITORY / "docs" / "performance-data"
 BEGIN, END = "<!-- Written by benches/page.py: -->", "<!-- The end of what it writes. -->"

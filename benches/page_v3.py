@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes the tables of the key-value API in docs/performance.md from docs/performance-data/kv.json, which benches/v3 measures."""
+"""Writes what benches/v3 measured (docs/performance-data/kv.json) to docs/performance-v3.md, and a summary to docs/performance.md."""
 import statistics
 import sys
 from typing import Any
@@ -79,9 +79,13 @@ def processor_time(data: Data) -> list[str]:
     return page.folded("Processor time per call in microseconds: client + etcd", table(["", "call", "threads", "library", *PEERS.values()], rows))
 
 
+def summary(data: Data) -> list[str]:
+    return [f"The targets for blocking calls are {CELL_TARGET} times the calls per second of the faster peer in each cell, {MEAN_TARGET} times "
+            "on average, and a p99 no higher than either peer's.", verdict(data, "kv"), ""]
+
+
 def section(data: Data) -> list[str]:
-    lines = [f"The targets for blocking calls are {CELL_TARGET} times the calls per second of the faster peer in each cell, {MEAN_TARGET} times "
-             "on average, and a p99 no higher than either peer's.", verdict(data, "kv"), "", *comparison(data, data.find(program="kv"), "threads")]
+    lines = comparison(data, data.find(program="kv"), "threads")
     if futures := data.find(program="futures"):
         lines += [f"The target for futures is {FUTURES_TARGET} times Go with as many goroutines.", "", *comparison(data, futures, "in flight")]
     return [*lines, *processor_time(data), page.where_and_when(SUBJECT, data.head), ""]
@@ -103,7 +107,9 @@ def details(data: Data) -> list[str]:
 def write() -> None:
     if not page.there(page.DATA, [SUBJECT]):
         raise SystemExit(f"docs/performance-data has no {SUBJECT}.json: run make bench-v3")
-    page.replace_part(page.SUMMARY, section(Data(page.DATA, SUBJECT)), BEGIN)
+    data = Data(page.DATA, SUBJECT)
+    page.replace_part(page.SUMMARY, summary(data), BEGIN)
+    page.replace_part(page.PAGE_V3, section(data), BEGIN)
 
 
 if __name__ == "__main__":
