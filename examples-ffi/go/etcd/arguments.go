@@ -13,12 +13,16 @@ import (
 // The copies of a call's strings in C's memory, which are freed together, and what was wrong with one of them.
 type arguments struct {
 	copies []unsafe.Pointer
+	frees  []func() // of lists and options
 	err    error
 }
 
 func (a *arguments) free() {
 	for _, pointer := range a.copies {
 		C.free(pointer)
+	}
+	for _, free := range a.frees {
+		free()
 	}
 }
 
@@ -30,8 +34,8 @@ func (a *arguments) copy(text string) *C.char {
 
 // A text that ends at its NUL, so that one inside would cut it.
 func (a *arguments) text(name, text string) *C.char {
-	if strings.IndexByte(text, 0) >= 0 && a.err == nil {
-		a.err = &Error{Status: ErrInvalidArgument, Message: name + ": has a NUL in it"}
+	if strings.IndexByte(text, 0) >= 0 {
+		a.refuse(name + ": has a NUL in it")
 	}
 	return a.copy(text)
 }
@@ -47,6 +51,33 @@ func (a *arguments) optional(name, text string) *C.char {
 // Any bytes; their length goes beside them.
 func (a *arguments) bytes(text string) (*C.char, C.size_t) {
 	return a.copy(text), C.size_t(len(text))
+}
+
+func (a *arguments) list(name string, texts []string) *C.etcd_strings {
+	list := C.etcd_strings_new()
+	a.frees = append(a.frees, func() { C.etcd_strings_free(list) })
+	for _, text := range texts {
+		if status := Status(C.etcd_strings_add(list, a.text(name, text))); status != 0 && a.err == nil {
+			a.err = &Error{Status: status, Message: name + ": " + status.Error()}
+		}
+	}
+	return list
+}
+
+// Only the first refusal is reported.
+func (a *arguments) refuse(message string) {
+	if a.err == nil {
+		a.err = &Error{Status: ErrInvalidArgument, Message: message}
+	}
+}
+
+func size(text string) C.size_t { return C.size_t(len(text)) }
+
+func duration(ms C.int64_t) time.Duration { return time.Duration(ms) * time.Millisecond }
+
+// Unlike C.GoBytes, it is not limited to 2 GiB.
+func goBytes(data *C.char, length C.size_t) []byte {
+	return append([]byte{}, unsafe.Slice((*byte)(unsafe.Pointer(data)), length)...)
 }
 
 // Whole milliseconds, rounded up: nothing ends sooner than it was asked for.

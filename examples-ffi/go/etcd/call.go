@@ -22,6 +22,12 @@ import (
 	"runtime/cgo"
 )
 
+type (
+	cContext = *C.etcd_context
+	cFuture  = *C.etcd_future
+	cError   = **C.etcd_error
+)
+
 // do makes a call: begin starts it, and take gets what it brought when it has ended.
 func (c *Client) do(ctx context.Context, begin func(*C.etcd_context) *C.etcd_future,
 	take func(*C.etcd_future, **C.etcd_error) C.etcd_status) error {
@@ -44,7 +50,67 @@ func (c *Client) do(ctx context.Context, begin func(*C.etcd_context) *C.etcd_fut
 	}
 	var cErr *C.etcd_error
 	status := take(future, &cErr)
+	return explainCancellation(ctx, failure(status, cErr))
+}
+
+// Like do, for a call without a result. An invalid argument ends it before it begins.
+func (c *Client) run(ctx context.Context, a *arguments, begin func(cContext) cFuture) error {
+	if a.err != nil {
+		return a.err
+	}
+	return c.do(ctx, begin, takeStatus)
+}
+
+func takeStatus(future cFuture, cErr cError) C.etcd_status { return C.etcd_future_take(future, cErr) }
+
+// Makes a call that does not wait.
+func (c *Client) direct(a *arguments, call func(cError) C.etcd_status) error {
+	if a.err != nil {
+		return a.err
+	}
+	if !c.enter() {
+		return statusError(ErrClosed)
+	}
+	defer c.calls.Done()
+	var cErr *C.etcd_error
+	status := call(&cErr)
 	return failure(status, cErr)
+}
+
+// Makes a call that has no asynchronous form, and therefore takes a thread.
+func (c *Client) block(ctx context.Context, a *arguments, call func(cContext, cError) C.etcd_status) error {
+	if a.err != nil {
+		return a.err
+	}
+	if !c.enter() {
+		return statusError(ErrClosed)
+	}
+	defer c.calls.Done()
+	return blockUntil(ctx, nil, call)
+}
+
+// Makes a blocking call, and cancels it when ctx ends or stop is closed.
+func blockUntil(ctx context.Context, stop <-chan struct{}, call func(cContext, cError) C.etcd_status) error {
+	carried := carry(ctx)
+	if ctx.Err() != nil {
+		carried.end(ctx)
+	}
+	returned := make(chan struct{})
+	defer close(returned)
+	go func() {
+		defer carried.free()
+		select {
+		case <-ctx.Done():
+			carried.end(ctx)
+		case <-stop:
+			C.etcd_context_cancel(carried.c)
+		case <-returned:
+		}
+		<-returned
+	}()
+	var cErr *C.etcd_error
+	status := call(carried.c, &cErr)
+	return explainCancellation(ctx, failure(status, cErr))
 }
 
 func (c *Client) wait(ctx context.Context, carried carried, future *C.etcd_future) error {

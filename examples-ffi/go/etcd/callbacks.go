@@ -1,7 +1,6 @@
 package etcd
 
-// What C calls, always in a goroutine that polls a queue. In a file of their own, because a file with exported functions must
-// not define any in C.
+// What C calls. In a file of their own, because a file with exported functions must not define any in C.
 
 // #include <etcd_client.h>
 import "C"
@@ -23,4 +22,42 @@ func goWatchEvent(handle C.uintptr_t, response *C.etcd_response, err *C.etcd_err
 	} else {
 		watch.latest = event{response: copyResponse(response)}
 	}
+}
+
+//export goReachability
+func goReachability(handle C.uintptr_t, reason *C.etcd_error) {
+	var err error
+	if reason != nil {
+		err = copyError(reason)
+	}
+	replaceUnread(cgo.Handle(handle).Value().(chan error), err)
+}
+
+//export goSnapshotProgress
+func goSnapshotProgress(handle C.uintptr_t, received, remaining C.uint64_t) {
+	replaceUnread(cgo.Handle(handle).Value().(chan snapshotProgress), snapshotProgress{int64(received), int64(received + remaining)})
+}
+
+//export goLogMessage
+func goLogMessage(handle C.uintptr_t, level C.etcd_log_level, message *C.char) {
+	log := cgo.Handle(handle).Value().(func(LogLevel, string))
+	// In another goroutine, because a panic must not unwind through the library.
+	logged := make(chan struct{})
+	go func() {
+		defer close(logged)
+		log(LogLevel(level), C.GoString(message))
+	}()
+	<-logged
+}
+
+//export goDeleteHandle
+func goDeleteHandle(handle C.uintptr_t) { cgo.Handle(handle).Delete() }
+
+// Sends without waiting, on a channel with a capacity of one and no other sender.
+func replaceUnread[T any](channel chan T, value T) {
+	select {
+	case <-channel:
+	default:
+	}
+	channel <- value
 }

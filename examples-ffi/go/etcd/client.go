@@ -6,14 +6,17 @@ import "C"
 import (
 	"runtime"
 	"sync"
+	"time"
 )
 
 // Client is a client of one cluster, for any number of goroutines. Close it; one that is forgotten is closed when the garbage
-// collector finds it.
+// collector finds it, unless it has a session, lock or registration.
 type Client struct {
 	c     *C.etcd_client
 	queue *queue
 	ended chan struct{} // closed by the goroutine that polls the queue
+
+	closeTimeout time.Duration
 
 	lock   sync.Mutex
 	closed bool
@@ -31,7 +34,10 @@ func New(config Config) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	client := &Client{queue: queue, ended: make(chan struct{})}
+	client := &Client{queue: queue, ended: make(chan struct{}), closeTimeout: config.CloseTimeout}
+	if client.closeTimeout <= 0 {
+		client.closeTimeout = 5 * time.Second
+	}
 	var cErr *C.etcd_error
 	status := C.etcd_client_new(cConfig, &client.c, &cErr)
 	if err := failure(status, cErr); err != nil {
@@ -64,7 +70,7 @@ func (c *Client) enter() bool {
 }
 
 // Close ends the calls in flight and the watches with ErrClosed, and frees the client. Later calls fail with ErrClosed.
-// Closing twice is fine.
+// It releases sessions, locks and registrations, and tries that for at most Config.CloseTimeout. Closing twice is fine.
 func (c *Client) Close() error {
 	c.lock.Lock()
 	already := c.closed
@@ -75,7 +81,7 @@ func (c *Client) Close() error {
 	}
 	runtime.SetFinalizer(c, nil)
 	var cErr *C.etcd_error
-	status := C.etcd_client_close(c.c, 0, &cErr)
+	status := C.etcd_client_close(c.c, milliseconds(c.closeTimeout), &cErr)
 	// All futures have ended. Their callbacks run before the queue is freed, so every waiting goroutine returns.
 	c.calls.Wait()
 	c.queue.stop()

@@ -24,6 +24,25 @@ type Config struct {
 	CertFile       string        // PEM, of the client
 	KeyFile        string        // PEM, of the client
 	ServerName     string        // that certificates are checked for
+
+	CAPEM              []byte // like CAFile
+	CertPEM            []byte // like CertFile
+	KeyPEM             []byte // like KeyFile
+	SystemRoots        bool   // trust the system's authorities beside CAFile and CAPEM
+	InsecureSkipVerify bool   // accept any certificate; only for tests
+
+	Namespace        string        // put before every key of KV, mirrors, locks and registrations
+	Protocol         int           // 2 or 3 for the keys API, members, users and roles; 0: v2 if it is served
+	MaxResponseBytes int64         // default 256 MiB
+	MaxRedirects     int           // default 10; negative: none
+	RefuseIsolated   bool          // Client.Get skips members that are cut off from the majority
+	NoResendSets     bool          // a Set that may have reached a member is not sent again
+	CloseTimeout     time.Duration // for Client.Close, and for the release in WithLock; default 5 s
+
+	// Log receives the messages up to LogLevel (default LogWarn), possibly several at once. The library waits for it, so it must
+	// return quickly and must not use the client.
+	Log      func(level LogLevel, message string)
+	LogLevel LogLevel
 }
 
 func (config Config) c() (*C.etcd_config, error) {
@@ -68,7 +87,26 @@ func (config Config) fill(c *C.etcd_config) error {
 		set.by("proxy", C.etcd_config_set_proxy(c, a.text("proxy", config.Proxy)))
 	}
 	config.fillTLS(c, &a, &set)
+	config.fillCalls(c, &a, &set)
+	if config.Log != nil {
+		set.by("log level", setLog(c, config.LogLevel, config.Log))
+	}
 	return set.err()
+}
+
+func (config Config) fillCalls(c *C.etcd_config, a *arguments, set *setter) {
+	set.by("namespace", C.etcd_config_set_namespace(c, a.copy(config.Namespace), size(config.Namespace)))
+	set.by("protocol", C.etcd_config_set_protocol(c, C.etcd_protocol(config.Protocol)))
+	set.by("refuse isolated", C.etcd_config_set_refuse_isolated(c, flag(config.RefuseIsolated)))
+	set.by("resend sets", C.etcd_config_set_resend_sets(c, flag(!config.NoResendSets)))
+	if config.MaxResponseBytes != 0 {
+		set.by("max response bytes", C.etcd_config_set_max_response_bytes(c, C.int64_t(config.MaxResponseBytes)))
+	}
+	if config.MaxRedirects > 0 {
+		set.by("max redirects", C.etcd_config_set_max_redirects(c, C.int32_t(config.MaxRedirects)))
+	} else if config.MaxRedirects < 0 {
+		set.by("max redirects", C.etcd_config_set_max_redirects(c, 0))
+	}
 }
 
 func (config Config) fillTLS(c *C.etcd_config, a *arguments, set *setter) {
@@ -79,6 +117,16 @@ func (config Config) fillTLS(c *C.etcd_config, a *arguments, set *setter) {
 		set.by("client certificate", C.etcd_config_set_client_cert_files(c,
 			a.optional("certificate file", config.CertFile), a.optional("key file", config.KeyFile)))
 	}
+	if pem := string(config.CAPEM); config.CAPEM != nil {
+		set.by("CA", C.etcd_config_add_ca_pem(c, a.copy(pem), size(pem)))
+	}
+	if cert, key := string(config.CertPEM), string(config.KeyPEM); cert != "" || key != "" {
+		set.by("client certificate", C.etcd_config_set_client_cert_pem(c, a.copy(cert), size(cert), a.copy(key), size(key)))
+	}
+	if config.SystemRoots {
+		set.by("system roots", C.etcd_config_set_system_roots(c, 1))
+	}
+	set.by("skip verify", C.etcd_config_set_insecure_skip_verify(c, flag(config.InsecureSkipVerify)))
 	if config.ServerName != "" {
 		set.by("server name", C.etcd_config_set_server_name(c, a.text("server name", config.ServerName)))
 	}
@@ -104,7 +152,7 @@ func (set *setter) reason(what string, status C.etcd_status) string {
 	refused := C.etcd_client_new(set.config, &client, &err)
 	C.etcd_client_free(client)
 	defer C.etcd_error_free(err)
-	if refused != status || err == nil {
+	if set.config == nil || refused != status || err == nil {
 		return what + ": " + Status(status).Error()
 	}
 	return C.GoString(C.etcd_error_message(err))

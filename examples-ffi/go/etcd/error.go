@@ -3,7 +3,10 @@ package etcd
 // #include <etcd_client.h>
 import "C"
 
-import "context"
+import (
+	"context"
+	"errors"
+)
 
 // Outcome says of a failed write whether it happened.
 type Outcome int32
@@ -38,6 +41,11 @@ type Error struct {
 	APIMessage string   // etcd's own, such as "Key not found"
 	Cause      string   // etcd's own, such as the key
 	Index      uint64   // of etcd's store when it refused: a watch can start after it
+
+	GRPCCode int       // of a refusal over v3; unlike Code, it differs between versions of etcd
+	Kv       *KeyValue // the key after ErrCondition (nil: missing), the holder after ErrLocked
+
+	also error // another target that Is accepts
 }
 
 func (e *Error) Error() string { return e.Message }
@@ -53,7 +61,7 @@ func (e *Error) Timeout() bool {
 // Is compares with etcd's own code.
 func (e *Error) Is(target error) bool {
 	code, ok := target.(Code)
-	return ok && code != 0 && code == e.Code
+	return ok && code != 0 && code == e.Code || e.also != nil && errors.Is(e.also, target)
 }
 
 // A copy of an error object.
@@ -68,6 +76,14 @@ func copyError(err *C.etcd_error) *Error {
 		APIMessage: C.GoString(C.etcd_error_api_message(err)),
 		Cause:      C.GoString(C.etcd_error_api_cause(err)),
 		Index:      uint64(C.etcd_error_api_index(err)),
+		GRPCCode:   int(C.etcd_error_grpc_code(err)),
+		Kv:         copyKeyValue(C.etcd_error_kv(err)),
+	}
+	// Over v2, these refusals have no code.
+	if C.etcd_error_is_user_not_found(err) {
+		e.also = UserNotFound
+	} else if C.etcd_error_is_role_not_found(err) {
+		e.also = RoleNotFound
 	}
 	for i := C.size_t(0); i < C.etcd_error_list_len(err); i++ {
 		e.Endpoints = append(e.Endpoints, copyError(C.etcd_error_list_get(err, i)))
@@ -97,5 +113,13 @@ func contextError(ctx context.Context) error {
 	if ctx.Err() == context.DeadlineExceeded {
 		return statusError(ErrDeadlineExceeded)
 	}
-	return statusError(ErrCanceled)
+	return explainCancellation(ctx, statusError(ErrCanceled))
+}
+
+// The library sees only a cancellation when ctx ends because its lock or session was lost.
+func explainCancellation(ctx context.Context, err error) error {
+	if e, ok := err.(*Error); ok && e.Status == ErrCanceled && errors.Is(ctx.Err(), ErrLeaseLost) {
+		e.Status, e.Message, e.also = ErrLeaseLost, ctx.Err().Error()+": "+e.Message, context.Canceled
+	}
+	return err
 }

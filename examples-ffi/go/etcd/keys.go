@@ -3,7 +3,10 @@ package etcd
 // #include <etcd_client.h>
 import "C"
 
-import "context"
+import (
+	"context"
+	"time"
+)
 
 // Get reads a key or lists a directory.
 func (c *Client) Get(ctx context.Context, key string, options *GetOptions) (*Response, error) {
@@ -74,6 +77,17 @@ func (c *Client) Delete(ctx context.Context, key string, options *DeleteOptions)
 	cKey := a.text("key", key)
 	return c.keys(ctx, &a, err, func(context *C.etcd_context) *C.etcd_future {
 		return C.etcd_keys_delete_async(c.c, context, cKey, cOptions)
+	})
+}
+
+// KeepKeyAlive refreshes the TTL of an existing key until ctx ends, and returns why it stopped: KeyNotFound, CompareFailed if
+// prevValue is not empty and the key has another value, or ErrLeaseLost if the key may expire.
+func (c *Client) KeepKeyAlive(ctx context.Context, key, prevValue string, ttl time.Duration) error {
+	var a arguments
+	defer a.free()
+	cKey := a.text("key", key)
+	return c.run(ctx, &a, func(context cContext) cFuture {
+		return C.etcd_keys_keep_alive_async(c.c, context, cKey, a.copy(prevValue), size(prevValue), milliseconds(ttl))
 	})
 }
 

@@ -11,6 +11,7 @@ type Member struct {
 	Name       string // empty until it has started for the first time
 	PeerURLs   []string
 	ClientURLs []string
+	IsLearner  bool // always false over v2
 }
 
 // Members lists the members, as the one that answers knows them.
@@ -31,6 +32,68 @@ func (c *Client) Leader(ctx context.Context) (*Member, error) {
 	return &leader[0], nil
 }
 
+// MemberAdd adds a member. It counts towards the quorum at once, so start it promptly.
+func (c *Client) MemberAdd(ctx context.Context, peerURL string) (*Member, error) {
+	var a arguments
+	defer a.free()
+	cURL := a.text("peer URL", peerURL)
+	if a.err != nil {
+		return nil, a.err
+	}
+	added, err := c.members(ctx, func(context cContext) cFuture {
+		return C.etcd_members_add_async(c.c, context, cURL)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return &added[0], nil
+}
+
+// MemberAddAsLearner adds a member that does not count towards the quorum until MemberPromote.
+func (c *Client) MemberAddAsLearner(ctx context.Context, peerURL string) (*Member, error) {
+	var a arguments
+	defer a.free()
+	cURL := a.text("peer URL", peerURL)
+	var added *C.etcd_members
+	err := c.block(ctx, &a, func(context cContext, cErr cError) C.etcd_status {
+		return C.etcd_members_add_learner(c.c, context, cURL, &added, cErr)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return &takeMembers(added)[0], nil
+}
+
+// MemberPromote makes a learner a voting member. It fails with LearnerNotReady until the learner has caught up.
+func (c *Client) MemberPromote(ctx context.Context, id string) error {
+	var a arguments
+	defer a.free()
+	cID := a.text("id", id)
+	return c.block(ctx, &a, func(context cContext, cErr cError) C.etcd_status {
+		return C.etcd_members_promote(c.c, context, cID, cErr)
+	})
+}
+
+// MemberRemove removes a member permanently.
+func (c *Client) MemberRemove(ctx context.Context, id string) error {
+	var a arguments
+	defer a.free()
+	cID := a.text("id", id)
+	return c.run(ctx, &a, func(context cContext) cFuture {
+		return C.etcd_members_remove_async(c.c, context, cID)
+	})
+}
+
+// MemberUpdate replaces the peer URLs of a member.
+func (c *Client) MemberUpdate(ctx context.Context, id string, peerURLs []string) error {
+	var a arguments
+	defer a.free()
+	cID, cURLs := a.text("id", id), a.list("peer URLs", peerURLs)
+	return c.run(ctx, &a, func(context cContext) cFuture {
+		return C.etcd_members_update_async(c.c, context, cID, cURLs)
+	})
+}
+
 func (c *Client) members(ctx context.Context, begin func(*C.etcd_context) *C.etcd_future) ([]Member, error) {
 	var list *C.etcd_members
 	err := c.do(ctx, begin, func(future *C.etcd_future, cErr **C.etcd_error) C.etcd_status {
@@ -39,6 +102,10 @@ func (c *Client) members(ctx context.Context, begin func(*C.etcd_context) *C.etc
 	if err != nil {
 		return nil, err
 	}
+	return takeMembers(list), nil
+}
+
+func takeMembers(list *C.etcd_members) []Member {
 	defer C.etcd_members_free(list)
 	members := make([]Member, C.etcd_members_len(list))
 	for i := range members {
@@ -48,7 +115,8 @@ func (c *Client) members(ctx context.Context, begin func(*C.etcd_context) *C.etc
 			Name:       C.GoString(C.etcd_member_name(member)),
 			PeerURLs:   goStrings(C.etcd_member_peer_urls(member)),
 			ClientURLs: goStrings(C.etcd_member_client_urls(member)),
+			IsLearner:  bool(C.etcd_member_is_learner(member)),
 		}
 	}
-	return members, nil
+	return members
 }

@@ -41,6 +41,7 @@ type SetOptions struct {
 	Refresh          bool          // renew the TTL alone; the value must be empty
 	Dir              bool          // make a directory
 	NoValueOnSuccess bool          // the response has no nodes
+	Resend           *bool         // whether a plain Set that may have arrived is sent again; nil: as in Config
 }
 
 func (o *SetOptions) c(a *arguments) (*C.etcd_set_options, error) {
@@ -52,6 +53,9 @@ func (o *SetOptions) c(a *arguments) (*C.etcd_set_options, error) {
 	if o.PrevValue != "" {
 		value, length := a.bytes(o.PrevValue)
 		set.by("previous value", C.etcd_set_options_set_prev_value(c, value, length))
+	}
+	if o.Resend != nil {
+		set.by("resend", C.etcd_set_options_set_resend(c, flag(*o.Resend)))
 	}
 	if o.TTL != 0 {
 		set.by("TTL of "+o.TTL.String(), C.etcd_set_options_set_ttl_ms(c, milliseconds(o.TTL)))
@@ -108,6 +112,9 @@ type WatcherOptions struct {
 	AfterIndex uint64 // the first event is the one after it; 0: from now on
 	Recursive  bool   // everything below the key
 	Resync     bool   // the whole state instead of EventIndexCleared, as a response with the action "resync"
+
+	NoStream    bool          // over v2, one request for each event, for proxies that buffer
+	IdleTimeout time.Duration // within which a silent member is left; 0: 10 s; negative: never
 }
 
 func (o *WatcherOptions) c() *C.etcd_watcher_options {
@@ -118,5 +125,11 @@ func (o *WatcherOptions) c() *C.etcd_watcher_options {
 	C.etcd_watcher_options_set_after_index(c, C.uint64_t(o.AfterIndex))
 	C.etcd_watcher_options_set_recursive(c, flag(o.Recursive))
 	C.etcd_watcher_options_set_resync(c, flag(o.Resync))
+	C.etcd_watcher_options_set_stream(c, flag(!o.NoStream))
+	if o.IdleTimeout > 0 {
+		C.etcd_watcher_options_set_idle_timeout_ms(c, milliseconds(o.IdleTimeout))
+	} else if o.IdleTimeout < 0 {
+		C.etcd_watcher_options_set_idle_timeout_ms(c, 0)
+	}
 	return c
 }

@@ -16,6 +16,9 @@ type Response struct {
 	// MoreFollow tells of an event that another one with the same ModifiedIndex follows, as after a transaction of etcd v3. Remember
 	// an index to go on after (WatchOptions.AfterIndex) where it is false.
 	MoreFollow bool
+
+	// WasResent says that a Set was sent twice, so that the other copy may still be applied.
+	WasResent bool
 }
 
 // Node is a key or a directory.
@@ -40,6 +43,7 @@ func copyResponse(response *C.etcd_response) *Response {
 		PrevNode:  copyNode(C.etcd_response_prev_node(response)),
 
 		MoreFollow: bool(C.etcd_response_more_follow(response)),
+		WasResent:  bool(C.etcd_response_was_resent(response)),
 	}
 }
 

@@ -3,7 +3,10 @@ package etcd
 // #include <etcd_client.h>
 import "C"
 
-import "context"
+import (
+	"context"
+	"time"
+)
 
 // ServerVersion has the versions of a server and of its cluster.
 type ServerVersion struct{ Server, Cluster string }
@@ -71,6 +74,73 @@ func (c *Client) Endpoints() ([]string, error) {
 	var cErr *C.etcd_error
 	status := C.etcd_client_endpoints(c.c, &list, &cErr)
 	if err := failure(status, cErr); err != nil {
+		return nil, err
+	}
+	defer C.etcd_strings_free(list)
+	return goStrings(list), nil
+}
+
+// SetEndpoints replaces the endpoints.
+func (c *Client) SetEndpoints(endpoints ...string) error {
+	var a arguments
+	defer a.free()
+	list := a.list("endpoints", endpoints)
+	return c.direct(&a, func(cErr cError) C.etcd_status {
+		return C.etcd_client_set_endpoints(c.c, list, cErr)
+	})
+}
+
+// StartAutoSync runs Sync in the background, now and after each interval.
+func (c *Client) StartAutoSync(interval time.Duration) error {
+	return c.direct(&arguments{}, func(cErr cError) C.etcd_status {
+		return C.etcd_client_start_auto_sync(c.c, milliseconds(interval), cErr)
+	})
+}
+
+// StopAutoSync ends what StartAutoSync began.
+func (c *Client) StopAutoSync() error {
+	return c.direct(&arguments{}, func(cError) C.etcd_status { return C.etcd_client_stop_auto_sync(c.c) })
+}
+
+// Stats returns statistics of etcd v2 as JSON. The kind is "self", "store" or "leader".
+func (c *Client) Stats(ctx context.Context, kind string) ([]byte, error) {
+	var a arguments
+	defer a.free()
+	cKind := a.text("kind", kind)
+	if a.err != nil {
+		return nil, a.err
+	}
+	var text *C.char
+	var length C.size_t
+	err := c.do(ctx, func(context cContext) cFuture {
+		return C.etcd_client_stats_async(c.c, context, cKind)
+	}, func(future cFuture, cErr cError) C.etcd_status {
+		return C.etcd_future_take_string(future, &text, &length, cErr)
+	})
+	if err != nil {
+		return nil, err
+	}
+	defer C.etcd_string_free(text)
+	return goBytes(text, length), nil
+}
+
+// DiscoverSRV finds endpoints in the SRV records of a domain. The service name may be empty. Without name servers, such as
+// "10.0.0.1:53", it asks those of the system.
+func DiscoverSRV(ctx context.Context, domain, serviceName string, nameServers ...string) ([]string, error) {
+	var a arguments
+	defer a.free()
+	cDomain, cService, servers := a.text("domain", domain), a.text("service name", serviceName), a.list("name servers", nameServers)
+	if a.err != nil {
+		return nil, a.err
+	}
+	var list *C.etcd_strings
+	err := blockUntil(ctx, nil, func(context cContext, cErr cError) C.etcd_status {
+		if len(nameServers) == 0 {
+			return C.etcd_discover_srv(context, cDomain, cService, &list, cErr)
+		}
+		return C.etcd_discover_srv_at(context, servers, cDomain, cService, &list, cErr)
+	})
+	if err != nil {
 		return nil, err
 	}
 	defer C.etcd_strings_free(list)

@@ -36,6 +36,10 @@ const (
 	ErrInvalidResponse  Status = C.ETCD_ERR_INVALID_RESPONSE
 	ErrEmptyBody        Status = C.ETCD_ERR_EMPTY_BODY
 	ErrTooLarge         Status = C.ETCD_ERR_TOO_LARGE
+	ErrNotReady         Status = C.ETCD_ERR_NOT_READY  // the mirror has no state yet
+	ErrCondition        Status = C.ETCD_ERR_CONDITION  // the key has another state, which is in Error.Kv
+	ErrLocked           Status = C.ETCD_ERR_LOCKED     // somebody else holds the lock: see Error.Kv
+	ErrLeaseLost        Status = C.ETCD_ERR_LEASE_LOST // the session has ended, or the lock is no longer held
 	ErrNoMemory         Status = C.ETCD_ERR_NO_MEMORY
 	ErrPanic            Status = C.ETCD_ERR_PANIC
 	ErrInternal         Status = C.ETCD_ERR_INTERNAL

@@ -1,0 +1,59 @@
+package etcd_test
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// The functions that the package does not call, without "etcd_", by reason.
+var notCalled = map[string]string{
+	"a context.Context does it":       "config_set_request_timeout_ms future_cancel",
+	"Go's poller waits for the queue": "future_wait future_is_ready queue_handle",
+	"results are copied":              "response_clone response_json kv_response_clone kv_events_clone",
+	"errors.Is does it":               "error_is_key_not_found error_is_canceled error_is_deadline error_is_cluster",
+	"Error.Endpoints has it":          "error_detail",
+	"Response.Action has the name":    "response_action",
+	"StartAutoSync does it":           "client_auto_sync",
+	"Watcher uses a callback":         "watcher_next watcher_stop",
+	"KVWatcher uses futures":          "kv_watcher_start",
+}
+
+// Finds the names of C functions, in their blocking or asynchronous form, outside comments.
+func functionsIn(source, comment string) map[string]bool {
+	names := map[string]bool{}
+	source = regexp.MustCompile(comment).ReplaceAllString(source, "")
+	for _, match := range regexp.MustCompile(`\betcd_(\w+)\(`).FindAllStringSubmatch(source, -1) {
+		names[strings.TrimSuffix(match[1], "_async")] = true
+	}
+	return names
+}
+
+func TestEveryFunctionOfTheHeaderIsCalledOrHasAReason(t *testing.T) {
+	if _, err := os.Stat("client.go"); err != nil {
+		t.Skip("the tests run outside the source tree")
+	}
+	declared := functionsIn(string(try(os.ReadFile("../../../include/etcd_client.h")).ok(t)), `(?s)/\*.*?\*/`)
+	var sources []byte
+	for _, path := range try(filepath.Glob("*.go")).ok(t) {
+		if !strings.HasSuffix(path, "_test.go") {
+			sources = append(sources, try(os.ReadFile(path)).ok(t)...)
+		}
+	}
+	covered := functionsIn(string(sources), `// \S.*`) // indented comments are the C of cgo
+	for _, names := range notCalled {
+		for _, name := range strings.Fields(names) {
+			if covered[name] || !declared[name] {
+				t.Errorf("etcd_%s is called or does not exist: remove it from notCalled", name)
+			}
+			covered[name] = true
+		}
+	}
+	for name := range declared {
+		if !covered[name] {
+			t.Errorf("etcd_%s has no counterpart: call it, or give a reason in notCalled", name)
+		}
+	}
+}

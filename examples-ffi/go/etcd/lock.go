@@ -1,0 +1,157 @@
+package etcd
+
+// #include <etcd_client.h>
+import "C"
+
+import (
+	"context"
+	"errors"
+	"runtime"
+	"time"
+)
+
+// Lock is an acquired lock, and its holder is the leader of an election of that name. It is held until it is unlocked or lost, or
+// its session or client is closed. It excludes those of clientv3's concurrency package and etcdctl. For any number of goroutines.
+type Lock struct {
+	*lifetime
+	c        *C.etcd_lock
+	key      string
+	revision int64
+}
+
+// LockOptions are those of Client.Lock; nil means the defaults.
+type LockOptions struct {
+	Value  string        // what Holder and Observe show, such as a leader's address
+	TTL    time.Duration // by which the lock may outlast the process; 0: 60 s
+	NoWait bool          // fail with ErrLocked if the lock is held
+}
+
+// Lock waits for a lock, with a session of its own. Waiters are served in order. ctx limits only this call, and a call that fails
+// holds nothing.
+func (c *Client) Lock(ctx context.Context, name string, options *LockOptions) (lock *Lock, err error) {
+	if options == nil {
+		options = &LockOptions{}
+	}
+	var a arguments
+	defer a.free()
+	cName, nameLen := a.bytes(name)
+	value, valueLen := a.bytes(options.Value)
+	ttl := a.ttl(options.TTL)
+	err = c.block(ctx, &a, func(context cContext, cErr cError) (status C.etcd_status) {
+		var cLock *C.etcd_lock
+		if options.NoWait {
+			status = C.etcd_client_try_lock(c.c, context, cName, nameLen, value, valueLen, ttl, &cLock, cErr)
+		} else {
+			status = C.etcd_client_lock(c.c, context, cName, nameLen, value, valueLen, ttl, &cLock, cErr)
+		}
+		if status == C.ETCD_OK {
+			lock, status = newLock(c, cLock)
+		}
+		return status
+	})
+	return lock, err
+}
+
+// WithLock runs a job under a lock, and releases the lock even if the job panics or ctx has ended. The job's context is that of
+// Lock.Context. If the lock was lost, errors.Is matches the result with ErrLeaseLost, and also with the job's error. Otherwise
+// the result is the job's error, or else that of Unlock.
+func (c *Client) WithLock(ctx context.Context, name string, options *LockOptions, job func(context.Context, *Lock) error) (err error) {
+	lock, err := c.Lock(ctx, name, options)
+	if err != nil {
+		return err
+	}
+	defer func() {
+		ctx, cancel := context.WithTimeout(context.Background(), c.closeTimeout)
+		defer cancel()
+		released := lock.Unlock(ctx)
+		if err == nil {
+			err = released
+		} else if errors.Is(released, ErrLeaseLost) && !errors.Is(err, ErrLeaseLost) {
+			err = lostDuringJob{err}
+		}
+	}()
+	held, cancel := lock.Context(ctx)
+	defer cancel()
+	return job(held, lock)
+}
+
+type lostDuringJob struct{ job error }
+
+func (e lostDuringJob) Error() string {
+	return "the lock was lost, and the job failed: " + e.job.Error()
+}
+func (e lostDuringJob) Is(target error) bool { return target == ErrLeaseLost }
+func (e lostDuringJob) Unwrap() error        { return e.job }
+
+func newLock(client *Client, c *C.etcd_lock) (*Lock, C.etcd_status) {
+	lifetime, status := newLifetime(client, C.etcd_lock_context(c, nil),
+		func() C.etcd_status { return C.etcd_lock_status(c) }, func() { C.etcd_lock_free(c) })
+	if status != C.ETCD_OK {
+		return nil, status
+	}
+	var length C.size_t
+	key := C.etcd_lock_key(c, &length)
+	return &Lock{lifetime, c, string(goBytes(key, length)), int64(C.etcd_lock_revision(c))}, status
+}
+
+// The C object, which stays valid until the arguments are freed.
+func (a *arguments) lock(lock *Lock) *C.etcd_lock {
+	if lock == nil {
+		a.refuse("lock: is nil")
+		return nil
+	}
+	a.frees = append(a.frees, func() { runtime.KeepAlive(lock) })
+	return lock.c
+}
+
+// Key is the key that stands for this holder.
+func (l *Lock) Key() string { return l.key }
+
+// Revision rises from holder to holder, so other systems can use it as a fencing token.
+func (l *Lock) Revision() int64 { return l.revision }
+
+// SetValue publishes another value, or fails with ErrLeaseLost.
+func (l *Lock) SetValue(ctx context.Context, value string) error {
+	var a arguments
+	defer a.free()
+	return l.client.run(ctx, &a, func(context cContext) cFuture {
+		return C.etcd_lock_set_value_async(a.lock(l), context, a.copy(value), size(value))
+	})
+}
+
+// Unlock releases the lock. If the call fails, as with a ctx that has ended, that happens in the background. ErrLeaseLost says
+// that the lock had been lost or released before.
+func (l *Lock) Unlock(ctx context.Context) error {
+	defer runtime.KeepAlive(l)
+	return l.client.do(ctx, func(context cContext) cFuture { return C.etcd_lock_release_async(l.c, context) }, takeStatus)
+}
+
+// Holder returns the key-value of a lock's holder, or nil if nobody holds it.
+func (c *Client) Holder(ctx context.Context, name string) (*KeyValue, error) {
+	var a arguments
+	defer a.free()
+	return firstKeyValue(c.keyValues(ctx, &a, func(context cContext) cFuture {
+		return C.etcd_lock_holder_async(c.c, context, a.copy(name), size(name))
+	}))
+}
+
+// Observe is like Holder, but waits until the holder or its value differs from known, the last result. With nil, it waits until
+// somebody holds the lock. It may skip holders in between.
+func (c *Client) Observe(ctx context.Context, name string, known *KeyValue) (*KeyValue, error) {
+	var revision C.int64_t
+	if known != nil {
+		revision = C.int64_t(known.ModRevision)
+	}
+	var a arguments
+	defer a.free()
+	return firstKeyValue(c.keyValues(ctx, &a, func(context cContext) cFuture {
+		return C.etcd_lock_observe_async(c.c, context, a.copy(name), size(name), revision)
+	}))
+}
+
+func firstKeyValue(response *KVResponse, err error) (*KeyValue, error) {
+	if err != nil || len(response.Kvs) == 0 {
+		return nil, err
+	}
+	return response.Kvs[0], nil
+}

@@ -1,0 +1,104 @@
+package etcd
+
+// #include <etcd_client.h>
+import "C"
+
+import (
+	"context"
+	"runtime"
+	"time"
+)
+
+// Session is a lease that is renewed in the background until it is closed, detached or lost, or its client is closed. It counts
+// as lost before etcd can let it expire. For any number of goroutines.
+type Session struct {
+	*lifetime
+	c     *C.etcd_session
+	lease LeaseID
+}
+
+// NewSession makes a session whose keys outlast the process by at most ttl; 0 means 60 s. ctx limits only this call.
+func (c *Client) NewSession(ctx context.Context, ttl time.Duration) (*Session, error) {
+	var a arguments
+	cTTL := a.ttl(ttl)
+	if a.err != nil {
+		return nil, a.err
+	}
+	return c.session(ctx, func(context cContext) cFuture { return C.etcd_session_new_async(c.c, context, cTTL) })
+}
+
+// ResumeSession makes a session of an existing lease, or fails with LeaseNotFound.
+func (c *Client) ResumeSession(ctx context.Context, lease LeaseID) (*Session, error) {
+	return c.session(ctx, func(context cContext) cFuture { return C.etcd_session_resume_async(c.c, context, C.int64_t(lease)) })
+}
+
+func (c *Client) session(ctx context.Context, begin func(cContext) cFuture) (*Session, error) {
+	s := &Session{}
+	err := c.do(ctx, begin, func(future cFuture, cErr cError) C.etcd_status {
+		var session *C.etcd_session
+		status := C.etcd_future_take_session(future, &session, cErr)
+		if status == C.ETCD_OK {
+			s.c, s.lease = session, LeaseID(C.etcd_session_lease(session))
+			s.lifetime, status = newLifetime(c, C.etcd_session_context(session, nil),
+				func() C.etcd_status { return C.etcd_session_status(session) }, func() { C.etcd_session_free(session) })
+		}
+		return status
+	})
+	if err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+// Lease is the session's lease, for WithLease.
+func (s *Session) Lease() LeaseID { return s.lease }
+
+// Left is the time until the session counts as lost if no further renewal succeeds.
+func (s *Session) Left() time.Duration {
+	defer runtime.KeepAlive(s)
+	return duration(C.etcd_session_left_ms(s.c))
+}
+
+// Close revokes the lease, which deletes its keys and releases its locks. If the call fails, that happens in the background.
+// ErrLeaseLost says that the session had ended before.
+func (s *Session) Close(ctx context.Context) error {
+	defer runtime.KeepAlive(s)
+	return s.client.do(ctx, func(context cContext) cFuture { return C.etcd_session_close_async(s.c, context) }, takeStatus)
+}
+
+// Detach stops the renewal, and leaves the lease with its keys and locks for ResumeSession.
+func (s *Session) Detach() error {
+	defer runtime.KeepAlive(s)
+	return failure(C.etcd_session_detach(s.c), nil)
+}
+
+// Lock is like Client.Lock, on this session. The value may be empty. Goroutines that share a session exclude each other too.
+func (s *Session) Lock(ctx context.Context, name, value string) (*Lock, error) {
+	var a arguments
+	defer a.free()
+	return s.lock(ctx, func(context cContext) cFuture {
+		return C.etcd_lock_acquire_async(s.c, context, a.copy(name), size(name), a.copy(value), size(value))
+	})
+}
+
+// TryLock is like Lock, but fails with ErrLocked if the lock is held.
+func (s *Session) TryLock(ctx context.Context, name, value string) (*Lock, error) {
+	var a arguments
+	defer a.free()
+	return s.lock(ctx, func(context cContext) cFuture {
+		return C.etcd_lock_try_async(s.c, context, a.copy(name), size(name), a.copy(value), size(value))
+	})
+}
+
+func (s *Session) lock(ctx context.Context, begin func(cContext) cFuture) (lock *Lock, err error) {
+	defer runtime.KeepAlive(s)
+	err = s.client.do(ctx, begin, func(future cFuture, cErr cError) C.etcd_status {
+		var c *C.etcd_lock
+		status := C.etcd_future_take_lock(future, &c, cErr)
+		if status == C.ETCD_OK {
+			lock, status = newLock(s.client, c)
+		}
+		return status
+	})
+	return lock, err
+}
