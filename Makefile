@@ -195,6 +195,10 @@ check-docs: staged ## develop: Compile and run the code blocks of the documentat
 	@scripts/install-missing libuv libevent glib libcurl json-c go ruby || true
 	scripts/with-etcd scripts/check-docs $(STAGE)
 
+.PHONY: cpp-header
+cpp-header: ## develop: Join the files of src/cpp into include/etcd_client.hpp
+	scripts/join-cpp-header >include/etcd_client.hpp
+
 .PHONY: check-cpp
 check-cpp: staged
 	@scripts/install-missing g++ clang pkg-config $(if $(ETCD_ENDPOINTS),,etcd)

@@ -21,7 +21,8 @@
 //  7. A callback is any callable, and may be move-only. It is destroyed once, after its last call. If it throws inside
 //     queue::poll, poll rethrows the exception. Anywhere else std::terminate is called, as in a std::thread.
 //
-// This header is not part of the ABI: each program compiles its own copy of it.
+// This header is not part of the ABI: each program compiles its own copy of it. It is joined from the files in
+// src/cpp: change those, and run `make cpp-header`.
 
 #ifndef ETCD_CLIENT_HPP
 #define ETCD_CLIENT_HPP
@@ -358,6 +359,12 @@ private:
     const char* c_str_ = short_;
     refusal refusal_;
 };
+
+} // namespace detail
+
+// --- Ranges over C collections ---
+
+namespace detail {
 
 /// An iterator over an indexed C collection. Like that of std::vector<bool>, it returns elements by value.
 template <class Access>
@@ -736,7 +743,7 @@ private:
     etcd::error error_;
 };
 
-// --- Responses and lists ---
+// --- Responses of the keys API ---
 
 class node;
 class response;
@@ -1732,7 +1739,7 @@ private:
     etcd::error endpoint_error_;
 };
 
-// --- Calls and futures ---
+// --- Calls of C functions ---
 
 namespace detail {
 
@@ -1830,6 +1837,12 @@ inline result<void> result_of(const char* name, etcd_status status)
     if (status != ETCD_OK) return etcd::error(status, nullptr, name);
     return {};
 }
+
+} // namespace detail
+
+// --- Futures ---
+
+namespace detail {
 
 template <class Value>
 struct taken {

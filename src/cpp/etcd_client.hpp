@@ -1,0 +1,111 @@
+// etcd_client.hpp - a header-only wrapper of etcd_client.h for C++17 and later. See docs/cpp.md for a guide.
+//
+// Seven rules
+//
+//  1. Everything is in the namespace etcd. A function is named after its C function, without etcd_ and the object's
+//     name: etcd_keys_get is client.get, etcd_keys_delete is client.remove, etcd_auth_user_add is client.auth_user_add.
+//     The documentation in etcd_client.h also applies here, and is not repeated.
+//  2. Owning classes are move-only and free their C object. get() returns the C pointer, release() gives up ownership,
+//     and the explicit constructor takes ownership. Only error is copyable: errors are immutable, so copies share one
+//     object.
+//  3. Functions that can fail return a [[nodiscard]] result<T>. if (result) tests for success; value(), * and -> return
+//     the value or throw etcd::exception; error() returns the error. The only other exceptions are std::bad_alloc and
+//     those thrown by callbacks. With -fno-exceptions, value() on an error calls std::terminate. RTTI is not required.
+//  4. Strings and bytes are std::string_view, and may contain any byte that etcd accepts. A returned view is valid as
+//     long as the object it was read from. It is followed by a NUL, so its data() is a C string. Accessors whose result
+//     would dangle do not compile on temporaries: store the object in a variable first.
+//  5. Times are std::chrono durations of any unit, rounded up to milliseconds. A wait with a negative duration does not
+//     wait; settings reject negative durations.
+//  6. Options and a context come last and are optional. Options record the first rejected setting, and the call that
+//     receives them returns that error. No context, or etcd::context(), means the client's request timeout.
+//  7. A callback is any callable, and may be move-only. It is destroyed once, after its last call. If it throws inside
+//     queue::poll, poll rethrows the exception. Anywhere else std::terminate is called, as in a std::thread.
+//
+// This header is not part of the ABI: each program compiles its own copy of it. It is joined from the files in
+// src/cpp: change those, and run `make cpp-header`.
+
+#ifndef ETCD_CLIENT_HPP
+#define ETCD_CLIENT_HPP
+
+#if !(defined(_MSVC_LANG) ? _MSVC_LANG >= 201703L : __cplusplus >= 201703L)
+#error "etcd_client.hpp needs C++17: compile with -std=c++17 or later."
+#endif
+
+#include <etcd_client.h>
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <cstring>
+#include <exception>
+#include <initializer_list>
+#include <iterator>
+#include <memory>
+#include <new>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+#include <variant>
+#if __cplusplus > 201703L && __has_include(<ranges>)
+#include <ranges>
+#endif
+
+#if defined(__cpp_exceptions) || defined(_CPPUNWIND)
+#define ETCD_CLIENT_HPP_EXCEPTIONS 1
+#define ETCD_CLIENT_HPP_NAMESPACE with_exceptions
+#else
+#define ETCD_CLIENT_HPP_EXCEPTIONS 0
+#define ETCD_CLIENT_HPP_NAMESPACE without_exceptions
+#endif
+
+// Marks symbols that all shared libraries of a program must share, such as the exception type.
+#if defined(__GNUC__) && !defined(_WIN32)
+#define ETCD_CLIENT_HPP_VISIBLE __attribute__((visibility("default")))
+#else
+#define ETCD_CLIENT_HPP_VISIBLE
+#endif
+
+namespace etcd {
+// Separate symbol names let one program mix files compiled with and without exceptions.
+inline namespace ETCD_CLIENT_HPP_NAMESPACE {
+
+#include "core/constants.hpp"
+#include "core/duration.hpp"
+#include "core/ownership.hpp"
+#include "core/ranges.hpp"
+#include "core/error.hpp"
+#include "core/result.hpp"
+#include "keys/response.hpp"
+#include "core/strings.hpp"
+#include "cluster/members.hpp"
+#include "core/context.hpp"
+#include "core/options.hpp"
+#include "keys/options.hpp"
+#include "core/callbacks.hpp"
+#include "client/config.hpp"
+#include "core/calls.hpp"
+#include "core/future.hpp"
+#include "keys/watcher.hpp"
+#include "client/client.hpp"
+#include "cluster/discovery.hpp"
+
+} // namespace ETCD_CLIENT_HPP_NAMESPACE
+} // namespace etcd
+
+#if defined(__cpp_lib_ranges)
+// Iterators do not refer to their range, so they may outlive it, and a temporary range can start a pipeline:
+// node.children() | std::views::...
+template <class Access>
+inline constexpr bool std::ranges::enable_borrowed_range<etcd::detail::borrowed_range<Access>> = true;
+template <class Access>
+inline constexpr bool std::ranges::enable_view<etcd::detail::borrowed_range<Access>> = true;
+#endif
+
+#undef ETCD_CLIENT_HPP_EXCEPTIONS
+#undef ETCD_CLIENT_HPP_NAMESPACE
+#undef ETCD_CLIENT_HPP_VISIBLE
+
+#endif // ETCD_CLIENT_HPP
