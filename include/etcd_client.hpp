@@ -3,7 +3,7 @@
 // Seven rules
 //
 //  1. Everything is in the namespace etcd. A function is named after its C function, without etcd_ and the object's
-//     name: etcd_keys_get is client.get, etcd_keys_delete is client.remove, etcd_auth_user_add is client.auth_user_add.
+//     name: etcd_kv_get is client.kv().get, etcd_keys_delete is client.remove, etcd_lease_grant is client.lease_grant.
 //     The documentation in etcd_client.h also applies here, and is not repeated.
 //  2. Owning classes are move-only and free their C object. get() returns the C pointer, release() gives up ownership,
 //     and the explicit constructor takes ownership. Only error is copyable: errors are immutable, so copies share one
@@ -11,13 +11,15 @@
 //  3. Functions that can fail return a [[nodiscard]] result<T>. if (result) tests for success; value(), * and -> return
 //     the value or throw etcd::exception; error() returns the error. The only other exceptions are std::bad_alloc and
 //     those thrown by callbacks. With -fno-exceptions, value() on an error calls std::terminate. RTTI is not required.
+//     A mirror's [], contains and size call value() for you.
 //  4. Strings and bytes are std::string_view, and may contain any byte that etcd accepts. A returned view is valid as
 //     long as the object it was read from. It is followed by a NUL, so its data() is a C string. Accessors whose result
 //     would dangle do not compile on temporaries: store the object in a variable first.
 //  5. Times are std::chrono durations of any unit, rounded up to milliseconds. A wait with a negative duration does not
 //     wait; settings reject negative durations.
 //  6. Options and a context come last and are optional. Options record the first rejected setting, and the call that
-//     receives them returns that error. No context, or etcd::context(), means the client's request timeout.
+//     receives them returns that error. No context, or etcd::context(), means the client's request timeout, or no limit
+//     where a call waits for a change or a lock.
 //  7. A callback is any callable, and may be move-only. It is destroyed once, after its last call. If it throws inside
 //     queue::poll, poll rethrows the exception. Anywhere else std::terminate is called, as in a std::thread.
 //
@@ -48,9 +50,16 @@
 #include <string_view>
 #include <type_traits>
 #include <utility>
-#include <variant>
+#include <variant> // unused here; programs written for 0.1.0 may rely on it
 #if __cplusplus > 201703L && __has_include(<ranges>)
 #include <ranges>
+#endif
+#if (__cplusplus > 201703L || (defined(_MSVC_LANG) && _MSVC_LANG > 201703L)) && __has_include(<span>)
+#include <span>
+#endif
+#if defined(__cpp_impl_coroutine) && __has_include(<coroutine>)
+#include <atomic>
+#include <coroutine>
 #endif
 
 #if defined(__cpp_exceptions) || defined(_CPPUNWIND)
@@ -67,6 +76,9 @@
 #else
 #define ETCD_CLIENT_HPP_VISIBLE
 #endif
+
+// Two arguments: the name of a C function, for errors, and the function.
+#define ETCD_CLIENT_HPP_NAMED(function) #function, function
 
 namespace etcd {
 // Separate symbol names let one program mix files compiled with and without exceptions.
@@ -107,6 +119,9 @@ enum class status : etcd_status {
     invalid_response = ETCD_ERR_INVALID_RESPONSE,
     empty_body = ETCD_ERR_EMPTY_BODY,
     too_large = ETCD_ERR_TOO_LARGE,
+    condition = ETCD_ERR_CONDITION,
+    locked = ETCD_ERR_LOCKED,
+    lease_lost = ETCD_ERR_LEASE_LOST,
     no_memory = ETCD_ERR_NO_MEMORY,
     panic = ETCD_ERR_PANIC,
     internal = ETCD_ERR_INTERNAL,
@@ -147,6 +162,59 @@ enum class api_code : std::int32_t {
     invalid_active_size = ETCD_API_INVALID_ACTIVE_SIZE,
     invalid_remove_delay = ETCD_API_INVALID_REMOVE_DELAY,
     client_internal = ETCD_API_CLIENT_INTERNAL,
+    // The refusals of etcd v3.
+    empty_key = ETCD_API_EMPTY_KEY,
+    key_missing = ETCD_API_KEY_MISSING,
+    value_provided = ETCD_API_VALUE_PROVIDED,
+    lease_provided = ETCD_API_LEASE_PROVIDED,
+    too_many_ops = ETCD_API_TOO_MANY_OPS,
+    duplicate_key = ETCD_API_DUPLICATE_KEY,
+    invalid_client_api_version = ETCD_API_INVALID_CLIENT_API_VERSION,
+    invalid_sort_option = ETCD_API_INVALID_SORT_OPTION,
+    member_bad_urls = ETCD_API_MEMBER_BAD_URLS,
+    request_too_large = ETCD_API_REQUEST_TOO_LARGE,
+    user_empty = ETCD_API_USER_EMPTY,
+    role_empty = ETCD_API_ROLE_EMPTY,
+    auth_failed = ETCD_API_AUTH_FAILED,
+    permission_not_given = ETCD_API_PERMISSION_NOT_GIVEN,
+    invalid_auth_management = ETCD_API_INVALID_AUTH_MANAGEMENT,
+    auth_old_revision = ETCD_API_AUTH_OLD_REVISION,
+    downgrade_version_format = ETCD_API_DOWNGRADE_VERSION_FORMAT,
+    downgrade_target_version = ETCD_API_DOWNGRADE_TARGET_VERSION,
+    compacted = ETCD_API_COMPACTED,
+    future_revision = ETCD_API_FUTURE_REVISION,
+    lease_ttl_too_large = ETCD_API_LEASE_TTL_TOO_LARGE,
+    no_space = ETCD_API_NO_SPACE,
+    too_many_requests = ETCD_API_TOO_MANY_REQUESTS,
+    lease_not_found = ETCD_API_LEASE_NOT_FOUND,
+    member_not_found = ETCD_API_MEMBER_NOT_FOUND,
+    lease_exists = ETCD_API_LEASE_EXISTS,
+    member_exists = ETCD_API_MEMBER_EXISTS,
+    peer_url_exists = ETCD_API_PEER_URL_EXISTS,
+    member_not_enough_started = ETCD_API_MEMBER_NOT_ENOUGH_STARTED,
+    member_not_learner = ETCD_API_MEMBER_NOT_LEARNER,
+    learner_not_ready = ETCD_API_LEARNER_NOT_READY,
+    too_many_learners = ETCD_API_TOO_MANY_LEARNERS,
+    cluster_id_mismatch = ETCD_API_CLUSTER_ID_MISMATCH,
+    root_user_missing = ETCD_API_ROOT_USER_MISSING,
+    root_role_missing = ETCD_API_ROOT_ROLE_MISSING,
+    user_exists = ETCD_API_USER_EXISTS,
+    user_not_found = ETCD_API_USER_NOT_FOUND,
+    role_exists = ETCD_API_ROLE_EXISTS,
+    role_not_found = ETCD_API_ROLE_NOT_FOUND,
+    role_not_granted = ETCD_API_ROLE_NOT_GRANTED,
+    permission_not_granted = ETCD_API_PERMISSION_NOT_GRANTED,
+    auth_not_enabled = ETCD_API_AUTH_NOT_ENABLED,
+    not_leader = ETCD_API_NOT_LEADER,
+    not_capable = ETCD_API_NOT_CAPABLE,
+    not_supported_for_learner = ETCD_API_NOT_SUPPORTED_FOR_LEARNER,
+    bad_leader_transferee = ETCD_API_BAD_LEADER_TRANSFEREE,
+    cluster_version_unavailable = ETCD_API_CLUSTER_VERSION_UNAVAILABLE,
+    downgrade_in_process = ETCD_API_DOWNGRADE_IN_PROCESS,
+    no_inflight_downgrade = ETCD_API_NO_INFLIGHT_DOWNGRADE,
+    permission_denied = ETCD_API_PERMISSION_DENIED,
+    invalid_auth_token = ETCD_API_INVALID_AUTH_TOKEN,
+    corrupt = ETCD_API_CORRUPT,
 };
 
 /// Whether a write was applied.
@@ -193,6 +261,39 @@ enum class log_level : etcd_log_level {
 
 /// The etcd API that a client uses. With automatic, the first call detects it.
 enum class protocol : etcd_protocol { automatic = ETCD_PROTOCOL_AUTO, v2 = ETCD_PROTOCOL_V2, v3 = ETCD_PROTOCOL_V3 };
+
+/// A field of a key-value, to sort by or to compare.
+enum class kv_field : etcd_kv_field {
+    key = ETCD_KV_KEY,
+    version = ETCD_KV_VERSION,
+    create_revision = ETCD_KV_CREATE_REVISION,
+    mod_revision = ETCD_KV_MOD_REVISION,
+    value = ETCD_KV_VALUE,
+    lease = ETCD_KV_LEASE,
+};
+
+enum class sort_order { ascending, descending };
+
+/// How a field in the store must relate to the operand of a comparison.
+enum class compare : etcd_compare {
+    equal = ETCD_EQUAL,
+    greater = ETCD_GREATER,
+    less = ETCD_LESS,
+    not_equal = ETCD_NOT_EQUAL,
+};
+
+/// A kind of change to a key.
+enum class event_type : etcd_event_type {
+    put = ETCD_EVENT_PUT,
+    remove = ETCD_EVENT_DELETE,
+};
+
+/// A kind of alarm that a member can raise.
+enum class alarm_type : etcd_alarm_type {
+    none = ETCD_ALARM_NONE,
+    no_space = ETCD_ALARM_NOSPACE,
+    corrupt = ETCD_ALARM_CORRUPT,
+};
 
 /// The constant's name in C, such as "ETCD_ERR_CLUSTER". Static.
 inline std::string_view status_name(status status) noexcept
@@ -255,6 +356,7 @@ namespace detail {
 
 /// One deleter for all types, because the address of a function in a Windows DLL is not a compile-time constant.
 struct freer {
+    void operator()(etcd_alarms* object) const noexcept { etcd_alarms_free(object); }
     void operator()(etcd_client* object) const noexcept { etcd_client_free(object); }
     void operator()(etcd_config* object) const noexcept { etcd_config_free(object); }
     void operator()(etcd_context* object) const noexcept { etcd_context_free(object); }
@@ -263,40 +365,66 @@ struct freer {
     void operator()(etcd_error* object) const noexcept { etcd_error_free(object); }
     void operator()(etcd_future* object) const noexcept { etcd_future_free(object); }
     void operator()(etcd_get_options* object) const noexcept { etcd_get_options_free(object); }
+    void operator()(etcd_kv_delete_options* object) const noexcept { etcd_kv_delete_options_free(object); }
+    void operator()(etcd_kv_events* object) const noexcept { etcd_kv_events_free(object); }
+    void operator()(etcd_kv_get_options* object) const noexcept { etcd_kv_get_options_free(object); }
+    void operator()(etcd_kv_put_options* object) const noexcept { etcd_kv_put_options_free(object); }
+    void operator()(etcd_kv_response* object) const noexcept { etcd_kv_response_free(object); }
+    void operator()(etcd_kv_scan* object) const noexcept { etcd_kv_scan_free(object); }
+    void operator()(etcd_kv_txn* object) const noexcept { etcd_kv_txn_free(object); }
+    void operator()(etcd_kv_watcher* object) const noexcept { etcd_kv_watcher_free(object); }
+    void operator()(etcd_kv_watcher_options* object) const noexcept { etcd_kv_watcher_options_free(object); }
+    void operator()(etcd_lease_info* object) const noexcept { etcd_lease_info_free(object); }
+    void operator()(etcd_leases* object) const noexcept { etcd_leases_free(object); }
+    void operator()(etcd_member_status* object) const noexcept { etcd_member_status_free(object); }
     void operator()(etcd_members* object) const noexcept { etcd_members_free(object); }
+    void operator()(etcd_mirror* object) const noexcept { etcd_mirror_free(object); }
+    void operator()(etcd_ranges* object) const noexcept { etcd_ranges_free(object); }
+    void operator()(etcd_registration* object) const noexcept { etcd_registration_free(object); }
     void operator()(etcd_response* object) const noexcept { etcd_response_free(object); }
     void operator()(etcd_server_version* object) const noexcept { etcd_server_version_free(object); }
+    void operator()(etcd_session* object) const noexcept { etcd_session_free(object); }
     void operator()(etcd_set_options* object) const noexcept { etcd_set_options_free(object); }
     void operator()(etcd_strings* object) const noexcept { etcd_strings_free(object); }
     void operator()(etcd_watcher* object) const noexcept { etcd_watcher_free(object); }
     void operator()(etcd_watcher_options* object) const noexcept { etcd_watcher_options_free(object); }
     void operator()(char* text) const noexcept { etcd_string_free(text); }
+    inline void operator()(etcd_lock* object) const noexcept;
     inline void operator()(etcd_queue* object) const noexcept;
 };
 
-/// The base of every owning class: a C pointer that the destructor frees.
+/// The base of every owning class: a C pointer that the destructor frees. A std::unique_ptr of each type would slow
+/// down the compilation of every program.
 template <class Type>
 class owner {
 public:
     using c_type = Type;
 
     /// Returns the C object and keeps ownership. NULL after a move or a release.
-    Type* get() const noexcept { return pointer_.get(); }
+    Type* get() const noexcept { return pointer_; }
 
     /// Transfers ownership of the C object to the caller.
-    [[nodiscard]] Type* release() noexcept { return pointer_.release(); }
+    [[nodiscard]] Type* release() noexcept { return std::exchange(pointer_, nullptr); }
 
 protected:
     owner() noexcept = default;
     explicit owner(Type* pointer) noexcept : pointer_(pointer) {}
-    owner(owner&&) noexcept = default;
-    owner& operator=(owner&&) noexcept = default;
-    ~owner() = default;
+    owner(owner&& other) noexcept : pointer_(other.release()) {}
+    owner& operator=(owner&& other) noexcept
+    {
+        adopt(other.release());
+        return *this;
+    }
+    ~owner() { adopt(nullptr); }
 
-    void adopt(Type* pointer) noexcept { pointer_.reset(pointer); }
+    void adopt(Type* pointer) noexcept
+    {
+        Type* const old = std::exchange(pointer_, pointer);
+        if (old != nullptr) freer()(old);
+    }
 
 private:
-    std::unique_ptr<Type, freer> pointer_;
+    Type* pointer_ = nullptr;
 };
 
 /// Handles a failed allocation in the C library like any other failed allocation in C++.
@@ -321,6 +449,15 @@ inline std::string_view view_of(const char* text) noexcept
 inline std::string_view view_of(const char* text, std::size_t length) noexcept
 {
     return text == nullptr ? std::string_view("") : std::string_view(text, length);
+}
+
+/// Calls an accessor that returns bytes, and their number through its last parameter.
+template <class Accessor, class... Arguments>
+std::string_view read_bytes(Accessor* accessor, Arguments... arguments) noexcept
+{
+    std::size_t length = 0;
+    const char* const data = accessor(arguments..., &length);
+    return view_of(data, length);
 }
 
 /// The reason why an argument or option is invalid. The strings are static.
@@ -358,6 +495,14 @@ private:
     std::string long_;
     const char* c_str_ = short_;
     refusal refusal_;
+};
+
+/// A text that is passed as NULL if it is empty.
+class optional_text : public text {
+public:
+    using text::text;
+
+    const char* c_str() const noexcept { return *text::c_str() == '\0' ? nullptr : text::c_str(); }
 };
 
 } // namespace detail
@@ -463,6 +608,19 @@ private:
     const typename Access::parent* parent_;
 };
 
+/// A range over a C collection that it owns.
+template <class Access>
+class owned_range : public owner<typename Access::parent>, public indexed<owned_range<Access>, Access> {
+public:
+    explicit owned_range(typename Access::parent* adopted) noexcept : owner<typename Access::parent>(adopted) {}
+
+    /// The element at the index. Past the end it is empty: "", 0 or absent.
+    typename Access::element operator[](std::size_t index) const& noexcept { return Access::at(this->get(), index); }
+    typename Access::element operator[](std::size_t index) const&& = delete;
+    typename Access::element front() const& noexcept { return (*this)[0]; }
+    typename Access::element front() const&& = delete;
+};
+
 struct strings_access {
     using parent = etcd_strings;
     using element = std::string_view;
@@ -471,6 +629,37 @@ struct strings_access {
 };
 
 } // namespace detail
+
+/// A key of etcd v3 with its value, borrowed from a response, a batch or an error. An absent one converts to false and
+/// returns "" and 0.
+class key_value {
+public:
+    explicit key_value(const etcd_kv* borrowed) noexcept : kv_(borrowed) {}
+
+    const etcd_kv* get() const noexcept { return kv_; }
+    explicit operator bool() const noexcept { return kv_ != nullptr; }
+
+    std::string_view key() const noexcept { return detail::read_bytes(etcd_kv_key, kv_); }
+    std::string_view value() const noexcept { return detail::read_bytes(etcd_kv_value, kv_); }
+#if defined(__cpp_lib_span)
+    std::span<const std::byte> value_bytes() const noexcept
+    {
+        const std::string_view all = value();
+        return {reinterpret_cast<const std::byte*>(all.data()), all.size()};
+    }
+#endif
+    /// The number of puts since the key was created.
+    std::int64_t version() const noexcept { return etcd_kv_version(kv_); }
+    /// The revision that created the key.
+    std::int64_t create_revision() const noexcept { return etcd_kv_create_revision(kv_); }
+    /// The revision of the last change. prev_revision is compared with it.
+    std::int64_t mod_revision() const noexcept { return etcd_kv_mod_revision(kv_); }
+    /// The id of the key's lease, or 0.
+    std::int64_t lease() const noexcept { return etcd_kv_lease(kv_); }
+
+private:
+    const etcd_kv* kv_;
+};
 
 // --- Errors and results ---
 
@@ -505,6 +694,8 @@ public:
     etcd::api_code api_code() const noexcept { return etcd::api_code(etcd_error_api_code(object())); }
     /// The index of etcd's store when it refused the request, or 0.
     std::uint64_t api_index() const noexcept { return etcd_error_api_index(object()); }
+    /// The gRPC status code of etcd's refusal, or 0.
+    std::int32_t grpc_code() const noexcept { return etcd_error_grpc_code(object()); }
     /// Whether the write was applied.
     etcd::outcome outcome() const noexcept { return etcd::outcome(etcd_error_outcome(object())); }
 
@@ -561,6 +752,8 @@ public:
     std::string_view api_message() const noexcept { return detail::view_of(etcd_error_api_message(get())); }
     /// etcd's own cause, such as "[wanted != actual]"; "" = none.
     std::string_view api_cause() const noexcept { return detail::view_of(etcd_error_api_cause(get())); }
+    /// The key's current state after status::condition, or the holder after status::locked. Otherwise absent.
+    key_value kv() const noexcept { return key_value(etcd_error_kv(get())); }
     attempts_view attempts() const noexcept { return attempts_view(get()); }
 
 private:
@@ -604,6 +797,9 @@ public:
     /// etcd's own cause, such as "[wanted != actual]"; "" = none.
     std::string_view api_cause() const& noexcept { return error_view(*this).api_cause(); }
     std::string_view api_cause() const&& = delete;
+    /// The key's current state after status::condition, or the holder after status::locked. Otherwise absent.
+    key_value kv() const& noexcept { return error_view(*this).kv(); }
+    key_value kv() const&& = delete;
     attempts_view attempts() const& noexcept { return attempts_view(get()); }
     attempts_view attempts() const&& = delete;
 
@@ -662,10 +858,10 @@ public:
     using value_type = Value;
     using error_type = etcd::error;
 
-    result(Value value) : content_(std::in_place_index<0>, std::move(value)) {}
-    result(etcd::error error) noexcept : content_(std::in_place_index<1>, std::move(error)) {}
+    result(Value value) : value_(std::in_place, std::move(value)) {}
+    result(etcd::error error) noexcept : error_(std::move(error)) {}
 
-    bool has_value() const noexcept { return content_.index() == 0; }
+    bool has_value() const noexcept { return value_.has_value(); }
     explicit operator bool() const noexcept
     {
         static_assert(!std::is_same_v<Value, bool>, "does this ask for success or for the answer? Use has_value() or value()");
@@ -676,12 +872,12 @@ public:
     Value& value() &
     {
         if (!has_value()) detail::fail(error());
-        return *std::get_if<0>(&content_);
+        return *value_;
     }
     const Value& value() const&
     {
         if (!has_value()) detail::fail(error());
-        return *std::get_if<0>(&content_);
+        return *value_;
     }
     Value value() && { return std::move(value()); }
 
@@ -705,15 +901,13 @@ public:
     }
 
     /// The error. Its status is ok if the call succeeded.
-    const etcd::error& error() const& noexcept
-    {
-        static const etcd::error none;
-        return has_value() ? none : *std::get_if<1>(&content_);
-    }
-    etcd::error error() && noexcept { return static_cast<const result&>(*this).error(); }
+    const etcd::error& error() const& noexcept { return error_; }
+    etcd::error error() && noexcept { return error_; }
 
 private:
-    std::variant<Value, etcd::error> content_;
+    // A std::variant of each type would slow down the compilation of every program.
+    std::optional<Value> value_;
+    etcd::error error_;
 };
 
 /// Success, or an error.
@@ -961,6 +1155,7 @@ public:
     std::string_view id() const noexcept { return detail::view_of(etcd_member_id(member_)); }
     /// "" for a member that was added and has never started.
     std::string_view name() const noexcept { return detail::view_of(etcd_member_name(member_)); }
+    bool is_learner() const noexcept { return etcd_member_is_learner(member_); }
     strings_view peer_urls() const noexcept { return strings_view(etcd_member_peer_urls(member_)); }
     strings_view client_urls() const noexcept { return strings_view(etcd_member_client_urls(member_)); }
 
@@ -1009,63 +1204,6 @@ public:
     std::string_view cluster() const&& = delete;
 };
 
-// --- Contexts ---
-
-/// Cancels calls and sets their deadline, like Go's context. Thread-safe. Destroying it does not cancel it.
-class context : public detail::owner<etcd_context> {
-public:
-    /// An empty context means the client's request timeout and no cancellation; for a watch, no deadline.
-    context() noexcept = default;
-    explicit context(etcd_context* adopted) noexcept : owner(adopted) {}
-
-    /// Creates a cancellable context without a deadline.
-    static context with_cancel() { return context(detail::allocated(etcd_context_new(nullptr))); }
-    /// Creates a cancellable context that also ends when its parent ends.
-    static context with_cancel(const context& parent) { return context(detail::allocated(etcd_context_new(parent.get()))); }
-
-    /// Creates a context that expires after this time, or immediately if the time is not positive.
-    static context with_timeout(duration time)
-    {
-        return context(detail::allocated(etcd_context_with_timeout_ms(nullptr, time.milliseconds())));
-    }
-    static context with_timeout(duration time, const context& parent)
-    {
-        return context(detail::allocated(etcd_context_with_timeout_ms(parent.get(), time.milliseconds())));
-    }
-
-    /// Creates a context that expires at this time point of any clock.
-    template <class Clock, class Unit>
-    static context with_deadline(std::chrono::time_point<Clock, Unit> deadline)
-    {
-        return with_timeout(remaining(deadline));
-    }
-    template <class Clock, class Unit>
-    static context with_deadline(std::chrono::time_point<Clock, Unit> deadline, const context& parent)
-    {
-        return with_timeout(remaining(deadline), parent);
-    }
-
-    /// Cancels the context and its children; calls blocked on them return immediately. May be called from any thread,
-    /// but not from a signal handler.
-    void cancel() const noexcept { etcd_context_cancel(get()); }
-
-    /// ok while active, canceled or deadline_exceeded after it has ended, and forked in a child process.
-    etcd::status status() const noexcept
-    {
-        return get() == nullptr ? etcd::status::ok : etcd::status(etcd_context_status(get()));
-    }
-
-private:
-    // Subtracting from a clock's earliest time point would overflow.
-    template <class Clock, class Unit>
-    static duration remaining(std::chrono::time_point<Clock, Unit> deadline)
-    {
-        const auto now = Clock::now();
-        if (deadline <= now) return std::chrono::milliseconds(0);
-        return deadline - now;
-    }
-};
-
 // --- Options: pass them as temporaries, or reuse them for many calls ---
 
 namespace detail {
@@ -1075,6 +1213,10 @@ inline void make(etcd_set_options*& options) { options = allocated(etcd_set_opti
 inline void make(etcd_delete_options*& options) { options = allocated(etcd_delete_options_new()); }
 inline void make(etcd_create_in_order_options*& options) { options = allocated(etcd_create_in_order_options_new()); }
 inline void make(etcd_watcher_options*& options) { options = allocated(etcd_watcher_options_new()); }
+inline void make(etcd_kv_get_options*& options) { options = etcd_kv_get_options_new(); }
+inline void make(etcd_kv_put_options*& options) { options = etcd_kv_put_options_new(); }
+inline void make(etcd_kv_delete_options*& options) { options = etcd_kv_delete_options_new(); }
+inline void make(etcd_kv_watcher_options*& options) { options = etcd_kv_watcher_options_new(); }
 
 /// Options that are allocated by the first setter, and record the first rejected setting. Moved-from or released
 /// options are also rejected, because C would treat them as options without a condition.
@@ -1385,7 +1527,8 @@ struct emptiness<Function*, void> {
     static bool of(Function* function) noexcept { return function == nullptr; }
 };
 
-/// Returns the C callback for `function`, or null if it is empty, which the C API then rejects.
+/// Returns the C callback for `function`, or null if it is empty, which the C API then rejects. Call it in a
+/// statement before the one that moves `function`: arguments are evaluated in any order.
 template <class Call, class Function>
 Call* call_of(const Function& function, Call* call) noexcept
 {
@@ -1551,6 +1694,14 @@ public:
     config& v3_root(std::string_view root) & { return pass("etcd_config_set_v3_root", etcd_config_set_v3_root, root); }
     config&& v3_root(std::string_view root) && { return std::move(v3_root(root)); }
 
+    /// Confines key-values, locks and mirrors to the keys that begin with this prefix, which the client adds and
+    /// removes (etcd_config_set_namespace). Default: none.
+    config& key_namespace(std::string_view prefix) &
+    {
+        return noted("etcd_config_set_namespace", etcd_config_set_namespace(get(), prefix.data(), prefix.size()));
+    }
+    config&& key_namespace(std::string_view prefix) && { return std::move(key_namespace(prefix)); }
+
     /// The HTTP proxy for all endpoints. By default it is read from the environment.
     config& proxy(std::string_view url) & { return pass("etcd_config_set_proxy", etcd_config_set_proxy, url); }
     config&& proxy(std::string_view url) && { return std::move(proxy(url)); }
@@ -1568,8 +1719,9 @@ public:
         using function = std::decay_t<Receive>;
         static_assert(std::is_invocable_v<function&, log_level, std::string_view>,
                       "a log callback takes an etcd::log_level and a std::string_view");
+        const auto callback = detail::call_of(receive, pass_message<function>);
         return noted("etcd_config_set_log",
-                     etcd_config_set_log(get(), static_cast<etcd_log_level>(level), detail::call_of(receive, pass_message<function>),
+                     etcd_config_set_log(get(), static_cast<etcd_log_level>(level), callback,
                                          new function(std::forward<Receive>(receive)), detail::drop<function>));
     }
     template <class Receive>
@@ -1744,7 +1896,7 @@ private:
 namespace detail {
 
 /// Storage for a call's outputs: `into` passes the out-parameters to the C function, and `take` returns the value.
-template <class Value>
+template <class Value, class = void>
 struct output {
     typename Value::c_type* object = nullptr;
 
@@ -1766,16 +1918,16 @@ struct output<void> {
     result<void> take() noexcept { return {}; }
 };
 
-template <>
-struct output<bool> {
-    bool answer = false;
+template <class Number>
+struct output<Number, std::enable_if_t<std::is_integral_v<Number>>> {
+    Number number{};
 
     template <class Call>
     etcd_status into(Call&& call, etcd_error** error)
     {
-        return call(&answer, error);
+        return call(&number, error);
     }
-    result<bool> take() noexcept { return answer; }
+    result<Number> take() noexcept { return number; }
 };
 
 template <>
@@ -1831,6 +1983,50 @@ result<Value> call(const char* name, Function&& function, const Inputs&... input
     return brought.take();
 }
 
+/// Converts an argument to what the C function takes.
+template <class Argument>
+auto to_c(const Argument& argument) noexcept
+{
+    if constexpr (std::is_enum_v<Argument>) return static_cast<std::underlying_type_t<Argument>>(argument);
+    else if constexpr (std::is_scalar_v<Argument>) return argument;
+    else if constexpr (std::is_same_v<Argument, duration>) return argument.milliseconds();
+    else if constexpr (std::is_base_of_v<text, Argument>) return argument.c_str();
+    else return argument.get();
+}
+
+inline refusal refusal_of(const void*) noexcept { return {}; }
+inline refusal refusal_of(const text* argument) noexcept { return argument->refused(); }
+inline refusal refusal_of(const strings* argument) noexcept { return argument->refused(); }
+template <class Type>
+refusal refusal_of(const options<Type>* argument) noexcept
+{
+    return argument->refused();
+}
+
+/// The first refusal among the arguments of a call.
+class checked_arguments {
+public:
+    checked_arguments(std::initializer_list<refusal> refusals) noexcept
+    {
+        for (const refusal& each : refusals) {
+            if (first_.status == ETCD_OK) first_ = each;
+        }
+    }
+
+    const refusal& refused() const noexcept { return first_; }
+
+private:
+    refusal first_;
+};
+
+/// Calls a C function with these arguments, if they are valid, followed by the out-parameters for Value.
+template <class Value, class Function, class... Arguments>
+result<Value> call_c(const char* name, Function* function, const Arguments&... arguments)
+{
+    const checked_arguments checked{refusal_of(&arguments)...};
+    return call<Value>(name, [&](auto... out) { return function(to_c(arguments)..., out...); }, checked);
+}
+
 /// Builds the result of a function that returns only a status.
 inline result<void> result_of(const char* name, etcd_status status)
 {
@@ -1840,45 +2036,145 @@ inline result<void> result_of(const char* name, etcd_status status)
 
 } // namespace detail
 
+// --- Contexts ---
+
+/// Cancels calls and sets their deadline, like Go's context. Thread-safe. Destroying it does not cancel it.
+class context : public detail::owner<etcd_context> {
+public:
+    /// An empty context means the client's request timeout and no cancellation; for a watch, no deadline.
+    context() noexcept = default;
+    explicit context(etcd_context* adopted) noexcept : owner(adopted) {}
+
+    /// Creates a cancellable context without a deadline.
+    static context with_cancel() { return context(detail::allocated(etcd_context_new(nullptr))); }
+    /// Creates a cancellable context that also ends when its parent ends.
+    static context with_cancel(const context& parent) { return context(detail::allocated(etcd_context_new(parent.get()))); }
+
+    /// Creates a context that expires after this time, or immediately if the time is not positive.
+    static context with_timeout(duration time)
+    {
+        return context(detail::allocated(etcd_context_with_timeout_ms(nullptr, time.milliseconds())));
+    }
+    static context with_timeout(duration time, const context& parent)
+    {
+        return context(detail::allocated(etcd_context_with_timeout_ms(parent.get(), time.milliseconds())));
+    }
+
+    /// Creates a context that expires at this time point of any clock.
+    template <class Clock, class Unit>
+    static context with_deadline(std::chrono::time_point<Clock, Unit> deadline)
+    {
+        return with_timeout(remaining(deadline));
+    }
+    template <class Clock, class Unit>
+    static context with_deadline(std::chrono::time_point<Clock, Unit> deadline, const context& parent)
+    {
+        return with_timeout(remaining(deadline), parent);
+    }
+
+    /// Cancels the context and its children; calls blocked on them return immediately. May be called from any thread,
+    /// but not from a signal handler.
+    void cancel() const noexcept { etcd_context_cancel(get()); }
+
+    /// ok while active, canceled, deadline_exceeded or lease_lost after it has ended, and forked in a child process.
+    etcd::status status() const noexcept
+    {
+        return get() == nullptr ? etcd::status::ok : etcd::status(etcd_context_status(get()));
+    }
+
+    /// Waits indefinitely for the context to end.
+    result<void> wait() const { return detail::result_of("etcd_context_wait", etcd_context_wait(get(), -1)); }
+    /// Waits up to `time`, then fails with status::not_ready. `while (!context.wait_for(1s))` runs once a second.
+    result<void> wait_for(duration time) const
+    {
+        return detail::result_of("etcd_context_wait", etcd_context_wait(get(),
+                                 time.milliseconds() > 0 ? time.milliseconds() : 0));
+    }
+
+    /// Calls `receive(etcd::error_view reason)` once when the context ends, inside queue::poll on `queue`. Destroying
+    /// the context before that removes the callback.
+    template <class Receive>
+    result<void> on_end(const queue& queue, Receive&& receive) const&
+    {
+        return register_callback(queue.get(), std::forward<Receive>(receive));
+    }
+    /// As above, but on the library's callback thread. If `receive` throws, std::terminate is called.
+    template <class Receive>
+    result<void> on_end(Receive&& receive) const&
+    {
+        return register_callback(nullptr, std::forward<Receive>(receive));
+    }
+    template <class... Arguments>
+    result<void> on_end(Arguments&&...) const&& = delete;
+
+private:
+    template <class Receive>
+    result<void> register_callback(etcd_queue* queue, Receive&& receive) const
+    {
+        using function = std::decay_t<Receive>;
+        static_assert(std::is_invocable_v<function&, error_view>, "a context's callback takes an etcd::error_view");
+        const auto callback = detail::call_of(receive, pass_reason<function>);
+        auto* const kept = new function(std::forward<Receive>(receive));
+        return detail::result_of("etcd_context_on_end", etcd_context_on_end(get(), queue, callback, kept,
+                                 detail::drop<function>));
+    }
+
+    template <class Function>
+    static void pass_reason(void* function, const etcd_error* reason) noexcept
+    {
+        detail::call_back([&] { (*static_cast<Function*>(function))(error_view(reason)); });
+    }
+
+    // Subtracting from a clock's earliest time point would overflow.
+    template <class Clock, class Unit>
+    static duration remaining(std::chrono::time_point<Clock, Unit> deadline)
+    {
+        const auto now = Clock::now();
+        if (deadline <= now) return std::chrono::milliseconds(0);
+        return deadline - now;
+    }
+};
+
 // --- Futures ---
 
 namespace detail {
 
+/// Selects an overload of take_result, also one that is declared after future.
 template <class Value>
 struct taken {
 };
 
-inline result<response> take(etcd_future* future, taken<response>)
+inline result<response> take_result(etcd_future* future, taken<response>)
 {
-    return call<response>("etcd_future_take_response", [&](auto... out) { return etcd_future_take_response(future, out...); });
+    return call_c<response>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_response), future);
 }
-inline result<void> take(etcd_future* future, taken<void>)
+inline result<void> take_result(etcd_future* future, taken<void>)
 {
-    return call<void>("etcd_future_take", [&](auto... out) { return etcd_future_take(future, out...); });
+    return call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_future_take), future);
 }
-inline result<members> take(etcd_future* future, taken<members>)
+inline result<members> take_result(etcd_future* future, taken<members>)
 {
-    return call<members>("etcd_future_take_members", [&](auto... out) { return etcd_future_take_members(future, out...); });
+    return call_c<members>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_members), future);
 }
-inline result<strings> take(etcd_future* future, taken<strings>)
+inline result<strings> take_result(etcd_future* future, taken<strings>)
 {
-    return call<strings>("etcd_future_take_strings", [&](auto... out) { return etcd_future_take_strings(future, out...); });
+    return call_c<strings>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_strings), future);
 }
-inline result<role> take(etcd_future* future, taken<role>)
+inline result<role> take_result(etcd_future* future, taken<role>)
 {
-    return call<role>("etcd_future_take_prefixes", [&](auto... out) { return etcd_future_take_prefixes(future, out...); });
+    return call_c<role>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_prefixes), future);
 }
-inline result<bool> take(etcd_future* future, taken<bool>)
+inline result<bool> take_result(etcd_future* future, taken<bool>)
 {
-    return call<bool>("etcd_future_take_bool", [&](auto... out) { return etcd_future_take_bool(future, out...); });
+    return call_c<bool>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_bool), future);
 }
-inline result<std::string> take(etcd_future* future, taken<std::string>)
+inline result<std::string> take_result(etcd_future* future, taken<std::string>)
 {
-    return call<std::string>("etcd_future_take_string", [&](auto... out) { return etcd_future_take_string(future, out...); });
+    return call_c<std::string>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_string), future);
 }
-inline result<server_version> take(etcd_future* future, taken<server_version>)
+inline result<server_version> take_result(etcd_future* future, taken<server_version>)
 {
-    return call<server_version>("etcd_future_take_version", [&](auto... out) { return etcd_future_take_version(future, out...); });
+    return call_c<server_version>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_version), future);
 }
 
 } // namespace detail
@@ -1908,7 +2204,7 @@ public:
     result<Value> take() const
     {
         if (is_refused()) return refused_;
-        return detail::take(get(), detail::taken<Value>());
+        return take_result(get(), detail::taken<Value>());
     }
 
     /// Waits indefinitely, then takes the result.
@@ -1947,17 +2243,19 @@ private:
     result<void> begin(etcd_queue* queue, Receive&& receive) const
     {
         using function = std::decay_t<Receive>;
-        static_assert(std::is_invocable_v<function&, result<Value>>, "a future's callback takes an etcd::result of what the call brings");
+        static_assert(std::is_invocable_v<function&, result<Value>>,
+                      "a future's callback takes an etcd::result of what the call brings");
         if (is_refused()) return refused_;
+        const auto callback = detail::call_of(receive, pass_result<function>);
         return detail::result_of("etcd_future_on_ready",
-                                 etcd_future_on_ready(get(), queue, detail::call_of(receive, pass_result<function>),
+                                 etcd_future_on_ready(get(), queue, callback,
                                                       new function(std::forward<Receive>(receive)), detail::drop<function>));
     }
 
     template <class Function>
     static void pass_result(void* function, etcd_future* future) noexcept
     {
-        detail::call_back([&] { (*static_cast<Function*>(function))(detail::take(future, detail::taken<Value>())); });
+        detail::call_back([&] { (*static_cast<Function*>(function))(take_result(future, detail::taken<Value>())); });
     }
 
     etcd::error refused_;
@@ -1975,6 +2273,147 @@ future<Value> begin(const char* name, Function&& function, const Inputs&... inpu
     if (begun == nullptr) return future<Value>(etcd::error(ETCD_ERR_NO_MEMORY, nullptr, name));
     return future<Value>(begun);
 }
+
+/// Like call_c, for a function that returns a future.
+template <class Value, class Function, class... Arguments>
+future<Value> begin_c(const char* name, Function* function, const Arguments&... arguments)
+{
+    return detail::begin<Value>(name, [&] { return function(to_c(arguments)...); },
+                                checked_arguments{refusal_of(&arguments)...});
+}
+
+} // namespace detail
+
+// --- Coroutines (C++20) ---
+
+#if defined(__cpp_impl_coroutine) && defined(__cpp_lib_coroutine)
+namespace detail {
+
+/// Suspends a coroutine until a future is ready.
+template <class Value>
+class [[nodiscard]] awaiter {
+public:
+    awaiter(future<Value> call, etcd_queue* queue) : state_(std::make_shared<state>(std::move(call))), queue_(queue) {}
+    awaiter(awaiter&&) noexcept = default;
+    ~awaiter()
+    {
+        if (state_ != nullptr && state_->suspended.exchange(nullptr) != nullptr) state_->call.cancel();
+    }
+
+    // A completed call suspends too, so that the thread that resumes does not depend on timing.
+    bool await_ready() const noexcept { return state_->call.get() == nullptr; }
+
+    bool await_suspend(std::coroutine_handle<> coroutine)
+    {
+        // Another thread may resume the coroutine, and destroy this object, before etcd_future_on_ready returns.
+        const shared_state kept = state_;
+        kept->suspended = coroutine.address();
+        const etcd_status status = etcd_future_on_ready(kept->call.get(), queue_, resume, new shared_state(kept),
+                                                        drop<shared_state>);
+        if (status != ETCD_OK) failure_ = status;
+        return status == ETCD_OK;
+    }
+
+    result<Value> await_resume() const
+    {
+        if (failure_ != ETCD_OK) return etcd::error(failure_, nullptr, "etcd_future_on_ready");
+        return state_->call.take();
+    }
+
+private:
+    struct state {
+        explicit state(future<Value> started) noexcept : call(std::move(started)) {}
+
+        future<Value> call;
+        std::atomic<void*> suspended{nullptr};
+    };
+    using shared_state = std::shared_ptr<state>;
+
+    static void resume(void* shared, etcd_future*) noexcept
+    {
+        void* const coroutine = (*static_cast<shared_state*>(shared))->suspended.exchange(nullptr);
+        if (coroutine != nullptr) call_back([&] { std::coroutine_handle<>::from_address(coroutine).resume(); });
+    }
+
+    shared_state state_;
+    etcd_queue* queue_;
+    etcd_status failure_ = ETCD_OK;
+};
+
+} // namespace detail
+
+/// `co_await` gives a future's result. The coroutine resumes on the library's callback thread, and the rules of callbacks
+/// apply to it: blocking calls fail with status::would_deadlock.
+template <class Value>
+detail::awaiter<Value> operator co_await(future<Value>&& call)
+{
+    return {std::move(call), nullptr};
+}
+
+/// `co_await resume_on(queue, future)` resumes inside queue::poll. The thread that polls may destroy the suspended
+/// coroutine, which cancels the call. If the queue is destroyed first, the coroutine stays suspended.
+template <class Value>
+detail::awaiter<Value> resume_on(const queue& queue, future<Value>&& call)
+{
+    return {std::move(call), queue.get()};
+}
+#endif
+
+// --- Loops over the results of repeated calls ---
+
+namespace detail {
+
+struct sequence_end {
+};
+
+/// A single-pass iterator. Source::next makes the call, Source::is_end recognizes a result that ends the loop unseen, and
+/// Source::is_final an error that is its last element.
+template <class Source>
+class sequence_iterator {
+public:
+    using value_type = result<typename Source::element>;
+    using difference_type = std::ptrdiff_t;
+
+    sequence_iterator(typename Source::parent* source, const etcd_context* context)
+        : source_(source), context_(context), current_(Source::next(source, context)), has_ended_(Source::is_end(current_))
+    {
+    }
+
+    value_type& operator*() const noexcept { return current_; }
+    sequence_iterator& operator++()
+    {
+        has_ended_ = !current_ && Source::is_final(current_.error());
+        if (!has_ended_) *this = sequence_iterator(source_, context_);
+        return *this;
+    }
+    void operator++(int) { ++*this; }
+
+    bool operator==(sequence_end) const noexcept { return has_ended_; }
+    bool operator!=(sequence_end) const noexcept { return !has_ended_; }
+
+private:
+    typename Source::parent* source_;
+    const etcd_context* context_;
+    mutable value_type current_;
+    bool has_ended_;
+};
+
+/// Owns its context, because a temporary in the head of a range-based for is destroyed before the first round.
+template <class Source>
+class sequence {
+public:
+    sequence(typename Source::parent* source, const context& limit)
+        : source_(source), context_(limit.get() == nullptr ? context() : context::with_cancel(limit))
+    {
+    }
+
+    sequence_iterator<Source> begin() const { return {source_, context_.get()}; }
+    sequence_end end() const noexcept { return {}; }
+
+private:
+    typename Source::parent* source_;
+    context context_;
+};
 
 } // namespace detail
 
@@ -2046,8 +2485,9 @@ private:
     {
         using function = std::decay_t<Receive>;
         static_assert(std::is_invocable_v<function&, const watch_event&>, "a watch's callback takes a const etcd::watch_event&");
+        const auto callback = detail::call_of(receive, pass_event<function>);
         return detail::call<void>("etcd_watcher_start", [&](auto... out) {
-            return etcd_watcher_start(get(), queue, detail::call_of(receive, pass_event<function>),
+            return etcd_watcher_start(get(), queue, callback,
                                       new function(std::forward<Receive>(receive)), detail::drop<function>, out...);
         });
     }
@@ -2058,6 +2498,1350 @@ private:
         detail::call_back([&] { (*static_cast<Function*>(function))(watch_event(response, error)); });
     }
 };
+
+// --- The key-value API of etcd v3 ---
+
+/// A value as an argument: whatever converts to std::string_view, or contiguous bytes such as a std::vector<std::uint8_t>
+/// or a std::span<const std::byte>. It borrows them.
+class bytes_view {
+public:
+    bytes_view() noexcept = default;
+    template <class Text, std::enable_if_t<std::is_convertible_v<const Text&, std::string_view>, int> = 0>
+    bytes_view(const Text& text) : bytes_(text)
+    {
+    }
+    template <class Range, class Byte = decltype(*std::data(std::declval<const Range&>())),
+              std::enable_if_t<sizeof(Byte) == 1 && !std::is_convertible_v<const Range&, std::string_view>, int> = 0>
+    bytes_view(const Range& range) : bytes_(reinterpret_cast<const char*>(std::data(range)), std::size(range))
+    {
+    }
+
+    const char* data() const noexcept { return bytes_.data(); }
+    std::size_t size() const noexcept { return bytes_.size(); }
+
+private:
+    std::string_view bytes_;
+};
+
+/// The keys that a comparison or a permission covers.
+class key_range {
+public:
+    /// Only this key.
+    static key_range single(std::string_view key) { return {key, {}, false}; }
+    /// All keys that begin with `key`.
+    static key_range prefix(std::string_view key) { return {key, {}, true}; }
+    /// This key and all greater ones.
+    static key_range from_key(std::string_view key) { return {key, std::string_view("\0", 1), false}; }
+    /// The keys from `key` up to but excluding `range_end`.
+    static key_range between(std::string_view key, std::string_view range_end) { return {key, range_end, false}; }
+
+private:
+    friend class client;
+    friend class txn;
+
+    key_range(std::string_view key, std::string_view end, bool is_prefix) : key_(key), end_(end), is_prefix_(is_prefix) {}
+
+    const char* end_data() const noexcept { return end_.empty() ? nullptr : end_.data(); }
+    std::size_t end_size() const noexcept { return is_prefix_ ? ETCD_PREFIX : end_.size(); }
+
+    std::string key_;
+    std::string end_;
+    bool is_prefix_;
+};
+
+class kv_response;
+class kv_response_view;
+
+namespace detail {
+
+struct key_values_access {
+    using parent = etcd_kv_response;
+    using element = key_value;
+    static std::size_t size(const parent* list) noexcept { return etcd_kv_response_len(list); }
+    static element at(const parent* list, std::size_t index) noexcept
+    {
+        return key_value(etcd_kv_response_get(list, index));
+    }
+};
+
+struct parts_access {
+    using parent = etcd_kv_response;
+    using element = kv_response_view;
+    static std::size_t size(const parent* list) noexcept { return etcd_kv_response_part_count(list); }
+    static inline element at(const parent* list, std::size_t index) noexcept;
+};
+
+/// The accessors that kv_response and kv_response_view share.
+template <class Self>
+class kv_response_reader {
+public:
+    /// The store's revision. After a write, it is the key's new mod revision.
+    std::int64_t revision() const noexcept { return etcd_kv_response_revision(object()); }
+    /// Whether all comparisons of a transaction held.
+    bool succeeded() const noexcept { return etcd_kv_response_succeeded(object()); }
+    /// The number of keys in the range of a get, whatever its limit, or the number of deleted keys.
+    std::int64_t count() const noexcept { return etcd_kv_response_count(object()); }
+    /// Whether the limit left out keys.
+    bool more() const noexcept { return etcd_kv_response_more(object()); }
+    /// A copy of the first value, or nothing if there is no key-value.
+    std::optional<std::string> first_value() const
+    {
+        const key_value first = key_values_access::at(object(), 0);
+        if (!first) return std::nullopt;
+        return std::string(first.value());
+    }
+    /// Returns another owner of the same response, without copying the data.
+    inline kv_response clone() const;
+
+private:
+    const etcd_kv_response* object() const noexcept { return static_cast<const Self*>(this)->get(); }
+};
+
+} // namespace detail
+
+/// The parts of a transaction's response, as kv_response_views.
+using parts_view = detail::borrowed_range<detail::parts_access>;
+
+/// The response to a key-value call: a range of the key-values that a get found or, with prev_kv, that a write replaced.
+/// front() is absent if there is none.
+class kv_response : public detail::owned_range<detail::key_values_access>, public detail::kv_response_reader<kv_response> {
+public:
+    using owned_range::owned_range;
+
+    /// The responses to the operations of the transaction's branch that ran, in order.
+    parts_view parts() const& noexcept { return parts_view(get()); }
+    parts_view parts() const&& = delete;
+};
+
+/// A borrowed kv_response, such as a part.
+class kv_response_view : public detail::borrowed_range<detail::key_values_access>,
+                         public detail::kv_response_reader<kv_response_view> {
+public:
+    using borrowed_range::borrowed_range;
+    kv_response_view(const kv_response& response) noexcept : borrowed_range(response.get()) {}
+    kv_response_view(kv_response&&) = delete;
+
+    /// The responses to the operations of the transaction's branch that ran, in order.
+    parts_view parts() const noexcept { return parts_view(get()); }
+};
+
+namespace detail {
+
+inline kv_response_view parts_access::at(const parent* list, std::size_t index) noexcept
+{
+    return kv_response_view(etcd_kv_response_part(list, index));
+}
+
+template <class Self>
+kv_response kv_response_reader<Self>::clone() const
+{
+    return kv_response(etcd_kv_response_clone(object()));
+}
+
+inline result<kv_response> take_result(etcd_future* future, taken<kv_response>)
+{
+    return call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_kv_response), future);
+}
+
+} // namespace detail
+
+// Without the wait, a program that returns from main would leave its lock taken until the TTL expires.
+inline void detail::freer::operator()(etcd_lock* object) const noexcept
+{
+    if (etcd_lock_status(object) == ETCD_OK) {
+        const context limit(etcd_context_with_timeout_ms(nullptr, 1000));
+        etcd_lock_release(object, limit.get(), nullptr);
+    }
+    etcd_lock_free(object);
+}
+
+/// A lock or leadership, held until the end of the scope. Thread-safe. The destructor unlocks, and waits up to a second
+/// for etcd; after that, and inside callbacks, the background thread finishes the work. As in std::unique_lock,
+/// release() does not unlock.
+class [[nodiscard]] lock : public detail::owner<etcd_lock> {
+public:
+    explicit lock(etcd_lock* adopted) noexcept : owner(adopted) {}
+
+    /// ok while the lock is held, lease_lost afterwards, and closed after session::detach. Sends nothing.
+    etcd::status status() const noexcept { return etcd::status(etcd_lock_status(get())); }
+    bool is_held() const noexcept { return status() == etcd::status::ok; }
+
+    /// Creates a context that ends with the lock or with `parent`. After a loss its status is lease_lost.
+    etcd::context context(const etcd::context& parent = {}) const
+    {
+        return etcd::context(detail::allocated(etcd_lock_context(get(), parent.get())));
+    }
+
+    std::string_view key() const& noexcept { return detail::read_bytes(etcd_lock_key, get()); }
+    std::string_view key() const&& = delete;
+    /// A fencing token: it rises from holder to holder.
+    std::int64_t revision() const noexcept { return etcd_lock_revision(get()); }
+
+    /// Publishes another value.
+    result<void> set_value(bytes_view value, const etcd::context& context = {}) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_lock_set_value), get(), context, value.data(), value.size());
+    }
+    future<void> set_value_async(bytes_view value, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_lock_set_value_async), get(), context,
+                                     value.data(), value.size());
+    }
+
+    /// Gives the lock up (etcd_lock_release). Fails with status::lease_lost if it had been lost, which the destructor
+    /// cannot report.
+    result<void> unlock(const etcd::context& context = {}) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_lock_release), get(), context);
+    }
+    future<void> unlock_async(const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_lock_release_async), get(), context);
+    }
+};
+
+/// Options for client::lock, client::try_lock and client::with_lock.
+class lock_options {
+public:
+    /// What client::lock_holder shows to others, such as the leader's address. Default: empty.
+    lock_options& value(bytes_view published) &
+    {
+        value_ = std::string_view(published.data(), published.size());
+        return *this;
+    }
+    lock_options&& value(bytes_view published) && { return std::move(value(published)); }
+
+    /// How long the lock may outlast its process. Default: 60 seconds.
+    lock_options& ttl(duration time) &
+    {
+        ttl_ms_ = time.milliseconds();
+        return *this;
+    }
+    lock_options&& ttl(duration time) && { return std::move(ttl(time)); }
+
+private:
+    friend class client;
+
+    std::string value_;
+    std::int64_t ttl_ms_ = 0;
+};
+
+namespace detail {
+
+inline result<lock> take_result(etcd_future* future, taken<lock>)
+{
+    return call_c<lock>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_lock), future);
+}
+
+} // namespace detail
+
+/// A lease that was granted or renewed, with the TTL that etcd gave it.
+struct lease {
+    std::int64_t id;
+    std::chrono::milliseconds ttl;
+};
+
+namespace detail {
+
+template <>
+struct output<lease> {
+    std::int64_t id = 0;
+    std::int64_t ttl_ms = 0;
+
+    template <class Call>
+    etcd_status into(Call&& call, etcd_error** error)
+    {
+        return call(&id, &ttl_ms, error);
+    }
+    result<lease> take() noexcept { return lease{id, std::chrono::milliseconds(ttl_ms)}; }
+};
+
+inline result<lease> take_result(etcd_future* future, taken<lease>)
+{
+    return call_c<lease>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_lease), future);
+}
+
+struct leases_access {
+    using parent = etcd_leases;
+    using element = std::int64_t;
+    static std::size_t size(const parent* list) noexcept { return etcd_leases_len(list); }
+    static element at(const parent* list, std::size_t index) noexcept { return etcd_leases_get(list, index); }
+};
+
+struct lease_keys_access {
+    using parent = etcd_lease_info;
+    using element = std::string_view;
+    static std::size_t size(const parent* list) noexcept { return etcd_lease_info_key_count(list); }
+    static element at(const parent* list, std::size_t index) noexcept
+    {
+        return read_bytes(etcd_lease_info_key, list, index);
+    }
+};
+
+} // namespace detail
+
+/// A range of lease ids.
+using leases = detail::owned_range<detail::leases_access>;
+
+/// The keys of a lease, borrowed from a lease_info.
+using lease_keys_view = detail::borrowed_range<detail::lease_keys_access>;
+
+/// The times and keys of a lease.
+class lease_info : public detail::owner<etcd_lease_info> {
+public:
+    explicit lease_info(etcd_lease_info* adopted) noexcept : owner(adopted) {}
+
+    /// The time that was left, rounded down to seconds.
+    std::chrono::milliseconds ttl() const noexcept { return std::chrono::milliseconds(etcd_lease_info_ttl_ms(get())); }
+    std::chrono::milliseconds granted_ttl() const noexcept
+    {
+        return std::chrono::milliseconds(etcd_lease_info_granted_ttl_ms(get()));
+    }
+    /// Empty unless this came from client::lease_get_with_keys.
+    lease_keys_view keys() const& noexcept { return lease_keys_view(get()); }
+    lease_keys_view keys() const&& = delete;
+};
+
+/// A lease that renews itself. Thread-safe. After the session and its locks are destroyed, its keys stay until the
+/// lease expires or the client is closed.
+class session : public detail::owner<etcd_session> {
+public:
+    explicit session(etcd_session* adopted) noexcept : owner(adopted) {}
+
+    /// The id for kv_put_options::lease.
+    std::int64_t lease() const noexcept { return etcd_session_lease(get()); }
+    /// The time until the session counts as lost if no renewal succeeds.
+    std::chrono::milliseconds time_left() const noexcept
+    {
+        return std::chrono::milliseconds(etcd_session_left_ms(get()));
+    }
+    /// ok while the session is held, lease_lost afterwards, and closed after session::detach. Sends nothing.
+    etcd::status status() const noexcept { return etcd::status(etcd_session_status(get())); }
+    bool is_held() const noexcept { return status() == etcd::status::ok; }
+
+    /// Creates a context that ends with the session or with `parent`. After a loss its status is lease_lost.
+    etcd::context context(const etcd::context& parent = {}) const
+    {
+        return etcd::context(detail::allocated(etcd_session_context(get(), parent.get())));
+    }
+
+    /// Waits for a lock (etcd_lock_acquire), indefinitely if there is no context. A leader publishes `value`.
+    result<etcd::lock> lock(std::string_view name, bytes_view value = {}, const etcd::context& context = {}) const
+    {
+        return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_lock_acquire), get(), context, name.data(), name.size(),
+                                          value.data(), value.size());
+    }
+    future<etcd::lock> lock_async(std::string_view name, bytes_view value = {}, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_lock_acquire_async), get(), context,
+                                           name.data(), name.size(), value.data(), value.size());
+    }
+
+    /// Like lock, but fails with status::locked if somebody holds it (etcd_lock_try).
+    result<etcd::lock> try_lock(std::string_view name, bytes_view value = {}, const etcd::context& context = {}) const
+    {
+        return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_lock_try), get(), context, name.data(), name.size(),
+                                          value.data(), value.size());
+    }
+    future<etcd::lock> try_lock_async(std::string_view name, bytes_view value = {}, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_lock_try_async), get(), context,
+                                           name.data(), name.size(), value.data(), value.size());
+    }
+
+    /// Revokes the lease, which deletes its keys and frees its locks.
+    result<void> close(const etcd::context& context = {}) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_session_close), get(), context);
+    }
+    future<void> close_async(const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_session_close_async), get(), context);
+    }
+
+    /// Stops the renewal, and leaves the lease in etcd for client::session_resume.
+    result<void> detach() const { return detail::result_of("etcd_session_detach", etcd_session_detach(get())); }
+};
+
+namespace detail {
+
+inline result<session> take_result(etcd_future* future, taken<session>)
+{
+    return call_c<session>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_session), future);
+}
+
+} // namespace detail
+
+/// Keeps a key in etcd, and writes it again if it is lost. Thread-safe. After its destruction the key is deleted in the
+/// background; client::close waits for that.
+class [[nodiscard]] registration : public detail::owner<etcd_registration> {
+public:
+    explicit registration(etcd_registration* adopted) noexcept : owner(adopted) {}
+
+    /// Waits until etcd has the key with the latest value.
+    result<void> wait(const etcd::context& context = {}) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_registration_wait), get(), context);
+    }
+
+    /// Changes the value in the background.
+    result<void> set_value(bytes_view value) const
+    {
+        return detail::result_of("etcd_registration_set_value", etcd_registration_set_value(get(), value.data(), value.size()));
+    }
+
+    /// Ends the registration and deletes its key.
+    result<void> close(const etcd::context& context = {}) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_registration_close), get(), context);
+    }
+};
+
+// These C options record a rejected setting themselves, so the status of their setters is not needed.
+
+/// Options for gets and scans.
+class kv_get_options : public detail::options<etcd_kv_get_options> {
+public:
+    kv_get_options() noexcept = default;
+    explicit kv_get_options(etcd_kv_get_options* adopted) noexcept : options(adopted) {}
+
+    /// Reads all keys that begin with the key.
+    kv_get_options& prefix(bool on = true) &
+    {
+        etcd_kv_get_options_set_prefix(made(), detail::flag(on));
+        return *this;
+    }
+    kv_get_options&& prefix(bool on = true) && { return std::move(prefix(on)); }
+
+    /// Reads the key and all greater keys.
+    kv_get_options& from_key(bool on = true) &
+    {
+        etcd_kv_get_options_set_from_key(made(), detail::flag(on));
+        return *this;
+    }
+    kv_get_options&& from_key(bool on = true) && { return std::move(from_key(on)); }
+
+    /// Reads the keys from the key up to but excluding `end`.
+    kv_get_options& range_end(std::string_view end) &
+    {
+        etcd_kv_get_options_set_range_end(made(), end.data(), end.size());
+        return *this;
+    }
+    kv_get_options&& range_end(std::string_view end) && { return std::move(range_end(end)); }
+
+    /// Reads only the keys of the range that are greater than this one.
+    kv_get_options& after_key(std::string_view key) &
+    {
+        etcd_kv_get_options_set_after_key(made(), key.data(), key.size());
+        return *this;
+    }
+    kv_get_options&& after_key(std::string_view key) && { return std::move(after_key(key)); }
+
+    /// Returns at most this many keys; 0 = no limit.
+    kv_get_options& limit(std::int64_t number) &
+    {
+        etcd_kv_get_options_set_limit(made(), number);
+        return *this;
+    }
+    kv_get_options&& limit(std::int64_t number) && { return std::move(limit(number)); }
+
+    /// Reads the store as it was at this revision; 0 = the newest.
+    kv_get_options& revision(std::int64_t number) &
+    {
+        etcd_kv_get_options_set_revision(made(), number);
+        return *this;
+    }
+    kv_get_options&& revision(std::int64_t number) && { return std::move(revision(number)); }
+
+    /// Sorts before the limit applies. By default, keys ascend.
+    kv_get_options& sort(kv_field field, sort_order order = sort_order::ascending) &
+    {
+        etcd_kv_get_options_set_sort(made(), detail::to_c(field), detail::flag(order == sort_order::descending));
+        return *this;
+    }
+    kv_get_options&& sort(kv_field field, sort_order order = sort_order::ascending) &&
+    {
+        return std::move(sort(field, order));
+    }
+
+    /// Lets one member answer without a quorum. The result may be old.
+    kv_get_options& serializable(bool on = true) &
+    {
+        etcd_kv_get_options_set_serializable(made(), detail::flag(on));
+        return *this;
+    }
+    kv_get_options&& serializable(bool on = true) && { return std::move(serializable(on)); }
+
+    /// Returns empty values.
+    kv_get_options& keys_only(bool on = true) &
+    {
+        etcd_kv_get_options_set_keys_only(made(), detail::flag(on));
+        return *this;
+    }
+    kv_get_options&& keys_only(bool on = true) && { return std::move(keys_only(on)); }
+
+    /// Returns only the count.
+    kv_get_options& count_only(bool on = true) &
+    {
+        etcd_kv_get_options_set_count_only(made(), detail::flag(on));
+        return *this;
+    }
+    kv_get_options&& count_only(bool on = true) && { return std::move(count_only(on)); }
+
+    /// Returns only keys whose mod revision is in this closed range. 0 leaves a side open.
+    kv_get_options& mod_revisions(std::int64_t first, std::int64_t last) &
+    {
+        etcd_kv_get_options_set_mod_revisions(made(), first, last);
+        return *this;
+    }
+    kv_get_options&& mod_revisions(std::int64_t first, std::int64_t last) &&
+    {
+        return std::move(mod_revisions(first, last));
+    }
+
+    /// Returns only keys whose create revision is in this closed range. 0 leaves a side open.
+    kv_get_options& create_revisions(std::int64_t first, std::int64_t last) &
+    {
+        etcd_kv_get_options_set_create_revisions(made(), first, last);
+        return *this;
+    }
+    kv_get_options&& create_revisions(std::int64_t first, std::int64_t last) &&
+    {
+        return std::move(create_revisions(first, last));
+    }
+};
+
+/// Options for puts.
+class kv_put_options : public detail::options<etcd_kv_put_options> {
+public:
+    kv_put_options() noexcept = default;
+    explicit kv_put_options(etcd_kv_put_options* adopted) noexcept : options(adopted) {}
+
+    /// Attaches the key to a lease.
+    kv_put_options& lease(std::int64_t id) &
+    {
+        etcd_kv_put_options_set_lease(made(), id);
+        return *this;
+    }
+    kv_put_options&& lease(std::int64_t id) && { return std::move(lease(id)); }
+
+    /// Attaches the key to a new lease with this TTL, rounded up to whole seconds.
+    kv_put_options& ttl(duration time) &
+    {
+        etcd_kv_put_options_set_ttl_ms(made(), time.milliseconds());
+        return *this;
+    }
+    kv_put_options&& ttl(duration time) && { return std::move(ttl(time)); }
+
+    /// Returns the key-value that the put replaced.
+    kv_put_options& prev_kv(bool on = true) &
+    {
+        etcd_kv_put_options_set_prev_kv(made(), detail::flag(on));
+        return *this;
+    }
+    kv_put_options&& prev_kv(bool on = true) && { return std::move(prev_kv(on)); }
+
+    /// Keeps the key's value. The put's value must be empty.
+    kv_put_options& ignore_value(bool on = true) &
+    {
+        etcd_kv_put_options_set_ignore_value(made(), detail::flag(on));
+        return *this;
+    }
+    kv_put_options&& ignore_value(bool on = true) && { return std::move(ignore_value(on)); }
+
+    /// Keeps the key's lease.
+    kv_put_options& ignore_lease(bool on = true) &
+    {
+        etcd_kv_put_options_set_ignore_lease(made(), detail::flag(on));
+        return *this;
+    }
+    kv_put_options&& ignore_lease(bool on = true) && { return std::move(ignore_lease(on)); }
+
+    /// Fails with status::condition unless this is the key's mod revision. 0 means that the key must not exist.
+    kv_put_options& prev_revision(std::int64_t number) &
+    {
+        etcd_kv_put_options_set_prev_revision(made(), number);
+        return *this;
+    }
+    kv_put_options&& prev_revision(std::int64_t number) && { return std::move(prev_revision(number)); }
+
+    /// Fails with status::lease_lost unless the lock is still held in the store.
+    kv_put_options& lock(const etcd::lock& held) &
+    {
+        etcd_kv_put_options_set_lock(made(), held.get());
+        return *this;
+    }
+    kv_put_options&& lock(const etcd::lock& held) && { return std::move(lock(held)); }
+};
+
+/// Options for deletes.
+class kv_delete_options : public detail::options<etcd_kv_delete_options> {
+public:
+    kv_delete_options() noexcept = default;
+    explicit kv_delete_options(etcd_kv_delete_options* adopted) noexcept : options(adopted) {}
+
+    /// Deletes all keys that begin with the key.
+    kv_delete_options& prefix(bool on = true) &
+    {
+        etcd_kv_delete_options_set_prefix(made(), detail::flag(on));
+        return *this;
+    }
+    kv_delete_options&& prefix(bool on = true) && { return std::move(prefix(on)); }
+
+    /// Deletes the key and all greater keys.
+    kv_delete_options& from_key(bool on = true) &
+    {
+        etcd_kv_delete_options_set_from_key(made(), detail::flag(on));
+        return *this;
+    }
+    kv_delete_options&& from_key(bool on = true) && { return std::move(from_key(on)); }
+
+    /// Deletes the keys from the key up to but excluding `end`.
+    kv_delete_options& range_end(std::string_view end) &
+    {
+        etcd_kv_delete_options_set_range_end(made(), end.data(), end.size());
+        return *this;
+    }
+    kv_delete_options&& range_end(std::string_view end) && { return std::move(range_end(end)); }
+
+    /// Returns the deleted key-values.
+    kv_delete_options& prev_kv(bool on = true) &
+    {
+        etcd_kv_delete_options_set_prev_kv(made(), detail::flag(on));
+        return *this;
+    }
+    kv_delete_options&& prev_kv(bool on = true) && { return std::move(prev_kv(on)); }
+
+    /// Fails with status::condition unless this is the key's mod revision. 0 means that the key must not exist.
+    kv_delete_options& prev_revision(std::int64_t number) &
+    {
+        etcd_kv_delete_options_set_prev_revision(made(), number);
+        return *this;
+    }
+    kv_delete_options&& prev_revision(std::int64_t number) && { return std::move(prev_revision(number)); }
+
+    /// Fails with status::lease_lost unless the lock is still held in the store.
+    kv_delete_options& lock(const etcd::lock& held) &
+    {
+        etcd_kv_delete_options_set_lock(made(), held.get());
+        return *this;
+    }
+    kv_delete_options&& lock(const etcd::lock& held) && { return std::move(lock(held)); }
+};
+
+/// A transaction for kv_client::commit, written in the order in which it runs:
+///
+///     etcd::txn().if_missing("owner").put("owner", "me").otherwise().get("owner")
+///
+/// It copies its arguments, and can be committed many times. commit returns the first mistake in it.
+class txn : public detail::options<etcd_kv_txn> {
+public:
+    txn() noexcept : options(etcd_kv_txn_new()) {}
+    explicit txn(etcd_kv_txn* adopted) noexcept : options(adopted) {}
+
+    // Comparisons. All of them must hold. The numbers of a missing key are 0.
+
+    txn& if_exists(std::string_view key) & { return if_version(key, compare::greater, 0); }
+    txn&& if_exists(std::string_view key) && { return std::move(if_exists(key)); }
+
+    txn& if_missing(std::string_view key) & { return if_version(key, compare::equal, 0); }
+    txn&& if_missing(std::string_view key) && { return std::move(if_missing(key)); }
+
+    /// Never holds for a missing key, not even with compare::not_equal.
+    txn& if_value(std::string_view key, compare relation, bytes_view value) &
+    {
+        return add(etcd_kv_txn_if_value, key.data(), key.size(), relation, value.data(), value.size());
+    }
+    txn&& if_value(std::string_view key, compare relation, bytes_view value) &&
+    {
+        return std::move(if_value(key, relation, value));
+    }
+
+    txn& if_version(std::string_view key, compare relation, std::int64_t number) &
+    {
+        return add(etcd_kv_txn_if, key.data(), key.size(), kv_field::version, relation, number);
+    }
+    txn&& if_version(std::string_view key, compare relation, std::int64_t number) &&
+    {
+        return std::move(if_version(key, relation, number));
+    }
+
+    txn& if_create_revision(std::string_view key, compare relation, std::int64_t number) &
+    {
+        return add(etcd_kv_txn_if, key.data(), key.size(), kv_field::create_revision, relation, number);
+    }
+    txn&& if_create_revision(std::string_view key, compare relation, std::int64_t number) &&
+    {
+        return std::move(if_create_revision(key, relation, number));
+    }
+
+    txn& if_mod_revision(std::string_view key, compare relation, std::int64_t number) &
+    {
+        return add(etcd_kv_txn_if, key.data(), key.size(), kv_field::mod_revision, relation, number);
+    }
+    txn&& if_mod_revision(std::string_view key, compare relation, std::int64_t number) &&
+    {
+        return std::move(if_mod_revision(key, relation, number));
+    }
+
+    txn& if_lease(std::string_view key, compare relation, std::int64_t number) &
+    {
+        return add(etcd_kv_txn_if, key.data(), key.size(), kv_field::lease, relation, number);
+    }
+    txn&& if_lease(std::string_view key, compare relation, std::int64_t number) &&
+    {
+        return std::move(if_lease(key, relation, number));
+    }
+
+    /// Holds if it holds for every key of the range.
+    txn& if_range(const key_range& range, kv_field field, compare relation, std::int64_t number) &
+    {
+        return add(etcd_kv_txn_if_range, range.key_.data(), range.key_.size(), range.end_data(), range.end_size(), field,
+                   relation, number);
+    }
+    txn&& if_range(const key_range& range, kv_field field, compare relation, std::int64_t number) &&
+    {
+        return std::move(if_range(range, field, relation, number));
+    }
+
+    // Operations.
+
+    txn& get(std::string_view key, const kv_get_options& settings = {}) &
+    {
+        return add(etcd_kv_txn_get, key.data(), key.size(), settings);
+    }
+    txn&& get(std::string_view key, const kv_get_options& settings = {}) && { return std::move(get(key, settings)); }
+
+    txn& put(std::string_view key, bytes_view value, const kv_put_options& settings = {}) &
+    {
+        return add(etcd_kv_txn_put, key.data(), key.size(), value.data(), value.size(), settings);
+    }
+    txn&& put(std::string_view key, bytes_view value, const kv_put_options& settings = {}) &&
+    {
+        return std::move(put(key, value, settings));
+    }
+
+    txn& remove(std::string_view key, const kv_delete_options& settings = {}) &
+    {
+        return add(etcd_kv_txn_delete, key.data(), key.size(), settings);
+    }
+    txn&& remove(std::string_view key, const kv_delete_options& settings = {}) &&
+    {
+        return std::move(remove(key, settings));
+    }
+
+    /// Adds a copy of another transaction as one operation.
+    txn& nested(const txn& inner) & { return add(etcd_kv_txn_txn, inner); }
+    txn&& nested(const txn& inner) && { return std::move(nested(inner)); }
+
+    /// The operations that follow run if a comparison does not hold.
+    txn& otherwise() & { return add(etcd_kv_txn_else); }
+    txn&& otherwise() && { return std::move(otherwise()); }
+
+    /// Runs neither branch, and fails with status::lease_lost, unless the lock is still held in the store.
+    txn& lock(const etcd::lock& held) & { return add(etcd_kv_txn_set_lock, held); }
+    txn&& lock(const etcd::lock& held) && { return std::move(lock(held)); }
+
+    /// The C object. (get(key) adds a read.)
+    etcd_kv_txn* get() const noexcept { return options::get(); }
+
+private:
+    // The C transaction records a failed call itself, but cannot know that an argument was moved from.
+    template <class Function, class... Arguments>
+    txn& add(Function* function, const Arguments&... arguments) noexcept
+    {
+        const detail::checked_arguments checked{refused(), detail::refusal_of(&arguments)...};
+        note(checked.refused().call, checked.refused().status, checked.refused().message);
+        function(get(), detail::to_c(arguments)...);
+        return *this;
+    }
+};
+
+namespace detail {
+
+struct page_source {
+    using parent = etcd_kv_scan;
+    using element = kv_response;
+    static result<element> next(parent* source, const etcd_context* context)
+    {
+        return call_c<element>(ETCD_CLIENT_HPP_NAMED(etcd_kv_scan_next), source, context);
+    }
+    static bool is_end(const result<element>& page) { return page && page->empty(); }
+    static bool is_final(const error&) noexcept { return true; }
+};
+
+} // namespace detail
+
+/// Reads a range of any size page by page, at one revision. Use it from one thread at a time.
+class kv_scan : public detail::owner<etcd_kv_scan> {
+public:
+    explicit kv_scan(etcd_kv_scan* adopted) noexcept : owner(adopted) {}
+
+    /// Reads the next page. An empty page means the end. After an error, the next call asks for the same page.
+    result<kv_response> next(const etcd::context& context = {}) const
+    {
+        return detail::call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_scan_next), get(), context);
+    }
+    future<kv_response> next_async(const etcd::context& context = {}) const
+    {
+        return detail::begin_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_scan_next_async), get(), context);
+    }
+
+    /// A loop over the scan gives a result<kv_response> for each page. An error is the last element; another loop
+    /// continues with the page that failed.
+    detail::sequence_iterator<detail::page_source> begin() const { return {get(), nullptr}; }
+    detail::sequence_end end() const noexcept { return {}; }
+    /// The same loop, limited as a whole by a context.
+    detail::sequence<detail::page_source> pages(const context& context) const& { return {get(), context}; }
+    detail::sequence<detail::page_source> pages(const context& context) const&& = delete;
+};
+
+/// Options for kv_client::watch.
+class kv_watcher_options : public detail::options<etcd_kv_watcher_options> {
+public:
+    kv_watcher_options() noexcept = default;
+    explicit kv_watcher_options(etcd_kv_watcher_options* adopted) noexcept : options(adopted) {}
+
+    /// Watches all keys that begin with the key.
+    kv_watcher_options& prefix(bool on = true) &
+    {
+        etcd_kv_watcher_options_set_prefix(made(), detail::flag(on));
+        return *this;
+    }
+    kv_watcher_options&& prefix(bool on = true) && { return std::move(prefix(on)); }
+
+    /// Watches the key and all greater keys.
+    kv_watcher_options& from_key(bool on = true) &
+    {
+        etcd_kv_watcher_options_set_from_key(made(), detail::flag(on));
+        return *this;
+    }
+    kv_watcher_options&& from_key(bool on = true) && { return std::move(from_key(on)); }
+
+    /// Watches the keys from the key up to but excluding `end`.
+    kv_watcher_options& range_end(std::string_view end) &
+    {
+        etcd_kv_watcher_options_set_range_end(made(), end.data(), end.size());
+        return *this;
+    }
+    kv_watcher_options&& range_end(std::string_view end) && { return std::move(range_end(end)); }
+
+    /// Starts with the first change after this revision.
+    kv_watcher_options& after_revision(std::int64_t number) &
+    {
+        etcd_kv_watcher_options_set_after_revision(made(), number);
+        return *this;
+    }
+    kv_watcher_options&& after_revision(std::int64_t number) && { return std::move(after_revision(number)); }
+
+    /// Delivers the whole state first, and again instead of an error if the history is lost.
+    kv_watcher_options& state(bool on = true) &
+    {
+        etcd_kv_watcher_options_set_state(made(), detail::flag(on));
+        return *this;
+    }
+    kv_watcher_options&& state(bool on = true) && { return std::move(state(on)); }
+
+    /// Delivers the previous key-value with each change.
+    kv_watcher_options& prev_kv(bool on = true) &
+    {
+        etcd_kv_watcher_options_set_prev_kv(made(), detail::flag(on));
+        return *this;
+    }
+    kv_watcher_options&& prev_kv(bool on = true) && { return std::move(prev_kv(on)); }
+
+    /// Omits puts.
+    kv_watcher_options& skip_puts(bool on = true) &
+    {
+        etcd_kv_watcher_options_set_skip_puts(made(), detail::flag(on));
+        return *this;
+    }
+    kv_watcher_options&& skip_puts(bool on = true) && { return std::move(skip_puts(on)); }
+
+    /// Omits deletes.
+    kv_watcher_options& skip_deletes(bool on = true) &
+    {
+        etcd_kv_watcher_options_set_skip_deletes(made(), detail::flag(on));
+        return *this;
+    }
+    kv_watcher_options&& skip_deletes(bool on = true) && { return std::move(skip_deletes(on)); }
+
+    /// The time within which a watch leaves a stopped or partitioned member. 0 = never.
+    kv_watcher_options& idle_timeout(duration time) &
+    {
+        etcd_kv_watcher_options_set_idle_timeout_ms(made(), time.milliseconds());
+        return *this;
+    }
+    kv_watcher_options&& idle_timeout(duration time) && { return std::move(idle_timeout(time)); }
+};
+
+/// One change, borrowed from its batch. After a delete it has only the key and the mod revision.
+class kv_event : public key_value {
+public:
+    kv_event(const etcd_kv_events* batch, std::size_t index) noexcept
+        : key_value(etcd_kv_events_kv(batch, index)), batch_(batch), index_(index)
+    {
+    }
+
+    event_type type() const noexcept { return event_type(etcd_kv_events_type(batch_, index_)); }
+    /// The key-value before the change. Absent for a new key, and without kv_watcher_options::prev_kv.
+    key_value prev_kv() const noexcept { return key_value(etcd_kv_events_prev_kv(batch_, index_)); }
+
+private:
+    const etcd_kv_events* batch_;
+    std::size_t index_;
+};
+
+namespace detail {
+
+struct events_access {
+    using parent = etcd_kv_events;
+    using element = kv_event;
+    static std::size_t size(const parent* list) noexcept { return etcd_kv_events_len(list); }
+    static element at(const parent* list, std::size_t index) noexcept { return kv_event(list, index); }
+};
+
+} // namespace detail
+
+/// A batch: a range of all changes of one or more revisions, or the whole state.
+class kv_events : public detail::owned_range<detail::events_access> {
+public:
+    using owned_range::owned_range;
+
+    /// Whether this is the whole state, which replaces everything known before.
+    bool is_state() const noexcept { return etcd_kv_events_is_state(get()); }
+    /// Another watch can start after this revision.
+    std::int64_t revision() const noexcept { return etcd_kv_events_revision(get()); }
+    /// Returns another owner of the same batch, without copying the data.
+    kv_events clone() const noexcept { return kv_events(etcd_kv_events_clone(get())); }
+};
+
+/// The argument of a kv_watcher's callback, valid only during the callback: a batch or an error.
+class kv_watch_event {
+public:
+    kv_watch_event(const etcd_kv_events* batch, const etcd_error* error) noexcept
+        : batch_(etcd_kv_events_clone(batch)), error_(error)
+    {
+    }
+
+    bool has_value() const noexcept { return batch_.get() != nullptr; }
+    explicit operator bool() const noexcept { return has_value(); }
+
+    /// The batch; use clone() to keep it. It is empty for an error.
+    const kv_events& operator*() const noexcept { return batch_; }
+    const kv_events* operator->() const noexcept { return &batch_; }
+
+    /// The error. Its status is ok for a batch.
+    const error_view& error() const noexcept { return error_; }
+
+private:
+    kv_events batch_;
+    error_view error_;
+};
+
+namespace detail {
+
+inline result<kv_events> take_result(etcd_future* future, taken<kv_events>)
+{
+    return call_c<kv_events>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_kv_events), future);
+}
+
+struct batch_source {
+    using parent = etcd_kv_watcher;
+    using element = kv_events;
+    static result<element> next(parent* source, const etcd_context* context)
+    {
+        return call_c<element>(ETCD_CLIENT_HPP_NAMED(etcd_kv_watcher_next), source, context);
+    }
+    static bool is_end(const result<element>& batch) noexcept
+    {
+        return batch.error().status() == status::closed || batch.error().status() == status::canceled;
+    }
+    /// Whether the next call would fail in the same way without a pause.
+    static bool is_final(const error& error) noexcept
+    {
+        for (const status lasting : {status::deadline_exceeded, status::lease_lost, status::invalid_argument, status::busy,
+                                     status::would_deadlock, status::forked, status::panic}) {
+            if (error.status() == lasting) return true;
+        }
+        return error.api_code() == api_code::compacted || error.api_code() == api_code::future_revision;
+    }
+};
+
+} // namespace detail
+
+/// A watch on a key or range. Any thread may stop it. It may outlive its client, and stops when it is destroyed.
+class kv_watcher : public detail::owner<etcd_kv_watcher> {
+public:
+    explicit kv_watcher(etcd_kv_watcher* adopted) noexcept : owner(adopted) {}
+
+    /// Starts the watch and waits until etcd has accepted it. No later change is missed.
+    result<void> ready(const etcd::context& context = {}) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_kv_watcher_ready), get(), context);
+    }
+
+    /// Waits for the next batch, indefinitely if there is no context.
+    result<kv_events> next(const etcd::context& context = {}) const
+    {
+        return detail::call_c<kv_events>(ETCD_CLIENT_HPP_NAMED(etcd_kv_watcher_next), get(), context);
+    }
+    future<kv_events> next_async(const etcd::context& context = {}) const
+    {
+        return detail::begin_c<kv_events>(ETCD_CLIENT_HPP_NAMED(etcd_kv_watcher_next_async), get(), context);
+    }
+
+    /// A loop over the watcher gives a result<kv_events> for each batch and error. It ends when the watcher is stopped,
+    /// the client closed or the context cancelled, and after an error that would only repeat: a lost history, a
+    /// deadline, a lost lock or a misuse.
+    detail::sequence_iterator<detail::batch_source> begin() const { return {get(), nullptr}; }
+    detail::sequence_end end() const noexcept { return {}; }
+    /// The same loop, limited as a whole by a context.
+    detail::sequence<detail::batch_source> batches(const context& context) const& { return {get(), context}; }
+    detail::sequence<detail::batch_source> batches(const context& context) const&& = delete;
+
+    /// Calls `receive(const etcd::kv_watch_event&)` for each batch and error, in order, inside queue::poll on `queue`.
+    template <class Receive>
+    result<void> start(const queue& queue, Receive&& receive) const
+    {
+        return register_callback(queue.get(), std::forward<Receive>(receive));
+    }
+    /// As above, but on the library's callback thread. If `receive` throws, std::terminate is called.
+    template <class Receive>
+    result<void> start(Receive&& receive) const
+    {
+        return register_callback(nullptr, std::forward<Receive>(receive));
+    }
+
+    /// Stops the watch permanently, and waits for a running call or callback to return.
+    result<void> stop() const { return stop_ms(0); }
+    /// As above, but waits up to `time` (at least a millisecond), then fails with status::deadline_exceeded.
+    result<void> stop(duration time) const { return stop_ms(time.milliseconds() > 1 ? time.milliseconds() : 1); }
+
+    /// The revision up to which all changes were delivered. Save it for kv_watcher_options::after_revision.
+    std::int64_t revision() const noexcept { return etcd_kv_watcher_revision(get()); }
+
+private:
+    result<void> stop_ms(std::int64_t milliseconds) const
+    {
+        return detail::result_of("etcd_kv_watcher_stop", etcd_kv_watcher_stop(get(), milliseconds));
+    }
+
+    template <class Receive>
+    result<void> register_callback(etcd_queue* queue, Receive&& receive) const
+    {
+        using function = std::decay_t<Receive>;
+        static_assert(std::is_invocable_v<function&, const kv_watch_event&>,
+                      "the callback takes a const etcd::kv_watch_event&");
+        const auto callback = detail::call_of(receive, pass_batch<function>);
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_kv_watcher_start), get(), queue, callback,
+                                    new function(std::forward<Receive>(receive)), &detail::drop<function>);
+    }
+
+    template <class Function>
+    static void pass_batch(void* function, const etcd_kv_events* batch, const etcd_error* error) noexcept
+    {
+        detail::call_back([&] { (*static_cast<Function*>(function))(kv_watch_event(batch, error)); });
+    }
+};
+
+namespace detail {
+
+struct pairs_access {
+    using parent = etcd_kv_response;
+    using element = std::pair<std::string_view, std::string_view>;
+    static std::size_t size(const parent* list) noexcept { return etcd_kv_response_len(list); }
+    static element at(const parent* list, std::size_t index) noexcept
+    {
+        return {key_values_access::at(list, index).key(), key_values_access::at(list, index).value()};
+    }
+};
+
+} // namespace detail
+
+/// All keys of a mirror at one revision, as a sorted map of views. Immutable. It may outlive the mirror.
+class mirror_snapshot : public detail::owner<etcd_kv_response>, public detail::indexed<mirror_snapshot, detail::pairs_access> {
+public:
+    /// The keys of the response must ascend.
+    explicit mirror_snapshot(etcd_kv_response* adopted) noexcept : owner(adopted) {}
+
+    std::int64_t revision() const noexcept { return etcd_kv_response_revision(get()); }
+
+    /// The pair of key and value, or end().
+    const_iterator find(std::string_view key) const& noexcept
+    {
+        for (const_iterator first = begin(), last = end(); first != last;) {
+            const const_iterator middle = first + (last - first) / 2;
+            const int order = middle->first.compare(key);
+            if (order == 0) return middle;
+            if (order < 0) first = middle + 1;
+            else last = middle;
+        }
+        return end();
+    }
+    const_iterator find(std::string_view key) const&& = delete;
+
+    bool contains(std::string_view key) const noexcept { return find(key) != end(); }
+
+    /// The value, or nothing if the key is missing.
+    std::optional<std::string_view> operator[](std::string_view key) const& noexcept
+    {
+        const const_iterator found = find(key);
+        if (found == end()) return std::nullopt;
+        return found->second;
+    }
+    std::optional<std::string_view> operator[](std::string_view key) const&& = delete;
+};
+
+/// A copy in memory of all keys below a prefix, which follows etcd. Thread-safe. Keys include the prefix. Reads never
+/// block, and fail with status::not_ready until the first state has arrived.
+class mirror : public detail::owner<etcd_mirror> {
+public:
+    /// `prefix` is the one that etcd_mirror_new was given.
+    mirror(etcd_mirror* adopted, std::string prefix) noexcept : owner(adopted), prefix_(std::move(prefix)) {}
+
+    /// Waits for the first state, or for all changes up to a revision. Without a context there is no time limit.
+    result<void> wait(std::int64_t revision = 0, const etcd::context& context = {}) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_mirror_wait), get(), context, revision);
+    }
+
+    /// Waits until the mirror has all that was committed before this call.
+    result<void> sync(const etcd::context& context = {}) const { return wait(-1, context); }
+
+    /// Waits until a key has changed after `known_revision`, and returns the mirror's revision. 0 waits for the first
+    /// state.
+    result<std::int64_t> changed(std::int64_t known_revision, const etcd::context& context = {}) const
+    {
+        return detail::call_c<std::int64_t>(ETCD_CLIENT_HPP_NAMED(etcd_mirror_changed), get(), context, known_revision);
+    }
+
+    /// Like kv_client::get, but from memory.
+    result<kv_response> get(std::string_view key, const kv_get_options& options = {}) const
+    {
+        return detail::call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_mirror_get), get(), key.data(), key.size(), options);
+    }
+
+    /// Copies all keys at one revision. Two separate reads can show two revisions.
+    result<mirror_snapshot> snapshot() const
+    {
+        return detail::call_c<mirror_snapshot>(ETCD_CLIENT_HPP_NAMED(etcd_mirror_get), get(), prefix_.data(), prefix_.size(),
+                                               kv_get_options().prefix());
+    }
+
+    /// The value, or nothing if the key is missing. This, contains and size throw, like result::value, where get would
+    /// fail: before the first state, for a key outside the prefix, and after client::close.
+    std::optional<std::string> operator[](std::string_view key) const { return get(key).value().first_value(); }
+    bool contains(std::string_view key) const { return !get(key, kv_get_options().keys_only()).value().empty(); }
+    std::size_t size() const
+    {
+        return static_cast<std::size_t>(get(prefix_, kv_get_options().prefix().count_only()).value().count());
+    }
+
+    /// The revision up to which the mirror has all changes; 0 before the first state.
+    std::int64_t revision() const noexcept { return etcd_mirror_revision(get()); }
+    /// The time since the mirror was last known to be current. Empty before the first state.
+    std::optional<std::chrono::milliseconds> age() const noexcept
+    {
+        const std::int64_t milliseconds = etcd_mirror_age_ms(get());
+        if (milliseconds < 0) return std::nullopt;
+        return std::chrono::milliseconds(milliseconds);
+    }
+
+    /// The C object. (get(key) reads a key.)
+    using owner::get;
+
+private:
+    std::string prefix_;
+};
+
+/// The key-value calls of a client, from client::kv. Thread-safe and cheap to copy. It must not outlive the client.
+class kv_client {
+public:
+    explicit kv_client(etcd_client* borrowed) noexcept : client_(borrowed) {}
+
+    /// Reads a key, or with options a range. A missing key gives an empty response.
+    result<kv_response> get(std::string_view key, const kv_get_options& options = {}, const etcd::context& context = {}) const
+    {
+        return detail::call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_get), client_, context, key.data(), key.size(),
+                                           options);
+    }
+    future<kv_response> get_async(std::string_view key, const kv_get_options& options = {},
+                                  const etcd::context& context = {}) const
+    {
+        return detail::begin_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_get_async), client_, context, key.data(), key.size(),
+                                            options);
+    }
+
+    /// Sets the value of a key.
+    result<kv_response> put(std::string_view key, bytes_view value, const kv_put_options& options = {},
+                            const etcd::context& context = {}) const
+    {
+        return detail::call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_put), client_, context, key.data(), key.size(),
+                                           value.data(), value.size(), options);
+    }
+    future<kv_response> put_async(std::string_view key, bytes_view value, const kv_put_options& options = {},
+                                  const etcd::context& context = {}) const
+    {
+        return detail::begin_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_put_async), client_, context, key.data(), key.size(),
+                                            value.data(), value.size(), options);
+    }
+
+    /// Deletes a key, or with options a range (etcd_kv_delete). A missing key is not an error.
+    result<kv_response> remove(std::string_view key, const kv_delete_options& options = {},
+                               const etcd::context& context = {}) const
+    {
+        return detail::call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_delete), client_, context, key.data(), key.size(),
+                                           options);
+    }
+    future<kv_response> remove_async(std::string_view key, const kv_delete_options& options = {},
+                                     const etcd::context& context = {}) const
+    {
+        return detail::begin_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_delete_async), client_, context,
+                                            key.data(), key.size(), options);
+    }
+
+    /// Runs a transaction. A comparison that does not hold is not an error: see kv_response::succeeded.
+    result<kv_response> commit(const txn& transaction, const etcd::context& context = {}) const
+    {
+        return detail::call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_commit), client_, context, transaction);
+    }
+    future<kv_response> commit_async(const txn& transaction, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_commit_async), client_, context, transaction);
+    }
+
+    /// Discards the history of the whole store before a revision. `physical` waits until it has left the database.
+    result<void> compact(std::int64_t revision, bool physical = false, const etcd::context& context = {}) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_kv_compact), client_, context, revision, detail::flag(physical));
+    }
+
+    /// Creates a scan of the keys that get would return. `page_size` is the most keys of a page; 0 lets the library
+    /// choose.
+    result<kv_scan> scan(std::string_view key, const kv_get_options& options, std::int64_t page_size = 0) const
+    {
+        return detail::call_c<kv_scan>(ETCD_CLIENT_HPP_NAMED(etcd_kv_scan_new), client_, key.data(), key.size(), options,
+                                       page_size);
+    }
+
+    /// Creates a watcher. The watch starts with ready(), next(), start() or a loop.
+    result<kv_watcher> watch(std::string_view key, const kv_watcher_options& options = {}) const
+    {
+        return detail::call_c<kv_watcher>(ETCD_CLIENT_HPP_NAMED(etcd_kv_watcher_new), client_, key.data(), key.size(), options);
+    }
+
+private:
+    etcd_client* client_;
+};
+
+/// A role's permission on a range of keys, borrowed from its list.
+struct range_permission {
+    std::string_view key;
+    /// "" for a single key, and one zero byte for a range without an end.
+    std::string_view range_end;
+    etcd::permission permission;
+};
+
+namespace detail {
+
+struct permissions_access {
+    using parent = etcd_ranges;
+    using element = range_permission;
+    static std::size_t size(const parent* list) noexcept { return etcd_ranges_len(list); }
+    static element at(const parent* list, std::size_t index) noexcept
+    {
+        return {read_bytes(etcd_ranges_key, list, index), read_bytes(etcd_ranges_range_end, list, index),
+                permission(etcd_ranges_permission(list, index))};
+    }
+};
+
+} // namespace detail
+
+/// The permissions of a role, ordered by key.
+using range_permissions = detail::owned_range<detail::permissions_access>;
+
+// --- Maintenance ---
+
+/// What a member reports about itself. Ids are hexadecimal, and sizes are bytes.
+class member_status : public detail::owner<etcd_member_status> {
+public:
+    explicit member_status(etcd_member_status* adopted) noexcept : owner(adopted) {}
+
+    std::string_view member_id() const& noexcept { return detail::view_of(etcd_member_status_member_id(get())); }
+    std::string_view member_id() const&& = delete;
+    std::string_view cluster_id() const& noexcept { return detail::view_of(etcd_member_status_cluster_id(get())); }
+    std::string_view cluster_id() const&& = delete;
+    std::string_view leader_id() const& noexcept { return detail::view_of(etcd_member_status_leader_id(get())); }
+    std::string_view leader_id() const&& = delete;
+    std::string_view version() const& noexcept { return detail::view_of(etcd_member_status_version(get())); }
+    std::string_view version() const&& = delete;
+    std::string_view storage_version() const& noexcept
+    {
+        return detail::view_of(etcd_member_status_storage_version(get()));
+    }
+    std::string_view storage_version() const&& = delete;
+    std::string_view downgrade_version() const& noexcept
+    {
+        return detail::view_of(etcd_member_status_downgrade_version(get()));
+    }
+    std::string_view downgrade_version() const&& = delete;
+    /// Problems such as alarms or a missing leader.
+    strings_view errors() const& noexcept { return strings_view(etcd_member_status_errors(get())); }
+    strings_view errors() const&& = delete;
+
+    std::int64_t revision() const noexcept { return etcd_member_status_revision(get()); }
+    std::int64_t db_size() const noexcept { return etcd_member_status_db_size(get()); }
+    std::int64_t db_size_in_use() const noexcept { return etcd_member_status_db_size_in_use(get()); }
+    std::int64_t db_quota() const noexcept { return etcd_member_status_db_quota(get()); }
+    std::uint64_t raft_index() const noexcept { return etcd_member_status_raft_index(get()); }
+    std::uint64_t raft_term() const noexcept { return etcd_member_status_raft_term(get()); }
+    std::uint64_t raft_applied_index() const noexcept { return etcd_member_status_raft_applied_index(get()); }
+    bool is_learner() const noexcept { return etcd_member_status_is_learner(get()); }
+    bool is_downgrading() const noexcept { return etcd_member_status_is_downgrading(get()); }
+};
+
+/// The hash of a member's keys. Members that agree on both revisions but not on the hash have different data.
+struct kv_hash {
+    std::uint32_t hash;
+    std::int64_t revision;
+    std::int64_t compact_revision;
+};
+
+/// A raised alarm, borrowed from its list.
+struct member_alarm {
+    std::string_view member_id;
+    alarm_type type;
+};
+
+namespace detail {
+
+template <>
+struct output<kv_hash> {
+    kv_hash value{};
+
+    template <class Call>
+    etcd_status into(Call&& call, etcd_error** error)
+    {
+        return call(&value.hash, &value.revision, &value.compact_revision, error);
+    }
+    result<kv_hash> take() noexcept { return value; }
+};
+
+struct alarms_access {
+    using parent = etcd_alarms;
+    using element = member_alarm;
+    static std::size_t size(const parent* list) noexcept { return etcd_alarms_len(list); }
+    static element at(const parent* list, std::size_t index) noexcept
+    {
+        return {view_of(etcd_alarms_member_id(list, index)), alarm_type(etcd_alarms_type(list, index))};
+    }
+};
+
+} // namespace detail
+
+/// The raised alarms of a cluster.
+using alarms = detail::owned_range<detail::alarms_access>;
 
 // --- Clients ---
 
@@ -2083,230 +3867,324 @@ public:
     /// Creates a client with default settings for a comma-separated list of endpoints.
     static result<client> make(std::string_view endpoints) { return make(config().add_endpoint(endpoints)); }
 
+    // Key-values and mirrors.
+
+    /// The key-value API of etcd v3.
+    kv_client kv() const& noexcept { return kv_client(c()); }
+    kv_client kv() const&& = delete;
+
+    /// Creates a mirror of all keys that begin with `prefix`. Does not block: see mirror::wait.
+    result<etcd::mirror> mirror(std::string_view prefix) const
+    {
+        std::string copy(prefix);
+        etcd_mirror* made = nullptr;
+        const auto created = detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_mirror_new), c(), prefix.data(), prefix.size(),
+                                                  &made);
+        if (!created) return created.error();
+        return etcd::mirror(made, std::move(copy));
+    }
+
+    // Leases, sessions and registrations.
+
+    /// Grants a lease that expires unless it is renewed. The id 0 lets etcd choose one.
+    result<lease> lease_grant(duration ttl, std::int64_t id = 0, const etcd::context& context = {}) const
+    {
+        return detail::call_c<lease>(ETCD_CLIENT_HPP_NAMED(etcd_lease_grant), c(), context, ttl, id);
+    }
+    future<lease> lease_grant_async(duration ttl, std::int64_t id = 0, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<lease>(ETCD_CLIENT_HPP_NAMED(etcd_lease_grant_async), c(), context, ttl, id);
+    }
+
+    /// Ends a lease and deletes its keys.
+    result<void> lease_revoke(std::int64_t id, const etcd::context& context = {}) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_lease_revoke), c(), context, id);
+    }
+    future<void> lease_revoke_async(std::int64_t id, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_lease_revoke_async), c(), context, id);
+    }
+
+    /// Renews a lease once.
+    result<lease> lease_keep_alive(std::int64_t id, const etcd::context& context = {}) const
+    {
+        const auto ttl_ms = detail::call_c<std::int64_t>(ETCD_CLIENT_HPP_NAMED(etcd_lease_keep_alive), c(), context, id);
+        if (!ttl_ms) return ttl_ms.error();
+        return lease{id, std::chrono::milliseconds(*ttl_ms)};
+    }
+    future<lease> lease_keep_alive_async(std::int64_t id, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<lease>(ETCD_CLIENT_HPP_NAMED(etcd_lease_keep_alive_async), c(), context, id);
+    }
+
+    /// Reads how long a lease lasts.
+    result<lease_info> lease_get(std::int64_t id, const etcd::context& context = {}) const
+    {
+        return detail::call_c<lease_info>(ETCD_CLIENT_HPP_NAMED(etcd_lease_get), c(), context, id, 0);
+    }
+
+    /// Like lease_get, and lists the lease's keys.
+    result<lease_info> lease_get_with_keys(std::int64_t id, const etcd::context& context = {}) const
+    {
+        return detail::call_c<lease_info>(ETCD_CLIENT_HPP_NAMED(etcd_lease_get), c(), context, id, 1);
+    }
+
+    /// The ids of all leases.
+    result<leases> lease_list(const etcd::context& context = {}) const
+    {
+        return detail::call_c<leases>(ETCD_CLIENT_HPP_NAMED(etcd_lease_list), c(), context);
+    }
+
+    /// Grants a lease that renews itself (etcd_session_new). The context limits this call, not the session.
+    result<etcd::session> session(duration ttl = std::chrono::seconds(60), const etcd::context& context = {}) const
+    {
+        return detail::call_c<etcd::session>(ETCD_CLIENT_HPP_NAMED(etcd_session_new), c(), context, ttl);
+    }
+    future<etcd::session> session_async(duration ttl = std::chrono::seconds(60), const etcd::context& context = {}) const
+    {
+        return detail::begin_c<etcd::session>(ETCD_CLIENT_HPP_NAMED(etcd_session_new_async), c(), context, ttl);
+    }
+
+    /// Like session, for a lease that exists.
+    result<etcd::session> session_resume(std::int64_t id, const etcd::context& context = {}) const
+    {
+        return detail::call_c<etcd::session>(ETCD_CLIENT_HPP_NAMED(etcd_session_resume), c(), context, id);
+    }
+    future<etcd::session> session_resume_async(std::int64_t id, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<etcd::session>(ETCD_CLIENT_HPP_NAMED(etcd_session_resume_async), c(), context, id);
+    }
+
+    /// Keeps a key in etcd while the registration lives (etcd_registration_new). Does not block.
+    result<registration> register_key(std::string_view key, bytes_view value, duration ttl = std::chrono::seconds(60)) const
+    {
+        return detail::call_c<registration>(ETCD_CLIENT_HPP_NAMED(etcd_registration_new), c(), key.data(), key.size(),
+                                            value.data(), value.size(), ttl);
+    }
+
+    // Locks and leaders.
+
+    /// Waits for a lock, with a session of its own. The context limits the wait; without one there is no limit.
+    result<etcd::lock> lock(std::string_view name, const lock_options& options = {}, const etcd::context& context = {}) const
+    {
+        return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_lock), c(), context, name.data(), name.size(),
+                                          options.value_.data(), options.value_.size(), options.ttl_ms_);
+    }
+
+    /// Like lock, but fails with status::locked if somebody holds it. error::kv is the holder.
+    result<etcd::lock> try_lock(std::string_view name, const lock_options& options = {},
+                                const etcd::context& context = {}) const
+    {
+        return detail::call_c<etcd::lock>(ETCD_CLIENT_HPP_NAMED(etcd_client_try_lock), c(), context, name.data(), name.size(),
+                                          options.value_.data(), options.value_.size(), options.ttl_ms_);
+    }
+
+    /// Locks, calls `job(const etcd::lock&)`, and unlocks, also if the job throws. Fails with status::lease_lost if the
+    /// lock was lost meanwhile. The context limits only the wait for the lock.
+    template <class Job>
+    result<void> with_lock(std::string_view name, Job&& job, const lock_options& options = {},
+                           const etcd::context& context = {}) const
+    {
+        static_assert(std::is_void_v<std::invoke_result_t<Job, const etcd::lock&>>, "the job's return value would be lost");
+        const auto held = lock(name, options, context);
+        if (!held) return held.error();
+        std::forward<Job>(job)(*held);
+        return held->unlock();
+    }
+
+    /// Reads the holder's key-value. The response is empty if nobody holds the lock.
+    result<kv_response> lock_holder(std::string_view name, const etcd::context& context = {}) const
+    {
+        return detail::call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_lock_holder), c(), context, name.data(), name.size());
+    }
+    future<kv_response> lock_holder_async(std::string_view name, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_lock_holder_async), c(), context,
+                                            name.data(), name.size());
+    }
+
+    /// Like lock_holder, but waits until the holder or its value has changed. `known_revision` is 0 at first, and then
+    /// front().mod_revision() of the last response.
+    result<kv_response> lock_observe(std::string_view name, std::int64_t known_revision,
+                                     const etcd::context& context = {}) const
+    {
+        return detail::call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_lock_observe), c(), context, name.data(), name.size(),
+                                           known_revision);
+    }
+    future<kv_response> lock_observe_async(std::string_view name, std::int64_t known_revision,
+                                           const etcd::context& context = {}) const
+    {
+        return detail::begin_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_lock_observe_async), c(), context,
+                                            name.data(), name.size(), known_revision);
+    }
+
     // Keys.
 
     /// Reads a key or lists a directory.
     result<response> get(std::string_view key, const get_options& options = {}, const context& context = {}) const
     {
-        const detail::text key_text(key, key_has_nul);
-        return detail::call<response>(
-            "etcd_keys_get",
-            [&](auto... out) { return etcd_keys_get(c(), context.get(), key_text.c_str(), options.get(), out...); }, key_text, options);
+        return detail::call_c<response>(ETCD_CLIENT_HPP_NAMED(etcd_keys_get), c(), context, detail::text(key, key_has_nul),
+                                        options);
     }
     future<response> get_async(std::string_view key, const get_options& options = {}, const context& context = {}) const
     {
-        const detail::text key_text(key, key_has_nul);
-        return detail::begin<response>(
-            "etcd_keys_get_async",
-            [&] { return etcd_keys_get_async(c(), context.get(), key_text.c_str(), options.get()); }, key_text, options);
+        return detail::begin_c<response>(ETCD_CLIENT_HPP_NAMED(etcd_keys_get_async), c(), context,
+                                         detail::text(key, key_has_nul), options);
     }
 
     /// Sets a key to a value, or creates a directory.
     result<response> set(std::string_view key, std::string_view value, const set_options& options = {},
                          const context& context = {}) const
     {
-        const detail::text key_text(key, key_has_nul);
-        return detail::call<response>(
-            "etcd_keys_set",
-            [&](auto... out) {
-                return etcd_keys_set(c(), context.get(), key_text.c_str(), value.data(), value.size(), options.get(), out...);
-            },
-            key_text, options);
+        return detail::call_c<response>(ETCD_CLIENT_HPP_NAMED(etcd_keys_set), c(), context, detail::text(key, key_has_nul),
+                                        value.data(), value.size(), options);
     }
     future<response> set_async(std::string_view key, std::string_view value, const set_options& options = {},
                                const context& context = {}) const
     {
-        const detail::text key_text(key, key_has_nul);
-        return detail::begin<response>(
-            "etcd_keys_set_async",
-            [&] {
-                return etcd_keys_set_async(c(), context.get(), key_text.c_str(), value.data(), value.size(), options.get());
-            },
-            key_text, options);
+        return detail::begin_c<response>(ETCD_CLIENT_HPP_NAMED(etcd_keys_set_async), c(), context,
+                                         detail::text(key, key_has_nul), value.data(), value.size(), options);
     }
 
     /// Creates a key that does not exist yet.
     result<response> create(std::string_view key, std::string_view value, const context& context = {}) const
     {
-        const detail::text key_text(key, key_has_nul);
-        return detail::call<response>(
-            "etcd_keys_create",
-            [&](auto... out) {
-                return etcd_keys_create(c(), context.get(), key_text.c_str(), value.data(), value.size(), out...);
-            },
-            key_text);
+        return detail::call_c<response>(ETCD_CLIENT_HPP_NAMED(etcd_keys_create), c(), context, detail::text(key, key_has_nul),
+                                        value.data(), value.size());
     }
     future<response> create_async(std::string_view key, std::string_view value, const context& context = {}) const
     {
-        const detail::text key_text(key, key_has_nul);
-        return detail::begin<response>(
-            "etcd_keys_create_async",
-            [&] { return etcd_keys_create_async(c(), context.get(), key_text.c_str(), value.data(), value.size()); },
-            key_text);
+        return detail::begin_c<response>(ETCD_CLIENT_HPP_NAMED(etcd_keys_create_async), c(), context,
+                                         detail::text(key, key_has_nul), value.data(), value.size());
     }
 
     /// Updates an existing key and removes its TTL.
     result<response> update(std::string_view key, std::string_view value, const context& context = {}) const
     {
-        const detail::text key_text(key, key_has_nul);
-        return detail::call<response>(
-            "etcd_keys_update",
-            [&](auto... out) {
-                return etcd_keys_update(c(), context.get(), key_text.c_str(), value.data(), value.size(), out...);
-            },
-            key_text);
+        return detail::call_c<response>(ETCD_CLIENT_HPP_NAMED(etcd_keys_update), c(), context, detail::text(key, key_has_nul),
+                                        value.data(), value.size());
     }
     future<response> update_async(std::string_view key, std::string_view value, const context& context = {}) const
     {
-        const detail::text key_text(key, key_has_nul);
-        return detail::begin<response>(
-            "etcd_keys_update_async",
-            [&] { return etcd_keys_update_async(c(), context.get(), key_text.c_str(), value.data(), value.size()); },
-            key_text);
+        return detail::begin_c<response>(ETCD_CLIENT_HPP_NAMED(etcd_keys_update_async), c(), context,
+                                         detail::text(key, key_has_nul), value.data(), value.size());
     }
 
     /// Creates a key below `dir`, named by the server so that names sort in creation order.
     result<response> create_in_order(std::string_view dir, std::string_view value, const create_in_order_options& options = {},
                                      const context& context = {}) const
     {
-        const detail::text dir_text(dir, dir_has_nul);
-        return detail::call<response>(
-            "etcd_keys_create_in_order",
-            [&](auto... out) {
-                return etcd_keys_create_in_order(c(), context.get(), dir_text.c_str(), value.data(), value.size(), options.get(),
-                                                 out...);
-            },
-            dir_text, options);
+        return detail::call_c<response>(ETCD_CLIENT_HPP_NAMED(etcd_keys_create_in_order), c(), context,
+                                        detail::text(dir, dir_has_nul), value.data(), value.size(), options);
     }
     future<response> create_in_order_async(std::string_view dir, std::string_view value,
                                            const create_in_order_options& options = {}, const context& context = {}) const
     {
-        const detail::text dir_text(dir, dir_has_nul);
-        return detail::begin<response>(
-            "etcd_keys_create_in_order_async",
-            [&] {
-                return etcd_keys_create_in_order_async(c(), context.get(), dir_text.c_str(), value.data(), value.size(),
-                                                       options.get());
-            },
-            dir_text, options);
+        return detail::begin_c<response>(ETCD_CLIENT_HPP_NAMED(etcd_keys_create_in_order_async), c(), context,
+                                         detail::text(dir, dir_has_nul), value.data(), value.size(), options);
     }
 
-    /// Refreshes a key's TTL while it has `prev_value`, or any value if that is empty (etcd_keys_keep_alive). Ends only with an error.
+    /// Refreshes a key's TTL while it has `prev_value`, or any value if that is empty. Ends only with an error.
     result<void> keep_alive(std::string_view key, std::string_view prev_value, duration ttl, const context& context = {}) const
     {
-        const detail::text key_text(key, key_has_nul);
-        return detail::call<void>(
-            "etcd_keys_keep_alive",
-            [&](auto... out) {
-                return etcd_keys_keep_alive(c(), context.get(), key_text.c_str(), prev_value.data(), prev_value.size(),
-                                            ttl.milliseconds(), out...);
-            },
-            key_text);
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_keys_keep_alive), c(), context, detail::text(key, key_has_nul),
+                                    prev_value.data(), prev_value.size(), ttl);
     }
-    future<void> keep_alive_async(std::string_view key, std::string_view prev_value, duration ttl, const context& context = {}) const
+    future<void> keep_alive_async(std::string_view key, std::string_view prev_value, duration ttl,
+                                  const context& context = {}) const
     {
-        const detail::text key_text(key, key_has_nul);
-        return detail::begin<void>(
-            "etcd_keys_keep_alive_async",
-            [&] {
-                return etcd_keys_keep_alive_async(c(), context.get(), key_text.c_str(), prev_value.data(), prev_value.size(),
-                                                  ttl.milliseconds());
-            },
-            key_text);
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_keys_keep_alive_async), c(), context,
+                                     detail::text(key, key_has_nul), prev_value.data(), prev_value.size(), ttl);
     }
 
     /// Deletes a key, or a directory if the options allow it (etcd_keys_delete).
     result<response> remove(std::string_view key, const delete_options& options = {}, const context& context = {}) const
     {
-        const detail::text key_text(key, key_has_nul);
-        return detail::call<response>(
-            "etcd_keys_delete",
-            [&](auto... out) { return etcd_keys_delete(c(), context.get(), key_text.c_str(), options.get(), out...); }, key_text,
-            options);
+        return detail::call_c<response>(ETCD_CLIENT_HPP_NAMED(etcd_keys_delete), c(), context, detail::text(key, key_has_nul),
+                                        options);
     }
     future<response> remove_async(std::string_view key, const delete_options& options = {}, const context& context = {}) const
     {
-        const detail::text key_text(key, key_has_nul);
-        return detail::begin<response>(
-            "etcd_keys_delete_async",
-            [&] { return etcd_keys_delete_async(c(), context.get(), key_text.c_str(), options.get()); }, key_text, options);
+        return detail::begin_c<response>(ETCD_CLIENT_HPP_NAMED(etcd_keys_delete_async), c(), context,
+                                         detail::text(key, key_has_nul), options);
     }
 
     /// Creates a watcher for the key (etcd_watcher_new). The watch starts with next() or start().
     result<watcher> watch(std::string_view key, const watcher_options& options = {}) const
     {
-        const detail::text key_text(key, key_has_nul);
-        return detail::call<watcher>(
-            "etcd_watcher_new",
-            [&](auto... out) { return etcd_watcher_new(c(), key_text.c_str(), options.get(), out...); }, key_text, options);
+        return detail::call_c<watcher>(ETCD_CLIENT_HPP_NAMED(etcd_watcher_new), c(), detail::text(key, key_has_nul), options);
     }
 
     // Members.
 
     result<members> members_list(const context& context = {}) const
     {
-        return detail::call<members>("etcd_members_list",
-                                     [&](auto... out) { return etcd_members_list(c(), context.get(), out...); });
+        return detail::call_c<members>(ETCD_CLIENT_HPP_NAMED(etcd_members_list), c(), context);
     }
     future<members> members_list_async(const context& context = {}) const
     {
-        return detail::begin<members>("etcd_members_list_async", [&] { return etcd_members_list_async(c(), context.get()); });
+        return detail::begin_c<members>(ETCD_CLIENT_HPP_NAMED(etcd_members_list_async), c(), context);
     }
 
     /// Adds a member. Returns a list that holds only the new member, with its assigned id.
     result<members> members_add(std::string_view peer_url, const context& context = {}) const
     {
-        const detail::text url(peer_url, url_has_nul);
-        return detail::call<members>(
-            "etcd_members_add", [&](auto... out) { return etcd_members_add(c(), context.get(), url.c_str(), out...); }, url);
+        return detail::call_c<members>(ETCD_CLIENT_HPP_NAMED(etcd_members_add), c(), context,
+                                       detail::text(peer_url, url_has_nul));
     }
     future<members> members_add_async(std::string_view peer_url, const context& context = {}) const
     {
-        const detail::text url(peer_url, url_has_nul);
-        return detail::begin<members>(
-            "etcd_members_add_async", [&] { return etcd_members_add_async(c(), context.get(), url.c_str()); }, url);
+        return detail::begin_c<members>(ETCD_CLIENT_HPP_NAMED(etcd_members_add_async), c(), context,
+                                        detail::text(peer_url, url_has_nul));
     }
 
     /// Removes a member permanently.
     result<void> members_remove(std::string_view member_id, const context& context = {}) const
     {
-        const detail::text id(member_id, id_has_nul);
-        return detail::call<void>(
-            "etcd_members_remove", [&](auto... out) { return etcd_members_remove(c(), context.get(), id.c_str(), out...); }, id);
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_members_remove), c(), context,
+                                    detail::text(member_id, id_has_nul));
     }
     future<void> members_remove_async(std::string_view member_id, const context& context = {}) const
     {
-        const detail::text id(member_id, id_has_nul);
-        return detail::begin<void>(
-            "etcd_members_remove_async", [&] { return etcd_members_remove_async(c(), context.get(), id.c_str()); }, id);
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_members_remove_async), c(), context,
+                                     detail::text(member_id, id_has_nul));
     }
 
     /// Replaces the peer URLs of a member.
     result<void> members_update(std::string_view member_id, const strings& peer_urls, const context& context = {}) const
     {
-        const detail::text id(member_id, id_has_nul);
-        return detail::call<void>(
-            "etcd_members_update",
-            [&](auto... out) { return etcd_members_update(c(), context.get(), id.c_str(), peer_urls.get(), out...); }, id,
-            peer_urls);
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_members_update), c(), context,
+                                    detail::text(member_id, id_has_nul), peer_urls);
     }
     future<void> members_update_async(std::string_view member_id, const strings& peer_urls, const context& context = {}) const
     {
-        const detail::text id(member_id, id_has_nul);
-        return detail::begin<void>(
-            "etcd_members_update_async",
-            [&] { return etcd_members_update_async(c(), context.get(), id.c_str(), peer_urls.get()); }, id, peer_urls);
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_members_update_async), c(), context,
+                                     detail::text(member_id, id_has_nul), peer_urls);
     }
 
     /// Returns the leader, as a list with one member.
     result<members> members_leader(const context& context = {}) const
     {
-        return detail::call<members>("etcd_members_leader",
-                                     [&](auto... out) { return etcd_members_leader(c(), context.get(), out...); });
+        return detail::call_c<members>(ETCD_CLIENT_HPP_NAMED(etcd_members_leader), c(), context);
     }
     future<members> members_leader_async(const context& context = {}) const
     {
-        return detail::begin<members>("etcd_members_leader_async", [&] { return etcd_members_leader_async(c(), context.get()); });
+        return detail::begin_c<members>(ETCD_CLIENT_HPP_NAMED(etcd_members_leader_async), c(), context);
+    }
+
+    /// Like members_add, for a member that does not vote until it is promoted.
+    result<members> members_add_learner(std::string_view peer_url, const etcd::context& context = {}) const
+    {
+        return detail::call_c<members>(ETCD_CLIENT_HPP_NAMED(etcd_members_add_learner), c(), context,
+                                       detail::text(peer_url, url_has_nul));
+    }
+
+    /// Makes a learner a voting member.
+    result<void> members_promote(std::string_view member_id, const etcd::context& context = {}) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_members_promote), c(), context,
+                                    detail::text(member_id, id_has_nul));
     }
 
     // Auth: users and roles.
@@ -2314,243 +4192,220 @@ public:
     /// Enables authentication in the cluster.
     result<void> auth_enable(const context& context = {}) const
     {
-        return detail::call<void>("etcd_auth_enable",
-                                  [&](auto... out) { return etcd_auth_enable(c(), context.get(), out...); });
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_enable), c(), context);
     }
     future<void> auth_enable_async(const context& context = {}) const
     {
-        return detail::begin<void>("etcd_auth_enable_async", [&] { return etcd_auth_enable_async(c(), context.get()); });
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_enable_async), c(), context);
     }
 
     result<void> auth_disable(const context& context = {}) const
     {
-        return detail::call<void>("etcd_auth_disable",
-                                  [&](auto... out) { return etcd_auth_disable(c(), context.get(), out...); });
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_disable), c(), context);
     }
     future<void> auth_disable_async(const context& context = {}) const
     {
-        return detail::begin<void>("etcd_auth_disable_async", [&] { return etcd_auth_disable_async(c(), context.get()); });
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_disable_async), c(), context);
     }
 
     /// Whether auth is enabled.
     result<bool> auth_status(const context& context = {}) const
     {
-        return detail::call<bool>("etcd_auth_status",
-                                  [&](auto... out) { return etcd_auth_status(c(), context.get(), out...); });
+        return detail::call_c<bool>(ETCD_CLIENT_HPP_NAMED(etcd_auth_status), c(), context);
     }
     future<bool> auth_status_async(const context& context = {}) const
     {
-        return detail::begin<bool>("etcd_auth_status_async", [&] { return etcd_auth_status_async(c(), context.get()); });
+        return detail::begin_c<bool>(ETCD_CLIENT_HPP_NAMED(etcd_auth_status_async), c(), context);
     }
 
     /// Adds a user. If the user exists, the call fails and the password is kept.
     result<void> auth_user_add(std::string_view user, std::string_view password, const context& context = {}) const
     {
-        const detail::text name(user, user_has_nul), secret(password, password_has_nul);
-        return detail::call<void>(
-            "etcd_auth_user_add",
-            [&](auto... out) { return etcd_auth_user_add(c(), context.get(), name.c_str(), secret.c_str(), out...); }, name,
-            secret);
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_user_add), c(), context, detail::text(user, user_has_nul),
+                                    detail::text(password, password_has_nul));
     }
     future<void> auth_user_add_async(std::string_view user, std::string_view password, const context& context = {}) const
     {
-        const detail::text name(user, user_has_nul), secret(password, password_has_nul);
-        return detail::begin<void>(
-            "etcd_auth_user_add_async",
-            [&] { return etcd_auth_user_add_async(c(), context.get(), name.c_str(), secret.c_str()); }, name, secret);
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_user_add_async), c(), context,
+                                     detail::text(user, user_has_nul), detail::text(password, password_has_nul));
     }
 
     result<void> auth_user_change_password(std::string_view user, std::string_view password, const context& context = {}) const
     {
-        const detail::text name(user, user_has_nul), secret(password, password_has_nul);
-        return detail::call<void>(
-            "etcd_auth_user_change_password",
-            [&](auto... out) {
-                return etcd_auth_user_change_password(c(), context.get(), name.c_str(), secret.c_str(), out...);
-            },
-            name, secret);
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_user_change_password), c(), context,
+                                    detail::text(user, user_has_nul), detail::text(password, password_has_nul));
     }
     future<void> auth_user_change_password_async(std::string_view user, std::string_view password,
                                                  const context& context = {}) const
     {
-        const detail::text name(user, user_has_nul), secret(password, password_has_nul);
-        return detail::begin<void>(
-            "etcd_auth_user_change_password_async",
-            [&] { return etcd_auth_user_change_password_async(c(), context.get(), name.c_str(), secret.c_str()); }, name,
-            secret);
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_user_change_password_async), c(), context,
+                                     detail::text(user, user_has_nul), detail::text(password, password_has_nul));
     }
 
     result<void> auth_user_remove(std::string_view user, const context& context = {}) const
     {
-        const detail::text name(user, user_has_nul);
-        return detail::call<void>(
-            "etcd_auth_user_remove", [&](auto... out) { return etcd_auth_user_remove(c(), context.get(), name.c_str(), out...); },
-            name);
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_user_remove), c(), context,
+                                    detail::text(user, user_has_nul));
     }
     future<void> auth_user_remove_async(std::string_view user, const context& context = {}) const
     {
-        const detail::text name(user, user_has_nul);
-        return detail::begin<void>(
-            "etcd_auth_user_remove_async", [&] { return etcd_auth_user_remove_async(c(), context.get(), name.c_str()); }, name);
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_user_remove_async), c(), context,
+                                     detail::text(user, user_has_nul));
     }
 
     /// The names of a user's roles.
     result<strings> auth_user_get(std::string_view user, const context& context = {}) const
     {
-        const detail::text name(user, user_has_nul);
-        return detail::call<strings>(
-            "etcd_auth_user_get", [&](auto... out) { return etcd_auth_user_get(c(), context.get(), name.c_str(), out...); },
-            name);
+        return detail::call_c<strings>(ETCD_CLIENT_HPP_NAMED(etcd_auth_user_get), c(), context,
+                                       detail::text(user, user_has_nul));
     }
     future<strings> auth_user_get_async(std::string_view user, const context& context = {}) const
     {
-        const detail::text name(user, user_has_nul);
-        return detail::begin<strings>(
-            "etcd_auth_user_get_async", [&] { return etcd_auth_user_get_async(c(), context.get(), name.c_str()); }, name);
+        return detail::begin_c<strings>(ETCD_CLIENT_HPP_NAMED(etcd_auth_user_get_async), c(), context,
+                                        detail::text(user, user_has_nul));
     }
 
     /// The names of all users.
     result<strings> auth_user_list(const context& context = {}) const
     {
-        return detail::call<strings>("etcd_auth_user_list",
-                                     [&](auto... out) { return etcd_auth_user_list(c(), context.get(), out...); });
+        return detail::call_c<strings>(ETCD_CLIENT_HPP_NAMED(etcd_auth_user_list), c(), context);
     }
     future<strings> auth_user_list_async(const context& context = {}) const
     {
-        return detail::begin<strings>("etcd_auth_user_list_async", [&] { return etcd_auth_user_list_async(c(), context.get()); });
+        return detail::begin_c<strings>(ETCD_CLIENT_HPP_NAMED(etcd_auth_user_list_async), c(), context);
     }
 
     /// Grants roles to a user: all of them or, on failure, none.
     result<void> auth_user_grant(std::string_view user, const strings& roles, const context& context = {}) const
     {
-        const detail::text name(user, user_has_nul);
-        return detail::call<void>(
-            "etcd_auth_user_grant",
-            [&](auto... out) { return etcd_auth_user_grant(c(), context.get(), name.c_str(), roles.get(), out...); }, name,
-            roles);
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_user_grant), c(), context,
+                                    detail::text(user, user_has_nul), roles);
     }
     future<void> auth_user_grant_async(std::string_view user, const strings& roles, const context& context = {}) const
     {
-        const detail::text name(user, user_has_nul);
-        return detail::begin<void>(
-            "etcd_auth_user_grant_async",
-            [&] { return etcd_auth_user_grant_async(c(), context.get(), name.c_str(), roles.get()); }, name, roles);
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_user_grant_async), c(), context,
+                                     detail::text(user, user_has_nul), roles);
     }
 
     /// Revokes roles from a user: all of them or, on failure, none.
     result<void> auth_user_revoke(std::string_view user, const strings& roles, const context& context = {}) const
     {
-        const detail::text name(user, user_has_nul);
-        return detail::call<void>(
-            "etcd_auth_user_revoke",
-            [&](auto... out) { return etcd_auth_user_revoke(c(), context.get(), name.c_str(), roles.get(), out...); }, name,
-            roles);
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_user_revoke), c(), context,
+                                    detail::text(user, user_has_nul), roles);
     }
     future<void> auth_user_revoke_async(std::string_view user, const strings& roles, const context& context = {}) const
     {
-        const detail::text name(user, user_has_nul);
-        return detail::begin<void>(
-            "etcd_auth_user_revoke_async",
-            [&] { return etcd_auth_user_revoke_async(c(), context.get(), name.c_str(), roles.get()); }, name, roles);
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_user_revoke_async), c(), context,
+                                     detail::text(user, user_has_nul), roles);
     }
 
     /// Adds a role without permissions.
     result<void> auth_role_add(std::string_view role, const context& context = {}) const
     {
-        const detail::text name(role, role_has_nul);
-        return detail::call<void>(
-            "etcd_auth_role_add", [&](auto... out) { return etcd_auth_role_add(c(), context.get(), name.c_str(), out...); },
-            name);
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_add), c(), context, detail::text(role, role_has_nul));
     }
     future<void> auth_role_add_async(std::string_view role, const context& context = {}) const
     {
-        const detail::text name(role, role_has_nul);
-        return detail::begin<void>(
-            "etcd_auth_role_add_async", [&] { return etcd_auth_role_add_async(c(), context.get(), name.c_str()); }, name);
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_add_async), c(), context,
+                                     detail::text(role, role_has_nul));
     }
 
     result<void> auth_role_remove(std::string_view role, const context& context = {}) const
     {
-        const detail::text name(role, role_has_nul);
-        return detail::call<void>(
-            "etcd_auth_role_remove", [&](auto... out) { return etcd_auth_role_remove(c(), context.get(), name.c_str(), out...); },
-            name);
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_remove), c(), context,
+                                    detail::text(role, role_has_nul));
     }
     future<void> auth_role_remove_async(std::string_view role, const context& context = {}) const
     {
-        const detail::text name(role, role_has_nul);
-        return detail::begin<void>(
-            "etcd_auth_role_remove_async", [&] { return etcd_auth_role_remove_async(c(), context.get(), name.c_str()); }, name);
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_remove_async), c(), context,
+                                     detail::text(role, role_has_nul));
     }
 
     /// Lists the keys that a role may read and write.
     result<role> auth_role_get(std::string_view role, const context& context = {}) const
     {
-        const detail::text name(role, role_has_nul);
-        return detail::call<etcd::role>(
-            "etcd_auth_role_get", [&](auto... out) { return etcd_auth_role_get(c(), context.get(), name.c_str(), out...); },
-            name);
+        return detail::call_c<etcd::role>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_get), c(), context,
+                                          detail::text(role, role_has_nul));
     }
     future<role> auth_role_get_async(std::string_view role, const context& context = {}) const
     {
-        const detail::text name(role, role_has_nul);
-        return detail::begin<etcd::role>(
-            "etcd_auth_role_get_async", [&] { return etcd_auth_role_get_async(c(), context.get(), name.c_str()); }, name);
+        return detail::begin_c<etcd::role>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_get_async), c(), context,
+                                           detail::text(role, role_has_nul));
     }
 
     /// The names of all roles.
     result<strings> auth_role_list(const context& context = {}) const
     {
-        return detail::call<strings>("etcd_auth_role_list",
-                                     [&](auto... out) { return etcd_auth_role_list(c(), context.get(), out...); });
+        return detail::call_c<strings>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_list), c(), context);
     }
     future<strings> auth_role_list_async(const context& context = {}) const
     {
-        return detail::begin<strings>("etcd_auth_role_list_async", [&] { return etcd_auth_role_list_async(c(), context.get()); });
+        return detail::begin_c<strings>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_list_async), c(), context);
     }
 
     /// Grants a role permission on keys. "/a" matches that key only, and "/a*" every key with that prefix.
     result<void> auth_role_grant_kv(std::string_view role, const strings& prefixes, permission permission,
                                     const context& context = {}) const
     {
-        const detail::text name(role, role_has_nul);
-        return detail::call<void>(
-            "etcd_auth_role_grant_kv",
-            [&](auto... out) {
-                return etcd_auth_role_grant_kv(c(), context.get(), name.c_str(), prefixes.get(), number(permission), out...);
-            },
-            name, prefixes);
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_grant_kv), c(), context,
+                                    detail::text(role, role_has_nul), prefixes, permission);
     }
     future<void> auth_role_grant_kv_async(std::string_view role, const strings& prefixes, permission permission,
                                           const context& context = {}) const
     {
-        const detail::text name(role, role_has_nul);
-        return detail::begin<void>(
-            "etcd_auth_role_grant_kv_async",
-            [&] { return etcd_auth_role_grant_kv_async(c(), context.get(), name.c_str(), prefixes.get(), number(permission)); },
-            name, prefixes);
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_grant_kv_async), c(), context,
+                                     detail::text(role, role_has_nul), prefixes, permission);
     }
 
     /// Revokes permissions from a role.
     result<void> auth_role_revoke_kv(std::string_view role, const strings& prefixes, permission permission,
                                      const context& context = {}) const
     {
-        const detail::text name(role, role_has_nul);
-        return detail::call<void>(
-            "etcd_auth_role_revoke_kv",
-            [&](auto... out) {
-                return etcd_auth_role_revoke_kv(c(), context.get(), name.c_str(), prefixes.get(), number(permission), out...);
-            },
-            name, prefixes);
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_revoke_kv), c(), context,
+                                    detail::text(role, role_has_nul), prefixes, permission);
     }
     future<void> auth_role_revoke_kv_async(std::string_view role, const strings& prefixes, permission permission,
                                            const context& context = {}) const
     {
-        const detail::text name(role, role_has_nul);
-        return detail::begin<void>(
-            "etcd_auth_role_revoke_kv_async",
-            [&] { return etcd_auth_role_revoke_kv_async(c(), context.get(), name.c_str(), prefixes.get(), number(permission)); },
-            name, prefixes);
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_revoke_kv_async), c(), context,
+                                     detail::text(role, role_has_nul), prefixes, permission);
+    }
+
+    /// The revision of the users and roles. Needs etcd 3.5.
+    result<std::uint64_t> auth_revision(const etcd::context& context = {}) const
+    {
+        return detail::call_c<std::uint64_t>(ETCD_CLIENT_HPP_NAMED(etcd_auth_revision), c(), context);
+    }
+
+    /// Adds a user who logs in with the common name of a certificate.
+    result<void> auth_user_add_without_password(std::string_view user, const etcd::context& context = {}) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_user_add_without_password), c(), context,
+                                    detail::text(user, user_has_nul));
+    }
+
+    /// Grants a role of v3 a permission on whole keys: the namespace does not apply.
+    result<void> auth_role_grant_range(std::string_view role, const key_range& range, permission permission,
+                                       const etcd::context& context = {}) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_grant_range), c(), context,
+                                    detail::text(role, role_has_nul), range.key_.data(), range.key_.size(), range.end_data(),
+                                    range.end_size(), permission);
+    }
+
+    /// Revokes a role's permission on exactly this range.
+    result<void> auth_role_revoke_range(std::string_view role, const key_range& range, const etcd::context& context = {}) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_revoke_range), c(), context,
+                                    detail::text(role, role_has_nul), range.key_.data(), range.key_.size(), range.end_data(),
+                                    range.end_size());
+    }
+
+    /// Lists a role's permissions.
+    result<range_permissions> auth_role_ranges(std::string_view role, const etcd::context& context = {}) const
+    {
+        return detail::call_c<range_permissions>(ETCD_CLIENT_HPP_NAMED(etcd_auth_role_ranges), c(), context,
+                                                 detail::text(role, role_has_nul));
     }
 
     // Endpoints and the health of the cluster.
@@ -2561,40 +4416,33 @@ public:
     /// The endpoints in the order in which they are tried.
     result<strings> endpoints() const
     {
-        return detail::call<strings>("etcd_client_endpoints", [&](auto... out) { return etcd_client_endpoints(c(), out...); });
+        return detail::call_c<strings>(ETCD_CLIENT_HPP_NAMED(etcd_client_endpoints), c());
     }
     /// Replaces the endpoints. On failure the old ones are kept.
     result<void> set_endpoints(const strings& endpoints) const
     {
-        return detail::call<void>(
-            "etcd_client_set_endpoints", [&](auto... out) { return etcd_client_set_endpoints(c(), endpoints.get(), out...); },
-            endpoints);
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_client_set_endpoints), c(), endpoints);
     }
 
     /// Replaces the endpoints with those that the members advertise.
     result<void> sync(const context& context = {}) const
     {
-        return detail::call<void>("etcd_client_sync",
-                                  [&](auto... out) { return etcd_client_sync(c(), context.get(), out...); });
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_client_sync), c(), context);
     }
     future<void> sync_async(const context& context = {}) const
     {
-        return detail::begin<void>("etcd_client_sync_async", [&] { return etcd_client_sync_async(c(), context.get()); });
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_client_sync_async), c(), context);
     }
 
     /// Syncs immediately and then every `interval`, on this thread. Returns only with an error.
     result<void> auto_sync(duration interval, const context& context = {}) const
     {
-        return detail::call<void>("etcd_client_auto_sync", [&](auto... out) {
-            return etcd_client_auto_sync(c(), context.get(), interval.milliseconds(), out...);
-        });
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_client_auto_sync), c(), context, interval);
     }
     /// Syncs immediately and then every `interval` on the background thread, and continues after failures.
     result<void> start_auto_sync(duration interval) const
     {
-        return detail::call<void>("etcd_client_start_auto_sync", [&](auto... out) {
-            return etcd_client_start_auto_sync(c(), interval.milliseconds(), out...);
-        });
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_client_start_auto_sync), c(), interval);
     }
     result<void> stop_auto_sync() const
     {
@@ -2604,60 +4452,143 @@ public:
     /// The versions of the responding server and its cluster.
     result<server_version> version(const context& context = {}) const
     {
-        return detail::call<server_version>("etcd_client_version",
-                                            [&](auto... out) { return etcd_client_version(c(), context.get(), out...); });
+        return detail::call_c<server_version>(ETCD_CLIENT_HPP_NAMED(etcd_client_version), c(), context);
     }
     future<server_version> version_async(const context& context = {}) const
     {
-        return detail::begin<server_version>("etcd_client_version_async",
-                                             [&] { return etcd_client_version_async(c(), context.get()); });
+        return detail::begin_c<server_version>(ETCD_CLIENT_HPP_NAMED(etcd_client_version_async), c(), context);
     }
 
     /// Whether the first member that responds has a leader and can commit.
     result<bool> health(const context& context = {}) const
     {
-        return detail::call<bool>("etcd_client_health",
-                                  [&](auto... out) { return etcd_client_health(c(), context.get(), nullptr, out...); });
+        return detail::call_c<bool>(ETCD_CLIENT_HPP_NAMED(etcd_client_health), c(), context, nullptr);
     }
     future<bool> health_async(const context& context = {}) const
     {
-        return detail::begin<bool>("etcd_client_health_async",
-                                   [&] { return etcd_client_health_async(c(), context.get(), nullptr); });
+        return detail::begin_c<bool>(ETCD_CLIENT_HPP_NAMED(etcd_client_health_async), c(), context, nullptr);
     }
 
     /// Like health, for the member at this endpoint, which need not be one of the client's.
     result<bool> health_of(std::string_view endpoint, const context& context = {}) const
     {
-        const detail::text url(endpoint, url_has_nul);
-        return detail::call<bool>(
-            "etcd_client_health", [&](auto... out) { return etcd_client_health(c(), context.get(), url.c_str(), out...); }, url);
+        return detail::call_c<bool>(ETCD_CLIENT_HPP_NAMED(etcd_client_health), c(), context,
+                                    detail::text(endpoint, url_has_nul));
     }
     future<bool> health_of_async(std::string_view endpoint, const context& context = {}) const
     {
-        const detail::text url(endpoint, url_has_nul);
-        return detail::begin<bool>(
-            "etcd_client_health_async", [&] { return etcd_client_health_async(c(), context.get(), url.c_str()); }, url);
+        return detail::begin_c<bool>(ETCD_CLIENT_HPP_NAMED(etcd_client_health_async), c(), context,
+                                     detail::text(endpoint, url_has_nul));
     }
 
     /// The server's statistics as JSON. `kind` is "self", "store" or "leader".
     result<std::string> stats(std::string_view kind, const context& context = {}) const
     {
-        const detail::text kind_text(kind, kind_has_nul);
-        return detail::call<std::string>(
-            "etcd_client_stats", [&](auto... out) { return etcd_client_stats(c(), context.get(), kind_text.c_str(), out...); },
-            kind_text);
+        return detail::call_c<std::string>(ETCD_CLIENT_HPP_NAMED(etcd_client_stats), c(), context,
+                                           detail::text(kind, kind_has_nul));
     }
     future<std::string> stats_async(std::string_view kind, const context& context = {}) const
     {
-        const detail::text kind_text(kind, kind_has_nul);
-        return detail::begin<std::string>(
-            "etcd_client_stats_async", [&] { return etcd_client_stats_async(c(), context.get(), kind_text.c_str()); },
-            kind_text);
+        return detail::begin_c<std::string>(ETCD_CLIENT_HPP_NAMED(etcd_client_stats_async), c(), context,
+                                            detail::text(kind, kind_has_nul));
+    }
+
+    // Maintenance.
+
+    /// What the member at this endpoint reports about itself; "" = the first that responds.
+    result<member_status> maintenance_status(std::string_view endpoint = {}, const etcd::context& context = {}) const
+    {
+        return detail::call_c<member_status>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_status), c(), context,
+                                             detail::optional_text(endpoint, url_has_nul));
+    }
+
+    /// Rewrites a member's database. The member serves nothing meanwhile. Without a context there is no time limit.
+    result<void> maintenance_defragment(std::string_view endpoint, const etcd::context& context = {}) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_defragment), c(), context,
+                                    detail::text(endpoint, url_has_nul));
+    }
+
+    /// Hashes a member's keys up to a revision; 0 = the newest.
+    result<kv_hash> maintenance_hash_kv(std::string_view endpoint = {}, std::int64_t revision = 0,
+                                        const etcd::context& context = {}) const
+    {
+        return detail::call_c<kv_hash>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_hash_kv), c(), context,
+                                       detail::optional_text(endpoint, url_has_nul), revision);
+    }
+
+    /// Makes a member the leader of the cluster.
+    result<void> maintenance_move_leader(std::string_view member_id, const etcd::context& context = {}) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_move_leader), c(), context,
+                                    detail::text(member_id, id_has_nul));
+    }
+
+    /// Lists the raised alarms.
+    result<alarms> maintenance_alarms(const etcd::context& context = {}) const
+    {
+        return detail::call_c<alarms>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_alarms), c(), context);
+    }
+
+    /// Disarms alarms. "" means every member, and alarm_type::none every type.
+    result<void> maintenance_disarm(std::string_view member_id = {}, alarm_type type = alarm_type::none,
+                                    const etcd::context& context = {}) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_disarm), c(), context,
+                                    detail::optional_text(member_id, id_has_nul), type);
+    }
+
+    /// Saves a member's database in a file, completely or not at all. Without a context there is no time limit.
+    result<void> maintenance_snapshot(std::string_view endpoint, std::string_view path, const etcd::context& context = {}) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_snapshot), c(), context,
+                                    detail::text(endpoint, url_has_nul), detail::text(path, path_has_nul), nullptr, nullptr);
+    }
+
+    /// As above, and calls `progress(received, remaining)` with numbers of bytes, on this thread. To stop, cancel the
+    /// context. If `progress` throws, std::terminate is called.
+    template <class Progress, class = std::enable_if_t<std::is_invocable_v<Progress&, std::uint64_t, std::uint64_t>>>
+    result<void> maintenance_snapshot(std::string_view endpoint, std::string_view path, Progress progress,
+                                      const etcd::context& context = {}) const
+    {
+        const etcd_snapshot_fn pass = [](void* function, std::uint64_t received, std::uint64_t remaining) noexcept {
+            (*static_cast<Progress*>(function))(received, remaining);
+        };
+        const auto callback = detail::call_of(progress, pass);
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_maintenance_snapshot), c(), context,
+                                    detail::text(endpoint, url_has_nul), detail::text(path, path_has_nul), callback,
+                                    std::addressof(progress));
+    }
+
+    // Monitoring.
+
+    /// The client's counters as Prometheus text. Their names begin with `prefix`; "" = "etcd_client".
+    result<std::string> metrics(std::string_view prefix = {}) const
+    {
+        return detail::call_c<std::string>(ETCD_CLIENT_HPP_NAMED(etcd_client_metrics), c(),
+                                           detail::optional_text(prefix, prefix_has_nul));
+    }
+
+    /// Probes the cluster every `interval`, and calls `receive(bool reachable, etcd::error_view reason)` at each
+    /// change, inside queue::poll on `queue`. This ends with the context, the client or the queue.
+    template <class Receive>
+    result<void> on_reachability(const queue& queue, Receive&& receive, duration interval = std::chrono::seconds(1),
+                                 const etcd::context& context = {}) const
+    {
+        return probe(queue.get(), std::forward<Receive>(receive), interval, context);
+    }
+    /// As above, but on the library's callback thread. If `receive` throws, std::terminate is called.
+    template <class Receive>
+    result<void> on_reachability(Receive&& receive, duration interval = std::chrono::seconds(1),
+                                 const etcd::context& context = {}) const
+    {
+        return probe(nullptr, std::forward<Receive>(receive), interval, context);
     }
 
     // Closing.
 
     /// Ends all calls with status::closed, and waits until they have returned and the library's threads have exited.
+    /// Revokes the leases of sessions, locks and registrations.
     result<void> close() const
     {
         return detail::call<void>("etcd_client_close", [&](auto... out) { return etcd_client_close(c(), 0, out...); });
@@ -2675,7 +4606,19 @@ public:
 
 private:
     etcd_client* c() const noexcept { return owner::get(); }
-    static etcd_permission number(permission permission) noexcept { return static_cast<etcd_permission>(permission); }
+
+    template <class Receive>
+    result<void> probe(etcd_queue* queue, Receive&& receive, duration interval, const context& context) const
+    {
+        using function = std::decay_t<Receive>;
+        static_assert(std::is_invocable_v<function&, bool, error_view>, "the callback takes a bool and an etcd::error_view");
+        const etcd_reachability_fn pass = [](void* kept, bool reachable, const etcd_error* reason) noexcept {
+            detail::call_back([&] { (*static_cast<function*>(kept))(reachable, error_view(reason)); });
+        };
+        const auto callback = detail::call_of(receive, pass);
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_client_on_reachability), c(), context, interval, queue,
+                                    callback, new function(std::forward<Receive>(receive)), &detail::drop<function>);
+    }
 
     static constexpr const char* key_has_nul = "key: it holds a NUL, which cannot be passed on";
     static constexpr const char* dir_has_nul = "dir: it holds a NUL, which cannot be passed on";
@@ -2684,6 +4627,8 @@ private:
     static constexpr const char* user_has_nul = "user: it holds a NUL, which cannot be passed on";
     static constexpr const char* password_has_nul = "password: it holds a NUL, which cannot be passed on";
     static constexpr const char* role_has_nul = "role: it holds a NUL, which cannot be passed on";
+    static constexpr const char* path_has_nul = "path: it holds a NUL, which cannot be passed on";
+    static constexpr const char* prefix_has_nul = "prefix: it holds a NUL, which cannot be passed on";
     static constexpr const char* kind_has_nul = "kind: it holds a NUL, which cannot be passed on";
 };
 
@@ -2729,6 +4674,7 @@ inline constexpr bool std::ranges::enable_view<etcd::detail::borrowed_range<Acce
 #endif
 
 #undef ETCD_CLIENT_HPP_EXCEPTIONS
+#undef ETCD_CLIENT_HPP_NAMED
 #undef ETCD_CLIENT_HPP_NAMESPACE
 #undef ETCD_CLIENT_HPP_VISIBLE
 

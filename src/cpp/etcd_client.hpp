@@ -3,7 +3,7 @@
 // Seven rules
 //
 //  1. Everything is in the namespace etcd. A function is named after its C function, without etcd_ and the object's
-//     name: etcd_keys_get is client.get, etcd_keys_delete is client.remove, etcd_auth_user_add is client.auth_user_add.
+//     name: etcd_kv_get is client.kv().get, etcd_keys_delete is client.remove, etcd_lease_grant is client.lease_grant.
 //     The documentation in etcd_client.h also applies here, and is not repeated.
 //  2. Owning classes are move-only and free their C object. get() returns the C pointer, release() gives up ownership,
 //     and the explicit constructor takes ownership. Only error is copyable: errors are immutable, so copies share one
@@ -11,13 +11,15 @@
 //  3. Functions that can fail return a [[nodiscard]] result<T>. if (result) tests for success; value(), * and -> return
 //     the value or throw etcd::exception; error() returns the error. The only other exceptions are std::bad_alloc and
 //     those thrown by callbacks. With -fno-exceptions, value() on an error calls std::terminate. RTTI is not required.
+//     A mirror's [], contains and size call value() for you.
 //  4. Strings and bytes are std::string_view, and may contain any byte that etcd accepts. A returned view is valid as
 //     long as the object it was read from. It is followed by a NUL, so its data() is a C string. Accessors whose result
 //     would dangle do not compile on temporaries: store the object in a variable first.
 //  5. Times are std::chrono durations of any unit, rounded up to milliseconds. A wait with a negative duration does not
 //     wait; settings reject negative durations.
 //  6. Options and a context come last and are optional. Options record the first rejected setting, and the call that
-//     receives them returns that error. No context, or etcd::context(), means the client's request timeout.
+//     receives them returns that error. No context, or etcd::context(), means the client's request timeout, or no limit
+//     where a call waits for a change or a lock.
 //  7. A callback is any callable, and may be move-only. It is destroyed once, after its last call. If it throws inside
 //     queue::poll, poll rethrows the exception. Anywhere else std::terminate is called, as in a std::thread.
 //
@@ -48,9 +50,16 @@
 #include <string_view>
 #include <type_traits>
 #include <utility>
-#include <variant>
+#include <variant> // unused here; programs written for 0.1.0 may rely on it
 #if __cplusplus > 201703L && __has_include(<ranges>)
 #include <ranges>
+#endif
+#if (__cplusplus > 201703L || (defined(_MSVC_LANG) && _MSVC_LANG > 201703L)) && __has_include(<span>)
+#include <span>
+#endif
+#if defined(__cpp_impl_coroutine) && __has_include(<coroutine>)
+#include <atomic>
+#include <coroutine>
 #endif
 
 #if defined(__cpp_exceptions) || defined(_CPPUNWIND)
@@ -68,6 +77,9 @@
 #define ETCD_CLIENT_HPP_VISIBLE
 #endif
 
+// Two arguments: the name of a C function, for errors, and the function.
+#define ETCD_CLIENT_HPP_NAMED(function) #function, function
+
 namespace etcd {
 // Separate symbol names let one program mix files compiled with and without exceptions.
 inline namespace ETCD_CLIENT_HPP_NAMESPACE {
@@ -76,19 +88,35 @@ inline namespace ETCD_CLIENT_HPP_NAMESPACE {
 #include "core/duration.hpp"
 #include "core/ownership.hpp"
 #include "core/ranges.hpp"
+#include "kv/key_value.hpp"
 #include "core/error.hpp"
 #include "core/result.hpp"
 #include "keys/response.hpp"
 #include "core/strings.hpp"
 #include "cluster/members.hpp"
-#include "core/context.hpp"
 #include "core/options.hpp"
 #include "keys/options.hpp"
 #include "core/callbacks.hpp"
 #include "client/config.hpp"
 #include "core/calls.hpp"
+#include "core/context.hpp"
 #include "core/future.hpp"
+#include "core/coroutines.hpp"
+#include "core/sequence.hpp"
 #include "keys/watcher.hpp"
+#include "kv/arguments.hpp"
+#include "kv/response.hpp"
+#include "kv/lock.hpp"
+#include "kv/lease.hpp"
+#include "kv/options.hpp"
+#include "kv/txn.hpp"
+#include "kv/scan.hpp"
+#include "kv/watcher_options.hpp"
+#include "kv/watcher.hpp"
+#include "kv/mirror.hpp"
+#include "kv/kv_client.hpp"
+#include "cluster/permissions.hpp"
+#include "cluster/maintenance.hpp"
 #include "client/client.hpp"
 #include "cluster/discovery.hpp"
 
@@ -105,6 +133,7 @@ inline constexpr bool std::ranges::enable_view<etcd::detail::borrowed_range<Acce
 #endif
 
 #undef ETCD_CLIENT_HPP_EXCEPTIONS
+#undef ETCD_CLIENT_HPP_NAMED
 #undef ETCD_CLIENT_HPP_NAMESPACE
 #undef ETCD_CLIENT_HPP_VISIBLE
 

@@ -22,14 +22,19 @@ public:
     /// Creates a client with default settings for a comma-separated list of endpoints.
     static result<client> make(std::string_view endpoints) { return make(config().add_endpoint(endpoints)); }
 
+#include "client/kv.inc"
+#include "client/leases.inc"
+#include "client/locks.inc"
 #include "client/keys.inc"
 #include "client/members.inc"
 #include "client/auth.inc"
 #include "client/endpoints.inc"
+#include "client/maintenance.inc"
 
     // Closing.
 
     /// Ends all calls with status::closed, and waits until they have returned and the library's threads have exited.
+    /// Revokes the leases of sessions, locks and registrations.
     result<void> close() const
     {
         return detail::call<void>("etcd_client_close", [&](auto... out) { return etcd_client_close(c(), 0, out...); });
@@ -47,7 +52,19 @@ public:
 
 private:
     etcd_client* c() const noexcept { return owner::get(); }
-    static etcd_permission number(permission permission) noexcept { return static_cast<etcd_permission>(permission); }
+
+    template <class Receive>
+    result<void> probe(etcd_queue* queue, Receive&& receive, duration interval, const context& context) const
+    {
+        using function = std::decay_t<Receive>;
+        static_assert(std::is_invocable_v<function&, bool, error_view>, "the callback takes a bool and an etcd::error_view");
+        const etcd_reachability_fn pass = [](void* kept, bool reachable, const etcd_error* reason) noexcept {
+            detail::call_back([&] { (*static_cast<function*>(kept))(reachable, error_view(reason)); });
+        };
+        const auto callback = detail::call_of(receive, pass);
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_client_on_reachability), c(), context, interval, queue,
+                                    callback, new function(std::forward<Receive>(receive)), &detail::drop<function>);
+    }
 
     static constexpr const char* key_has_nul = "key: it holds a NUL, which cannot be passed on";
     static constexpr const char* dir_has_nul = "dir: it holds a NUL, which cannot be passed on";
@@ -56,5 +73,7 @@ private:
     static constexpr const char* user_has_nul = "user: it holds a NUL, which cannot be passed on";
     static constexpr const char* password_has_nul = "password: it holds a NUL, which cannot be passed on";
     static constexpr const char* role_has_nul = "role: it holds a NUL, which cannot be passed on";
+    static constexpr const char* path_has_nul = "path: it holds a NUL, which cannot be passed on";
+    static constexpr const char* prefix_has_nul = "prefix: it holds a NUL, which cannot be passed on";
     static constexpr const char* kind_has_nul = "kind: it holds a NUL, which cannot be passed on";
 };

@@ -81,6 +81,14 @@ public:
     config& v3_root(std::string_view root) & { return pass("etcd_config_set_v3_root", etcd_config_set_v3_root, root); }
     config&& v3_root(std::string_view root) && { return std::move(v3_root(root)); }
 
+    /// Confines key-values, locks and mirrors to the keys that begin with this prefix, which the client adds and
+    /// removes (etcd_config_set_namespace). Default: none.
+    config& key_namespace(std::string_view prefix) &
+    {
+        return noted("etcd_config_set_namespace", etcd_config_set_namespace(get(), prefix.data(), prefix.size()));
+    }
+    config&& key_namespace(std::string_view prefix) && { return std::move(key_namespace(prefix)); }
+
     /// The HTTP proxy for all endpoints. By default it is read from the environment.
     config& proxy(std::string_view url) & { return pass("etcd_config_set_proxy", etcd_config_set_proxy, url); }
     config&& proxy(std::string_view url) && { return std::move(proxy(url)); }
@@ -98,8 +106,9 @@ public:
         using function = std::decay_t<Receive>;
         static_assert(std::is_invocable_v<function&, log_level, std::string_view>,
                       "a log callback takes an etcd::log_level and a std::string_view");
+        const auto callback = detail::call_of(receive, pass_message<function>);
         return noted("etcd_config_set_log",
-                     etcd_config_set_log(get(), static_cast<etcd_log_level>(level), detail::call_of(receive, pass_message<function>),
+                     etcd_config_set_log(get(), static_cast<etcd_log_level>(level), callback,
                                          new function(std::forward<Receive>(receive)), detail::drop<function>));
     }
     template <class Receive>

@@ -6,40 +6,33 @@
     /// The endpoints in the order in which they are tried.
     result<strings> endpoints() const
     {
-        return detail::call<strings>("etcd_client_endpoints", [&](auto... out) { return etcd_client_endpoints(c(), out...); });
+        return detail::call_c<strings>(ETCD_CLIENT_HPP_NAMED(etcd_client_endpoints), c());
     }
     /// Replaces the endpoints. On failure the old ones are kept.
     result<void> set_endpoints(const strings& endpoints) const
     {
-        return detail::call<void>(
-            "etcd_client_set_endpoints", [&](auto... out) { return etcd_client_set_endpoints(c(), endpoints.get(), out...); },
-            endpoints);
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_client_set_endpoints), c(), endpoints);
     }
 
     /// Replaces the endpoints with those that the members advertise.
     result<void> sync(const context& context = {}) const
     {
-        return detail::call<void>("etcd_client_sync",
-                                  [&](auto... out) { return etcd_client_sync(c(), context.get(), out...); });
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_client_sync), c(), context);
     }
     future<void> sync_async(const context& context = {}) const
     {
-        return detail::begin<void>("etcd_client_sync_async", [&] { return etcd_client_sync_async(c(), context.get()); });
+        return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_client_sync_async), c(), context);
     }
 
     /// Syncs immediately and then every `interval`, on this thread. Returns only with an error.
     result<void> auto_sync(duration interval, const context& context = {}) const
     {
-        return detail::call<void>("etcd_client_auto_sync", [&](auto... out) {
-            return etcd_client_auto_sync(c(), context.get(), interval.milliseconds(), out...);
-        });
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_client_auto_sync), c(), context, interval);
     }
     /// Syncs immediately and then every `interval` on the background thread, and continues after failures.
     result<void> start_auto_sync(duration interval) const
     {
-        return detail::call<void>("etcd_client_start_auto_sync", [&](auto... out) {
-            return etcd_client_start_auto_sync(c(), interval.milliseconds(), out...);
-        });
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_client_start_auto_sync), c(), interval);
     }
     result<void> stop_auto_sync() const
     {
@@ -49,53 +42,43 @@
     /// The versions of the responding server and its cluster.
     result<server_version> version(const context& context = {}) const
     {
-        return detail::call<server_version>("etcd_client_version",
-                                            [&](auto... out) { return etcd_client_version(c(), context.get(), out...); });
+        return detail::call_c<server_version>(ETCD_CLIENT_HPP_NAMED(etcd_client_version), c(), context);
     }
     future<server_version> version_async(const context& context = {}) const
     {
-        return detail::begin<server_version>("etcd_client_version_async",
-                                             [&] { return etcd_client_version_async(c(), context.get()); });
+        return detail::begin_c<server_version>(ETCD_CLIENT_HPP_NAMED(etcd_client_version_async), c(), context);
     }
 
     /// Whether the first member that responds has a leader and can commit.
     result<bool> health(const context& context = {}) const
     {
-        return detail::call<bool>("etcd_client_health",
-                                  [&](auto... out) { return etcd_client_health(c(), context.get(), nullptr, out...); });
+        return detail::call_c<bool>(ETCD_CLIENT_HPP_NAMED(etcd_client_health), c(), context, nullptr);
     }
     future<bool> health_async(const context& context = {}) const
     {
-        return detail::begin<bool>("etcd_client_health_async",
-                                   [&] { return etcd_client_health_async(c(), context.get(), nullptr); });
+        return detail::begin_c<bool>(ETCD_CLIENT_HPP_NAMED(etcd_client_health_async), c(), context, nullptr);
     }
 
     /// Like health, for the member at this endpoint, which need not be one of the client's.
     result<bool> health_of(std::string_view endpoint, const context& context = {}) const
     {
-        const detail::text url(endpoint, url_has_nul);
-        return detail::call<bool>(
-            "etcd_client_health", [&](auto... out) { return etcd_client_health(c(), context.get(), url.c_str(), out...); }, url);
+        return detail::call_c<bool>(ETCD_CLIENT_HPP_NAMED(etcd_client_health), c(), context,
+                                    detail::text(endpoint, url_has_nul));
     }
     future<bool> health_of_async(std::string_view endpoint, const context& context = {}) const
     {
-        const detail::text url(endpoint, url_has_nul);
-        return detail::begin<bool>(
-            "etcd_client_health_async", [&] { return etcd_client_health_async(c(), context.get(), url.c_str()); }, url);
+        return detail::begin_c<bool>(ETCD_CLIENT_HPP_NAMED(etcd_client_health_async), c(), context,
+                                     detail::text(endpoint, url_has_nul));
     }
 
     /// The server's statistics as JSON. `kind` is "self", "store" or "leader".
     result<std::string> stats(std::string_view kind, const context& context = {}) const
     {
-        const detail::text kind_text(kind, kind_has_nul);
-        return detail::call<std::string>(
-            "etcd_client_stats", [&](auto... out) { return etcd_client_stats(c(), context.get(), kind_text.c_str(), out...); },
-            kind_text);
+        return detail::call_c<std::string>(ETCD_CLIENT_HPP_NAMED(etcd_client_stats), c(), context,
+                                           detail::text(kind, kind_has_nul));
     }
     future<std::string> stats_async(std::string_view kind, const context& context = {}) const
     {
-        const detail::text kind_text(kind, kind_has_nul);
-        return detail::begin<std::string>(
-            "etcd_client_stats_async", [&] { return etcd_client_stats_async(c(), context.get(), kind_text.c_str()); },
-            kind_text);
+        return detail::begin_c<std::string>(ETCD_CLIENT_HPP_NAMED(etcd_client_stats_async), c(), context,
+                                            detail::text(kind, kind_has_nul));
     }

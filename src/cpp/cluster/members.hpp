@@ -9,6 +9,7 @@ public:
     std::string_view id() const noexcept { return detail::view_of(etcd_member_id(member_)); }
     /// "" for a member that was added and has never started.
     std::string_view name() const noexcept { return detail::view_of(etcd_member_name(member_)); }
+    bool is_learner() const noexcept { return etcd_member_is_learner(member_); }
     strings_view peer_urls() const noexcept { return strings_view(etcd_member_peer_urls(member_)); }
     strings_view client_urls() const noexcept { return strings_view(etcd_member_client_urls(member_)); }
 

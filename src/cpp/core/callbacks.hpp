@@ -46,7 +46,8 @@ struct emptiness<Function*, void> {
     static bool of(Function* function) noexcept { return function == nullptr; }
 };
 
-/// Returns the C callback for `function`, or null if it is empty, which the C API then rejects.
+/// Returns the C callback for `function`, or null if it is empty, which the C API then rejects. Call it in a
+/// statement before the one that moves `function`: arguments are evaluated in any order.
 template <class Call, class Function>
 Call* call_of(const Function& function, Call* call) noexcept
 {

@@ -3,7 +3,7 @@
 namespace detail {
 
 /// Storage for a call's outputs: `into` passes the out-parameters to the C function, and `take` returns the value.
-template <class Value>
+template <class Value, class = void>
 struct output {
     typename Value::c_type* object = nullptr;
 
@@ -25,16 +25,16 @@ struct output<void> {
     result<void> take() noexcept { return {}; }
 };
 
-template <>
-struct output<bool> {
-    bool answer = false;
+template <class Number>
+struct output<Number, std::enable_if_t<std::is_integral_v<Number>>> {
+    Number number{};
 
     template <class Call>
     etcd_status into(Call&& call, etcd_error** error)
     {
-        return call(&answer, error);
+        return call(&number, error);
     }
-    result<bool> take() noexcept { return answer; }
+    result<Number> take() noexcept { return number; }
 };
 
 template <>
@@ -88,6 +88,50 @@ result<Value> call(const char* name, Function&& function, const Inputs&... input
     const etcd_status status = brought.into(function, &error);
     if (status != ETCD_OK) return etcd::error(status, error, name);
     return brought.take();
+}
+
+/// Converts an argument to what the C function takes.
+template <class Argument>
+auto to_c(const Argument& argument) noexcept
+{
+    if constexpr (std::is_enum_v<Argument>) return static_cast<std::underlying_type_t<Argument>>(argument);
+    else if constexpr (std::is_scalar_v<Argument>) return argument;
+    else if constexpr (std::is_same_v<Argument, duration>) return argument.milliseconds();
+    else if constexpr (std::is_base_of_v<text, Argument>) return argument.c_str();
+    else return argument.get();
+}
+
+inline refusal refusal_of(const void*) noexcept { return {}; }
+inline refusal refusal_of(const text* argument) noexcept { return argument->refused(); }
+inline refusal refusal_of(const strings* argument) noexcept { return argument->refused(); }
+template <class Type>
+refusal refusal_of(const options<Type>* argument) noexcept
+{
+    return argument->refused();
+}
+
+/// The first refusal among the arguments of a call.
+class checked_arguments {
+public:
+    checked_arguments(std::initializer_list<refusal> refusals) noexcept
+    {
+        for (const refusal& each : refusals) {
+            if (first_.status == ETCD_OK) first_ = each;
+        }
+    }
+
+    const refusal& refused() const noexcept { return first_; }
+
+private:
+    refusal first_;
+};
+
+/// Calls a C function with these arguments, if they are valid, followed by the out-parameters for Value.
+template <class Value, class Function, class... Arguments>
+result<Value> call_c(const char* name, Function* function, const Arguments&... arguments)
+{
+    const checked_arguments checked{refusal_of(&arguments)...};
+    return call<Value>(name, [&](auto... out) { return function(to_c(arguments)..., out...); }, checked);
 }
 
 /// Builds the result of a function that returns only a status.

@@ -33,6 +33,9 @@ enum class status : etcd_status {
     invalid_response = ETCD_ERR_INVALID_RESPONSE,
     empty_body = ETCD_ERR_EMPTY_BODY,
     too_large = ETCD_ERR_TOO_LARGE,
+    condition = ETCD_ERR_CONDITION,
+    locked = ETCD_ERR_LOCKED,
+    lease_lost = ETCD_ERR_LEASE_LOST,
     no_memory = ETCD_ERR_NO_MEMORY,
     panic = ETCD_ERR_PANIC,
     internal = ETCD_ERR_INTERNAL,
@@ -73,6 +76,59 @@ enum class api_code : std::int32_t {
     invalid_active_size = ETCD_API_INVALID_ACTIVE_SIZE,
     invalid_remove_delay = ETCD_API_INVALID_REMOVE_DELAY,
     client_internal = ETCD_API_CLIENT_INTERNAL,
+    // The refusals of etcd v3.
+    empty_key = ETCD_API_EMPTY_KEY,
+    key_missing = ETCD_API_KEY_MISSING,
+    value_provided = ETCD_API_VALUE_PROVIDED,
+    lease_provided = ETCD_API_LEASE_PROVIDED,
+    too_many_ops = ETCD_API_TOO_MANY_OPS,
+    duplicate_key = ETCD_API_DUPLICATE_KEY,
+    invalid_client_api_version = ETCD_API_INVALID_CLIENT_API_VERSION,
+    invalid_sort_option = ETCD_API_INVALID_SORT_OPTION,
+    member_bad_urls = ETCD_API_MEMBER_BAD_URLS,
+    request_too_large = ETCD_API_REQUEST_TOO_LARGE,
+    user_empty = ETCD_API_USER_EMPTY,
+    role_empty = ETCD_API_ROLE_EMPTY,
+    auth_failed = ETCD_API_AUTH_FAILED,
+    permission_not_given = ETCD_API_PERMISSION_NOT_GIVEN,
+    invalid_auth_management = ETCD_API_INVALID_AUTH_MANAGEMENT,
+    auth_old_revision = ETCD_API_AUTH_OLD_REVISION,
+    downgrade_version_format = ETCD_API_DOWNGRADE_VERSION_FORMAT,
+    downgrade_target_version = ETCD_API_DOWNGRADE_TARGET_VERSION,
+    compacted = ETCD_API_COMPACTED,
+    future_revision = ETCD_API_FUTURE_REVISION,
+    lease_ttl_too_large = ETCD_API_LEASE_TTL_TOO_LARGE,
+    no_space = ETCD_API_NO_SPACE,
+    too_many_requests = ETCD_API_TOO_MANY_REQUESTS,
+    lease_not_found = ETCD_API_LEASE_NOT_FOUND,
+    member_not_found = ETCD_API_MEMBER_NOT_FOUND,
+    lease_exists = ETCD_API_LEASE_EXISTS,
+    member_exists = ETCD_API_MEMBER_EXISTS,
+    peer_url_exists = ETCD_API_PEER_URL_EXISTS,
+    member_not_enough_started = ETCD_API_MEMBER_NOT_ENOUGH_STARTED,
+    member_not_learner = ETCD_API_MEMBER_NOT_LEARNER,
+    learner_not_ready = ETCD_API_LEARNER_NOT_READY,
+    too_many_learners = ETCD_API_TOO_MANY_LEARNERS,
+    cluster_id_mismatch = ETCD_API_CLUSTER_ID_MISMATCH,
+    root_user_missing = ETCD_API_ROOT_USER_MISSING,
+    root_role_missing = ETCD_API_ROOT_ROLE_MISSING,
+    user_exists = ETCD_API_USER_EXISTS,
+    user_not_found = ETCD_API_USER_NOT_FOUND,
+    role_exists = ETCD_API_ROLE_EXISTS,
+    role_not_found = ETCD_API_ROLE_NOT_FOUND,
+    role_not_granted = ETCD_API_ROLE_NOT_GRANTED,
+    permission_not_granted = ETCD_API_PERMISSION_NOT_GRANTED,
+    auth_not_enabled = ETCD_API_AUTH_NOT_ENABLED,
+    not_leader = ETCD_API_NOT_LEADER,
+    not_capable = ETCD_API_NOT_CAPABLE,
+    not_supported_for_learner = ETCD_API_NOT_SUPPORTED_FOR_LEARNER,
+    bad_leader_transferee = ETCD_API_BAD_LEADER_TRANSFEREE,
+    cluster_version_unavailable = ETCD_API_CLUSTER_VERSION_UNAVAILABLE,
+    downgrade_in_process = ETCD_API_DOWNGRADE_IN_PROCESS,
+    no_inflight_downgrade = ETCD_API_NO_INFLIGHT_DOWNGRADE,
+    permission_denied = ETCD_API_PERMISSION_DENIED,
+    invalid_auth_token = ETCD_API_INVALID_AUTH_TOKEN,
+    corrupt = ETCD_API_CORRUPT,
 };
 
 /// Whether a write was applied.
@@ -119,6 +175,39 @@ enum class log_level : etcd_log_level {
 
 /// The etcd API that a client uses. With automatic, the first call detects it.
 enum class protocol : etcd_protocol { automatic = ETCD_PROTOCOL_AUTO, v2 = ETCD_PROTOCOL_V2, v3 = ETCD_PROTOCOL_V3 };
+
+/// A field of a key-value, to sort by or to compare.
+enum class kv_field : etcd_kv_field {
+    key = ETCD_KV_KEY,
+    version = ETCD_KV_VERSION,
+    create_revision = ETCD_KV_CREATE_REVISION,
+    mod_revision = ETCD_KV_MOD_REVISION,
+    value = ETCD_KV_VALUE,
+    lease = ETCD_KV_LEASE,
+};
+
+enum class sort_order { ascending, descending };
+
+/// How a field in the store must relate to the operand of a comparison.
+enum class compare : etcd_compare {
+    equal = ETCD_EQUAL,
+    greater = ETCD_GREATER,
+    less = ETCD_LESS,
+    not_equal = ETCD_NOT_EQUAL,
+};
+
+/// A kind of change to a key.
+enum class event_type : etcd_event_type {
+    put = ETCD_EVENT_PUT,
+    remove = ETCD_EVENT_DELETE,
+};
+
+/// A kind of alarm that a member can raise.
+enum class alarm_type : etcd_alarm_type {
+    none = ETCD_ALARM_NONE,
+    no_space = ETCD_ALARM_NOSPACE,
+    corrupt = ETCD_ALARM_CORRUPT,
+};
 
 /// The constant's name in C, such as "ETCD_ERR_CLUSTER". Static.
 inline std::string_view status_name(status status) noexcept

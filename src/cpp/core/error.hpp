@@ -31,6 +31,8 @@ public:
     etcd::api_code api_code() const noexcept { return etcd::api_code(etcd_error_api_code(object())); }
     /// The index of etcd's store when it refused the request, or 0.
     std::uint64_t api_index() const noexcept { return etcd_error_api_index(object()); }
+    /// The gRPC status code of etcd's refusal, or 0.
+    std::int32_t grpc_code() const noexcept { return etcd_error_grpc_code(object()); }
     /// Whether the write was applied.
     etcd::outcome outcome() const noexcept { return etcd::outcome(etcd_error_outcome(object())); }
 
@@ -87,6 +89,8 @@ public:
     std::string_view api_message() const noexcept { return detail::view_of(etcd_error_api_message(get())); }
     /// etcd's own cause, such as "[wanted != actual]"; "" = none.
     std::string_view api_cause() const noexcept { return detail::view_of(etcd_error_api_cause(get())); }
+    /// The key's current state after status::condition, or the holder after status::locked. Otherwise absent.
+    key_value kv() const noexcept { return key_value(etcd_error_kv(get())); }
     attempts_view attempts() const noexcept { return attempts_view(get()); }
 
 private:
@@ -130,6 +134,9 @@ public:
     /// etcd's own cause, such as "[wanted != actual]"; "" = none.
     std::string_view api_cause() const& noexcept { return error_view(*this).api_cause(); }
     std::string_view api_cause() const&& = delete;
+    /// The key's current state after status::condition, or the holder after status::locked. Otherwise absent.
+    key_value kv() const& noexcept { return error_view(*this).kv(); }
+    key_value kv() const&& = delete;
     attempts_view attempts() const& noexcept { return attempts_view(get()); }
     attempts_view attempts() const&& = delete;
 

@@ -2,41 +2,42 @@
 
 namespace detail {
 
+/// Selects an overload of take_result, also one that is declared after future.
 template <class Value>
 struct taken {
 };
 
-inline result<response> take(etcd_future* future, taken<response>)
+inline result<response> take_result(etcd_future* future, taken<response>)
 {
-    return call<response>("etcd_future_take_response", [&](auto... out) { return etcd_future_take_response(future, out...); });
+    return call_c<response>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_response), future);
 }
-inline result<void> take(etcd_future* future, taken<void>)
+inline result<void> take_result(etcd_future* future, taken<void>)
 {
-    return call<void>("etcd_future_take", [&](auto... out) { return etcd_future_take(future, out...); });
+    return call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_future_take), future);
 }
-inline result<members> take(etcd_future* future, taken<members>)
+inline result<members> take_result(etcd_future* future, taken<members>)
 {
-    return call<members>("etcd_future_take_members", [&](auto... out) { return etcd_future_take_members(future, out...); });
+    return call_c<members>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_members), future);
 }
-inline result<strings> take(etcd_future* future, taken<strings>)
+inline result<strings> take_result(etcd_future* future, taken<strings>)
 {
-    return call<strings>("etcd_future_take_strings", [&](auto... out) { return etcd_future_take_strings(future, out...); });
+    return call_c<strings>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_strings), future);
 }
-inline result<role> take(etcd_future* future, taken<role>)
+inline result<role> take_result(etcd_future* future, taken<role>)
 {
-    return call<role>("etcd_future_take_prefixes", [&](auto... out) { return etcd_future_take_prefixes(future, out...); });
+    return call_c<role>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_prefixes), future);
 }
-inline result<bool> take(etcd_future* future, taken<bool>)
+inline result<bool> take_result(etcd_future* future, taken<bool>)
 {
-    return call<bool>("etcd_future_take_bool", [&](auto... out) { return etcd_future_take_bool(future, out...); });
+    return call_c<bool>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_bool), future);
 }
-inline result<std::string> take(etcd_future* future, taken<std::string>)
+inline result<std::string> take_result(etcd_future* future, taken<std::string>)
 {
-    return call<std::string>("etcd_future_take_string", [&](auto... out) { return etcd_future_take_string(future, out...); });
+    return call_c<std::string>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_string), future);
 }
-inline result<server_version> take(etcd_future* future, taken<server_version>)
+inline result<server_version> take_result(etcd_future* future, taken<server_version>)
 {
-    return call<server_version>("etcd_future_take_version", [&](auto... out) { return etcd_future_take_version(future, out...); });
+    return call_c<server_version>(ETCD_CLIENT_HPP_NAMED(etcd_future_take_version), future);
 }
 
 } // namespace detail
@@ -66,7 +67,7 @@ public:
     result<Value> take() const
     {
         if (is_refused()) return refused_;
-        return detail::take(get(), detail::taken<Value>());
+        return take_result(get(), detail::taken<Value>());
     }
 
     /// Waits indefinitely, then takes the result.
@@ -105,17 +106,19 @@ private:
     result<void> begin(etcd_queue* queue, Receive&& receive) const
     {
         using function = std::decay_t<Receive>;
-        static_assert(std::is_invocable_v<function&, result<Value>>, "a future's callback takes an etcd::result of what the call brings");
+        static_assert(std::is_invocable_v<function&, result<Value>>,
+                      "a future's callback takes an etcd::result of what the call brings");
         if (is_refused()) return refused_;
+        const auto callback = detail::call_of(receive, pass_result<function>);
         return detail::result_of("etcd_future_on_ready",
-                                 etcd_future_on_ready(get(), queue, detail::call_of(receive, pass_result<function>),
+                                 etcd_future_on_ready(get(), queue, callback,
                                                       new function(std::forward<Receive>(receive)), detail::drop<function>));
     }
 
     template <class Function>
     static void pass_result(void* function, etcd_future* future) noexcept
     {
-        detail::call_back([&] { (*static_cast<Function*>(function))(detail::take(future, detail::taken<Value>())); });
+        detail::call_back([&] { (*static_cast<Function*>(function))(take_result(future, detail::taken<Value>())); });
     }
 
     etcd::error refused_;
@@ -132,6 +135,14 @@ future<Value> begin(const char* name, Function&& function, const Inputs&... inpu
     etcd_future* const begun = function();
     if (begun == nullptr) return future<Value>(etcd::error(ETCD_ERR_NO_MEMORY, nullptr, name));
     return future<Value>(begun);
+}
+
+/// Like call_c, for a function that returns a future.
+template <class Value, class Function, class... Arguments>
+future<Value> begin_c(const char* name, Function* function, const Arguments&... arguments)
+{
+    return detail::begin<Value>(name, [&] { return function(to_c(arguments)...); },
+                                checked_arguments{refusal_of(&arguments)...});
 }
 
 } // namespace detail

@@ -7,6 +7,10 @@ inline void make(etcd_set_options*& options) { options = allocated(etcd_set_opti
 inline void make(etcd_delete_options*& options) { options = allocated(etcd_delete_options_new()); }
 inline void make(etcd_create_in_order_options*& options) { options = allocated(etcd_create_in_order_options_new()); }
 inline void make(etcd_watcher_options*& options) { options = allocated(etcd_watcher_options_new()); }
+inline void make(etcd_kv_get_options*& options) { options = etcd_kv_get_options_new(); }
+inline void make(etcd_kv_put_options*& options) { options = etcd_kv_put_options_new(); }
+inline void make(etcd_kv_delete_options*& options) { options = etcd_kv_delete_options_new(); }
+inline void make(etcd_kv_watcher_options*& options) { options = etcd_kv_watcher_options_new(); }
 
 /// Options that are allocated by the first setter, and record the first rejected setting. Moved-from or released
 /// options are also rejected, because C would treat them as options without a condition.

@@ -2,6 +2,7 @@ namespace detail {
 
 /// One deleter for all types, because the address of a function in a Windows DLL is not a compile-time constant.
 struct freer {
+    void operator()(etcd_alarms* object) const noexcept { etcd_alarms_free(object); }
     void operator()(etcd_client* object) const noexcept { etcd_client_free(object); }
     void operator()(etcd_config* object) const noexcept { etcd_config_free(object); }
     void operator()(etcd_context* object) const noexcept { etcd_context_free(object); }
@@ -10,40 +11,66 @@ struct freer {
     void operator()(etcd_error* object) const noexcept { etcd_error_free(object); }
     void operator()(etcd_future* object) const noexcept { etcd_future_free(object); }
     void operator()(etcd_get_options* object) const noexcept { etcd_get_options_free(object); }
+    void operator()(etcd_kv_delete_options* object) const noexcept { etcd_kv_delete_options_free(object); }
+    void operator()(etcd_kv_events* object) const noexcept { etcd_kv_events_free(object); }
+    void operator()(etcd_kv_get_options* object) const noexcept { etcd_kv_get_options_free(object); }
+    void operator()(etcd_kv_put_options* object) const noexcept { etcd_kv_put_options_free(object); }
+    void operator()(etcd_kv_response* object) const noexcept { etcd_kv_response_free(object); }
+    void operator()(etcd_kv_scan* object) const noexcept { etcd_kv_scan_free(object); }
+    void operator()(etcd_kv_txn* object) const noexcept { etcd_kv_txn_free(object); }
+    void operator()(etcd_kv_watcher* object) const noexcept { etcd_kv_watcher_free(object); }
+    void operator()(etcd_kv_watcher_options* object) const noexcept { etcd_kv_watcher_options_free(object); }
+    void operator()(etcd_lease_info* object) const noexcept { etcd_lease_info_free(object); }
+    void operator()(etcd_leases* object) const noexcept { etcd_leases_free(object); }
+    void operator()(etcd_member_status* object) const noexcept { etcd_member_status_free(object); }
     void operator()(etcd_members* object) const noexcept { etcd_members_free(object); }
+    void operator()(etcd_mirror* object) const noexcept { etcd_mirror_free(object); }
+    void operator()(etcd_ranges* object) const noexcept { etcd_ranges_free(object); }
+    void operator()(etcd_registration* object) const noexcept { etcd_registration_free(object); }
     void operator()(etcd_response* object) const noexcept { etcd_response_free(object); }
     void operator()(etcd_server_version* object) const noexcept { etcd_server_version_free(object); }
+    void operator()(etcd_session* object) const noexcept { etcd_session_free(object); }
     void operator()(etcd_set_options* object) const noexcept { etcd_set_options_free(object); }
     void operator()(etcd_strings* object) const noexcept { etcd_strings_free(object); }
     void operator()(etcd_watcher* object) const noexcept { etcd_watcher_free(object); }
     void operator()(etcd_watcher_options* object) const noexcept { etcd_watcher_options_free(object); }
     void operator()(char* text) const noexcept { etcd_string_free(text); }
+    inline void operator()(etcd_lock* object) const noexcept;
     inline void operator()(etcd_queue* object) const noexcept;
 };
 
-/// The base of every owning class: a C pointer that the destructor frees.
+/// The base of every owning class: a C pointer that the destructor frees. A std::unique_ptr of each type would slow
+/// down the compilation of every program.
 template <class Type>
 class owner {
 public:
     using c_type = Type;
 
     /// Returns the C object and keeps ownership. NULL after a move or a release.
-    Type* get() const noexcept { return pointer_.get(); }
+    Type* get() const noexcept { return pointer_; }
 
     /// Transfers ownership of the C object to the caller.
-    [[nodiscard]] Type* release() noexcept { return pointer_.release(); }
+    [[nodiscard]] Type* release() noexcept { return std::exchange(pointer_, nullptr); }
 
 protected:
     owner() noexcept = default;
     explicit owner(Type* pointer) noexcept : pointer_(pointer) {}
-    owner(owner&&) noexcept = default;
-    owner& operator=(owner&&) noexcept = default;
-    ~owner() = default;
+    owner(owner&& other) noexcept : pointer_(other.release()) {}
+    owner& operator=(owner&& other) noexcept
+    {
+        adopt(other.release());
+        return *this;
+    }
+    ~owner() { adopt(nullptr); }
 
-    void adopt(Type* pointer) noexcept { pointer_.reset(pointer); }
+    void adopt(Type* pointer) noexcept
+    {
+        Type* const old = std::exchange(pointer_, pointer);
+        if (old != nullptr) freer()(old);
+    }
 
 private:
-    std::unique_ptr<Type, freer> pointer_;
+    Type* pointer_ = nullptr;
 };
 
 /// Handles a failed allocation in the C library like any other failed allocation in C++.
@@ -68,6 +95,15 @@ inline std::string_view view_of(const char* text) noexcept
 inline std::string_view view_of(const char* text, std::size_t length) noexcept
 {
     return text == nullptr ? std::string_view("") : std::string_view(text, length);
+}
+
+/// Calls an accessor that returns bytes, and their number through its last parameter.
+template <class Accessor, class... Arguments>
+std::string_view read_bytes(Accessor* accessor, Arguments... arguments) noexcept
+{
+    std::size_t length = 0;
+    const char* const data = accessor(arguments..., &length);
+    return view_of(data, length);
 }
 
 /// The reason why an argument or option is invalid. The strings are static.
@@ -105,6 +141,14 @@ private:
     std::string long_;
     const char* c_str_ = short_;
     refusal refusal_;
+};
+
+/// A text that is passed as NULL if it is empty.
+class optional_text : public text {
+public:
+    using text::text;
+
+    const char* c_str() const noexcept { return *text::c_str() == '\0' ? nullptr : text::c_str(); }
 };
 
 } // namespace detail

@@ -99,6 +99,19 @@ private:
     const typename Access::parent* parent_;
 };
 
+/// A range over a C collection that it owns.
+template <class Access>
+class owned_range : public owner<typename Access::parent>, public indexed<owned_range<Access>, Access> {
+public:
+    explicit owned_range(typename Access::parent* adopted) noexcept : owner<typename Access::parent>(adopted) {}
+
+    /// The element at the index. Past the end it is empty: "", 0 or absent.
+    typename Access::element operator[](std::size_t index) const& noexcept { return Access::at(this->get(), index); }
+    typename Access::element operator[](std::size_t index) const&& = delete;
+    typename Access::element front() const& noexcept { return (*this)[0]; }
+    typename Access::element front() const&& = delete;
+};
+
 struct strings_access {
     using parent = etcd_strings;
     using element = std::string_view;

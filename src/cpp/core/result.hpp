@@ -5,10 +5,10 @@ public:
     using value_type = Value;
     using error_type = etcd::error;
 
-    result(Value value) : content_(std::in_place_index<0>, std::move(value)) {}
-    result(etcd::error error) noexcept : content_(std::in_place_index<1>, std::move(error)) {}
+    result(Value value) : value_(std::in_place, std::move(value)) {}
+    result(etcd::error error) noexcept : error_(std::move(error)) {}
 
-    bool has_value() const noexcept { return content_.index() == 0; }
+    bool has_value() const noexcept { return value_.has_value(); }
     explicit operator bool() const noexcept
     {
         static_assert(!std::is_same_v<Value, bool>, "does this ask for success or for the answer? Use has_value() or value()");
@@ -19,12 +19,12 @@ public:
     Value& value() &
     {
         if (!has_value()) detail::fail(error());
-        return *std::get_if<0>(&content_);
+        return *value_;
     }
     const Value& value() const&
     {
         if (!has_value()) detail::fail(error());
-        return *std::get_if<0>(&content_);
+        return *value_;
     }
     Value value() && { return std::move(value()); }
 
@@ -48,15 +48,13 @@ public:
     }
 
     /// The error. Its status is ok if the call succeeded.
-    const etcd::error& error() const& noexcept
-    {
-        static const etcd::error none;
-        return has_value() ? none : *std::get_if<1>(&content_);
-    }
-    etcd::error error() && noexcept { return static_cast<const result&>(*this).error(); }
+    const etcd::error& error() const& noexcept { return error_; }
+    etcd::error error() && noexcept { return error_; }
 
 private:
-    std::variant<Value, etcd::error> content_;
+    // A std::variant of each type would slow down the compilation of every program.
+    std::optional<Value> value_;
+    etcd::error error_;
 };
 
 /// Success, or an error.

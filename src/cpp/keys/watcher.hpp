@@ -66,8 +66,9 @@ private:
     {
         using function = std::decay_t<Receive>;
         static_assert(std::is_invocable_v<function&, const watch_event&>, "a watch's callback takes a const etcd::watch_event&");
+        const auto callback = detail::call_of(receive, pass_event<function>);
         return detail::call<void>("etcd_watcher_start", [&](auto... out) {
-            return etcd_watcher_start(get(), queue, detail::call_of(receive, pass_event<function>),
+            return etcd_watcher_start(get(), queue, callback,
                                       new function(std::forward<Receive>(receive)), detail::drop<function>, out...);
         });
     }

@@ -51,7 +51,8 @@ static void nothing_to_call_is_refused_where_it_is_given(const etcd::client& cli
     CHECK_FAILURE(etcd::status::invalid_argument, future.on_ready(queue, no_result), "an empty std::function");
     void (*const no_function)(const etcd::result<etcd::response>&) = nullptr;
     CHECK_FAILURE(etcd::status::invalid_argument, future.on_ready(no_function), "a null pointer");
-    CHECK_SUCCESS(future.on_ready(queue, [](const auto&) {}), "the future is as it was");
+    CHECK_SUCCESS(future.on_ready(queue, std::function([](const etcd::result<etcd::response>&) {})),
+                  "the future is as it was, and a std::function that is moved in is not empty");
 
     const std::function<void(const etcd::watch_event&)> no_event;
     const auto watcher = client.watch(check::key("a"));

@@ -52,6 +52,12 @@ void must_not_compile(etcd::client& client, etcd::result<bool>& healthy, etcd::q
     const std::string_view endpoint = client.endpoints().value()[0];
     (void)endpoint;
 #endif
+#ifdef KEY_VALUE_OUTLIVES_ITS_RESPONSE // deleted
+    (void)client.kv().get("a").value().front();
+#endif
+#ifdef LOCK_IS_NOT_KEPT // nodiscard
+    client.lock("job").value();
+#endif
 #ifdef CLIENT_IS_COPIED // deleted
     const etcd::client copy = client;
     (void)copy;

@@ -1,0 +1,79 @@
+/// The key-value calls of a client, from client::kv. Thread-safe and cheap to copy. It must not outlive the client.
+class kv_client {
+public:
+    explicit kv_client(etcd_client* borrowed) noexcept : client_(borrowed) {}
+
+    /// Reads a key, or with options a range. A missing key gives an empty response.
+    result<kv_response> get(std::string_view key, const kv_get_options& options = {}, const etcd::context& context = {}) const
+    {
+        return detail::call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_get), client_, context, key.data(), key.size(),
+                                           options);
+    }
+    future<kv_response> get_async(std::string_view key, const kv_get_options& options = {},
+                                  const etcd::context& context = {}) const
+    {
+        return detail::begin_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_get_async), client_, context, key.data(), key.size(),
+                                            options);
+    }
+
+    /// Sets the value of a key.
+    result<kv_response> put(std::string_view key, bytes_view value, const kv_put_options& options = {},
+                            const etcd::context& context = {}) const
+    {
+        return detail::call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_put), client_, context, key.data(), key.size(),
+                                           value.data(), value.size(), options);
+    }
+    future<kv_response> put_async(std::string_view key, bytes_view value, const kv_put_options& options = {},
+                                  const etcd::context& context = {}) const
+    {
+        return detail::begin_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_put_async), client_, context, key.data(), key.size(),
+                                            value.data(), value.size(), options);
+    }
+
+    /// Deletes a key, or with options a range (etcd_kv_delete). A missing key is not an error.
+    result<kv_response> remove(std::string_view key, const kv_delete_options& options = {},
+                               const etcd::context& context = {}) const
+    {
+        return detail::call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_delete), client_, context, key.data(), key.size(),
+                                           options);
+    }
+    future<kv_response> remove_async(std::string_view key, const kv_delete_options& options = {},
+                                     const etcd::context& context = {}) const
+    {
+        return detail::begin_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_delete_async), client_, context,
+                                            key.data(), key.size(), options);
+    }
+
+    /// Runs a transaction. A comparison that does not hold is not an error: see kv_response::succeeded.
+    result<kv_response> commit(const txn& transaction, const etcd::context& context = {}) const
+    {
+        return detail::call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_commit), client_, context, transaction);
+    }
+    future<kv_response> commit_async(const txn& transaction, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_commit_async), client_, context, transaction);
+    }
+
+    /// Discards the history of the whole store before a revision. `physical` waits until it has left the database.
+    result<void> compact(std::int64_t revision, bool physical = false, const etcd::context& context = {}) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_kv_compact), client_, context, revision, detail::flag(physical));
+    }
+
+    /// Creates a scan of the keys that get would return. `page_size` is the most keys of a page; 0 lets the library
+    /// choose.
+    result<kv_scan> scan(std::string_view key, const kv_get_options& options, std::int64_t page_size = 0) const
+    {
+        return detail::call_c<kv_scan>(ETCD_CLIENT_HPP_NAMED(etcd_kv_scan_new), client_, key.data(), key.size(), options,
+                                       page_size);
+    }
+
+    /// Creates a watcher. The watch starts with ready(), next(), start() or a loop.
+    result<kv_watcher> watch(std::string_view key, const kv_watcher_options& options = {}) const
+    {
+        return detail::call_c<kv_watcher>(ETCD_CLIENT_HPP_NAMED(etcd_kv_watcher_new), client_, key.data(), key.size(), options);
+    }
+
+private:
+    etcd_client* client_;
+};

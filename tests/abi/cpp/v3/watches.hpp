@@ -1,0 +1,77 @@
+// Part of v3.cpp: watchers and mirrors.
+
+#if __cplusplus >= 202002L
+static_assert(std::ranges::input_range<etcd::kv_watcher> && std::ranges::random_access_range<etcd::kv_events>);
+#endif
+
+template <class Batches>
+static std::string statuses_of(const Batches& batches)
+{
+    std::string all;
+    for (const auto& batch : batches) all += etcd::status_name(batch.error().status());
+    return all;
+}
+
+static void watch_loops_end(const etcd::client& client)
+{
+    const auto kv = client.kv();
+    const auto watcher = kv.watch("a").value();
+    const auto limited = watcher.batches(etcd::context::with_timeout(20ms));
+    CHECK_EQUAL("ETCD_ERR_DEADLINE_EXCEEDED", statuses_of(limited), "after the deadline of a temporary context");
+
+    const auto lock = client.lock("lock").value();
+    const auto while_locked = watcher.batches(lock.context());
+    kv.remove(lock.key()).value();
+    CHECK_EQUAL("ETCD_ERR_LEASE_LOST", statuses_of(while_locked), "after the loss of a lock");
+
+    const auto stop = etcd::context::with_cancel();
+    std::thread cancelling([&] { stop.cancel(); });
+    CHECK_EQUAL("", statuses_of(watcher.batches(stop)), "without an error when it is cancelled");
+    cancelling.join();
+    std::thread stopping([&] { watcher.stop().value(); });
+    CHECK_EQUAL("", statuses_of(watcher), "without an error when it is stopped");
+    stopping.join();
+
+    const auto far = std::int64_t{1} << 62;
+    CHECK_EQUAL("ETCD_ERR_API", statuses_of(kv.watch("a", etcd::kv_watcher_options().after_revision(far)).value()), "after a lost history");
+    const auto refused = kv.compact(far).error();
+    CHECK(refused.api_code() == etcd::api_code::future_revision && refused.grpc_code() == 11, "a refusal has its codes");
+}
+
+static void watch_callbacks_get_batches(const etcd::client& client)
+{
+    using callback = std::function<void(const etcd::kv_watch_event&)>;
+    const etcd::queue queue;
+    const auto watcher = client.kv().watch("a", etcd::kv_watcher_options().range_end("c").skip_puts().prev_kv()).value();
+    std::optional<etcd::kv_events> kept;
+    CHECK_FAILURE(etcd::status::invalid_argument, watcher.start(callback()), "an empty callback is rejected");
+    watcher.start(queue, callback([&](const etcd::kv_watch_event& batch) {
+        if (batch) kept = batch->clone();
+    })).value();
+    watcher.ready().value();
+    CHECK_EQUAL("ETCD_ERR_BUSY", statuses_of(watcher), "a loop beside a callback ends");
+    client.kv().put("b", "old").value();
+    const auto revision = client.kv().remove("b").value().revision();
+    while (!kept) queue.poll_or_wait().value();
+    CHECK(kept->front().type() == etcd::event_type::remove && kept->front().prev_kv().value() == "old", "a clone outlives the callback");
+    CHECK(kept->revision() >= revision && watcher.revision() >= revision, "the position follows");
+    CHECK_SUCCESS(watcher.stop(60s), "it stops");
+}
+
+static void mirrors_read_like_maps(const etcd::client& client)
+{
+    const auto mirror = client.mirror("m/").value();
+    const auto known = mirror.changed(0).value();
+    CHECK(mirror.size() == 0 && !mirror.snapshot().value().contains("m/a") && mirror.age(), "an empty mirror");
+    client.kv().commit(etcd::txn().put("m/a", "1").put("m/c", "").put("m/\xff", "3")).value();
+    CHECK(mirror.changed(known).value() > known, "a change is reported");
+    CHECK(mirror["m/a"] == "1" && !mirror["m/b"] && mirror.contains("m/c") && mirror.size() == 3, "lookups");
+    CHECK_FAILURE(etcd::status::invalid_argument, mirror.get("other"), "a key outside the prefix");
+
+    const auto snapshot = mirror.snapshot().value();
+    client.kv().remove("m/a").value();
+    mirror.sync().value();
+    CHECK(!mirror.contains("m/a") && snapshot.size() == 3 && snapshot.revision() < mirror.revision(), "a snapshot does not change");
+    for (const auto& [key, value] : snapshot) CHECK(snapshot[key] == value, "it finds each key");
+    for (const auto key : {"", "m/b", "m/d", "n"}) CHECK(!snapshot[key], "and no other");
+}
