@@ -1,31 +1,28 @@
 // Of all programs that run this, one at a time is the leader and does the job. If it dies, the next takes over after the TTL.
-#include "c_api.hpp"
 #include "example.hpp"
+
+using namespace std::chrono_literals;
 
 int main(int count, char** arguments)
 {
     const char* const me = count > 1 ? arguments[1] : "node-1";
     const etcd::client client = connect_to_cluster();
-    const owned<etcd_context> stop(etcd_context_new(nullptr)); // a service cancels it at SIGTERM
+    const auto stop = etcd::context::with_cancel(); // any thread may cancel it
     int rounds = 0;
 
-    while (etcd_context_status(stop.get()) == ETCD_OK) {
-        try {
-            const auto lock =
-                make<etcd_lock>(etcd_client_lock, client.get(), stop.get(), "/example-cpp/leader", ETCD_STRLEN, me, ETCD_STRLEN, 30000);
-            // Calls that get `term` as their context end when the leadership ends.
-            const owned<etcd_context> term(etcd_lock_context(lock.get(), stop.get()));
-            while (etcd_context_wait(term.get(), 50) == ETCD_ERR_NOT_READY) {
-                std::cout << "round " << ++rounds << ", led by " << me << '\n';
-                if (rounds == 3) etcd_context_cancel(stop.get());
-            }
-            std::cout << (etcd_context_status(term.get()) == ETCD_ERR_LEASE_LOST ? "lost the leadership\n" : "resigning\n");
-        } catch (const failure& error) {
-            std::cerr << "not elected: " << error.what() << '\n';
-            etcd_context_wait(stop.get(), 1000);
+    while (stop.status() == etcd::status::ok) {
+        const auto lock = client.lock("/example-cpp/leader", etcd::lock_options().value(me).ttl(30s), stop);
+        if (!lock) {
+            std::cerr << "not elected: " << lock.error().message() << '\n';
+            (void)stop.wait_for(1s);
+            continue;
         }
+        // Calls that get `term` as their context end when the leadership ends.
+        const auto term = lock->context(stop);
+        while (!term.wait_for(50ms)) {
+            std::cout << "round " << ++rounds << ", led by " << me << '\n';
+            if (rounds == 3) stop.cancel();
+        }
+        std::cout << (lock->is_held() ? "resigning\n" : "lost the leadership\n");
     }
-    // Waits for the release, so that the next leader need not wait for the TTL.
-    const auto closed = client.close(std::chrono::seconds(30));
-    return closed ? EXIT_SUCCESS : give_up("close", closed.error());
 }
