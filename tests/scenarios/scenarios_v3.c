@@ -342,6 +342,7 @@ int main(int argc, char **argv)
     etcd_config *config = etcd_config_new();
     for (char *url = strtok(endpoints, ","); url != NULL; url = strtok(NULL, ",")) must(etcd_config_add_endpoint(config, url));
     must(etcd_config_set_namespace(config, TEXT(argv[1])));
+    must(etcd_config_set_request_timeout_ms(config, 60000));
     must(etcd_client_new(config, &client, new_error()));
     etcd_config_free(config);
 

@@ -5,13 +5,13 @@ import asyncio
 import weakref
 from collections import deque
 from ctypes import byref, c_void_p
-from typing import Any, AsyncIterator, Deque, Set, Union
+from typing import Any, AsyncIterator, ContextManager, Deque, Set, Union
 
 from . import errors, response
 from ._arguments import text
-from ._library import WatchFn, lib
-from ._options import watcher_options
+from ._library import lib
 from ._readiness import add_reader, remove_reader
+from ._signatures import WatchFn
 
 _Event = Union[response.Response, errors.Error]
 
@@ -23,9 +23,9 @@ class AsyncWatcher:
     ends a loop. Events not yet awaited stay in the library, so that a slow reader does not fill the memory.
     """
 
-    def __init__(self, client: c_void_p, key: str, after_index: int, recursive: bool, resync: bool) -> None:
+    def __init__(self, client: c_void_p, key: str, wanted: ContextManager[int]) -> None:
         handle, error = c_void_p(), c_void_p()
-        with watcher_options(after_index, recursive, resync) as options:
+        with wanted as options:
             status = lib.etcd_watcher_new(client, text("key", key), options, byref(handle), byref(error))
         errors.check(status, error)
         self._events: Deque[_Event] = deque()

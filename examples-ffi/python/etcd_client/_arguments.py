@@ -7,10 +7,14 @@ from __future__ import annotations
 import math
 import numbers
 import operator
-from typing import Iterable, Optional, Union
+from ctypes import c_size_t
+from typing import Any, Iterable, Mapping, Optional, Union
 
 from .errors import InvalidArgument
 
+Value = Union[str, bytes]
+
+_ETCD_PREFIX = c_size_t(-2).value
 _GREATEST_INDEX = 2**64 - 1
 _GREATEST_MILLISECONDS = 2**63 - 1
 
@@ -33,6 +37,43 @@ def value(name: str, content: Union[str, bytes]) -> bytes:
     if not isinstance(content, str):
         raise _wrong_type(name, "a str or bytes", content)
     return _utf_8(content)
+
+
+def optional_text(name: str, content: Optional[str]) -> Optional[bytes]:
+    return None if content is None else text(name, content)
+
+
+def sized(name: str, content: Value) -> tuple[bytes, int]:
+    """A pointer and a length. A str must have an encoding, because the v3 API would store any bytes."""
+    try:
+        encoded = content.encode("utf-8", "surrogateescape") if isinstance(content, str) else value(name, content)
+    except UnicodeEncodeError:
+        raise InvalidArgument(f"{name}: has a lone surrogate, which UTF-8 cannot encode; pass bytes") from None
+    return encoded, len(encoded)
+
+
+def end_of_range(prefix: bool, range_end: Optional[Value]) -> tuple[Optional[bytes], int]:
+    if range_end is None:
+        return None, _ETCD_PREFIX if prefix else 0
+    if prefix:
+        raise InvalidArgument("range_end: cannot be combined with prefix; leave one out")
+    return sized("range_end", range_end)
+
+
+def choice(name: str, chosen: object, choices: Mapping[Any, int]) -> int:
+    if chosen not in choices:
+        raise InvalidArgument(f"{name}: has to be one of {', '.join(map(repr, choices))}, not {chosen!r}")
+    return choices[chosen]
+
+
+def integer(name: str, number: int, bits: int = 64) -> int:
+    """A whole number with a sign."""
+    if isinstance(number, bool) or not hasattr(number, "__index__"):
+        raise _wrong_type(name, "an int", number)
+    whole = operator.index(number)
+    if not -(2 ** (bits - 1)) <= whole < 2 ** (bits - 1):
+        raise InvalidArgument(f"{name}: has to fit into {bits} bits with a sign, as {whole} does not")
+    return whole
 
 
 def _utf_8(content: str) -> bytes:

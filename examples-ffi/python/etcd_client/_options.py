@@ -31,6 +31,7 @@ def set_options(
     refresh: bool,
     directory: bool,
     no_value_on_success: bool,
+    resend: Optional[bool],
 ) -> Iterator[int]:
     options = lib.etcd_set_options_new()
     try:
@@ -44,6 +45,8 @@ def set_options(
         check(lib.etcd_set_options_set_refresh(options, flag(refresh)))
         check(lib.etcd_set_options_set_dir(options, flag(directory)))
         check(lib.etcd_set_options_set_no_value_on_success(options, flag(no_value_on_success)))
+        if resend is not None:
+            check(lib.etcd_set_options_set_resend(options, flag(resend)))
         yield options
     finally:
         lib.etcd_set_options_free(options)
@@ -76,12 +79,17 @@ def create_in_order_options(ttl: Optional[float]) -> Iterator[int]:
 
 
 @contextmanager
-def watcher_options(after_index: int, recursive: bool, resync: bool) -> Iterator[int]:
+def watcher_options(after_index: int, recursive: bool, resync: bool, stream: Optional[bool], idle_timeout: Optional[float]) -> Iterator[int]:
     options = lib.etcd_watcher_options_new()
     try:
         check(lib.etcd_watcher_options_set_after_index(options, _arguments.index("after_index", after_index)))
         check(lib.etcd_watcher_options_set_recursive(options, flag(recursive)))
         check(lib.etcd_watcher_options_set_resync(options, flag(resync)))
+        if stream is not None:
+            check(lib.etcd_watcher_options_set_stream(options, flag(stream)))
+        if idle_timeout is not None:
+            ms = _arguments.milliseconds("idle_timeout", idle_timeout)
+            check(lib.etcd_watcher_options_set_idle_timeout_ms(options, ms), about="idle_timeout")
         yield options
     finally:
         lib.etcd_watcher_options_free(options)

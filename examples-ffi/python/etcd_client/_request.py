@@ -6,14 +6,16 @@ from ctypes import byref, c_bool, c_void_p
 from typing import Callable, Generic, Optional, TypeVar
 
 from . import members, response
+from ._handle import Handle
+from ._invoke import obtain
 from ._library import lib
+from .context import SLICE_MS
 from .errors import check, of_status
+from .key_values import KVResponse, copy_response
 
 T = TypeVar("T")
 
 _NO_MEMORY, _NOT_READY = 900, 7
-# Signals are for the main thread, and Python handles them between two calls of C: Ctrl-C takes a tenth of a second.
-_SLICE_MS = 100
 
 
 class Request(Generic[T]):
@@ -22,10 +24,12 @@ class Request(Generic[T]):
             raise of_status(_NO_MEMORY)
         self.future = future
         self._take = take
+        # If Ctrl-C comes before the wait, garbage collection frees the future, and so releases a lock that it brings.
+        self.handle = Handle(lib.etcd_future_free, future)
 
     def result(self) -> T:
         """Waits for the end of the call, with the interpreter's lock released, and frees it."""
-        slice_ms = _SLICE_MS if threading.current_thread() is threading.main_thread() else -1
+        slice_ms = SLICE_MS if threading.current_thread() is threading.main_thread() else -1
         try:
             while lib.etcd_future_wait(self.future, slice_ms) == _NOT_READY:
                 pass
@@ -34,7 +38,7 @@ class Request(Generic[T]):
             lib.etcd_future_cancel(self.future)  # for a KeyboardInterrupt; what has ended stays as it is
             raise
         finally:
-            lib.etcd_future_free(self.future)
+            self.handle.free()
 
     def take(self) -> T:
         """What a call that has ended has brought."""
@@ -48,6 +52,11 @@ def take_response(future: int) -> response.Response:
         return response.copy_of(handle)
     finally:
         lib.etcd_response_free(handle)
+
+
+def take_kv_response(future: int) -> KVResponse:
+    with obtain(lib.etcd_future_take_kv_response, future, free=lib.etcd_kv_response_free) as handle:
+        return copy_response(handle)
 
 
 def take_members(future: int) -> list[members.Member]:

@@ -2,17 +2,16 @@
 from __future__ import annotations
 
 from ctypes import c_void_p
-from typing import Optional, Union
+from typing import Optional
 
 from . import _options
-from ._arguments import text, value as content
+from ._arguments import Value, text
+from ._arguments import value as content
 from ._library import lib
 from ._request import Request, take_bool, take_leader, take_members, take_nothing, take_response, take_version
 from .context import Context, limited
 from .members import Member, ServerVersion
 from .response import Response
-
-Value = Union[str, bytes]
 
 
 class Requests:
@@ -39,10 +38,11 @@ class Requests:
         refresh: bool,
         directory: bool,
         no_value_on_success: bool,
+        resend: Optional[bool],
         context: Optional[Context],
         timeout: Optional[float],
     ) -> Request[Response]:
-        wanted = _options.set_options(prev_value, prev_index, prev_exist, ttl, refresh, directory, no_value_on_success)
+        wanted = _options.set_options(prev_value, prev_index, prev_exist, ttl, refresh, directory, no_value_on_success, resend)
         bytes_ = content("value", value)
         with limited(context, timeout) as limit, wanted as options:
             future = lib.etcd_keys_set_async(self._client, limit, text("key", key), bytes_, len(bytes_), options)

@@ -1,88 +1,80 @@
-"""The client for asyncio: everything runs on the loop's own thread.
+"""The client for asyncio."""
 
-The loop watches the library's queue, and callbacks run inside etcd_queue_poll, between the loop's tasks. No
-thread of the library ever calls Python.
-"""
 from __future__ import annotations
 
-import asyncio
-import functools
-import itertools
 import warnings
+from typing import TYPE_CHECKING, Optional
 
-from typing import Any, Optional, TypeVar
-
+from . import _client_base, _cluster, _reachability, locks, sessions
 from ._aio_watcher import AsyncWatcher
-from ._config import Endpoints, new_client
-from ._library import FutureFn, lib
-from ._readiness import add_reader, remove_reader
-from ._request import Request
-from ._requests import Requests, Value
+from ._arguments import Value
+from ._calls import awaitable
+from ._config import Endpoints, Settings
+from ._loop_queue import LoopQueue
+from ._opening import opens_async
+from ._options import watcher_options
+from ._requests import Requests
+from ._threaded import Threaded
+from .auth import AsyncAuth
 from .client import DEFAULT_ENDPOINT
-from .errors import check
+from .errors import Closed, check
+from .kv import AsyncKV
+from .leases import AsyncLeases
+from .maintenance import AsyncMaintenance
 from .members import Member, ServerVersion
+from .mirror import AsyncMirror
+from .registration import AsyncRegistration
 from .response import Response
 
-T = TypeVar("T")
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
 
 
-class AsyncClient:
+class AsyncClient(_client_base.ClientBase):
     """`async with AsyncClient("http://127.0.0.1:2379") as client:`, inside the loop that it is to belong to.
 
     Every call ends after `timeout` seconds, by default after `request_timeout` (5 s). Cancelling the task cancels the call.
     """
 
-    def __init__(
-        self,
-        endpoints: Endpoints = DEFAULT_ENDPOINT,
-        *,
-        username: Optional[str] = None,
-        password: str = "",
-        request_timeout: Optional[float] = None,
-        connect_timeout: Optional[float] = None,
-        quorum_reads: bool = False,
-        ca_file: Optional[str] = None,
-        cert_file: Optional[str] = None,
-        key_file: Optional[str] = None,
-        server_name: Optional[str] = None,
-        v3_root: str = "",
-    ) -> None:
-        self._closed = True  # until there is something to close
-        self._loop = asyncio.get_running_loop()
-        self._handle = new_client(
-            endpoints,
-            username=username,
-            password=password,
-            request_timeout=request_timeout,
-            connect_timeout=connect_timeout,
-            quorum_reads=quorum_reads,
-            ca_file=ca_file,
-            cert_file=cert_file,
-            key_file=key_file,
-            server_name=server_name,
-            v3_root=v3_root,
-        )
-        self._requests = Requests(self._handle)
-        self._numbers = itertools.count(1)
-        self._waiting: dict[int, asyncio.Future[None]] = {}
-        # C has only its address: without this reference Python would free it.
-        self._on_ready = FutureFn(self._ready)
-        self._queue = lib.etcd_queue_new()
-        add_reader(self._loop, self._queue, functools.partial(lib.etcd_queue_poll, self._queue, 0, 0))
-        self._closed = False
+    def __init__(self, endpoints: Endpoints = DEFAULT_ENDPOINT, **settings: Unpack[Settings]) -> None:
+        super().__init__(endpoints, settings)
+        self._queue = self._core.queue = LoopQueue()
+        self.kv = AsyncKV(self._core)
+        self.leases = AsyncLeases(self._core)
+        self.auth = AsyncAuth(self._core)
+        self.maintenance = AsyncMaintenance(self._core)
 
-    async def close(self) -> None:
-        """Ends the calls in flight and the watches, which raise Closed. Closing twice is fine."""
-        if self._closed:
+    session = opens_async(sessions.AsyncSession, sessions.session)
+    resume_session = opens_async(sessions.AsyncSession, sessions.resume_session)
+    lock = opens_async(locks.AsyncLock, locks.lock)
+    try_lock = opens_async(locks.AsyncLock, locks.try_lock)
+    lock_holder = awaitable(locks.lock_holder)
+    observe_lock = awaitable(locks.observe_lock)
+    add_member = awaitable(_cluster.add_member)
+    promote_member = awaitable(_cluster.promote_member)
+    update_member = awaitable(_cluster.update_member)
+    remove_member = awaitable(_cluster.remove_member)
+    stats = awaitable(_cluster.stats)
+    keep_alive = awaitable(_client_base.keep_alive)
+    reachability = _reachability.reachability_async
+
+    def mirror(self, prefix: Value) -> AsyncMirror:
+        """Starts a local copy of the keys with a prefix."""
+        return AsyncMirror(self._core, prefix)
+
+    def register(self, key: Value, value: Value, *, ttl: float = 60) -> AsyncRegistration:
+        """Starts to keep a key in etcd, and writes it again after a loss. It disappears `ttl` seconds after the process dies."""
+        return AsyncRegistration(self._core, key, value, ttl)
+
+    async def close(self, timeout: float = 5) -> None:
+        """As Client.close."""
+        if self._core.closed:
             return
-        self._closed = True
-        # It waits for the end of the library's threads, and the loop must not.
-        await asyncio.to_thread(lib.etcd_client_close, self._handle, 0, None)
-        while lib.etcd_queue_poll(self._queue, 0, 0) > 0:
-            pass
-        remove_reader(self._loop, self._queue)
-        lib.etcd_queue_free(self._queue)
-        lib.etcd_client_free(self._handle)
+        close = self._closing(timeout)
+        try:
+            await Threaded(lambda _: close(), None, None).result_async()
+        finally:
+            self._queue.close()
 
     async def __aenter__(self) -> AsyncClient:
         return self
@@ -91,7 +83,7 @@ class AsyncClient:
         await self.close()
 
     def __del__(self) -> None:
-        if not self._closed:
+        if hasattr(self, "_queue") and not self._core.closed:
             warnings.warn(f"{self!r} was not closed", ResourceWarning, source=self)
 
     async def get(
@@ -104,7 +96,7 @@ class AsyncClient:
         timeout: Optional[float] = None,
     ) -> Response:
         """Reads a key or lists a directory."""
-        return await self._result(self._begin().get(key, recursive, sort, quorum, None, timeout))
+        return await self._queue.result(self._begin().get(key, recursive, sort, quorum, None, timeout))
 
     async def set(
         self,
@@ -118,25 +110,26 @@ class AsyncClient:
         refresh: bool = False,
         directory: bool = False,
         no_value_on_success: bool = False,
+        resend: Optional[bool] = None,
         timeout: Optional[float] = None,
     ) -> Response:
         """As Client.set."""
-        conditions = prev_value, prev_index, prev_exist, ttl, refresh, directory, no_value_on_success
-        return await self._result(self._begin().set(key, value, *conditions, None, timeout))
+        conditions = prev_value, prev_index, prev_exist, ttl, refresh, directory, no_value_on_success, resend
+        return await self._queue.result(self._begin().set(key, value, *conditions, None, timeout))
 
     async def create(self, key: str, value: Value, *, timeout: Optional[float] = None) -> Response:
         """Sets a key that must not exist."""
-        return await self._result(self._begin().create(key, value, None, timeout))
+        return await self._queue.result(self._begin().create(key, value, None, timeout))
 
     async def update(self, key: str, value: Value, *, timeout: Optional[float] = None) -> Response:
         """Sets a key that has to exist."""
-        return await self._result(self._begin().update(key, value, None, timeout))
+        return await self._queue.result(self._begin().update(key, value, None, timeout))
 
     async def create_in_order(
         self, directory: str, value: Value, *, ttl: Optional[float] = None, timeout: Optional[float] = None
     ) -> Response:
         """Creates a key below a directory, whose name is greater than that of every one before."""
-        return await self._result(self._begin().create_in_order(directory, value, ttl, None, timeout))
+        return await self._queue.result(self._begin().create_in_order(directory, value, ttl, None, timeout))
 
     async def delete(
         self,
@@ -150,50 +143,40 @@ class AsyncClient:
     ) -> Response:
         """As Client.delete."""
         conditions = prev_value, prev_index, recursive, directory
-        return await self._result(self._begin().delete(key, *conditions, None, timeout))
+        return await self._queue.result(self._begin().delete(key, *conditions, None, timeout))
 
-    def watch(self, key: str, *, after_index: int = 0, recursive: bool = False, resync: bool = False) -> AsyncWatcher:
+    def watch(
+        self,
+        key: str,
+        *,
+        after_index: int = 0,
+        recursive: bool = False,
+        resync: bool = False,
+        stream: Optional[bool] = None,
+        idle_timeout: Optional[float] = None,
+    ) -> AsyncWatcher:
         """The events of a key after an index: that of a response, to miss nothing. 0: from now on."""
         self._begin()
-        return AsyncWatcher(self._handle, key, after_index, recursive, resync)
+        return AsyncWatcher(self._handle, key, watcher_options(after_index, recursive, resync, stream, idle_timeout))
 
     async def members(self, *, timeout: Optional[float] = None) -> list[Member]:
-        return await self._result(self._begin().members(None, timeout))
+        return await self._queue.result(self._begin().members(None, timeout))
 
     async def leader(self, *, timeout: Optional[float] = None) -> Member:
-        return await self._result(self._begin().leader(None, timeout))
+        return await self._queue.result(self._begin().leader(None, timeout))
 
     async def server_version(self, *, timeout: Optional[float] = None) -> ServerVersion:
-        return await self._result(self._begin().server_version(None, timeout))
+        return await self._queue.result(self._begin().server_version(None, timeout))
 
     async def is_healthy(self, endpoint: Optional[str] = None, *, timeout: Optional[float] = None) -> bool:
         """As Client.is_healthy."""
-        return await self._result(self._begin().is_healthy(endpoint, None, timeout))
+        return await self._queue.result(self._begin().is_healthy(endpoint, None, timeout))
 
     async def sync(self, *, timeout: Optional[float] = None) -> None:
         """Takes the endpoints that the cluster advertises."""
-        await self._result(self._begin().sync(None, timeout))
+        await self._queue.result(self._begin().sync(None, timeout))
 
     def _begin(self) -> Requests:
-        """The handle is gone when the client is closed."""
-        if self._closed:
-            check(2)
+        if self._core.closed:
+            check(Closed.status)
         return self._requests
-
-    async def _result(self, request: Request[T]) -> T:
-        number = next(self._numbers)  # a number, because an object's address in C would not keep it alive
-        waiter = self._waiting[number] = self._loop.create_future()
-        try:
-            check(lib.etcd_future_on_ready(request.future, self._queue, self._on_ready, number, None))
-            await waiter
-            return request.take()
-        finally:
-            # Of use where the task was cancelled; a call that has ended stays as it is.
-            lib.etcd_future_cancel(request.future)
-            lib.etcd_future_free(request.future)
-            del self._waiting[number]
-
-    def _ready(self, number: int, _future: Any) -> None:
-        waiter = self._waiting.get(number)
-        if waiter is not None and not waiter.done():  # not cancelled
-            waiter.set_result(None)

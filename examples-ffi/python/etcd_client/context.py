@@ -1,13 +1,23 @@
 """Cancels calls and limits their time, from any thread."""
 from __future__ import annotations
 
-import weakref
+import asyncio
 from contextlib import contextmanager
 from typing import Iterator, Optional
 
 from . import errors
 from ._arguments import milliseconds
+from ._handle import Function, Handle, allocated
 from ._library import lib
+from ._readiness import add_reader, remove_reader
+from ._signatures import ContextFn
+
+# Python handles signals between two calls of C, so long waits are cut into slices: Ctrl-C takes a tenth of a second.
+SLICE_MS = 100
+SLICE = SLICE_MS / 1000
+
+# The pending callback wakes the loop; it has nothing else to do.
+_IGNORE = ContextFn(lambda _user_data, _reason: None)
 
 
 class Context:
@@ -15,12 +25,12 @@ class Context:
 
     def __init__(self, parent: Optional[Context] = None, *, timeout: Optional[float] = None) -> None:
         above = None if parent is None else parent._handle
-        self._handle: int = (
+        address = (
             lib.etcd_context_new(above)
             if timeout is None
             else lib.etcd_context_with_timeout_ms(above, milliseconds("timeout", timeout))
         )
-        weakref.finalize(self, lib.etcd_context_free, self._handle)
+        self._handle: Handle = Handle(lib.etcd_context_free, allocated(address))
 
     def cancel(self) -> None:
         """Ends the calls with it, which raise Canceled. From any thread."""
@@ -28,9 +38,31 @@ class Context:
 
     @property
     def error(self) -> Optional[errors.Error]:
-        """Canceled or DeadlineExceeded when it has ended; None while it goes on."""
+        """Canceled, DeadlineExceeded or LeaseLost when it has ended; None while it goes on."""
         status = lib.etcd_context_status(self._handle)
         return None if status == 0 else errors.of_status(status)
+
+    def wait(self, timeout: Optional[float] = None) -> bool:
+        """Returns True once the context has ended, or False after `timeout` seconds."""
+        child = Context(self, timeout=timeout)
+        while (status := lib.etcd_context_wait(child._handle, SLICE_MS)) == errors.NotReady.status:
+            pass
+        errors.check(status)
+        return self.error is not None
+
+    async def wait_async(self, timeout: Optional[float] = None) -> bool:
+        """`wait` for asyncio."""
+        loop, ended = asyncio.get_running_loop(), asyncio.Event()
+        child = Context(self, timeout=timeout)
+        queue = allocated(lib.etcd_queue_new())
+        try:
+            errors.check(lib.etcd_context_on_end(child._handle, queue, _IGNORE, None, None))
+            add_reader(loop, queue, ended.set)
+            await ended.wait()
+        finally:
+            remove_reader(loop, queue)
+            lib.etcd_queue_free(queue)
+        return self.error is not None
 
     def __enter__(self) -> Context:
         return self
@@ -39,8 +71,15 @@ class Context:
         self.cancel()
 
 
+def derived(new: Function, owner: Handle, parent: Optional[Context]) -> Context:
+    """The context of a lock or a session."""
+    context = Context.__new__(Context)
+    context._handle = Handle(lib.etcd_context_free, allocated(new(owner, None if parent is None else parent._handle)))
+    return context
+
+
 @contextmanager
-def limited(context: Optional[Context], timeout: Optional[float]) -> Iterator[Optional[int]]:
+def limited(context: Optional[Context], timeout: Optional[float]) -> Iterator[object]:
     """The context of one call; None where the client's request timeout is to hold. Calls that have begun keep it alive."""
     above = None if context is None else context._handle
     if timeout is None:

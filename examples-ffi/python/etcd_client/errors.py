@@ -6,6 +6,7 @@ from ctypes import c_void_p
 from typing import Optional
 
 from ._library import lib
+from .key_values import KeyValue, copy_kv
 
 
 class Outcome(enum.IntEnum):
@@ -24,10 +25,12 @@ class Error(Exception):
     endpoint: Optional[str] = None  #: the URL without credentials, where it concerns a single one
     endpoints: tuple[Error, ...] = ()  #: what happened at each endpoint that was tried, in that order
     http_status = 0  #: 0: there was no answer
-    code = 0  #: etcd's own error code; 0: etcd did not refuse
+    code = 0  #: etcd's own error code, one of Code; 0: etcd did not refuse
     api_message = ""  #: etcd's own, such as "Key not found"
     api_cause = ""  #: etcd's own, such as the key
     api_index = 0  #: of etcd's store when it refused: a watch can start after it
+    grpc_code = 0  #: 0: there was none
+    kv: Optional[KeyValue] = None  #: of ConditionFailed and Locked; None: the key is missing
 
     @property
     def status_name(self) -> str:
@@ -113,6 +116,72 @@ class InvalidResponse(Error):
     """The answer is not etcd's, or too large."""
 
 
+class Busy(Error):
+    """Another call is waiting for this watcher."""
+
+    status = 5
+
+
+class NotReady(Error):
+    """The mirror has no state yet."""
+
+    status = 7
+
+
+class Unsupported(Error):
+    """This version of etcd cannot do that."""
+
+    status = 8
+
+
+class AuthError(Error):
+    """etcd refused a call about users or roles."""
+
+    status = 401
+
+
+class UserNotFound(AuthError):
+    pass
+
+
+class RoleNotFound(AuthError):
+    pass
+
+
+class ConditionFailed(Error):
+    """A guarded write found another state, which `kv` has."""
+
+    status = 406
+
+
+class Locked(Error):
+    """Somebody else holds the lock; `kv` is the holder."""
+
+    status = 407
+
+
+class LeaseLost(Error):
+    """The session has ended, or the lock is no longer held."""
+
+    status = 408
+
+
+class Compacted(ApiError):
+    """etcd no longer has that revision."""
+
+
+class FutureRevision(ApiError):
+    """etcd has not reached that revision."""
+
+
+class LeaseNotFound(ApiError):
+    """The lease has expired or was revoked."""
+
+
+class PermissionDenied(ApiError):
+    """No role of the user permits that."""
+
+
 _BY_CODE: dict[int, type[Error]] = {
     100: KeyNotFound,
     101: CompareFailed,
@@ -122,19 +191,30 @@ _BY_CODE: dict[int, type[Error]] = {
     108: DirectoryNotEmpty,
     110: Unauthorized,
     401: EventIndexCleared,
+    1019: Compacted,
+    1020: FutureRevision,
+    1024: LeaseNotFound,
+    1050: PermissionDenied,
 }
 _BY_STATUS: dict[int, type[Error]] = {
     1: InvalidArgument,
     2: Closed,
+    5: Busy,
+    7: NotReady,
+    8: Unsupported,
     100: Canceled,
     101: DeadlineExceeded,
     300: ConnectError,
     301: ConnectError,
     400: ApiError,
+    401: AuthError,
     402: MembersError,
     403: InvalidResponse,
     404: InvalidResponse,
     405: InvalidResponse,
+    406: ConditionFailed,
+    407: Locked,
+    408: LeaseLost,
 }
 _BY_HUNDRED: dict[int, type[Error]] = {2: ClusterError, 3: EndpointError}
 
@@ -164,7 +244,13 @@ def copy_of(handle: Optional[int]) -> Error:
     """A copy of an etcd_error, which stays the caller's."""
     code = lib.etcd_error_api_code(handle)
     status = lib.etcd_error_status(handle)
-    error = _class_of(status, code)(_text(lib.etcd_error_message(handle)))
+    kind = _class_of(status, code)
+    # Over v2 these two have no code.
+    if kind is AuthError and lib.etcd_error_is_user_not_found(handle):
+        kind = UserNotFound
+    elif kind is AuthError and lib.etcd_error_is_role_not_found(handle):
+        kind = RoleNotFound
+    error = kind(_text(lib.etcd_error_message(handle)))
     error.status = status
     error.outcome = Outcome(lib.etcd_error_outcome(handle))
     error.endpoint = _text(lib.etcd_error_endpoint(handle)) or None
@@ -173,6 +259,8 @@ def copy_of(handle: Optional[int]) -> Error:
     error.api_message = _text(lib.etcd_error_api_message(handle))
     error.api_cause = _text(lib.etcd_error_api_cause(handle))
     error.api_index = lib.etcd_error_api_index(handle)
+    error.grpc_code = lib.etcd_error_grpc_code(handle)
+    error.kv = copy_kv(lib.etcd_error_kv(handle))
     count = lib.etcd_error_list_len(handle)
     error.endpoints = tuple(copy_of(lib.etcd_error_list_get(handle, index)) for index in range(count))
     return error

@@ -14,6 +14,7 @@ class Member:
     name: str  #: empty until it has started for the first time
     peer_urls: tuple[str, ...]
     client_urls: tuple[str, ...]
+    is_learner: bool = False  #: always false over v2
 
 
 @dataclass(frozen=True)
@@ -36,4 +37,5 @@ def _copy_of(member: int) -> Member:
         name=lib.etcd_member_name(member).decode(),
         peer_urls=strings(lib.etcd_member_peer_urls(member)),
         client_urls=strings(lib.etcd_member_client_urls(member)),
+        is_learner=lib.etcd_member_is_learner(member),
     )

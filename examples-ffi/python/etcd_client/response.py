@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Any, Optional, Union
 
+from ._handle import bytes_of
 from ._library import lib
 
 
@@ -45,11 +46,12 @@ class Response:
     #: Of an event: another one with the same modified_index follows, as after a transaction of etcd v3. Remember an index to go on
     #: after (after_index) where it is false.
     more_follow: bool = False
+    was_resent: bool = False  #: the write was sent again, so prev_node may be its own first attempt
 
 
 def copy_of(handle: Union[int, c_void_p, None]) -> Response:
-    """A copy of an etcd_response, which stays the caller's. One call of C, because they are dear here."""
-    document: dict[str, Any] = json.loads(lib.etcd_response_json(handle, None))
+    """A copy of an etcd_response, which stays the caller's. It comes as JSON, because calls of C are slow."""
+    document: dict[str, Any] = json.loads(bytes_of(lib.etcd_response_json, handle))
     return Response(
         action=document["action"],
         index=document.get("index", 0),
@@ -57,6 +59,7 @@ def copy_of(handle: Union[int, c_void_p, None]) -> Response:
         node=_node(document.get("node")),
         prev_node=_node(document.get("prevNode")),
         more_follow=document.get("moreFollow", False),
+        was_resent=lib.etcd_response_was_resent(handle),
     )
 
 

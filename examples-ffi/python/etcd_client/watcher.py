@@ -5,17 +5,13 @@ import threading
 import time
 import weakref
 from ctypes import byref, c_void_p
-from typing import Iterator, Optional
+from typing import ContextManager, Iterator, Optional
 
 from . import response
 from ._arguments import text
 from ._library import lib
-from ._options import watcher_options
-from .context import Context, limited
-from .errors import Canceled, Closed, DeadlineExceeded, Error, check
-
-# As for calls: Ctrl-C in the main thread takes a tenth of a second.
-_SLICE = 0.1
+from .context import SLICE, Context, limited
+from .errors import Canceled, Closed, DeadlineExceeded, Error, LeaseLost, check
 
 
 class Watcher:
@@ -25,10 +21,10 @@ class Watcher:
     ends a loop.
     """
 
-    def __init__(self, client: c_void_p, key: str, after_index: int, recursive: bool, resync: bool) -> None:
+    def __init__(self, client: c_void_p, key: str, wanted: ContextManager[int]) -> None:
         self._handle, error = c_void_p(), c_void_p()
         self._key = key
-        with watcher_options(after_index, recursive, resync) as options:
+        with wanted as options:
             status = lib.etcd_watcher_new(client, text("key", key), options, byref(self._handle), byref(error))
         check(status, error)
         weakref.finalize(self, lib.etcd_watcher_free, self._handle)
@@ -41,9 +37,11 @@ class Watcher:
         whole = Context(context, timeout=timeout)
         while True:
             try:
-                return self._next(whole, _SLICE)
+                return self._next(whole, SLICE)
             except (Canceled, DeadlineExceeded):
                 ended = whole.error
+                if isinstance(ended, LeaseLost):
+                    raise ended from None
                 if ended is not None:
                     raise self._after(ended, time.perf_counter() - began) from None
 

@@ -1,0 +1,74 @@
+"""The client's operations on members, and discovery."""
+
+from __future__ import annotations
+
+from typing import Literal, Optional
+
+from ._arguments import optional_text, text
+from ._calls import Call, ClientPart
+from ._handle import Handle
+from ._invoke import Texts, new_strings, obtain, obtain_strings, obtain_text
+from ._library import lib
+from ._request import take_members, take_nothing
+from ._threaded import Threaded
+from .context import Context
+from .members import Member, copies_of
+
+
+def add_member(
+    self: ClientPart, peer_url: str, *, learner: bool = False, context: Optional[Context] = None, timeout: Optional[float] = None
+) -> Call[Member]:
+    """Announces a member, which is started afterwards. A learner does not vote until it is promoted."""
+    url = text("peer_url", peer_url)
+    if not learner:
+        return self._request(lib.etcd_members_add_async, lambda future: take_members(future)[0], context, timeout, url)
+
+    def run(limit: Handle) -> Member:
+        with obtain(lib.etcd_members_add_learner, self._handle, limit, url, free=lib.etcd_members_free) as added:
+            return copies_of(added)[0]
+
+    return self._threaded(run, context, timeout)
+
+
+def promote_member(self: ClientPart, member_id: str, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[None]:
+    """Gives a vote to a learner that has caught up."""
+    return self._command(lib.etcd_members_promote, context, timeout, text("member_id", member_id))
+
+
+def update_member(
+    self: ClientPart, member_id: str, peer_urls: Texts, *, context: Optional[Context] = None, timeout: Optional[float] = None
+) -> Call[None]:
+    arguments = text("member_id", member_id), new_strings("peer_urls", peer_urls)
+    return self._request(lib.etcd_members_update_async, take_nothing, context, timeout, *arguments)
+
+
+def remove_member(self: ClientPart, member_id: str, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[None]:
+    return self._request(lib.etcd_members_remove_async, take_nothing, context, timeout, text("member_id", member_id))
+
+
+def stats(
+    self: ClientPart, kind: Literal["self", "store", "leader"], *, context: Optional[Context] = None, timeout: Optional[float] = None
+) -> Call[str]:
+    """The statistics of the v2 API, as JSON. Raises Unsupported over v3."""
+    return self._request(
+        lib.etcd_client_stats_async, lambda future: obtain_text(lib.etcd_future_take_string, future), context, timeout, text("kind", kind)
+    )
+
+
+def discover_srv(
+    domain: str,
+    service_name: Optional[str] = None,
+    *,
+    name_servers: Optional[Texts] = None,
+    context: Optional[Context] = None,
+    timeout: Optional[float] = 30,
+) -> tuple[str, ...]:
+    """The endpoints in a domain's SRV records. It blocks; in asyncio, pass it to `asyncio.to_thread`."""
+    names = text("domain", domain), optional_text("service_name", service_name)
+
+    def run(limit: Handle) -> tuple[str, ...]:
+        if name_servers is None:
+            return obtain_strings(lib.etcd_discover_srv, limit, *names)
+        return obtain_strings(lib.etcd_discover_srv_at, limit, new_strings("name_servers", name_servers), *names)
+
+    return Threaded(run, context, timeout).result()

@@ -1,0 +1,61 @@
+"""Delivers the results of requests to an asyncio loop. Callbacks run inside etcd_queue_poll, on the loop's thread."""
+
+from __future__ import annotations
+
+import asyncio
+import itertools
+from typing import Any, TypeVar
+
+from ._library import lib
+from ._readiness import add_reader, remove_reader
+from ._request import Request
+from ._signatures import FutureFn
+from .errors import Closed, Outcome, check, of_status
+
+T = TypeVar("T")
+
+
+class LoopQueue:
+    def __init__(self) -> None:
+        self._loop = asyncio.get_running_loop()
+        self._numbers = itertools.count(1)
+        self._waiting: dict[int, asyncio.Future[None]] = {}
+        # C has only its address: without this reference Python would free it.
+        self._on_ready = FutureFn(self._ready)
+        self._queue = lib.etcd_queue_new()
+        add_reader(self._loop, self._queue, self._poll)
+
+    def close(self) -> None:
+        while self._poll() > 0:
+            pass
+        remove_reader(self._loop, self._queue)
+        lib.etcd_queue_free(self._queue)
+        self._queue = None
+        for waiter in self._waiting.values():
+            if not waiter.done():  # the call has outlasted the client's close
+                error = of_status(Closed.status)
+                error.outcome = Outcome.MAYBE_APPLIED
+                waiter.set_exception(error)
+
+    async def result(self, request: Request[T]) -> T:
+        number = next(self._numbers)  # a number, because an object's address in C would not keep it alive
+        waiter = self._waiting[number] = self._loop.create_future()
+        try:
+            if self._queue is None:
+                raise of_status(Closed.status)
+            check(lib.etcd_future_on_ready(request.future, self._queue, self._on_ready, number, None))
+            await waiter
+            return request.take()
+        finally:
+            # Of use where the task was cancelled; a call that has ended stays as it is.
+            lib.etcd_future_cancel(request.handle)
+            request.handle.free()
+            del self._waiting[number]
+
+    def _poll(self) -> int:
+        return int(lib.etcd_queue_poll(self._queue, 0, 0))
+
+    def _ready(self, number: int, _future: Any) -> None:
+        waiter = self._waiting.get(number)
+        if waiter is not None and not waiter.done():  # not cancelled
+            waiter.set_result(None)

@@ -1,0 +1,35 @@
+"""Passes keyword arguments to the setters of a configuration or an options object."""
+
+from __future__ import annotations
+
+from typing import Any, Callable, Mapping
+
+from ._arguments import integer, milliseconds, text
+from ._handle import Function, Handle
+
+#: For each keyword: the setter, and a function that makes its arguments from the keyword and its value
+Setters = Mapping[str, tuple[Function, Callable[[str, Any], tuple[object, ...]]]]
+
+
+def apply(handle: Handle, setters: Setters, name: str, value: object) -> int:
+    """Returns the setter's status. None keeps the default."""
+    if name not in setters:
+        raise TypeError(f"unexpected keyword argument {name!r}")
+    setter, convert = setters[name]
+    return 0 if value is None else int(setter(handle, *convert(name, value)))
+
+
+def as_flag(_name: str, on: object) -> tuple[bool]:
+    return (bool(on),)
+
+
+def as_integer(name: str, number: int) -> tuple[int]:
+    return (integer(name, number),)
+
+
+def as_milliseconds(name: str, seconds: float) -> tuple[int]:
+    return (milliseconds(name, seconds),)
+
+
+def as_text(name: str, content: str) -> tuple[bytes]:
+    return (text(name, content),)

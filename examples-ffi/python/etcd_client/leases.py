@@ -1,0 +1,91 @@
+"""Leases: `client.leases`."""
+
+from __future__ import annotations
+
+from ctypes import byref, c_int64
+from dataclasses import dataclass
+from typing import Optional
+
+from ._arguments import flag, integer, milliseconds
+from ._calls import Call, ClientPart, awaitable, blocking
+from ._handle import Handle, bytes_of
+from ._invoke import invoke, obtain
+from ._library import lib
+from ._request import take_nothing
+from .context import Context
+
+
+@dataclass(frozen=True)
+class Lease:
+    id: int
+    ttl: float  #: the seconds that were left when etcd answered
+
+
+@dataclass(frozen=True)
+class LeaseInfo(Lease):
+    granted_ttl: float
+    keys: tuple[bytes, ...]  #: empty unless asked for
+
+
+def _grant(self: ClientPart, ttl: float, *, id: int = 0, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[Lease]:
+    """Creates a lease of at least `ttl` seconds. Without `id`, one is chosen."""
+    return self._request(lib.etcd_lease_grant_async, _take_lease, context, timeout, milliseconds("ttl", ttl), integer("id", id))
+
+
+def _revoke(self: ClientPart, lease: int, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[None]:
+    """Ends a lease, and deletes its keys."""
+    return self._request(lib.etcd_lease_revoke_async, take_nothing, context, timeout, integer("lease", lease))
+
+
+def _keep_alive(self: ClientPart, lease: int, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[Lease]:
+    """Renews a lease once. A session does so continually."""
+    return self._request(lib.etcd_lease_keep_alive_async, _take_lease, context, timeout, integer("lease", lease))
+
+
+def _get(
+    self: ClientPart, lease: int, *, keys: bool = False, context: Optional[Context] = None, timeout: Optional[float] = None
+) -> Call[LeaseInfo]:
+    """Reads the TTLs of a lease, and with `keys` its keys."""
+
+    def run(limit: Handle) -> LeaseInfo:
+        with obtain(lib.etcd_lease_get, self._handle, limit, integer("lease", lease), flag(keys), free=lib.etcd_lease_info_free) as info:
+            found = tuple(bytes_of(lib.etcd_lease_info_key, info, index) for index in range(lib.etcd_lease_info_key_count(info)))
+            return LeaseInfo(lease, lib.etcd_lease_info_ttl_ms(info) / 1000, lib.etcd_lease_info_granted_ttl_ms(info) / 1000, found)
+
+    return self._threaded(run, context, timeout)
+
+
+def _list(self: ClientPart, *, context: Optional[Context] = None, timeout: Optional[float] = None) -> Call[list[int]]:
+    """The IDs of the leases that one member knows."""
+
+    def run(limit: Handle) -> list[int]:
+        with obtain(lib.etcd_lease_list, self._handle, limit, free=lib.etcd_leases_free) as leases:
+            return [lib.etcd_leases_get(leases, index) for index in range(lib.etcd_leases_len(leases))]
+
+    return self._threaded(run, context, timeout)
+
+
+def _take_lease(future: int) -> Lease:
+    lease, ttl = c_int64(), c_int64()
+    invoke(lib.etcd_future_take_lease, future, byref(lease), byref(ttl))
+    return Lease(lease.value, ttl.value / 1000)
+
+
+class Leases(ClientPart):
+    """Calls about a lease that has ended raise LeaseNotFound."""
+
+    grant = blocking(_grant)
+    revoke = blocking(_revoke)
+    keep_alive = blocking(_keep_alive)
+    get = blocking(_get)
+    list = blocking(_list)
+
+
+class AsyncLeases(ClientPart):
+    """Leases for asyncio."""
+
+    grant = awaitable(_grant)
+    revoke = awaitable(_revoke)
+    keep_alive = awaitable(_keep_alive)
+    get = awaitable(_get)
+    list = awaitable(_list)

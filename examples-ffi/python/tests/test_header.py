@@ -1,0 +1,55 @@
+"""The package has everything that the header has."""
+
+import re
+import unittest
+from pathlib import Path
+
+import etcd_client
+from etcd_client import _signatures
+from tests import header
+
+# A blocking function whose _async form is used needs no entry.
+NOT_USED = {
+    r"error_is_(key_not_found|canceled|deadline|cluster)": "the class of the exception says it",
+    r"error_detail": "Error.endpoints has the list",
+    r"response_(action|action_name|more_follow|index|cluster_id|node|prev_node)": "read from etcd_response_json",
+    r"node_(key|value|is_dir|created_index|modified_index|ttl|expiration|child_count|child)": "read from etcd_response_json",
+    r"kv_response_get|kv_events_(type|kv)": "read from the packed block",
+    r"(response|kv_response|kv_events)_clone": "results are immutable copies",
+    r"client_auto_sync": "start_auto_sync does it without occupying a thread",
+    r"future_is_ready|queue_wakeup": "asyncio has its own tasks and loop",
+    r"kv_watcher_start": "a watcher is an iterator",
+}
+
+
+def public(kind: type) -> set[str]:
+    return {name for name in dir(kind) if not name.startswith("_")}
+
+
+class Header(unittest.TestCase):
+    def setUp(self) -> None:
+        self.header = header.PATH.read_text(encoding="utf-8")
+        self.functions = header.functions(self.header)
+        sources = (path.read_text(encoding="utf-8") for path in Path(etcd_client.__file__).parent.glob("*.py"))
+        self.used = {name for source in sources for name in re.findall(r"lib\.(etcd_\w+)", source)}
+
+    def test_every_function_is_used_or_has_a_reason(self) -> None:
+        self.assertEqual(len(re.findall(r"^ETCD_API\s", self.header, re.MULTILINE)), len(self.functions))
+        unused = {name for name in self.functions if not {name, name + "_async"} & self.used}
+        excused = {name for name in self.functions if re.fullmatch(f"etcd_({'|'.join(NOT_USED)})", name)}
+        self.assertEqual(excused, unused)
+
+    def test_every_used_function_has_the_types_of_the_header(self) -> None:
+        self.assertEqual(self.used, {*_signatures.SIGNATURES, "etcd_queue_handle"})
+        types = {**vars(_signatures), "None": None}
+        for name, signature in _signatures.SIGNATURES.items():
+            self.assertEqual(tuple(types[ctype] for ctype in self.functions[name]), signature, name)
+
+    def test_every_refusal_has_its_number(self) -> None:
+        codes = {name: int(number) for name, number in re.findall(r"#define ETCD_API_(\w+) (\d+)", self.header)}
+        self.assertEqual(codes, {code.name: code.value for code in etcd_client.Code})
+
+    def test_blocking_and_asyncio_classes_have_the_same_names(self) -> None:
+        for name in etcd_client.__all__:
+            if name.startswith("Async"):
+                self.assertEqual(public(getattr(etcd_client, name.removeprefix("Async"))), public(getattr(etcd_client, name)), name)

@@ -1,0 +1,69 @@
+"""A client with a namespace of its own, and a private etcd for tests that change a whole cluster."""
+
+import os
+import shutil
+import subprocess
+import sys
+import time
+import unittest
+import uuid
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any, Callable, Iterator
+
+from etcd_client import Client
+
+from tests.cluster import endpoints
+
+WAIT = 60  #: seconds, for what must happen
+
+
+def until(condition: Callable[[], object]) -> None:
+    deadline = time.monotonic() + WAIT
+    while not condition():
+        assert time.monotonic() < deadline, "the condition did not come true"
+        time.sleep(0.01)
+
+
+class V3Test(unittest.TestCase):
+    def setUp(self) -> None:
+        self.namespace = f"python-test-{uuid.uuid4()}/"
+        self.client = self.new_client()
+        self.kv = self.client.kv
+
+    def new_client(self, url: str = "", **settings: Any) -> Client:
+        client = Client(url or endpoints(), **{"namespace": self.namespace, "request_timeout": WAIT, **settings})
+        self.addCleanup(client.close)
+        return client
+
+    def until_queued(self, count: int) -> None:
+        """Waits until the lock "job" has so many holders and waiters."""
+        until(lambda: self.kv.get("job/", prefix=True).count == count)
+
+
+@contextmanager
+def private_etcd() -> Iterator[str]:
+    if sys.platform == "win32" or not (shutil.which("etcd") or os.environ.get("ETCD_TEST_SERVER")):
+        raise unittest.SkipTest("no etcd can be started here")
+    command = [Path(__file__).resolve().parents[4] / "scripts/with-etcd", "sh", "-c", 'echo "$ETCD_ENDPOINTS"; cat']
+    environment = {**os.environ, "ETCD_ENDPOINTS": ""}
+    with subprocess.Popen(command, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as server:
+        url = server.stdout.readline().strip()
+        assert url, "etcd did not start"
+        yield url
+
+
+@contextmanager
+def program(source: str) -> "Iterator[subprocess.Popen[str]]":
+    """Runs Python code, which is killed after WAIT seconds or at the end of the block."""
+    if sys.platform == "win32":
+        raise unittest.SkipTest("Windows cannot send Ctrl-C to one process")
+    # A program that was started in the background may ignore Ctrl-C from the start.
+    signals = f"import signal; signal.signal(signal.SIGINT, signal.default_int_handler); signal.alarm({WAIT})\n"
+    with subprocess.Popen(
+        [sys.executable, "-u", "-c", signals + source], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
+    ) as child:
+        try:
+            yield child
+        finally:
+            child.kill()

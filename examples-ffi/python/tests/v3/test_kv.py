@@ -1,0 +1,99 @@
+import etcd_client
+from etcd_client import Code, InvalidArgument, KeyValue, Txn
+
+from tests.cluster import Call
+from tests.v3.support import WAIT, V3Test
+
+
+class KeyValues(V3Test):
+    def test_packed_and_single_key_values_agree(self) -> None:
+        key, lease = bytes(range(256)), self.client.leases.grant(600).id
+        created = self.kv.put(key, "", lease=lease)
+        self.assertEqual((b"", None), (self.kv.get(key).value, self.kv.get("missing").value))
+        modified = self.kv.put(key, key[::-1], ignore_lease=True)
+        expected = KeyValue(key, key[::-1], 2, created.revision, modified.revision, lease)
+        with self.assertRaises(etcd_client.ConditionFailed) as raised:
+            self.kv.delete(key, prev_revision=created.revision)
+        self.assertEqual((expected, expected), (self.kv.get(key).kv, raised.exception.kv))
+
+    def test_options_select_and_order_keys(self) -> None:
+        _, second, _ = (self.kv.put(key, "").revision for key in "abc")
+        for expected, options in (
+            (b"cba", {"descending": True}),
+            (b"bc", {"after_key": "a"}),
+            (b"ab", {"revision": second}),
+            (b"bc", {"mod_revisions": (second, 0)}),
+            (b"ab", {"create_revisions": (0, second)}),
+            (b"abc", {"limit": None, "prefix": False}),
+        ):
+            self.assertEqual(expected, b"".join(kv.key for kv in self.kv.get("a", from_key=True, **options)), options)
+
+    def test_a_wrong_argument_is_named_and_nothing_is_written(self) -> None:
+        for error, name, value in (
+            (TypeError, "prev_revison", None),
+            (TypeError, "lock", "job"),
+            (TypeError, "lease", 1.5),
+            (TypeError, "value", None),
+            (InvalidArgument, "value", "\ud800"),
+            (InvalidArgument, "prev_revision", 2**64),
+            (InvalidArgument, "prev_revision", -1),
+            (InvalidArgument, "lease", 0),
+            (InvalidArgument, "ttl", 0),
+        ):
+            with self.assertRaisesRegex(error, name):
+                self.kv.put("a", **{"value": "1", name: value})
+        with self.assertRaises(InvalidArgument):
+            self.kv.commit(Txn().put("a", "1").if_("a", "version", "==", 0))
+        with self.assertRaisesRegex(InvalidArgument, "after_revision"):
+            self.kv.watch("a", after_revision=0)
+        self.assertIsNone(self.kv.get("a").kv)
+
+    def test_transactions_compare_ranges_and_nest(self) -> None:
+        self.kv.put("a/1", "x")
+        for operator, holds in ("==", False), (">", False), ("<", True), ("!=", True):
+            self.assertEqual(holds, self.kv.commit(Txn().if_("a/1", "version", operator, 2)).succeeded)
+        response = self.kv.commit(Txn().if_("a/", "version", "==", 1, prefix=True).txn(Txn().delete("a/1", prev_kv=True)))
+        self.assertEqual(b"x", response.parts[0].parts[0].value)
+
+    def test_a_lease_is_listed_renewed_and_revoked(self) -> None:
+        leases = self.client.leases
+        lease = leases.grant(600)
+        self.assertEqual(lease, leases.keep_alive(lease.id))
+        self.assertIn(lease.id, leases.list())
+        leases.revoke(lease.id)
+        with self.assertRaises(etcd_client.LeaseNotFound) as raised:
+            leases.revoke(lease.id)
+        self.assertEqual((Code.LEASE_NOT_FOUND, 5), (raised.exception.code, raised.exception.grpc_code))
+
+
+class Watches(V3Test):
+    def test_a_change_after_entering_the_block_arrives(self) -> None:
+        self.kv.put("a", "old")
+        with self.kv.watch("a", prev_kv=True) as watcher:
+            self.kv.delete("a")
+            (event,) = watcher.next(timeout=WAIT)
+            self.assertEqual(("delete", b"a", b"old"), (event.type, event.kv.key, event.prev_kv.value))
+            loop = Call(list, watcher)
+        self.assertEqual([], loop.result())
+
+    def test_a_mirror_is_a_mapping(self) -> None:
+        self.kv.put("m/a", "1")
+        with self.client.mirror("m/") as mirror:
+            changes = mirror.changes()
+            self.assertEqual({b"m/a": b"1"}, next(changes))
+            self.kv.put("m/b", "")
+            self.assertEqual({b"m/a": b"1", b"m/b": b""}, next(changes))
+            self.assertEqual((2, [b"m/a", b"m/b"], b"", None), (len(mirror), list(mirror), mirror["m/b"], mirror.get(b"m/c")))
+            self.assertLess(mirror.age, WAIT)
+        self.assertEqual([], list(changes))
+
+    def test_closing_a_mirror_ends_the_calls_of_other_threads(self) -> None:
+        def read() -> None:
+            while True:
+                mirror.copy()
+
+        for _ in range(5):
+            with self.client.mirror("m/") as mirror:
+                calls = Call(mirror.wait, 2**62), Call(mirror.changed, mirror.revision), Call(read)
+            for call in calls:
+                self.assertRaises(etcd_client.Closed, call.result)
