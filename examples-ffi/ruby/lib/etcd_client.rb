@@ -1,4 +1,4 @@
-# An etcd client: keys, watches and members.
+# An etcd client: key-values, watches, leases, locks and the administration of a cluster.
 #
 # It calls libetcd_client through the ffi gem, or through Fiddle where ffi is missing. `require "etcd_client/fiddle"` always uses Fiddle.
 require_relative "etcd_client/native" unless defined?(EtcdClient::Native)
@@ -10,6 +10,26 @@ require_relative "etcd_client/response"
 require_relative "etcd_client/member"
 require_relative "etcd_client/future"
 require_relative "etcd_client/watcher"
+require_relative "etcd_client/code"
+require_relative "etcd_client/output"
+require_relative "etcd_client/worker"
+require_relative "etcd_client/calls"
+require_relative "etcd_client/key_value"
+require_relative "etcd_client/kv_options"
+require_relative "etcd_client/transaction"
+require_relative "etcd_client/kv_watcher"
+require_relative "etcd_client/mirror"
+require_relative "etcd_client/kv"
+require_relative "etcd_client/leases"
+require_relative "etcd_client/held"
+require_relative "etcd_client/lock"
+require_relative "etcd_client/session"
+require_relative "etcd_client/registration"
+require_relative "etcd_client/coordination"
+require_relative "etcd_client/membership"
+require_relative "etcd_client/monitoring"
+require_relative "etcd_client/auth"
+require_relative "etcd_client/maintenance"
 require_relative "etcd_client/config"
 require_relative "etcd_client/client"
 
@@ -22,5 +42,21 @@ module EtcdClient
   # The same as major * 65536 + minor * 256 + patch.
   def self.library_version_number
     Native.etcd_version_number
+  end
+
+  # How the loaded library was built, for a bug report.
+  def self.build_info
+    Native.etcd_build_info
+  end
+
+  # The endpoints in the SRV records of a domain. `name_servers:`, such as "10.0.0.1:53", replace those of the system.
+  def self.discover(domain, service: nil, name_servers: nil, context: nil, timeout: context ? nil : Config::REQUEST_TIMEOUT)
+    names = Arguments.text("domain", domain), Arguments.optional_text("service", service)
+    function, *servers = name_servers ? [:etcd_discover_srv_at, Arguments.strings("name_servers", name_servers)] : :etcd_discover_srv
+    Worker.run(context, timeout) do |limit|
+      place = Native.place
+      Error.check_call { |error| Native.send(function, limit, *servers, *names, place, error) }
+      Output.strings(place)
+    end
   end
 end

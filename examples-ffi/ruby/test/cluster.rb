@@ -1,6 +1,8 @@
 # What the tests need: the cluster of ETCD_ENDPOINTS, keys of their own, and a server that never answers.
 require "minitest/autorun"
+require "open3"
 require "socket"
+require "timeout"
 require_relative "../lib/etcd_client"
 
 ENDPOINTS = ENV.fetch("ETCD_ENDPOINTS") do
@@ -44,5 +46,36 @@ class ClusterTest < Minitest::Test
   # A thread whose end a test asks for, by value or exception.
   def quiet_thread(&block)
     Thread.new(&block).tap { |thread| thread.report_on_exception = false }
+  end
+end
+
+# Each test has a namespace of its own.
+class V3Test < ClusterTest
+  PATIENCE = 60
+
+  def v3 = @v3 ||= client(namespace: key, request_timeout: PATIENCE)
+  def kv = v3.kv
+  def patiently(&block) = Timeout.timeout(PATIENCE, &block)
+  def dead_endpoint = "unix:///nonexistent/etcd-ruby-test.sock"
+
+  def eventually
+    patiently { sleep 0.005 until yield }
+    pass
+  end
+
+  # A thread that has begun to wait, or has ended.
+  def waiting_thread(&block)
+    quiet_thread(&block).tap { |thread| eventually { thread.stop? } }
+  end
+
+  # Yields the output and the waiting thread of a program that runs with this process's back end.
+  def with_program(source)
+    form = defined?(FFI) ? "etcd_client" : "etcd_client/fiddle"
+    command = RbConfig.ruby, "-w", "-I", File.expand_path("../lib", __dir__), "-r", form, "-e", "$stdout.sync = true", "-e", source
+    Open3.popen2e(*command) do |_, output, process|
+      patiently { yield output, process }
+    ensure
+      Process.kill("KILL", process.pid) if process.alive?
+    end
   end
 end

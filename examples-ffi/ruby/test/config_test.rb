@@ -4,7 +4,9 @@ class ConfigTest < ClusterTest
   def test_every_setting_is_taken
     client "http://127.0.0.1:1", "http://127.0.0.1:2",
            username: "root", password: "secret", request_timeout: 1.5, connect_timeout: 0.5, quorum_reads: true,
-           server_name: "etcd.example.com", v3_root: "/team"
+           server_name: "etcd.example.com", v3_root: "/team", namespace: "a\0", header_timeout: 1, keys_prefix: "/keys",
+           proxy: "http://127.0.0.1:3", system_roots: true, insecure_skip_verify: false, refuse_isolated: true, resend_sets: false,
+           max_response_bytes: 1 << 20, max_redirects: 0, protocol: 3, selection_mode: :leader
   end
 
   def test_a_setting_that_is_wrong_is_named
@@ -12,6 +14,10 @@ class ConfigTest < ClusterTest
       "/not/there.pem" => { ca_file: "/not/there.pem" },
       "/no/cert.pem" => { cert_file: "/no/cert.pem", key_file: "/no/key.pem" },
       "connect_timeout" => { connect_timeout: -1 },
+      "max_redirects" => { max_redirects: 2**32 },
+      "protocol" => { protocol: 4 },
+      "pem" => { ca_pem: "none" },
+      "cert" => { cert_pem: "none" },
       "v3 root: root: '/../above' climbs out" => { v3_root: "/../above" },
       "server name: name: 'not a name'" => { server_name: "not a name" }
     }.each do |name, settings|

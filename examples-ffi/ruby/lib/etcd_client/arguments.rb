@@ -5,6 +5,10 @@ module EtcdClient
     GREATEST_INDEX = (2**64) - 1
     GREATEST_MILLISECONDS = (2**63) - 1
     PREV_EXIST = { nil => 0, true => 1, false => 2 }.freeze
+    FIELDS = { key: 0, version: 1, create_revision: 2, mod_revision: 3, value: 4, lease: 5 }.freeze
+    ORDERS = { asc: 0, desc: 1 }.freeze
+    # ETCD_PREFIX, which is SIZE_MAX - 1.
+    PREFIX = [-2].pack("j").unpack1("J")
 
     # A text that ends at its NUL, so that one inside would cut it.
     def self.text(name, text)
@@ -53,6 +57,75 @@ module EtcdClient
 
     def self.prev_exist(wanted)
       PREV_EXIST.fetch(wanted) { raise wrong_type("prev_exist", "true, false or nil", wanted) }
+    end
+
+    # Bytes and their length.
+    def self.sized(name, value)
+      string = bytes(name, value)
+      [string, string.bytesize]
+    end
+
+    def self.optional_text(name, value)
+      text(name, value) unless value.nil?
+    end
+
+    # An etcd_strings, of one String or several.
+    def self.strings(name, texts)
+      list = Native.owned(Native.etcd_strings_new, :etcd_strings_free)
+      [texts].flatten.each { |entry| Error.check(Native.etcd_strings_add(list, text(name, entry)), name) }
+      list
+    end
+
+    def self.integer(name, number, bits = 64)
+      raise wrong_type(name, "an Integer", number) unless number.is_a?(Integer)
+      raise InvalidArgument, "#{name}: #{number} does not fit into #{bits} bits" if number.bit_length >= bits
+
+      number
+    end
+
+    def self.choice(name, value, choices)
+      choices.fetch(value) { raise InvalidArgument, "#{name}: has to be one of #{choices.keys.inspect}, not #{value.inspect}" }
+    end
+
+    # A field, or a field and an order.
+    def self.sort(name, sort)
+      field, order = sort
+      [choice(name, field, FIELDS), choice(name, order || :asc, ORDERS)]
+    end
+
+    # The first and last revision of a Range, with 0 for an open end.
+    def self.bounds(name, range)
+      raise wrong_type(name, "a Range", range) unless range.is_a?(Range)
+
+      last = range.end && (integer(name, range.end) - (range.exclude_end? ? 1 : 0))
+      raise InvalidArgument, "#{name}: #{range} ends before the first revision, which is 1" if last && last < 1
+
+      [integer(name, range.begin || 0), last || 0]
+    end
+
+    # The end of a range of keys, and its length.
+    def self.range_end(prefix: false, from_key: false, range_end: nil)
+      raise InvalidArgument, "prefix, from_key, range_end: give only one" if [prefix, from_key, range_end].count(&:itself) > 1
+      return [nil, PREFIX] if prefix
+
+      sized("range_end", from_key ? "\0" : range_end || "")
+    end
+
+    # A Lease, a Session or an id.
+    def self.lease(name, lease)
+      case lease
+      when Lease then lease.id
+      when Session then lease.lease
+      else integer(name, lease)
+      end
+    end
+
+    def self.lock(name, lock)
+      instance(name, lock, Lock).pointer
+    end
+
+    def self.instance(name, value, type)
+      value.is_a?(type) ? value : raise(wrong_type(name, "an #{type}", value))
     end
 
     def self.wrong_type(name, accepted, value)

@@ -3,8 +3,15 @@ module EtcdClient
   # child makes a client of its own.
   #
   # Every call ends after `timeout:` seconds, or when its `context:` is cancelled; with neither, after the client's
-  # `request_timeout:`, which is 5 seconds. Ruby's other threads run while it waits. Each has a twin with `_async`, which gives a Future at once.
+  # `request_timeout:`, which is 5 seconds. Ruby's other threads run while it waits. A twin with `_async` gives a Future at once.
   class Client
+    include Coordination
+    include Membership
+    include Monitoring
+
+    # The parts of the API: a KV, Leases, Auth and Maintenance.
+    attr_reader :kv, :leases, :auth, :maintenance
+
     # With a block, the client is closed at its end.
     def self.open(...)
       client = new(...)
@@ -18,19 +25,32 @@ module EtcdClient
     end
 
     # Endpoints are URLs, or lists of them; without an argument, the local one. A list that is given must not be empty.
-    # Settings: username:, password:, request_timeout:, connect_timeout:, quorum_reads:, ca_file:, cert_file:, key_file:,
-    # server_name:.
+    # Settings: username:, password:, cert_file:, key_file:, cert_pem:, key_pem:, and those of Config::SETTERS.
     def initialize(*endpoints, **settings)
       urls = endpoints.flatten
       raise InvalidArgument, "endpoints: the list is empty; leave the argument out for the default" if urls.empty? && endpoints.any?
 
       @pointer = Native.owned(Config.client(urls, **settings), :etcd_client_free)
+      @calls = Calls.new(@pointer, (settings[:request_timeout] || Config::REQUEST_TIMEOUT).nonzero?)
+      @kv, @leases, @auth, @maintenance = [KV, Leases, Auth, Maintenance].map { |part| part.new(@calls) }
+      @held = {}.compare_by_identity
+      @closed = false
     end
 
     # Ends the calls in flight and the watches, which raise Closed, as later ones do. Closing twice is fine.
-    def close
-      Error.check_call { |error| Native.etcd_client_close(@pointer, 0, error) }
+    # It releases locks, sessions and registrations; if that takes more than `timeout:` seconds, they are left to expire.
+    def close(timeout: 5)
+      timeout_ms = Arguments.milliseconds("timeout", timeout)
+      begin
+        Error.check_call { |error| Native.etcd_client_close(@pointer, timeout_ms, error) }
+      rescue DeadlineExceeded
+        # The client is closed all the same.
+      end
+      @closed = true
+      nil
     end
+
+    def closed? = @closed
 
     # Reads a key or lists a directory. Options: recursive:, sort:, quorum:.
     def get_async(key, timeout: nil, context: nil, **options)
@@ -41,7 +61,8 @@ module EtcdClient
     end
 
     # Sets a key to a value, or makes a directory (directory:). Conditions: prev_value:, prev_index:, prev_exist:. ttl: in seconds,
-    # rounded up to whole ones; with refresh: it is renewed alone. no_value_on_success: the response has no nodes.
+    # rounded up to whole ones; with refresh: it is renewed alone. no_value_on_success: the response has no nodes. resend:
+    # overrides the client's resend_sets:.
     def set_async(key, value = "", timeout: nil, context: nil, **options)
       key, value = Arguments.text("key", key), Arguments.bytes("value", value)
       begin_call(timeout, context) do |limit|
@@ -86,6 +107,13 @@ module EtcdClient
       end
     end
 
+    # Renews the TTL of an existing key, with prev_value: only while it has that value. It has no default timeout and ends only with
+    # an error: Canceled after Future#cancel, KeyNotFound, CompareFailed, or LeaseLost when the key may expire.
+    def keep_alive_async(key, ttl:, prev_value: "", **limits)
+      arguments = Arguments.text("key", key), *Arguments.sized("prev_value", prev_value), Arguments.milliseconds("ttl", ttl)
+      Future.nothing(@calls.start(:etcd_keys_keep_alive_async, *arguments, **limits))
+    end
+
     def members_async(timeout: nil, context: nil)
       begin_call(timeout, context) { |limit| Future.members(Native.etcd_members_list_async(@pointer, limit)) }
     end
@@ -108,17 +136,17 @@ module EtcdClient
     # The same calls, waited for.
     { get: :get_async, set: :set_async, create: :create_async, update: :update_async, create_in_order: :create_in_order_async,
       delete: :delete_async, members: :members_async, server_version: :server_version_async, healthy?: :healthy_async,
-      sync: :sync_async }.each do |name, twin|
-      define_method(name) { |*arguments, **options| Future.finish(send(twin, *arguments, **options)) }
+      sync: :sync_async, keep_alive: :keep_alive_async }.each do |name, twin|
+      define_method(name) { |*arguments, **options| Future.finish { send(twin, *arguments, **options) } }
     end
 
     # The member that leads.
     def leader(timeout: nil, context: nil)
-      future = begin_call(timeout, context) { |limit| Future.members(Native.etcd_members_leader_async(@pointer, limit)) }
-      Future.finish(future).first
+      Future.finish { Future.members(@calls.start(:etcd_members_leader_async, timeout: timeout, context: context)) }.first
     end
 
-    # The events of a key: a Watcher. Options: after_index:, that of a response, to miss nothing; recursive:; resync:.
+    # The events of a key: a Watcher. Options: after_index:, that of a response, to miss nothing; recursive:; resync:;
+    # stream:; idle_timeout:.
     def watch(key, **options)
       Watcher.new(@pointer, key, **options)
     end
@@ -132,10 +160,20 @@ module EtcdClient
     def endpoints
       place = Native.place
       Error.check_call { |error| Native.etcd_client_endpoints(@pointer, place, error) }
-      list = Native.object_in(place)
-      Member.strings(list)
-    ensure
-      Native.etcd_strings_free(list) if list
+      Output.strings(place)
+    end
+
+    def endpoints=(urls)
+      Error.check_call { |error| Native.etcd_client_set_endpoints(@pointer, Arguments.strings("endpoints", urls), error) }
+    end
+
+    # Syncs in the background, every `interval:` seconds.
+    def start_auto_sync(interval:)
+      Error.check_call { |error| Native.etcd_client_start_auto_sync(@pointer, Arguments.milliseconds("interval", interval), error) }
+    end
+
+    def stop_auto_sync
+      Error.check(Native.etcd_client_stop_auto_sync(@pointer))
     end
 
     private

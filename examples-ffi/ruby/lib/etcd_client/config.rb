@@ -1,8 +1,30 @@
 module EtcdClient
   # How to reach a cluster. What is left out has the library's default; times are in seconds.
   module Config
-    TIMES = { request_timeout: :etcd_config_set_request_timeout_ms, connect_timeout: :etcd_config_set_connect_timeout_ms }.freeze
-    TEXTS = { server_name: :etcd_config_set_server_name, v3_root: :etcd_config_set_v3_root }.freeze
+    REQUEST_TIMEOUT = 5
+    # The C function of each setting that has one value, and the type of that value.
+    SETTERS = {
+      request_timeout: %i[etcd_config_set_request_timeout_ms milliseconds],
+      connect_timeout: %i[etcd_config_set_connect_timeout_ms milliseconds],
+      header_timeout: %i[etcd_config_set_header_timeout_ms milliseconds],
+      server_name: %i[etcd_config_set_server_name text],
+      v3_root: %i[etcd_config_set_v3_root text],
+      keys_prefix: %i[etcd_config_set_keys_prefix text],
+      proxy: %i[etcd_config_set_proxy text],
+      ca_file: %i[etcd_config_add_ca_file path],
+      ca_pem: %i[etcd_config_add_ca_pem sized],
+      namespace: %i[etcd_config_set_namespace sized],
+      quorum_reads: %i[etcd_config_set_quorum_reads flag],
+      system_roots: %i[etcd_config_set_system_roots flag],
+      insecure_skip_verify: %i[etcd_config_set_insecure_skip_verify flag],
+      refuse_isolated: %i[etcd_config_set_refuse_isolated flag],
+      resend_sets: %i[etcd_config_set_resend_sets flag],
+      max_response_bytes: %i[etcd_config_set_max_response_bytes integer],
+      max_redirects: %i[etcd_config_set_max_redirects int32],
+      protocol: %i[etcd_config_set_protocol choice],
+      selection_mode: %i[etcd_config_set_selection_mode choice]
+    }.freeze
+    CHOICES = { protocol: { :auto => 0, 2 => 2, 3 => 3 }, selection_mode: { random: 0, leader: 1 } }.freeze
 
     class << self
       # An etcd_client.
@@ -32,19 +54,28 @@ module EtcdClient
         Error.check(status, about)
       end
 
-      def fill(config, username: nil, password: "", quorum_reads: false, ca_file: nil, cert_file: nil, key_file: nil, **others)
+      def fill(config, username: nil, password: "", cert_file: nil, key_file: nil, cert_pem: nil, key_pem: nil, **others)
         credentials(config, username, password) unless username.nil?
-        check(config, Native.etcd_config_add_ca_file(config, Arguments.path("ca_file", ca_file)), "ca_file") unless ca_file.nil?
         client_certificate(config, cert_file, key_file) unless cert_file.nil? && key_file.nil?
-        Error.check(Native.etcd_config_set_quorum_reads(config, Arguments.flag(quorum_reads)))
+        client_certificate_pem(config, cert_pem, key_pem) unless cert_pem.nil? && key_pem.nil?
         others.compact.each do |name, value|
-          if TIMES.key?(name)
-            Error.check(Native.send(TIMES[name], config, Arguments.milliseconds(name, value)), name.to_s)
-          else
-            setter = TEXTS.fetch(name) { raise ArgumentError, "unknown keyword: #{name.inspect}" }
-            check(config, Native.send(setter, config, Arguments.text(name, value)), name.to_s)
-          end
+          setter, type = SETTERS.fetch(name) { raise ArgumentError, "unknown keyword: #{name.inspect}" }
+          check(config, Native.send(setter, config, *convert(type, name, value)), name.to_s)
         end
+      end
+
+      def convert(type, name, value)
+        case type
+        when :flag then Arguments.flag(value)
+        when :int32 then Arguments.integer(name, value, 32)
+        when :choice then Arguments.choice(name, value, CHOICES.fetch(name))
+        else Arguments.send(type, name, value)
+        end
+      end
+
+      def client_certificate_pem(config, cert_pem, key_pem)
+        texts = Arguments.sized("cert_pem", cert_pem) + Arguments.sized("key_pem", key_pem || cert_pem)
+        check(config, Native.etcd_config_set_client_cert_pem(config, *texts), "cert_pem")
       end
 
       def credentials(config, username, password)

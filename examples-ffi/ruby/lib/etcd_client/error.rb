@@ -11,12 +11,16 @@ module EtcdClient
     attr_reader :endpoints
     # 0: there was no answer.
     attr_reader :http_status
-    # etcd's own code; 0: etcd did not refuse.
+    # etcd's own code, a constant of Code; 0: etcd did not refuse.
     attr_reader :code
     # etcd's own words: "Key not found", and of what.
     attr_reader :api_message, :api_cause
     # The index of etcd's store when it refused: a watch can start after it.
     attr_reader :api_index
+    # gRPC's own code; 0: there was none.
+    attr_reader :grpc_code
+    # A KeyValue: the key's current state for ConditionFailed (nil if it does not exist), the holder for Locked.
+    attr_reader :kv
 
     OUTCOMES = %i[not_applied maybe_applied applied].freeze
 
@@ -31,6 +35,8 @@ module EtcdClient
       @api_message = Native.etcd_error_api_message(pointer)
       @api_cause = Native.etcd_error_api_cause(pointer)
       @api_index = Native.etcd_error_api_index(pointer)
+      @grpc_code = Native.etcd_error_grpc_code(pointer)
+      @kv = KeyValue.of(Native.etcd_error_kv(pointer))
       count = Native.etcd_error_list_len(pointer)
       @endpoints = Array.new(count) { |index| Error.copy_of(Native.etcd_error_list_get(pointer, index)) }.freeze
     end
@@ -47,7 +53,7 @@ module EtcdClient
     STATUS = 1
   end
 
-  # The client or the watcher was closed.
+  # The client, or the object that was called, was closed.
   class Closed < Error
     STATUS = 2
   end
@@ -79,18 +85,37 @@ module EtcdClient
   class Unauthorized < ApiError; end
   # etcd has forgotten the events that come next: get the state, and watch again after its index.
   class EventIndexCleared < ApiError; end
+  # etcd no longer has that revision.
+  class Compacted < ApiError; end
+  class FutureRevision < ApiError; end
+  class NoSpace < ApiError; end
+  class LeaseNotFound < ApiError; end
+  class PermissionDenied < ApiError; end
+  class AuthError < Error; end
   class MembersError < Error; end
+  # The key did not have the prev_revision:, or another program has overwritten a registration.
+  class ConditionFailed < Error; end
+  # Somebody else holds the lock.
+  class Locked < Error; end
+  # The session has ended, or the lock is no longer held.
+  class LeaseLost < Error; end
+  # The mirror has no state yet.
+  class NotReady < Error; end
+  # This version or API of etcd cannot do it.
+  class Unsupported < Error; end
   # The answer is not etcd's, or too large.
   class InvalidResponse < Error; end
 
   class Error
     BY_CODE = {
       100 => KeyNotFound, 101 => CompareFailed, 102 => NotFile, 104 => NotDirectory, 105 => NodeExists,
-      108 => DirectoryNotEmpty, 110 => Unauthorized, 401 => EventIndexCleared
+      108 => DirectoryNotEmpty, 110 => Unauthorized, 401 => EventIndexCleared,
+      1019 => Compacted, 1020 => FutureRevision, 1022 => NoSpace, 1024 => LeaseNotFound, 1050 => PermissionDenied
     }.freeze
     BY_STATUS = {
       1 => InvalidArgument, 2 => Closed, 100 => Canceled, 101 => DeadlineExceeded, 300 => ConnectError, 301 => ConnectError,
-      400 => ApiError, 402 => MembersError, 403 => InvalidResponse, 404 => InvalidResponse, 405 => InvalidResponse
+      400 => ApiError, 402 => MembersError, 403 => InvalidResponse, 404 => InvalidResponse, 405 => InvalidResponse,
+      7 => NotReady, 8 => Unsupported, 401 => AuthError, 406 => ConditionFailed, 407 => Locked, 408 => LeaseLost
     }.freeze
     BY_HUNDRED = { 2 => ClusterError, 3 => EndpointError }.freeze
 

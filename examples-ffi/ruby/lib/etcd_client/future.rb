@@ -34,12 +34,16 @@ module EtcdClient
       @lock.synchronize { Native.etcd_future_cancel(@pointer) if @take }
     end
 
-    # For a call that is waited for at once: its memory is not left to the garbage collector.
-    def self.finish(future)
+    # Waits for the Future that the block starts, and frees it. An interrupt must not come between the two: the call would go on.
+    def self.finish
+      future = nil
+      Thread.handle_interrupt(Object => :never) { future = yield }
       future.value
     ensure
-      future.cancel # where the wait was interrupted; what has ended stays as it is
-      future.free
+      Thread.handle_interrupt(Object => :never) do
+        future&.cancel # where the wait was interrupted; what has ended stays as it is
+        future&.free
+      end
     end
 
     def free
@@ -63,15 +67,15 @@ module EtcdClient
 
     class << self
       def response(pointer)
-        new(pointer) { |future| Response.take(taken { |place, error| Native.etcd_future_take_response(future, place, error) }) }
+        new(pointer) { |future| Response.take(Output.object { |place, error| Native.etcd_future_take_response(future, place, error) }) }
       end
 
       def members(pointer)
-        new(pointer) { |future| Member.take(taken { |place, error| Native.etcd_future_take_members(future, place, error) }) }
+        new(pointer) { |future| Member.take(Output.object { |place, error| Native.etcd_future_take_members(future, place, error) }) }
       end
 
       def version(pointer)
-        new(pointer) { |future| ServerVersion.take(taken { |place, error| Native.etcd_future_take_version(future, place, error) }) }
+        new(pointer) { |future| ServerVersion.take(Output.object { |place, error| Native.etcd_future_take_version(future, place, error) }) }
       end
 
       def bool(pointer)
@@ -86,12 +90,22 @@ module EtcdClient
         new(pointer) { |future| Error.check_call { |error| Native.etcd_future_take(future, error) } }
       end
 
-      private
+      def kv_response(pointer)
+        new(pointer) { |future| KVResponse.take(Output.object { |place, error| Native.etcd_future_take_kv_response(future, place, error) }) }
+      end
 
-      def taken
-        place = Native.place
-        Error.check_call { |error| yield place, error }
-        Native.object_in(place)
+      def batch(pointer, prev_kv)
+        new(pointer) do |future|
+          Batch.take(Output.object { |place, error| Native.etcd_future_take_kv_events(future, place, error) }, prev_kv)
+        end
+      end
+
+      def lease(pointer)
+        new(pointer) do |future|
+          id, ttl_ms = Native.place, Native.place
+          Error.check_call { |error| Native.etcd_future_take_lease(future, id, ttl_ms, error) }
+          Lease.new(Output.number(id), Output.number(ttl_ms) / 1000).freeze
+        end
       end
     end
   end

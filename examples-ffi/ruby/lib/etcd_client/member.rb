@@ -1,12 +1,14 @@
 module EtcdClient
   # A member of the cluster; its name is empty until it has started for the first time.
-  Member = Struct.new(:id, :name, :peer_urls, :client_urls, keyword_init: true) do
+  Member = Struct.new(:id, :name, :peer_urls, :client_urls, :learner, keyword_init: true) do
+    alias_method :learner?, :learner
+
     # Copies of an etcd_members, which is freed.
     def self.take(pointer)
       Array.new(Native.etcd_members_len(pointer)) do |index|
         member = Native.etcd_members_get(pointer, index)
         new(
-          id: Native.etcd_member_id(member), name: Native.etcd_member_name(member),
+          id: Native.etcd_member_id(member), name: Native.etcd_member_name(member), learner: Native.etcd_member_is_learner(member),
           peer_urls: strings(Native.etcd_member_peer_urls(member)), client_urls: strings(Native.etcd_member_client_urls(member))
         ).freeze
       end

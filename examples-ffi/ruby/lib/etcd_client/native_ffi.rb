@@ -35,9 +35,9 @@ module EtcdClient
       pointer unless pointer.null?
     end
 
-    # A place of memory, zeroed, where a function puts an object or a bool.
+    # A place of memory, zeroed, where a function puts an object, a number or a bool.
     def self.place
-      FFI::MemoryPointer.new(:pointer)
+      FFI::MemoryPointer.new(:int64)
     end
 
     def self.object_in(place)
@@ -46,6 +46,15 @@ module EtcdClient
 
     def self.bool_in(place)
       place.read_uint8 != 0
+    end
+
+    def self.read(pointer, length)
+      pointer.read_bytes(length)
+    end
+
+    # A C function without a result. Only a thread of Ruby may call it.
+    def self.callback(types, &block)
+      FFI::Function.new(:void, types, &block)
     end
 
     # A pointer that is freed by the garbage collector, or by Native.free.

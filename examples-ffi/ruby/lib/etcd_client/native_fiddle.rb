@@ -4,7 +4,7 @@ require_relative "library"
 
 module EtcdClient
   # The C API by Ruby's own Fiddle. What is here, native_ffi.rb has too. Fiddle releases the interpreter's lock during every call;
-  # it could not be called back by a thread of the library, and it is not: nothing here is a callback.
+  # a thread of the library cannot call it back.
   module Native
     begin
       HANDLE = Fiddle.dlopen(Library.path)
@@ -17,6 +17,7 @@ module EtcdClient
       pointer: Fiddle::TYPE_VOIDP,
       bytes: Fiddle::TYPE_VOIDP,
       string: Fiddle::TYPE_CONST_STRING,
+      bool: Fiddle::TYPE_CHAR,
       int: Fiddle::TYPE_INT,
       int32: Fiddle::TYPE_INT,
       uint32: -Fiddle::TYPE_INT,
@@ -34,6 +35,7 @@ module EtcdClient
       case result
       when :string then define_singleton_method(name) { |*arguments| function.call(*arguments)&.force_encoding(Encoding::UTF_8) }
       when :pointer then define_singleton_method(name) { |*arguments| present(function.call(*arguments)) }
+      when :bool then define_singleton_method(name) { |*arguments| function.call(*arguments) != 0 }
       else define_singleton_method(name) { |*arguments| function.call(*arguments) }
       end
     end
@@ -43,9 +45,9 @@ module EtcdClient
       pointer unless pointer.null?
     end
 
-    # A place of memory, zeroed, where a function puts an object or a bool.
+    # A place of memory, zeroed, where a function puts an object, a number or a bool.
     def self.place
-      Fiddle::Pointer.malloc(Fiddle::SIZEOF_VOIDP, Fiddle::RUBY_FREE).tap { |place| place[0, place.size] = "\0" * place.size }
+      Fiddle::Pointer.malloc(Fiddle::SIZEOF_LONG_LONG, Fiddle::RUBY_FREE).tap { |place| place[0, place.size] = "\0" * place.size }
     end
 
     def self.object_in(place)
@@ -54,6 +56,17 @@ module EtcdClient
 
     def self.bool_in(place)
       place[0] != 0
+    end
+
+    def self.read(pointer, length)
+      pointer[0, length]
+    end
+
+    # A C function without a result. Only a thread of Ruby may call it.
+    def self.callback(types)
+      Fiddle::Closure::BlockCaller.new(TYPES[:void], TYPES.values_at(*types)) do |*values|
+        yield(*values.zip(types).map { |value, type| type == :bool ? value != 0 : value })
+      end
     end
 
     # A pointer that is freed by the garbage collector, or by Native.free.

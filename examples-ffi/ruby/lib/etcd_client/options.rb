@@ -3,65 +3,61 @@ module EtcdClient
   module Options
     class << self
       def get(recursive: false, sort: false, quorum: false, &block)
-        with(:etcd_get_options, block) do |set|
-          set.call(:recursive, Arguments.flag(recursive))
-          set.call(:sort, Arguments.flag(sort))
-          set.call(:quorum, Arguments.flag(quorum))
+        with(:etcd_get_options_new, :etcd_get_options_free, block) do |set|
+          set.call(:etcd_get_options_set_recursive, Arguments.flag(recursive))
+          set.call(:etcd_get_options_set_sort, Arguments.flag(sort))
+          set.call(:etcd_get_options_set_quorum, Arguments.flag(quorum))
         end
       end
 
       def set(prev_value: nil, prev_index: 0, prev_exist: nil, ttl: nil, refresh: false, directory: false,
-              no_value_on_success: false, &block)
-        with(:etcd_set_options, block) do |set|
-          prev_value(set, prev_value)
-          set.call(:prev_index, Arguments.index("prev_index", prev_index))
-          set.call(:prev_exist, Arguments.prev_exist(prev_exist))
-          set.call(:ttl_ms, Arguments.milliseconds("ttl", ttl)) unless ttl.nil?
-          set.call(:refresh, Arguments.flag(refresh))
-          set.call(:dir, Arguments.flag(directory))
-          set.call(:no_value_on_success, Arguments.flag(no_value_on_success))
+              no_value_on_success: false, resend: nil, &block)
+        with(:etcd_set_options_new, :etcd_set_options_free, block) do |set|
+          set.call(:etcd_set_options_set_prev_value, *Arguments.sized("prev_value", prev_value)) unless prev_value.nil?
+          set.call(:etcd_set_options_set_prev_index, Arguments.index("prev_index", prev_index))
+          set.call(:etcd_set_options_set_prev_exist, Arguments.prev_exist(prev_exist))
+          set.call(:etcd_set_options_set_ttl_ms, Arguments.milliseconds("ttl", ttl)) unless ttl.nil?
+          set.call(:etcd_set_options_set_refresh, Arguments.flag(refresh))
+          set.call(:etcd_set_options_set_dir, Arguments.flag(directory))
+          set.call(:etcd_set_options_set_no_value_on_success, Arguments.flag(no_value_on_success))
+          set.call(:etcd_set_options_set_resend, Arguments.flag(resend)) unless resend.nil?
         end
       end
 
       def delete(prev_value: nil, prev_index: 0, recursive: false, directory: false, &block)
-        with(:etcd_delete_options, block) do |set|
-          prev_value(set, prev_value)
-          set.call(:prev_index, Arguments.index("prev_index", prev_index))
-          set.call(:recursive, Arguments.flag(recursive))
-          set.call(:dir, Arguments.flag(directory))
+        with(:etcd_delete_options_new, :etcd_delete_options_free, block) do |set|
+          set.call(:etcd_delete_options_set_prev_value, *Arguments.sized("prev_value", prev_value)) unless prev_value.nil?
+          set.call(:etcd_delete_options_set_prev_index, Arguments.index("prev_index", prev_index))
+          set.call(:etcd_delete_options_set_recursive, Arguments.flag(recursive))
+          set.call(:etcd_delete_options_set_dir, Arguments.flag(directory))
         end
       end
 
       def create_in_order(ttl: nil, &block)
-        with(:etcd_create_in_order_options, block) do |set|
-          set.call(:ttl_ms, Arguments.milliseconds("ttl", ttl)) unless ttl.nil?
+        with(:etcd_create_in_order_options_new, :etcd_create_in_order_options_free, block) do |set|
+          set.call(:etcd_create_in_order_options_set_ttl_ms, Arguments.milliseconds("ttl", ttl)) unless ttl.nil?
         end
       end
 
-      def watcher(after_index: 0, recursive: false, resync: false, &block)
-        with(:etcd_watcher_options, block) do |set|
-          set.call(:after_index, Arguments.index("after_index", after_index))
-          set.call(:recursive, Arguments.flag(recursive))
-          set.call(:resync, Arguments.flag(resync))
+      def watcher(after_index: 0, recursive: false, resync: false, stream: nil, idle_timeout: nil, &block)
+        with(:etcd_watcher_options_new, :etcd_watcher_options_free, block) do |set|
+          set.call(:etcd_watcher_options_set_after_index, Arguments.index("after_index", after_index))
+          set.call(:etcd_watcher_options_set_recursive, Arguments.flag(recursive))
+          set.call(:etcd_watcher_options_set_resync, Arguments.flag(resync))
+          set.call(:etcd_watcher_options_set_stream, Arguments.flag(stream)) unless stream.nil?
+          set.call(:etcd_watcher_options_set_idle_timeout_ms, Arguments.milliseconds("idle_timeout", idle_timeout)) unless idle_timeout.nil?
         end
       end
 
       private
 
-      # Makes an options object of a kind, has it filled, gives it to the block, and frees it.
-      def with(kind, block)
-        options = Native.send("#{kind}_new")
-        yield ->(name, *values) { Error.check(Native.send("#{kind}_set_#{name}", options, *values), name.to_s) }
+      # Makes an options object, has it filled, gives it to the block, and frees it.
+      def with(create, free, block)
+        options = Native.send(create)
+        yield ->(setter, *values) { Error.check(Native.send(setter, options, *values), setter[/options_set_(.*)/, 1]) }
         block.call(options)
       ensure
-        Native.send("#{kind}_free", options)
-      end
-
-      def prev_value(set, value)
-        return if value.nil?
-
-        bytes = Arguments.bytes("prev_value", value)
-        set.call(:prev_value, bytes, bytes.bytesize)
+        Native.send(free, options)
       end
     end
   end

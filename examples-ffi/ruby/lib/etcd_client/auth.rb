@@ -1,0 +1,91 @@
+module EtcdClient
+  # What a role may do with a range of keys. `range_end` is empty for one key.
+  RangePermission = Struct.new(:key, :range_end, :permission)
+
+  # Users and roles: Client#auth. A refusal is an AuthError. A `permission` is :read, :write or :read_write.
+  # An etcd that serves both APIs has separate users for each: the client's protocol: chooses.
+  class Auth
+    PERMISSIONS = { read: 0, write: 1, read_write: 2 }.freeze
+
+    def initialize(calls)
+      @calls = calls
+    end
+
+    def enable(**limits) = @calls.run(:etcd_auth_enable, **limits)
+    def disable(**limits) = @calls.run(:etcd_auth_disable, **limits)
+    def enabled?(**limits) = @calls.run(:etcd_auth_status, **limits) { |place| Native.bool_in(place) }
+
+    # Rises with each change of users and roles.
+    def revision(**limits) = @calls.run(:etcd_auth_revision, **limits) { |place| Output.number(place, "Q") }
+
+    def users(**limits) = @calls.run(:etcd_auth_user_list, **limits) { |place| Output.strings(place) }
+    def roles(**limits) = @calls.run(:etcd_auth_role_list, **limits) { |place| Output.strings(place) }
+
+    def add_user(user, password, **limits)
+      for_user(:etcd_auth_user_add, user, Arguments.text("password", password), **limits)
+    end
+
+    # A user of v3 who logs in with the common name of a certificate.
+    def add_user_without_password(user, **limits) = for_user(:etcd_auth_user_add_without_password, user, **limits)
+
+    def change_password(user, password, **limits)
+      for_user(:etcd_auth_user_change_password, user, Arguments.text("password", password), **limits)
+    end
+
+    def remove_user(user, **limits) = for_user(:etcd_auth_user_remove, user, **limits)
+    def roles_of(user, **limits) = for_user(:etcd_auth_user_get, user, **limits) { |place| Output.strings(place) }
+    def grant_roles(user, roles, **limits) = for_user(:etcd_auth_user_grant, user, Arguments.strings("roles", roles), **limits)
+    def revoke_roles(user, roles, **limits) = for_user(:etcd_auth_user_revoke, user, Arguments.strings("roles", roles), **limits)
+
+    def add_role(role, **limits) = for_role(:etcd_auth_role_add, role, **limits)
+    def remove_role(role, **limits) = for_role(:etcd_auth_role_remove, role, **limits)
+
+    # For a key of v3, or with prefix:, from_key: or range_end: for a range. The namespace does not apply.
+    def grant_range(role, key, permission, timeout: nil, context: nil, **range)
+      for_role(:etcd_auth_role_grant_range, role, *keys(key, range), number_of(permission), timeout: timeout, context: context)
+    end
+
+    def revoke_range(role, key, timeout: nil, context: nil, **range)
+      for_role(:etcd_auth_role_revoke_range, role, *keys(key, range), timeout: timeout, context: context)
+    end
+
+    # The role's RangePermissions.
+    def ranges_of(role, **limits)
+      for_role(:etcd_auth_role_ranges, role, **limits) do |place|
+        Output.take(place, :etcd_ranges_free) do |ranges|
+          Array.new(Native.etcd_ranges_len(ranges)) do |index|
+            RangePermission.new(Output.bytes(:etcd_ranges_key, ranges, index), Output.bytes(:etcd_ranges_range_end, ranges, index),
+                                PERMISSIONS.key(Native.etcd_ranges_permission(ranges, index))).freeze
+          end
+        end
+      end
+    end
+
+    # For paths of the keys API, such as "/app/*".
+    def grant_paths(role, paths, permission, **limits)
+      for_role(:etcd_auth_role_grant_kv, role, Arguments.strings("paths", paths), number_of(permission), **limits)
+    end
+
+    def revoke_paths(role, paths, permission, **limits)
+      for_role(:etcd_auth_role_revoke_kv, role, Arguments.strings("paths", paths), number_of(permission), **limits)
+    end
+
+    # A Hash with the paths to :read and to :write.
+    def paths_of(role, **limits)
+      for_role(:etcd_auth_role_get, role, **limits) { |read, write| { read: Output.strings(read), write: Output.strings(write) } }
+    end
+
+    private
+
+    def for_user(function, user, *arguments, **limits, &read)
+      @calls.run(function, Arguments.text("user", user), *arguments, **limits, &read)
+    end
+
+    def for_role(function, role, *arguments, **limits, &read)
+      @calls.run(function, Arguments.text("role", role), *arguments, **limits, &read)
+    end
+
+    def keys(key, range) = Arguments.sized("key", key) + Arguments.range_end(**range)
+    def number_of(permission) = Arguments.choice("permission", permission, PERMISSIONS)
+  end
+end

@@ -1,0 +1,79 @@
+module EtcdClient
+  # A key of etcd v3. `key` and `value` have etcd's bytes, marked as UTF-8 whether they are valid or not. `lease` is 0 for none.
+  KeyValue = Struct.new(:key, :value, :version, :create_revision, :mod_revision, :lease) do
+    # A copy of an etcd_kv, or nil.
+    def self.of(pointer)
+      return unless pointer
+
+      new(Output.bytes(:etcd_kv_key, pointer), Output.bytes(:etcd_kv_value, pointer), Native.etcd_kv_version(pointer),
+          Native.etcd_kv_create_revision(pointer), Native.etcd_kv_mod_revision(pointer), Native.etcd_kv_lease(pointer)).freeze
+    end
+
+    # Reads a packed block with `width` numbers for each entry. Maps each key-value, its first number and its index with the block.
+    def self.unpack(packed, count, width)
+      offset = count * width * 8
+      raise NoMemoryError, "packed key-values" if packed.bytesize < offset
+
+      numbers = packed.unpack("q#{count * width}")
+      Array.new(count) do |index|
+        key_size, value_size, *rest = numbers[((index + 1) * width) - 6, 6]
+        kv = new(packed.byteslice(offset, key_size), packed.byteslice(offset + key_size, value_size), *rest).freeze
+        offset += key_size + value_size
+        yield kv, numbers[index * width], index
+      end.freeze
+    end
+  end
+
+  # The result of a get, put, delete or transaction. It enumerates `kvs`.
+  class KVResponse
+    include Enumerable
+
+    # The KeyValues that were found, or with prev_kv: the previous ones.
+    attr_reader :kvs
+    # The store's revision; after a write, the mod_revision that it gave.
+    attr_reader :revision
+    # A KVResponse for each operation of a transaction that ran.
+    attr_reader :parts
+
+    # A copy of an etcd_kv_response, which is freed; nil for nil.
+    def self.take(pointer)
+      new(pointer) if pointer
+    ensure
+      Native.etcd_kv_response_free(pointer)
+    end
+
+    def initialize(pointer)
+      @kvs = KeyValue.unpack(Output.bytes(:etcd_kv_response_packed, pointer), Native.etcd_kv_response_len(pointer), 6) { |kv| kv }
+      @revision = Native.etcd_kv_response_revision(pointer)
+      @count = Native.etcd_kv_response_count(pointer)
+      @more = Native.etcd_kv_response_more(pointer)
+      @succeeded = Native.etcd_kv_response_succeeded(pointer)
+      @parts = Array.new(Native.etcd_kv_response_part_count(pointer)) do |index|
+        KVResponse.new(Native.etcd_kv_response_part(pointer, index))
+      end.freeze
+      freeze
+    end
+
+    def each(&block) = kvs.each(&block)
+    def empty? = kvs.empty?
+
+    # The value of the first key, or nil.
+    def value = kvs.first&.value
+
+    # Whether limit: has left keys out.
+    def more? = @more
+
+    # False if a comparison of the transaction did not hold.
+    def succeeded? = @succeeded
+
+    # The number of keys in the range, whatever the limit, or of deleted keys. With an argument or a block, Enumerable's count.
+    def count(*item)
+      item.empty? && !block_given? ? @count : super
+    end
+
+    # Maps keys to values.
+    def to_h
+      block_given? ? super : kvs.to_h { |kv| [kv.key, kv.value] }
+    end
+  end
+end

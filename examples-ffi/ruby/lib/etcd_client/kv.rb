@@ -1,0 +1,109 @@
+module EtcdClient
+  # The key-value API of etcd v3: Client#kv. prefix: true, from_key: true or range_end: make a key the start of a range.
+  class KV
+    NO_LOCK = Object.new.freeze
+    private_constant :NO_LOCK
+
+    def initialize(calls)
+      @calls = calls
+    end
+
+    # Reads a key or a range; a missing key gives an empty KVResponse. Options: after_key:, limit:, revision:, serializable:,
+    # keys_only:, count_only:; sort:, such as :value or [:mod_revision, :desc]; mod_revisions: and create_revisions:, which are Ranges.
+    def get_async(key, **options)
+      start(:etcd_kv_get_async, KVOptions::GET, *Arguments.sized("key", key), **options)
+    end
+
+    # Options: lease:, ttl:, prev_kv:, ignore_value:, ignore_lease:. With prev_revision: it raises ConditionFailed unless that is the
+    # key's mod_revision (0: no such key). With lock: it raises LeaseLost unless etcd still has that lock.
+    def put_async(key, value, **options)
+      start(:etcd_kv_put_async, KVOptions::PUT, *Arguments.sized("key", key), *Arguments.sized("value", value), **options)
+    end
+
+    # Deletes a key or a range. Options: prev_kv:, prev_revision:, lock:.
+    def delete_async(key, **options)
+      start(:etcd_kv_delete_async, KVOptions::DELETE, *Arguments.sized("key", key), **options)
+    end
+
+    # Runs a Transaction. With lock: neither branch runs unless etcd still has that lock.
+    def commit_async(transaction, lock: NO_LOCK, **limits)
+      Arguments.instance("transaction", transaction, Transaction).with do |txn|
+        Native.etcd_kv_txn_set_lock(txn, Arguments.lock("lock", lock)) unless lock.equal?(NO_LOCK)
+        Future.kv_response(@calls.start(:etcd_kv_commit_async, txn, **limits))
+      end
+    end
+
+    def get(key, **options) = Future.finish { get_async(key, **options) }
+    def put(key, value, **options) = Future.finish { put_async(key, value, **options) }
+    def delete(key, **options) = Future.finish { delete_async(key, **options) }
+    def commit(transaction, **options) = Future.finish { commit_async(transaction, **options) }
+
+    # The value of a key, or nil.
+    def [](key) = get(key).value
+
+    # Commits the Transaction that the block builds.
+    def transaction(**options, &block)
+      raise ArgumentError, "no block given; to chain calls, use Transaction.new and commit" unless block
+
+      commit(Transaction.new(&block), **options)
+    end
+
+    # Discards the history before a revision. physical: waits until it is gone from the disk.
+    def compact(revision, physical: false, **limits)
+      @calls.run(:etcd_kv_compact, Arguments.integer("revision", revision), Arguments.flag(physical), **limits)
+    end
+
+    # Yields each KeyValue of a range of any size; see scan_pages.
+    def scan(key, **options, &block)
+      return to_enum(:scan, key, **options) unless block
+
+      scan_pages(key, **options) { |page| page.each(&block) }
+    end
+
+    # Yields a KVResponse for each page of a range, all of one revision. timeout: limits each page. Options: those of get, except
+    # sort: and count_only:; page_size:, where 0 lets the library choose.
+    def scan_pages(key, **options)
+      return to_enum(:scan_pages, key, **options) unless block_given?
+
+      scan = new_scan(key, **options.except(:timeout, :context))
+      limits = options.slice(:timeout, :context)
+      while (page = Future.finish { Future.kv_response(@calls.on(scan).start(:etcd_kv_scan_next_async, **limits)) })
+        yield page
+      end
+    ensure
+      Native.free(scan) if scan
+    end
+
+    # A KVWatcher of a key or a range. A block gets it, and stops it at its end. Options: after_revision:, prev_kv:, skip_puts:,
+    # skip_deletes:, idle_timeout:; state:, for a batch of all keys at the start and after a lost history.
+    def watch(key, **options)
+      watcher = KVWatcher.new(@calls, key, **options)
+      block_given? ? yield(watcher) : watcher
+    ensure
+      watcher&.stop if block_given?
+    end
+
+    # A Mirror of the keys with a prefix. A block gets it, and closes it at its end.
+    def mirror(prefix)
+      mirror = Mirror.new(@calls.pointer, prefix)
+      block_given? ? yield(mirror) : mirror
+    ensure
+      mirror&.close if block_given?
+    end
+
+    private
+
+    def start(function, kind, *arguments, timeout: nil, context: nil, **options)
+      KVOptions.new(kind, options).with do |native|
+        Future.kv_response(@calls.start(function, *arguments, native, timeout: timeout, context: context))
+      end
+    end
+
+    def new_scan(key, page_size: 0, **options)
+      KVOptions.new(KVOptions::GET, options).with do |native|
+        arguments = *Arguments.sized("key", key), native, Arguments.integer("page_size", page_size)
+        Native.owned(Output.object { |*places| Native.etcd_kv_scan_new(@calls.pointer, *arguments, *places) }, :etcd_kv_scan_free)
+      end
+    end
+  end
+end

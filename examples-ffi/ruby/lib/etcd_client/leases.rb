@@ -1,0 +1,47 @@
+module EtcdClient
+  # `ttl` is the seconds that are left. Only Leases#get gives `granted_ttl` and `keys`.
+  Lease = Struct.new(:id, :ttl, :granted_ttl, :keys)
+
+  # Leases that the program renews itself: Client#leases. A `lease` is a Lease or its id; one that is gone raises LeaseNotFound.
+  class Leases
+    def initialize(calls)
+      @calls = calls
+    end
+
+    # Without id:, etcd chooses one.
+    def grant_async(ttl:, id: 0, **limits)
+      Future.lease(@calls.start(:etcd_lease_grant_async, Arguments.milliseconds("ttl", ttl), Arguments.integer("id", id), **limits))
+    end
+
+    # Renews it once.
+    def keep_alive_async(lease, **limits)
+      Future.lease(@calls.start(:etcd_lease_keep_alive_async, Arguments.lease("lease", lease), **limits))
+    end
+
+    # Ends it, and deletes its keys.
+    def revoke_async(lease, **limits)
+      Future.nothing(@calls.start(:etcd_lease_revoke_async, Arguments.lease("lease", lease), **limits))
+    end
+
+    def grant(**options) = Future.finish { grant_async(**options) }
+    def keep_alive(lease, **limits) = Future.finish { keep_alive_async(lease, **limits) }
+    def revoke(lease, **limits) = Future.finish { revoke_async(lease, **limits) }
+
+    def get(lease, keys: false, **limits)
+      id = Arguments.lease("lease", lease)
+      @calls.run(:etcd_lease_get, id, Arguments.flag(keys), **limits) do |place|
+        Output.take(place, :etcd_lease_info_free) do |info|
+          names = Array.new(Native.etcd_lease_info_key_count(info)) { |index| Output.bytes(:etcd_lease_info_key, info, index) } if keys
+          Lease.new(id, Native.etcd_lease_info_ttl_ms(info) / 1000, Native.etcd_lease_info_granted_ttl_ms(info) / 1000, names).freeze
+        end
+      end
+    end
+
+    # The ids of all leases.
+    def list(**limits)
+      @calls.run(:etcd_lease_list, **limits) do |place|
+        Output.take(place, :etcd_leases_free) { |ids| Array.new(Native.etcd_leases_len(ids)) { |index| Native.etcd_leases_get(ids, index) } }
+      end
+    end
+  end
+end

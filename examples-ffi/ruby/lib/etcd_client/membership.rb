@@ -1,0 +1,23 @@
+module EtcdClient
+  # The methods of Client that change the cluster's members. An `id` is that of a Member. A refusal is a MembersError.
+  module Membership
+    # Returns the new Member. A learner does not vote until it is promoted.
+    def add_member(peer_url, learner: false, **limits)
+      @calls.run(learner ? :etcd_members_add_learner : :etcd_members_add, Arguments.text("peer_url", peer_url), **limits) do |place|
+        Member.take(Native.object_in(place)).first
+      end
+    end
+
+    def promote_member(id, **limits)
+      @calls.run(:etcd_members_promote, Arguments.text("id", id), **limits)
+    end
+
+    def update_member(id, peer_urls, **limits)
+      @calls.run(:etcd_members_update, Arguments.text("id", id), Arguments.strings("peer_urls", peer_urls), **limits)
+    end
+
+    def remove_member(id, **limits)
+      @calls.run(:etcd_members_remove, Arguments.text("id", id), **limits)
+    end
+  end
+end

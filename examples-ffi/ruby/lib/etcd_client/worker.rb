@@ -1,0 +1,43 @@
+module EtcdClient
+  # Runs a blocking C function on a thread of its own, because Ruby cannot interrupt a thread that is inside C.
+  module Worker
+    class << self
+      # Yields an etcd_context and a queue on the new thread, and returns the block's value. `on_report` gets the queue's entries on
+      # the calling thread. If that thread is interrupted, it cancels the context and waits for the block.
+      def run(context, timeout, on_report = nil)
+        limit = Context.new(context, timeout: timeout)
+        reports = Queue.new
+        thread = value = failure = nil
+        # The thread inherits this mask, so that no exception unwinds the library from a callback.
+        Thread.handle_interrupt(Object => :never) do
+          thread = start do
+            value = yield limit.pointer, reports
+          rescue StandardError, NoMemoryError => e
+            failure = e
+          ensure
+            reports.close
+          end
+        end
+        while (report = reports.pop)
+          on_report.call(*report)
+        end
+        raise failure, failure.message, caller if failure
+
+        value
+      ensure
+        limit&.cancel
+        thread&.join
+      end
+
+      private
+
+      def start(&work)
+        Thread.new(&work)
+      rescue ThreadError
+        # Ruby starts no thread while it exits, but the blocks that it ends then still release their locks.
+        work.call
+        nil
+      end
+    end
+  end
+end

@@ -1,0 +1,133 @@
+require "tmpdir"
+require_relative "cluster"
+
+# These tests change a whole cluster, so they have an etcd of their own.
+class AdministrationTest < V3Test
+  def self.endpoint
+    @endpoint ||= begin
+      environment = { "ETCD_ENDPOINTS" => nil, "ETCD_BCRYPT_COST" => "4", "ETCD_STRICT_RECONFIG_CHECK" => "false" }
+      script = File.expand_path("../../../scripts/with-etcd", __dir__)
+      server = IO.popen(environment, [script, "sh", "-c", 'echo "$ETCD_ENDPOINTS"; cat'], "r+")
+      Minitest.after_run { server.close }
+      server.readline(chomp: true)
+    end
+  end
+
+  def setup
+    skip "no etcd to start here" unless ENV["ETCD_TEST_SERVER"] || system("etcd", "--version", out: File::NULL)
+  end
+
+  def endpoint = self.class.endpoint
+  def connect(**settings) = client(endpoint, protocol: 3, request_timeout: PATIENCE, **settings)
+  def v3 = @v3 ||= connect
+  def auth = v3.auth
+  def maintenance = v3.maintenance
+
+  def test_roles
+    auth.add_role("team")
+    auth.grant_range("team", "a/", :write, prefix: true)
+    assert_equal [["a/", "a0", :write]], auth.ranges_of("team").map(&:to_a)
+    auth.revoke_range("team", "a/", range_end: "a0")
+    auth.grant_paths("team", "/app/*", :read)
+    assert_equal({ read: ["/app/*"], write: [] }, auth.paths_of("team"))
+    auth.revoke_paths("team", ["/app/*"], :read)
+    assert_empty auth.ranges_of("team")
+    auth.remove_role("team")
+    refute_includes auth.roles, "team"
+  end
+
+  def test_users
+    auth.add_role("reader")
+    auth.add_user_without_password("service")
+    auth.grant_roles("service", ["reader"])
+    assert_equal ["reader"], auth.roles_of("service")
+    auth.revoke_roles("service", "reader")
+    assert_includes auth.users, "service"
+    auth.remove_user("service")
+    assert_equal EtcdClient::Code::USER_NOT_FOUND, assert_raises(EtcdClient::AuthError) { auth.roles_of("service") }.code
+  end
+
+  def test_authentication
+    %w[root bob].each { |user| auth.add_user(user, "old") }
+    auth.change_password("root", "new")
+    refute auth.enabled?
+    auth.enable
+    root = connect(username: "root", password: "new").auth
+    assert root.enabled?
+    assert_operator root.revision, :>, 1 unless v3.server_version.server.start_with?("3.4")
+    assert_raises(EtcdClient::PermissionDenied) { connect(username: "bob", password: "old").kv["a"] }
+  ensure
+    root&.disable
+  end
+
+  def test_a_learner
+    first, second = Array.new(2) { "http://127.0.0.1:#{silent_server.addr[1]}" }
+    learner = v3.add_member(first, learner: true)
+    assert learner.learner?
+    assert_equal EtcdClient::Code::LEARNER_NOT_READY, assert_raises(EtcdClient::MembersError) { v3.promote_member(learner.id) }.code
+    v3.remove_member(learner.id)
+    v3.update_member(v3.leader.id, [second])
+    assert_equal [[second]], v3.members.map(&:peer_urls)
+  end
+
+  def test_maintenance
+    revision = Array.new(2) { kv.put("a", "1").revision }.last
+    kv.compact(revision, physical: true)
+    assert_raises(EtcdClient::Compacted) { kv.get("a", revision: revision - 1) }
+    kv.put("a", "2")
+    assert_equal revision, maintenance.hash_kv.compact_revision
+    maintenance.defragment(endpoint)
+    maintenance.disarm
+    status = maintenance.status(endpoint)
+    assert_equal [v3.leader.id, revision + 1, false, []], [status.member_id, status.revision, status.learner?, status.errors]
+    maintenance.move_leader(status.member_id)
+  end
+
+  def test_a_snapshot_reports_on_the_calling_thread
+    Dir.mktmpdir do |folder|
+      last = nil
+      maintenance.snapshot(endpoint, "#{folder}/db") { |*bytes| last = [*bytes, Thread.current] }
+      assert_in_delta File.size("#{folder}/db"), last.first, 32 # the digest
+      assert_equal [0, Thread.current], last.drop(1)
+      assert_raises(IOError) { maintenance.snapshot(endpoint, "#{folder}/db") { raise IOError } }
+      assert_equal ["db"], Dir.children(folder)
+    end
+  end
+
+  def test_reachability
+    v3.endpoints = dead_endpoint
+    changes = []
+    patiently do
+      v3.each_reachability(interval: 0.02) do |reachable, error|
+        changes << [reachable, error.is_a?(EtcdClient::Error)]
+        GC.start
+        reachable ? v3.close : v3.endpoints = [endpoint]
+      end
+    end
+    assert_equal [[false, true], [true, false]], changes.first(2)
+    assert_includes v3.metrics(prefix: "shop"), "# TYPE shop_"
+  end
+
+  def test_auto_sync
+    v3.endpoints = endpoint.sub("127.0.0.1", "localhost")
+    v3.start_auto_sync(interval: 0.02)
+    eventually { v3.endpoints.include?(endpoint) }
+    v3.stop_auto_sync
+  end
+
+  def test_statistics_need_v2
+    either = connect(protocol: :auto).tap(&:members)
+    return assert_raises(EtcdClient::Unsupported) { either.stats("self") } if either.protocol == 3
+
+    assert_equal "private", either.stats("self").fetch("name")
+  end
+
+  def test_discovery_asks_the_given_name_server
+    server = opened(UDPSocket.new).tap { |socket| socket.bind("127.0.0.1", 0) }
+    context = EtcdClient::Context.new
+    call = quiet_thread { EtcdClient.discover("example.test", name_servers: "127.0.0.1:#{server.addr[1]}", context: context) }
+    assert_includes patiently { server.recv(512) }, "_etcd-client"
+    context.cancel
+    assert_raises(EtcdClient::Error) { call.value }
+  end
+end

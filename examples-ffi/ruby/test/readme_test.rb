@@ -1,0 +1,26 @@
+require_relative "cluster"
+
+class ReadmeTest < V3Test
+  # A line that the program of each section prints.
+  LINES = {
+    "Keys and values" => "changed", "A lock around a job" => "run 1", "A leader election with a job" => "leading",
+    "A configuration that reloads itself" => "level: debug", "Watching" => "delete demo/jobs/1", "The keys API" => "bar"
+  }.freeze
+
+  File.read(File.expand_path("../README.md", __dir__)).split(/^## /).each do |section|
+    title = section.lines.first.chomp
+    program = section[/^```ruby\n(.*?)^```/m, 1] or next
+
+    define_method("test_#{title.downcase.tr(' ', '_')}") do
+      source = program.dup.sub!('"http://127.0.0.1:2379"', "#{ENDPOINTS.dump}, namespace: #{key.dump}, request_timeout: #{PATIENCE}")
+      with_program(source) do |output, process|
+        lines = []
+        output.each_line(chomp: true) { |line| break if (lines << line).last == LINES.fetch(title) }
+        assert_includes lines, LINES.fetch(title)
+        Process.kill("TERM", process.pid) if program.include?("trap(")
+        rest = output.read
+        assert process.value.success?, rest
+      end
+    end
+  end
+end
