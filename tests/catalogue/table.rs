@@ -1,4 +1,4 @@
-//! The tables in README.md and clientv3.md agree with the tests.
+//! The tables of this folder agree with the tests.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -39,7 +39,7 @@ fn snake_case(go: &str) -> String {
 }
 
 fn rows() -> Vec<Row> {
-    let table = ["README.md", "clientv3.md", "clientv3-leases.md"]
+    let table = ["README.md", "clientv3.md", "clientv3-leases.md", "clientv3-watch.md"]
         .map(|name| fs::read_to_string(here().join(name)).expect("a table"))
         .concat();
     let mut section = String::new();

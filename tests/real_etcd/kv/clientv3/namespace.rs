@@ -2,6 +2,7 @@
 
 use etcd_test_harness::KvGet;
 
+use super::watching::{assert_sees, watch_key, write};
 use crate::kv::store::Store;
 
 #[test]
@@ -11,6 +12,14 @@ fn namespace_put_get() {
     client.kv().put("a", "1").expect("a put");
     assert_eq!(client.kv().get("a").expect("a get").keys(), ["a"]);
     assert_eq!(store.content(), "n/a=1");
+}
+
+#[test]
+fn namespace_watch() {
+    let store = Store::empty();
+    let watcher = watch_key(&store.in_namespace("n/"), "a");
+    write(&store, "a=1 n/a=2");
+    assert_sees(&watcher, "a=2");
 }
 
 #[test]
