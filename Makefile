@@ -168,6 +168,17 @@ SHORT_KV := kv:: --skip kv::clientv3::
 # Where 3.7 cannot be built, the installed etcd serves instead, with its v2 API switched off.
 NEWEST_SERVER = server=3.7; scripts/etcd-version $$server >/dev/null || { [ $$? -eq 3 ]; server=without-v2; }; ETCD_TEST_SERVER=$$server
 
+.PHONY: test-watches
+test-watches: ## develop: Check watchers and mirrors under every fault, on etcd 3.4, 3.5.5, 3.5, 3.6 and 3.7 (40 minutes, as root)
+	@scripts/install-missing etcd gcc
+	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing ip nft strace || true
+	@for version in 3.4 3.5.5 3.5 3.6 3.7; do \
+		scripts/etcd-version $$version >/dev/null || { [ $$? -eq 3 ] && continue; exit 1; }; \
+		echo "etcd $$version"; export ETCD_TEST_SERVER=$$version; \
+		cargo test --workspace --test real_etcd -- kv::watch kv::mirror kv::clientv3::watch kv::clientv3::mirror; \
+		cargo test --workspace --test histories kv_watch:: -- --include-ignored --skip table::; \
+	done
+
 .PHONY: test-upgrade
 test-upgrade: ## develop: Upgrade clusters from 3.5 over 3.6 to 3.7 under load, for ETCD_FAULT_SECONDS (120)
 	@for version in 3.5 3.6 3.7; do scripts/etcd-version $$version >/dev/null || [ $$? -eq 3 ]; done
@@ -271,9 +282,10 @@ lock-contest: ## develop: Let 20 processes compete for a lock under faults, also
 faults: ## develop: Break real clusters under load, check the histories, and write docs/faults.md (20 minutes, as root)
 	@scripts/install-missing etcd gcc
 	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing ip nft strace || true
-	ETCD_FAULT_SECONDS=$${ETCD_FAULT_SECONDS:-60} cargo test --workspace --test histories -- --include-ignored --skip locks::twenty
+	ETCD_FAULT_SECONDS=$${ETCD_FAULT_SECONDS:-60} cargo test --workspace --test histories -- --include-ignored --skip locks::twenty --skip kv_watch::
 	cargo test --workspace --test scripted shared_connections::idle -- --ignored
 	ETCD_FAULT_TABLE=1 cargo test --workspace --test recovery
+	cargo test --workspace --test histories kv_watch::table -- --ignored
 
 .PHONY: bench
 bench: ## release: Measure the library, a bare socket, libcurl and Go on a quiet machine, then run bench-v3 (30 minutes): docs/performance.md

@@ -9,6 +9,7 @@ mod client_log;
 mod faults;
 mod forgotten_history;
 mod kv;
+mod kv_watch;
 mod laboratory;
 mod linearizable;
 mod locks;

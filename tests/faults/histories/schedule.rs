@@ -113,7 +113,7 @@ pub(crate) const NETWORK: &[Kind] = &[
 ];
 
 /// More writes than a member makes between two snapshots, for which a full disk has no room.
-const UNTIL_A_SNAPSHOT: usize = 600;
+pub(crate) const UNTIL_A_SNAPSHOT: usize = 600;
 
 /// Faults without end: all of these kinds in some order, and then all in another one.
 pub(crate) fn schedule(seed: Seed, kinds: &[Kind]) -> impl Iterator<Item = Step> {

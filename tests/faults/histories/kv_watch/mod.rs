@@ -1,0 +1,93 @@
+//! `etcd_kv_watcher` and `etcd_mirror` keep the guarantees of etcd's watches, whatever happens to the cluster.
+//!
+//! ETCD_FAULT_ONLY is a part of the names of the scenarios that the long form runs, such as `Leader(`.
+
+mod go_client;
+mod readers;
+mod record;
+mod run;
+mod scenarios;
+mod server_faults;
+mod table;
+mod writers;
+
+use etcd_test_checker::watches::Seen;
+use etcd_test_harness::Config;
+use etcd_test_harness::capi::auth_roles::ETCD_READ;
+use etcd_test_support::{Authority, EtcdServer, EtcdServerBuilder, Laboratory, TlsFiles};
+use serde_json::json;
+
+use crate::schedule::Kind;
+use run::Setup;
+use scenarios::Scenario::{self, *};
+
+fn builder() -> EtcdServerBuilder {
+    EtcdServer::builder().enable_v2(false).plain().without_auth()
+}
+
+fn start(builder: EtcdServerBuilder) -> Laboratory {
+    Laboratory::start_with(3, builder)
+}
+
+/// Adds the user of [`as_reader`], who may only read below `/watched/`.
+fn add_reader(server: &EtcdServer) {
+    let root = Config::new(&[server.endpoint()]).patient().credentials("root", "toor").build();
+    root.auth().user_add("reader", "secret").expect("a user");
+    root.auth().role_add("reader").expect("a role");
+    root.auth().role_grant("reader", &["/watched/*"], ETCD_READ).expect("a permission");
+    root.auth().user_grant("reader", &["reader"]).expect("a grant");
+}
+
+fn as_reader(config: Config) -> Config {
+    config.credentials("reader", "secret")
+}
+
+#[test]
+fn guarantees_hold_with_a_compaction_a_forgotten_connection_and_a_killed_member() {
+    let laboratory = start(builder());
+    let setup = Setup::new(&laboratory);
+    let verdicts = setup.check(CompactionWhileAway);
+    assert!(verdicts[0].seen.iter().any(|seen| matches!(seen, Seen::Compacted(_))), "the watcher met the compaction");
+    setup.check(BalancerForgets);
+    setup.check(Follower(Kind::Kill));
+}
+
+#[test]
+#[ignore = "takes minutes: make test-watches"]
+fn guarantees_hold_under_each_fault() {
+    let (laboratory, only) = (start(builder()), std::env::var("ETCD_FAULT_ONLY").unwrap_or_default());
+    for scenario in Scenario::all().into_iter().filter(|scenario| format!("{scenario:?}").contains(&only)) {
+        Setup::new(&laboratory).check(scenario);
+    }
+}
+
+#[test]
+#[ignore = "takes a minute: make test-watches"]
+fn guarantees_hold_for_a_user_of_one_prefix_whose_login_becomes_invalid() {
+    let laboratory = start(builder().auth("root", "toor"));
+    laboratory.in_client_namespace(|| add_reader(laboratory.member(0)));
+    let setup = Setup { configure: &as_reader, ..Setup::new(&laboratory) };
+    for scenario in [CompactionWhileAway, BalancerForgets, Follower(Kind::Isolate), Follower(Kind::RollingRestart)] {
+        setup.check_with(scenario, |run| {
+            // etcd drops the user's tokens, even for the same password.
+            let change = json!({ "name": "reader", "password": "secret" });
+            laboratory.member(0).oracle().v3().ask("/v3/auth/user/changepw", &change);
+            scenario.strike(run)
+        });
+    }
+}
+
+#[test]
+#[ignore = "starts a cluster of its own: make test-watches"]
+fn guarantees_hold_over_tls_while_the_members_have_an_untrusted_certificate() {
+    let files = TlsFiles::new();
+    let laboratory = start(builder().tls(&files));
+    let setup = Setup { configure: &|config| config.ca_file(&files.ca_path()), ..Setup::new(&laboratory) };
+    setup.check_with(Follower(Kind::Kill), |run| {
+        // Only new connections see the certificate, so the writers at the other members continue.
+        let _swapped = laboratory.swap_certificate(&files, &Authority::new("unknown").server(&["localhost"]));
+        laboratory.member(run.watched).kill();
+        run.writers.wait(100);
+        Ok(())
+    });
+}
