@@ -1,4 +1,4 @@
-/* The key-value API of etcd v3: put two keys, get them by their prefix, and delete them. */
+/* The v3 API: put two keys, get them by their prefix, and delete them. */
 #include "example.h"
 
 int main(void)

@@ -1811,7 +1811,7 @@ ETCD_API int32_t etcd_error_grpc_code(const struct etcd_error *error);
 /**
  * Returns the ETCD_API_ constant that names etcd's refusal, or 0 if there is none. The keys API and its watchers
  * return the codes of v2, which are below 1000, over both protocols; unknown ones are returned unchanged. The
- * key-value API, and the members and auth APIs over v3, return codes from 1001 on, the same for every version of etcd.
+ * v3 API, and the members and auth APIs over v3, return codes from 1001 on, the same for every version of etcd.
  */
 ETCD_API int32_t etcd_error_api_code(const struct etcd_error *error);
 

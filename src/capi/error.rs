@@ -111,7 +111,7 @@ pub unsafe extern "C" fn etcd_error_grpc_code(error: *const etcd_error) -> i32 {
 
 /// Returns the ETCD_API_ constant that names etcd's refusal, or 0 if there is none. The keys API and its watchers
 /// return the codes of v2, which are below 1000, over both protocols; unknown ones are returned unchanged. The
-/// key-value API, and the members and auth APIs over v3, return codes from 1001 on, the same for every version of etcd.
+/// v3 API, and the members and auth APIs over v3, return codes from 1001 on, the same for every version of etcd.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_api_code(error: *const etcd_error) -> i32 {
     read(error, 0, |text| text.error.server().map(|server| server.code))

@@ -16,6 +16,7 @@ def main():
     files = documents.all_of_them()
     checks = [(languages.check, (block, directory)) for file in files for block in documents.blocks_of(file)]
     checks += [(check, (file,)) for file in files for check in (links.check, names.check, documents.check_indented)]
+    checks += [(documents.check_api_named, (file,)) for file in files if file.startswith("docs/guide/")]
     checks += [(documents.check_index, ())]
 
     # Compilers and programs are what takes the time, each on a processor of its own.

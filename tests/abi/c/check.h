@@ -139,7 +139,7 @@ static inline void remove_test_kvs(etcd_client *client)
     etcd_kv_delete_options_free(options);
 }
 
-/* Puts a value with the key-value API and gets it back. Any thread may call this. */
+/* Puts a value with the v3 API and gets it back. Any thread may call this. */
 static inline int kv_round_trip(etcd_client *client, const char *key, const char *value)
 {
     etcd_kv_response *got = NULL;

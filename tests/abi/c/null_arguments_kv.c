@@ -1,4 +1,4 @@
-/* Every function of the key-value API with NULL in each of its pointer parameters, one at a time. */
+/* Every function of the v3 API with NULL in each of its pointer parameters, one at a time. */
 #include "refused.h"
 
 static void test_calls(etcd_client *client)

@@ -1,4 +1,4 @@
-/* Who owns what in the key-value API: inputs are copied, and objects can be freed in any order. valgrind and the address
+/* Who owns what in the v3 API: inputs are copied, and objects can be freed in any order. valgrind and the address
  * sanitizer see what the checks cannot. */
 #include "refused.h"
 

@@ -82,8 +82,8 @@ pub(crate) fn document(rows: &[Row], versions: &Versions, length: Duration) -> S
         "# Faults, beside the Go client\n\n\
          Written by `make faults` on {}: {}, etcd {etcd} (three members), {ours}; Go: {go}.\n\n\
          {}\n\
-         All clients run at once, under the very same fault of {} seconds, at whose beginning all ask and watch the member\n\
-         that it strikes; {least} to {most} calls each. {LOAD}\n\
+         All clients run at once, under the same fault of {} seconds. At its start they all use and watch the member\n\
+         that fails; {least} to {most} calls each. {LOAD}\n\
          {WORDS}",
         date(),
         machine(),
@@ -93,22 +93,21 @@ pub(crate) fn document(rows: &[Row], versions: &Versions, length: Duration) -> S
 }
 
 const LOAD: &str = "\
-4 threads make set, quorum get, create, get, delete and
-compare-and-swap in turn, on keys of their own, with 5 seconds for each call. Another client of the same kind watches what a
-writer, who is neither of them, sets ten times a second at members that no fault is at. Ours has the settings that it has by
-itself; Go's has `HeaderTimeoutPerRequest: time.Second`, as its README recommends. The column *v3* is ours over etcd's v3 API, on
-the same members; the proxy of the last two faults speaks HTTP/1.1 alone.
+4 threads take turns through set, quorum get, create, get, delete and
+compare-and-swap of the keys API, each on its own keys, with 5 seconds per call. A second client of the same kind watches a
+separate writer, which sets a key ten times a second through healthy members. This library has its default settings. Go's has
+`HeaderTimeoutPerRequest: time.Second`, as its README recommends. The columns *v3* show this library over the v3 protocol, on
+the same members. The proxy of the last two faults supports only HTTP/1.1.
 ";
 
 const WORDS: &str = "\
-- **calls lost**: those that returned an error, although a majority of the members was alive and could be reached all the time.
-- **undecided**: creates, deletes and compare-and-swaps that the failing member had in its hands, and that returned an error which
-  is no refusal: at most one of a thread each time that a member is struck or comes back; further ones are lost. Of ours, the
-  caller is told (`ETCD_MAYBE_APPLIED`); of Go's, nobody is.
-- **recovers in**: from the fault to the end of the first call that began after it and succeeded, of the slowest thread; in
-  brackets, of the slowest without an undecided call: ours waits for that until the member is found dead, or until the
-  deadline for one that is alive. Go's gives up after its second. Plain gets are left out: an
-  isolated member answers them too.
+- **calls lost**: calls that failed although a majority of the members was reachable throughout.
+- **undecided**: creates, deletes and compare-and-swaps in flight at the failing member that ended without a result. At most one
+  per thread counts each time that a member fails or returns; the rest count as lost. This library reports `ETCD_MAYBE_APPLIED`.
+  Go's client reports no outcome.
+- **recovers in**: the time from the fault until the slowest thread completes a new call. Brackets exclude threads with an
+  undecided call: this library waits for those until the member is found dead or the deadline passes, and Go's for one second.
+  Plain gets are excluded, because an isolated member also answers them.
 - **events lost**: acknowledged writes that the watcher has not seen 15 s after all members were healthy again.
 - **latest event**: the longest time from the acknowledgement of a write to its event at the watcher.
 ";

@@ -1,7 +1,7 @@
 //! Judges of recorded histories: each says whether what many threads were told can have come from one etcd.
 //!
 //! [`linearizability`] judges the operations on single keys, [`in_order_queue`] the in-order creates in a directory,
-//! [`watch_events`] what watchers saw of a prefix, [`transactions`] the calls of the v3 key-value API,
+//! [`watch_events`] what watchers saw of a prefix, [`transactions`] the calls of the v3 API,
 //! [`watches`] its watchers and mirrors.
 //! [`locks`] checks who held a lock, and who wrote under it.
 //! None knows the client that is tested: they see calls, answers and times.

@@ -1,4 +1,4 @@
-//! Whether calls of the v3 key-value API, which may span several keys, are linearizable.
+//! Whether calls of the v3 API, which may span several keys, are linearizable.
 //!
 //! Each answer names a revision, so no order has to be searched. With the store's own list of changes, three things are checked:
 //!
