@@ -2499,7 +2499,7 @@ private:
     }
 };
 
-// --- The key-value API of etcd v3 ---
+// --- The v3 API ---
 
 /// A value as an argument: whatever converts to std::string_view, or contiguous bytes such as a std::vector<std::uint8_t>
 /// or a std::span<const std::byte>. It borrows them.
@@ -3869,7 +3869,7 @@ public:
 
     // Key-values and mirrors.
 
-    /// The key-value API of etcd v3.
+    /// The v3 API.
     kv_client kv() const& noexcept { return kv_client(c()); }
     kv_client kv() const&& = delete;
 

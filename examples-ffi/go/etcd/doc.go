@@ -1,4 +1,4 @@
-// Package etcd is libetcd_client for Go. Client.KV is the key-value API of etcd v3; see also Client.WithLock, Client.Mirror and
+// Package etcd is libetcd_client for Go. Client.KV is the v3 API; see also Client.WithLock, Client.Mirror and
 // Client.Register. The client's own Get, Set, Delete and Watch are the keys API, which has the directories of etcd v2.
 //
 // A call ends with its context.Context: the deadline is the library's too, so that it can ask another endpoint in time, and a

@@ -5,10 +5,10 @@ import "C"
 
 import "context"
 
-// KV is the key-value API of etcd v3. Keys and values may contain any byte.
+// KV is the v3 API. Keys and values may contain any byte.
 type KV struct{ client *Client }
 
-// KV returns the key-value API. The client's own Get, Delete and Watch belong to the keys API, which has directories.
+// KV returns the v3 API. The client's own Get, Delete and Watch belong to the keys API, which has directories.
 func (c *Client) KV() KV { return KV{c} }
 
 // Get reads a key or a range. A missing key is no error: Kvs is then empty.

@@ -34,7 +34,7 @@ class Client(_client_base.ClientBase):
     Every call ends after `timeout` seconds, or when its `context` is cancelled; with neither, after `request_timeout` (5 s).
     Other threads run while it waits, and Ctrl-C ends it.
 
-    `kv` is the key-value API of etcd v3. The client's own `get`, `set`, `delete` and `watch` are the keys API, which has directories.
+    `kv` is the v3 API. The client's own `get`, `set`, `delete` and `watch` are the keys API, which has directories.
     """
 
     def __init__(self, endpoints: Endpoints = DEFAULT_ENDPOINT, **settings: Unpack[Settings]) -> None:

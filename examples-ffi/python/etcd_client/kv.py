@@ -1,4 +1,4 @@
-"""The key-value API of etcd v3: `client.kv`."""
+"""The v3 API: `client.kv`."""
 
 from __future__ import annotations
 

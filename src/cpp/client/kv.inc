@@ -1,6 +1,6 @@
     // Key-values and mirrors.
 
-    /// The key-value API of etcd v3.
+    /// The v3 API.
     kv_client kv() const& noexcept { return kv_client(c()); }
     kv_client kv() const&& = delete;
 

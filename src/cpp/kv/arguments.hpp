@@ -1,4 +1,4 @@
-// --- The key-value API of etcd v3 ---
+// --- The v3 API ---
 
 /// A value as an argument: whatever converts to std::string_view, or contiguous bytes such as a std::vector<std::uint8_t>
 /// or a std::span<const std::byte>. It borrows them.

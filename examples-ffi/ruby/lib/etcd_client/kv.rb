@@ -1,5 +1,5 @@
 module EtcdClient
-  # The key-value API of etcd v3: Client#kv. prefix: true, from_key: true or range_end: make a key the start of a range.
+  # The v3 API: Client#kv. prefix: true, from_key: true or range_end: make a key the start of a range.
   class KV
     NO_LOCK = Object.new.freeze
     private_constant :NO_LOCK
