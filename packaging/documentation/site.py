@@ -4,6 +4,7 @@ import posixpath
 import re
 import shutil
 import sys
+from itertools import groupby
 from pathlib import Path
 
 from . import reference
@@ -48,9 +49,13 @@ def page_of(path: str, places: dict[str, str], directory: Path) -> str:
 
     text = (ROOT / path).read_text()
     lines = text.split("\n")
-    for number, line in blocks_of(text)[1]:
-        lines[number - 1] = LINK.sub(replace, line)
-    return "\n".join(lines)
+    prose = {number for number, _ in blocks_of(text)[1]}
+    parts = []
+    # The text of a link can span lines.
+    for is_prose, numbers in groupby(range(1, len(lines) + 1), lambda number: number in prose):
+        part = "\n".join(lines[number - 1] for number in numbers)
+        parts.append(LINK.sub(replace, part) if is_prose else part)
+    return "\n".join(parts)
 
 
 def navigation(paths: list[str], caption: str = "") -> str:
