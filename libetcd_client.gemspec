@@ -4,7 +4,7 @@ Gem::Specification.new do |spec|
   spec.version = File.read(File.join(__dir__, "Cargo.toml"), encoding: "UTF-8")[/^version = "(.+)"/, 1]
   spec.authors = ["The authors of libetcd_client"]
   spec.summary = "etcd client for Ruby"
-  spec.description = "An etcd client with keys, watches, members, and errors that say whether a write happened. " \
+  spec.description = "An etcd client with transactions, watches, leases, locks, and errors that say whether a write happened. " \
                      "It calls the shared library libetcd_client through the ffi gem or Fiddle."
   spec.licenses = ["MIT", "Apache-2.0"]
   spec.required_ruby_version = ">= 3.0"
