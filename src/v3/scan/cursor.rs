@@ -78,6 +78,14 @@ impl Cursor {
         self.size.shrink(self.limit())
     }
 
+    /// Halves the size of all further pages, and makes the next one small. Returns false before the first response,
+    /// whose request is small already.
+    pub fn slow_down(&mut self) -> bool {
+        let limit = self.limit();
+        self.size.max_keys = (limit / 2).max(1);
+        self.size.shrink(limit) && self.has_started()
+    }
+
     /// Moves past the response to `request`. Returns its page, unless that would be empty.
     pub(super) fn accept(&mut self, mut response: KvResponse) -> Result<Option<KvResponse>> {
         let (is_first, limit, window_end) = (!self.has_started(), self.limit(), self.window_end());

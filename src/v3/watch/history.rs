@@ -30,6 +30,9 @@ const MIN_READ_TIMEOUT: Duration = Duration::from_secs(5);
 /// What broke the stream may have silenced the connection for reads too. A second read takes a new one.
 const RESEND_AFTER: Duration = Duration::from_millis(500);
 
+/// A state is kept whole, so small pages would save no memory, and only cost etcd time.
+const STATE_PAGE_KEYS: i64 = 1 << 16;
+
 /// Limits the reads of a client's watchers, thousands of which may start or resume together.
 pub struct ReadPermits(Semaphore);
 
@@ -72,15 +75,26 @@ pub struct History {
 impl History {
     pub async fn read_state(&self) -> Result<Events> {
         let get = operation(&self.range.key, &self.range.end, Query::default());
-        let (mut cursor, mut chunks) = (Cursor::new(&get, 0, self.api.config().max_body)?, Vec::new());
+        let (mut cursor, mut chunks) = (Cursor::new(&get, STATE_PAGE_KEYS, self.api.config().max_body)?, Vec::new());
         let _permit = self.permit().await;
-        while let Some(KvResponse { buffer, root }) =
-            Box::pin(scan::next_page(&self.with_timeout(), &mut cursor)).await.map_err(timeout_as_outage)?
-        {
+        while let Some(KvResponse { buffer, root }) = self.read_page(&mut cursor).await? {
             memory::reserve(&mut chunks, 1, EVENTS)?;
             chunks.push(Chunk { buffer, entries: root.entries, ..Chunk::default() });
         }
         Ok(Events { is_state: true, revision: cursor.revision(), chunks })
+    }
+
+    /// After a timeout it tries a smaller page, or a slow link would never deliver a large state.
+    async fn read_page(&self, cursor: &mut Cursor) -> Result<Option<KvResponse>> {
+        let mut may_retry = true;
+        loop {
+            match Box::pin(scan::next_page(&self.with_timeout(), cursor)).await {
+                Err(error) if error.status() == Status::DeadlineExceeded && may_retry && cursor.slow_down() => {
+                    may_retry = false;
+                }
+                result => return result.map_err(timeout_as_outage),
+            }
+        }
     }
 
     /// The cluster's revision, by a linearizable read.
