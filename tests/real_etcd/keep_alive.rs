@@ -61,10 +61,13 @@ fn the_value_stays_and_cancellation_ends_the_call() {
 #[test]
 fn a_missing_key_is_not_created_and_another_value_is_not_refreshed() {
     on_each_protocol(|client, key| {
-        let end = client.keep_key_alive(None, key, "", HOUR_MS);
+        let end = client.keep_key_alive(Some(&Context::with_timeout_ms(60_000)), key, "", HOUR_MS);
         assert_eq!((end.status, end.api_code, end.outcome), (ETCD_ERR_API, ETCD_API_KEY_NOT_FOUND, ETCD_NOT_APPLIED));
         client.create(key, "theirs").expect("create");
-        assert_eq!(client.keep_key_alive(None, key, "mine", HOUR_MS).api_code, ETCD_API_COMPARE_FAILED);
+        assert_eq!(
+            client.keep_key_alive(Some(&Context::with_timeout_ms(60_000)), key, "mine", HOUR_MS).api_code,
+            ETCD_API_COMPARE_FAILED
+        );
         assert_eq!(node(client, key).ttl, 0);
     });
 }
