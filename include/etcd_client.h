@@ -4991,7 +4991,7 @@ struct etcd_future *etcd_session_new_async(struct etcd_client *client,
 
 /**
  * Starts etcd_session_resume asynchronously; see etcd_session_new_async. The caller frees the future with
- * etcd_future_free.
+ * etcd_future_free. If the session was not taken, that revokes the lease, with the keys and locks from before.
  */
 ETCD_API
 struct etcd_future *etcd_session_resume_async(struct etcd_client *client,
@@ -5054,7 +5054,7 @@ struct etcd_context *etcd_session_context(const struct etcd_session *session,
  * other statuses are those of etcd_lease_grant.
  *
  * ETCD_ERR_LEASE_LOST: the session had been lost or closed before.
- * ETCD_ERR_CLOSED: the session was detached, or its client was closed.
+ * ETCD_ERR_CLOSED: the session was detached, or freed during the call, or its client was closed.
  * ETCD_ERR_INVALID_ARGUMENT: session is NULL.
  */
 ETCD_API
@@ -5063,8 +5063,9 @@ etcd_status etcd_session_close(struct etcd_session *session,
                                struct etcd_error **error);
 
 /**
- * Starts etcd_session_close asynchronously; see etcd_kv_get_async. The session has ended when this returns, and may be
- * freed at once. Take the status with etcd_future_take. The caller frees the future with etcd_future_free.
+ * Starts etcd_session_close asynchronously; see etcd_kv_get_async. The session has ended when this returns. If it is
+ * freed before the result, the future ends with ETCD_ERR_CLOSED, and the lease is revoked in the background.
+ * Take the status with etcd_future_take. The caller frees the future with etcd_future_free.
  */
 ETCD_API struct etcd_future *etcd_session_close_async(struct etcd_session *session, const struct etcd_context *context);
 
@@ -5148,7 +5149,7 @@ etcd_status etcd_registration_set_value(struct etcd_registration *registration,
  * timeout. The other statuses are those of etcd_lease_grant.
  *
  * ETCD_ERR_CONDITION: another program has overwritten the key, which stays; etcd_error_kv has what it wrote.
- * ETCD_ERR_CLOSED: the registration or its client was closed before.
+ * ETCD_ERR_CLOSED: the registration or its client was closed before, or it was freed during the call.
  * ETCD_ERR_INVALID_ARGUMENT: registration is NULL.
  */
 ETCD_API
@@ -5201,6 +5202,10 @@ etcd_status etcd_kv_watcher_ready(struct etcd_kv_watcher *watcher,
  *
  * All changes of one revision come in one batch, in order, none twice and none missing, whichever member sends them.
  * Between calls about 8 MiB are buffered. A slower reader continues from etcd's history.
+ *
+ * Two losses can go unnoticed without _set_state. Before 3.4.36 and 3.5.18, etcd erases the deletes of the revision at
+ * which it compacts, which a watch that starts exactly there misses. And a new cluster looks like the old one if it has
+ * the same id and has passed the watcher's revision.
  *
  * ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION, ETCD_ERR_CLOSED, ETCD_ERR_FORKED and ETCD_ERR_PANIC are final: every
  * later call returns the same error. After any other error, call again. The watcher continues at the same position,
@@ -5451,7 +5456,8 @@ etcd_status etcd_future_take_kv_events(struct etcd_future *future,
  * Waits until the session holds the lock `name`. Sessions get a lock in the order in which they asked, and threads
  * that share a session exclude each other too. A leader publishes `value`; a plain lock has NULL with length 0. The
  * caller frees the lock with etcd_lock_free. A NULL context means no time limit. The context limits this call, not the
- * lock. Any number of threads may call it at once.
+ * lock. Any number of threads may call it at once. A session has one place in the queue: its next thread joins when the
+ * previous one has left.
  *
  * The keys are those of Go's concurrency package and of etcdctl: the name, a slash, and the lease in hexadecimal. So
  * the lock "n" also waits for the holders of "n/b". After etcd_session_resume, the call takes over the entry that the
@@ -5568,7 +5574,7 @@ etcd_status etcd_future_take_lock(struct etcd_future *future,
 /**
  * Releases the lock. It is given up whatever the call returns: if etcd cannot be reached, the background thread
  * removes its key as soon as it can. The caller still frees the lock. A NULL context means the client's request
- * timeout.
+ * timeout. Do not pass the lock's own context, which this call ends.
  *
  * ETCD_ERR_INVALID_ARGUMENT: lock is NULL.
  * ETCD_ERR_LEASE_LOST: the lock had been lost or released before.
@@ -5624,7 +5630,8 @@ ETCD_API etcd_status etcd_lock_status(const struct etcd_lock *lock);
 
 /**
  * Returns the lock's key without the client's namespace, or NULL if lock is NULL. It is NUL-terminated and borrowed
- * from the lock. `len` may be NULL, and receives its length.
+ * from the lock. `len` may be NULL, and receives its length. Change the key only with etcd_lock_set_value: a plain put
+ * detaches its lease, and it would then block the lock after a crash.
  */
 ETCD_API const char *etcd_lock_key(const struct etcd_lock *lock, size_t *len);
 
@@ -5760,7 +5767,8 @@ etcd_status etcd_mirror_new(struct etcd_client *client,
  * ETCD_ERR_INVALID_ARGUMENT: mirror is NULL, or revision is less than -1.
  * ETCD_ERR_API: etcd refused the mirror, for example with ETCD_API_PERMISSION_DENIED; the mirror keeps trying.
  * ETCD_API_FUTURE_REVISION means that a cluster with a lower revision has replaced the old one during the wait.
- * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended. The message says what keeps the mirror from etcd.
+ * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. The message says what keeps the
+ * mirror from etcd.
  * ETCD_ERR_CLOSED: the mirror was freed, or the client was closed.
  * ETCD_ERR_API_NOT_SERVED, ETCD_ERR_UNSUPPORTED, ETCD_ERR_TOO_LARGE, ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED,
  * ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC.

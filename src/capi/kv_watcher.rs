@@ -107,6 +107,10 @@ pub unsafe extern "C" fn etcd_kv_watcher_ready(
 /// All changes of one revision come in one batch, in order, none twice and none missing, whichever member sends them.
 /// Between calls about 8 MiB are buffered. A slower reader continues from etcd's history.
 ///
+/// Two losses can go unnoticed without _set_state. Before 3.4.36 and 3.5.18, etcd erases the deletes of the revision at
+/// which it compacts, which a watch that starts exactly there misses. And a new cluster looks like the old one if it has
+/// the same id and has passed the watcher's revision.
+///
 /// ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION, ETCD_ERR_CLOSED, ETCD_ERR_FORKED and ETCD_ERR_PANIC are final: every
 /// later call returns the same error. After any other error, call again. The watcher continues at the same position,
 /// after a pause of up to 3 seconds.

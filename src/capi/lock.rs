@@ -62,7 +62,7 @@ unsafe fn start_write(lock: *mut etcd_lock, context: *const etcd_context, prepar
 
 /// Releases the lock. It is given up whatever the call returns: if etcd cannot be reached, the background thread
 /// removes its key as soon as it can. The caller still frees the lock. A NULL context means the client's request
-/// timeout.
+/// timeout. Do not pass the lock's own context, which this call ends.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: lock is NULL.
 /// ETCD_ERR_LEASE_LOST: the lock had been lost or released before.
@@ -132,7 +132,8 @@ pub unsafe extern "C" fn etcd_lock_status(lock: *const etcd_lock) -> etcd_status
 }
 
 /// Returns the lock's key without the client's namespace, or NULL if lock is NULL. It is NUL-terminated and borrowed
-/// from the lock. `len` may be NULL, and receives its length.
+/// from the lock. `len` may be NULL, and receives its length. Change the key only with etcd_lock_set_value: a plain put
+/// detaches its lease, and it would then block the lock after a crash.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_lock_key(lock: *const etcd_lock, len: *mut usize) -> *const c_char {
     let key = handle::borrow(lock).map(|handle| handle.lock.0.key());

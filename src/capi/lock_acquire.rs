@@ -89,7 +89,8 @@ unsafe fn give(client: &Arc<ClientHandle>, value: Value, lock: *mut *mut etcd_lo
 /// Waits until the session holds the lock `name`. Sessions get a lock in the order in which they asked, and threads
 /// that share a session exclude each other too. A leader publishes `value`; a plain lock has NULL with length 0. The
 /// caller frees the lock with etcd_lock_free. A NULL context means no time limit. The context limits this call, not the
-/// lock. Any number of threads may call it at once.
+/// lock. Any number of threads may call it at once. A session has one place in the queue: its next thread joins when the
+/// previous one has left.
 ///
 /// The keys are those of Go's concurrency package and of etcdctl: the name, a slash, and the lease in hexadecimal. So
 /// the lock "n" also waits for the holders of "n/b". After etcd_session_resume, the call takes over the entry that the

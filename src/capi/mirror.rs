@@ -104,7 +104,8 @@ pub unsafe extern "C" fn etcd_mirror_new(
 /// ETCD_ERR_INVALID_ARGUMENT: mirror is NULL, or revision is less than -1.
 /// ETCD_ERR_API: etcd refused the mirror, for example with ETCD_API_PERMISSION_DENIED; the mirror keeps trying.
 /// ETCD_API_FUTURE_REVISION means that a cluster with a lower revision has replaced the old one during the wait.
-/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended. The message says what keeps the mirror from etcd.
+/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. The message says what keeps the
+/// mirror from etcd.
 /// ETCD_ERR_CLOSED: the mirror was freed, or the client was closed.
 /// ETCD_ERR_API_NOT_SERVED, ETCD_ERR_UNSUPPORTED, ETCD_ERR_TOO_LARGE, ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED,
 /// ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC.

@@ -129,7 +129,7 @@ pub unsafe extern "C" fn etcd_registration_set_value(
 /// timeout. The other statuses are those of etcd_lease_grant.
 ///
 /// ETCD_ERR_CONDITION: another program has overwritten the key, which stays; etcd_error_kv has what it wrote.
-/// ETCD_ERR_CLOSED: the registration or its client was closed before.
+/// ETCD_ERR_CLOSED: the registration or its client was closed before, or it was freed during the call.
 /// ETCD_ERR_INVALID_ARGUMENT: registration is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_registration_close(
@@ -148,6 +148,6 @@ pub unsafe extern "C" fn etcd_registration_close(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_registration_free(registration: *mut etcd_registration) {
     let own = handle::borrow(registration.cast_const()).filter(|handle| !handle.client.is_inherited());
-    guard::infallible((), || own.into_iter().for_each(|handle| handle.registration.stop()));
+    guard::infallible((), || own.into_iter().for_each(|handle| handle.registration.end_calls()));
     guard::free(registration)
 }

@@ -14,7 +14,7 @@ use crate::client::session::{Session, Source};
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, panics};
 use crate::rt::context::Context;
-use crate::rt::hold::{End, Hold};
+use crate::rt::hold::Hold;
 use crate::types::lease::to_ms;
 use crate::types::value::Kind;
 
@@ -133,7 +133,7 @@ pub unsafe extern "C" fn etcd_session_new_async(
 }
 
 /// Starts etcd_session_resume asynchronously; see etcd_session_new_async. The caller frees the future with
-/// etcd_future_free.
+/// etcd_future_free. If the session was not taken, that revokes the lease, with the keys and locks from before.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_session_resume_async(
     client: *mut etcd_client,
@@ -218,7 +218,7 @@ pub unsafe extern "C" fn etcd_session_context(
 /// other statuses are those of etcd_lease_grant.
 ///
 /// ETCD_ERR_LEASE_LOST: the session had been lost or closed before.
-/// ETCD_ERR_CLOSED: the session was detached, or its client was closed.
+/// ETCD_ERR_CLOSED: the session was detached, or freed during the call, or its client was closed.
 /// ETCD_ERR_INVALID_ARGUMENT: session is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_session_close(
@@ -235,8 +235,9 @@ pub unsafe extern "C" fn etcd_session_close(
     })
 }
 
-/// Starts etcd_session_close asynchronously; see etcd_kv_get_async. The session has ended when this returns, and may be
-/// freed at once. Take the status with etcd_future_take. The caller frees the future with etcd_future_free.
+/// Starts etcd_session_close asynchronously; see etcd_kv_get_async. The session has ended when this returns. If it is
+/// freed before the result, the future ends with ETCD_ERR_CLOSED, and the lease is revoked in the background.
+/// Take the status with etcd_future_take. The caller frees the future with etcd_future_free.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_session_close_async(
     session: *mut etcd_session,
@@ -272,6 +273,6 @@ pub unsafe extern "C" fn etcd_session_detach(session: *mut etcd_session) -> etcd
 /// untouched.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_session_free(session: *mut etcd_session) {
-    guard::infallible(None, || usable(session)?.handle_hold().end(End::Released));
+    guard::infallible(None, || usable(session).map(|session| session.end_calls()));
     guard::free(session)
 }

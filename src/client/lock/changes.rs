@@ -24,6 +24,7 @@ pub struct Changes {
     follower: Follower,
     /// Whether the watch begins at a revision that etcd has not told yet.
     is_starting: bool,
+    was_created: bool,
 }
 
 impl Changes {
@@ -33,7 +34,8 @@ impl Changes {
         let api = dispatcher.v3().with_context(None);
         let follower = Follower::new(&api, &range, settings)?;
         let range = range.try_to_owned()?;
-        Ok(Box::new(Changes { api, range, settings, follower, is_starting: settings.after_revision == 0 }))
+        let is_starting = settings.after_revision == 0;
+        Ok(Box::new(Changes { api, range, settings, follower, is_starting, was_created: false }))
     }
 
     pub fn deletions(dispatcher: &Dispatcher, key: &[u8], after_revision: i64) -> Result<Box<Changes>> {
@@ -53,7 +55,9 @@ impl Changes {
                     // A lower revision can be that of a cluster that was restored from an older copy.
                     Ok(Update::Events(_)) => return Change::Possible,
                     Ok(Update::Created(start)) => {
-                        if std::mem::take(&mut self.is_starting) && start != revision {
+                        // A reconnect can lead to a new cluster with the same id, which sends no event for lost keys.
+                        let has_reconnected = std::mem::replace(&mut self.was_created, true);
+                        if (std::mem::take(&mut self.is_starting) && start != revision) || has_reconnected {
                             return Change::Possible;
                         }
                     }

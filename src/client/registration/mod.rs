@@ -19,7 +19,7 @@ use self::task::Task;
 use self::writes::Writes;
 use super::Client;
 use super::dispatcher::Dispatcher;
-use super::session::Session;
+use super::session::{HandleLife, Session};
 use crate::cluster::caller::Boxed;
 use crate::common::error::{Error, Outcome, Result, ServerError};
 use crate::common::key_value::KeyValue;
@@ -48,6 +48,7 @@ pub struct Registration {
     answered: Notify,
     /// Cancelled when the registration ends.
     active: Context,
+    handle_life: HandleLife,
 }
 
 #[derive(Default)]
@@ -84,6 +85,7 @@ impl Registration {
             asked: Notify::new(),
             answered: Notify::new(),
             active: Context::new(None),
+            handle_life: HandleLife::default(),
         });
         let running = client.enter_async()?;
         client
@@ -133,7 +135,8 @@ impl Registration {
     pub fn close(self: &Arc<Registration>, context: Option<&Context>) -> Result<()> {
         self.client.run_task(context, &mut |dispatcher| {
             let (registration, sessions) = (self.clone(), self.end(closed())?);
-            Ok(Box::pin(registration.remove(dispatcher.with_shared_deadline(), sessions)))
+            let remove = move |dispatcher| -> Boxed<()> { Box::pin(registration.remove(dispatcher, sessions)) };
+            Ok(self.handle_life.limit(dispatcher, Box::new(remove)))
         })
     }
 
@@ -163,6 +166,12 @@ impl Registration {
     /// Ends the registration. Its key is deleted in the background.
     pub fn stop(&self) {
         drop(self.end(closed()));
+    }
+
+    /// Like `stop`, and also ends a `close` that is waiting, because the application frees the registration.
+    pub fn end_calls(&self) {
+        self.stop();
+        self.handle_life.end();
     }
 
     /// Returns the sessions, or the reason of an earlier end.

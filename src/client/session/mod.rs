@@ -7,12 +7,14 @@
 //! decides when a session is lost, and `v3/lease/keeper.rs` renews it.
 
 pub(super) mod cleanup;
+mod handle_life;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 pub use self::cleanup::Step;
+pub use self::handle_life::HandleLife;
 use super::Client;
 use super::admission::Queue;
 use super::dispatcher::Dispatcher;
@@ -44,6 +46,7 @@ pub struct Session {
     client: Arc<Client>,
     lease: Arc<Lease>,
     handle_hold: Hold,
+    handle_life: HandleLife,
     is_resumed: bool,
     revokes_on_drop: AtomicBool,
 }
@@ -99,6 +102,7 @@ impl Session {
         Ok(Arc::new(Session {
             client,
             handle_hold: lease.hold.child(),
+            handle_life: HandleLife::default(),
             lease,
             is_resumed,
             revokes_on_drop: AtomicBool::new(true),
@@ -125,6 +129,12 @@ impl Session {
     /// Like `hold`, but also ends when the application frees the session. Its locks outlast that.
     pub fn handle_hold(&self) -> &Hold {
         &self.handle_hold
+    }
+
+    /// Ends the calls that wait on the session, because the application frees it.
+    pub fn end_calls(&self) {
+        self.handle_hold.end(End::Released);
+        self.handle_life.end();
     }
 
     /// Lets the lease expire after the last drop, which would otherwise revoke it.
@@ -160,14 +170,16 @@ impl Session {
 
     /// Closes the session and waits for the revocation.
     pub fn close_and_wait(self: &Arc<Session>, context: Option<&Context>) -> Result<()> {
-        self.client.run_task(context, &mut |dispatcher| Ok(self.close()?.revoke(dispatcher)))
+        self.client.run_task(context, &mut |dispatcher| Ok(self.close()?.revoke_until_freed(dispatcher)))
     }
 
     /// Closes the session and starts the revocation.
     pub fn start_close(self: &Arc<Session>, cancel: &Context, pending: &Arc<PendingResult>) -> Result<Outcome> {
         self.client.ensure_open()?;
         let closing = self.close()?;
-        self.client.spawn_call(QUEUE, cancel, Outcome::MaybeApplied, pending, |dispatcher| closing.revoke(dispatcher))
+        self.client.spawn_call(QUEUE, cancel, Outcome::MaybeApplied, pending, |dispatcher| {
+            closing.revoke_until_freed(dispatcher)
+        })
     }
 }
 
@@ -193,6 +205,11 @@ async fn grant(client: &Arc<Client>, dispatcher: &Dispatcher, ttl_ms: i64) -> Re
 pub struct Closing(Arc<Session>);
 
 impl Closing {
+    fn revoke_until_freed(self, dispatcher: Dispatcher) -> Boxed<()> {
+        let session = self.0.clone();
+        session.handle_life.limit(dispatcher, Box::new(move |dispatcher| self.revoke(dispatcher)))
+    }
+
     pub fn revoke(self, dispatcher: Dispatcher) -> Boxed<()> {
         Box::pin(async move {
             let result = match dispatcher.lease(LeaseCall::Revoke(self.0.lease())).await {

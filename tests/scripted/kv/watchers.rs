@@ -163,6 +163,27 @@ fn a_state_arrives_in_smaller_pages_if_large_ones_time_out() {
 }
 
 #[test]
+fn an_observer_of_a_lock_reads_again_after_a_reconnect() {
+    let mut watches = 0;
+    let server = ScriptedGrpc::by(move |call| {
+        let header = at(REVISION).header;
+        if method(call) != "Watch" {
+            let holder = (watches < 2).then(|| KeyValue { key: "n/1".into(), mod_revision: 2, ..KeyValue::default() });
+            let found = RangeResponse { header, kvs: holder.into_iter().collect(), ..RangeResponse::default() };
+            return GrpcReply::message(&found.encode_to_vec());
+        }
+        let request = WatchRequest::decode(call.message()).expect("a request").request_union;
+        let Some(RequestUnion::CreateRequest(create)) = request else { return GrpcReply::silence() };
+        watches += usize::from(create.progress_notify);
+        let head = if call.earlier == 0 { GrpcReply::head() } else { GrpcReply::default() };
+        let reply = head.data(&WatchResponse { watch_id: create.watch_id, ..created(REVISION) }.encode_to_vec());
+        if watches < 3 && create.progress_notify { reply.close() } else { reply }
+    });
+    let found = Client::of(&server.endpoint()).lock_observe(Some(&Context::with_timeout_ms(30_000)), "n", 2);
+    assert!(found.expect("the vacancy").kvs.is_empty());
+}
+
+#[test]
 fn a_compacted_watch_is_cancelled_at_the_server() {
     let server = serving(vec![vec![created(20), WatchResponse { compact_revision: 15, ..cancelled() }]]);
     let watcher = watch(&server, unchecked().after(10));

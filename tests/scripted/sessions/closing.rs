@@ -23,6 +23,17 @@ fn a_failed_close_revokes_in_the_background_even_after_everything_is_freed() {
 }
 
 #[test]
+fn freeing_a_session_ends_its_close_and_leaves_the_revocation_to_the_background() {
+    let server = failing_once(REVOKE, GrpcReply::silence());
+    let session = client_of(&[&server]).session(None, HOUR_MS).expect("a session");
+    let closing = session.close_async(None);
+    wait_until("the revocation", || !calls(&server, REVOKE).is_empty());
+    drop(session);
+    assert_eq!(closing.completed().take_status().expect_err("freed").status, ETCD_ERR_CLOSED);
+    wait_until("another revocation", || calls(&server, REVOKE).len() >= 2);
+}
+
+#[test]
 fn closing_the_client_ends_calls_and_sessions_before_it_waits_for_the_revocation() {
     let gate = Gate::new();
     let held = GrpcReply::silence().wait(&gate);
