@@ -93,7 +93,7 @@ test-rust: ## develop: Run the Rust tests, and the short forms of test-tls, test
 	@# The fault laboratory breaks the network with these, as root. Without them it reports what it skips.
 	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing ip nft strace || true
 	@# More threads than processors: the tests mostly wait.
-	RUST_TEST_THREADS=4 cargo test --workspace
+	RUST_TEST_THREADS=4 cargo test --workspace --no-fail-fast
 	@# Always --workspace: cargo would compile a single package again, with other features.
 	ETCD_TEST_TRANSPORT=tls cargo test --workspace --test real_etcd -- \
 		setting:: creating:: deleting:: comparing:: reading:: not_served:: auth:: faults:: $(SHORT_KV) --skip watch_faults::
