@@ -20,25 +20,25 @@ class Declaration:
     comment: str
 
     @property
-    def paragraphs(self):
+    def paragraphs(self) -> list[str]:
         return [" ".join(part.split()) for part in self.comment.split("\n\n")]
 
     @property
-    def value(self):
+    def value(self) -> str:
         return self.text.split(None, 2)[2]
 
     @property
-    def result(self):
+    def result(self) -> str:
         """The type that a function gives, such as "const char *"."""
         return self.text[: self.text.index(self.name)].strip()
 
     @property
-    def parameters(self):
+    def parameters(self) -> list[str]:
         inside = self.text[self.text.index("(", self.text.index(self.name)) + 1 : self.text.rindex(")")]
         return [" ".join(part.split()) for part in inside.split(",")]
 
 
-def kind_and_name(text):
+def kind_and_name(text: str) -> tuple[str, str]:
     for kind, form in [
         ("constant", r"#define (ETCD_\w+)"),
         ("callback", r"typedef [\w ]+\(\*(\w+)\)"),
@@ -52,11 +52,11 @@ def kind_and_name(text):
     raise SystemExit(f"{HEADER}: what is this?\n{text}")
 
 
-def without_stars(comment):
+def without_stars(comment: str) -> str:
     return "\n".join(re.sub(r"^ \* ?", "", line) for line in comment.split("\n"))
 
 
-def declaration_of(found):
+def declaration_of(found: re.Match[str]) -> Declaration:
     """What a match of DECLARATION declares. Calls are shown as a program sees them: without ETCD_API and `struct`."""
     text = found["text"].strip()
     if not text.startswith("typedef struct"):
@@ -64,15 +64,15 @@ def declaration_of(found):
     return Declaration(*kind_and_name(text), text, without_stars(found["comment"]))
 
 
-def declarations():
+def declarations() -> list[Declaration]:
     """All that the header declares, in its order."""
     return [declaration_of(found) for found in DECLARATION.finditer(HEADER.read_text())]
 
 
-def opening():
+def opening() -> str:
     """The comment in front of everything: the rules, the example, memory and errors."""
-    return without_stars(re.match(r"/\*\n(.*?)\n \*/", HEADER.read_text(), re.DOTALL)[1])
+    return without_stars(HEADER.read_text().removeprefix("/*\n").partition("\n */")[0])
 
 
-def version():
-    return re.search(r'#define ETCD_CLIENT_VERSION "(.*)"', HEADER.read_text())[1]
+def version() -> str:
+    return HEADER.read_text().partition('#define ETCD_CLIENT_VERSION "')[2].partition('"')[0]
