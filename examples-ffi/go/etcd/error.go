@@ -119,7 +119,7 @@ func contextError(ctx context.Context) error {
 // The library sees only a cancellation when ctx ends because its lock or session was lost.
 func explainCancellation(ctx context.Context, err error) error {
 	if e, ok := err.(*Error); ok && e.Status == ErrCanceled && errors.Is(ctx.Err(), ErrLeaseLost) {
-		e.Status, e.Message, e.also = ErrLeaseLost, ctx.Err().Error()+": "+e.Message, context.Canceled
+		e.Status, e.Message = ErrLeaseLost, ctx.Err().Error()+": "+e.Message
 	}
 	return err
 }

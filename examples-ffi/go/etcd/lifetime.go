@@ -71,7 +71,8 @@ func (l *lifetime) Err() error {
 func (l *lifetime) Done() <-chan struct{} { return l.ended }
 
 // Context returns a context that ends with the lock or session, with parent, or by cancel, which releases nothing in etcd.
-// After a loss, errors.Is matches its Err with both ErrLeaseLost and context.Canceled, as it does the calls that it ends.
+// After a loss, errors.Is matches its Err with both ErrLeaseLost and context.Canceled. The calls that it ends match only
+// ErrLeaseLost.
 //
 // Its Err and Done read the clock, and wait for no goroutine. Contexts derived from it learn of a loss a moment later.
 func (l *lifetime) Context(parent context.Context) (ctx context.Context, cancel context.CancelFunc) {

@@ -53,8 +53,8 @@ func (c *Client) Lock(ctx context.Context, name string, options *LockOptions) (l
 }
 
 // WithLock runs a job under a lock, and releases the lock even if the job panics or ctx has ended. The job's context is that of
-// Lock.Context. If the lock was lost, errors.Is matches the result with ErrLeaseLost, and also with the job's error. Otherwise
-// the result is the job's error, or else that of Unlock.
+// Lock.Context. If the lock was lost, errors.Is matches the result with ErrLeaseLost and the job's error, but never with
+// context.Canceled. Otherwise the result is the job's error, or else that of Unlock.
 func (c *Client) WithLock(ctx context.Context, name string, options *LockOptions, job func(context.Context, *Lock) error) (err error) {
 	lock, err := c.Lock(ctx, name, options)
 	if err != nil {
@@ -66,7 +66,7 @@ func (c *Client) WithLock(ctx context.Context, name string, options *LockOptions
 		released := lock.Unlock(ctx)
 		if err == nil {
 			err = released
-		} else if errors.Is(released, ErrLeaseLost) && !errors.Is(err, ErrLeaseLost) {
+		} else if errors.Is(released, ErrLeaseLost) || errors.Is(err, ErrLeaseLost) {
 			err = lostDuringJob{err}
 		}
 	}()
@@ -75,13 +75,24 @@ func (c *Client) WithLock(ctx context.Context, name string, options *LockOptions
 	return job(held, lock)
 }
 
+// It has no Unwrap, through which errors.Is would find a cancellation and take the loss for a clean shutdown.
 type lostDuringJob struct{ job error }
 
 func (e lostDuringJob) Error() string {
+	if errors.Is(e.job, ErrLeaseLost) {
+		return e.job.Error()
+	}
 	return "the lock was lost, and the job failed: " + e.job.Error()
 }
-func (e lostDuringJob) Is(target error) bool { return target == ErrLeaseLost }
-func (e lostDuringJob) Unwrap() error        { return e.job }
+
+func (e lostDuringJob) Is(target error) bool {
+	if target == context.Canceled || target == ErrCanceled {
+		return false
+	}
+	return target == ErrLeaseLost || errors.Is(e.job, target)
+}
+
+func (e lostDuringJob) As(target any) bool { return errors.As(e.job, target) }
 
 func newLock(client *Client, c *C.etcd_lock) (*Lock, C.etcd_status) {
 	lifetime, status := newLifetime(client, C.etcd_lock_context(c, nil),

@@ -56,6 +56,23 @@ func TestV3WithLockReportsALossAndTheErrorOfTheJob(t *testing.T) {
 	}
 }
 
+func TestV3ALossDoesNotMatchACancellation(t *testing.T) {
+	client, ctx := v3Client(t), testContext(t)
+	wantOnlyLoss := func(err error) {
+		t.Helper()
+		wantError(t, err, etcd.ErrLeaseLost)
+		wantEqual(t, errors.Is(err, context.Canceled), false)
+	}
+	for _, result := range []func(context.Context) error{context.Context.Err, func(context.Context) error { return context.Canceled }} {
+		wantOnlyLoss(client.WithLock(ctx, "job", nil, func(held context.Context, lock *etcd.Lock) error {
+			try(client.KV().Delete(ctx, lock.Key())).ok(t)
+			receive(t, held.Done())
+			wantOnlyLoss(try(client.KV().Get(held, "a")).err)
+			return result(held)
+		}))
+	}
+}
+
 func TestV3WithLockReleasesAfterACancellationAndAPanic(t *testing.T) {
 	client, ctx := v3Client(t), testContext(t)
 	ctx, cancel := context.WithCancel(ctx)
