@@ -5,7 +5,7 @@ from __future__ import annotations
 import threading
 from contextlib import contextmanager, suppress
 from ctypes import byref, c_int64
-from typing import TYPE_CHECKING, AsyncIterator, ItemsView, Iterator, Mapping, Optional, ValuesView
+from typing import TYPE_CHECKING, Any, AsyncIterator, ItemsView, Iterator, Mapping, Optional, ValuesView
 
 from ._arguments import Value, integer, sized
 from ._calls import Call, ClientPart, Core, awaitable, blocking
@@ -20,6 +20,41 @@ from .key_values import KVResponse, copy_response
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
+
+
+def _encoded(key: object) -> object:
+    return sized("key", key)[0] if isinstance(key, str) else key
+
+
+class _Snapshot(dict[Any, bytes]):
+    """A dict with bytes keys, in which a str also finds its key."""
+
+    def __getitem__(self, key: object) -> bytes:
+        return super().__getitem__(_encoded(key))
+
+    def __contains__(self, key: object) -> bool:
+        return super().__contains__(_encoded(key))
+
+    def __setitem__(self, key: object, value: bytes) -> None:
+        super().__setitem__(_encoded(key), value)
+
+    def __delitem__(self, key: object) -> None:
+        super().__delitem__(_encoded(key))
+
+    def get(self, key: object, default: Any = None) -> Any:
+        return super().get(_encoded(key), default)
+
+    def pop(self, key: object, *default: Any) -> Any:
+        return super().pop(_encoded(key), *default)
+
+    def setdefault(self, key: object, default: Any = None) -> Any:
+        return super().setdefault(_encoded(key), default)
+
+    def update(self, *other: Any, **named: bytes) -> None:
+        super().update((_encoded(key), value) for key, value in dict(*other, **named).items())
+
+    def copy(self) -> _Snapshot:
+        return _Snapshot(self)
 
 
 class _MirrorBase(ClientPart, Mapping[bytes, bytes]):
@@ -37,9 +72,9 @@ class _MirrorBase(ClientPart, Mapping[bytes, bytes]):
             with obtain(lib.etcd_mirror_get, self._handle, *arguments, free=lib.etcd_kv_response_free) as response:
                 return copy_response(response)
 
-    def copy(self) -> dict[bytes, bytes]:
-        """All keys and values, at one revision."""
-        return {kv.key: kv.value for kv in self.read(self._prefix, prefix=True)}
+    def copy(self) -> dict[Any, bytes]:
+        """All keys and values, at one revision. The keys are bytes, and a lookup also takes a str."""
+        return _Snapshot((kv.key, kv.value) for kv in self.read(self._prefix, prefix=True))
 
     def items(self) -> ItemsView[bytes, bytes]:
         return self.copy().items()
@@ -131,7 +166,7 @@ class Mirror(_MirrorBase):
     wait = blocking(_wait)
     changed = blocking(_changed)
 
-    def changes(self, *, context: Optional[Context] = None) -> Iterator[dict[bytes, bytes]]:
+    def changes(self, *, context: Optional[Context] = None) -> Iterator[dict[Any, bytes]]:
         """Yields a copy now and after changes, until the mirror or its client is closed. It waits through outages."""
         revision = 0
         with suppress(Closed):
@@ -157,7 +192,7 @@ class AsyncMirror(_MirrorBase):
     wait = awaitable(_wait)
     changed = awaitable(_changed)
 
-    async def changes(self, *, context: Optional[Context] = None) -> AsyncIterator[dict[bytes, bytes]]:
+    async def changes(self, *, context: Optional[Context] = None) -> AsyncIterator[dict[Any, bytes]]:
         """As Mirror.changes."""
         revision = 0
         with suppress(Closed):

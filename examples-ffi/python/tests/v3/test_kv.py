@@ -87,6 +87,18 @@ class Watches(V3Test):
             self.assertLess(mirror.age, WAIT)
         self.assertEqual([], list(changes))
 
+    def test_the_snapshots_of_a_mirror_take_str_and_bytes_keys(self) -> None:
+        self.kv.put("m/é", "1")
+        with self.client.mirror("m/") as mirror:
+            state = next(mirror.changes())
+        for key in "m/é", "m/é".encode():
+            self.assertEqual((True, b"1", b"1", b"1"), (key in state, state[key], state.get(key), state.copy().pop(key)))
+        self.assertEqual((False, b"default"), ("m/b" in state, state.get("m/b", b"default")))
+        state.update({"m/b": b"2"})
+        state["m/c"] = state.setdefault("m/b", b"3")
+        del state["m/é"]
+        self.assertEqual({b"m/b": b"2", b"m/c": b"2"}, state)
+
     def test_closing_a_mirror_ends_the_calls_of_other_threads(self) -> None:
         def read() -> None:
             while True:
