@@ -22,6 +22,21 @@ class LibraryTest < Minitest::Test
     assert_includes errors, "ETCD_CLIENT_LIBRARY"
   end
 
+  def test_a_library_that_lacks_a_function_raises_load_error_with_advice
+    program = <<~RUBY
+      require "etcd_client/functions"
+      EtcdClient.send(:remove_const, :FUNCTIONS)
+      EtcdClient::FUNCTIONS = { etcd_newer_function: [[], :void] }
+      begin
+        require "#{FORM}"
+      rescue LoadError => e
+        puts e.message
+      end
+    RUBY
+    output, = Open3.capture2(RbConfig.ruby, "-I", File.expand_path("../lib", __dir__), stdin_data: program)
+    assert_match(/etcd_newer_function.*as new as this gem.*ETCD_CLIENT_LIBRARY/m, output)
+  end
+
   def test_the_gem_has_all_of_its_files
     specification = Gem::Specification.load(File.expand_path("../libetcd_client.gemspec", __dir__))
     assert_includes specification.files, "lib/etcd_client/native_fiddle.rb"

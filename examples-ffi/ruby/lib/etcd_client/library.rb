@@ -32,6 +32,11 @@ module EtcdClient
         "cannot load #{path}: #{error.message}\n#{remedy}"
       end
 
+      # The message for a library that lacks a function.
+      def too_old(function)
+        advice(LoadError.new("it has no function #{function}. The library must be at least as new as this gem."))
+      end
+
       private
 
       def from_environment

@@ -19,6 +19,8 @@ module EtcdClient
         # blocking: the interpreter's lock is released during the call.
         types = arguments.map { |type| type == :bytes ? :pointer : type }
         attach_function name, types, result, blocking: BLOCKING_FUNCTIONS.include?(name)
+      rescue FFI::NotFoundError
+        raise LoadError, Library.too_old(name)
       end
     end
 

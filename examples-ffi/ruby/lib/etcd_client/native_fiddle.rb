@@ -28,6 +28,8 @@ module EtcdClient
 
     C = FUNCTIONS.to_h do |name, (arguments, result)|
       [name, Fiddle::Function.new(HANDLE[name.to_s], TYPES.values_at(*arguments), TYPES[result])]
+    rescue Fiddle::DLError
+      raise LoadError, Library.too_old(name)
     end.freeze
 
     FUNCTIONS.each do |name, (_, result)|
