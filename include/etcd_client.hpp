@@ -2694,10 +2694,12 @@ public:
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_lock_release), get(), context);
     }
-    future<void> unlock_async(const etcd::context& context = {}) const
+    /// Keep the lock until the future is ready. Destroying it earlier ends the call with status::closed.
+    future<void> unlock_async(const etcd::context& context = {}) const&
     {
         return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_lock_release_async), get(), context);
     }
+    future<void> unlock_async(const etcd::context& context = {}) const&& = delete;
 };
 
 /// Options for client::lock, client::try_lock and client::with_lock.
@@ -2854,10 +2856,12 @@ public:
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_session_close), get(), context);
     }
-    future<void> close_async(const etcd::context& context = {}) const
+    /// Keep the session until the future is ready. Destroying it earlier ends the call with status::closed.
+    future<void> close_async(const etcd::context& context = {}) const&
     {
         return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_session_close_async), get(), context);
     }
+    future<void> close_async(const etcd::context& context = {}) const&& = delete;
 
     /// Stops the renewal, and leaves the lease in etcd for client::session_resume.
     result<void> detach() const { return detail::result_of("etcd_session_detach", etcd_session_detach(get())); }
@@ -3981,12 +3985,13 @@ public:
     }
 
     /// Locks, calls `job(const etcd::lock&)`, and unlocks, also if the job throws. Fails with status::lease_lost if the
-    /// lock was lost meanwhile. The context limits only the wait for the lock.
+    /// lock was lost meanwhile. The context limits only the wait for the lock. The job returns void.
     template <class Job>
     result<void> with_lock(std::string_view name, Job&& job, const lock_options& options = {},
                            const etcd::context& context = {}) const
     {
-        static_assert(std::is_void_v<std::invoke_result_t<Job, const etcd::lock&>>, "the job's return value would be lost");
+        static_assert(std::is_void_v<std::invoke_result_t<Job, const etcd::lock&>>,
+                      "the job must return void: call value() on a result, or store it in a captured variable");
         const auto held = lock(name, options, context);
         if (!held) return held.error();
         std::forward<Job>(job)(*held);

@@ -16,12 +16,13 @@
     }
 
     /// Locks, calls `job(const etcd::lock&)`, and unlocks, also if the job throws. Fails with status::lease_lost if the
-    /// lock was lost meanwhile. The context limits only the wait for the lock.
+    /// lock was lost meanwhile. The context limits only the wait for the lock. The job returns void.
     template <class Job>
     result<void> with_lock(std::string_view name, Job&& job, const lock_options& options = {},
                            const etcd::context& context = {}) const
     {
-        static_assert(std::is_void_v<std::invoke_result_t<Job, const etcd::lock&>>, "the job's return value would be lost");
+        static_assert(std::is_void_v<std::invoke_result_t<Job, const etcd::lock&>>,
+                      "the job must return void: call value() on a result, or store it in a captured variable");
         const auto held = lock(name, options, context);
         if (!held) return held.error();
         std::forward<Job>(job)(*held);

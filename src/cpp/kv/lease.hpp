@@ -117,10 +117,12 @@ public:
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_session_close), get(), context);
     }
-    future<void> close_async(const etcd::context& context = {}) const
+    /// Keep the session until the future is ready. Destroying it earlier ends the call with status::closed.
+    future<void> close_async(const etcd::context& context = {}) const&
     {
         return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_session_close_async), get(), context);
     }
+    future<void> close_async(const etcd::context& context = {}) const&& = delete;
 
     /// Stops the renewal, and leaves the lease in etcd for client::session_resume.
     result<void> detach() const { return detail::result_of("etcd_session_detach", etcd_session_detach(get())); }

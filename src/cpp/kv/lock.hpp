@@ -47,10 +47,12 @@ public:
     {
         return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_lock_release), get(), context);
     }
-    future<void> unlock_async(const etcd::context& context = {}) const
+    /// Keep the lock until the future is ready. Destroying it earlier ends the call with status::closed.
+    future<void> unlock_async(const etcd::context& context = {}) const&
     {
         return detail::begin_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_lock_release_async), get(), context);
     }
+    future<void> unlock_async(const etcd::context& context = {}) const&& = delete;
 };
 
 /// Options for client::lock, client::try_lock and client::with_lock.

@@ -58,6 +58,15 @@ void must_not_compile(etcd::client& client, etcd::result<bool>& healthy, etcd::q
 #ifdef LOCK_IS_NOT_KEPT // nodiscard
     client.lock("job").value();
 #endif
+#ifdef JOB_RETURNS_A_RESULT // the job must return void
+    (void)client.with_lock("job", [&](const etcd::lock&) { return client.kv().put("a", "b"); });
+#endif
+#ifdef UNLOCK_OUTLIVES_ITS_LOCK // deleted
+    (void)client.lock("job").value().unlock_async();
+#endif
+#ifdef CLOSE_OUTLIVES_ITS_SESSION // deleted
+    (void)client.session().value().close_async();
+#endif
 #ifdef CLIENT_IS_COPIED // deleted
     const etcd::client copy = client;
     (void)copy;
