@@ -16,7 +16,8 @@ type Client struct {
 	queue *queue
 	ended chan struct{} // closed by the goroutine that polls the queue
 
-	closeTimeout time.Duration
+	closeTimeout          time.Duration
+	closeTimeoutIsDefault bool
 
 	lock   sync.Mutex
 	closed bool
@@ -36,7 +37,7 @@ func New(config Config) (*Client, error) {
 	}
 	client := &Client{queue: queue, ended: make(chan struct{}), closeTimeout: config.CloseTimeout}
 	if client.closeTimeout <= 0 {
-		client.closeTimeout = 5 * time.Second
+		client.closeTimeout, client.closeTimeoutIsDefault = 5*time.Second, true
 	}
 	var cErr *C.etcd_error
 	status := C.etcd_client_new(cConfig, &client.c, &cErr)
@@ -82,6 +83,12 @@ func (c *Client) Close() error {
 	runtime.SetFinalizer(c, nil)
 	var cErr *C.etcd_error
 	status := C.etcd_client_close(c.c, milliseconds(c.closeTimeout), &cErr)
+	if status == C.ETCD_ERR_DEADLINE_EXCEEDED && c.closeTimeoutIsDefault {
+		// The default limits only the release, not the wait for the library's threads.
+		C.etcd_error_free(cErr)
+		cErr = nil
+		status = C.etcd_client_close(c.c, 0, &cErr)
+	}
 	// All futures have ended. Their callbacks run before the queue is freed, so every waiting goroutine returns.
 	c.calls.Wait()
 	c.queue.stop()

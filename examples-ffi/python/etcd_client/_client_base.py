@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
 from typing import Callable, Optional
 
 from . import _logging
@@ -17,6 +16,7 @@ from .context import Context
 from .errors import DeadlineExceeded, check
 
 _DEFAULT_REQUEST_TIMEOUT = 5
+_DEFAULT_RELEASE_MS = 5000
 
 
 class ClientBase(ClientPart):
@@ -52,15 +52,19 @@ class ClientBase(ClientPart):
         """The client's counters as Prometheus text. Names begin with `prefix`, by default "etcd_client"."""
         return obtain_text(lib.etcd_client_metrics, self._handle, optional_text("prefix", prefix))
 
-    def _closing(self, timeout: float) -> Callable[[], None]:
+    def _closing(self, timeout: Optional[float]) -> Callable[[], None]:
         """Marks the client as closed, and returns the part of closing that blocks."""
-        limit = max(1, milliseconds("timeout", timeout))  # 0 would be no limit
+        limit = _DEFAULT_RELEASE_MS if timeout is None else max(1, milliseconds("timeout", timeout))  # 0 would be no limit
         self._core.closed = True
 
         def close() -> None:
-            with suppress(DeadlineExceeded):  # the client is closed anyway
+            try:
                 invoke(lib.etcd_client_close, self._handle, limit)
-                _logging.clients.pop(id(self._handle), None)
+            except DeadlineExceeded:
+                if timeout is not None:
+                    return  # the client is closed anyway
+                invoke(lib.etcd_client_close, self._handle, 0)
+            _logging.clients.pop(id(self._handle), None)
 
         return close
 

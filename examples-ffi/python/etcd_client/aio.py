@@ -66,7 +66,7 @@ class AsyncClient(_client_base.ClientBase):
         """Starts to keep a key in etcd, and writes it again after a loss. It disappears `ttl` seconds after the process dies."""
         return AsyncRegistration(self._core, key, value, ttl)
 
-    async def close(self, timeout: float = 5) -> None:
+    async def close(self, timeout: Optional[float] = None) -> None:
         """As Client.close."""
         if self._core.closed:
             return

@@ -66,10 +66,11 @@ class Client(_client_base.ClientBase):
         """Starts to keep a key in etcd, and writes it again after a loss. It disappears `ttl` seconds after the process dies."""
         return Registration(self._core, key, value, ttl)
 
-    def close(self, timeout: float = 5) -> None:
+    def close(self, timeout: Optional[float] = None) -> None:
         """Ends the calls in flight and the watches, which raise Closed, as later ones do. Closing twice is fine.
 
-        It releases locks, sessions and registrations. If that takes over `timeout` seconds, they are left to expire.
+        It releases locks, sessions and registrations. If that takes over `timeout` seconds (5), they are left to expire.
+        Without a `timeout`, it then waits until the library's threads have exited.
         """
         self._closing(timeout)()
 

@@ -2,6 +2,7 @@ import asyncio
 import json
 import logging
 import socket
+from unittest.mock import patch
 
 import etcd_client
 from etcd_client import AsyncClient, Context, DeadlineExceeded
@@ -11,6 +12,13 @@ from tests.v3.support import WAIT, V3Test, until
 
 
 class Clients(V3Test):
+    def test_close_waits_on_only_after_its_default_limit(self) -> None:
+        for timeout, limits in (None, [5000, 0]), (2, [2000]):
+            client = self.new_client()
+            with patch("etcd_client._client_base.invoke", side_effect=[DeadlineExceeded("late"), None]) as invoke:
+                client.close(timeout)
+            self.assertEqual(limits, [call.args[2] for call in invoke.call_args_list])
+
     def refusing_url(self) -> str:
         unused = socket.socket()
         self.addCleanup(unused.close)

@@ -38,13 +38,15 @@ module EtcdClient
     end
 
     # Ends the calls in flight and the watches, which raise Closed, as later ones do. Closing twice is fine.
-    # It releases locks, sessions and registrations; if that takes more than `timeout:` seconds, they are left to expire.
-    def close(timeout: 5)
-      timeout_ms = Arguments.milliseconds("timeout", timeout)
+    # It releases locks, sessions and registrations; if that takes more than `timeout:` seconds (5), they are left to expire.
+    # Without a `timeout:`, it then waits until the library's threads have exited.
+    def close(timeout: nil)
+      timeout_ms = Arguments.milliseconds("timeout", timeout || 5)
       begin
         Error.check_call { |error| Native.etcd_client_close(@pointer, timeout_ms, error) }
       rescue DeadlineExceeded
         # The client is closed all the same.
+        Error.check_call { |error| Native.etcd_client_close(@pointer, 0, error) } unless timeout
       end
       @closed = true
       nil
