@@ -116,11 +116,10 @@ pub(super) async fn discard(dispatcher: &Dispatcher, lease: &Lease) -> Result<()
 /// Ends all sessions of a client that closes, and starts to revoke those that are not detached.
 pub fn release_all(client: &Arc<Client>) {
     let _starting = client.cleanups.running.enter();
-    for lease in client.state.v3.leases.close() {
-        if lease.hold.end(End::Released) != Some(End::Detached) {
-            revoke(client, &lease);
-        }
-    }
+    let mut leases = client.state.v3.leases.close();
+    // All end before the first is revoked, or a waiter of this client could still win a lock that has become free.
+    leases.retain(|lease| lease.hold.end(End::Released) != Some(End::Detached));
+    leases.iter().for_each(|lease| revoke(client, lease));
 }
 
 /// Waits for the cleanups, but returns early enough to stop the client's threads by `until`.
