@@ -1,7 +1,7 @@
 //! Blocks the calling thread on a future without a runtime. Only for futures that need nothing but a waker, such as a
 //! cancellation or an event from another thread.
 
-use std::pin::pin;
+use std::pin::{Pin, pin};
 use std::sync::{Arc, Condvar, Mutex, PoisonError};
 use std::task::{Context, Poll, Wake, Waker};
 use std::time::Instant;
@@ -41,6 +41,14 @@ pub fn wait_until<F: Future>(future: F, until: Option<Instant>) -> Option<F::Out
         }
     }
     None
+}
+
+/// Returns the future's output if it is ready. Unlike `wait_until`, it allocates nothing.
+pub fn poll_once<F: Future>(future: Pin<&mut F>) -> Option<F::Output> {
+    match future.poll(&mut Context::from_waker(Waker::noop())) {
+        Poll::Ready(output) => Some(output),
+        Poll::Pending => None,
+    }
 }
 
 #[cfg(test)]

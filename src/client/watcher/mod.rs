@@ -57,7 +57,7 @@ impl Watcher {
         let _reader = ReadGuard::enter(&self.is_being_read)?;
         // The wait begins before the task starts, because the task reports an outage only to a waiting reader.
         let mut waiting = std::pin::pin!(self.wait(context));
-        let queued = park::wait_until(waiting.as_mut(), Some(started));
+        let queued = park::poll_once(waiting.as_mut());
         self.start_task()?;
         match queued.or_else(|| park::wait_until(waiting.as_mut(), context.and_then(Context::deadline))) {
             Some(Some(event)) => event,
