@@ -169,7 +169,7 @@ SHORT_KV := kv:: --skip kv::clientv3::
 NEWEST_SERVER = server=3.7; scripts/etcd-version $$server >/dev/null || { [ $$? -eq 3 ]; server=without-v2; }; ETCD_TEST_SERVER=$$server
 
 .PHONY: test-watches
-test-watches: ## develop: Check watchers and mirrors under every fault, on etcd 3.4, 3.5.5, 3.5, 3.6 and 3.7 (40 minutes, as root)
+test-watches: ## develop: Check watchers and mirrors under every fault, on etcd 3.4, 3.5.5, 3.5, 3.6 and 3.7 (long, as root)
 	@scripts/install-missing etcd gcc
 	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing ip nft strace || true
 	@for version in 3.4 3.5.5 3.5 3.6 3.7; do \
