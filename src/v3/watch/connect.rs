@@ -71,6 +71,9 @@ pub struct StreamAttempt<'a> {
     pub key: &'a Bytes,
     /// A login that a member has just rejected.
     pub outdated: Option<&'a Arc<Login>>,
+    /// Set if a member does not answer with this login. etcd holds a request until it has reached the Raft index in its
+    /// token, which a cluster that has replaced the old one may never do.
+    pub unanswered_login: &'a OnceLock<Arc<Login>>,
     /// Set if etcd refuses the login.
     pub login_refusal: &'a OnceLock<Refusal>,
 }
@@ -101,7 +104,13 @@ impl Attempt for StreamAttempt<'_> {
                 Poll::Pending => timer.as_mut().poll(context).map(|waited| Err(self.timed_out(endpoint, waited))),
                 ready => ready,
             });
-            match opened.await? {
+            let opened = opened.await;
+            if let (Err(Failed::Unknown(error)), Some(login)) = (&opened, &login)
+                && error.status() == Status::Timeout
+            {
+                _ = self.unanswered_login.set(login.clone());
+            }
+            match opened? {
                 Some(open) => return Ok(open),
                 None => outdated = login,
             }
