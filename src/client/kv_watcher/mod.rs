@@ -89,6 +89,8 @@ impl KvWatcher {
 
     /// Like `next`, but completes `pending` with a claim to the batch.
     pub fn start_next(self: Arc<Self>, cancel: &Context, pending: &Arc<PendingResult>) -> Result<Outcome> {
+        // Until the task has its reference, another call would take a single one for a future that was freed.
+        let _starting = pending.clone();
         let reader = self.enter(Reader::Future { cancel: cancel.clone(), pending: Arc::downgrade(pending) })?;
         self.ensure_active(Some(cancel), Instant::now())?;
         self.start_task()?;
