@@ -52,11 +52,16 @@ func TestV3ALearnerIsAddedAndRemoved(t *testing.T) {
 		return !errors.Is(added.err, etcd.ErrMembers)
 	})
 	learner := added.ok(t)
-	defer func() { wantError(t, client.MemberRemove(ctx, learner.ID), nil) }()
+	// Old etcd can drop a member change that directly follows another, so a write comes between them.
+	settled := func() *etcd.Client {
+		putKeys(t, client, "a")
+		return client
+	}
+	defer func() { wantError(t, settled().MemberRemove(ctx, learner.ID), nil) }()
 	wantEqual(t, learner.IsLearner, true)
 	wantError(t, client.MoveLeader(ctx, learner.ID), etcd.BadLeaderTransferee)
-	wantError(t, client.MemberPromote(ctx, "1"), etcd.MemberNotFound)
-	wantError(t, client.MemberUpdate(ctx, "1", []string{peer}), etcd.ErrMembers)
+	wantError(t, settled().MemberPromote(ctx, "1"), etcd.MemberNotFound)
+	wantError(t, settled().MemberUpdate(ctx, "1", []string{peer}), etcd.ErrMembers)
 	try(client.MemberAdd(ctx, "no URL")).fails(t, etcd.ErrInvalidArgument)
 }
 

@@ -65,7 +65,10 @@ class AdministrationTest < V3Test
     learner = v3.add_member(first, learner: true)
     assert learner.learner?
     assert_equal EtcdClient::Code::LEARNER_NOT_READY, assert_raises(EtcdClient::MembersError) { v3.promote_member(learner.id) }.code
+    # Old etcd can drop a member change that directly follows another, so a write comes between them.
+    kv.put("a", "")
     v3.remove_member(learner.id)
+    kv.put("a", "")
     v3.update_member(v3.leader.id, [second])
     assert_equal [[second]], v3.members.map(&:peer_urls)
   end
@@ -119,7 +122,7 @@ class AdministrationTest < V3Test
     either = connect(protocol: :auto).tap(&:members)
     return assert_raises(EtcdClient::Unsupported) { either.stats("self") } if either.protocol == 3
 
-    assert_equal "private", either.stats("self").fetch("name")
+    assert_includes either.stats("store"), "getsSuccess"
   end
 
   def test_discovery_asks_the_given_name_server

@@ -25,11 +25,13 @@ fn a_learner_is_promoted_and_then_leads() {
         client.members_list(None).expect("members").iter().all(|member| member.is_learner == (member.id == learner))
     );
     refused(client.members_add_learner(&refused_endpoint().endpoint()), ETCD_ERR_MEMBERS, ETCD_API_TOO_MANY_LEARNERS);
-    refused(client.members_promote(&voter), ETCD_ERR_MEMBERS, ETCD_API_MEMBER_NOT_LEARNER);
-    refused(client.members_promote("abc"), ETCD_ERR_MEMBERS, ETCD_API_MEMBER_NOT_FOUND);
+    // Old etcd can drop a member change that directly follows another, so a write comes between them.
+    let promote = |id: &str| client.kv().put("settled", "").and_then(|_| client.members_promote(id));
+    refused(promote(&voter), ETCD_ERR_MEMBERS, ETCD_API_MEMBER_NOT_LEARNER);
+    refused(promote("abc"), ETCD_ERR_MEMBERS, ETCD_API_MEMBER_NOT_FOUND);
     refused(client.maintenance().move_leader(&learner), ETCD_ERR_API, ETCD_API_BAD_LEADER_TRANSFEREE);
 
-    wait_until("the learner has caught up", || client.members_promote(&learner).is_ok());
+    wait_until("the learner has caught up", || promote(&learner).is_ok());
     wait_until("it knows that it votes", || !status().is_learner);
     // For the way back, the leader is not among the client's endpoints. A stall can cause an election at any time.
     let impatient = config(&cluster[0]).request_timeout_ms(5000).build();

@@ -46,6 +46,8 @@ class Administration(V3Test):
             with self.assertRaises(etcd_client.MembersError) as raised:
                 self.client.promote_member(learner.id)
             self.assertEqual(Code.LEARNER_NOT_READY, raised.exception.code)
+            # Old etcd can drop a member change that directly follows another, so a write comes between them.
+            self.client.kv.put("settled", "")
             self.client.remove_member(learner.id)
             self.assertEqual(1, len(self.client.members()))
 
