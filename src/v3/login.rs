@@ -54,11 +54,18 @@ pub struct Logins {
     last: Mutex<Vec<(Credentials, Arc<Login>)>>,
     /// The locks of the logins in progress.
     locks: Mutex<Vec<(Origin, Credentials, Weak<LoginLock>)>>,
+    /// A login with which no member answered a watch. It outlives the stream's task, so that the next one renews it.
+    unanswered: Mutex<Option<Arc<Login>>>,
 }
 
 impl Logins {
     pub fn last(&self, credentials: &Credentials) -> Option<Arc<Login>> {
         self.list().iter().find(|(user, _)| user == credentials).map(|(_, login)| login.clone())
+    }
+
+    /// Replaces the login that the next watch stream must renew, and returns the previous one.
+    pub fn replace_unanswered(&self, login: Option<Arc<Login>>) -> Option<Arc<Login>> {
+        std::mem::replace(&mut self.unanswered.lock().unwrap_or_else(PoisonError::into_inner), login)
     }
 
     fn store(&self, credentials: &Credentials, login: &Arc<Login>) {

@@ -164,7 +164,7 @@ impl Keeper {
     async fn open(&mut self) -> Result<(OpenStream, Arc<Endpoint>)> {
         let config = self.api.config();
         let idle_timeout = shortest_idle_timeout(self.waiting.iter());
-        let outdated = self.outdated.take();
+        let outdated = self.outdated.take().or_else(|| self.api.state.logins.replace_unanswered(None));
         let key = self.waiting.first().map(|waiting| waiting.keys.start.clone()).unwrap_or_default();
         let (api, login_refusal, unanswered_login) = (&self.api, &self.login_refusal, &OnceLock::new());
         let attempt = StreamAttempt {
@@ -180,7 +180,8 @@ impl Keeper {
         let endpoints = self.api.cluster().ring.current();
         let mut call_log = CallLog::new(Effect::Read);
         let opened = run_attempts(&attempt, &mut endpoints.round(), &limits, &mut call_log, &config.log).await;
-        let opened = opened.inspect_err(|_| self.outdated = unanswered_login.get().cloned())?;
+        let opened =
+            opened.inspect_err(|_| drop(api.state.logins.replace_unanswered(unanswered_login.get().cloned())))?;
         call_log.take_errors(Status::Timeout, "").into_iter().for_each(|error| self.failures.record(error));
         Ok(opened)
     }
