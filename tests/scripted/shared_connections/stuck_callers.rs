@@ -73,11 +73,15 @@ fn another_call_replaces_a_reader_that_is_in_a_signal_handler() {
     };
     on_threads(1, read, || {
         server.wait_for_calls(2);
-        // A single signal may arrive before the call has become the reader.
-        for _ in 0..10 {
-            stopper.while_stopped(|| promptly(|| client.kv().put("key", "v")).expect("an answer"));
-        }
+        let is_delayed = || {
+            let started = Instant::now();
+            client.kv().put("key", "v").expect("an answer");
+            started.elapsed().as_secs() >= 4
+        };
+        // A single signal may arrive before the call has become the reader, or while it holds a mutex.
+        let delays = (0..10).filter(|_| stopper.while_stopped(is_delayed)).count();
         gate.open();
+        assert!(delays <= 2, "{delays} of 10 stops delayed the other call");
     });
 }
 
