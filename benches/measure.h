@@ -3,6 +3,7 @@
  *     PROGRAM WORKLOAD THREADS SECONDS URL [NAME=VALUE...]
  *
  * warm=SECONDS   before the measuring begins (0.1)
+ * turns=1        measures in turns, which the standard input asks for (benches/turns.h)
  * calls=N        N calls on one thread and no measuring: for counting, for the time to the first answer, for peak memory
  * server=PID     the process whose processor time is reported as the server's
  * first=N        the index of the first event that a watch gets (1)
@@ -16,8 +17,7 @@
 #define _GNU_SOURCE
 #endif
 
-#include "histogram.h"
-#include "process.h"
+#include "turns.h"
 #include "workload.h"
 
 #include <pthread.h>
@@ -40,8 +40,10 @@ static void *client_connect(const setting *setting, unsigned thread);
 static bool client_call(void *connection, const setting *setting, uint64_t event);
 static void client_disconnect(void *connection);
 
-enum { WARMING, MEASURING, MEASURED, STOPPING };
+enum { WARMING, MEASURING, MEASURED, RESTING, ENDED };
 static atomic_int phase;
+/* All threads meet here at the start and at the end of a turn. */
+static pthread_barrier_t barrier;
 
 typedef struct worker {
     pthread_t thread;
@@ -62,52 +64,62 @@ static void *work(void *argument)
     const setting *setting = &setting_of_this_run;
     void *connection = client_connect(setting, worker->number);
 
-    for (uint64_t call = 0; atomic_load_explicit(&phase, memory_order_relaxed) != STOPPING; call++) {
-        uint64_t event = event_of_call(call), begin = now_ns();
-        bool is_right = client_call(connection, setting, event);
-        uint64_t end = now_ns();
-        if (!is_right) worker->errors++;
-        else if (atomic_load_explicit(&phase, memory_order_relaxed) == MEASURING) histogram_add(&worker->durations, end - begin);
+    for (uint64_t call = 0;; pthread_barrier_wait(&barrier)) {
+        pthread_barrier_wait(&barrier);
+        if (atomic_load(&phase) == ENDED) break;
+        for (; atomic_load_explicit(&phase, memory_order_relaxed) != RESTING; call++) {
+            uint64_t event = event_of_call(call), begin = now_ns();
+            bool is_right = client_call(connection, setting, event);
+            uint64_t end = now_ns();
+            if (!is_right) worker->errors++;
+            else if (atomic_load_explicit(&phase, memory_order_relaxed) == MEASURING) histogram_add(&worker->durations, end - begin);
+        }
     }
     client_disconnect(connection);
     return NULL;
 }
 
-static int measure(unsigned threads, double seconds, double warm, pid_t server)
+static void take_turn(turns *turns)
 {
-    static histogram all;
+    atomic_store(&phase, WARMING);
+    pthread_barrier_wait(&barrier);
+    sleep_seconds(turns->warm);
+    readings start = turns_start_measuring(turns);
+    atomic_store(&phase, MEASURING);
+    sleep_seconds(turns->seconds);
+    atomic_store(&phase, MEASURED);
+    turns_stop_measuring(turns, start);
+    atomic_store(&phase, RESTING);
+    pthread_barrier_wait(&barrier);
+}
+
+static void print_figures(const turns *turns, const worker *workers, unsigned threads)
+{
+    histogram all = {0};
     uint64_t errors = 0;
+    for (unsigned i = 0; i < threads; i++) {
+        histogram_merge(&all, &workers[i].durations);
+        errors += workers[i].errors;
+    }
+    turns_print(turns, &all, errors);
+}
+
+static int measure(unsigned threads, turns turns)
+{
     worker *workers = calloc(threads, sizeof *workers);
 
+    pthread_barrier_init(&barrier, NULL, threads + 1);
     for (unsigned i = 0; i < threads; i++) {
         workers[i].number = i;
         if (pthread_create(&workers[i].thread, NULL, work, &workers[i]) != 0) return EXIT_FAILURE;
     }
-    sleep_seconds(warm);
-    usage before = usage_now();
-    double server_before = processor_us_of(server);
-    uint64_t begin = now_ns();
-    atomic_store(&phase, MEASURING);
-    sleep_seconds(seconds);
-    atomic_store(&phase, MEASURED);
-    uint64_t end = now_ns();
-    usage after = usage_now();
-    double server_us = processor_us_of(server) - server_before;
-    long peak = peak_kb(), running = threads_now(), descriptors = descriptors_now();
-    atomic_store(&phase, STOPPING);
-
-    for (unsigned i = 0; i < threads; i++) {
-        pthread_join(workers[i].thread, NULL);
-        histogram_merge(&all, &workers[i].durations);
-        errors += workers[i].errors;
+    while (turns_next(&turns)) {
+        take_turn(&turns);
+        print_figures(&turns, workers, threads);
     }
-    double elapsed = (double)(end - begin) / 1e9, calls = all.count > 0 ? (double)all.count : 1;
-    printf("{\"calls\": %llu, \"errors\": %llu, \"calls_per_second\": %.0f, \"p50_us\": %.2f, \"p99_us\": %.2f, "
-           "\"cpu_us\": %.2f, \"user_us\": %.2f, \"switches\": %.2f, \"peak_kb\": %ld, \"threads\": %ld, \"descriptors\": %ld, "
-           "\"server_us\": %.2f}\n",
-           (unsigned long long)all.count, (unsigned long long)errors, (double)all.count / elapsed, histogram_us(&all, 0.5),
-           histogram_us(&all, 0.99), (after.all_us - before.all_us) / calls, (after.user_us - before.user_us) / calls,
-           (double)(after.switches - before.switches) / calls, peak, running, descriptors, server_us / calls);
+    atomic_store(&phase, ENDED);
+    pthread_barrier_wait(&barrier);
+    for (unsigned i = 0; i < threads; i++) pthread_join(workers[i].thread, NULL);
     free(workers);
     return EXIT_SUCCESS;
 }
@@ -134,7 +146,7 @@ static int make_calls(uint64_t calls)
 int main(int argc, char **argv)
 {
     if (argc < 5) {
-        fprintf(stderr, "usage: %s WORKLOAD THREADS SECONDS URL [warm=SECONDS] [calls=N] [server=PID] [first=N] [events=N]\n", argv[0]);
+        fprintf(stderr, "usage: %s WORKLOAD THREADS SECONDS URL [warm=SECONDS] [turns=1] [calls=N] [server=PID] [first=N] [events=N]\n", argv[0]);
         return 2;
     }
     setting_of_this_run = (setting){
@@ -148,8 +160,7 @@ int main(int argc, char **argv)
     uint64_t calls = (uint64_t)number_argument(argc, argv, "calls", 0);
     client_open(&setting_of_this_run);
     if (calls > 0) return make_calls(calls);
-    return measure((unsigned)atoi(argv[2]), strtod(argv[3], NULL), number_argument(argc, argv, "warm", 0.1),
-                   (pid_t)number_argument(argc, argv, "server", 0));
+    return measure((unsigned)atoi(argv[2]), turns_of(argc, argv));
 }
 
 #endif

@@ -1,7 +1,7 @@
 /* The measuring loop for futures: a number of calls is always in flight, each callback starts the next call, and one thread
  * runs the queue. A client is one file that includes this one and defines the two functions below; main is here.
  *
- *     PROGRAM WORKLOAD IN_FLIGHT SECONDS URL [warm=SECONDS] [calls=N] [server=PID]
+ *     PROGRAM WORKLOAD IN_FLIGHT SECONDS URL [warm=SECONDS] [turns=1] [calls=N] [server=PID]
  *
  * Arguments and output are those of benches/measure.h. */
 #ifndef MEASURE_FUTURES_H
@@ -9,7 +9,7 @@
 
 #define _GNU_SOURCE
 #include "connect.h"
-#include "histogram.h"
+#include "turns.h"
 #include "workload.h"
 
 static etcd_future *client_start(etcd_client *client, workload workload, const char *key);
@@ -60,50 +60,46 @@ static void run_until(uint64_t end)
         if (etcd_queue_poll(all.queue, 100, 0) < 0) exit(EXIT_FAILURE);
 }
 
+static void begin_calls(slot *slots, unsigned count)
+{
+    all.is_stopping = false;
+    for (unsigned i = 0; i < count; i++) begin_call(&slots[i]);
+}
+
+static void take_turn(turns *turns)
+{
+    run_until(now_ns() + (uint64_t)(turns->warm * 1e9));
+    readings start = turns_start_measuring(turns);
+    all.is_measuring = true;
+    run_until(start.ns + (uint64_t)(turns->seconds * 1e9));
+    all.is_measuring = false;
+    turns_stop_measuring(turns, start);
+    all.is_stopping = true;
+    run_until(UINT64_MAX);
+}
+
 int main(int argc, char **argv)
 {
     if (argc < 5) return 2;
     unsigned wanted = (unsigned)atoi(argv[2]);
-    double seconds = strtod(argv[3], NULL);
-    pid_t server = (pid_t)number_argument(argc, argv, "server", 0);
     slot *slots = calloc(wanted, sizeof *slots);
 
     all.workload = workload_named(argv[1]);
     all.client = connect_client(argv[4], argc, argv);
     all.queue = etcd_queue_new();
     all.limit = (uint64_t)number_argument(argc, argv, "calls", 0);
-    for (unsigned i = 0; i < wanted; i++) {
-        write_key(slots[i].key, all.workload, i);
-        begin_call(&slots[i]);
-    }
+    for (unsigned i = 0; i < wanted; i++) write_key(slots[i].key, all.workload, i);
     if (all.limit > 0) {
+        begin_calls(slots, wanted);
         run_until(UINT64_MAX);
         printf("{\"calls\": %llu, \"errors\": %llu}\n", (unsigned long long)all.begun, (unsigned long long)all.errors);
         return all.errors == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
     }
-    run_until(now_ns() + (uint64_t)(number_argument(argc, argv, "warm", 0.1) * 1e9));
-
-    usage before = usage_now();
-    double server_before = processor_us_of(server);
-    uint64_t begin = now_ns();
-    all.is_measuring = true;
-    run_until(begin + (uint64_t)(seconds * 1e9));
-    all.is_measuring = false;
-    double elapsed = (double)(now_ns() - begin) / 1e9;
-    usage after = usage_now();
-    double server_us = processor_us_of(server) - server_before;
-    long peak = peak_kb(), threads = threads_now(), descriptors = descriptors_now();
-    all.is_stopping = true;
-    run_until(UINT64_MAX);
-
-    double calls = all.durations.count > 0 ? (double)all.durations.count : 1;
-    printf("{\"calls\": %llu, \"errors\": %llu, \"calls_per_second\": %.0f, \"p50_us\": %.2f, \"p99_us\": %.2f, "
-           "\"cpu_us\": %.2f, \"user_us\": %.2f, \"switches\": %.2f, \"peak_kb\": %ld, \"threads\": %ld, \"descriptors\": %ld, "
-           "\"server_us\": %.2f}\n",
-           (unsigned long long)all.durations.count, (unsigned long long)all.errors, (double)all.durations.count / elapsed,
-           histogram_us(&all.durations, 0.5), histogram_us(&all.durations, 0.99), (after.all_us - before.all_us) / calls,
-           (after.user_us - before.user_us) / calls, (double)(after.switches - before.switches) / calls, peak, threads,
-           descriptors, server_us / calls);
+    for (turns turns = turns_of(argc, argv); turns_next(&turns);) {
+        begin_calls(slots, wanted);
+        take_turn(&turns);
+        turns_print(&turns, &all.durations, all.errors);
+    }
     etcd_queue_free(all.queue);
     etcd_client_free(all.client);
     free(slots);

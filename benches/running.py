@@ -1,15 +1,22 @@
-"""Runs one program at a time, and again when others needed the processors meanwhile."""
+"""Runs one program at a time, or several in turns, and again when others needed the processors meanwhile."""
 import json
 import os
 import resource
+import select
 import subprocess
 import time
+from collections.abc import Callable
+from contextlib import ExitStack
+from typing import Any, TypeVar
 
 from building import say
 
 FOREIGN_LIMIT = 0.12  # of one processor
 ATTEMPTS = 5
+MAX_SECONDS = 180  # of one run or turn
 PINNED_TO = min(os.sched_getaffinity(0))  # the first one, for client and servers alike
+
+Result = TypeVar("Result")
 
 
 def busy_seconds():
@@ -39,9 +46,37 @@ class Runner:
         """The JSON that the program prints last. `beside` is started with it, and has to end by itself."""
         if is_pinned:
             command = ["taskset", "-c", str(PINNED_TO), *command]
+        (result, companion), foreign = self.undisturbed(lambda: self.run_once(command, beside, is_pinned))
+        return result | companion | {"foreign": foreign}
+
+    def run_in_turns(self, commands: list[list[str]], first_warm: float, turns: list[tuple[float, float]]) -> list[dict[str, float]]:
+        """Starts all programs, warms each up, and measures them in turn (benches/turns.h), in an order that rotates.
+        A turn is a pair of seconds: warming up, and measuring. Returns the figures of each program."""
+        results, foreign = self.undisturbed(lambda: self.take_turns(commands, [(first_warm, 0), *turns]))
+        return [result | {"foreign": foreign} for result in results]
+
+    def take_turns(self, commands: list[list[str]], turns: list[tuple[float, float]]) -> list[dict[str, float]]:
+        with ExitStack() as stack:
+            pipes: dict[str, Any] = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
+            processes = [stack.enter_context(subprocess.Popen([*command, "turns=1"], text=True, **pipes)) for command in commands]
+            lines = [""] * len(commands)
+            for number, (warm, seconds) in enumerate(turns):
+                for place in ((number + offset) % len(commands) for offset in range(len(commands))):
+                    print(warm, seconds, file=processes[place].stdin, flush=True)
+                    if not select.select([processes[place].stdout], [], [], MAX_SECONDS)[0]:
+                        processes[place].kill()
+                    lines[place] = processes[place].stdout.readline()
+                    if not lines[place]:
+                        status, _, errors = self.finish(processes[place])
+                        raise SystemExit(f"{' '.join(commands[place])}: exit status {status} during a turn\n{errors}")
+            endings = map(self.finish, processes)
+            return [self.answer_of(command, status, line, errors) for command, line, (status, _, errors) in zip(commands, lines, endings)]
+
+    def undisturbed(self, measure: Callable[[], Result]) -> tuple[Result, float]:
+        """Returns the result, and how much of a processor other processes used meanwhile."""
         for attempt in range(ATTEMPTS):
             busy, own, begin = busy_seconds(), self.own_seconds(), time.monotonic()
-            result, companion = self.run_once(command, beside, is_pinned)
+            result = measure()
             elapsed = time.monotonic() - begin
             foreign = (busy_seconds() - busy - (self.own_seconds() - own)) / elapsed
             if foreign < FOREIGN_LIMIT or attempt == ATTEMPTS - 1 or self.patience <= 0:
@@ -51,7 +86,7 @@ class Runner:
             time.sleep(2)
         self.runs += 1
         self.disturbed += foreign >= FOREIGN_LIMIT
-        return result | companion | {"foreign": round(max(foreign, 0), 3)}
+        return result, round(max(foreign, 0), 3)
 
     def run_once(self, command, beside, is_pinned):
         with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
@@ -66,7 +101,7 @@ class Runner:
     @staticmethod
     def finish(process):
         try:
-            output, errors = process.communicate(timeout=180)
+            output, errors = process.communicate(timeout=MAX_SECONDS)
         except subprocess.TimeoutExpired:
             process.kill()
             output, errors = process.communicate()

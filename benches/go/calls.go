@@ -17,7 +17,7 @@ const (
 	warming = iota
 	measuring
 	measured
-	stopping
+	resting
 )
 
 // workload is what benches/workload.h has.
@@ -48,6 +48,7 @@ type caller struct {
 	workload workload
 	putKey   string
 	first    uint64
+	calls    uint64
 	watcher  client.Watcher
 }
 
@@ -103,17 +104,19 @@ func measure(arguments arguments, url, name string, goroutines int, seconds floa
 		return
 	}
 
-	var phase int32
-	var wait sync.WaitGroup
-	durations, errors := make([]histogram, goroutines), make([]uint64, goroutines)
-	for i := 0; i < goroutines; i++ {
-		wait.Add(1)
-		go func(number int) {
+	callers, durations, errors := make([]*caller, goroutines), make([]histogram, goroutines), make([]uint64, goroutines)
+	for number := range callers {
+		callers[number] = callerOf(number)
+	}
+	for turns := turnsOf(arguments, seconds); turns.next(); {
+		var phase int32
+		var wait sync.WaitGroup
+		work := func(number int) {
 			defer wait.Done()
-			caller := callerOf(number)
-			for call := uint64(0); atomic.LoadInt32(&phase) != stopping; call++ {
+			caller := callers[number]
+			for ; atomic.LoadInt32(&phase) != resting; caller.calls++ {
 				begin := time.Now()
-				right := caller.call(eventOf(call))
+				right := caller.call(eventOf(caller.calls))
 				duration := time.Since(begin)
 				if !right {
 					errors[number]++
@@ -121,33 +124,21 @@ func measure(arguments arguments, url, name string, goroutines int, seconds floa
 					durations[number].add(uint64(duration))
 				}
 			}
-		}(i)
+		}
+		wait.Add(goroutines)
+		for number := range callers {
+			go work(number)
+		}
+		time.Sleep(time.Duration(turns.warm * 1e9))
+		start := turns.startMeasuring()
+		atomic.StoreInt32(&phase, measuring)
+		time.Sleep(time.Duration(turns.seconds * 1e9))
+		atomic.StoreInt32(&phase, measured)
+		turns.stopMeasuring(start)
+		atomic.StoreInt32(&phase, resting)
+		wait.Wait()
+		turns.print(durations, errors)
 	}
-	time.Sleep(time.Duration(arguments.number("warm", 0.1) * 1e9))
-	server := int(arguments.number("server", 0))
-	before, serverBefore, begin := usageNow(), processorUsOf(server), time.Now()
-	atomic.StoreInt32(&phase, measuring)
-	time.Sleep(time.Duration(seconds * 1e9))
-	atomic.StoreInt32(&phase, measured)
-	elapsed, after, serverUs := time.Since(begin).Seconds(), usageNow(), processorUsOf(server)-serverBefore
-	peak, threads, descriptors := status("VmHWM"), status("Threads"), descriptorsNow()
-	atomic.StoreInt32(&phase, stopping)
-	wait.Wait()
-
-	var all histogram
-	failed := uint64(0)
-	for i := range durations {
-		all.merge(&durations[i])
-		failed += errors[i]
-	}
-	calls := float64(all.count)
-	if calls == 0 {
-		calls = 1
-	}
-	fmt.Printf(`{"calls": %d, "errors": %d, "calls_per_second": %.0f, "p50_us": %.2f, "p99_us": %.2f, "cpu_us": %.2f, `+
-		`"user_us": %.2f, "switches": %.2f, "peak_kb": %d, "threads": %d, "descriptors": %d, "server_us": %.2f}`+"\n",
-		all.count, failed, float64(all.count)/elapsed, all.us(0.5), all.us(0.99), (after.all-before.all)/calls,
-		(after.user-before.user)/calls, float64(after.switches-before.switches)/calls, peak, threads, descriptors, serverUs/calls)
 }
 
 func makeCalls(caller *caller, calls uint64, eventOf func(uint64) uint64) {
