@@ -1,6 +1,7 @@
 """Runs one program at a time, or several in turns, and again when others needed the processors meanwhile."""
 import json
 import os
+import random
 import resource
 import select
 import subprocess
@@ -50,7 +51,7 @@ class Runner:
         return result | companion | {"foreign": foreign}
 
     def run_in_turns(self, commands: list[list[str]], first_warm: float, turns: list[tuple[float, float]]) -> list[dict[str, float]]:
-        """Starts all programs, warms each up, and measures them in turn (benches/turns.h), in an order that rotates.
+        """Starts all programs, warms each up, and measures them in turn (benches/turns.h), in random order.
         A turn is a pair of seconds: warming up, and measuring. Returns the figures of each program."""
         results, foreign = self.undisturbed(lambda: self.take_turns(commands, [(first_warm, 0), *turns]))
         return [result | {"foreign": foreign} for result in results]
@@ -60,8 +61,8 @@ class Runner:
             pipes: dict[str, Any] = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
             processes = [stack.enter_context(subprocess.Popen([*command, "turns=1"], text=True, **pipes)) for command in commands]
             lines = [""] * len(commands)
-            for number, (warm, seconds) in enumerate(turns):
-                for place in ((number + offset) % len(commands) for offset in range(len(commands))):
+            for warm, seconds in turns:
+                for place in random.sample(range(len(commands)), len(commands)):
                     print(warm, seconds, file=processes[place].stdin, flush=True)
                     if not select.select([processes[place].stdout], [], [], MAX_SECONDS)[0]:
                         processes[place].kill()
