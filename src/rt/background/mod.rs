@@ -7,7 +7,9 @@
 //!
 //! Start reading at `mod.rs`: `Background::spawn` starts a task, `Background::run` waits for a result, and `start`
 //! holds the thread's loop. `inbox.rs` shows how the thread is woken, and what happens to tasks after it stops.
+//! `deferred.rs` wakes other threads once for a batch of results.
 
+mod deferred;
 mod inbox;
 
 use std::convert::Infallible;
@@ -20,6 +22,8 @@ use std::time::Instant;
 use tokio::runtime::Builder;
 use tokio_util::sync::CancellationToken;
 
+use self::deferred::Deferring;
+pub use self::deferred::wake_after_ready_tasks;
 use self::inbox::Inbox;
 use super::future::{First, first};
 use super::poison::Poison;
@@ -172,7 +176,9 @@ fn start<R: Resources>(poison: &Arc<Poison>) -> Result<Worker<R>> {
                 }
             }
         };
+        let deferring = Deferring::begin();
         let _: First<(), Infallible> = runtime.block_on(first(pin!(stopped.cancelled()), pin!(serving)));
+        drop(deferring);
         drop(incoming);
         runtime.shutdown_background();
     })

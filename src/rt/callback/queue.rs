@@ -65,18 +65,24 @@ impl<S> Default for CallbackQueue<S> {
 }
 
 impl<S: Signal> CallbackQueue<S> {
-    /// Returns the job as the error if the queue is closed.
+    /// Adds a job, which `announce` must follow. Returns the job as the error if the queue is closed.
     pub fn push(&self, job: Job) -> Result<(), Job> {
         let mut state = self.state();
         if state.is_closed {
             return Err(job);
         }
         state.jobs.push_back(job);
-        state.update_signal();
-        if state.waiters > 0 {
-            self.changed.notify_one();
-        }
         Ok(())
+    }
+
+    /// Raises the signal and wakes a waiting thread for each job.
+    pub fn announce(&self) {
+        let mut state = self.state();
+        state.update_signal();
+        let to_wake = state.waiters.min(state.jobs.len());
+        // A woken thread may take this one's processor, and would then wait for the lock.
+        drop(state);
+        (0..to_wake).for_each(|_| self.changed.notify_one());
     }
 
     /// Runs jobs, including those pushed meanwhile, until `max_callbacks` callbacks have run or the queue is empty. If
@@ -227,6 +233,7 @@ mod tests {
 
     fn push(queue: &CallbackQueue<Flag>, job: impl FnOnce() + Send + 'static) {
         assert!(queue.push(Box::new(move || callback::call(job))).is_ok());
+        queue.announce();
     }
 
     #[test]

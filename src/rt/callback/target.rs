@@ -3,6 +3,7 @@
 #[cfg(windows)]
 use std::os::windows::io::RawHandle;
 use std::sync::Arc;
+use std::task::Wake;
 
 use tokio_util::sync::CancellationToken;
 
@@ -11,6 +12,7 @@ use super::task::Executor;
 use super::thread::{CallbackThread, Reservation};
 use crate::common::error::Result;
 use crate::ffi::readiness::Readiness;
+use crate::rt::background;
 
 /// A queue that the application owns and polls.
 #[derive(Default)]
@@ -54,6 +56,12 @@ impl HostQueue {
     }
 }
 
+impl Wake for HostQueue {
+    fn wake(self: Arc<Self>) {
+        self.queue.announce();
+    }
+}
+
 #[derive(Clone)]
 pub struct CallbackTarget {
     queue: Option<Arc<HostQueue>>,
@@ -84,9 +92,10 @@ impl CallbackTarget {
 impl Executor for CallbackTarget {
     fn push(&self, job: Job) {
         let Some(queue) = &self.queue else { return self.thread.push(job) };
-        if let Err(rejected) = queue.queue.push(job) {
+        match queue.queue.push(job) {
+            Ok(()) => background::wake_after_ready_tasks(queue.clone().into()),
             // The queue was freed. Dropping the job runs application code, which must stay off I/O threads.
-            self.thread.push(Box::new(move || drop(rejected)));
+            Err(rejected) => self.thread.push(Box::new(move || drop(rejected))),
         }
     }
 }

@@ -2,11 +2,13 @@
 //! is registered. A slow callback delays other callbacks, but never network I/O.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::task::Wake;
 use std::time::Instant;
 
 use super::queue::{CallbackQueue, Job, PollTimeout};
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
+use crate::rt::background;
 use crate::rt::thread::JoinableThread;
 
 #[derive(Default)]
@@ -52,6 +54,8 @@ impl CallbackThread {
         let _ = self.jobs.push(job);
         // If no thread can be started, the job waits for the next try or for `stop`.
         let _ = self.ensure_running(&mut state);
+        drop(state);
+        background::wake_after_ready_tasks(self.clone().into());
     }
 
     fn ensure_running(self: &Arc<CallbackThread>, state: &mut ThreadState) -> Result<()> {
@@ -107,6 +111,12 @@ impl CallbackThread {
 
     fn state(&self) -> MutexGuard<'_, ThreadState> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Wake for CallbackThread {
+    fn wake(self: Arc<Self>) {
+        self.jobs.announce();
     }
 }
 

@@ -17,6 +17,7 @@ struct QueueExecutor(Queue);
 impl Executor for QueueExecutor {
     fn push(&self, job: Job) {
         drop(self.0.push(job));
+        self.0.announce();
     }
 }
 

@@ -60,6 +60,11 @@ impl Counts {
     }
 }
 
+fn push(queue: &Queue, job: Job) {
+    assert!(queue.push(job).is_ok());
+    queue.announce();
+}
+
 fn poll_until(queue: &Queue, count: u64) {
     let mut ran = 0;
     while ran < count {
@@ -72,8 +77,8 @@ fn no_job_is_lost_and_nobody_waits_for_ever() {
     loom::model(|| {
         let ((queue, flag), counts) = (queue(), Counts::new());
         let pushing = (queue.clone(), counts.job());
-        let pusher = thread::spawn(move || assert!(pushing.0.push(pushing.1).is_ok()));
-        assert!(queue.push(counts.job()).is_ok());
+        let pusher = thread::spawn(move || push(&pushing.0, pushing.1));
+        push(&queue, counts.job());
         poll_until(&queue, 2);
         pusher.join().expect("no panic");
         assert_eq!(counts.get(), (2, 2));
@@ -91,8 +96,9 @@ fn two_threads_that_poll_get_a_job_each() {
         let poller = thread::spawn(move || poll_until(&polling, 1));
         let pushing = (queue.clone(), counts.job(), counts.job());
         let pusher = thread::spawn(move || {
+            // One announcement must wake both threads.
             assert!(pushing.0.push(pushing.1).is_ok());
-            assert!(pushing.0.push(pushing.2).is_ok());
+            push(&pushing.0, pushing.2);
         });
         poll_until(&queue, 1);
         poller.join().expect("no panic");
@@ -106,9 +112,9 @@ fn two_threads_that_poll_get_a_job_each() {
 fn the_signal_is_up_while_a_job_waits() {
     loom::model(|| {
         let ((queue, flag), counts) = (queue(), Counts::new());
-        assert!(queue.push(counts.job()).is_ok());
+        push(&queue, counts.job());
         let pushing = (queue.clone(), counts.job());
-        let pusher = thread::spawn(move || assert!(pushing.0.push(pushing.1).is_ok()));
+        let pusher = thread::spawn(move || push(&pushing.0, pushing.1));
         queue.poll(PollTimeout::Zero, 1);
         pusher.join().expect("no panic");
         assert_eq!(flag.0.load(Ordering::SeqCst), !queue.is_empty());
