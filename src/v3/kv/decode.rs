@@ -68,7 +68,12 @@ impl<'a> Decoder<'a> {
             let (number, field) = reader.field().ok_or_else(invalid_field)?;
             match (part.kind, number, field) {
                 (_, 1, Delimited(header)) => read_revision(header, &mut part.revision).ok_or_else(invalid_field)?,
-                (Get | Put, 2, Delimited(entry)) | (Delete, 3, Delimited(entry)) => self.add_entry(entry, part)?,
+                (Get | Put, 2, Delimited(entry)) | (Delete, 3, Delimited(entry)) => {
+                    if part.entries.is_empty() {
+                        self.allocate_entries(part, 1 + count_fields(*reader, number))?;
+                    }
+                    self.add_entry(entry, part)?;
+                }
                 (Get, 3, Number(more)) => part.more = more != 0,
                 (Get, 4, Number(count)) | (Delete, 2, Number(count)) => part.count = count,
                 (Txn, 2, Number(succeeded)) => part.succeeded = succeeded != 0,
@@ -78,6 +83,14 @@ impl<'a> Decoder<'a> {
             }
         }
         Ok(None)
+    }
+
+    /// A table that grows would be copied, and end up with up to twice the memory that it needs.
+    fn allocate_entries(&mut self, part: &mut Part, count: usize) -> Result<()> {
+        let bytes = count.checked_mul(size_of::<Entry>()).filter(|bytes| *bytes <= self.remaining);
+        self.tables.add(bytes.ok_or(DecodeError::TooLarge)?, WHAT).map_err(DecodeError::Failed)?;
+        part.entries = memory::vec_with_capacity(count, WHAT).map_err(DecodeError::Failed)?;
+        Ok(())
     }
 
     fn add_entry(&mut self, reader: Reader<'_>, part: &mut Part) -> Result<()> {
@@ -97,6 +110,11 @@ impl<'a> Decoder<'a> {
         table.push(row);
         Ok(())
     }
+}
+
+/// Counts the fields with this number, up to the first invalid one.
+fn count_fields(mut reader: Reader<'_>, wanted: u64) -> usize {
+    std::iter::from_fn(|| reader.field()).filter(|(number, _)| *number == wanted).count()
 }
 
 /// Reads a `KeyValue`, whose key must begin with `namespace`.
