@@ -1,7 +1,8 @@
 //! The blocking key-value calls of the native v3 API.
 //!
-//! From here to the connection, a call goes through `client/kv.rs`, `v3/kv/request.rs`, `v3/kv/call.rs`, `v3/api.rs`,
-//! `cluster/call.rs` and `v3/endpoint_session.rs`.
+//! From here to the connection, a call goes through `client/kv.rs`, `v3/kv/request.rs`, `v3/kv/call.rs` and
+//! `v3/kv/early.rs`. If it has to connect, is slow or fails, `v3/api.rs`, `cluster/call.rs` and `v3/endpoint_session.rs`
+//! follow.
 
 use std::ffi::{c_char, c_int};
 use std::ptr;

@@ -67,8 +67,8 @@ impl Client {
         make_call: impl FnOnce(Dispatcher) -> F + Send + 'static,
     ) -> Result<Outcome> {
         let make_call = Box::new(|dispatcher| -> Boxed<Value> {
-            let call = make_call(dispatcher);
-            Box::pin(async move { call.await.map(Into::into) })
+            // A future that is made outside the block would take its space twice.
+            Box::pin(async move { make_call(dispatcher).await.map(Into::into) })
         });
         self.spawn_boxed_call(Some(queue), cancel, outcome_if_lost, pending, make_call).map(|()| outcome_if_lost)
     }

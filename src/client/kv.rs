@@ -24,7 +24,9 @@ impl Client {
     pub fn kv(&self, request: KvRequest, context: Option<&Context>) -> Result<Box<KvResponse>> {
         self.block_on(None, context.and_then(Context::deadline), |pool| {
             let caller = Caller { cluster: self.cluster.clone(), pool, context: context.cloned() };
-            run(Api { caller, state: self.state.v3.clone() }, request)
+            let api = Api { caller, state: self.state.v3.clone() };
+            // Owns the arguments, because a call may move to the background thread.
+            async move { kv::run(&api, &request).await }
         })?
     }
 
@@ -37,13 +39,8 @@ impl Client {
     ) -> Result<Outcome> {
         let outcome_if_lost = request.effect.outcome_if_unanswered();
         let answered_by = if request.is_serializable { AnsweredBy::Member } else { AnsweredBy::Cluster };
-        self.spawn_call(Queue::Native(answered_by), cancel, outcome_if_lost, pending, |dispatcher| {
-            run(dispatcher.into_v3(), request)
+        self.spawn_call(Queue::Native(answered_by), cancel, outcome_if_lost, pending, |dispatcher| async move {
+            kv::run(&dispatcher.into_v3(), &request).await
         })
     }
-}
-
-/// Owns the arguments, because a call may move to the background thread.
-async fn run(api: Api, request: KvRequest) -> Result<Box<KvResponse>> {
-    kv::run(&api, &request).await
 }

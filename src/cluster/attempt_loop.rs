@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use super::attempt::Attempt;
 use super::call_log::{CallLog, VisitNumber};
+use super::early_attempt::EarlyAttempt;
 use super::endpoint::Endpoint;
 use super::failover::{Alive, AttemptResult, Failover, Limits, NextAttempt, OnResult, OnTimeout};
 use super::ring::Round;
@@ -22,6 +23,7 @@ use crate::rt::future::boxed_cold;
 /// Tries endpoints until one responds. Returns the response and that endpoint.
 pub async fn run_attempts<'r, A: Attempt>(
     attempt: &A,
+    early: Option<&EarlyAttempt>,
     round: &mut Round<'r>,
     limits: &Limits,
     call_log: &mut CallLog<'r>,
@@ -42,7 +44,10 @@ pub async fn run_attempts<'r, A: Attempt>(
     };
     let mut alive_check: Option<(VisitNumber, _)> = None;
     let mut failover = Failover::new(attempt, round, limits, call_log, log);
-    let mut next_attempt = failover.next_attempt();
+    let mut next_attempt = match early {
+        Some(early) => failover.adopt(early),
+        None => failover.next_attempt(),
+    };
     loop {
         if let Some(next_attempt) = next_attempt.take() {
             attempts.begin(next_attempt.0, run_attempt(next_attempt, failover.budget()));

@@ -10,7 +10,9 @@ use super::attempt::Attempt;
 use super::attempt_loop::run_attempts;
 use super::call_log::CallLog;
 use super::caller::Caller;
+use super::early_attempt::EarlyAttempt;
 use super::failover::Limits;
+use super::interruption::interruption;
 use super::recheck::start_due_checks;
 use super::ring::{Endpoints, Round};
 use crate::common::error::{Effect, Error, Outcome, Result};
@@ -22,7 +24,6 @@ use crate::net::message::HttpResponse;
 use crate::rt::clock;
 use crate::rt::closing::Closing;
 use crate::rt::context::Context;
-use crate::rt::future::boxed_cold;
 
 /// A response, with the details that are needed to report an error about it.
 #[derive(Debug)]
@@ -48,6 +49,8 @@ pub struct CallInfo<'a> {
     pub is_lengthy: bool,
     /// The text that tests match to inject a panic.
     pub fault_text: &'a [u8],
+    /// The first attempt, if its request has already been queued. It must be at one of the call's endpoints.
+    pub early: Option<&'a EarlyAttempt>,
 }
 
 /// Tries `endpoints` in turn until one responds, the call fails or it is interrupted.
@@ -59,11 +62,9 @@ pub async fn run<A: Attempt>(
 ) -> Result<Answered<A::Response>> {
     let (config, context) = (caller.config(), caller.context.as_ref());
     // Refreshes the cached time, because building a large request can be slow.
-    let started = clock::refresh();
-    let deadline = match context {
-        Some(context) => context.deadline(),
-        None => config.request_timeout.and_then(|timeout| started.checked_add(timeout)),
-    };
+    let now = clock::refresh();
+    let started = info.early.map_or(now, |early| early.started);
+    let deadline = caller.deadline(started);
     let limits = Limits {
         deadline,
         header_timeout: config.header_timeout.filter(|_| !info.is_lengthy),
@@ -74,13 +75,15 @@ pub async fn run<A: Attempt>(
     let mut call_log = CallLog::new(info.effect);
     let mut interruption = pin!(interruption(context, &caller.cluster.closed, deadline));
     // Checked first, so that a call whose context has already ended sends nothing.
-    if let Poll::Ready(status) = poll_once(interruption.as_mut()).await {
+    if info.early.is_none()
+        && let Poll::Ready(status) = poll_once(interruption.as_mut()).await
+    {
         return Err(interrupted(status, describe_interruption(status, started, context), &round, call_log, false));
     }
     faults::here(Site::Call, info.fault_text);
     start_due_checks(caller, endpoints);
     let result = {
-        let mut attempts = pin!(run_attempts(attempt, &mut round, &limits, &mut call_log, &config.log));
+        let mut attempts = pin!(run_attempts(attempt, info.early, &mut round, &limits, &mut call_log, &config.log));
         std::future::poll_fn(|waker| {
             // Attempts are polled first, so that a ready response wins over a deadline that has just passed.
             if let Poll::Ready(result) = attempts.as_mut().poll(waker) {
@@ -144,39 +147,6 @@ pub async fn unless_interrupted<T>(
 
 async fn poll_once<F: Future>(mut future: Pin<&mut F>) -> Poll<F::Output> {
     std::future::poll_fn(|context| Poll::Ready(future.as_mut().poll(context))).await
-}
-
-/// Completes when the context is cancelled, the client is closed or the deadline passes.
-async fn interruption(context: Option<&Context>, closed: &Closing, deadline: Option<Instant>) -> Status {
-    let mut cancelled = pin!(async {
-        match context {
-            Some(context) if context.has_hold() => boxed_cold(|| context.cancelled_or_lost()).await,
-            Some(context) => context.cancelled().await,
-            None => std::future::pending().await,
-        }
-    });
-    let mut closed = pin!(closed.closed());
-    let mut expired = pin!(async {
-        match deadline {
-            Some(deadline) => clock::sleep_until(deadline).await,
-            None => std::future::pending().await,
-        }
-    });
-    std::future::poll_fn(|waker| {
-        if cancelled.as_mut().poll(waker).is_ready() {
-            let status = context.map_or(Status::Canceled, Context::status);
-            return Poll::Ready(if status == Status::Ok { Status::Canceled } else { status });
-        }
-        if !context.is_some_and(Context::is_for_cleanup) && closed.as_mut().poll(waker).is_ready() {
-            return Poll::Ready(Status::Closed);
-        }
-        // The clock is checked before the timer, which rounds up to the next millisecond.
-        if deadline.is_some_and(|deadline| deadline <= clock::now()) {
-            return Poll::Ready(Status::DeadlineExceeded);
-        }
-        expired.as_mut().poll(waker).map(|()| Status::DeadlineExceeded)
-    })
-    .await
 }
 
 fn describe_interruption(status: Status, started: Instant, context: Option<&Context>) -> String {

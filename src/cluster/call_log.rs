@@ -65,12 +65,12 @@ impl<'a> CallLog<'a> {
         }
     }
 
-    pub fn begin(&mut self, endpoint: &'a Arc<Endpoint>) -> (VisitNumber, Arc<Progress>) {
+    pub fn begin(&mut self, endpoint: &'a Arc<Endpoint>, started: Instant) -> (VisitNumber, Arc<Progress>) {
         let progress = Arc::new(Progress::default());
         self.endpoints_tried += 1;
         self.visits.push(Visit {
             endpoint,
-            started: clock::now(),
+            started,
             running: SmallVec::from_buf([progress.clone()]),
             was_resent: false,
             error: None,
@@ -225,7 +225,7 @@ mod tests {
     fn a_second_question_that_fails_does_not_undo_what_the_first_may_have_done() {
         let endpoint = Arc::new(Url::parse("http://h:1").map(Endpoint::new).expect("valid"));
         let mut call_log = CallLog::new(Effect::IdempotentWrite);
-        let (number, first) = call_log.begin(&endpoint);
+        let (number, first) = call_log.begin(&endpoint, Instant::now());
         let (_, _, second) = call_log.begin_resend().expect("it owes its answer");
         call_log.record_end(number, &first);
         call_log.record_failure(number, Error::new(Status::Io, "reset"), true);
@@ -241,10 +241,10 @@ mod tests {
     fn an_endpoint_is_asked_again_once_and_only_while_it_owes_its_answer() {
         let endpoint = Arc::new(Url::parse("http://h:1").map(Endpoint::new).expect("valid"));
         let mut call_log = CallLog::new(Effect::Read);
-        let (number, first) = call_log.begin(&endpoint);
+        let (number, first) = call_log.begin(&endpoint, Instant::now());
         assert_eq!(call_log.resendable_count(), 1);
         assert!(call_log.begin_resend().is_some() && call_log.begin_resend().is_none());
-        let (other, progress) = call_log.begin(&endpoint);
+        let (other, progress) = call_log.begin(&endpoint, Instant::now());
         call_log.record_end(other, &progress);
         assert!(call_log.begin_resend().is_none());
         assert_eq!(call_log.first_running(), Some(number));

@@ -3,6 +3,7 @@
 
 use std::pin::Pin;
 use std::sync::Arc;
+use std::time::Instant;
 
 use super::Cluster;
 use super::config::Config;
@@ -27,6 +28,19 @@ pub struct Caller {
 impl Caller {
     pub fn config(&self) -> &Config {
         &self.cluster.config
+    }
+
+    /// The deadline of a call that began at `started`.
+    pub fn deadline(&self, started: Instant) -> Option<Instant> {
+        match &self.context {
+            Some(context) => context.deadline(),
+            None => started.checked_add(self.config().request_timeout?),
+        }
+    }
+
+    /// Whether the context has ended or the client is closed.
+    pub fn has_ended(&self, now: Instant) -> bool {
+        self.cluster.closed.is_closed() || self.context.as_ref().is_some_and(|context| context.has_ended(now))
     }
 
     /// A caller without a context whose requests do not wait for a slot: for watches and member checks.

@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 
 use super::attempt::{Attempt, Failed};
 use super::call_log::{CallLog, VisitNumber, with_configured_url};
+use super::early_attempt::EarlyAttempt;
 use super::endpoint::Endpoint;
 use super::health::Symptom;
 use super::ring::Round;
@@ -115,10 +116,23 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     /// Registers an attempt at the next untried endpoint.
     pub fn next_attempt(&mut self) -> Option<NextAttempt<'r>> {
         let endpoint = self.round.next_endpoint()?;
-        let (number, progress) = self.call_log.begin(endpoint);
-        self.received = 0;
-        self.start_share(number, self.round.left().saturating_add(1), self.call_log.effect().may_resend());
+        Some(self.begin(endpoint, clock::now()))
+    }
+
+    /// Registers the first attempt, which is already running. Its share counts from its own start.
+    #[cold]
+    pub fn adopt(&mut self, early: &EarlyAttempt) -> Option<NextAttempt<'r>> {
+        let endpoint = self.round.start_at(early.position)?;
+        let (number, endpoint, progress) = self.begin(endpoint, clock::wait_start(early.started));
+        progress.start_queued();
         Some((number, endpoint, progress))
+    }
+
+    fn begin(&mut self, endpoint: &'r Arc<Endpoint>, started: Instant) -> NextAttempt<'r> {
+        let (number, progress) = self.call_log.begin(endpoint, started);
+        self.received = 0;
+        self.start_share(number, started, self.round.left().saturating_add(1), self.call_log.effect().may_resend());
+        (number, endpoint, progress)
     }
 
     /// Registers a second attempt at a pending endpoint, because etcd may have lost the first request.
@@ -130,30 +144,28 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         }
         let (number, endpoint, progress) = self.call_log.begin_resend()?;
         self.received = self.call_log.received(number);
-        self.start_share(number, self.call_log.resendable_count().saturating_add(1), false);
+        self.start_share(number, clock::now(), self.call_log.resendable_count().saturating_add(1), false);
         Some((number, endpoint, progress))
     }
 
-    fn start_share(&mut self, number: VisitNumber, left: usize, spare: bool) {
+    fn start_share(&mut self, number: VisitNumber, start: Instant, left: usize, spare: bool) {
         self.newest = Some(number);
-        self.share = self.share_end(left, spare);
+        self.share = self.share_end(start, left, spare);
         // If the share lasts until the deadline, the deadline ends the wait and no check is needed.
         let ends_first = |share: &Instant| self.limits.deadline.is_none_or(|deadline| *share < deadline);
         let check_by = self.share.filter(|share| !self.call_log.effect().may_resend() && ends_first(share));
         self.alive_check = check_by.and_then(|share| {
-            let now = clock::now();
-            let timeout = share.saturating_duration_since(now) / 2;
-            now.checked_add(timeout).map(|at| ScheduledCheck { at, timeout })
+            let timeout = share.saturating_duration_since(start) / 2;
+            start.checked_add(timeout).map(|at| ScheduledCheck { at, timeout })
         });
     }
 
-    fn share_end(&self, left: usize, spare: bool) -> Option<Instant> {
+    fn share_end(&self, start: Instant, left: usize, spare: bool) -> Option<Instant> {
         if !self.limits.may_hedge {
             return None;
         }
-        let now = clock::now();
-        let remaining = self.limits.deadline.map(|deadline| deadline.saturating_duration_since(now));
-        now.checked_add(fair_share(remaining, left, spare))
+        let remaining = self.limits.deadline.map(|deadline| deadline.saturating_duration_since(start));
+        start.checked_add(fair_share(remaining, left, spare))
     }
 
     pub fn budget(&self) -> Budget {
@@ -216,7 +228,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         // The pending endpoints get more time before the request is resent to them.
         self.share = match self.call_log.resendable_count() {
             0 => None,
-            count => self.share_end(count.saturating_add(1), false),
+            count => self.share_end(clock::now(), count.saturating_add(1), false),
         };
         OnResult::Wait
     }
@@ -253,7 +265,8 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
             let received = self.call_log.received(newest);
             if received >= self.received.saturating_add(MIN_PROGRESS_BYTES) {
                 self.received = received;
-                self.start_share(newest, self.round.left().saturating_add(1), self.call_log.effect().may_resend());
+                let (left, spare) = (self.round.left().saturating_add(1), self.call_log.effect().may_resend());
+                self.start_share(newest, clock::now(), left, spare);
                 return OnTimeout::Wait;
             }
         }

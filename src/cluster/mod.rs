@@ -8,7 +8,7 @@
 //! whether a failed write or read is sent again and when to hedge; `attempt_loop.rs` runs those decisions. `call_log.rs`
 //! tracks whether a write may have been applied. `ring.rs` orders the endpoints, `health.rs` marks the failing ones,
 //! and `recheck.rs` detects their recovery. `config.rs` has the default timeouts and the size limit of a response.
-//! `watch/mod.rs` has the parts that v2 and v3 watches share.
+//! `early_attempt.rs` lets a quick call skip all this. `watch/mod.rs` has the parts that v2 and v3 watches share.
 #![forbid(unsafe_code)]
 
 pub mod attempt;
@@ -17,9 +17,11 @@ pub mod call;
 pub mod call_log;
 pub mod caller;
 pub mod config;
+pub mod early_attempt;
 pub mod endpoint;
 pub mod failover;
 pub mod health;
+mod interruption;
 pub mod member_check;
 pub mod protocol;
 mod recheck;

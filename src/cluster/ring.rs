@@ -58,7 +58,11 @@ impl Endpoints {
 
     /// The endpoint at which the next call starts.
     pub fn pinned(&self) -> Option<&Arc<Endpoint>> {
-        self.list.get(self.pin.load(Ordering::Relaxed))
+        self.list.get(self.pinned_position())
+    }
+
+    pub fn pinned_position(&self) -> usize {
+        self.pin.load(Ordering::Relaxed)
     }
 
     /// Pins the first endpoint that matches. Returns false if none does.
@@ -109,6 +113,12 @@ impl<'a> Round<'a> {
         }
         let position = *self.order.get(self.step)?;
         self.step += 1;
+        self.endpoints.list.get(position)
+    }
+
+    /// Makes the endpoint at `position` the first that was tried, whatever its health and the pin are now.
+    pub fn start_at(&mut self, position: usize) -> Option<&'a Arc<Endpoint>> {
+        (self.start, self.step) = (position, 1);
         self.endpoints.list.get(position)
     }
 

@@ -2,7 +2,8 @@
 //! operating system, but nothing about etcd. `clippy.toml` bans the raw operations elsewhere.
 //!
 //! For the C API it has handles, strings, out-parameters and panic catching. From the operating system it wraps socket
-//! polling, futexes, readiness descriptors, signal masks, the process id, the uptime and the pinning of the library.
+//! polling, futexes, readiness descriptors, signal masks, the process id, the processor, the uptime and the pinning
+//! of the library.
 //!
 //! Main types: `Handle` (ties an opaque C type to its Rust value, type tag and storage), `Counted` (a reference to an
 //! object that C and the library share) and `Readiness` (a descriptor or event that an event loop can watch).
@@ -20,6 +21,7 @@ pub mod per_process;
 #[cfg(unix)]
 pub mod poll;
 pub mod process;
+pub mod processor;
 pub mod readiness;
 pub mod signals;
 pub mod strings;

@@ -1,7 +1,7 @@
 //! The connections of one lane, or of the background thread: idle ones for HTTP/1.1, and channels for gRPC, which all
 //! lanes share.
 
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
 use tokio::runtime::Handle;
@@ -25,6 +25,8 @@ pub struct Pool {
     inner: Arc<Inner>,
     /// Whether requests wait for a slot.
     is_bounded: bool,
+    /// Made once, because every native asynchronous call needs it.
+    unbounded: OnceLock<Arc<Pool>>,
 }
 
 struct Inner {
@@ -80,18 +82,22 @@ impl Pool {
     fn new(idle_timeout: Duration, is_shared: bool, channels: Arc<Channels>, poison: Arc<Poison>) -> Pool {
         let (idle, slots) = (Mutex::default(), Slots::default());
         let inner = Inner { idle, channels, slots, idle_timeout, uses_reaper: is_shared, poison };
-        Pool { inner: Arc::new(inner), is_bounded: is_shared }
+        Pool { inner: Arc::new(inner), is_bounded: is_shared, unbounded: OnceLock::new() }
     }
 
     /// Returns a view of this pool whose requests need no slot. It is for long-lived requests, and for the checks that
     /// detect a stopped member.
     pub fn unbounded(&self) -> Arc<Pool> {
-        Arc::new(Pool { inner: self.inner.clone(), is_bounded: false })
+        self.unbounded.get_or_init(|| self.view(false)).clone()
     }
 
     /// Returns a view of this pool whose requests wait for a slot.
     pub fn bounded(&self) -> Arc<Pool> {
-        Arc::new(Pool { inner: self.inner.clone(), is_bounded: true })
+        self.view(true)
+    }
+
+    fn view(&self, is_bounded: bool) -> Arc<Pool> {
+        Arc::new(Pool { inner: self.inner.clone(), is_bounded, unbounded: OnceLock::new() })
     }
 
     pub fn is_bounded(&self) -> bool {

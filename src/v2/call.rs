@@ -23,7 +23,7 @@ pub async fn run_unboxed(caller: Caller, destination: Destination, request: Requ
     let Destination { endpoints, with_credentials } = destination;
     let attempt = HttpAttempt::new(&caller, &request, &endpoints);
     let attempt = if with_credentials { attempt } else { attempt.without_credentials() };
-    let info = CallInfo { effect: request.effect, is_lengthy: false, fault_text: request.path.as_bytes() };
+    let info = CallInfo { effect: request.effect, is_lengthy: false, fault_text: request.path.as_bytes(), early: None };
     call::run(&caller, &attempt, info, &endpoints).await
 }
 

@@ -1,11 +1,14 @@
 //! Sends the requests of one attempt to one endpoint. At most one of them, the main request, may apply the call's
 //! write.
 
+use std::sync::Arc;
+
 use bytes::Bytes;
 use http::HeaderValue;
 use prost::Message;
 
 use super::decode::{Decode, DecodeError};
+use super::login::Login;
 use super::refusal::RefusalKind;
 use super::{Api, decode, login, method, refusal};
 use crate::cluster::attempt::Failed;
@@ -16,6 +19,7 @@ use crate::common::log::Level;
 use crate::common::memory::over_limit_message;
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
+use crate::net::grpc::call::Call;
 use crate::net::grpc::message::{PREFIX_LEN, encode};
 use crate::net::grpc::request::GrpcRequest;
 use crate::net::grpc::status::Refusal;
@@ -66,6 +70,13 @@ impl From<Error> for Interrupted {
 
 pub type Result<T> = std::result::Result<T, Interrupted>;
 
+/// A request that an early attempt has queued.
+pub struct QueuedRequest {
+    pub call: Call,
+    /// The login whose token it has.
+    pub login: Option<Arc<Login>>,
+}
+
 #[derive(Clone, Copy)]
 pub struct EndpointSession<'a> {
     pub api: &'a Api,
@@ -85,13 +96,29 @@ impl EndpointSession<'_> {
     }
 
     /// Like `send`, but takes and returns encoded messages.
-    pub async fn send_encoded(&self, method: &'static str, message: Bytes, effect: Effect) -> Result<Bytes> {
-        self.send_logged_in(method, message, effect, self.progress).await
+    pub fn send_encoded(
+        &self,
+        method: &'static str,
+        message: Bytes,
+        effect: Effect,
+    ) -> impl Future<Output = Result<Bytes>> {
+        self.send_unless_queued(method, message, effect, None)
+    }
+
+    /// Like `send_encoded`. With `queued`, the first copy is already on its way.
+    pub fn send_unless_queued(
+        &self,
+        method: &'static str,
+        message: Bytes,
+        effect: Effect,
+        queued: Option<QueuedRequest>,
+    ) -> impl Future<Output = Result<Bytes>> {
+        self.send_logged_in(method, message, effect, queued, self.progress)
     }
 
     /// Sends a request that precedes or follows the main one. It never counts as having applied the call.
     pub async fn send_auxiliary<A: Decode>(&self, method: &'static str, request: &impl Message) -> Result<A> {
-        let response = self.send_logged_in(method, encode(request)?, Effect::Read, &Progress::default()).await;
+        let response = self.send_logged_in(method, encode(request)?, Effect::Read, None, &Progress::default()).await;
         self.decode(method, response.map_err(as_not_sent)?, Effect::Read)
     }
 
@@ -103,7 +130,7 @@ impl EndpointSession<'_> {
         token: Option<HeaderValue>,
     ) -> Result<A> {
         let request = GrpcRequest::read(method, encode(request)?, token);
-        let response = self.send_request(&request, &Progress::default()).await.map_err(as_not_sent)?;
+        let response = self.send_request(&request, None, &Progress::default()).await.map_err(as_not_sent)?;
         self.decode(method, response, Effect::Read)
     }
 
@@ -118,6 +145,7 @@ impl EndpointSession<'_> {
         method: &'static str,
         message: Bytes,
         effect: Effect,
+        queued: Option<QueuedRequest>,
         progress: &Progress,
     ) -> Result<Bytes> {
         let log = &self.api.config().log;
@@ -125,14 +153,17 @@ impl EndpointSession<'_> {
             let bytes = message.len();
             log.write(Level::Debug, &format!("gRPC {} with {bytes} bytes", grpc_target(self.endpoint, method).url()));
         }
-        let mut login = self.login(None).await?;
+        let (mut call, mut login) = match queued {
+            Some(QueuedRequest { call, login }) => (Some(call), login),
+            None => (None, self.login(None).await?),
+        };
         let (mut races, mut renewals) = (0, 0);
         loop {
             let token = login.as_ref().and_then(|login| login.token()).cloned();
             let is_streaming = method == method::LEASE_KEEP_ALIVE;
             let request =
                 GrpcRequest { method, message: message.clone(), effect, token, is_streaming, needs_leader: false };
-            match (self.send_request(&request, progress).await, &login) {
+            match (self.send_request(&request, call.take(), progress).await, &login) {
                 (Err(Interrupted::Refused(refusal)), Some(_))
                     if races < MAX_RACES && login::is_auth_revision_old(&refusal) =>
                 {
@@ -149,11 +180,16 @@ impl EndpointSession<'_> {
         }
     }
 
-    async fn send_request(&self, request: &GrpcRequest, progress: &Progress) -> Result<Bytes> {
+    async fn send_request(
+        &self,
+        request: &GrpcRequest,
+        mut queued: Option<Call>,
+        progress: &Progress,
+    ) -> Result<Bytes> {
         let session = self.api.caller.session();
         let (target, mut elections) = (grpc_target(self.endpoint, request.method), 0);
         let response = loop {
-            match session.send_grpc(request, &target, self.budget, progress).await {
+            match session.send_grpc(request, queued.take(), &target, self.budget, progress).await {
                 Ok(Err(refusal)) if elections < MAX_ELECTIONS && refusal::is_leader_change(&refusal) => elections += 1,
                 response => break response,
             }

@@ -65,8 +65,9 @@ async fn read(
     let budget = Budget::for_one_member(timeout);
     let session = api.caller.session();
     let (target, progress, url) = (grpc_target(endpoint, method::RANGE), Progress::default(), endpoint.url());
-    let result =
-        clock::timeout(timeout, session.send_grpc(&request, &target, &budget, &progress)).await.map_err(|_| {
+    let result = clock::timeout(timeout, session.send_grpc(&request, None, &target, &budget, &progress))
+        .await
+        .map_err(|_| {
             let text = format!("{url} did not answer within {} ms", timeout.as_millis());
             Error::new(Status::Timeout, text).at(url)
         })?;

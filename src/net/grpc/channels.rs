@@ -1,7 +1,4 @@
-//! The open channels of a client's lanes, or of its background thread, and the choice among them.
-//!
-//! A call takes the oldest channel that is free, so there is usually one per endpoint. Another is opened while that one
-//! carries a large message, is silent, or has reached the server's limit. Such extra channels then expire.
+//! The channels of a client's lanes, or of its background thread. Calls that find none at the same time open only one.
 
 use std::pin::pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -9,26 +6,23 @@ use std::time::{Duration, Instant};
 
 use tokio_util::sync::CancellationToken;
 
-use super::channel::{Availability, Channel};
+use super::channel::Channel;
+use super::channel_list::{ChannelList, Demand, Found};
 use crate::common::error::Result;
-use crate::net::slots::SLOTS_PER_ORIGIN;
+use crate::ffi::processor;
 use crate::net::url::Origin;
 use crate::rt::clock;
 use crate::rt::future::{BoxFuture, First, first};
-
-/// With this many channels to one origin, a call shares a busy one.
-const MAX_BUSY_CHANNELS: usize = SLOTS_PER_ORIGIN;
 
 /// How long calls wait for a connection that another call is opening, whose thread may be stuck.
 const MAX_CONNECT_WAIT: Duration = Duration::from_millis(100);
 
 #[derive(Default)]
-pub struct Channels(Mutex<ChannelList>);
+pub struct Channels(Mutex<State>);
 
 #[derive(Default)]
-struct ChannelList {
-    /// Oldest first.
-    open: Vec<(Arc<Origin>, Arc<Channel>)>,
+struct State {
+    open: ChannelList,
     connecting: Vec<Arc<Connecting>>,
 }
 
@@ -44,8 +38,17 @@ struct ConnectGuard<'a>(&'a Channels, Arc<Connecting>);
 
 impl Channels {
     /// Returns an open channel for a request, unless it is better to open another.
-    pub fn find(&self, origin: &Arc<Origin>, is_large_request: bool) -> Option<Arc<Channel>> {
-        self.list().find(origin, is_large_request)
+    pub fn find(&self, origin: &Arc<Origin>, is_large_request: bool) -> Found {
+        self.state().find(origin, is_large_request)
+    }
+
+    /// Like `find`, for a call that opens no channel. After None, the next `find` tells what to open.
+    pub fn find_ready(&self, origin: &Arc<Origin>, is_large_request: bool, now: Instant) -> Option<Arc<Channel>> {
+        let demand = Demand { origin, is_large_request, may_open: false, processor: processor::current(), now };
+        match self.state().open.find(demand) {
+            Found::Channel(channel) => Some(channel),
+            Found::Crowded | Found::Nothing => None,
+        }
     }
 
     /// Returns a channel after `find` had none: that of another call which is connecting, or the result of `connect`.
@@ -58,15 +61,15 @@ impl Channels {
         let mut awaited: Option<Arc<Connecting>> = None;
         let _guard = loop {
             let pending = {
-                let mut list = self.list();
-                if let Some(channel) = list.find(origin, is_large_request) {
+                let mut state = self.state();
+                if let Some(channel) = state.find_any(origin, is_large_request) {
                     return Ok(channel);
                 }
                 // If calls took turns at a server that fails slowly, their waits would add up.
                 let may_wait = !is_large_request && awaited.is_none();
-                match list.connecting.iter().find(|pending| may_wait && pending.origin == *origin) {
+                match state.connecting.iter().find(|pending| may_wait && pending.origin == *origin) {
                     Some(pending) => pending.clone(),
-                    None => break ConnectGuard(self, list.begin_connect(origin)),
+                    None => break ConnectGuard(self, state.begin_connect(origin)),
                 }
             };
             first(pin!(pending.ended.cancelled()), pin!(clock::sleep_until(pending.overdue_at))).await;
@@ -75,7 +78,7 @@ impl Channels {
         let opened_by_other = async {
             if let Some(pending) = awaited {
                 pending.ended.cancelled().await;
-                if let Some(channel) = self.find(origin, is_large_request) {
+                if let Some(channel) = self.state().find_any(origin, is_large_request) {
                     return channel;
                 }
             }
@@ -86,57 +89,48 @@ impl Channels {
             First::Left(channel) => return Ok(channel),
             First::Right(connected) => connected?,
         };
-        let mut list = self.list();
-        Ok(list.find(origin, is_large_request).unwrap_or_else(|| {
-            list.add(origin, &channel);
+        let mut state = self.state();
+        Ok(state.find_any(origin, is_large_request).unwrap_or_else(|| {
+            state.open.add(origin, &channel, false);
             channel
         }))
     }
 
+    /// Adds the channel that `Found::Crowded` asked for.
+    pub fn add_parallel(&self, origin: &Arc<Origin>, channel: &Arc<Channel>) {
+        self.state().open.add(origin, channel, true);
+    }
+
     /// Makes later calls to this origin open a new channel. Running calls keep theirs.
     pub fn forget(&self, origin: &Origin) {
-        self.list().open.retain(|(known, _)| **known != *origin);
+        self.state().open.forget(origin);
     }
 
     /// Drops the channels that have been unused for `idle_timeout`. Returns the earliest last use among the rest.
     pub fn close_expired(&self, now: Instant, idle_timeout: Duration) -> Option<Instant> {
-        let open = &mut self.list().open;
-        open.retain(|(_, channel)| now.saturating_duration_since(channel.used_at()) < idle_timeout);
-        open.iter().map(|(_, channel)| channel.used_at()).min()
+        self.state().open.close_expired(now, idle_timeout)
     }
 
-    fn list(&self) -> MutexGuard<'_, ChannelList> {
+    fn state(&self) -> MutexGuard<'_, State> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl ChannelList {
-    fn find(&mut self, origin: &Arc<Origin>, is_large_request: bool) -> Option<Arc<Channel>> {
-        let (now, mut free, mut busy) = (clock::now(), None, Vec::new());
-        self.open.retain(|(known, channel)| {
-            if free.is_none() && (Arc::ptr_eq(known, origin) || known == origin) {
-                match channel.availability(is_large_request, now) {
-                    Availability::Free => free = Some(channel.clone()),
-                    Availability::Busy(calls) => busy.push((calls, channel.clone())),
-                    Availability::Unavailable => {}
-                    Availability::Retired => return false,
-                }
-            }
-            true
-        });
-        if free.is_some() || busy.len() < MAX_BUSY_CHANNELS {
-            return free;
-        }
-        busy.into_iter().min_by_key(|(calls, _)| *calls).map(|(_, channel)| channel)
+impl State {
+    fn find(&mut self, origin: &Arc<Origin>, is_large_request: bool) -> Found {
+        let (processor, now) = (processor::current(), clock::now());
+        self.open.find(Demand { origin, is_large_request, may_open: true, processor, now })
     }
 
-    /// Without a stream limit, a new channel would attract every waiting call and then turn most of them away.
-    fn add(&mut self, origin: &Arc<Origin>, channel: &Arc<Channel>) {
-        let mut others = self.open.iter().rev().filter(|(known, _)| known == origin);
-        if let Some(limit) = others.find_map(|(_, other)| other.with_connection(|other| other.stream_limit())) {
-            channel.with_connection(|connection| connection.inherit_stream_limit(limit));
+    /// Like `find`, for a call that opens no parallel channel.
+    fn find_any(&mut self, origin: &Arc<Origin>, is_large_request: bool) -> Option<Arc<Channel>> {
+        loop {
+            match self.find(origin, is_large_request) {
+                Found::Channel(channel) => return Some(channel),
+                Found::Crowded => {}
+                Found::Nothing => return None,
+            }
         }
-        self.open.push((origin.clone(), channel.clone()));
     }
 
     fn begin_connect(&mut self, origin: &Arc<Origin>) -> Arc<Connecting> {
@@ -149,11 +143,11 @@ impl ChannelList {
 
 impl Drop for ConnectGuard<'_> {
     fn drop(&mut self) {
-        self.0.list().connecting.retain(|other| !Arc::ptr_eq(other, &self.1));
+        self.0.state().connecting.retain(|other| !Arc::ptr_eq(other, &self.1));
         self.1.ended.cancel();
     }
 }
 
 #[cfg(test)]
 #[path = "sharing_tests.rs"]
-mod tests;
+pub(super) mod tests;

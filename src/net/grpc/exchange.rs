@@ -6,52 +6,78 @@ use std::time::Instant;
 use bytes::Bytes;
 
 use super::call::{Call, CallResult};
-use super::channel::{Availability, Channel, Sharing};
+use super::channel::Availability;
+use super::channel_list::Found;
+use super::connecting::{MAX_TRIES, is_verified};
 use super::error::ConnectionError;
 use super::request::GrpcRequest;
 use super::status::Refusal;
 use super::stream::{MAX_SMALL_REQUEST, Stream};
-use crate::common::error::Error;
-use crate::common::status::Status;
+use crate::net::cluster_id::ClusterId;
 use crate::net::deadline::Budget;
 use crate::net::exchange::{Session, failure, suspend_if_expired, within};
 use crate::net::http_errors::timeout;
 use crate::net::message::{Failure, Target};
 use crate::net::progress::Progress;
+use crate::net::url::Origin;
+use crate::rt::clock;
 use crate::rt::future::boxed_cold;
-use crate::rt::{clock, lane};
 
 /// A server that ends this many connections under one request has failed, even if each looked merely stale.
 const MAX_STALE_CONNECTIONS: usize = 10;
 
-/// How many connections a request tries in all. Other calls may take a connection's last stream first, which is no
-/// fault of the server, so this limit is generous.
-const MAX_TRIES: usize = 100;
-
 impl Session<'_> {
-    /// Sends a request and reads its single response message.
+    /// Queues a request if there is a channel that it can use at once. `send_grpc` can take the call over.
+    pub fn queue_grpc(
+        &self,
+        request: GrpcRequest,
+        origin: &Arc<Origin>,
+        cluster: Option<ClusterId>,
+        now: Instant,
+    ) -> Option<Call> {
+        let is_large = request.message.len() > MAX_SMALL_REQUEST;
+        let channel = self.pool.channels().find_ready(origin, is_large, now)?;
+        let is_usable = !self.pool.is_bounded() && is_verified(&channel, cluster);
+        is_usable.then(|| Call::start_at(channel, request, self.max_body, now))
+    }
+
+    /// Sends a request and reads its single response message. With `queued`, the first copy is already on its way.
     pub async fn send_grpc(
         &self,
         request: &GrpcRequest,
+        mut queued: Option<Call>,
         target: &Target,
         budget: &Budget,
         progress: &Progress,
     ) -> Result<Result<Bytes, Refusal>, Failure> {
-        let (started, is_large) = (clock::now(), request.message.len() > MAX_SMALL_REQUEST);
+        let started = queued.as_ref().map_or_else(clock::now, Call::started_at);
+        let is_large = request.message.len() > MAX_SMALL_REQUEST;
         let failed = |error| failure(error, progress);
-        progress.next_request();
+        if queued.is_none() {
+            progress.next_request();
+        }
         let mut _slot = None;
         if self.pool.is_bounded() {
             _slot = self.slot(&target.origin, target, budget, started).await.map_err(failed)?;
         }
         let (mut tries, mut stale_connections) = (0, 0);
         loop {
-            let channel = match self.pool.channels().find(&target.origin, is_large) {
-                Some(channel) if is_verified(&channel, target) => channel,
-                _ => boxed_cold(|| self.verified_channel(is_large, target, budget, started)).await.map_err(failed)?,
+            let call = match queued.take() {
+                Some(call) => call,
+                None => {
+                    let channel = match self.pool.channels().find(&target.origin, is_large) {
+                        Found::Channel(channel) if is_verified(&channel, target.cluster) => channel,
+                        found => {
+                            let opening = || self.verified_channel(found, is_large, target, budget, started);
+                            boxed_cold(opening).await.map_err(failed)?
+                        }
+                    };
+                    suspend_if_expired(budget.deadline).await;
+                    progress.start_queued();
+                    Call::start(channel, request.clone(), self.max_body)
+                }
             };
-            suspend_if_expired(budget.deadline).await;
-            let mut tracked = TrackedCall::start(channel, request, self.max_body, progress);
+            let mut tracked = TrackedCall { call, progress, has_head: false };
             if let Some(limit) = budget.header_limit(started)
                 && within(Some(limit), tracked.wait(Until::Head)).await.is_err()
             {
@@ -80,57 +106,6 @@ impl Session<'_> {
             }
         }
     }
-
-    /// Returns a channel to a server of the target's cluster.
-    async fn verified_channel(
-        &self,
-        is_large_request: bool,
-        target: &Target,
-        budget: &Budget,
-        started: Instant,
-    ) -> Result<Arc<Channel>, Error> {
-        let mut tries = 0;
-        loop {
-            tries += 1;
-            let channel = self.channel(is_large_request, target, budget, started).await?;
-            let Some(cluster) = target.cluster.filter(|_| !is_verified(&channel, target)) else { return Ok(channel) };
-            let was_used = channel.with_connection(|connection| connection.has_answered());
-            let is_retired = || channel.with_connection(|connection| connection.is_retired());
-            match self.check_cluster_id_by_grpc(&channel, cluster, target, budget, started).await {
-                Ok(()) => return Ok(channel),
-                Err(error) if tries >= MAX_TRIES => return Err(error),
-                // It was closed while idle, which says nothing about the server.
-                Err(_) if was_used && is_retired() => {}
-                // The connection had no stream for the query. A failure after sending would have retired it.
-                Err(error) if error.status() == Status::Io && !is_retired() => {}
-                Err(error) => {
-                    channel.retire();
-                    return Err(error);
-                }
-            }
-        }
-    }
-
-    /// Returns an open channel, or opens one.
-    pub async fn channel(
-        &self,
-        is_large_request: bool,
-        target: &Target,
-        budget: &Budget,
-        started: Instant,
-    ) -> Result<Arc<Channel>, Error> {
-        suspend_if_expired(budget.deadline).await;
-        let limit = budget.connect_limit(clock::now(), started);
-        let sharing = if lane::shares_sockets() { Sharing::Threads } else { Sharing::Tasks };
-        let connect = Box::pin(self.connector.connect_grpc(target, budget.connect_until(limit), sharing));
-        let opened = within(limit, self.pool.channels().open(&target.origin, is_large_request, connect)).await;
-        self.pool.start_reaper();
-        opened.unwrap_or_else(|limit| Err(timeout(target, limit, started, "connecting")))
-    }
-}
-
-fn is_verified(channel: &Channel, target: &Target) -> bool {
-    target.cluster.is_none() || channel.cluster.get() == target.cluster.as_ref()
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -146,12 +121,7 @@ struct TrackedCall<'a> {
     has_head: bool,
 }
 
-impl<'a> TrackedCall<'a> {
-    fn start(channel: Arc<Channel>, request: &GrpcRequest, max_size: usize, progress: &'a Progress) -> TrackedCall<'a> {
-        progress.start_queued();
-        TrackedCall { call: Call::start(channel, request.clone(), max_size), progress, has_head: false }
-    }
-
+impl TrackedCall<'_> {
     fn wait(&mut self, until: Until) -> impl Future<Output = ()> {
         std::future::poll_fn(move |context| {
             let mut received = 0;

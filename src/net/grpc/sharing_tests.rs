@@ -14,12 +14,12 @@ use crate::net::http2::frame;
 use crate::net::socket::{Socket, Stream};
 use crate::net::url::Url;
 
-fn with_server(test: impl AsyncFnOnce(&TcpListener)) {
+pub fn with_server(test: impl AsyncFnOnce(&TcpListener)) {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
     runtime.block_on(test(&TcpListener::bind("127.0.0.1:0").expect("a listener")));
 }
 
-async fn connect(server: &TcpListener, sharing: Sharing) -> Arc<Channel> {
+pub async fn connect(server: &TcpListener, sharing: Sharing) -> Arc<Channel> {
     let stream = TcpStream::connect(server.local_addr().expect("an address")).await.expect("connected");
     Channel::new(
         Socket::new(Stream::Plain(stream.into())),
@@ -28,7 +28,7 @@ async fn connect(server: &TcpListener, sharing: Sharing) -> Arc<Channel> {
     )
 }
 
-fn start(channel: &Arc<Channel>) -> Call {
+pub fn start(channel: &Arc<Channel>) -> Call {
     Call::start(channel.clone(), GrpcRequest::read("/test.Echo/Echo", "question".into(), None), 100)
 }
 

@@ -5,6 +5,7 @@ use std::sync::atomic::Ordering;
 use bytes::Bytes;
 
 use super::decode::{Decoder, malformed};
+use super::early::EarlyCall;
 use super::leases;
 use super::request::{KvRequest, Rewrite};
 use crate::cluster::config::Config;
@@ -15,16 +16,22 @@ use crate::rt::future::boxed_cold;
 use crate::types::kv::response::{KvResponse, Part, PartKind};
 use crate::types::value::Value;
 use crate::v3::decode::{DecodeError, index};
-use crate::v3::endpoint_session::{EndpointSession, decode_error};
+use crate::v3::endpoint_session::{EndpointSession, QueuedRequest, decode_error};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::{Api, method};
 
 /// Runs a key-value call at the client's endpoints.
 pub async fn run(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
     record_native_call(api);
-    match request.leases.is_empty() {
-        true => api.run(request).await?.try_into(),
-        false => boxed_cold(|| leases::run_with_leases(api, request)).await,
+    if !request.leases.is_empty() {
+        return boxed_cold(|| leases::run_with_leases(api, request)).await;
+    }
+    let Some(mut early) = EarlyCall::start(api, request) else {
+        return boxed_cold(|| api.run(request)).await?.try_into();
+    };
+    match early.wait(api, request).await {
+        Some(result) => result,
+        None => early.continue_with_failover(api, request).await,
     }
 }
 
@@ -53,15 +60,24 @@ impl Procedure for KvRequest {
     }
 
     fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
-        Box::pin(async move {
-            let message = session.send_encoded(self.method(), self.message.clone(), self.effect).await?;
-            Ok(Value::Kv(Box::new(self.result(message, session.api.config(), session.endpoint.url())?)))
-        })
+        self.send(session, None)
     }
 }
 
 impl KvRequest {
-    fn method(&self) -> &'static str {
+    /// Runs one attempt. `queued` is this request, if an early attempt has sent it.
+    pub(super) fn send<'a>(
+        &'a self,
+        session: EndpointSession<'a>,
+        queued: Option<QueuedRequest>,
+    ) -> ProcedureFuture<'a> {
+        Box::pin(async move {
+            let message = session.send_unless_queued(self.method(), self.message.clone(), self.effect, queued).await?;
+            Ok(Value::Kv(Box::new(self.result(message, session.api.config(), session.endpoint.url())?)))
+        })
+    }
+
+    pub(super) fn method(&self) -> &'static str {
         match self.kind {
             PartKind::Get => method::RANGE,
             PartKind::Put => method::PUT,
@@ -71,7 +87,7 @@ impl KvRequest {
         }
     }
 
-    fn result(&self, message: Bytes, config: &Config, endpoint: &str) -> Result<KvResponse> {
+    pub(super) fn result(&self, message: Bytes, config: &Config, endpoint: &str) -> Result<KvResponse> {
         let unusable = |why| decode_error(endpoint, self.method(), why, self.effect, config.max_body);
         let mut response = self.decode(message, config).map_err(unusable)?;
         match self.rewrite {

@@ -5,10 +5,11 @@
 //! Start reading at `request.rs`, then `call.rs`, which runs a request. `encode.rs` and `decode.rs` map the messages to
 //! the protobuf fields of `writer.rs` and `reader.rs`. They replace prost here, which would copy each argument and
 //! count a reference for each key and value. `outline.rs` matches the response of a transaction with its operations.
-//! `leases.rs` grants and revokes the leases of puts with a TTL.
+//! `leases.rs` grants and revokes the leases of puts with a TTL. `early.rs` is the short path that most calls take.
 
 mod call;
 pub mod decode;
+mod early;
 mod encode;
 mod leases;
 mod outline;

@@ -179,7 +179,7 @@ impl Keeper {
         let limits = Limits { deadline: None, header_timeout: None, connect_timeout, may_hedge: false };
         let endpoints = self.api.cluster().ring.current();
         let mut call_log = CallLog::new(Effect::Read);
-        let opened = run_attempts(&attempt, &mut endpoints.round(), &limits, &mut call_log, &config.log).await;
+        let opened = run_attempts(&attempt, None, &mut endpoints.round(), &limits, &mut call_log, &config.log).await;
         let opened =
             opened.inspect_err(|_| drop(api.state.logins.replace_unanswered(unanswered_login.get().cloned())))?;
         call_log.take_errors(Status::Timeout, "").into_iter().for_each(|error| self.failures.record(error));

@@ -6,10 +6,10 @@ use etcd_client::testing::messages::{ResponseOp, TxnRequest, TxnResponse};
 use etcd_test_harness::capi::kv_constants::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Failure, Kv, KvPut, Txn};
-use etcd_test_support::GrpcReply;
+use etcd_test_support::{GrpcReply, ScriptedGrpc};
 use prost::Message;
 
-use super::server::{REVISION, TAKEN, answering, count, header, replying, requests};
+use super::server::{REVISION, TAKEN, answering, connect, count, header, replying, requests};
 use crate::member::Protocol::V3;
 
 /// The gRPC method, and a call that uses it.
@@ -34,8 +34,10 @@ fn if_missing() -> KvPut {
 }
 
 /// Failures that do not show whether the request was applied.
-fn inconclusive() -> [GrpcReply; 5] {
+fn inconclusive() -> [GrpcReply; 6] {
     [
+        // The status says that all is well, but the message is cut short.
+        GrpcReply::head().piece(b"\0\0\0\0\x09\x0a").status(0, ""),
         GrpcReply::silence().close(),
         GrpcReply::head().reset(),
         GrpcReply::refusal(14, "etcdserver: request timed out"),
@@ -53,7 +55,7 @@ fn a_write_that_may_have_arrived_is_not_sent_again() {
             let server = replying(method, reply.clone());
             let client = V3.client(&[server.endpoint(), next.endpoint()]);
             // A failure on a used connection is the one that tempts a client to resend.
-            client.kv().get("k").expect("a read");
+            connect(&client);
             let failure = write(client.kv()).expect_err(method);
             assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED, "{method} and {reply:?}: {failure:?}");
             assert_eq!((count(&server, method), count(&next, method)), (1, 0), "{method} and {reply:?}");
@@ -61,14 +63,27 @@ fn a_write_that_may_have_arrived_is_not_sent_again() {
     }
 }
 
+/// A server with this reply to one method, and a client that starts there: once new, and once with its connections open.
+fn new_and_connected(name: &'static str, reply: &GrpcReply, others: &[String]) -> [(ScriptedGrpc, Client); 2] {
+    [false, true].map(|is_connected| {
+        let server = replying(name, reply.clone());
+        let client = V3.client(&[&[server.endpoint()], others].concat());
+        if is_connected {
+            connect(&client);
+        }
+        (server, client)
+    })
+}
+
 #[test]
 fn a_read_and_a_transaction_of_reads_go_to_the_next_endpoint() {
     let next = answering();
     for reply in inconclusive() {
         for (method, read) in READS {
-            let server = replying(method, reply.clone());
-            read(V3.client(&[server.endpoint(), next.endpoint()]).kv()).expect(method);
-            assert!(count(&server, method) > 0);
+            for (server, client) in new_and_connected(method, &reply, &[next.endpoint()]) {
+                read(client.kv()).expect(method);
+                assert!(count(&server, method) > 0);
+            }
         }
     }
 }
@@ -76,10 +91,14 @@ fn a_read_and_a_transaction_of_reads_go_to_the_next_endpoint() {
 #[test]
 fn a_write_that_a_member_did_not_take_goes_to_the_next_endpoint() {
     for (method, write) in WRITES {
-        let (server, next) = (replying(method, GrpcReply::refusal(14, "etcdserver: no leader")), answering());
-        write(V3.client(&[server.endpoint(), next.endpoint()]).kv()).expect(method);
-        assert_eq!((count(&server, method), count(&next, method)), (1, 1), "{method}");
-        assert_eq!(write(Client::of(&server.endpoint()).kv()).expect_err(method).outcome, ETCD_NOT_APPLIED);
+        let (refusal, next) = (GrpcReply::refusal(14, "etcdserver: no leader"), answering());
+        for (number, (server, client)) in (1..).zip(new_and_connected(method, &refusal, &[next.endpoint()])) {
+            write(client.kv()).expect(method);
+            assert_eq!((count(&server, method), count(&next, method)), (1, number), "{method}");
+        }
+        for (_server, client) in new_and_connected(method, &refusal, &[]) {
+            assert_eq!(write(client.kv()).expect_err(method).outcome, ETCD_NOT_APPLIED);
+        }
     }
 }
 
@@ -88,9 +107,10 @@ fn a_malformed_response_leaves_the_outcome_of_a_write_open() {
     for message in [&b"<html>"[..], b"", b"\x0a\x05\x18"] {
         for (calls, outcome) in [(READS, ETCD_NOT_APPLIED), (WRITES, ETCD_MAYBE_APPLIED)] {
             for (method, call) in calls {
-                let server = replying(method, GrpcReply::message(message));
-                let failure = call(Client::of(&server.endpoint()).kv()).expect_err(method);
-                assert_eq!((failure.status, failure.outcome), (ETCD_ERR_INVALID_RESPONSE, outcome), "{failure:?}");
+                for (_server, client) in new_and_connected(method, &GrpcReply::message(message), &[]) {
+                    let failure = call(client.kv()).expect_err(method);
+                    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_INVALID_RESPONSE, outcome), "{failure:?}");
+                }
             }
         }
     }

@@ -3,11 +3,20 @@
 use etcd_client::testing::messages::request_op::Request;
 use etcd_client::testing::messages::response_op::Response;
 use etcd_client::testing::messages::*;
+use etcd_test_harness::{Client, KvGet};
 use etcd_test_support::{GrpcCall, GrpcReply, ScriptedGrpc};
 use prost::Message;
 
 pub(super) const TAKEN: &str = "taken";
 pub(super) const REVISION: i64 = 30;
+
+const CONNECTING: &str = "connecting";
+
+/// Opens the connections of blocking and of asynchronous calls, so that the next call can send its request at once.
+pub(super) fn connect(client: &Client) {
+    client.kv().get(CONNECTING).expect("a read");
+    client.kv().get_async(CONNECTING, &KvGet::default()).finish_kv().expect("a read");
+}
 
 pub(super) fn header() -> Option<ResponseHeader> {
     Some(ResponseHeader { revision: REVISION, ..ResponseHeader::default() })
@@ -17,10 +26,11 @@ fn decode<M: Message + Default>(call: &GrpcCall) -> M {
     M::decode(call.message()).expect("a message of etcd")
 }
 
-/// The last part of the method's path, or "Probe" for the read by which the library checks a member.
+/// The last part of the method's path, "Probe" for the read by which the library checks a member, or "Connect".
 pub(super) fn method(call: &GrpcCall) -> &str {
     match call.method.rsplit('/').next().expect("a method") {
         "Range" if decode::<RangeRequest>(call).key.starts_with(b"\0") => "Probe",
+        "Range" if decode::<RangeRequest>(call).key == CONNECTING => "Connect",
         method => method,
     }
 }

@@ -6,6 +6,7 @@ mod failures;
 mod idle;
 mod large_messages;
 mod many_calls;
+mod parallel;
 mod stream_limits;
 mod stuck_callers;
 

@@ -130,6 +130,13 @@ impl Channel {
         }
     }
 
+    /// Since when the server has owed a response, if its silence suggests a dead connection.
+    pub fn suspect_since(&self, now: Instant) -> Option<Instant> {
+        let state = self.lock();
+        let limit = if state.connection.is_retired() { MAX_SILENCE_AT_CANCEL } else { MAX_SILENCE };
+        state.silent_since.filter(|_| state.is_silent_for(limit, now))
+    }
+
     /// When a call last used it.
     pub fn used_at(&self) -> Instant {
         self.lock().used_at

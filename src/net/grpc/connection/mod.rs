@@ -78,7 +78,11 @@ struct Streams(Vec<(u32, Box<Stream>)>);
 
 impl Streams {
     fn position(&self, id: u32) -> Option<usize> {
-        self.0.binary_search_by_key(&id, |(id, _)| *id).ok()
+        // Counting back from the newest finds it at once, unless a later call has already left.
+        let later = self.0.last()?.0.checked_sub(id)? as usize / 2;
+        let guess =
+            self.0.len().checked_sub(later + 1).filter(|guess| self.0.get(*guess).is_some_and(|(at, _)| *at == id));
+        guess.or_else(|| self.0.binary_search_by_key(&id, |(id, _)| *id).ok())
     }
 
     fn get(&mut self, id: u32) -> Option<&mut Stream> {

@@ -1,0 +1,145 @@
+//! A call on an open connection sends its request before failover starts, and ends as any other call would.
+
+use std::time::{Duration, Instant};
+
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Client, Config, Context, KvPut, KvResult};
+use etcd_test_support::{Gate, GrpcReply, ScriptedGrpc, wait_until};
+
+use super::server::{answer, answering, connect, count, method, replying};
+use crate::logins::{AUTHENTICATE, UNAUTHENTICATED, logins, token};
+use crate::member::Protocol::V3;
+
+type Put = fn(&Client, Option<&Context>) -> KvResult;
+
+const PUTS: [Put; 2] = [
+    |client, context| client.kv_with(context).put("k", "v"),
+    |client, context| client.kv_with(context).put_async("k", "v", &KvPut::default()).finish_kv(),
+];
+
+fn connected(endpoints: &[String], change: impl Fn(Config) -> Config) -> Client {
+    let client = V3.client_with(endpoints, change);
+    connect(&client);
+    client
+}
+
+fn status_and_outcome(result: KvResult) -> (i32, i32) {
+    result.map(drop).map_err(|failure| (failure.status, failure.outcome)).expect_err("a failure")
+}
+
+#[test]
+fn a_slow_write_is_sent_once_and_counted_once() {
+    for put in PUTS {
+        let gate = Gate::new();
+        let held = gate.clone();
+        let server = ScriptedGrpc::by(move |call| match method(call) {
+            "Put" => GrpcReply::silence().wait(&held).followed_by(answer(call)),
+            // Only failover checks whether the member is alive.
+            "Probe" => {
+                held.open();
+                answer(call)
+            }
+            _ => answer(call),
+        });
+        let client = connected(&[server.endpoint()], |config| config.request_timeout_ms(0));
+        put(&client, None).expect("an answer");
+        assert_eq!(count(&server, "Put"), 1);
+        assert_eq!(["calls_total", "attempts_total"].map(|name| client.metric(name)), [3.0, 3.0]);
+        assert!(client.metric("call_duration_seconds_sum") >= 2.5);
+    }
+}
+
+#[test]
+fn a_quick_call_is_counted() {
+    let server = answering();
+    let client = connected(&[server.endpoint()], |config| config);
+    PUTS.iter().for_each(|put| drop(put(&client, None).expect("an answer")));
+    let counts = ["calls_total", "attempts_total", "failed_calls_total"].map(|name| client.metric(name));
+    assert_eq!(counts, [4.0, 4.0, 0.0]);
+}
+
+#[test]
+fn a_call_whose_context_has_ended_sends_nothing() {
+    let server = answering();
+    let (client, cancelled) = (connected(&[server.endpoint()], |config| config), Context::new());
+    cancelled.cancel();
+    for (context, status) in [(cancelled, ETCD_ERR_CANCELED), (Context::with_timeout_ms(0), ETCD_ERR_DEADLINE_EXCEEDED)]
+    {
+        for put in PUTS {
+            assert_eq!(status_and_outcome(put(&client, Some(&context))), (status, ETCD_NOT_APPLIED));
+        }
+    }
+    connect(&client);
+    assert_eq!(count(&server, "Put"), 0);
+}
+
+#[test]
+fn a_write_that_is_interrupted_on_arrival_may_have_been_applied() {
+    type Interrupt = fn(&Client, &Context);
+    let interruptions: [(Interrupt, _); 2] =
+        [(|_, context| context.cancel(), ETCD_ERR_CANCELED), (|client, _| drop(client.close(30_000)), ETCD_ERR_CLOSED)];
+    for (interrupt, status) in interruptions {
+        for put in PUTS {
+            let server = replying("Put", GrpcReply::silence());
+            let (client, context) = (connected(&[server.endpoint()], |config| config), Context::new());
+            std::thread::scope(|scope| {
+                let writer = scope.spawn(|| status_and_outcome(put(&client, Some(&context))));
+                server.wait_for_calls(3);
+                interrupt(&client, &context);
+                assert_eq!(writer.join().expect("no panic"), (status, ETCD_MAYBE_APPLIED));
+            });
+            server.wait_for_abandoned(1);
+        }
+    }
+}
+
+#[test]
+fn a_short_deadline_or_header_timeout_is_kept() {
+    for (deadline_ms, header_timeout_ms) in [(10, 0), (30_000, 10)] {
+        // A busy machine can be late, so one success is enough.
+        wait_until("a call that ends in time", || {
+            let server = replying("Put", GrpcReply::silence());
+            let client = V3.client_with(&[server.endpoint()], |config| config.header_timeout_ms(header_timeout_ms));
+            let (is_connected, started) = (client.kv().get("k").is_ok(), Instant::now());
+            client.kv_with(Some(&Context::with_timeout_ms(deadline_ms))).put("k", "v").expect_err("no answer");
+            is_connected && started.elapsed() < Duration::from_millis(45)
+        });
+    }
+}
+
+#[test]
+fn a_write_stays_with_its_endpoint_when_the_list_is_replaced() {
+    for put in PUTS {
+        let (server, other) = (replying("Put", GrpcReply::silence()), answering());
+        let (client, context) = (connected(&[server.endpoint()], |config| config), Context::new());
+        std::thread::scope(|scope| {
+            let writer = scope.spawn(|| put(&client, Some(&context)).expect_err("no answer"));
+            server.wait_for_calls(3);
+            client.set_endpoints(&[other.endpoint()]).expect("an endpoint");
+            context.cancel();
+            let failure = writer.join().expect("no panic");
+            assert!(failure.message.contains(&server.endpoint()), "{failure:?}");
+        });
+        assert_eq!(count(&other, "Put"), 0);
+    }
+}
+
+#[test]
+fn a_write_with_an_old_token_is_sent_again_after_one_login() {
+    for put in PUTS {
+        let mut given = 0;
+        let server = ScriptedGrpc::by(move |call| match method(call) {
+            _ if call.method == AUTHENTICATE => {
+                given += 1;
+                token(&format!("t{given}"))
+            }
+            "Put" if call.header("token") != Some("t2") => GrpcReply::refusal(UNAUTHENTICATED, "invalid auth token"),
+            _ => answer(call),
+        });
+        put(&connected(&[server.endpoint()], |config| config.credentials("bob", "hush")), None).expect("an answer");
+        let calls = server.calls();
+        let tokens: Vec<_> =
+            calls.iter().filter(|call| method(call) == "Put").map(|call| call.header("token")).collect();
+        assert_eq!((tokens, logins(&server)), (vec![Some("t1"), Some("t2")], 2));
+    }
+}
