@@ -163,7 +163,12 @@ impl EndpointSession<'_> {
             let is_streaming = method == method::LEASE_KEEP_ALIVE;
             let request =
                 GrpcRequest { method, message: message.clone(), effect, token, is_streaming, needs_leader: false };
-            match (self.send_request(&request, call.take(), progress).await, &login) {
+            login.iter().for_each(|login| self.replace_if_held(login));
+            let response = self.send_request(&request, call.take(), progress).await;
+            if !matches!(response, Err(Interrupted::Failed(_))) {
+                login.iter().for_each(|login| login.silence.end());
+            }
+            match (response, &login) {
                 (Err(Interrupted::Refused(refusal)), Some(_))
                     if races < MAX_RACES && login::is_auth_revision_old(&refusal) =>
                 {

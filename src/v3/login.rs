@@ -7,6 +7,7 @@ use std::time::Instant;
 use http::HeaderValue;
 
 use super::endpoint_session::{EndpointSession, Interrupted, Result};
+use super::held_token::Silence;
 use super::messages::{AuthenticateRequest, AuthenticateResponse};
 use super::method;
 use crate::common::credentials::Credentials;
@@ -21,9 +22,14 @@ use crate::net::url::Origin;
 pub struct Login {
     /// None if auth is disabled.
     token: Option<HeaderValue>,
+    pub silence: Silence,
 }
 
 impl Login {
+    fn new(token: Option<HeaderValue>) -> Login {
+        Login { token, silence: Silence::default() }
+    }
+
     pub fn token(&self) -> Option<&HeaderValue> {
         self.token.as_ref()
     }
@@ -66,6 +72,13 @@ impl Logins {
     /// Replaces the login that the next watch stream must renew, and returns the previous one.
     pub fn replace_unanswered(&self, login: Option<Arc<Login>>) -> Option<Arc<Login>> {
         std::mem::replace(&mut self.unanswered.lock().unwrap_or_else(PoisonError::into_inner), login)
+    }
+
+    /// Does nothing if `old` has already been replaced.
+    pub(super) fn replace(&self, old: &Arc<Login>, new: Arc<Login>) {
+        if let Some((_, last)) = self.list().iter_mut().find(|(_, last)| Arc::ptr_eq(last, old)) {
+            *last = new;
+        }
     }
 
     fn store(&self, credentials: &Credentials, login: &Arc<Login>) {
@@ -165,7 +178,7 @@ impl EndpointSession<'_> {
         Refusal { explanation: Some(format!("wrong user name or password {user}")), ..refusal }
     }
 
-    async fn authenticate(&self, credentials: &Credentials) -> Result<Login> {
+    pub(super) async fn authenticate(&self, credentials: &Credentials) -> Result<Login> {
         let log = &self.api.config().log;
         log.write(Level::Debug, &format!("logs in at {}", self.endpoint.url()));
         let request = AuthenticateRequest {
@@ -174,7 +187,7 @@ impl EndpointSession<'_> {
         };
         let response: AuthenticateResponse = match self.send_with_token(method::AUTHENTICATE, &request, None).await {
             Err(Interrupted::Refused(refusal)) if refusal.message.contains("authentication is not enabled") => {
-                return Ok(Login { token: None });
+                return Ok(Login::new(None));
             }
             response => response?,
         };
@@ -185,7 +198,7 @@ impl EndpointSession<'_> {
         self.api.cluster().secrets.add_temporary(&response.token);
         // Keeps the token out of debug output and HTTP/2's header tables.
         token.set_sensitive(true);
-        Ok(Login { token: Some(token) })
+        Ok(Login::new(Some(token)))
     }
 }
 
@@ -199,7 +212,7 @@ mod tests {
 
     #[test]
     fn another_login_is_tried_where_it_can_help() {
-        let [without_token, with_token] = [None, Some(HeaderValue::from_static("token"))].map(|token| Login { token });
+        let [without_token, with_token] = [None, Some(HeaderValue::from_static("token"))].map(Login::new);
         for (code, message, helps_without, helps_with) in [
             (Code::UNAUTHENTICATED, "invalid auth token", true, true),
             (Code::INVALID_ARGUMENT, "revision of auth store is old", true, true),
@@ -221,7 +234,7 @@ mod tests {
         let login = |token: &'static str| {
             let mut token = HeaderValue::from_static(token);
             token.set_sensitive(true);
-            Arc::new(Login { token: Some(token) })
+            Arc::new(Login::new(Some(token)))
         };
         let [first, second] = ["first", "second"].map(login);
         logins.store(&ann, &first);

@@ -5,9 +5,9 @@
 //! `EndpointSession` (sends a procedure's requests).
 //!
 //! Start reading at `api.rs`, then `procedure.rs` and `endpoint_session.rs`. `login.rs` keeps tokens and stops two
-//! threads from logging in at once. `refusal.rs` and `known_refusals.rs` decide whether a refused request may have been
-//! applied. `decode.rs` limits the memory of a decoded response. `watch/mod.rs` explains how watches survive a
-//! reconnect.
+//! threads from logging in at once; `held_token.rs` replaces one that gets no response. `refusal.rs` and
+//! `known_refusals.rs` decide whether a refused request may have been applied. `decode.rs` limits the memory of a
+//! decoded response. `watch/mod.rs` explains how watches survive a reconnect.
 //!
 //! A new native operation goes here, not in compat. Write it as a `Procedure` in a file named after its etcd service:
 //! kv for a put, lease for a grant; `maintenance/leader.rs` is an example.
@@ -22,6 +22,7 @@ pub mod decode;
 pub mod endpoint_session;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
+mod held_token;
 pub mod known_refusals;
 pub mod kv;
 pub mod lease;

@@ -33,7 +33,7 @@ impl EarlyCall {
         faults::here(Site::Call, request.subject());
         let endpoint = attempt.endpoint()?;
         let login = match config.credentials_at(endpoint) {
-            Some(credentials) => Some(api.state.logins.last(credentials)?),
+            Some(credentials) => Some(api.state.logins.last(credentials).filter(|login| !login.silence.has_begun())?),
             None => None,
         };
         let token = login.as_ref().and_then(|login| login.token()).cloned();

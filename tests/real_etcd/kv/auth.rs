@@ -3,7 +3,7 @@
 use etcd_test_harness::capi::auth_roles::{ETCD_READ, ETCD_READ_WRITE};
 use etcd_test_harness::capi::kv_constants::*;
 use etcd_test_harness::capi::refusal_codes::*;
-use etcd_test_harness::{Client, KvGet, KvPut, KvWatch, Txn};
+use etcd_test_harness::{Client, Context, KvGet, KvPut, KvWatch, Txn};
 use etcd_test_support::{EtcdServer, wait_until};
 
 use crate::kv::store::{assert_names, config, if_revision, refused, v3_only};
@@ -82,4 +82,26 @@ fn a_write_with_an_invalid_token_is_applied_once_after_a_new_login() {
     assert_eq!(bob.get("/own/a").expect("the keys API has the same login").value(), "2");
     assert_eq!(server.count_of_calls("Authenticate"), logins + 1);
     assert_eq!(server.oracle().v3().all()[0].version, 2);
+}
+
+// etcd holds back a request until it has applied the log entry that the token names, which a new cluster may never do.
+#[test]
+fn plain_calls_recover_from_a_token_of_a_replaced_cluster() {
+    let server = v3_only().plain().auth("root", "toor").start();
+    let root = || config(&server).credentials("root", "toor");
+    let writer = root().build();
+    (0..100).for_each(|_| drop(writer.kv().put("key", "v").expect("a put")));
+    let (blocking, asynchronous) = (root().build(), root().build());
+    let is_answered = || {
+        let contexts = [(); 2].map(|()| Context::with_timeout_ms(1000));
+        let future = asynchronous.kv_with(Some(&contexts[0])).get_async("key", &KvGet::default());
+        [blocking.kv_with(Some(&contexts[1])).get("key").is_ok(), future.finish_kv().is_ok()]
+    };
+    wait_until("both have logged in", || is_answered() == [true; 2]);
+    server.start_anew();
+    let admin = config(&server).build();
+    admin.auth().user_add("root", "toor").expect("a user");
+    admin.auth().user_grant("root", &["root"]).expect("a grant");
+    admin.auth().enable().expect("enabled");
+    wait_until("both have logged in again", || is_answered() == [true; 2]);
 }
