@@ -3,48 +3,58 @@
 
 use std::cell::RefCell;
 use std::mem::ManuallyDrop;
-use std::task::Waker;
+use std::task::{Context, Poll, Waker};
+
+#[derive(Default)]
+struct Deferred {
+    wakers: Vec<Waker>,
+    /// Of the task that makes the wakeups. A woken task runs after those that were ready before it.
+    task: Option<Waker>,
+}
 
 thread_local! {
     /// None on other threads. Has no destructor, so that it stays usable while such a thread exits.
-    static DEFERRED: RefCell<ManuallyDrop<Option<Vec<Waker>>>> = const { RefCell::new(ManuallyDrop::new(None)) };
+    static DEFERRED: RefCell<ManuallyDrop<Option<Deferred>>> = const { RefCell::new(ManuallyDrop::new(None)) };
 }
 
 /// Enables deferred wakeups on this thread. Dropping it makes those that are left.
 pub(super) struct Deferring(());
 
 impl Deferring {
-    pub(super) fn begin() -> Deferring {
-        DEFERRED.with_borrow_mut(|deferred| **deferred = Some(Vec::new()));
+    /// `runtime` must run its tasks on this thread.
+    pub(super) fn begin(runtime: &tokio::runtime::Runtime) -> Deferring {
+        DEFERRED.with_borrow_mut(|deferred| **deferred = Some(Deferred::default()));
+        runtime.spawn(std::future::poll_fn(wake_deferred));
         Deferring(())
     }
 }
 
 impl Drop for Deferring {
     fn drop(&mut self) {
-        DEFERRED.with_borrow_mut(|deferred| deferred.take()).into_iter().flatten().for_each(Waker::wake);
+        let deferred = DEFERRED.with_borrow_mut(|deferred| deferred.take());
+        deferred.unwrap_or_default().wakers.into_iter().for_each(Waker::wake);
     }
 }
 
 /// On the background thread, wakes after the tasks that are ready now. Elsewhere it wakes at once.
-#[expect(clippy::disallowed_methods, reason = "the background thread is no lane")]
 pub fn wake_after_ready_tasks(waker: Waker) {
-    let not_deferred = DEFERRED.with_borrow_mut(|deferred| {
-        let Some(wakers) = deferred.as_mut() else { return Some(waker) };
-        if wakers.is_empty() {
-            tokio::spawn(async { wake_deferred() });
-        }
+    let to_wake = DEFERRED.with_borrow_mut(|deferred| {
+        let Some(Deferred { wakers, task }) = deferred.as_mut() else { return Some(waker) };
         if !wakers.last().is_some_and(|last| last.will_wake(&waker)) {
             wakers.push(waker);
         }
-        None
+        task.take()
     });
-    not_deferred.into_iter().for_each(Waker::wake);
+    to_wake.into_iter().for_each(Waker::wake);
 }
 
-fn wake_deferred() {
-    let wakers = DEFERRED.with_borrow_mut(|deferred| deferred.as_mut().map(std::mem::take));
-    wakers.into_iter().flatten().for_each(Waker::wake);
+fn wake_deferred(context: &mut Context<'_>) -> Poll<()> {
+    while let Some(waker) = DEFERRED.with_borrow_mut(|deferred| deferred.as_mut()?.wakers.pop()) {
+        waker.wake();
+    }
+    DEFERRED
+        .with_borrow_mut(|deferred| deferred.as_mut().map(|deferred| deferred.task = Some(context.waker().clone())));
+    Poll::Pending
 }
 
 #[cfg(test)]
@@ -72,15 +82,17 @@ mod tests {
         assert_eq!(count(), 1, "on another thread");
 
         let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
-        let deferring = Deferring::begin();
+        let deferring = Deferring::begin(&runtime);
         runtime.block_on(async {
-            (0..3).for_each(|_| wake_after_ready_tasks(waker.clone()));
-            assert_eq!(count(), 1);
-            tokio::task::yield_now().await;
-            assert_eq!(count(), 2);
+            for before in [1, 2] {
+                (0..3).for_each(|_| wake_after_ready_tasks(waker.clone()));
+                assert_eq!(count(), before);
+                tokio::task::yield_now().await;
+                assert_eq!(count(), before + 1);
+            }
             wake_after_ready_tasks(waker.clone());
         });
         drop(deferring);
-        assert_eq!(count(), 3);
+        assert_eq!(count(), 4);
     }
 }

@@ -176,7 +176,7 @@ fn start<R: Resources>(poison: &Arc<Poison>) -> Result<Worker<R>> {
                 }
             }
         };
-        let deferring = Deferring::begin();
+        let deferring = Deferring::begin(&runtime);
         let _: First<(), Infallible> = runtime.block_on(first(pin!(stopped.cancelled()), pin!(serving)));
         drop(deferring);
         drop(incoming);
