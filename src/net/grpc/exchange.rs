@@ -35,10 +35,11 @@ impl Session<'_> {
         cluster: Option<ClusterId>,
         now: Instant,
     ) -> Option<Call> {
-        let is_large = request.message.len() > MAX_SMALL_REQUEST;
-        let channel = self.pool.channels().find_ready(origin, is_large, now)?;
-        let is_usable = !self.pool.is_bounded() && is_verified(&channel, cluster);
-        is_usable.then(|| Call::start_at(channel, request, self.max_body, now))
+        if self.pool.is_bounded() {
+            return None;
+        }
+        let channel = self.pool.channels().find_ready(origin, request.message.len() > MAX_SMALL_REQUEST, now)?;
+        is_verified(&channel, cluster).then(|| Call::start_at(channel, request, self.max_body, now))
     }
 
     /// Sends a request and reads its single response message. With `queued`, the first copy is already on its way.
