@@ -26,5 +26,6 @@ pub mod random;
 pub mod redacted_url;
 pub mod secrets;
 pub mod short_list;
+pub mod silence;
 pub mod sort;
 pub mod status;

@@ -30,6 +30,7 @@ enum Mark {
 enum Phase {
     #[default]
     Connecting,
+    Login,
     Head,
     Body,
 }
@@ -49,6 +50,7 @@ impl Progress {
     pub fn describe(&self) -> &'static str {
         match self.state().phase {
             Phase::Connecting => "waiting for the connection",
+            Phase::Login => "waiting for the login token",
             Phase::Head => "waiting for the answer",
             Phase::Body => "reading the answer",
         }
@@ -75,6 +77,11 @@ impl Progress {
     pub fn next_request(&self) {
         let mut state = self.state();
         (state.phase, state.mark) = (Phase::Connecting, None);
+    }
+
+    /// Records whether the next request waits for a login.
+    pub fn set_logging_in(&self, is_logging_in: bool) {
+        self.state().phase = if is_logging_in { Phase::Login } else { Phase::Connecting };
     }
 
     /// Records that the request is about to be sent on the connection with these counters.

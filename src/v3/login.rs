@@ -1,18 +1,19 @@
 //! Login on etcd v3. A user name and password are exchanged for a token, which is sent with each request until the
 //! server rejects it.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Instant;
 
 use http::HeaderValue;
 
 use super::endpoint_session::{EndpointSession, Interrupted, Result};
-use super::held_token::Silence;
 use super::messages::{AuthenticateRequest, AuthenticateResponse};
 use super::method;
 use crate::common::credentials::Credentials;
 use crate::common::error::{Error, one_line};
 use crate::common::log::Level;
+use crate::common::silence::Silence;
 use crate::common::status::Status;
 use crate::net::grpc::status::{Code, Refusal};
 use crate::net::url::Origin;
@@ -62,6 +63,8 @@ pub struct Logins {
     locks: Mutex<Vec<(Origin, Credentials, Weak<LoginLock>)>>,
     /// A login with which no member answered a watch. It outlives the stream's task, so that the next one renews it.
     unanswered: Mutex<Option<Arc<Login>>>,
+    /// Whether the last login that a call began has not ended, as when the call has abandoned it.
+    is_unfinished: AtomicBool,
 }
 
 impl Logins {
@@ -74,10 +77,11 @@ impl Logins {
         std::mem::replace(&mut self.unanswered.lock().unwrap_or_else(PoisonError::into_inner), login)
     }
 
-    /// Does nothing if `old` has already been replaced.
-    pub(super) fn replace(&self, old: &Arc<Login>, new: Arc<Login>) {
-        if let Some((_, last)) = self.list().iter_mut().find(|(_, last)| Arc::ptr_eq(last, old)) {
-            *last = new;
+    /// Stores a login that may be old by now, so only if the user has none but `outdated`.
+    pub(super) fn store_unless_replaced(&self, user: &Credentials, outdated: Option<&Arc<Login>>, login: &Arc<Login>) {
+        if self.last(user).is_none_or(|last| outdated.is_some_and(|outdated| Arc::ptr_eq(&last, outdated))) {
+            self.store(user, login);
+            self.is_unfinished.store(false, Ordering::Relaxed);
         }
     }
 
@@ -125,8 +129,13 @@ impl EndpointSession<'_> {
         let Some(credentials) = self.credentials else { return Ok(None) };
         match self.last_login(credentials, outdated) {
             Some(login) => Ok(Some(login)),
-            // Boxed so that this rare path does not enlarge every call's future.
-            None => Box::pin(self.log_in(credentials, outdated)).await.map(Some),
+            None => {
+                self.progress.set_logging_in(true);
+                // Boxed so that this rare path does not enlarge every call's future.
+                let login = Box::pin(self.log_in(credentials, outdated)).await;
+                self.progress.set_logging_in(false);
+                login.map(Some)
+            }
         }
     }
 
@@ -153,7 +162,16 @@ impl EndpointSession<'_> {
             return Err(Interrupted::Refused(failure.refusal.clone()));
         }
         let began = Instant::now();
-        let login = match self.authenticate(credentials).await {
+        let is_unfinished = &self.api.state.logins.is_unfinished;
+        if is_unfinished.swap(true, Ordering::Relaxed) {
+            self.wait_for_detached(credentials, outdated).await;
+            if let Some(login) = self.last_login(credentials, outdated) {
+                return Ok(login);
+            }
+        }
+        let authenticated = self.authenticate(credentials).await;
+        is_unfinished.store(false, Ordering::Relaxed);
+        let login = match authenticated {
             Ok(login) => Arc::new(login),
             Err(Interrupted::Refused(refusal)) => {
                 let refusal = self.name_user(refusal, credentials);

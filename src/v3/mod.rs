@@ -5,7 +5,7 @@
 //! `EndpointSession` (sends a procedure's requests).
 //!
 //! Start reading at `api.rs`, then `procedure.rs` and `endpoint_session.rs`. `login.rs` keeps tokens and stops two
-//! threads from logging in at once; `held_token.rs` replaces one that gets no response. `refusal.rs` and
+//! threads from logging in at once; `detached_login.rs` logs in beside the calls. `refusal.rs` and
 //! `known_refusals.rs` decide whether a refused request may have been applied. `decode.rs` limits the memory of a
 //! decoded response. `watch/mod.rs` explains how watches survive a reconnect.
 //!
@@ -19,10 +19,10 @@
 mod api;
 pub mod cluster_id;
 pub mod decode;
+mod detached_login;
 pub mod endpoint_session;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
-mod held_token;
 pub mod known_refusals;
 pub mod kv;
 pub mod lease;
