@@ -314,6 +314,7 @@
 
 /**
  * A transaction has more comparisons, or more operations in a branch, than etcd's --max-txn-ops (128 by default).
+ * Those of a nested transaction count together with those around it.
  */
 #define ETCD_API_TOO_MANY_OPS 1005
 
@@ -1036,7 +1037,7 @@ typedef int32_t etcd_event_type;
 #define ETCD_ERR_IO 303
 
 /**
- * The endpoint did not respond within the attempt's time limit.
+ * The endpoint did not respond within the attempt's time limit: see etcd_config_set_header_timeout_ms.
  *
  * After a write, check etcd_error_outcome. If it recurs, check the member's disk and network.
  */
@@ -1436,9 +1437,10 @@ ETCD_API etcd_status etcd_config_add_endpoint(struct etcd_config *config, const 
 
 /**
  * Sets the user name and password. Over v2 they are sent with every request as Basic authentication. Over v3 the
- * client logs in, sends the token with every request and renews it when it expires. Credentials are sent only to the
- * client's endpoints (configured or found by a sync), never to other redirect targets, and are never logged. A NULL or
- * empty user name means no credentials.
+ * client logs in, sends the token with every request and renews it when it expires. A login takes etcd 50 ms or
+ * more, which count towards the deadline of the call that needs it. After a call has given up, the login continues
+ * across later calls. Credentials are sent only to the client's endpoints (configured or found by a sync), never to
+ * other redirect targets, and are never logged. A NULL or empty user name means no credentials.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, a string is not UTF-8, or the user name contains a colon (RFC 7617).
  * etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
@@ -1461,8 +1463,10 @@ ETCD_API etcd_status etcd_config_set_request_timeout_ms(struct etcd_config *conf
  * abandoned. This is the Go client's HeaderTimeoutPerRequest.
  *
  * 0, the default, means no timeout. In that case, when an attempt exceeds its fair share of the remaining deadline,
- * the next endpoint is tried in parallel and the first response wins. Time during which this process was stopped or
- * not scheduled does not count against an endpoint.
+ * the next endpoint is tried in parallel and the first response wins. A write that has been sent waits instead, and
+ * fails with ETCD_ERR_TIMEOUT at the end of the share if its endpoint does not answer a probe either. A write's share
+ * is the deadline divided by the number of endpoints, at most 5 s. Time during which this process was stopped or not
+ * scheduled does not count against an endpoint.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is negative.
  */

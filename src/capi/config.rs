@@ -133,9 +133,10 @@ pub unsafe extern "C" fn etcd_config_add_endpoint(config: *mut etcd_config, url:
 }
 
 /// Sets the user name and password. Over v2 they are sent with every request as Basic authentication. Over v3 the
-/// client logs in, sends the token with every request and renews it when it expires. Credentials are sent only to the
-/// client's endpoints (configured or found by a sync), never to other redirect targets, and are never logged. A NULL or
-/// empty user name means no credentials.
+/// client logs in, sends the token with every request and renews it when it expires. A login takes etcd 50 ms or
+/// more, which count towards the deadline of the call that needs it. After a call has given up, the login continues
+/// across later calls. Credentials are sent only to the client's endpoints (configured or found by a sync), never to
+/// other redirect targets, and are never logged. A NULL or empty user name means no credentials.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, a string is not UTF-8, or the user name contains a colon (RFC 7617).
 /// etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
@@ -171,8 +172,10 @@ pub unsafe extern "C" fn etcd_config_set_request_timeout_ms(config: *mut etcd_co
 /// abandoned. This is the Go client's HeaderTimeoutPerRequest.
 ///
 /// 0, the default, means no timeout. In that case, when an attempt exceeds its fair share of the remaining deadline,
-/// the next endpoint is tried in parallel and the first response wins. Time during which this process was stopped or
-/// not scheduled does not count against an endpoint.
+/// the next endpoint is tried in parallel and the first response wins. A write that has been sent waits instead, and
+/// fails with ETCD_ERR_TIMEOUT at the end of the share if its endpoint does not answer a probe either. A write's share
+/// is the deadline divided by the number of endpoints, at most 5 s. Time during which this process was stopped or not
+/// scheduled does not count against an endpoint.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is negative.
 #[unsafe(no_mangle)]

@@ -9,6 +9,7 @@ pub const ETCD_API_VALUE_PROVIDED: i32 = 1003;
 /// A put that keeps the key's lease also has a lease.
 pub const ETCD_API_LEASE_PROVIDED: i32 = 1004;
 /// A transaction has more comparisons, or more operations in a branch, than etcd's --max-txn-ops (128 by default).
+/// Those of a nested transaction count together with those around it.
 pub const ETCD_API_TOO_MANY_OPS: i32 = 1005;
 /// A branch of a transaction puts a key twice, or puts and deletes it.
 pub const ETCD_API_DUPLICATE_KEY: i32 = 1006;

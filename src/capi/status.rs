@@ -84,7 +84,7 @@ pub const ETCD_ERR_TLS: etcd_status = 302;
 ///
 /// After a write, check etcd_error_outcome. The next call connects again.
 pub const ETCD_ERR_IO: etcd_status = 303;
-/// The endpoint did not respond within the attempt's time limit.
+/// The endpoint did not respond within the attempt's time limit: see etcd_config_set_header_timeout_ms.
 ///
 /// After a write, check etcd_error_outcome. If it recurs, check the member's disk and network.
 pub const ETCD_ERR_TIMEOUT: etcd_status = 304;

@@ -108,6 +108,9 @@ pub async fn run<A: Attempt>(
             Poll::Pending => Err(error),
         },
         Err(status) => {
+            if status == Status::Canceled && !info.is_lengthy {
+                call_log.mark_cancelled();
+            }
             let stalled = deadline.is_some_and(clock::detect_stall);
             Err(interrupted(status, describe_interruption(status, started, context), &round, call_log, !stalled))
         }

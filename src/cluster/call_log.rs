@@ -177,6 +177,14 @@ impl<'a> CallLog<'a> {
         }
     }
 
+    /// Tells the endpoints that have sent nothing that the call was cancelled.
+    pub fn mark_cancelled(&self) {
+        let is_silent = |visit: &&Visit<'_>| visit.running.iter().map(|progress| progress.received()).max() == Some(0);
+        for visit in self.visits.iter().filter(is_silent) {
+            visit.endpoint.health().record_cancel(clock::wait_start(visit.started), clock::now());
+        }
+    }
+
     /// The most recently tried endpoint that is still pending, and a description of what its attempt is doing.
     pub fn newest_running(&self) -> Option<(&'a Arc<Endpoint>, &'static str)> {
         let visit = self.visits.iter().rev().find(|visit| !visit.running.is_empty())?;

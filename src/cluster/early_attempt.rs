@@ -2,7 +2,7 @@
 //!
 //! Nearly every call gets its response from the pinned endpoint within milliseconds, and needs no log of attempts and
 //! no shares of its deadline. A call that takes longer, fails or is interrupted continues in `call::run`, which adopts
-//! the attempt. So no decision about retries, health or outcomes is made here.
+//! the attempt. So no decision about retries or outcomes is made here.
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 
 use super::caller::Caller;
 use super::endpoint::Endpoint;
+use super::health::Proof;
 use super::interruption::interruption;
 use super::recheck::start_due_checks;
 use super::ring::Endpoints;
@@ -62,6 +63,7 @@ impl EarlyAttempt {
 
     /// Records a call that this attempt has answered.
     pub fn record_response(&self, caller: &Caller) {
+        self.endpoint().into_iter().for_each(|endpoint| endpoint.health().record_response(Proof::Alive));
         let metrics = &caller.cluster.metrics;
         metrics.call_duration.observe(clock::now().saturating_duration_since(self.started));
         metrics.attempts.add(1);

@@ -12,7 +12,7 @@ use super::attempt::{Attempt, Failed};
 use super::call_log::{CallLog, VisitNumber, with_configured_url};
 use super::early_attempt::EarlyAttempt;
 use super::endpoint::Endpoint;
-use super::health::Symptom;
+use super::health::{MIN_SILENCE, Symptom};
 use super::ring::Round;
 use super::unavailable::cluster_unavailable;
 use crate::common::error::{Error, Result};
@@ -185,9 +185,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         self.call_log.record_end(number, &progress);
         let failed = match result {
             Ok(response) => {
-                if endpoint.health().has_failed() {
-                    endpoint.health().record_response(self.attempt.proof(&response));
-                }
+                endpoint.health().record_response(self.attempt.proof(&response));
                 self.round.pin(endpoint);
                 return Ok(OnResult::Answered(response, endpoint));
             }
@@ -242,10 +240,10 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     }
 
     /// A write that was sent and must not be resent keeps waiting unless its endpoint is dead. The check determines
-    /// that by the end of the share.
+    /// that by the end of the share, unless that is too soon for a healthy member.
     fn on_check_due(&mut self, timeout: Duration) -> OnTimeout<'r> {
         match self.newest.filter(|newest| !self.call_log.is_unsent(*newest)) {
-            Some(newest) => self.check_alive(newest, timeout),
+            Some(newest) => self.check_alive(newest, timeout.max(MIN_SILENCE)),
             None => {
                 self.share = clock::now().checked_add(timeout);
                 OnTimeout::Wait

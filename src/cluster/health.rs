@@ -7,12 +7,20 @@ use std::time::{Duration, Instant};
 
 use crate::common::backoff::Backoff;
 use crate::common::error::Error;
+use crate::common::silence::Silence;
 
 /// The delay between retries or checks of an unhealthy endpoint.
 const BACKOFF: Backoff = Backoff::between(Duration::from_millis(500), Duration::from_secs(30));
 
 /// The shortest wait that counts against an endpoint. A shorter one only shows that the call had little time.
-const MIN_SILENCE: Duration = Duration::from_millis(200);
+pub const MIN_SILENCE: Duration = Duration::from_millis(200);
+
+/// A cancellation has many causes, so an endpoint is silent only when calls have been cancelled there for this long
+/// without any response.
+const MIN_SILENCE_OF_CANCELLED: Duration = Duration::from_secs(1);
+
+/// A call that is cancelled sooner does not count towards that.
+const MIN_WAIT_OF_CANCELLED: Duration = Duration::from_millis(10);
 
 /// Why an endpoint is unhealthy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -54,6 +62,7 @@ pub struct Health {
     /// Lets calls to a healthy endpoint skip the lock.
     is_unhealthy: AtomicBool,
     unhealthy: Mutex<Option<Unhealthy>>,
+    of_cancelled_calls: Silence,
 }
 
 #[derive(Debug)]
@@ -96,7 +105,23 @@ impl Health {
         self.is_unhealthy.store(true, Ordering::Relaxed);
     }
 
+    /// Records a call that was cancelled after it had waited in vain since `started`.
+    pub fn record_cancel(&self, started: Instant, now: Instant) {
+        if now.saturating_duration_since(started) >= MIN_WAIT_OF_CANCELLED
+            && self.of_cancelled_calls.has_reached(MIN_SILENCE_OF_CANCELLED, started, now)
+        {
+            self.record_failure(Symptom::Silent);
+        }
+    }
+
     pub fn record_response(&self, proof: Proof) {
+        self.of_cancelled_calls.end();
+        if self.has_failed() {
+            self.recover(proof);
+        }
+    }
+
+    fn recover(&self, proof: Proof) {
         let mut unhealthy = self.unhealthy();
         let stays = |unhealthy: &Unhealthy| unhealthy.symptom == Symptom::Isolated && proof != Proof::Quorum;
         if !unhealthy.as_ref().is_some_and(stays) {

@@ -326,3 +326,29 @@ fn a_write_that_must_not_be_sent_twice_is_given_up_at_the_end_of_the_share_of_a_
     create().expect("the other endpoint");
     assert!(started.elapsed() < Duration::from_millis(700), "later calls pay nothing");
 }
+
+// Programs with a timer of their own end calls in this way, and never by a deadline.
+#[on_both_protocols]
+fn calls_that_are_cancelled_again_and_again_leave_a_silent_endpoint(protocol: Protocol) {
+    let (silent, other) = (protocol.member(IsSilent), protocol.member(Answers));
+    let client = protocol.client_of([&silent, &other]);
+    let started = Instant::now();
+    wait_until("a call reaches the other endpoint", || {
+        let context = Context::new();
+        thread::scope(|scope| {
+            scope.spawn(|| {
+                context.wait(100);
+                context.cancel();
+            });
+            client.get_with(Some(&context), "/k", &Get::default()).is_ok()
+        })
+    });
+    assert!(started.elapsed() >= Duration::from_secs(1), "a few cancellations say nothing about an endpoint");
+}
+
+#[on_both_protocols]
+fn a_probe_with_little_time_does_not_end_a_write_before_its_deadline(protocol: Protocol) {
+    let members = [(); 3].map(|()| protocol.member(IsSilent));
+    let failure = set(&protocol.client_of(members.each_ref()), 150, Some(false)).expect_err("no answer");
+    assert_eq!(failure.status, ETCD_ERR_DEADLINE_EXCEEDED, "{failure:?}");
+}
