@@ -35,6 +35,15 @@ pub fn cluster_unavailable(list: Vec<Error>) -> Error {
     Error::new(Status::Cluster, text).with_list(list)
 }
 
+/// Converts the timeout of a watcher's own read, which the reader would take for the end of its context.
+pub fn timeout_as_outage(error: Error) -> Error {
+    match (error.status(), error.list()) {
+        (Status::DeadlineExceeded, []) => cluster_unavailable(vec![Error::new(Status::Timeout, error.message())]),
+        (Status::DeadlineExceeded, list) => cluster_unavailable(list.to_vec()),
+        _ => error,
+    }
+}
+
 /// Replaces a cluster error that lists a single error with that error.
 pub fn unwrap_single_error(error: Error) -> Error {
     match (error.status(), error.list()) {

@@ -7,7 +7,7 @@ use super::detached_login::AwaitedLogin;
 use super::lease::Leases;
 use super::login::Logins;
 use super::procedure::{GrpcAttempt, Procedure};
-use super::watch::history::ReadPermits;
+use super::watch::reads::ReadPermits;
 use super::watch::slots::WatchSlots;
 use crate::cluster::call::{Answered, CallInfo};
 use crate::cluster::caller::{Caller, Destination};

@@ -8,6 +8,7 @@ use http::HeaderValue;
 use prost::Message;
 
 use super::decode::{Decode, DecodeError};
+use super::elections::Elections;
 use super::login::Login;
 use super::refusal::RefusalKind;
 use super::{Api, decode, login, method, refusal};
@@ -25,9 +26,6 @@ use crate::net::grpc::request::GrpcRequest;
 use crate::net::grpc::status::Refusal;
 use crate::net::message::Target;
 use crate::net::progress::Progress;
-
-/// How often a request is resent after a leader change. Elections follow each other only in an unhealthy cluster.
-const MAX_ELECTIONS: u32 = 3;
 
 /// How often a request is resent with the same token after it raced with a change of users or roles. Such races are
 /// brief.
@@ -192,10 +190,10 @@ impl EndpointSession<'_> {
         progress: &Progress,
     ) -> Result<Bytes> {
         let session = self.api.caller.session();
-        let (target, mut elections) = (grpc_target(self.endpoint, request.method), 0);
+        let (target, mut elections) = (grpc_target(self.endpoint, request.method), Elections::default());
         let response = loop {
             match session.send_grpc(request, queued.take(), &target, self.budget, progress).await {
-                Ok(Err(refusal)) if elections < MAX_ELECTIONS && refusal::is_leader_change(&refusal) => elections += 1,
+                Ok(Err(refusal)) if elections.allow_resend(&refusal) => {}
                 response => break response,
             }
         };

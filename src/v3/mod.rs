@@ -6,8 +6,9 @@
 //!
 //! Start reading at `api.rs`, then `procedure.rs` and `endpoint_session.rs`. `login.rs` keeps tokens and stops two
 //! threads from logging in at once; `detached_login.rs` logs in beside the calls. `refusal.rs` and
-//! `known_refusals.rs` decide whether a refused request may have been applied. `decode.rs` limits the memory of a
-//! decoded response. `watch/mod.rs` explains how watches survive a reconnect.
+//! `known_refusals.rs` decide whether a refused request may have been applied, and `elections.rs` whether a read is
+//! sent again. `decode.rs` limits the memory of a decoded response. `watch/mod.rs` explains how watches survive a
+//! reconnect.
 //!
 //! A new native operation goes here, not in compat. Write it as a `Procedure` in a file named after its etcd service:
 //! kv for a put, lease for a grant; `maintenance/leader.rs` is an example.
@@ -20,6 +21,7 @@ mod api;
 pub mod cluster_id;
 pub mod decode;
 mod detached_login;
+mod elections;
 pub mod endpoint_session;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;

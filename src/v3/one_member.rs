@@ -4,6 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::elections::Elections;
 use super::endpoint_session::{decode, grpc_target};
 use super::login::Login;
 use super::maintenance::ABSENT_KEY;
@@ -65,12 +66,19 @@ async fn read(
     let budget = Budget::for_one_member(timeout);
     let session = api.caller.session();
     let (target, progress, url) = (grpc_target(endpoint, method::RANGE), Progress::default(), endpoint.url());
-    let result = clock::timeout(timeout, session.send_grpc(&request, None, &target, &budget, &progress))
-        .await
-        .map_err(|_| {
-            let text = format!("{url} did not answer within {} ms", timeout.as_millis());
-            Error::new(Status::Timeout, text).at(url)
-        })?;
+    let sending = async {
+        let mut elections = Elections::default();
+        loop {
+            match session.send_grpc(&request, None, &target, &budget, &progress).await {
+                Ok(Err(refusal)) if elections.allow_resend(&refusal) => {}
+                result => return result,
+            }
+        }
+    };
+    let result = clock::timeout(timeout, sending).await.map_err(|_| {
+        let text = format!("{url} did not answer within {} ms", timeout.as_millis());
+        Error::new(Status::Timeout, text).at(url)
+    })?;
     match result {
         Ok(Ok(response)) => Ok(Ok(decode(url, method::RANGE, response, Effect::Read, api.config().max_body)?)),
         Ok(Err(refusal)) => Ok(Err(refusal)),

@@ -54,11 +54,6 @@ pub fn restore_code(refusal: Refusal) -> Refusal {
     Refusal { code: known.map_or(refusal.code, KnownRefusal::code), ..refusal }
 }
 
-/// Whether a read failed because a new leader was elected meanwhile. The same server can serve it now.
-pub fn is_leader_change(refusal: &Refusal) -> bool {
-    refusal.message.contains("etcdserver: leader changed")
-}
-
 /// The error for a server that cannot process requests or report an outcome, in the form that a v2 member uses.
 pub fn failure(refusal: Refusal, endpoint: &Endpoint) -> Error {
     let url = endpoint.url();

@@ -35,6 +35,19 @@ fn a_resync_gives_the_state_and_the_watch_goes_on_from_its_index(protocol: Proto
     assert!(member.asked().contains(&Asked::QuorumRead), "{:?}", member.asked());
 }
 
+// A reader takes ETCD_ERR_DEADLINE_EXCEEDED for the end of its own context: "no event so far".
+#[on_both_protocols]
+fn a_state_that_does_not_come_in_time_is_an_outage_and_not_the_deadline_of_the_reader(protocol: Protocol) {
+    let member = protocol.member_by(|asked| match asked {
+        Asked::Watch(_) => HasForgotten,
+        Asked::QuorumRead => IsSilent,
+        _ => Answers,
+    });
+    let client = protocol.client_with(&[member.endpoint()], |config| config.request_timeout_ms(300));
+    let failure = fails(&watch(&client, &Watch { resync: true, ..after(19) }));
+    assert_eq!((failure.status, failure.statuses()[0]), (ETCD_ERR_CLUSTER, ETCD_ERR_TIMEOUT), "{failure:?}");
+}
+
 #[on_both_protocols]
 fn resyncs_that_lead_nowhere_do_not_spin(protocol: Protocol) {
     let member = protocol.member_by(|asked| if matches!(asked, Asked::Watch(_)) { HasForgotten } else { Answers });

@@ -4,6 +4,7 @@ use std::pin::pin;
 use std::time::Duration;
 
 use super::Events;
+use crate::cluster::unavailable::timeout_as_outage;
 use crate::common::backoff::Backoff;
 use crate::common::error::Error;
 use crate::common::status::Status;
@@ -18,6 +19,7 @@ const SHORTENED_PAUSE: Duration = Duration::from_millis(200);
 
 /// Reports the error if the reader needs it, then waits until the watch may retry. Returns whether it was reported.
 pub async fn report(events: &Events, backoff: &mut Backoff, error: Error) -> bool {
+    let error = timeout_as_outage(error);
     // An outage is not reported while no reader waits, because the cluster may recover before the next read.
     if error.status() == Status::Cluster && !events.is_awaited() {
         let pause = backoff.next_pause();

@@ -3,14 +3,12 @@
 
 use std::ops::Range;
 use std::sync::Arc;
-use std::time::Duration;
 
 use bytes::Bytes;
 
 use super::changes::changes_in_revision;
 use super::lifetimes;
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::member_check;
 use crate::cluster::watch::Events;
 use crate::cluster::watch::position::Position;
 use crate::cluster::watch::report::{RETRY_BACKOFF, report};
@@ -31,7 +29,7 @@ use crate::v3::decode::index;
 use crate::v3::messages::{Event, ResponseHeader, WatchResponse};
 use crate::v3::refusal::is_auth_failure;
 use crate::v3::watch::keeper::register;
-use crate::v3::watch::serving::response_timeout;
+use crate::v3::watch::reads::cluster_revision;
 use crate::v3::watch::slot::{SlotEnd, SlotUpdate, WatchSlot};
 
 /// Names the allocation in out-of-memory errors.
@@ -162,9 +160,7 @@ impl V3Follower {
         }
         // Either the member lags or the cluster was recreated with the same name. A quorum read distinguishes the two.
         if self.position.is_ahead_of_quorum(revision) {
-            let timeout = response_timeout(self.options.idle_timeout);
-            let check = member_check::check(&self.api.caller, endpoint, Duration::ZERO, timeout).await;
-            let revision = check.result?;
+            let revision = cluster_revision(&self.api).await?;
             if self.position.is_ahead_of_quorum(revision) {
                 let text = format!("a store at index {revision}, which is less than it had");
                 return Err(Stopped::Lost(malformed(endpoint, &text)));

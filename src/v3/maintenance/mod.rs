@@ -3,8 +3,8 @@
 //! Main types: `Recipient` (the server that a call is for), `MoveLeader` and `Snapshot`.
 //!
 //! Start reading at `request.rs`. `member.rs` has the calls about one member's database, and `alarms.rs` those about
-//! alarms. `leader.rs` transfers the leadership, `snapshot.rs` receives a database, and `probes.rs` asks for version and
-//! health.
+//! alarms. `leader.rs` transfers the leadership, `snapshot.rs` receives a database, and `probes.rs` asks for version,
+//! health and revision.
 
 pub mod alarms;
 mod leader;
@@ -14,5 +14,5 @@ mod request;
 pub mod snapshot;
 
 pub use self::leader::MoveLeader;
-pub use self::probes::{ABSENT_KEY, Health, ServesV3, Version};
+pub use self::probes::{ABSENT_KEY, Health, Revision, ServesV3, Version};
 pub use self::request::Recipient;

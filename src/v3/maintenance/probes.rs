@@ -1,14 +1,15 @@
-//! Procedures that query a server: its version, its health and whether it serves v3. The first two are for members that
-//! serve only gRPC because `--listen-client-http-urls` moved HTTP elsewhere.
+//! Procedures that query a server: its version, its health, its revision and whether it serves v3. The first two are for
+//! members that serve only gRPC because `--listen-client-http-urls` moved HTTP elsewhere.
 
 use crate::cluster::attempt::Failed;
+use crate::common::error::Effect;
 use crate::common::status::Status;
 use crate::types::value::Value;
 use crate::types::version::ServerVersion;
 use crate::v3::endpoint_session::{EndpointSession, Interrupted};
 use crate::v3::messages::{RangeRequest, RangeResponse, StatusRequest, StatusResponse};
-use crate::v3::method;
 use crate::v3::procedure::{Procedure, ProcedureFuture};
+use crate::v3::{decode, method};
 
 pub struct Version;
 
@@ -53,6 +54,31 @@ impl Procedure for Health {
                 }
                 Err(interrupted) => Err(interrupted),
             }
+        })
+    }
+}
+
+/// Reads the cluster's revision through the quorum, as a `u64`. It is 0 if the user may not read it.
+pub struct Revision;
+
+impl Procedure for Revision {
+    fn needs_quorum(&self) -> bool {
+        true
+    }
+
+    fn has_v2_codes(&self) -> bool {
+        true
+    }
+
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+        Box::pin(async move {
+            let request = RangeRequest { key: ABSENT_KEY.into(), keys_only: true, ..Default::default() };
+            let revision = match session.send::<RangeResponse>(method::RANGE, &request, Effect::Read).await {
+                Ok(response) => decode::index(response.header.unwrap_or_default().revision),
+                Err(Interrupted::Refused(_)) => 0,
+                Err(interrupted) => return Err(interrupted),
+            };
+            Ok(Value::Object(Box::new(revision)))
         })
     }
 }

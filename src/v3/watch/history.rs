@@ -3,14 +3,12 @@
 use std::pin::pin;
 use std::time::Duration;
 
-use tokio::sync::{Semaphore, SemaphorePermit};
-
-use crate::cluster::unavailable::cluster_unavailable;
+use super::reads::{permit, with_timeout};
+use crate::cluster::unavailable::timeout_as_outage;
 use crate::common::error::{Error, Result};
 use crate::common::memory;
 use crate::common::status::Status;
 use crate::rt::clock;
-use crate::rt::context::within;
 use crate::rt::future::{BoxFuture, First, first};
 use crate::types::kv::KvCall;
 use crate::types::kv::events::{Chunk, EVENTS, Event, Events};
@@ -24,23 +22,11 @@ use crate::v3::refusal_code::RefusalCode;
 use crate::v3::scan::Cursor;
 use crate::v3::{Api, kv, maintenance, scan};
 
-/// A watcher has no deadline, so a short request timeout does not apply to its reads.
-const MIN_READ_TIMEOUT: Duration = Duration::from_secs(5);
-
 /// What broke the stream may have silenced the connection for reads too. A second read takes a new one.
 const RESEND_AFTER: Duration = Duration::from_millis(500);
 
 /// A state is kept whole, so small pages would save no memory, and only cost etcd time.
 const STATE_PAGE_KEYS: i64 = 1 << 16;
-
-/// Limits the reads of a client's watchers, thousands of which may start or resume together.
-pub struct ReadPermits(Semaphore);
-
-impl Default for ReadPermits {
-    fn default() -> ReadPermits {
-        ReadPermits(Semaphore::new(64))
-    }
-}
 
 /// A put that a watcher has delivered. A cluster that lacks it has another history, whatever its id and revision.
 pub struct KnownPut {
@@ -76,7 +62,7 @@ impl History {
     pub async fn read_state(&self) -> Result<Events> {
         let get = operation(&self.range.key, &self.range.end, Query::default());
         let (mut cursor, mut chunks) = (Cursor::new(&get, STATE_PAGE_KEYS, self.api.config().max_body)?, Vec::new());
-        let _permit = self.permit().await;
+        let _permit = permit(&self.api).await;
         while let Some(KvResponse { buffer, root }) = self.read_page(&mut cursor).await? {
             memory::reserve(&mut chunks, 1, EVENTS)?;
             chunks.push(Chunk { buffer, entries: root.entries, ..Chunk::default() });
@@ -88,7 +74,7 @@ impl History {
     async fn read_page(&self, cursor: &mut Cursor) -> Result<Option<KvResponse>> {
         let mut may_retry = true;
         loop {
-            match Box::pin(scan::next_page(&self.with_timeout(), cursor)).await {
+            match Box::pin(scan::next_page(&with_timeout(&self.api), cursor)).await {
                 Err(error) if error.status() == Status::DeadlineExceeded && may_retry && cursor.slow_down() => {
                     may_retry = false;
                 }
@@ -120,7 +106,7 @@ impl History {
         if unless_compacted(self.get(&self.range.key, b"", before).await)?.is_some() {
             return Ok(false);
         }
-        let version = Box::pin(self.with_timeout().run(&maintenance::Version)).await.map_err(timeout_as_outage)?;
+        let version = Box::pin(with_timeout(&self.api).run(&maintenance::Version)).await.map_err(timeout_as_outage)?;
         if !erases_deletes(&ServerVersion::try_from(version)?.server) {
             return Ok(false);
         }
@@ -134,9 +120,9 @@ impl History {
 
     fn get<'a>(&'a self, key: &'a [u8], end: &'a [u8], query: Query) -> BoxFuture<'a, Result<Box<KvResponse>>> {
         Box::pin(async move {
-            let _permit = self.permit().await;
+            let _permit = permit(&self.api).await;
             let request = KvRequest::new(&KvCall::Single(operation(key, end, query)), &self.api.config().namespace)?;
-            let api = self.with_timeout();
+            let api = with_timeout(&self.api);
             let send = || -> BoxFuture<'_, _> { Box::pin(kv::run(&api, &request)) };
             let resend = async {
                 clock::sleep(RESEND_AFTER).await;
@@ -145,14 +131,6 @@ impl History {
             let (First::Left(result) | First::Right(result)) = first(pin!(send()), pin!(resend)).await;
             result.map_err(timeout_as_outage)
         })
-    }
-
-    async fn permit(&self) -> Option<SemaphorePermit<'_>> {
-        self.api.state.watch_reads.0.acquire().await.ok()
-    }
-
-    fn with_timeout(&self) -> Api {
-        self.api.with_context(within(None, self.api.config().request_timeout.max(Some(MIN_READ_TIMEOUT))))
     }
 }
 
@@ -168,15 +146,6 @@ fn unless_compacted(result: Result<Box<KvResponse>>) -> Result<Option<Box<KvResp
     match result {
         Err(error) if has_code(&error, RefusalCode::Compacted) => Ok(None),
         result => result.map(Some),
-    }
-}
-
-/// The reader must not take the timeout of a read for the end of its own context.
-fn timeout_as_outage(error: Error) -> Error {
-    match (error.status(), error.list()) {
-        (Status::DeadlineExceeded, []) => cluster_unavailable(vec![Error::new(Status::Timeout, error.message())]),
-        (Status::DeadlineExceeded, list) => cluster_unavailable(list.to_vec()),
-        _ => error,
     }
 }
 

@@ -10,7 +10,8 @@
 //! registers a new slot from its own position: see `follower.rs`, and `compat/watch/follower.rs` for the keys API.
 //!
 //! For native watches, `events.rs` decodes a message, `assembler.rs` joins fragments, and `history.rs` reads the state.
-//! `reporting.rs` and `progress.rs` advance the watches whose keys do not change.
+//! `reporting.rs` and `progress.rs` advance the watches whose keys do not change. `reads.rs` limits the reads that
+//! watchers make beside the stream.
 
 mod assembler;
 pub mod connect;
@@ -22,6 +23,7 @@ pub mod history;
 pub mod keeper;
 mod lost;
 mod progress;
+pub mod reads;
 mod reporting;
 pub mod requests;
 pub mod serving;

@@ -25,6 +25,7 @@ use crate::net::grpc::streaming::Next;
 use crate::rt::clock;
 use crate::types::kv::watch::Reports;
 use crate::types::watch::DEFAULT_IDLE_TIMEOUT;
+use crate::v3::elections::Elections;
 use crate::v3::refusal::RefusalKind;
 use crate::v3::{Api, refusal};
 
@@ -86,6 +87,7 @@ struct QuorumCheck {
     began_at: Instant,
     /// When the request is resent or the check fails.
     next: Instant,
+    elections: Elections,
 }
 
 enum Event {
@@ -224,6 +226,12 @@ impl<'a> StreamLoop<'a> {
     }
 
     fn on_check_response(&mut self, response: Result<Bytes, Refusal>) -> Result<(), StreamEnd> {
+        if let (Err(refusal), Some(check)) = (&response, &mut self.check)
+            && check.elections.allow_resend(refusal)
+        {
+            check.request = self.stream.open.start_quorum_read().map_err(StreamEnd::Broken)?;
+            return Ok(());
+        }
         let endpoint = &self.stream.endpoint;
         // etcd checks permissions after the read, so such a refusal also proves the quorum.
         let failure = response.err().filter(|refusal| refusal::classify(refusal) != RefusalKind::Refused);
@@ -310,7 +318,7 @@ impl<'a> StreamLoop<'a> {
             self.stream.request_progress().map_err(|error| self.on_error(error))?;
         }
         let (request, next) = (self.check_request()?, now + self.quorum_check_timeout().mul_f64(RESEND_FRACTION));
-        self.check = Some(QuorumCheck { request, began_at: now, next });
+        self.check = Some(QuorumCheck { request, began_at: now, next, elections: Elections::default() });
         Ok(())
     }
 
