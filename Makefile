@@ -288,7 +288,7 @@ faults: ## develop: Break real clusters under load, check the histories, and wri
 	cargo test --workspace --test histories kv_watch::table -- --ignored
 
 .PHONY: bench
-bench: ## release: Measure the library, a bare socket, libcurl and Go on a quiet machine, then run bench-v3 (30 minutes): docs/performance.md
+bench: ## release: Measure the library, a bare socket, libcurl and Go on a quiet machine, then run bench-v3 (40 minutes): docs/performance.md
 	@scripts/install-missing etcd gcc pkg-config python3 openssl
 	@# Optional: peers that need a missing one are reported as skipped.
 	@scripts/install-missing libcurl json-c go || true
@@ -299,7 +299,7 @@ bench: ## release: Measure the library, a bare socket, libcurl and Go on a quiet
 NARROWED = $(BENCH_SUBJECTS)$(BENCH_CELLS)$(BENCH_SERVERS)$(BENCH_VIEWS)$(BENCH_PROGRAMS)$(BENCH_SECONDS)
 
 .PHONY: bench-v3
-bench-v3: ## release: Measure etcd_kv_*, Go's clientv3 and gRPC C++ on etcd 3.7, on a quiet machine (12 minutes): docs/performance.md
+bench-v3: ## release: Measure etcd_kv_*, Go's clientv3 and gRPC C++ on etcd 3.7, on a quiet machine (20 minutes): docs/performance.md
 	@scripts/install-missing gcc g++ pkg-config python3 go grpc++
 	benches/v3
 

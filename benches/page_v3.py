@@ -79,15 +79,27 @@ def processor_time(data: Data) -> list[str]:
     return page.folded("Processor time per call in microseconds: client + etcd", table(["", "call", "threads", "library", *PEERS.values()], rows))
 
 
+def ratios(data: Data) -> list[str]:
+    """A row for each call, and a column for each number of threads."""
+    counts = sorted({cell["at_once"] for cell in data.find(program="kv")})
+    rows = []
+    for view, workload in data.groups("view", "workload"):
+        blocking, futures = (data.find(view=view, workload=workload, program=name) for name in ("kv", "futures"))
+        texts = [marked(f"{ratio(data, cell)[0]:.2f}", meets_ratio(data, cell)) for cell in [*blocking, *futures]]
+        rows.append([view, WORKLOADS[workload], *texts, *([] if futures else [""])])
+    return table(["", "call", *(f"{count} thread{'s' * (count > 1)}" for count in counts), "64 futures"], rows)
+
+
 def summary(data: Data) -> list[str]:
     return [f"The targets for blocking calls are {CELL_TARGET} times the calls per second of the faster peer in each cell, {MEAN_TARGET} times "
-            "on average, and a p99 no higher than either peer's.", verdict(data, "kv"), ""]
+            "on average, and a p99 no higher than either peer's.", verdict(data, "kv"),
+            f"The target for futures is {FUTURES_TARGET} times Go with as many goroutines.", "", *ratios(data)]
 
 
 def section(data: Data) -> list[str]:
     lines = comparison(data, data.find(program="kv"), "threads")
     if futures := data.find(program="futures"):
-        lines += [f"The target for futures is {FUTURES_TARGET} times Go with as many goroutines.", "", *comparison(data, futures, "in flight")]
+        lines += ["Futures are compared with as many goroutines.", "", *comparison(data, futures, "in flight")]
     return [*lines, *processor_time(data), page.where_and_when(SUBJECT, data.head), ""]
 
 
