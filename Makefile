@@ -139,7 +139,7 @@ test-installed: etcdc ## develop: Check the optimised build: installation, ABI, 
 # These tests count the connections of blocking calls, which asynchronous calls do not use.
 NOT_ASYNC := --skip shared_connections::stuck_callers --skip many_calls::more_blocking_threads \
 	--skip overload::more_calls_than_places --skip overload::a_call_that_waits_for_a_place \
-	--skip ring::each_endpoint_is_asked_once_per_call
+	--skip ring::each_endpoint_is_asked_once_per_call --skip shared_connections::parallel
 
 .PHONY: test-async
 test-async: ## develop: Run the tests with every call made through a future
