@@ -3,7 +3,7 @@
 use etcd_test_harness::capi::auth_roles::{ETCD_READ, ETCD_READ_WRITE, ETCD_WRITE};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure, Get, Watch};
-use etcd_test_support::{EtcdServer, Oracle};
+use etcd_test_support::{Api, EtcdServer, Oracle};
 
 use crate::without_v2;
 
@@ -11,7 +11,9 @@ const MISSING_ROLE: &str = "auth: Role gone does not exist.";
 
 /// Without users.
 fn start() -> EtcdServer {
-    EtcdServer::builder().without_auth().start()
+    // etcd 3.5 can take an outdated user from an earlier batch of writes, unless each batch has only one.
+    let flags = (Api::of_this_run() == Api::V3).then_some("--backend-batch-limit=1");
+    EtcdServer::builder().without_auth().extra_args(flags).start()
 }
 
 fn anybody(server: &EtcdServer) -> Client {
