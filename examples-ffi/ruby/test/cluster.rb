@@ -1,5 +1,6 @@
 # What the tests need: the cluster of ETCD_ENDPOINTS, keys of their own, and a server that never answers.
 require "minitest/autorun"
+require "monitor"
 require "open3"
 require "socket"
 require "timeout"
@@ -10,13 +11,16 @@ ENDPOINTS = ENV.fetch("ETCD_ENDPOINTS") do
 end
 
 class ClusterTest < Minitest::Test
+  # Threads of a test may be the first to ask for its key or client, and must all get the same one.
+  LAZY = Monitor.new
+
   # The hook of minitest for what a class of tests brings: what a test has opened is closed here.
   def teardown
     @open&.each(&:close)
   end
 
   def opened(object)
-    (@open ||= []) << object
+    LAZY.synchronize { (@open ||= []) << object }
     object
   end
 
@@ -26,7 +30,7 @@ class ClusterTest < Minitest::Test
 
   # A key that no other test and no other run has.
   def key
-    @key ||= "/ruby-test-#{Process.clock_gettime(Process::CLOCK_REALTIME, :nanosecond)}/#{name}"
+    @key || LAZY.synchronize { @key ||= "/ruby-test-#{Process.clock_gettime(Process::CLOCK_REALTIME, :nanosecond)}/#{name}" }
   end
 
   # Takes connections and stays silent, because an etcd in good health answers at once.
@@ -53,7 +57,7 @@ end
 class V3Test < ClusterTest
   PATIENCE = 60
 
-  def v3 = @v3 ||= client(namespace: key, request_timeout: PATIENCE)
+  def v3 = @v3 || LAZY.synchronize { @v3 ||= client(namespace: key, request_timeout: PATIENCE) }
   def kv = v3.kv
   def patiently(&block) = Timeout.timeout(PATIENCE, &block)
   def dead_endpoint = "unix:///nonexistent/etcd-ruby-test.sock"
