@@ -116,12 +116,12 @@ test-docs: check-docs ## develop: Check the documentation, and build the site an
 	else echo "SKIPPED: the site and the manual pages: python3-venv and mandoc cannot be installed here." >&2; fi
 
 .PHONY: test-cpp
-test-cpp: check-cpp ## develop: Test the C++ header and the programs of examples-cpp
+test-cpp: check-cpp ## develop: Test the C++ header and the programs of bindings/cpp/examples
 
 .PHONY: test-languages
 test-languages: ## develop: Test the Go, Ruby and Python packages, and run the scenarios in every language
 	@scripts/install-missing go ruby python3
-	@$(MAKE) --no-print-directory --jobs=1 examples-ffi scenarios
+	@$(MAKE) --no-print-directory --jobs=1 check-bindings scenarios
 
 .PHONY: test-installed
 test-installed: etcdc ## develop: Check the optimised build: installation, ABI, programs of 0.1.0, cost of a call, size, the short form of test-packages
@@ -207,7 +207,7 @@ check-docs: staged ## develop: Compile and run the code blocks of the documentat
 	scripts/with-etcd scripts/check-docs $(STAGE)
 
 .PHONY: cpp-header
-cpp-header: ## develop: Join the files of src/cpp into include/etcd_client.hpp
+cpp-header: ## develop: Join the files of bindings/cpp/src into include/etcd_client.hpp
 	scripts/join-cpp-header >include/etcd_client.hpp
 
 .PHONY: check-cpp
@@ -249,18 +249,18 @@ check-etcdc: staged ## develop: Test etcdc against real etcds
 	@scripts/install-missing etcd gcc clang valgrind python3 openssl mandoc zsh fish
 	scripts/check-etcdc $(STAGE)
 
-.PHONY: examples-ffi
-examples-ffi: staged ## develop: Run the examples and tests of examples-ffi: the library from Go, Ruby and Python
+.PHONY: check-bindings
+check-bindings: staged ## develop: Run the examples and tests of the Go, Ruby and Python packages
 	@$(if $(ETCD_ENDPOINTS),,scripts/install-missing etcd)
 	@scripts/install-missing go ruby python3 || true
-	@scripts/with-etcd scripts/examples-ffi $(STAGE)
-	@$(NEWEST_SERVER) scripts/with-etcd scripts/examples-ffi $(STAGE) v3
+	@scripts/with-etcd scripts/check-bindings $(STAGE)
+	@$(NEWEST_SERVER) scripts/with-etcd scripts/check-bindings $(STAGE) v3
 
-.PHONY: examples-ffi-long
-examples-ffi-long: staged ## develop: Run Go's tests in the race detector, and the type checker of Python
+.PHONY: check-bindings-long
+check-bindings-long: staged ## develop: Run Go's tests in the race detector, and the type checker of Python
 	@scripts/install-missing $(if $(ETCD_ENDPOINTS),,etcd)
 	@scripts/install-missing go mypy || true
-	@scripts/with-etcd scripts/examples-ffi $(STAGE) long
+	@scripts/with-etcd scripts/check-bindings $(STAGE) long
 
 .PHONY: scenarios
 scenarios: staged ## develop: Run the same scenarios in every language, and compare what they print
@@ -350,4 +350,4 @@ clean: ## use: Remove all build output
 	cargo clean
 	rm -rf stage
 	$(MAKE) --no-print-directory -C examples-c clean
-	$(MAKE) --no-print-directory -C examples-c/etcdc clean
+	$(MAKE) --no-print-directory -C cli clean

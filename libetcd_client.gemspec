@@ -8,9 +8,9 @@ Gem::Specification.new do |spec|
                      "It calls the shared library libetcd_client through the ffi gem or Fiddle."
   spec.licenses = ["MIT", "Apache-2.0"]
   spec.required_ruby_version = ">= 3.0"
-  spec.require_paths = ["examples-ffi/ruby/lib"]
+  spec.require_paths = ["bindings/ruby/lib"]
   spec.rdoc_options = ["--exclude", "etcd_client/native/"]
-  spec.files = Dir.glob(["examples-ffi/ruby/{lib/**/*.rb,README.md}", "LICENSE-*"], base: __dir__)
+  spec.files = Dir.glob(["bindings/ruby/{lib/**/*.rb,README.md}", "LICENSE-*"], base: __dir__)
 
   # Older Rubies load Fiddle without this, and with it Bundler would compile a newer one for them.
   spec.add_dependency "fiddle", "~> 1.1" if Gem::Version.new(RUBY_VERSION) >= Gem::Version.new("3.5")
@@ -19,7 +19,8 @@ Gem::Specification.new do |spec|
     spec.extensions = ["packaging/ruby/extconf.rb"]
     # What the extension needs in a gem from `gem build`. cargo reads the whole workspace, tests included.
     sources = %w[Cargo.* build.rs cbindgen.toml Makefile scripts/install-missing
-                 {src,include,packaging,docs/man,examples-c}/**/* tests/**/*.{rs,toml,supp}]
+                 {src,include,packaging,docs/man,examples-c}/**/* cli/{,ctl/}*.[ch] cli/completions/*
+                 tests/**/*.{rs,toml,supp}]
     spec.files += Dir.glob(sources, base: __dir__).select { |file| File.file?(File.join(__dir__, file)) }.grep_v(/__pycache__/)
     spec.bindir = "packaging/ruby/exe"
     spec.executables = ["etcdc"]

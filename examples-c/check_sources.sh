@@ -2,7 +2,6 @@
 # check_sources.sh
 #
 # Fails when a file of the examples is longer than 80 lines, or a program has no expected output or no line in README.md.
-# etcdc is exempt: it is a complete tool.
 set -euo pipefail
 cd "$(dirname "$0")"
 

@@ -24,7 +24,7 @@
 //     queue::poll, poll rethrows the exception. Anywhere else std::terminate is called, as in a std::thread.
 //
 // This header is not part of the ABI: each program compiles its own copy of it. It is joined from the files in
-// src/cpp: change those, and run `make cpp-header`.
+// bindings/cpp/src: change those, and run `make cpp-header`.
 
 #ifndef ETCD_CLIENT_HPP
 #define ETCD_CLIENT_HPP

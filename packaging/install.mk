@@ -56,13 +56,13 @@ install-library:
 .PHONY: install-etcdc
 install-etcdc:
 	$(MKDIR) '$(DESTDIR)$(PREFIX)/bin'
-	$(CC) -std=c11 -O2 -Iinclude $(CPPFLAGS) $(CFLAGS) $(sort $(wildcard examples-c/etcdc/*.c examples-c/etcdc/ctl/*.c)) $(LDFLAGS) '$(SHARED)' -lm -pthread \
+	$(CC) -std=c11 -O2 -Iinclude $(CPPFLAGS) $(CFLAGS) $(sort $(wildcard cli/*.c cli/ctl/*.c)) $(LDFLAGS) '$(SHARED)' -lm -pthread \
 		$(if $(ETCDC_RPATH),-Xlinker -rpath -Xlinker '$(ETCDC_RPATH)') -o '$(DESTDIR)$(PREFIX)/bin/etcdc'
 	chmod 755 '$(DESTDIR)$(PREFIX)/bin/etcdc'
 	install -D -m 644 docs/man/etcdc.1 '$(DESTDIR)$(MAN_DIR)/man1/etcdc.1'
-	install -D -m 644 examples-c/etcdc/completions/etcdc.bash '$(DESTDIR)$(BASH_COMPLETIONS_DIR)/etcdc'
-	install -D -m 644 examples-c/etcdc/completions/etcdc.zsh '$(DESTDIR)$(ZSH_COMPLETIONS_DIR)/_etcdc'
-	install -D -m 644 examples-c/etcdc/completions/etcdc.fish '$(DESTDIR)$(FISH_COMPLETIONS_DIR)/etcdc.fish'
+	install -D -m 644 cli/completions/etcdc.bash '$(DESTDIR)$(BASH_COMPLETIONS_DIR)/etcdc'
+	install -D -m 644 cli/completions/etcdc.zsh '$(DESTDIR)$(ZSH_COMPLETIONS_DIR)/_etcdc'
+	install -D -m 644 cli/completions/etcdc.fish '$(DESTDIR)$(FISH_COMPLETIONS_DIR)/etcdc.fish'
 
 .PHONY: uninstall
 uninstall: ## use: Remove what `make install` installed, given the same PREFIX, LIBDIR, INCLUDEDIR and DESTDIR

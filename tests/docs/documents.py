@@ -11,7 +11,7 @@ sys.path.insert(0, str(ROOT / "packaging"))
 
 from documentation import markdown  # noqa: E402
 
-PATTERNS = ["*.md", "docs/**/*.md", "examples-*/**/README.md", "tests/**/README.md"]
+PATTERNS = ["*.md", "docs/**/*.md", "examples-c/README.md", "bindings/**/README.md", "cli/README.md", "tests/**/README.md"]
 OPENING_LINES = 5
 
 

@@ -6,8 +6,8 @@ from functools import cache
 from documents import ROOT, blocks_of
 
 # Where variables of the environment are read.
-SOURCES = ["CMakeLists.txt", "packaging/cmake/*", "packaging/python/*.py", "examples-ffi/python/etcd_client/*.py",
-           "Makefile", "build.rs", "scripts/*", "examples-c/**/*.[ch]", "tests/**/*.rs", "tests/**/*.[ch]", "benches/**/*"]
+SOURCES = ["CMakeLists.txt", "packaging/cmake/*", "packaging/python/*.py", "bindings/python/etcd_client/*.py",
+           "Makefile", "build.rs", "scripts/*", "examples-c/**/*.[ch]", "cli/**/*.[ch]", "tests/**/*.rs", "tests/**/*.[ch]", "benches/**/*"]
 # Names that are no call: the pkg-config package and the crate.
 NOT_OF_THE_API = {"etcd_client"}
 
@@ -37,7 +37,7 @@ def check(file):
         if not any(re.search(rf"^fn {test}\(", path.read_text(), re.MULTILINE) for path in files):
             yield f"{file} names the test {directory}::{module}::{test}, which does not exist."
 
-    for path in re.findall(r"`((?:tests|scripts)/[\w./-]+)[` ]", text):
+    for path in re.findall(r"`((?:tests|scripts|bindings|cli)/[\w./-]+)[` ]", text):
         if not (ROOT / path).exists():
             yield f"{file} names {path}, which does not exist."
 

@@ -3,7 +3,7 @@
 set -euo pipefail
 export LC_ALL=C.UTF-8
 here=$(cd "$(dirname "$0")" && pwd)
-source=$here/../../examples-c/etcdc
+source=$here/..
 
 # Lines of "COMMAND OPTION..." and of "OPTION required|no [LETTER]".
 commands=$(sed -nE 's/^ *\{"([^"]+)", command_.*"([^"]*)"\},$/\1\2/p' "$source/main.c" | sed -E 's/ ([a-z])/ --\1/g')
@@ -68,7 +68,7 @@ for shell in bash zsh fish; do
     elif ! cut -d '|' -f 1 "$SCRATCH/expected" |
         PATH=${ETCDC%/*}:$PATH HOME=$SCRATCH timeout 60 python3 "$here/complete.py" $shell "$source/completions/etcdc.$shell" |
         diff -U 0 --label expected --label $shell "$SCRATCH/expected" - >&2; then
-        echo "${0##*/}: $shell does not complete what etcdc accepts: update examples-c/etcdc/completions/etcdc.$shell" >&2
+        echo "${0##*/}: $shell does not complete what etcdc accepts: update cli/completions/etcdc.$shell" >&2
         failed=1
     fi
 done
