@@ -84,10 +84,10 @@ namespace etcd {
 // Separate symbol names let one program mix files compiled with and without exceptions.
 inline namespace ETCD_CLIENT_HPP_NAMESPACE {
 
-// --- The constants of etcd_client.h. A later library may return other values, which are passed through. ---
+// --- The enumerations, generated from etcd_client.h by `make generate`. Do not edit them. ---
+// A later library may return other values, which are passed through.
 
-/// The result of a call.
-/// ETCD_ERR_CANCELED is status::canceled, and so on.
+/// The result of a call. ETCD_ERR_CANCELED is status::canceled, and so on.
 enum class status : etcd_status {
     ok = ETCD_OK,
     invalid_argument = ETCD_ERR_INVALID_ARGUMENT,
@@ -127,7 +127,7 @@ enum class status : etcd_status {
     internal = ETCD_ERR_INTERNAL,
 };
 
-/// etcd's own error codes. ETCD_API_KEY_NOT_FOUND is api_code::key_not_found, and so on.
+/// etcd's own error codes: from 1000 on, those of v3. ETCD_API_KEY_NOT_FOUND is api_code::key_not_found, and so on.
 enum class api_code : std::int32_t {
     none = 0,
     key_not_found = ETCD_API_KEY_NOT_FOUND,
@@ -162,7 +162,6 @@ enum class api_code : std::int32_t {
     invalid_active_size = ETCD_API_INVALID_ACTIVE_SIZE,
     invalid_remove_delay = ETCD_API_INVALID_REMOVE_DELAY,
     client_internal = ETCD_API_CLIENT_INTERNAL,
-    // The refusals of etcd v3.
     empty_key = ETCD_API_EMPTY_KEY,
     key_missing = ETCD_API_KEY_MISSING,
     value_provided = ETCD_API_VALUE_PROVIDED,
@@ -246,10 +245,17 @@ enum class prev_exist : etcd_prev_exist {
 };
 
 /// The permission to grant or revoke.
-enum class permission : etcd_permission { read = ETCD_READ, write = ETCD_WRITE, read_write = ETCD_READ_WRITE };
+enum class permission : etcd_permission {
+    read = ETCD_READ,
+    write = ETCD_WRITE,
+    read_write = ETCD_READ_WRITE,
+};
 
 /// How a client chooses the endpoint that it pins.
-enum class selection_mode : etcd_selection_mode { random = ETCD_SELECT_RANDOM, leader = ETCD_SELECT_LEADER };
+enum class selection_mode : etcd_selection_mode {
+    random = ETCD_SELECT_RANDOM,
+    leader = ETCD_SELECT_LEADER,
+};
 
 /// A log level. Each includes the ones before it.
 enum class log_level : etcd_log_level {
@@ -260,7 +266,11 @@ enum class log_level : etcd_log_level {
 };
 
 /// The etcd API that a client uses. With automatic, the first call detects it.
-enum class protocol : etcd_protocol { automatic = ETCD_PROTOCOL_AUTO, v2 = ETCD_PROTOCOL_V2, v3 = ETCD_PROTOCOL_V3 };
+enum class protocol : etcd_protocol {
+    automatic = ETCD_PROTOCOL_AUTO,
+    v2 = ETCD_PROTOCOL_V2,
+    v3 = ETCD_PROTOCOL_V3,
+};
 
 /// A field of a key-value, to sort by or to compare.
 enum class kv_field : etcd_kv_field {
@@ -271,8 +281,6 @@ enum class kv_field : etcd_kv_field {
     value = ETCD_KV_VALUE,
     lease = ETCD_KV_LEASE,
 };
-
-enum class sort_order { ascending, descending };
 
 /// How a field in the store must relate to the operand of a comparison.
 enum class compare : etcd_compare {
@@ -294,6 +302,10 @@ enum class alarm_type : etcd_alarm_type {
     no_space = ETCD_ALARM_NOSPACE,
     corrupt = ETCD_ALARM_CORRUPT,
 };
+
+// --- The order of a sort, the names of statuses, and the library's version. ---
+
+enum class sort_order { ascending, descending };
 
 /// The constant's name in C, such as "ETCD_ERR_CLUSTER". Static.
 inline std::string_view status_name(status status) noexcept

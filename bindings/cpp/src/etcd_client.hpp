@@ -84,6 +84,7 @@ namespace etcd {
 // Separate symbol names let one program mix files compiled with and without exceptions.
 inline namespace ETCD_CLIENT_HPP_NAMESPACE {
 
+#include "core/enumerations.hpp"
 #include "core/constants.hpp"
 #include "core/duration.hpp"
 #include "core/ownership.hpp"

@@ -1,3 +1,4 @@
+# Generated from include/etcd_client.h by `make generate`. Do not edit.
 """The numbers of etcd's refusals."""
 
 import enum

@@ -5,8 +5,7 @@ import unittest
 from pathlib import Path
 
 import etcd_client
-from etcd_client import _signatures
-from tests import header
+from etcd_client._signatures import SIGNATURES
 
 # A blocking function whose _async form is used needs no entry.
 NOT_USED = {
@@ -27,27 +26,13 @@ def public(kind: type) -> set[str]:
 
 
 class Header(unittest.TestCase):
-    def setUp(self) -> None:
-        self.header = header.PATH.read_text(encoding="utf-8")
-        self.functions = header.functions(self.header)
-        sources = (path.read_text(encoding="utf-8") for path in Path(etcd_client.__file__).parent.glob("*.py"))
-        self.used = {name for source in sources for name in re.findall(r"lib\.(etcd_\w+)", source)}
-
     def test_every_function_is_used_or_has_a_reason(self) -> None:
-        self.assertEqual(len(re.findall(r"^ETCD_API\s", self.header, re.MULTILINE)), len(self.functions))
-        unused = {name for name in self.functions if not {name, name + "_async"} & self.used}
-        excused = {name for name in self.functions if re.fullmatch(f"etcd_({'|'.join(NOT_USED)})", name)}
+        sources = (path.read_text(encoding="utf-8") for path in Path(etcd_client.__file__).parent.glob("*.py"))
+        used = {name for source in sources for name in re.findall(r"lib\.(etcd_\w+)", source)}
+        unused = {name for name in SIGNATURES if not {name, name + "_async"} & used}
+        excused = {name for name in SIGNATURES if re.fullmatch(f"etcd_({'|'.join(NOT_USED)})", name)}
         self.assertEqual(excused, unused)
-
-    def test_every_used_function_has_the_types_of_the_header(self) -> None:
-        self.assertEqual(self.used, {*_signatures.SIGNATURES, "etcd_queue_handle"})
-        types = {**vars(_signatures), "None": None}
-        for name, signature in _signatures.SIGNATURES.items():
-            self.assertEqual(tuple(types[ctype] for ctype in self.functions[name]), signature, name)
-
-    def test_every_refusal_has_its_number(self) -> None:
-        codes = {name: int(number) for name, number in re.findall(r"#define ETCD_API_(\w+) (\d+)", self.header)}
-        self.assertEqual(codes, {code.name: code.value for code in etcd_client.Code})
+        self.assertLessEqual(used - set(SIGNATURES), {"etcd_queue_handle"}, "the header has no such function")
 
     def test_blocking_and_asyncio_classes_have_the_same_names(self) -> None:
         for name in etcd_client.__all__:

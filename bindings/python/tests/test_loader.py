@@ -51,7 +51,7 @@ class Loader(unittest.TestCase):
         self.assertRegex(self.run_import().stderr, "ImportError: .*reinstall")
 
     def test_a_missing_function_is_named(self) -> None:
-        self.assertRegex(self.run_import("libc.so.6").stderr, "ImportError: libc.so.6 has no etcd_version")
+        self.assertRegex(self.run_import("libc.so.6").stderr, "ImportError: libc.so.6 has no etcd_status_name")
 
     def test_without_a_library_the_error_says_what_to_do(self) -> None:
         self.bundled.unlink()

@@ -1,3 +1,6 @@
+# Generated from include/etcd_client.h by `make generate`. Do not edit.
+# frozen_string_literal: true
+
 module EtcdClient
   # The values of Error#code: below 1000 for the keys API, above for etcd v3.
   module Code
