@@ -7,18 +7,17 @@ from __future__ import annotations
 import math
 import numbers
 import operator
-from ctypes import c_size_t
 from typing import Any, Iterable, Mapping, Optional, Union
 
+from . import _constants
 from .errors import InvalidArgument
 
 Value = Union[str, bytes]
 
-_ETCD_PREFIX = c_size_t(-2).value
 _GREATEST_INDEX = 2**64 - 1
 _GREATEST_MILLISECONDS = 2**63 - 1
 
-_PREV_EXIST = {None: 0, True: 1, False: 2}
+_PREV_EXIST = {None: _constants.PREV_IGNORE, True: _constants.PREV_EXIST, False: _constants.PREV_NO_EXIST}
 
 
 def text(name: str, content: str) -> bytes:
@@ -54,7 +53,7 @@ def sized(name: str, content: Value) -> tuple[bytes, int]:
 
 def end_of_range(prefix: bool, range_end: Optional[Value]) -> tuple[Optional[bytes], int]:
     if range_end is None:
-        return None, _ETCD_PREFIX if prefix else 0
+        return None, _constants.PREFIX if prefix else 0
     if prefix:
         raise InvalidArgument("range_end: cannot be combined with prefix; leave one out")
     return sized("range_end", range_end)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import logging
 from typing import Any, Iterable, Literal, Optional, TypedDict, Union
 
-from . import _arguments
+from . import _arguments, _constants
 from ._arguments import Value, choice, integer, optional_text, sized, text
 from ._handle import Handle
 from ._invoke import obtain
@@ -16,6 +16,9 @@ from .errors import check
 
 #: URLs: one, several with commas between, or a list
 Endpoints = Union[str, Iterable[str]]
+
+_SELECTIONS = {"random": _constants.SELECT_RANDOM, "leader": _constants.SELECT_LEADER}
+_PROTOCOLS = {0: _constants.PROTOCOL_AUTO, 2: _constants.PROTOCOL_V2, 3: _constants.PROTOCOL_V3}
 
 
 class Settings(TypedDict, total=False):
@@ -60,11 +63,11 @@ _SETTERS: Setters = {
     "server_name": (lib.etcd_config_set_server_name, as_text),
     "insecure_skip_verify": (lib.etcd_config_set_insecure_skip_verify, as_flag),
     "proxy": (lib.etcd_config_set_proxy, lambda name, url: (text(name, url) or None,)),
-    "selection": (lib.etcd_config_set_selection_mode, lambda name, mode: (choice(name, mode, {"random": 0, "leader": 1}),)),
+    "selection": (lib.etcd_config_set_selection_mode, lambda name, mode: (choice(name, mode, _SELECTIONS),)),
     "max_redirects": (lib.etcd_config_set_max_redirects, lambda name, count: (integer(name, count, 32),)),
     "max_response_bytes": (lib.etcd_config_set_max_response_bytes, as_integer),
     "logger": (lib.etcd_config_set_log, as_logger),
-    "protocol": (lib.etcd_config_set_protocol, lambda name, number: (choice(name, number, {0: 0, 2: 2, 3: 3}),)),
+    "protocol": (lib.etcd_config_set_protocol, lambda name, number: (choice(name, number, _PROTOCOLS),)),
     "v3_root": (lib.etcd_config_set_v3_root, as_text),
     "keys_prefix": (lib.etcd_config_set_keys_prefix, as_text),
     "quorum_reads": (lib.etcd_config_set_quorum_reads, as_flag),
@@ -100,6 +103,6 @@ def _set_pairs(config: Handle, settings: dict[str, Any]) -> None:
 
 def _check(config: Handle, status: int, about: str) -> None:
     """Raises what a setter has refused. It tells a status alone, and the library the reason where a client would be made."""
-    if status != 0:
+    if status != _constants.OK:
         obtain(lib.etcd_client_new, config, free=lib.etcd_client_free).free()
         check(status, about=about)

@@ -4,13 +4,21 @@ from __future__ import annotations
 
 from typing import Any, Literal, Mapping, Optional, TypedDict
 
+from . import _constants
 from ._arguments import Value, choice, integer, sized
 from ._handle import Function, Handle
 from ._library import lib
 from ._setters import Setters, apply, as_flag, as_integer, as_milliseconds
 from .locks import LockBase
 
-FIELDS = {"key": 0, "version": 1, "create_revision": 2, "mod_revision": 3, "value": 4, "lease": 5}
+FIELDS = {
+    "key": _constants.KV_KEY,
+    "version": _constants.KV_VERSION,
+    "create_revision": _constants.KV_CREATE_REVISION,
+    "mod_revision": _constants.KV_MOD_REVISION,
+    "value": _constants.KV_VALUE,
+    "lease": _constants.KV_LEASE,
+}
 
 
 class RangeOptions(TypedDict, total=False):

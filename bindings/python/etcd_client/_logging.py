@@ -5,11 +5,17 @@ from __future__ import annotations
 import atexit
 import logging
 
+from . import _constants
 from ._handle import Handle
 from ._library import lib
 from ._signatures import LogFn
 
-_LEVELS = {1: logging.ERROR, 2: logging.WARNING, 3: logging.INFO, 4: logging.DEBUG}
+_LEVELS = {
+    _constants.LOG_ERROR: logging.ERROR,
+    _constants.LOG_WARN: logging.WARNING,
+    _constants.LOG_INFO: logging.INFO,
+    _constants.LOG_DEBUG: logging.DEBUG,
+}
 # Never emptied: the logging module keeps its loggers for ever too.
 _loggers: dict[int, logging.Logger] = {}
 _log = LogFn(lambda logger, level, message: _loggers[logger].log(_LEVELS[level], "%s", message.decode(errors="replace")))
@@ -22,7 +28,7 @@ def as_logger(name: str, logger: logging.Logger) -> tuple[object, ...]:
     if not isinstance(logger, logging.Logger):
         raise TypeError(f"{name}: has to be a logging.Logger, not {type(logger).__name__}")
     _loggers[id(logger)] = logger
-    level = max((number for number, level in _LEVELS.items() if logger.isEnabledFor(level)), default=1)
+    level = max((number for number, level in _LEVELS.items() if logger.isEnabledFor(level)), default=_constants.LOG_ERROR)
     return level, _log, id(logger), None
 
 

@@ -5,7 +5,7 @@ import threading
 from ctypes import byref, c_bool, c_void_p
 from typing import Callable, Generic, Optional, TypeVar
 
-from . import members, response
+from . import _constants, members, response
 from ._handle import Handle
 from ._invoke import obtain
 from ._library import lib
@@ -15,13 +15,11 @@ from .key_values import KVResponse, copy_response
 
 T = TypeVar("T")
 
-_NO_MEMORY, _NOT_READY = 900, 7
-
 
 class Request(Generic[T]):
     def __init__(self, future: Optional[int], take: Callable[[int], T]) -> None:
         if future is None:
-            raise of_status(_NO_MEMORY)
+            raise of_status(_constants.ERR_NO_MEMORY)
         self.future = future
         self._take = take
         # If Ctrl-C comes before the wait, garbage collection frees the future, and so releases a lock that it brings.
@@ -31,7 +29,7 @@ class Request(Generic[T]):
         """Waits for the end of the call, with the interpreter's lock released, and frees it."""
         slice_ms = SLICE_MS if threading.current_thread() is threading.main_thread() else -1
         try:
-            while lib.etcd_future_wait(self.future, slice_ms) == _NOT_READY:
+            while lib.etcd_future_wait(self.future, slice_ms) == _constants.ERR_NOT_READY:
                 pass
             return self._take(self.future)
         except BaseException:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any, Callable, Mapping
 
+from . import _constants
 from ._arguments import integer, milliseconds, text
 from ._handle import Function, Handle
 
@@ -16,7 +17,7 @@ def apply(handle: Handle, setters: Setters, name: str, value: object) -> int:
     if name not in setters:
         raise TypeError(f"unexpected keyword argument {name!r}")
     setter, convert = setters[name]
-    return 0 if value is None else int(setter(handle, *convert(name, value)))
+    return _constants.OK if value is None else int(setter(handle, *convert(name, value)))
 
 
 def as_flag(_name: str, on: object) -> tuple[bool]:

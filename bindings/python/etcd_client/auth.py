@@ -6,6 +6,7 @@ from ctypes import byref, c_uint64
 from dataclasses import dataclass
 from typing import Literal, NamedTuple, Optional
 
+from . import _constants
 from ._arguments import Value, choice, end_of_range, sized, text
 from ._calls import Call, ClientPart, awaitable, blocking
 from ._handle import Handle, bytes_of
@@ -16,7 +17,7 @@ from .context import Context
 from .members import strings
 
 Permission = Literal["read", "write", "readwrite"]
-_PERMISSIONS: dict[Permission, int] = {"read": 0, "write": 1, "readwrite": 2}
+_PERMISSIONS: dict[Permission, int] = {"read": _constants.READ, "write": _constants.WRITE, "readwrite": _constants.READ_WRITE}
 
 
 @dataclass(frozen=True)

@@ -5,7 +5,7 @@ import asyncio
 from contextlib import contextmanager
 from typing import Iterator, Optional
 
-from . import errors
+from . import _constants, errors
 from ._arguments import milliseconds
 from ._handle import Function, Handle, allocated
 from ._library import lib
@@ -40,7 +40,7 @@ class Context:
     def error(self) -> Optional[errors.Error]:
         """Canceled, DeadlineExceeded or LeaseLost when it has ended; None while it goes on."""
         status = lib.etcd_context_status(self._handle)
-        return None if status == 0 else errors.of_status(status)
+        return None if status == _constants.OK else errors.of_status(status)
 
     def wait(self, timeout: Optional[float] = None) -> bool:
         """Returns True once the context has ended, or False after `timeout` seconds."""

@@ -5,22 +5,24 @@ import enum
 from ctypes import c_void_p
 from typing import Optional
 
+from . import _constants
 from ._library import lib
+from .codes import Code
 from .key_values import KeyValue, copy_kv
 
 
 class Outcome(enum.IntEnum):
     """Whether a failed write happened. NOT_APPLIED for a failed read."""
 
-    NOT_APPLIED = 0
-    MAYBE_APPLIED = 1
-    APPLIED = 2
+    NOT_APPLIED = _constants.NOT_APPLIED
+    MAYBE_APPLIED = _constants.MAYBE_APPLIED
+    APPLIED = _constants.APPLIED
 
 
 class Error(Exception):
     """What went wrong. `str(error)` says what happened, where, and what to do next, on one line."""
 
-    status = 0  #: the status of the C API
+    status = _constants.OK  #: the status of the C API
     outcome = Outcome.NOT_APPLIED
     endpoint: Optional[str] = None  #: the URL without credentials, where it concerns a single one
     endpoints: tuple[Error, ...] = ()  #: what happened at each endpoint that was tried, in that order
@@ -39,25 +41,25 @@ class Error(Exception):
 
 
 class InvalidArgument(Error, ValueError):
-    status = 1
+    status = _constants.ERR_INVALID_ARGUMENT
 
 
 class Closed(Error):
     """The client or the watcher was closed."""
 
-    status = 2
+    status = _constants.ERR_CLOSED
 
 
 class Canceled(Error):
     """The context was cancelled."""
 
-    status = 100
+    status = _constants.ERR_CANCELED
 
 
 class DeadlineExceeded(Error, TimeoutError):
     """The timeout, the context's deadline or the client's request timeout passed."""
 
-    status = 101
+    status = _constants.ERR_DEADLINE_EXCEEDED
 
 
 class ClusterError(Error):
@@ -119,25 +121,25 @@ class InvalidResponse(Error):
 class Busy(Error):
     """Another call is waiting for this watcher."""
 
-    status = 5
+    status = _constants.ERR_BUSY
 
 
 class NotReady(Error):
     """The mirror has no state yet."""
 
-    status = 7
+    status = _constants.ERR_NOT_READY
 
 
 class Unsupported(Error):
     """This version of etcd cannot do that."""
 
-    status = 8
+    status = _constants.ERR_UNSUPPORTED
 
 
 class AuthError(Error):
     """etcd refused a call about users or roles."""
 
-    status = 401
+    status = _constants.ERR_AUTH
 
 
 class UserNotFound(AuthError):
@@ -151,19 +153,19 @@ class RoleNotFound(AuthError):
 class ConditionFailed(Error):
     """A guarded write found another state, which `kv` has."""
 
-    status = 406
+    status = _constants.ERR_CONDITION
 
 
 class Locked(Error):
     """Somebody else holds the lock; `kv` is the holder."""
 
-    status = 407
+    status = _constants.ERR_LOCKED
 
 
 class LeaseLost(Error):
     """The session has ended, or the lock is no longer held."""
 
-    status = 408
+    status = _constants.ERR_LEASE_LOST
 
 
 class Compacted(ApiError):
@@ -183,40 +185,40 @@ class PermissionDenied(ApiError):
 
 
 _BY_CODE: dict[int, type[Error]] = {
-    100: KeyNotFound,
-    101: CompareFailed,
-    102: NotFile,
-    104: NotDirectory,
-    105: NodeExists,
-    108: DirectoryNotEmpty,
-    110: Unauthorized,
-    401: EventIndexCleared,
-    1019: Compacted,
-    1020: FutureRevision,
-    1024: LeaseNotFound,
-    1050: PermissionDenied,
+    Code.KEY_NOT_FOUND: KeyNotFound,
+    Code.COMPARE_FAILED: CompareFailed,
+    Code.NOT_FILE: NotFile,
+    Code.NOT_DIR: NotDirectory,
+    Code.NODE_EXIST: NodeExists,
+    Code.DIR_NOT_EMPTY: DirectoryNotEmpty,
+    Code.UNAUTHORIZED: Unauthorized,
+    Code.EVENT_INDEX_CLEARED: EventIndexCleared,
+    Code.COMPACTED: Compacted,
+    Code.FUTURE_REVISION: FutureRevision,
+    Code.LEASE_NOT_FOUND: LeaseNotFound,
+    Code.PERMISSION_DENIED: PermissionDenied,
 }
 _BY_STATUS: dict[int, type[Error]] = {
-    1: InvalidArgument,
-    2: Closed,
-    5: Busy,
-    7: NotReady,
-    8: Unsupported,
-    100: Canceled,
-    101: DeadlineExceeded,
-    300: ConnectError,
-    301: ConnectError,
-    400: ApiError,
-    401: AuthError,
-    402: MembersError,
-    403: InvalidResponse,
-    404: InvalidResponse,
-    405: InvalidResponse,
-    406: ConditionFailed,
-    407: Locked,
-    408: LeaseLost,
+    _constants.ERR_INVALID_ARGUMENT: InvalidArgument,
+    _constants.ERR_CLOSED: Closed,
+    _constants.ERR_BUSY: Busy,
+    _constants.ERR_NOT_READY: NotReady,
+    _constants.ERR_UNSUPPORTED: Unsupported,
+    _constants.ERR_CANCELED: Canceled,
+    _constants.ERR_DEADLINE_EXCEEDED: DeadlineExceeded,
+    _constants.ERR_CONNECT: ConnectError,
+    _constants.ERR_DNS: ConnectError,
+    _constants.ERR_API: ApiError,
+    _constants.ERR_AUTH: AuthError,
+    _constants.ERR_MEMBERS: MembersError,
+    _constants.ERR_INVALID_RESPONSE: InvalidResponse,
+    _constants.ERR_EMPTY_BODY: InvalidResponse,
+    _constants.ERR_TOO_LARGE: InvalidResponse,
+    _constants.ERR_CONDITION: ConditionFailed,
+    _constants.ERR_LOCKED: Locked,
+    _constants.ERR_LEASE_LOST: LeaseLost,
 }
-_BY_HUNDRED: dict[int, type[Error]] = {2: ClusterError, 3: EndpointError}
+_BY_HUNDRED: dict[int, type[Error]] = {_constants.ERR_CLUSTER // 100: ClusterError, _constants.ERR_CONNECT // 100: EndpointError}
 
 
 def status_name(status: int) -> str:
@@ -227,7 +229,7 @@ def status_name(status: int) -> str:
 
 
 def _class_of(status: int, code: int) -> type[Error]:
-    if status == 400:
+    if status == _constants.ERR_API:
         return _BY_CODE.get(code, ApiError)
     return _BY_STATUS.get(status, _BY_HUNDRED.get(status // 100, Error))
 
@@ -272,7 +274,7 @@ def _text(text: Optional[bytes]) -> str:
 
 def check(status: int, handle: Optional[c_void_p] = None, about: str = "") -> None:
     """Raises what a function has told by its status and its error object, which is freed."""
-    if status == 0:
+    if status == _constants.OK:
         return
     if handle is None or not handle.value:
         raise of_status(status, about)

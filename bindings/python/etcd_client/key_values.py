@@ -6,6 +6,7 @@ import struct
 from dataclasses import dataclass
 from typing import Iterator, Literal, NamedTuple, Optional
 
+from ._constants import EVENT_PUT
 from ._handle import Function, Handle, bytes_of
 from ._library import lib
 
@@ -89,7 +90,7 @@ def copy_response(response: object) -> KVResponse:
 
 def copy_batch(batch: Handle, prev_kv: bool) -> Batch:
     events = tuple(
-        Event("put" if kind == 0 else "delete", kv, copy_kv(lib.etcd_kv_events_prev_kv(batch, index)) if prev_kv else None)
+        Event("put" if kind == EVENT_PUT else "delete", kv, copy_kv(lib.etcd_kv_events_prev_kv(batch, index)) if prev_kv else None)
         for index, (kind, kv) in enumerate(_unpack(lib.etcd_kv_events_packed, batch, lib.etcd_kv_events_len(batch), "=7q"))
     )
     return Batch(events, lib.etcd_kv_events_revision(batch), lib.etcd_kv_events_is_state(batch))

@@ -8,6 +8,7 @@ from ctypes import byref, c_int64, c_uint32
 from dataclasses import dataclass
 from typing import Callable, Optional, Union
 
+from . import _constants
 from ._arguments import integer, optional_text, text
 from ._calls import Call, ClientPart, awaitable, blocking
 from ._handle import Handle
@@ -49,8 +50,8 @@ class KVHash:
 
 
 class AlarmType(enum.IntEnum):
-    NOSPACE = 1
-    CORRUPT = 2
+    NOSPACE = _constants.ALARM_NOSPACE
+    CORRUPT = _constants.ALARM_CORRUPT
 
 
 @dataclass(frozen=True)
@@ -123,7 +124,12 @@ def _alarms(self: ClientPart, *, context: Optional[Context] = None, timeout: Opt
 
 
 def _disarm(
-    self: ClientPart, member_id: Optional[str] = None, type: int = 0, *, context: Optional[Context] = None, timeout: Optional[float] = None
+    self: ClientPart,
+    member_id: Optional[str] = None,
+    type: int = _constants.ALARM_NONE,
+    *,
+    context: Optional[Context] = None,
+    timeout: Optional[float] = None,
 ) -> Call[None]:
     """Clears an alarm; without arguments, all."""
     return self._command(lib.etcd_maintenance_disarm, context, timeout, optional_text("member_id", member_id), integer("type", type, 32))

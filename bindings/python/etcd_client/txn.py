@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Literal, Optional
 
+from . import _constants
 from ._arguments import Value, choice, end_of_range, integer, sized
 from ._handle import Function, Handle
 from ._kv_options import FIELDS, DeleteOptions, GetOptions, PutOptions, as_lock, delete_options, get_options, put_options
@@ -14,7 +15,7 @@ if TYPE_CHECKING:
     from typing_extensions import Unpack
 
 Operator = Literal["==", ">", "<", "!="]
-_OPERATORS = {"==": 0, ">": 1, "<": 2, "!=": 3}
+_OPERATORS = {"==": _constants.EQUAL, ">": _constants.GREATER, "<": _constants.LESS, "!=": _constants.NOT_EQUAL}
 
 
 class Txn:

@@ -2,6 +2,8 @@
 #
 # It calls libetcd_client through the ffi gem, or through Fiddle where ffi is missing. `require "etcd_client/fiddle"` always uses Fiddle.
 require_relative "etcd_client/native" unless defined?(EtcdClient::Native)
+require_relative "etcd_client/constants"
+require_relative "etcd_client/code"
 require_relative "etcd_client/error"
 require_relative "etcd_client/arguments"
 require_relative "etcd_client/context"
@@ -10,7 +12,6 @@ require_relative "etcd_client/response"
 require_relative "etcd_client/member"
 require_relative "etcd_client/future"
 require_relative "etcd_client/watcher"
-require_relative "etcd_client/code"
 require_relative "etcd_client/output"
 require_relative "etcd_client/worker"
 require_relative "etcd_client/calls"

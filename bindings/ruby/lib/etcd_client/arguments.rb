@@ -4,11 +4,17 @@ module EtcdClient
   module Arguments
     GREATEST_INDEX = (2**64) - 1
     GREATEST_MILLISECONDS = (2**63) - 1
-    PREV_EXIST = { nil => 0, true => 1, false => 2 }.freeze
-    FIELDS = { key: 0, version: 1, create_revision: 2, mod_revision: 3, value: 4, lease: 5 }.freeze
+    PREV_EXIST = { nil => Constants::PREV_IGNORE, true => Constants::PREV_EXIST, false => Constants::PREV_NO_EXIST }.freeze
+    FIELDS = {
+      key: Constants::KV_KEY,
+      version: Constants::KV_VERSION,
+      create_revision: Constants::KV_CREATE_REVISION,
+      mod_revision: Constants::KV_MOD_REVISION,
+      value: Constants::KV_VALUE,
+      lease: Constants::KV_LEASE
+    }.freeze
     ORDERS = { asc: 0, desc: 1 }.freeze
-    # ETCD_PREFIX, which is SIZE_MAX - 1.
-    PREFIX = [-2].pack("j").unpack1("J")
+    PREFIX = Constants::PREFIX
 
     # A text that ends at its NUL, so that one inside would cut it.
     def self.text(name, text)

@@ -5,7 +5,7 @@ module EtcdClient
   # Users and roles: Client#auth. A refusal is an AuthError. A `permission` is :read, :write or :read_write.
   # An etcd that serves both APIs has separate users for each: the client's protocol: chooses.
   class Auth
-    PERMISSIONS = { read: 0, write: 1, read_write: 2 }.freeze
+    PERMISSIONS = { read: Constants::READ, write: Constants::WRITE, read_write: Constants::READ_WRITE }.freeze
 
     def initialize(calls)
       @calls = calls

@@ -24,7 +24,10 @@ module EtcdClient
       protocol: %i[etcd_config_set_protocol choice],
       selection_mode: %i[etcd_config_set_selection_mode choice]
     }.freeze
-    CHOICES = { protocol: { :auto => 0, 2 => 2, 3 => 3 }, selection_mode: { random: 0, leader: 1 } }.freeze
+    CHOICES = {
+      protocol: { :auto => Constants::PROTOCOL_AUTO, 2 => Constants::PROTOCOL_V2, 3 => Constants::PROTOCOL_V3 },
+      selection_mode: { random: Constants::SELECT_RANDOM, leader: Constants::SELECT_LEADER }
+    }.freeze
 
     class << self
       # An etcd_client.

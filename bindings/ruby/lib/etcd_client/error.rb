@@ -22,7 +22,7 @@ module EtcdClient
     # A KeyValue: the key's current state for ConditionFailed (nil if it does not exist), the holder for Locked.
     attr_reader :kv
 
-    OUTCOMES = %i[not_applied maybe_applied applied].freeze
+    OUTCOMES = Constants::OUTCOMES
 
     # Of an etcd_error, which is copied; without one, the status alone is known.
     def initialize(message = nil, status: self.class::STATUS, pointer: nil)
@@ -46,26 +46,26 @@ module EtcdClient
       Native.etcd_status_name(status)
     end
 
-    STATUS = 902
+    STATUS = Constants::ERR_INTERNAL
   end
 
   class InvalidArgument < Error
-    STATUS = 1
+    STATUS = Constants::ERR_INVALID_ARGUMENT
   end
 
   # The client, or the object that was called, was closed.
   class Closed < Error
-    STATUS = 2
+    STATUS = Constants::ERR_CLOSED
   end
 
   # The context was cancelled.
   class Canceled < Error
-    STATUS = 100
+    STATUS = Constants::ERR_CANCELED
   end
 
   # The timeout, the context's deadline or the client's request timeout passed.
   class DeadlineExceeded < Error
-    STATUS = 101
+    STATUS = Constants::ERR_DEADLINE_EXCEEDED
   end
 
   # No endpoint gave a usable answer; `endpoints` says why.
@@ -108,16 +108,40 @@ module EtcdClient
 
   class Error
     BY_CODE = {
-      100 => KeyNotFound, 101 => CompareFailed, 102 => NotFile, 104 => NotDirectory, 105 => NodeExists,
-      108 => DirectoryNotEmpty, 110 => Unauthorized, 401 => EventIndexCleared,
-      1019 => Compacted, 1020 => FutureRevision, 1022 => NoSpace, 1024 => LeaseNotFound, 1050 => PermissionDenied
+      Code::KEY_NOT_FOUND => KeyNotFound,
+      Code::COMPARE_FAILED => CompareFailed,
+      Code::NOT_FILE => NotFile,
+      Code::NOT_DIR => NotDirectory,
+      Code::NODE_EXIST => NodeExists,
+      Code::DIR_NOT_EMPTY => DirectoryNotEmpty,
+      Code::UNAUTHORIZED => Unauthorized,
+      Code::EVENT_INDEX_CLEARED => EventIndexCleared,
+      Code::COMPACTED => Compacted,
+      Code::FUTURE_REVISION => FutureRevision,
+      Code::NO_SPACE => NoSpace,
+      Code::LEASE_NOT_FOUND => LeaseNotFound,
+      Code::PERMISSION_DENIED => PermissionDenied
     }.freeze
     BY_STATUS = {
-      1 => InvalidArgument, 2 => Closed, 100 => Canceled, 101 => DeadlineExceeded, 300 => ConnectError, 301 => ConnectError,
-      400 => ApiError, 402 => MembersError, 403 => InvalidResponse, 404 => InvalidResponse, 405 => InvalidResponse,
-      7 => NotReady, 8 => Unsupported, 401 => AuthError, 406 => ConditionFailed, 407 => Locked, 408 => LeaseLost
+      Constants::ERR_INVALID_ARGUMENT => InvalidArgument,
+      Constants::ERR_CLOSED => Closed,
+      Constants::ERR_CANCELED => Canceled,
+      Constants::ERR_DEADLINE_EXCEEDED => DeadlineExceeded,
+      Constants::ERR_CONNECT => ConnectError,
+      Constants::ERR_DNS => ConnectError,
+      Constants::ERR_API => ApiError,
+      Constants::ERR_MEMBERS => MembersError,
+      Constants::ERR_INVALID_RESPONSE => InvalidResponse,
+      Constants::ERR_EMPTY_BODY => InvalidResponse,
+      Constants::ERR_TOO_LARGE => InvalidResponse,
+      Constants::ERR_NOT_READY => NotReady,
+      Constants::ERR_UNSUPPORTED => Unsupported,
+      Constants::ERR_AUTH => AuthError,
+      Constants::ERR_CONDITION => ConditionFailed,
+      Constants::ERR_LOCKED => Locked,
+      Constants::ERR_LEASE_LOST => LeaseLost
     }.freeze
-    BY_HUNDRED = { 2 => ClusterError, 3 => EndpointError }.freeze
+    BY_HUNDRED = { Constants::ERR_CLUSTER / 100 => ClusterError, Constants::ERR_CONNECT / 100 => EndpointError }.freeze
 
     class << self
       # Where the library has told no more than a status.
@@ -151,7 +175,7 @@ module EtcdClient
       private
 
       def class_of(status, code)
-        return BY_CODE.fetch(code, ApiError) if status == 400
+        return BY_CODE.fetch(code, ApiError) if status == Constants::ERR_API
 
         BY_STATUS[status] || BY_HUNDRED.fetch(status / 100, Error)
       end

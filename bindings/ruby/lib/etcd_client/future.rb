@@ -4,7 +4,7 @@ module EtcdClient
     # Between two calls of C, Ruby handles what was raised in the thread: Ctrl-C, Timeout.timeout and Thread#kill take a tenth of
     # a second.
     SLICE_MS = 100
-    NOT_READY = 7
+    NOT_READY = Constants::ERR_NOT_READY
 
     # The block takes what the call brings, once.
     def initialize(pointer, &take)

@@ -11,7 +11,7 @@ module EtcdClient
   class Batch
     include Enumerable
 
-    TYPES = %i[put delete].freeze
+    TYPES = Constants::EVENT_TYPES
 
     attr_reader :events, :revision
 

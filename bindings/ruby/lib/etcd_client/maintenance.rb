@@ -1,7 +1,7 @@
 module EtcdClient
   # Runs a cluster: Client#maintenance. An `endpoint` is a member's URL; where it may be nil, that is the first that answers.
   class Maintenance
-    ALARMS = { nospace: 1, corrupt: 2 }.freeze
+    ALARMS = { nospace: Constants::ALARM_NOSPACE, corrupt: Constants::ALARM_CORRUPT }.freeze
     STATUS_FIELDS = {
       member_id: :etcd_member_status_member_id,
       cluster_id: :etcd_member_status_cluster_id,
@@ -63,7 +63,7 @@ module EtcdClient
 
     # Ends the alarms of a member and a type; nil means all.
     def disarm(member_id: nil, type: nil, **limits)
-      type = type.nil? ? 0 : Arguments.choice("type", type, ALARMS)
+      type = type.nil? ? Constants::ALARM_NONE : Arguments.choice("type", type, ALARMS)
       @calls.run(:etcd_maintenance_disarm, Arguments.optional_text("member_id", member_id), type, **limits)
     end
 

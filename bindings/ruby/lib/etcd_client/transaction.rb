@@ -2,7 +2,7 @@ module EtcdClient
   # Comparisons, the operations to run if all hold, `else`, and the operations to run otherwise, in that order. Each method returns
   # the transaction, which can be committed many times.
   class Transaction
-    OPERATORS = { "==": 0, ">": 1, "<": 2, "!=": 3 }.freeze
+    OPERATORS = { "==": Constants::EQUAL, ">": Constants::GREATER, "<": Constants::LESS, "!=": Constants::NOT_EQUAL }.freeze
 
     def initialize
       @steps = []

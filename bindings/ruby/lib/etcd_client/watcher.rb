@@ -59,7 +59,7 @@ module EtcdClient
     # As the library says it, which has seen the last slice of the wait and not the whole.
     def refuse_when_over(context, began)
       waited = "after #{((now - began) * 1000).to_i} ms of waiting for an event of #{@key}"
-      case context ? Native.etcd_context_status(context) : 0
+      case context ? Native.etcd_context_status(context) : Constants::OK
       when Canceled::STATUS then raise Canceled, "the context was cancelled #{waited}"
       when DeadlineExceeded::STATUS then raise DeadlineExceeded, "the deadline passed #{waited}"
       end
