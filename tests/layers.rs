@@ -126,7 +126,7 @@ fn assert_none(violations: &[String]) {
 #[test]
 fn every_folder_is_listed() {
     let found: BTreeSet<_> = entries(&src()).collect();
-    assert_eq!(found, FOLDERS.iter().chain(&["lib.rs", "cpp"]).map(|name| src().join(name)).collect());
+    assert_eq!(found, FOLDERS.iter().chain(&["lib.rs"]).map(|name| src().join(name)).collect());
 }
 
 #[test]
