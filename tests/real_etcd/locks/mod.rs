@@ -1,6 +1,7 @@
 //! `etcd_lock_*` and fenced writes on real servers.
 
 mod crowds;
+mod data_format;
 mod endings;
 mod faults;
 mod faulty_link;
