@@ -40,17 +40,17 @@ def has_package(name):
     return subprocess.run(["pkg-config", "--exists", name], check=False).returncode == 0
 
 
-def build_library(*flags: str) -> Path:
-    # As the Makefile does it, unless the compiler is told something else.
-    flags = flags or output_of(REPOSITORY / "packaging" / "profile-flags").split()
+def compile_library(*flags: str) -> Path:
+    """As the Makefile does it, with these flags for the compiler."""
     command = ["cargo", "rustc", "--release", "--quiet", "--lib", "--crate-type", "cdylib,staticlib", "--", *flags]
     subprocess.run(command, check=True, cwd=REPOSITORY)
     return LIBRARY
 
 
-def build_ours(*flags: str) -> dict[str, str]:
-    """The library and the programs around it."""
-    return build_programs(build_library(*flags))
+def build_library() -> Path:
+    """With the call profile, as in a release."""
+    os.environ["ETCD_CLIENT_PROFILE"] = output_of(BENCHES / "profile")
+    return compile_library(*output_of(REPOSITORY / "packaging" / "profile-flags").split())
 
 
 def link_flags(library: Path, folder: Path) -> list[str]:
@@ -143,7 +143,7 @@ def newest_etcd():
 
 
 def build_all():
-    built = build_ours()
+    built = build_programs(build_library())
     built |= {name: compile_program(name) for name in ("burst_writer", "first_answer")}
     built |= {"start": compile_program("start", "-ldl")}
     return built | build_libcurl() | build_cetcd() | build_go()

@@ -38,7 +38,7 @@ def libc_version():
 def versions(etcd="etcd", api="v2", packages=("libcurl", "json-c")):
     """Of what is measured where the server is the program `etcd`, and clients speak `api`."""
     found = {"etcd": first_line(etcd, "--version").removeprefix("etcd Version: "), "rustc": first_line("rustc", "--version")}
-    found["profile of the calls"] = "used" if output_of(REPOSITORY / "packaging" / "profile-flags").strip() else "of no use to this rustc"
+    found["profile of the calls"] = "used" if output_of(REPOSITORY / "packaging" / "profile-flags").strip() else "unknown"
     found["libc"] = libc_version()
     for package in packages:
         if has_package(package):
