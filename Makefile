@@ -19,25 +19,21 @@ BUILT := $(TARGET)/release
 SHARED := $(BUILT)/libetcd_client.so
 STATIC := $(BUILT)/libetcd_client.a
 STAGE := $(abspath stage)
-INTO_STAGE := DESTDIR= PREFIX=$(STAGE) LIBDIR=$(STAGE)/lib INCLUDEDIR=$(STAGE)/include
+INTO = DESTDIR= PREFIX=$1 LIBDIR=$1/lib INCLUDEDIR=$1/include
 # The target system's objcopy.
 OBJCOPY ?= objcopy
 
 # Without arguments, install-missing only checks for cargo.
 # No rlib: only the tests need it, and it turns link-time optimisation off.
 BUILD = scripts/install-missing && cargo rustc --release --locked --lib --crate-type cdylib,staticlib -- $$(packaging/profile-flags)
-
-MEMCHECK := valgrind --quiet --leak-check=full --show-leak-kinds=definite,indirect,possible \
-	--errors-for-leak-kinds=definite,indirect,possible --error-exitcode=99 --suppressions=tests/abi/c/valgrind.supp
-
-# For targets that each keep one processor busy and measure no time. Install their tools first: apt-get cannot run twice at once.
-TWO_AT_ONCE := --jobs=2 --output-sync=target
+# In front of a command whose builds use the call profile. It is written first, unless one fits this source and compiler.
+WITH_PROFILE = scripts/install-missing python3; ETCD_CLIENT_PROFILE=$$(benches/profile); export ETCD_CLIENT_PROFILE;
 
 .PHONY: help
 help: ## use: Show this list
-	@for heading in use develop release; do \
-		printf '\n%s\n' "$${heading^}"; \
-		sed -n "s/^\([a-z0-9-]*\):.*## $$heading: /  \1\t/p" $(MAKEFILE_LIST) | expand -t 22; \
+	@for heading in use develop test test-more release; do \
+		[[ $$heading == test* ]] && printf '\nThe parts of make %s\n' $$heading || printf '\n%s\n' "$${heading^}"; \
+		sed -n "s/^\([a-z0-9-]*\):.*## $$heading: /  \1\t/p" $(MAKEFILE_LIST) | expand -t 28; \
 	done
 
 .PHONY: quickstart
@@ -53,13 +49,11 @@ build: ## use: Build the shared and the static library into target/release
 staged:
 	@scripts/install-missing gcc pkg-config
 	$(BUILD)
-	@$(MAKE) --silent install-library $(INTO_STAGE)
+	@$(MAKE) --silent install-library $(call INTO,$(STAGE))
 
 .PHONY: docs
 docs: ## use: Build the documentation site in target/docs/html (a warning is an error)
 	@scripts/install-missing python3 python3-venv
-	packaging/pictures --check
-	packaging/messages-page --check
 	packaging/site target/docs
 
 .PHONY: man
@@ -69,77 +63,7 @@ man: ## use: Build the manual pages in target/man, and check them
 	packaging/man target/man
 	scripts/check-man target/man
 
-# Not prerequisites, which `make -j` would all run at once: many tests measure time.
-.PHONY: test
-test: ## develop: Install what the tests need and run them all: the seven parts below
-	@$(MAKE) --no-print-directory lint
-	@$(MAKE) --no-print-directory test-rust
-	@$(MAKE) --no-print-directory test-c
-	@$(MAKE) --no-print-directory $(TWO_AT_ONCE) test-docs test-cpp
-	@$(MAKE) --no-print-directory test-languages
-	@$(MAKE) --no-print-directory test-installed
-
-.PHONY: lint
-lint: ## develop: Check the Rust code with rustfmt and clippy, and the packaging scripts with shellcheck, ruff and mypy
-	@scripts/install-missing gcc shellcheck python3 python3-venv ruby
-	scripts/lint-packaging
-	cargo fmt --all --check
-	rustfmt --edition 2024 --check tests/fuzz/src/main.rs
-	cargo clippy --workspace --all-targets -- -D warnings
-
-.PHONY: test-rust
-test-rust: ## develop: Run the Rust tests, and the short forms of test-tls, test-async and test-v3
-	@scripts/install-missing etcd etcdctl gcc g++ clang pkg-config valgrind go python3
-	@# The fault laboratory breaks the network with these, as root. Without them it reports what it skips.
-	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing ip nft strace || true
-	@# More threads than processors: the tests mostly wait.
-	RUST_TEST_THREADS=4 cargo test --workspace --no-fail-fast
-	@# Always --workspace: cargo would compile a single package again, with other features.
-	ETCD_TEST_TRANSPORT=tls cargo test --workspace --test real_etcd -- \
-		setting:: creating:: deleting:: comparing:: reading:: not_served:: auth:: faults:: $(SHORT_KV) --skip watch_faults::
-	RUST_TEST_THREADS=4 ETCD_TEST_CALLS=async cargo test --workspace --test scripted --test catalogue -- $(NOT_ASYNC)
-	$(NEWEST_SERVER) cargo test --workspace --test real_etcd -- $(NEWEST) $(SHORT_KV) --skip members::a_leader
-	$(NEWEST_SERVER) cargo test --workspace --test against_go kv::random_
-
-.PHONY: test-c
-test-c: ## develop: Run the C tests under valgrind and the address sanitizer, the C examples and etcdc's tests
-	@scripts/install-missing etcd gcc clang pkg-config valgrind libuv libevent glib
-	scripts/check-null-arguments
-	scripts/check-after-fork
-	@$(MAKE) --no-print-directory $(TWO_AT_ONCE) staged valgrind sanitize-short
-	@$(NEWEST_SERVER) scripts/with-etcd scripts/quickstart $(STAGE)
-	@$(MAKE) --no-print-directory --jobs=1 quickstart examples check-etcdc
-
-.PHONY: test-docs
-test-docs: check-docs ## develop: Check the documentation, and build the site and the manual pages
-	@if scripts/install-missing python3-venv mandoc; then $(MAKE) --no-print-directory docs man; \
-	else echo "SKIPPED: the site and the manual pages: python3-venv and mandoc cannot be installed here." >&2; fi
-
-.PHONY: test-cpp
-test-cpp: check-cpp ## develop: Test the C++ header and the programs of bindings/cpp/examples
-
-.PHONY: test-languages
-test-languages: ## develop: Test the Go, Ruby and Python packages, and run the scenarios in every language
-	@scripts/install-missing go ruby python3
-	@$(MAKE) --no-print-directory --jobs=1 check-bindings scenarios
-
-.PHONY: test-installed
-test-installed: etcdc ## develop: Check the optimised build: installation, ABI, programs of 0.1.0, cost of a call, size, the short form of test-packages
-	@scripts/install-missing etcd g++ valgrind go ruby python3 python3-venv cmake git file
-	@scripts/install-missing meson abidw debhelper || true
-	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing strace || true
-	@$(MAKE) --no-print-directory $(TWO_AT_ONCE) test-packages-short check-installed check-abi check-cinstall
-	scripts/check-released $(STAGE) short
-	scripts/check-counts
-	scripts/check-size $(SHARED)
-	@packaging/cargo-deny
-	@# Only the tests' build of the library may panic on demand (the feature test-faults).
-	! grep -q 'a fault that a test asked for' $(SHARED)
-
-# These tests count the connections of blocking calls, which asynchronous calls do not use.
-NOT_ASYNC := --skip shared_connections::stuck_callers --skip many_calls::more_blocking_threads \
-	--skip overload::more_calls_than_places --skip overload::a_call_that_waits_for_a_place \
-	--skip ring::each_endpoint_is_asked_once_per_call --skip shared_connections::parallel
+include tests/parts.mk
 
 .PHONY: test-async
 test-async: ## develop: Run the tests with every call made through a future
@@ -161,13 +85,6 @@ test-v3: ## develop: Run the tests with real etcds, the examples and etcdc on ea
 		$(MAKE) --no-print-directory quickstart examples check-etcdc; \
 	done
 
-# The short form of test-v3 leaves out the tests that kill members.
-NEWEST := locks::queue:: cluster:: setting:: creating:: deleting:: comparing:: reading:: lifetimes:: names:: members:: auth:: watching::a_watch
-# The tests of etcd_kv_* without the catalogue, which starts many servers.
-SHORT_KV := kv:: --skip kv::clientv3::
-# Where 3.7 cannot be built, the installed etcd serves instead, with its v2 API switched off.
-NEWEST_SERVER = server=3.7; scripts/etcd-version $$server >/dev/null || { [ $$? -eq 3 ]; server=without-v2; }; ETCD_TEST_SERVER=$$server
-
 .PHONY: test-watches
 test-watches: ## develop: Check watchers and mirrors under every fault, on etcd 3.4, 3.5.5, 3.5, 3.6 and 3.7 (long, as root)
 	@scripts/install-missing etcd gcc
@@ -184,36 +101,10 @@ test-upgrade: ## develop: Upgrade clusters from 3.5 over 3.6 to 3.7 under load, 
 	@for version in 3.5 3.6 3.7; do scripts/etcd-version $$version >/dev/null || [ $$? -eq 3 ]; done
 	ETCD_FAULT_SECONDS=$${ETCD_FAULT_SECONDS:-120} cargo test --workspace --test histories upgrade:: -- --nocapture
 
-.PHONY: valgrind
-valgrind: ## develop: Run the C tests under valgrind: any leak or error fails
-	@scripts/install-missing gcc valgrind $(if $(ETCD_ENDPOINTS),,etcd)
-	built=$$(scripts/build-for-tests); scripts/with-etcd scripts/c-tests "$$built" $(MEMCHECK)
-
 .PHONY: sanitize
 sanitize: sanitize-short ## develop: Run the C tests under the address sanitizer and the thread sanitizer (5 minutes; installs a second Rust and clang 22)
 	@if scripts/install-missing clang-22 rust-web; then scripts/with-etcd scripts/sanitize thread; \
 	else echo "SKIPPED: the thread sanitizer: Debian 12's clang-22 and rustc-web cannot be had here." >&2; fi
-
-.PHONY: sanitize-short
-sanitize-short: ## develop: Run the C tests under the address sanitizer alone (a minute)
-	@scripts/install-missing gcc $(if $(ETCD_ENDPOINTS),,etcd)
-	@scripts/with-etcd scripts/sanitize address
-
-.PHONY: check-docs
-check-docs: staged ## develop: Compile and run the code blocks of the documentation, and check its links and names
-	@scripts/install-missing gcc g++ python3 $(if $(ETCD_ENDPOINTS),,etcd)
-	@# Optional: code blocks that need a missing one are reported as skipped.
-	@scripts/install-missing libuv libevent glib libcurl json-c go ruby || true
-	scripts/with-etcd scripts/check-docs $(STAGE)
-
-.PHONY: cpp-header
-cpp-header: ## develop: Join the files of bindings/cpp/src into include/etcd_client.hpp
-	scripts/join-cpp-header >include/etcd_client.hpp
-
-.PHONY: check-cpp
-check-cpp: staged
-	@scripts/install-missing g++ clang pkg-config $(if $(ETCD_ENDPOINTS),,etcd)
-	@scripts/with-etcd scripts/check-cpp $(STAGE)
 
 .PHONY: miri
 miri: ## develop: Run the unit tests of unsafe code in Miri (needs a nightly Rust with miri and rust-src)
@@ -228,7 +119,7 @@ fuzz: ## develop: Run the decoders of what servers send under libFuzzer, each fo
 stress: ## develop: Run the C stress tests (forks, exits, signals, many threads), each for ETCD_STRESS_SECONDS (60)
 	@scripts/install-missing gcc $(if $(ETCD_ENDPOINTS),,etcd)
 	cargo build
-	ETCD_STRESS_SECONDS=$${ETCD_STRESS_SECONDS:-60} ETCD_C_TESTS="exits fork_storm guest hammer hammer_async signals" \
+	ETCD_STRESS_SECONDS=$${ETCD_STRESS_SECONDS:-60} ETCD_TEST_ONLY="exits fork_storm guest hammer hammer_async signals" \
 		scripts/with-etcd scripts/c-tests $(TARGET)/debug
 
 .PHONY: examples
@@ -242,31 +133,13 @@ examples: staged ## use: Compile and run every program of examples-c (under WRAP
 
 .PHONY: etcdc
 etcdc: staged ## use: Build the command-line program stage/bin/etcdc
-	@$(MAKE) --silent install-etcdc $(INTO_STAGE)
-
-.PHONY: check-etcdc
-check-etcdc: staged ## develop: Test etcdc against real etcds
-	@scripts/install-missing etcd gcc clang valgrind python3 openssl mandoc zsh fish
-	scripts/check-etcdc $(STAGE)
-
-.PHONY: check-bindings
-check-bindings: staged ## develop: Run the examples and tests of the Go, Ruby and Python packages
-	@$(if $(ETCD_ENDPOINTS),,scripts/install-missing etcd)
-	@scripts/install-missing go ruby python3 || true
-	@scripts/with-etcd scripts/check-bindings $(STAGE)
-	@$(NEWEST_SERVER) scripts/with-etcd scripts/check-bindings $(STAGE) v3
+	@$(MAKE) --silent install-etcdc $(call INTO,$(STAGE))
 
 .PHONY: check-bindings-long
-check-bindings-long: staged ## develop: Run Go's tests in the race detector, and the type checker of Python
-	@scripts/install-missing $(if $(ETCD_ENDPOINTS),,etcd)
+check-bindings-long: staged-debug ## develop: Run Go's tests in the race detector, and the type checker of Python
 	@scripts/install-missing go mypy || true
-	@scripts/with-etcd scripts/check-bindings $(STAGE) long
-
-.PHONY: scenarios
-scenarios: staged ## develop: Run the same scenarios in every language, and compare what they print
-	@scripts/install-missing gcc g++ pkg-config $(if $(ETCD_ENDPOINTS),,etcd)
-	@scripts/install-missing go ruby python3 || true
-	@scripts/with-etcd scripts/check-scenarios $(STAGE)
+	@$(WITH_ETCD) scripts/check-bindings $(DEBUG_STAGE) go long
+	@scripts/check-bindings $(DEBUG_STAGE) python long
 
 .PHONY: differential
 differential: ## develop: Compare with Go's v2 client and clientv3 at length (needs Go)
@@ -309,32 +182,34 @@ bench-watch: ## release: Measure v3 watchers and mirrors beside Go's clientv3 an
 	benches/watch --write
 
 .PHONY: bench-scan
-bench-scan: build ## release: Compare a scan of a million keys with etcdctl, on a quiet machine (3 minutes)
+bench-scan: ## release: Compare a scan of a million keys with etcdctl, on a quiet machine (3 minutes)
 	@scripts/install-missing etcd etcdctl gcc
-	benches/scan $(TARGET)/release
+	$(WITH_PROFILE) $(MAKE) --no-print-directory build; benches/scan $(TARGET)/release
 
 .PHONY: bench-locks
-bench-locks: build ## release: Measure the handover of a lock beside Go's Mutex, on a quiet machine (2 minutes)
+bench-locks: ## release: Measure the handover of a lock beside Go's Mutex, on a quiet machine (2 minutes)
 	@scripts/install-missing gcc python3 go
-	benches/locks --write $(TARGET)/release
+	$(WITH_PROFILE) $(MAKE) --no-print-directory build; benches/locks --write $(TARGET)/release
 
 .PHONY: profile
-profile: ## release: Regenerate packaging/calls.profdata when the compiler changes or the counts rise (rustup component add llvm-tools)
-	@scripts/install-missing etcd gcc g++ openssl python3
-	benches/profile
+profile: ## release: Build into target/release with the call profile, as a release and the benchmarks do
+	$(WITH_PROFILE) $(BUILD)
 
 .PHONY: bench-counts
 bench-counts: ## release: Regenerate benches/counts.txt: instructions, system calls and allocations of a call
 	@scripts/install-missing gcc valgrind strace python3
 	benches/counts write
 
-.PHONY: messages
-messages: ## develop: Regenerate messages.rs, the messages of etcd v3, from etcd.proto
-	ETCD_CLIENT_WRITE_MESSAGES=1 cargo test --package etcd-test-messages
+.PHONY: generate
+generate: ## develop: Write every generated file: the headers, the tables of the bindings, the ABI lists, messages, pictures
+	@scripts/install-missing gcc python3
+	scripts/generate
 
-.PHONY: header
-header: ## develop: Regenerate include/etcd_client.h from src/
-	ETCD_CLIENT_WRITE_HEADER=1 cargo build
+# One generator alone.
+.PHONY: messages header abi cpp-header
+messages header abi cpp-header:
+	@scripts/install-missing gcc python3
+	scripts/generate $@
 
 include packaging/install.mk
 

@@ -78,7 +78,7 @@ uninstall: ## use: Remove what `make install` installed, given the same PREFIX, 
 	@rmdir --ignore-fail-on-non-empty '$(DESTDIR)$(LIBDIR)/.debug' '$(DESTDIR)$(PREFIX)/share/cmake' 2>/dev/null || true
 
 .PHONY: check-installed
-check-installed: $(SHARED) ## release: Install into an empty prefix, and build and run programs from there alone: cc, CMake, Meson, C++
+check-installed: $(SHARED) ## test-more: Programs build and run from an installed tree alone: cc, CMake, Meson, C++
 	@scripts/install-missing gcc g++ pkg-config $(if $(ETCD_ENDPOINTS),,etcd)
 	@# Optional: builds that need a missing one are reported as skipped.
 	@scripts/install-missing cmake meson || true
@@ -90,11 +90,6 @@ check-cinstall: $(SHARED) ## release: Compare the tree of `cargo cinstall` with 
 	@scripts/install-missing gcc pkg-config
 	scripts/check-cinstall
 
-.PHONY: abi
-abi: ## release: Regenerate packaging/abi from the header: symbols, numbers, types
-	@scripts/install-missing gcc abidw python3
-	packaging/abi/write
-
 .PHONY: check-abi
 check-abi: $(SHARED) ## release: Compare the library and its header with packaging/abi, and the glibc it needs with the stated one
 	@scripts/install-missing gcc
@@ -103,7 +98,7 @@ check-abi: $(SHARED) ## release: Compare the library and its header with packagi
 	scripts/check-glibc $(SHARED)
 
 .PHONY: check-released
-check-released: staged ## release: Run the examples and tests of release 0.1.0, taken from git, with this build
+check-released: staged ## release: Run the examples and tests of every release, taken from git, with this build
 	@scripts/install-missing etcd gcc g++ pkg-config python3 openssl
 	@scripts/install-missing libuv libevent glib go ruby || true
 	scripts/check-released $(STAGE)

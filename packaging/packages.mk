@@ -7,8 +7,8 @@ release: ## release: Write every package into target/dist; settings: SIGNING_KEY
 	@[ -z "$${SIGNING_KEY:-}" ] || gpg --list-secret-keys -- "$$SIGNING_KEY" >/dev/null || \
 		{ echo "GnuPG has no secret key '$$SIGNING_KEY'. Set SIGNING_KEY to one of 'gpg --list-secret-keys'." >&2; exit 1; }
 	@$(MAKE) --no-print-directory binaries SYSTEMS='$(ALL_SYSTEMS)'
-	@$(MAKE) --no-print-directory deb
-	packaging/release/pack
+	@$(WITH_PROFILE) $(MAKE) --no-print-directory deb
+	$(WITH_PROFILE) packaging/release/pack
 
 .PHONY: deb
 deb: ## release: Build the Debian packages into target/deb
@@ -23,7 +23,9 @@ test-packages: $(if $(RELEASE),,release) ## release: Install and use every packa
 	scripts/with-etcd tests/packages/run '$(or $(RELEASE),target/dist)' $(PARTS)
 
 .PHONY: test-packages-short
-test-packages-short: $(SHARED)
+test-packages-short: $(SHARED) ## test-more: The short form of `make test-packages`
+	@scripts/install-missing etcd gcc g++ pkg-config cmake git file ruby python3 python3-venv
+	@scripts/install-missing debhelper || true
 	scripts/with-etcd tests/packages/short $(BUILT)
 
 .PHONY: reproduce

@@ -1,0 +1,221 @@
+# `make test` and `make test-more`, and their parts: tests/README.md. Each part installs what it needs, and also runs alone.
+
+EMPTY :=
+IN_ONE_STEP = $(subst $(EMPTY) ,+,$(strip $1))
+
+# The steps in their order. The parts of one step run two at a time, so the longest comes first. Many tests measure time: none runs
+# beside a build of the library, and the strictest have a step of their own. `make test` uses only the debug build.
+QUICK := $(call IN_ONE_STEP,build-for-test test-tools) staged-debug lint-rust test-generated \
+	$(call IN_ONE_STEP,test-unit test-newest-etcd) \
+	$(call IN_ONE_STEP,test-ruby test-cpp test-python test-c scenarios test-go) \
+	test-scripted
+MORE := $(call IN_ONE_STEP,staged build-for-more) \
+	$(call IN_ONE_STEP,valgrind lint-scripts check-cpp check-docs check-released-short test-packages-short check-installed \
+		sanitize-short site test-examples check-binary) \
+	check-etcdc check-counts test-other-suites test-real-etcd test-faults test-differential test-differential-newest \
+	test-tls-short test-async-short
+
+# For the scripts, which print how to repeat a failed test: scripts/one-test.sh.
+export ETCD_TEST_PART = $@
+RUN_PARTS = scripts/install-missing python3; scripts/run-parts $(if $(findstring k,$(firstword -$(MAKEFLAGS))),--keep-going)
+
+.PHONY: test test-more test-all
+test: ## develop: Run the tests for every change: each API on a real etcd, from every language (5 minutes)
+	@$(RUN_PARTS) $(QUICK)
+
+test-more: ## develop: Run the other tests that CI runs (25 minutes)
+	@$(RUN_PARTS) $(MORE)
+
+test-all: ## develop: Run test and test-more
+	@$(RUN_PARTS) $(QUICK) $(MORE)
+
+.PHONY: lint
+lint: ## develop: Run all linters: lint-rust and lint-scripts
+	@$(RUN_PARTS) lint-rust lint-scripts
+
+# The parts of `make test`.
+
+DEBUG_STAGE := $(abspath $(TARGET))/debug/stage
+UNIT_SUITES := lib layers header capi
+# The suites that some part names. test-other-suites runs the rest, so a new suite can't be forgotten.
+NAMED_SUITES := $(UNIT_SUITES) committed scripted real_etcd histories recovery against_go against_v2
+# More threads than processors: the tests mostly wait.
+RUST_TESTS := RUST_TEST_THREADS=4 scripts/rust-tests
+WITH_ETCD = scripts/install-missing $(if $(ETCD_ENDPOINTS),,etcd); scripts/with-etcd
+ON_NEWEST_ETCD = ETCD_TEST_SERVER=$$(scripts/newest-etcd); export ETCD_TEST_SERVER;
+
+.PHONY: build-for-test
+build-for-test:
+	@scripts/install-missing gcc
+	cargo test --quiet --workspace --no-run --lib $(addprefix --test ,$(filter-out lib,$(UNIT_SUITES)) committed scripted real_etcd)
+
+.PHONY: staged-debug
+staged-debug:
+	@scripts/install-missing gcc
+	@built=$$(scripts/build-for-tests); $(MAKE) --silent install-library BUILT="$$built" $(call INTO,$(DEBUG_STAGE))
+
+.PHONY: test-tools
+test-tools:
+	@scripts/install-missing etcd etcdctl gcc g++ clang pkg-config go ruby python3 git
+	@scripts/install-missing abidw || true
+	@scripts/newest-etcd >/dev/null
+
+.PHONY: lint-rust
+lint-rust: ## test: rustfmt and clippy
+	@scripts/install-missing gcc
+	cargo fmt --all --check
+	rustfmt --edition 2024 --check tests/fuzz/src/main.rs
+	cargo clippy --workspace --all-targets -- -D warnings
+
+.PHONY: test-generated
+test-generated: test-tools ## test: The generated files are current, and the ABI of every release is intact
+	scripts/generate --check
+
+.PHONY: test-unit
+test-unit: test-tools ## test: The unit tests, the layers, the header, and the C API from Rust
+	$(RUST_TESTS) $(UNIT_SUITES)
+
+.PHONY: test-scripted
+test-scripted: test-tools ## test: The client against scripted servers
+	$(RUST_TESTS) scripted
+
+# The tests of etcd_kv_* without the catalogue, which starts many servers.
+SHORT_KV := kv:: --skip kv::clientv3::
+
+.PHONY: test-newest-etcd
+test-newest-etcd: test-tools ## test: Both APIs on the newest etcd, without the tests that kill members
+	$(ON_NEWEST_ETCD) scripts/rust-tests real_etcd -- locks::queue:: locks::data_format:: cluster:: setting:: creating:: deleting:: comparing:: \
+		reading:: lifetimes:: names:: members:: auth:: watching::a_watch $(SHORT_KV) --skip members::a_leader
+
+.PHONY: test-c
+test-c: staged-debug ## test: The C tests, on an etcd with both APIs
+	scripts/check-null-arguments
+	scripts/check-after-fork
+	@$(WITH_ETCD) scripts/c-tests $(DEBUG_STAGE)/lib
+
+.PHONY: test-cpp
+test-cpp: staged-debug test-tools ## test: The C++ tests
+	@$(WITH_ETCD) scripts/check-cpp $(DEBUG_STAGE) quick
+
+.PHONY: test-go test-python test-ruby
+test-go: ## test: The Go package and its examples
+test-python: ## test: The Python package and its examples
+test-ruby: ## test: The Ruby package and its examples
+test-go test-python test-ruby: staged-debug test-tools
+	@$(WITH_ETCD) scripts/check-bindings $(DEBUG_STAGE) $(@:test-%=%)
+
+.PHONY: scenarios
+scenarios: staged-debug test-tools ## test: The same scenarios print the same in every language
+	@$(WITH_ETCD) scripts/check-scenarios $(DEBUG_STAGE)
+
+# The parts of `make test-more`. Those for installation are in packaging/.
+
+.PHONY: build-for-more
+build-for-more: test-tools
+	@scripts/install-missing valgrind shellcheck rubocop clang-tidy python3-venv openssl zsh fish cmake file
+	@# Optional: what needs a missing one is reported as skipped.
+	@scripts/install-missing mandoc libuv libevent glib libcurl json-c meson debhelper || true
+	cargo test --quiet --workspace --no-run
+	@scripts/sanitize address build
+
+.PHONY: lint-scripts
+lint-scripts: ## test-more: shellcheck, ruff and mypy; for new files also go vet, RuboCop and clang-tidy
+	@scripts/install-missing shellcheck python3 python3-venv ruby git
+	scripts/lint-packaging
+	scripts/lint-new
+	tests/lint/run
+
+.PHONY: check-docs
+check-docs: staged ## test-more: The code blocks of the documentation run, and its links and names exist
+	@scripts/install-missing gcc g++ python3
+	@# Optional: code blocks that need a missing one are reported as skipped.
+	@scripts/install-missing libuv libevent glib libcurl json-c go ruby || true
+	@$(WITH_ETCD) scripts/check-docs $(STAGE)
+
+.PHONY: site
+site:
+	@if scripts/install-missing python3-venv mandoc; then $(MAKE) --no-print-directory docs man; \
+	else echo "SKIPPED: the site and the manual pages: python3-venv and mandoc cannot be installed here." >&2; fi
+
+.PHONY: check-cpp
+check-cpp: staged test-tools ## test-more: The C++ header with every compiler and under sanitizers, and its examples
+	@$(WITH_ETCD) scripts/check-cpp $(STAGE) more
+
+# The fault laboratory breaks the network with these, as root. Without them it reports what it skips.
+.PHONY: laboratory-tools
+laboratory-tools: test-tools
+	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing ip nft strace || true
+
+.PHONY: test-other-suites
+test-other-suites: laboratory-tools ## test-more: The Rust suites that no other part names: the catalogue, the model, tests/lib
+	@scripts/install-missing valgrind
+	$(RUST_TESTS) --except $(NAMED_SUITES)
+
+.PHONY: test-real-etcd
+test-real-etcd: laboratory-tools ## test-more: Every call on etcd 3.4 with its v2 API, also while members die
+	$(RUST_TESTS) real_etcd
+
+.PHONY: test-faults
+test-faults: laboratory-tools ## test-more: The short form of `make faults`
+	$(RUST_TESTS) histories recovery
+
+.PHONY: test-differential
+test-differential: test-tools ## test-more: The short form of `make differential`
+	$(RUST_TESTS) against_go against_v2
+
+.PHONY: test-differential-newest
+test-differential-newest: test-tools ## test-more: The comparison with clientv3 on the newest etcd
+	$(ON_NEWEST_ETCD) scripts/rust-tests against_go -- kv::random_
+
+.PHONY: test-tls-short
+test-tls-short: test-tools ## test-more: The short form of `make test-tls`
+	ETCD_TEST_TRANSPORT=tls scripts/rust-tests real_etcd -- \
+		setting:: creating:: deleting:: comparing:: reading:: not_served:: auth:: faults:: $(SHORT_KV) --skip watch_faults::
+
+# These tests count the connections of blocking calls, which asynchronous calls do not use.
+NOT_ASYNC := --skip shared_connections::stuck_callers --skip many_calls::more_blocking_threads \
+	--skip overload::more_calls_than_places --skip overload::a_call_that_waits_for_a_place \
+	--skip ring::each_endpoint_is_asked_once_per_call --skip shared_connections::parallel
+
+.PHONY: test-async-short
+test-async-short: test-tools ## test-more: The short form of `make test-async`
+	ETCD_TEST_CALLS=async $(RUST_TESTS) scripted catalogue -- $(NOT_ASYNC)
+
+MEMCHECK := valgrind --quiet --leak-check=full --show-leak-kinds=definite,indirect,possible \
+	--errors-for-leak-kinds=definite,indirect,possible --error-exitcode=99 --suppressions=tests/abi/c/valgrind.supp
+
+.PHONY: valgrind
+valgrind: ## test-more: The C tests under valgrind: any leak or error fails
+	@scripts/install-missing gcc valgrind
+	built=$$(scripts/build-for-tests); $(WITH_ETCD) scripts/c-tests "$$built" $(MEMCHECK)
+
+.PHONY: sanitize-short
+sanitize-short: ## test-more: The C tests under the address sanitizer
+	@scripts/install-missing gcc
+	@$(WITH_ETCD) scripts/sanitize address
+
+.PHONY: test-examples
+test-examples: quickstart examples ## test-more: The C examples, and the quickstart on the newest etcd too
+	@$(ON_NEWEST_ETCD) scripts/with-etcd scripts/quickstart $(STAGE)
+
+.PHONY: check-etcdc
+check-etcdc: staged ## test-more: etcdc on real etcds
+	@scripts/install-missing etcd gcc clang valgrind python3 openssl mandoc zsh fish
+	scripts/check-etcdc $(STAGE)
+
+.PHONY: check-released-short
+check-released-short: staged test-tools ## test-more: The short form of `make check-released`
+	scripts/check-released $(STAGE) short
+
+.PHONY: check-binary
+check-binary: staged check-abi check-cinstall etcdc ## test-more: The optimised library: its ABI, size and licences
+	scripts/check-size $(SHARED)
+	@packaging/cargo-deny
+	@# Only the tests' build of the library may panic on demand (the feature test-faults).
+	! grep -q 'a fault that a test asked for' $(SHARED)
+
+.PHONY: check-counts
+check-counts: ## test-more: The instructions, system calls and allocations of a call
+	@scripts/install-missing gcc valgrind python3
+	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing strace || true
+	scripts/check-counts
