@@ -3,12 +3,12 @@
 
 # wanted NAME...: prints the names of ETCD_TEST_ONLY, or all if it is not set. A name that is no test is an error.
 wanted() {
-    local name names
-    read -ra names <<<"${ETCD_TEST_ONLY:-$*}"
-    for name in "${names[@]}"; do
+    local name chosen
+    read -ra chosen <<<"${ETCD_TEST_ONLY:-$*}"
+    for name in "${chosen[@]}"; do
         [[ " $* " == *" $name "* ]] || { echo "ETCD_TEST_ONLY: there is no test '$name' here, only: $*" >&2; return 2; }
     done
-    echo "${names[*]}"
+    echo "${chosen[*]}"
 }
 
 # repeat_it NAME: prints the command for one failed test. The Makefile sets ETCD_TEST_PART to the running target.
