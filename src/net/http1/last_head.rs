@@ -44,7 +44,8 @@ impl LastHead {
     }
 }
 
-/// Branchless, so that the compiler can vectorize it.
+/// Branchless, so that the compiler can vectorize it. Inlined, with the call profile, it does not.
+#[inline(never)]
 fn differ_only_in_digits(head: &[u8], other: &[u8]) -> bool {
     let is_alike = |(one, other): (&u8, &u8)| (one == other) | (one.is_ascii_digit() & other.is_ascii_digit());
     head.iter().zip(other).fold(true, |all, pair| all & is_alike(pair))
