@@ -119,7 +119,7 @@ fuzz: ## develop: Run the decoders of what servers send under libFuzzer, each fo
 stress: ## develop: Run the C stress tests (forks, exits, signals, many threads), each for ETCD_STRESS_SECONDS (60)
 	@scripts/install-missing gcc $(if $(ETCD_ENDPOINTS),,etcd)
 	cargo build
-	ETCD_STRESS_SECONDS=$${ETCD_STRESS_SECONDS:-60} ETCD_TEST_ONLY="exits fork_storm guest hammer hammer_async signals" \
+	ETCD_STRESS_SECONDS=$${ETCD_STRESS_SECONDS:-60} ETCD_TEST_ONLY=$${ETCD_TEST_ONLY:-exits fork_storm guest hammer hammer_async signals} \
 		scripts/with-etcd scripts/c-tests $(TARGET)/debug
 
 .PHONY: examples
@@ -135,11 +135,10 @@ examples: staged ## use: Compile and run every program of examples-c (under WRAP
 etcdc: staged ## use: Build the command-line program stage/bin/etcdc
 	@$(MAKE) --silent install-etcdc $(call INTO,$(STAGE))
 
-.PHONY: check-bindings-long
-check-bindings-long: staged-debug ## develop: Run Go's tests in the race detector, and the type checker of Python
-	@scripts/install-missing go mypy || true
-	@$(WITH_ETCD) scripts/check-bindings $(DEBUG_STAGE) go long
-	@scripts/check-bindings $(DEBUG_STAGE) python long
+.PHONY: test-go-race
+test-go-race: staged-debug ## develop: Run the Go package's tests in the race detector
+	@scripts/install-missing go
+	@$(WITH_ETCD) scripts/check-bindings $(DEBUG_STAGE) go race
 
 .PHONY: differential
 differential: ## develop: Compare with Go's v2 client and clientv3 at length (needs Go)
@@ -184,12 +183,12 @@ bench-watch: ## release: Measure v3 watchers and mirrors beside Go's clientv3 an
 .PHONY: bench-scan
 bench-scan: ## release: Compare a scan of a million keys with etcdctl, on a quiet machine (3 minutes)
 	@scripts/install-missing etcd etcdctl gcc
-	$(WITH_PROFILE) $(MAKE) --no-print-directory build; benches/scan $(TARGET)/release
+	$(WITH_PROFILE) $(BUILD) && benches/scan $(TARGET)/release
 
 .PHONY: bench-locks
 bench-locks: ## release: Measure the handover of a lock beside Go's Mutex, on a quiet machine (2 minutes)
 	@scripts/install-missing gcc python3 go
-	$(WITH_PROFILE) $(MAKE) --no-print-directory build; benches/locks --write $(TARGET)/release
+	$(WITH_PROFILE) $(BUILD) && benches/locks --write $(TARGET)/release
 
 .PHONY: profile
 profile: ## release: Build into target/release with the call profile, as a release and the benchmarks do

@@ -40,17 +40,26 @@ def has_package(name):
     return subprocess.run(["pkg-config", "--exists", name], check=False).returncode == 0
 
 
-def compile_library(*flags: str) -> Path:
+def compile_library(*flags: str, target: Path = TARGET) -> Path:
     """As the Makefile does it, with these flags for the compiler."""
-    command = ["cargo", "rustc", "--release", "--quiet", "--lib", "--crate-type", "cdylib,staticlib", "--", *flags]
-    subprocess.run(command, check=True, cwd=REPOSITORY)
-    return LIBRARY
+    command = ["cargo", "rustc", "--release", "--quiet", "--target-dir", target, "--lib", "--crate-type", "cdylib,staticlib"]
+    subprocess.run([*command, "--", *flags], check=True, cwd=REPOSITORY)
+    return target / "release" / LIBRARY.name
+
+
+def profile_flags() -> list[str]:
+    return output_of(REPOSITORY / "packaging" / "profile-flags").split()
+
+
+def build_without_profile() -> Path:
+    """Where `make` uses a profile, its library stays as it is, because `make install` may follow."""
+    return compile_library(target=TARGET / "without-profile" if profile_flags() else TARGET)
 
 
 def build_library() -> Path:
     """With the call profile, as in a release."""
     os.environ["ETCD_CLIENT_PROFILE"] = output_of(BENCHES / "profile")
-    return compile_library(*output_of(REPOSITORY / "packaging" / "profile-flags").split())
+    return compile_library(*profile_flags())
 
 
 def link_flags(library: Path, folder: Path) -> list[str]:

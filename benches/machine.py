@@ -6,7 +6,7 @@ import re
 import shutil
 import subprocess
 
-from building import BENCHES, REPOSITORY, go_command, has_package, output_of
+from building import BENCHES, REPOSITORY, go_command, has_package, output_of, profile_flags
 
 
 def first_line(*command, **settings):
@@ -38,7 +38,7 @@ def libc_version():
 def versions(etcd="etcd", api="v2", packages=("libcurl", "json-c")):
     """Of what is measured where the server is the program `etcd`, and clients speak `api`."""
     found = {"etcd": first_line(etcd, "--version").removeprefix("etcd Version: "), "rustc": first_line("rustc", "--version")}
-    found["profile of the calls"] = "used" if output_of(REPOSITORY / "packaging" / "profile-flags").strip() else "unknown"
+    found["profile of the calls"] = "used" if profile_flags() else "unknown"
     found["libc"] = libc_version()
     for package in packages:
         if has_package(package):

@@ -7,14 +7,14 @@ release: ## release: Write every package into target/dist; settings: SIGNING_KEY
 	@[ -z "$${SIGNING_KEY:-}" ] || gpg --list-secret-keys -- "$$SIGNING_KEY" >/dev/null || \
 		{ echo "GnuPG has no secret key '$$SIGNING_KEY'. Set SIGNING_KEY to one of 'gpg --list-secret-keys'." >&2; exit 1; }
 	@$(MAKE) --no-print-directory binaries SYSTEMS='$(ALL_SYSTEMS)'
-	@$(WITH_PROFILE) $(MAKE) --no-print-directory deb
+	@$(MAKE) --no-print-directory deb
 	$(WITH_PROFILE) packaging/release/pack
 
 .PHONY: deb
 deb: ## release: Build the Debian packages into target/deb
 	@scripts/install-missing gcc pkg-config python3 debhelper
 	rm -rf target/deb
-	packaging/deb target/deb
+	$(WITH_PROFILE) packaging/deb target/deb
 
 .PHONY: test-packages
 test-packages: $(if $(RELEASE),,release) ## release: Install and use every package in fresh roots, as root; RELEASE=FOLDER skips the build

@@ -11,7 +11,7 @@ QUICK := $(call IN_ONE_STEP,build-for-test test-tools) staged-debug lint-rust te
 	test-scripted
 MORE := $(call IN_ONE_STEP,staged build-for-more) \
 	$(call IN_ONE_STEP,valgrind lint-scripts check-cpp check-docs check-released-short test-packages-short check-installed \
-		sanitize-short site test-examples check-binary) \
+		sanitize-short site scenarios-optimised test-examples check-binary) \
 	check-etcdc check-counts test-other-suites test-real-etcd test-faults test-differential test-differential-newest \
 	test-tls-short test-async-short
 
@@ -58,6 +58,8 @@ staged-debug:
 test-tools:
 	@scripts/install-missing etcd etcdctl gcc g++ clang pkg-config go ruby python3 git
 	@scripts/install-missing abidw || true
+	@# Some tests make and break networks with these, as root. Without them they report what they skip.
+	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing ip nft strace || true
 	@scripts/newest-etcd >/dev/null
 
 .PHONY: lint-rust
@@ -141,22 +143,21 @@ site:
 check-cpp: staged test-tools ## test-more: The C++ header with every compiler and under sanitizers, and its examples
 	@$(WITH_ETCD) scripts/check-cpp $(STAGE) more
 
-# The fault laboratory breaks the network with these, as root. Without them it reports what it skips.
-.PHONY: laboratory-tools
-laboratory-tools: test-tools
-	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing ip nft strace || true
+.PHONY: scenarios-optimised
+scenarios-optimised: staged test-tools ## test-more: The scenarios in every language, with the optimised library
+	@$(WITH_ETCD) scripts/check-scenarios $(STAGE)
 
 .PHONY: test-other-suites
-test-other-suites: laboratory-tools ## test-more: The Rust suites that no other part names: the catalogue, the model, tests/lib
+test-other-suites: test-tools ## test-more: The Rust suites that no other part names: the catalogue, the model, tests/lib
 	@scripts/install-missing valgrind
 	$(RUST_TESTS) --except $(NAMED_SUITES)
 
 .PHONY: test-real-etcd
-test-real-etcd: laboratory-tools ## test-more: Every call on etcd 3.4 with its v2 API, also while members die
+test-real-etcd: test-tools ## test-more: Every call on etcd 3.4 with its v2 API, also while members die
 	$(RUST_TESTS) real_etcd
 
 .PHONY: test-faults
-test-faults: laboratory-tools ## test-more: The short form of `make faults`
+test-faults: test-tools ## test-more: The short form of `make faults`
 	$(RUST_TESTS) histories recovery
 
 .PHONY: test-differential
