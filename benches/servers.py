@@ -115,8 +115,10 @@ class Etcds:
         self.count = 0
 
     def start(self, tls=False, newest=None):
-        """As scripts/with-etcd starts one; or the program of a version that has no v2 API any more."""
-        scheme, flags, authority = "http", ["--compaction-batch-limit=100000"] if newest else ["--enable-v2=true"], None
+        """As scripts/with-etcd starts one; or the program of a version that has no v2 API any more. "etcd" is the installed one
+        without that API."""
+        flags = {None: ["--enable-v2=true"], "etcd": []}.get(newest, ["--compaction-batch-limit=100000"])
+        scheme, authority = "http", None
         if tls:
             scheme, authority = "https", self.certificate()
             flags += ["--cert-file", authority, "--key-file", str(self.directory / "key.pem")]
