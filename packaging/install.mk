@@ -78,7 +78,7 @@ uninstall: ## use: Remove what `make install` installed, given the same PREFIX, 
 	@rmdir --ignore-fail-on-non-empty '$(DESTDIR)$(LIBDIR)/.debug' '$(DESTDIR)$(PREFIX)/share/cmake' 2>/dev/null || true
 
 .PHONY: check-installed
-check-installed: $(SHARED) ## test-more: Programs build and run from an installed tree alone: cc, CMake, Meson, C++
+check-installed: staged ## test-more: Programs build and run from an installed tree alone: cc, CMake, Meson, C++
 	@scripts/install-missing gcc g++ pkg-config $(if $(ETCD_ENDPOINTS),,etcd)
 	@# Optional: builds that need a missing one are reported as skipped.
 	@scripts/install-missing cmake meson || true

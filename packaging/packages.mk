@@ -23,7 +23,7 @@ test-packages: $(if $(RELEASE),,release) ## release: Install and use every packa
 	scripts/with-etcd tests/packages/run '$(or $(RELEASE),target/dist)' $(PARTS)
 
 .PHONY: test-packages-short
-test-packages-short: $(SHARED) ## test-more: The short form of `make test-packages`
+test-packages-short: staged ## test-more: The short form of `make test-packages`
 	@scripts/install-missing etcd gcc g++ pkg-config cmake git file ruby python3 python3-venv
 	@scripts/install-missing debhelper || true
 	scripts/with-etcd tests/packages/short $(BUILT)
