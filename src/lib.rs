@@ -21,6 +21,8 @@
 )]
 // Clippy does not recognise the fuzz targets as tests.
 #![cfg_attr(any(test, feature = "test-fuzz"), allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing))]
+// Unit tests read the real clock.
+#![cfg_attr(test, allow(clippy::disallowed_methods))]
 // Newer compilers look deeper into futures for whether they are Send, and will not do without: rust#159228.
 #![recursion_limit = "256"]
 
@@ -45,6 +47,14 @@ pub mod testing {
     pub use crate::common::memory::LARGE;
     pub use crate::common::status::Status;
     pub use crate::v3::{known_refusals, messages};
+
+    /// The seams, and the state of a thread, which the simulation keeps apart for each simulated one.
+    #[cfg(feature = "test-simulation")]
+    pub mod simulation {
+        pub use crate::common::simulation::{Branch, CURRENT, Simulation, Socket, Task, Timer};
+        pub use crate::ffi::panics::as_the_host;
+        pub use crate::rt::clock::RESUMED_AT;
+    }
 
     /// The path of the header that build.rs generated; a test compares it with the committed one.
     pub const GENERATED_HEADER: &str = env!("ETCD_GENERATED_HEADER");

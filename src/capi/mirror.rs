@@ -17,6 +17,7 @@ use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, strings};
+use crate::rt::clock;
 use crate::rt::context::Context;
 use crate::types::kv::response::LocalResponse;
 
@@ -190,7 +191,7 @@ pub unsafe extern "C" fn etcd_mirror_changed(
 /// forked child.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_mirror_age_ms(mirror: *const etcd_mirror) -> i64 {
-    position(mirror).1.map_or(-1, |at| i64::try_from(at.elapsed().as_millis()).unwrap_or(i64::MAX))
+    position(mirror).1.map_or(-1, |at| i64::try_from(clock::since(at).as_millis()).unwrap_or(i64::MAX))
 }
 
 /// Frees a mirror and ends its watch. Calls that wait in etcd_mirror_wait or etcd_mirror_changed return

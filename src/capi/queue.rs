@@ -4,7 +4,7 @@
 use std::ffi::c_void;
 use std::ptr;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use super::guard;
 use crate::common::error::{Error, Result};
@@ -14,6 +14,7 @@ use crate::ffi::{handle, process};
 use crate::rt::callback;
 use crate::rt::callback::queue::PollTimeout;
 use crate::rt::callback::target::HostQueue;
+use crate::rt::clock;
 
 /// A queue of callbacks that the application runs on its own thread with etcd_queue_poll. While the queue exists, no
 /// library thread calls these callbacks or their `drop` functions. A queue is not tied to a client: use one per
@@ -142,7 +143,7 @@ pub(super) fn poll_timeout(timeout_ms: i64) -> PollTimeout {
     match u64::try_from(timeout_ms) {
         Ok(0) => PollTimeout::Zero,
         Ok(ms) => {
-            Instant::now().checked_add(Duration::from_millis(ms)).map_or(PollTimeout::Infinite, PollTimeout::Until)
+            clock::read().checked_add(Duration::from_millis(ms)).map_or(PollTimeout::Infinite, PollTimeout::Until)
         }
         Err(_) => PollTimeout::Infinite,
     }

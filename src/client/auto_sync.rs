@@ -3,7 +3,7 @@
 
 use std::pin::pin;
 use std::sync::{Mutex, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use tokio_util::sync::CancellationToken;
 
@@ -54,7 +54,7 @@ impl Client {
 
     /// Waits without holding a lane, so that other calls can use the connection.
     fn sleep(&self, context: Option<&Context>, interval: Duration) -> Result<()> {
-        let next = Instant::now().checked_add(interval);
+        let next = clock::read().checked_add(interval);
         let deadline = context.and_then(Context::deadline);
         let until = [next, deadline].into_iter().flatten().min();
         let mut cancelled = pin!(async {
@@ -117,7 +117,7 @@ async fn sync_forever(dispatcher: Dispatcher, interval: Duration) {
         let limited = within(None, Some(cluster.config.request_timeout.unwrap_or(FALLBACK_TIMEOUT)));
 
         let result = Box::pin(dispatcher.with_context(limited).sync()).await;
-        dispatcher.caller.pool.close_idle(Instant::now());
+        dispatcher.caller.pool.close_idle(clock::read());
         let pause = match result {
             Ok(()) => {
                 retries.reset();

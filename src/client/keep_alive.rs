@@ -59,25 +59,25 @@ impl KeepAlive {
         // A silent endpoint must leave time for the next one.
         let timeout = cluster.config.request_timeout.map_or(interval, |timeout| timeout.min(interval));
         let mut retries = Backoff::between(FIRST_RETRY, LONGEST_RETRY.min(interval / 2));
-        let (mut confirmed_at, mut pause) = (Instant::now(), Duration::ZERO);
+        let (mut confirmed_at, mut pause) = (clock::read(), Duration::ZERO);
         let (mut outcome, mut last_failure) = (Outcome::NotApplied, None);
         loop {
             let waited = unless_interrupted(context, &cluster.closed, clock::sleep(pause)).await;
             waited.map_err(|error| error.with_outcome(outcome))?;
-            let Some(left) = lifetime.checked_sub(confirmed_at.elapsed()) else {
+            let Some(left) = lifetime.checked_sub(clock::since(confirmed_at)) else {
                 return Err(unconfirmed(confirmed_at, last_failure).with_outcome(outcome));
             };
-            let sent_at = Instant::now();
+            let sent_at = clock::read();
             match self.refresh(dispatcher.with_context(within(context, Some(timeout.min(left)))))?.await {
                 Ok(_) => {
                     (confirmed_at, outcome, last_failure) = (sent_at, Outcome::Applied, None);
                     retries.reset();
-                    pause = interval.saturating_sub(sent_at.elapsed());
+                    pause = interval.saturating_sub(clock::since(sent_at));
                 }
                 Err(error) if is_transient(error.status()) => {
                     cluster.config.log.write(Level::Warn, &format!("a keep-alive could not refresh its key: {error}"));
                     (outcome, last_failure) = (outcome.max(error.outcome()), Some(error));
-                    pause = retries.next_pause().min(lifetime.saturating_sub(confirmed_at.elapsed()));
+                    pause = retries.next_pause().min(lifetime.saturating_sub(clock::since(confirmed_at)));
                 }
                 Err(error) => return Err(error.with_outcome(outcome)),
             }
@@ -101,7 +101,7 @@ fn is_transient(status: Status) -> bool {
 }
 
 fn unconfirmed(confirmed_at: Instant, last_failure: Option<Error>) -> Error {
-    let ms = confirmed_at.elapsed().as_millis();
+    let ms = clock::since(confirmed_at).as_millis();
     let why = last_failure.as_ref().map_or("this process did not run", Error::message);
     let text = format!("no refresh was confirmed for {ms} ms, so the key may expire and must be set again: {why}");
     Error::new(Status::LeaseLost, text).with_list(last_failure.map(|error| error.list().to_vec()).unwrap_or_default())

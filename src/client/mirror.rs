@@ -11,6 +11,7 @@ use super::Client;
 use crate::common::backoff::Backoff;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
+use crate::rt::clock;
 use crate::rt::context::Context;
 use crate::rt::future::{First, first};
 use crate::rt::{callback, park};
@@ -73,7 +74,7 @@ impl Mirror {
             return Err(Error::invalid_argument("revision", format_args!("is {revision}, but must be at least -1")));
         }
         if revision == CURRENT {
-            let now = Some(Instant::now());
+            let now = Some(clock::read());
             self.replica.demand.raise(0);
             return self.block(context, Some(0), &|snapshot| snapshot.current_at >= now).map(drop);
         }
@@ -112,14 +113,14 @@ impl Mirror {
     ) -> Result<Arc<Snapshot>> {
         callback::check_may_block()?;
         let _running = self.client.enter()?;
-        let (snapshots, started, mut pauses) = (&self.replica.snapshots, Instant::now(), DEMAND_BACKOFF);
+        let (snapshots, started, mut pauses) = (&self.replica.snapshots, clock::read(), DEMAND_BACKOFF);
         let refusals = snapshots.latest().refusals;
         let is_over = |snapshot: &Snapshot| condition(snapshot) || snapshot.refusals != refusals;
         let (mut over, mut interrupted) = (pin!(snapshots.wait_for(&is_over)), pin!(self.interrupted(context)));
         self.ensure_active(context, started)?;
         loop {
             let wanted = wanted.or_else(|| snapshots.latest().is_refused().then_some(0));
-            let demand_at = wanted.map(|_| Instant::now() + pauses.next_pause());
+            let demand_at = wanted.map(|_| clock::read() + pauses.next_pause());
             let until = [demand_at, context.and_then(Context::deadline)].into_iter().flatten().min();
             if let Some(First::Right(snapshot)) = park::wait_until(first(interrupted.as_mut(), over.as_mut()), until) {
                 return match &snapshot.refusal {
@@ -152,7 +153,7 @@ impl Mirror {
             Status::DeadlineExceeded => "the deadline passed",
             _ => "the context ended",
         };
-        let (latest, ms) = (self.replica.snapshots.latest(), started.elapsed().as_millis());
+        let (latest, ms) = (self.replica.snapshots.latest(), clock::since(started).as_millis());
         let (state, list) = match &latest.link {
             Link::Connecting => ("is connecting to etcd or reading its keys".to_owned(), Vec::new()),
             Link::Following => (format!("is at revision {}", latest.revision), Vec::new()),

@@ -59,6 +59,7 @@ use crate::common::status::Status;
 use crate::net::pool::Pool;
 use crate::rt::background::Background;
 use crate::rt::callback::thread::CallbackThread;
+use crate::rt::clock;
 use crate::rt::context::Context;
 use crate::rt::lane::Lanes;
 use crate::rt::lane::admission::AnsweredBy;
@@ -249,7 +250,7 @@ impl Client {
             return self.background.run(call);
         }
         // The request timeout starts only when the call runs, so the wait for a lane gets the same limit separately.
-        let deadline = || deadline.or_else(|| Instant::now().checked_add(self.cluster.config.request_timeout?));
+        let deadline = || deadline.or_else(|| clock::read().checked_add(self.cluster.config.request_timeout?));
         match self.lanes.run(answered_by, &deadline, call) {
             Ok(result) => {
                 self.start_lane_cleanup();
@@ -287,7 +288,7 @@ impl Client {
         if callback::is_inside() {
             return Err(Error::new(Status::WouldDeadlock, "close was called inside a callback of this library"));
         }
-        let until = timeout.and_then(|timeout| Instant::now().checked_add(timeout));
+        let until = timeout.and_then(|timeout| clock::read().checked_add(timeout));
         cleanup::release_all(self);
         self.cluster.closed.close();
         self.lanes.wake_all();

@@ -1,7 +1,7 @@
 //! Sync replaces the endpoints with those that the cluster advertises. The configured ones remain as a last resort.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use super::dispatcher::Dispatcher;
 use super::member_list::MemberList;
@@ -16,6 +16,7 @@ use crate::common::log::{Level, Log};
 use crate::common::status::Status;
 use crate::common::{random, redacted_url};
 use crate::net::url::Url;
+use crate::rt::clock;
 use crate::rt::context::{Context, within};
 
 /// How long a sync tries to reach advertised endpoints before it pins the one that returned the member list.
@@ -77,12 +78,12 @@ impl Dispatcher {
     /// Pins the first reachable endpoint, or else the one that returned the member list. An advertised address may be
     /// unreachable from here (a container's localhost, an address behind NAT) and must not delay the next call.
     async fn pin_reachable(&self, protocol: Protocol, endpoints: &Endpoints, listed: &MemberList, timeout: Duration) {
-        let until = Instant::now() + timeout;
+        let until = clock::read() + timeout;
         let mut round = endpoints.round();
         for left in (1..=endpoints.preferred().len()).rev() {
             let Some(endpoint) = round.next_endpoint() else { break };
             let left = u32::try_from(left).unwrap_or(u32::MAX);
-            let share = until.saturating_duration_since(Instant::now()).checked_div(left).unwrap_or_default();
+            let share = until.saturating_duration_since(clock::read()).checked_div(left).unwrap_or_default();
             if *endpoint.url() == *listed.endpoint {
                 return round.pin(endpoint);
             }
@@ -222,7 +223,7 @@ pub fn no_leader(error: Error) -> Error {
 
 /// Uses at most half of the remaining time, so that unreachable endpoints cannot make the sync miss its deadline.
 fn reach_timeout(context: Option<&Context>) -> Duration {
-    let left = context.and_then(Context::deadline).map(|deadline| deadline.saturating_duration_since(Instant::now()));
+    let left = context.and_then(Context::deadline).map(|deadline| deadline.saturating_duration_since(clock::read()));
     left.map_or(MAX_REACH_TIMEOUT, |left| MAX_REACH_TIMEOUT.min(left / 2))
 }
 

@@ -155,7 +155,7 @@ async fn poll_once<F: Future>(mut future: Pin<&mut F>) -> Poll<F::Output> {
 fn describe_interruption(status: Status, started: Instant, context: Option<&Context>) -> String {
     // Includes the time that an asynchronous call waited for admission.
     let began = context.and_then(Context::call_started_at).unwrap_or(started);
-    let after = began.elapsed().as_millis();
+    let after = clock::since(began).as_millis();
     match status {
         Status::Canceled => {
             let what = context.map_or("the context", Context::cancelled_subject);

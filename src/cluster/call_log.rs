@@ -152,7 +152,7 @@ impl<'a> CallLog<'a> {
         let Some(visit) = self.visits.get(number.0) else {
             return Error::new(Status::Internal, "an attempt without an endpoint");
         };
-        let waited = visit.started.elapsed().as_millis();
+        let waited = clock::since(visit.started).as_millis();
         visit.no_response_error(Status::Timeout, &format!("{why} after {waited} ms"))
     }
 

@@ -17,6 +17,7 @@ use super::ring::Round;
 use super::unavailable::cluster_unavailable;
 use crate::common::error::{Error, Result};
 use crate::common::log::{Level, Log};
+use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::deadline::{Budget, MAX_SHARE, MIN_RETRY_TIME, fair_share};
 use crate::net::progress::Progress;
@@ -143,6 +144,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
             return None;
         }
         let (number, endpoint, progress) = self.call_log.begin_resend()?;
+        reach(Branch::CallIsResentToSlowMember);
         self.received = self.call_log.received(number);
         self.start_share(number, clock::now(), self.call_log.resendable_count().saturating_add(1), false);
         Some((number, endpoint, progress))
@@ -285,6 +287,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
             };
         }
         if let Some(next) = self.next_attempt().or_else(|| self.resend()) {
+            reach(Branch::CallIsHedged);
             return OnTimeout::Start(next);
         }
         self.check_alive_if_no_deadline()
@@ -303,6 +306,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         let error = self.call_log.no_response_error(slow, "its share of the deadline passed");
         self.call_log.record_cancel(slow);
         self.record_failure(slow, error, false);
+        reach(Branch::UnsentWriteMovesOn);
         OnTimeout::GiveUp(slow, self.next_attempt())
     }
 
@@ -322,6 +326,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         if let Some(endpoint) = self.call_log.endpoint(number) {
             endpoint.health().record_failure(Symptom::Silent);
         }
+        reach(Branch::SilentMemberIsGivenUp);
         let error = self.call_log.no_response_error(number, &format!("given up ({})", why.message()));
         let sent = !self.call_log.is_unsent(number);
         self.call_log.record_cancel(number);

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use crate::common::backoff::Backoff;
 use crate::common::error::Error;
 use crate::common::silence::Silence;
+use crate::rt::clock;
 
 /// The delay between retries or checks of an unhealthy endpoint.
 const BACKOFF: Backoff = Backoff::between(Duration::from_millis(500), Duration::from_secs(30));
@@ -85,14 +86,14 @@ impl Health {
 
     fn may_be_tried(&self) -> bool {
         let is_retry_due =
-            |unhealthy: &Unhealthy| unhealthy.symptom == Symptom::Refusing && unhealthy.retry_at <= Instant::now();
+            |unhealthy: &Unhealthy| unhealthy.symptom == Symptom::Refusing && unhealthy.retry_at <= clock::read();
         self.unhealthy().as_ref().is_none_or(is_retry_due)
     }
 
     pub fn record_failure(&self, symptom: Symptom) {
         let mut unhealthy = self.unhealthy();
         match &mut *unhealthy {
-            Some(unhealthy) if unhealthy.symptom == symptom && unhealthy.retry_at > Instant::now() => {}
+            Some(unhealthy) if unhealthy.symptom == symptom && unhealthy.retry_at > clock::read() => {}
             Some(unhealthy) => {
                 (unhealthy.symptom, unhealthy.retry_at) = (symptom, from_now(unhealthy.backoff.next_pause()))
             }
@@ -136,7 +137,7 @@ impl Health {
             return false;
         }
         match &mut *self.unhealthy() {
-            Some(unhealthy) if unhealthy.symptom != Symptom::Refusing && unhealthy.retry_at <= Instant::now() => {
+            Some(unhealthy) if unhealthy.symptom != Symptom::Refusing && unhealthy.retry_at <= clock::read() => {
                 unhealthy.retry_at = from_now(unhealthy.backoff.next_pause());
                 true
             }
@@ -150,7 +151,7 @@ impl Health {
 }
 
 fn from_now(pause: Duration) -> Instant {
-    let now = Instant::now();
+    let now = clock::read();
     now.checked_add(pause).unwrap_or(now)
 }
 

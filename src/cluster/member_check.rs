@@ -42,28 +42,28 @@ pub async fn is_alive(caller: &Caller, endpoint: &Endpoint, timeout: Duration) -
 
 /// Returns the last check if it is younger than `max_age`. Otherwise runs a new one, limited by `timeout`.
 pub async fn check(caller: &Caller, endpoint: &Endpoint, max_age: Duration, timeout: Duration) -> Check {
-    let asked_at = Instant::now();
+    let asked_at = clock::read();
     // Another watch may be running a check with a longer timeout.
     let Ok(mut last) = clock::timeout(timeout, endpoint.last_check().lock()).await else {
         let text = format!("no answer to the question of another watch after {} ms", timeout.as_millis());
         return Check { started_at: asked_at, result: Err(Error::new(Status::Timeout, text).at(endpoint.url())) };
     };
     if let Some(check) = &*last
-        && check.started_at.elapsed() < max_age
+        && clock::since(check.started_at) < max_age
     {
         return check.clone();
     }
     // On the background thread, nothing else closes the idle connections that a burst leaves.
-    caller.pool.close_idle(Instant::now());
+    caller.pool.close_idle(clock::read());
     // Boxed, because one task runs the probe while thousands may wait.
-    let check = Check { started_at: Instant::now(), result: Box::pin(run_probe(caller, endpoint, timeout)).await };
+    let check = Check { started_at: clock::read(), result: Box::pin(run_probe(caller, endpoint, timeout)).await };
     *last = Some(check.clone());
     check
 }
 
 /// Runs a new check without holding the lock, because this task can be suspended between calls.
 pub async fn check_without_lock(caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<u64, Error> {
-    let check = Check { started_at: Instant::now(), result: Box::pin(run_probe(caller, endpoint, timeout)).await };
+    let check = Check { started_at: clock::read(), result: Box::pin(run_probe(caller, endpoint, timeout)).await };
     if let Ok(mut last) = endpoint.last_check().try_lock()
         && last.as_ref().is_none_or(|last| last.started_at < check.started_at)
     {
@@ -74,7 +74,7 @@ pub async fn check_without_lock(caller: &Caller, endpoint: &Endpoint, timeout: D
 
 /// Sends a quorum read and updates the endpoint's health.
 async fn run_probe(caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<u64, Error> {
-    let started = Instant::now();
+    let started = clock::read();
     let result = caller.cluster.probe.read_with_quorum(caller, endpoint, timeout).await;
     record_result(endpoint, started, result.as_ref().err());
     result
@@ -86,14 +86,14 @@ pub fn record_result(endpoint: &Endpoint, asked_at: Instant, error: Option<&Erro
         None => endpoint.health().record_response(Proof::Quorum),
         // The member is down or cut off. Only a quorum response rules out both.
         Some(error) if error.status() == Status::Timeout => endpoint.health().record_failure(Symptom::Isolated),
-        Some(error) => endpoint.health().record_failure(Symptom::of(error, asked_at.elapsed())),
+        Some(error) => endpoint.health().record_failure(Symptom::of(error, clock::since(asked_at))),
     }
 }
 
 /// Fails unless the member recently belonged to the majority. This limits how stale its plain reads can be.
 pub async fn require_majority(caller: &Caller, endpoint: &Endpoint, budget: &Budget) -> Result<(), Error> {
     // Finishes within the share, so that a cluster without a majority yields this error and not an expired deadline.
-    let share = budget.share_end.and_then(|share| share.checked_duration_since(Instant::now()));
+    let share = budget.share_end.and_then(|share| share.checked_duration_since(clock::read()));
     let timeout = share.unwrap_or(MAX_SHARE).mul_f64(0.8);
     let check = check(&caller.unbounded(), endpoint, MAX_PROOF_AGE, timeout).await;
     check.result.map(|_| ()).map_err(|error| {

@@ -6,8 +6,8 @@
 //!
 //! Start reading at `error.rs`, which also defines `Effect`: whether a request is safe to send again. `status.rs` lists
 //! every status. `memory.rs` turns a failed allocation into an error. `secrets.rs` and `redacted_url.rs` keep passwords
-//! and tokens out of messages. `backoff.rs` computes the pauses between retries, and `faults.rs` injects panics for
-//! tests.
+//! and tokens out of messages. `backoff.rs` computes the pauses between retries. For tests, `faults.rs` injects
+//! panics, and `simulation.rs` has the seams for a simulated clock and network.
 #![forbid(unsafe_code)]
 
 pub mod backoff;
@@ -27,5 +27,6 @@ pub mod redacted_url;
 pub mod secrets;
 pub mod short_list;
 pub mod silence;
+pub mod simulation;
 pub mod sort;
 pub mod status;

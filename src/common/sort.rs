@@ -21,7 +21,8 @@ mod tests {
     #[test]
     fn it_sorts_as_std_does_and_is_stable() {
         for round in 0..1000 {
-            let mut list: Vec<(u32, usize)> = (0..round % 17).map(|at| (fastrand::u32(0..5), at)).collect();
+            let mut list: Vec<(u32, usize)> =
+                (0..round % 17).map(|at| (crate::common::random::generator().u32(0..5), at)).collect();
             let mut expected = list.clone();
             expected.sort_by_key(|element| element.0);
             insertion_sort(&mut list, |left, right| left.0 < right.0);

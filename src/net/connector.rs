@@ -190,7 +190,7 @@ fn port_advice(port: u16) -> &'static str {
 /// perhaps because the process stalled: the caller's own timeout decides then.
 fn address_timeout(until: Option<Instant>, addresses_left: usize) -> Option<Duration> {
     let left = u32::try_from(addresses_left).ok().filter(|left| *left > 1)?;
-    until?.checked_duration_since(Instant::now())?.checked_div(left)
+    until?.checked_duration_since(clock::read())?.checked_div(left)
 }
 
 async fn connect_within(address: SocketAddr, limit: Option<Duration>) -> io::Result<Transport> {
@@ -201,7 +201,7 @@ async fn connect_within(address: SocketAddr, limit: Option<Duration>) -> io::Res
         }
         None => connecting.await?,
     };
-    set_socket_options(&transport.socket())?;
+    transport.socket().map_or(Ok(()), |socket| set_socket_options(&socket))?;
     Ok(transport)
 }
 
@@ -216,6 +216,10 @@ fn set_socket_options(socket: &socket2::SockRef<'_>) -> io::Result<()> {
 
 /// Uses a lane's socket if this thread is running a lane, and a tokio socket otherwise.
 async fn connect_to(address: SocketAddr) -> io::Result<Transport> {
+    #[cfg(feature = "test-simulation")]
+    if let Some(simulation) = crate::common::simulation::current() {
+        return simulation.connect(address).await.map(Transport::from);
+    }
     #[cfg(unix)]
     if poll_set::is_on_lane() {
         return LaneSocket::connect_tcp(address).await.map(Transport::from);

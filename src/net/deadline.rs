@@ -33,7 +33,7 @@ pub struct Budget {
 impl Budget {
     /// The budget of a read from one member, which its caller abandons after `timeout`.
     pub fn for_one_member(timeout: Duration) -> Budget {
-        let share = Instant::now().checked_add(timeout);
+        let share = clock::read().checked_add(timeout);
         Budget { deadline: None, share_end: share, header_timeout: None, connect_timeout: None, may_resend: true }
     }
 

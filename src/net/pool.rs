@@ -10,6 +10,8 @@ use super::grpc::channels::Channels;
 use super::http1::connection::Connection;
 use super::slots::{Slot, SlotShare, Slots};
 use super::url::Origin;
+use crate::common::simulation;
+use crate::rt;
 use crate::rt::clock;
 use crate::rt::poison::Poison;
 use crate::rt::resources::Resources;
@@ -139,12 +141,10 @@ impl Pool {
     }
 
     fn start_reaper_for(&self, idle: &mut IdleConnections) {
-        if self.inner.uses_reaper
-            && !idle.has_reaper
-            && let Ok(runtime) = Handle::try_current()
-        {
+        let can_spawn = || simulation::current().is_some() || Handle::try_current().is_ok();
+        if self.inner.uses_reaper && !idle.has_reaper && can_spawn() {
             idle.has_reaper = true;
-            runtime.spawn(self.inner.poison.guard(reap_idle(Arc::downgrade(&self.inner))));
+            rt::spawn(self.inner.poison.guard(reap_idle(Arc::downgrade(&self.inner))));
         }
     }
 }
@@ -169,7 +169,7 @@ async fn reap_idle(pool: Weak<Inner>) {
         let next = {
             let Some(pool) = pool.upgrade() else { return };
             let mut idle = pool.idle();
-            let next = pool.close_expired(&mut idle, Instant::now());
+            let next = pool.close_expired(&mut idle, clock::read());
             idle.has_reaper = next.is_some();
             next
         };

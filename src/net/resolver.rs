@@ -10,6 +10,7 @@ use tokio::sync::oneshot;
 
 use crate::common::faults;
 use crate::common::faults::Site;
+use crate::common::simulation;
 use crate::ffi::panics;
 use crate::rt::thread;
 
@@ -26,6 +27,9 @@ impl Resolver {
     pub async fn resolve(&self, host: &str, port: u16) -> Resolved {
         if let Ok(address) = host.parse::<IpAddr>() {
             return Ok(vec![SocketAddr::new(address, port)]);
+        }
+        if let Some(simulation) = simulation::current() {
+            return simulation.resolve(host, port).map_err(Arc::new);
         }
         let receiver = self.join_lookup(host, port).map_err(Arc::new)?;
         receiver.await.unwrap_or_else(|_| Err(Arc::new(io::Error::other("the lookup was abandoned"))))

@@ -160,12 +160,13 @@ struct Unbuffered<'a>(&'a Transport);
 impl Read for Unbuffered<'_> {
     #[cfg(unix)]
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        poll::receive(&self.0.socket(), &mut ReadBuf::new(buffer), poll::Waiting::No)
+        let socket = self.0.socket().ok_or(io::ErrorKind::Unsupported)?;
+        poll::receive(&socket, &mut ReadBuf::new(buffer), poll::Waiting::No)
     }
 
     #[cfg(not(unix))]
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        (&*self.0.socket()).read(buffer)
+        (&*self.0.socket().ok_or(io::ErrorKind::Unsupported)?).read(buffer)
     }
 }
 

@@ -11,6 +11,8 @@ use tokio::net::TcpStream;
 #[cfg(unix)]
 use tokio::net::UnixStream;
 
+#[cfg(feature = "test-simulation")]
+use crate::common::simulation;
 #[cfg(unix)]
 use crate::rt::lane::socket::LaneSocket;
 
@@ -74,6 +76,8 @@ enum SocketKind {
     Tcp(TcpStream),
     #[cfg(unix)]
     Unix(UnixStream),
+    #[cfg(feature = "test-simulation")]
+    Simulated(Box<dyn simulation::Socket>),
 }
 
 impl From<TcpStream> for Transport {
@@ -93,6 +97,13 @@ impl From<LaneSocket> for Transport {
 impl From<UnixStream> for Transport {
     fn from(stream: UnixStream) -> Transport {
         Transport::new(SocketKind::Unix(stream))
+    }
+}
+
+#[cfg(feature = "test-simulation")]
+impl From<Box<dyn simulation::Socket>> for Transport {
+    fn from(socket: Box<dyn simulation::Socket>) -> Transport {
+        Transport::new(SocketKind::Simulated(socket))
     }
 }
 
@@ -136,21 +147,28 @@ impl Transport {
 
     /// Checks for input without consuming it. Never blocks, although a lane's socket does by default.
     pub fn peek(&self) -> io::Result<usize> {
-        let byte = &mut [std::mem::MaybeUninit::uninit()];
+        #[cfg(feature = "test-simulation")]
+        if let SocketKind::Simulated(socket) = &self.kind {
+            return socket.peek();
+        }
+        let (socket, byte) = (self.socket().ok_or(io::ErrorKind::Unsupported)?, &mut [std::mem::MaybeUninit::uninit()]);
         #[cfg(unix)]
-        let peeked = self.socket().recv_with_flags(byte, libc::MSG_PEEK | libc::MSG_DONTWAIT);
+        let peeked = socket.recv_with_flags(byte, libc::MSG_PEEK | libc::MSG_DONTWAIT);
         #[cfg(not(unix))]
-        let peeked = self.socket().peek(byte);
+        let peeked = socket.peek(byte);
         peeked
     }
 
-    pub fn socket(&self) -> socket2::SockRef<'_> {
+    /// None in the simulation.
+    pub fn socket(&self) -> Option<socket2::SockRef<'_>> {
         match &self.kind {
             #[cfg(unix)]
-            SocketKind::Lane(lane) => socket2::SockRef::from(lane.socket()),
-            SocketKind::Tcp(stream) => socket2::SockRef::from(stream),
+            SocketKind::Lane(lane) => Some(socket2::SockRef::from(lane.socket())),
+            SocketKind::Tcp(stream) => Some(socket2::SockRef::from(stream)),
             #[cfg(unix)]
-            SocketKind::Unix(stream) => socket2::SockRef::from(stream),
+            SocketKind::Unix(stream) => Some(socket2::SockRef::from(stream)),
+            #[cfg(feature = "test-simulation")]
+            SocketKind::Simulated(_) => None,
         }
     }
 }
@@ -166,6 +184,8 @@ impl AsyncRead for Transport {
             SocketKind::Tcp(stream) => Pin::new(stream).poll_read(context, buffer),
             #[cfg(unix)]
             SocketKind::Unix(stream) => Pin::new(stream).poll_read(context, buffer),
+            #[cfg(feature = "test-simulation")]
+            SocketKind::Simulated(socket) => Pin::new(socket).poll_read(context, buffer),
         };
         let Poll::Ready(result) = polled else {
             transport.bytes_since_yield = 0;
@@ -188,6 +208,8 @@ impl AsyncWrite for Transport {
             SocketKind::Tcp(stream) => Pin::new(stream).poll_write(context, bytes),
             #[cfg(unix)]
             SocketKind::Unix(stream) => poll_write_without_sigpipe(stream, context, bytes),
+            #[cfg(feature = "test-simulation")]
+            SocketKind::Simulated(socket) => Pin::new(socket).poll_write(context, bytes),
         });
         if result.is_err() && transport.is_handshaking {
             return Poll::Ready(Ok(bytes.len()));
@@ -212,6 +234,8 @@ impl AsyncWrite for Transport {
             SocketKind::Tcp(stream) => Pin::new(stream).poll_shutdown(context),
             #[cfg(unix)]
             SocketKind::Unix(stream) => Pin::new(stream).poll_shutdown(context),
+            #[cfg(feature = "test-simulation")]
+            SocketKind::Simulated(socket) => Pin::new(socket).poll_shutdown(context),
         }
     }
 }

@@ -5,6 +5,7 @@ use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::task::Waker;
 use std::time::Instant;
 
+use super::clock;
 use super::thread;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
@@ -65,7 +66,7 @@ impl Alarms {
     fn run(&self) {
         let mut state = self.state();
         while let Some(key) = state.earliest() {
-            let remaining = key.0.saturating_duration_since(Instant::now());
+            let remaining = key.0.saturating_duration_since(clock::read());
             if !remaining.is_zero() {
                 state = self.changed.wait_timeout(state, remaining).unwrap_or_else(PoisonError::into_inner).0;
             } else if let Some(waker) = state.wakers.remove(&key) {

@@ -1,4 +1,5 @@
-//! The clock and timers, for both lanes and tokio runtimes.
+//! The clock and timers, for both lanes and tokio runtimes. All other code reads the time here, so that the
+//! simulation can replace it.
 //!
 //! A deadline is a fixed point in time and always expires. A timeout limits how long a server may take, so it excludes
 //! stalls: periods in which this process was stopped, suspended or not scheduled. Only this file knows how to detect a
@@ -7,13 +8,15 @@
 use std::cell::Cell;
 use std::pin::{Pin, pin};
 use std::task::{Context, Poll, ready};
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, SystemTime};
 
 use tokio::task::coop::has_budget_remaining;
 
 use super::future::{First, first};
 #[cfg(unix)]
 use super::lane::poll_set;
+use crate::common::simulation::{self, Branch, Simulation, reach};
+use crate::ffi::uptime;
 
 /// The timeout expired.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -26,12 +29,34 @@ pub fn now() -> Instant {
     if let Some(now) = poll_set::now() {
         return now;
     }
-    Instant::now()
+    read()
+}
+
+/// Reads the system clock, which stops during a suspend.
+#[expect(clippy::disallowed_methods, reason = "this is the wrapper that other code must use")]
+pub fn read() -> Instant {
+    simulation::current().map_or_else(Instant::now, Simulation::now)
+}
+
+/// The time that has passed on the system clock.
+pub fn since(earlier: Instant) -> Duration {
+    read().saturating_duration_since(earlier)
+}
+
+/// The time since the machine started. It keeps running during a suspend, as a lease on a server does.
+#[expect(clippy::disallowed_methods, reason = "this is the wrapper that other code must use")]
+pub fn uptime() -> Duration {
+    simulation::current().map_or_else(uptime::now, Simulation::uptime)
+}
+
+#[expect(clippy::disallowed_methods, reason = "this is the wrapper that other code must use")]
+pub fn wall_time() -> SystemTime {
+    simulation::current().map_or_else(SystemTime::now, Simulation::wall_time)
 }
 
 /// Reads the system clock and updates the lane's cached time.
 pub fn refresh() -> Instant {
-    let now = Instant::now();
+    let now = read();
     #[cfg(unix)]
     poll_set::with(|set| set.now = now);
     now
@@ -42,15 +67,22 @@ pub struct Sleep {
     at: Instant,
     /// Unused on a lane.
     tokio_sleep: Option<Pin<Box<tokio::time::Sleep>>>,
+    #[cfg(feature = "test-simulation")]
+    simulated: Option<Pin<Box<dyn simulation::Timer>>>,
 }
 
 pub fn sleep_until(at: Instant) -> Sleep {
-    Sleep { at, tokio_sleep: None }
+    Sleep {
+        at,
+        tokio_sleep: None,
+        #[cfg(feature = "test-simulation")]
+        simulated: None,
+    }
 }
 
 /// Never completes if `duration` overflows the clock.
 pub async fn sleep(duration: Duration) {
-    match Instant::now().checked_add(duration) {
+    match read().checked_add(duration) {
         Some(at) => sleep_until(at).await,
         None => std::future::pending().await,
     }
@@ -64,6 +96,10 @@ impl Sleep {
     /// Moves the timer to `at`.
     fn set(&mut self, at: Instant) {
         self.at = at;
+        #[cfg(feature = "test-simulation")]
+        if let (Some(timer), Some(simulation)) = (&mut self.simulated, simulation::current()) {
+            *timer = simulation.timer(at);
+        }
         if let Some(sleep) = &mut self.tokio_sleep {
             sleep.as_mut().reset(at.into());
         }
@@ -81,12 +117,21 @@ impl Future for Sleep {
             Some(false) => return Poll::Pending,
             None => {}
         }
+        #[cfg(feature = "test-simulation")]
+        if let Some(simulation) = simulation::current() {
+            let (at, was_waiting) = (self.at, self.simulated.is_some());
+            ready!(self.simulated.get_or_insert_with(|| simulation.timer(at)).as_mut().poll(context));
+            if was_waiting {
+                detect_stall(at);
+            }
+            return Poll::Ready(());
+        }
         let (at, was_waiting) = (self.at, self.tokio_sleep.is_some());
         let sleep = self.tokio_sleep.get_or_insert_with(|| Box::pin(tokio::time::sleep_until(at.into())));
         let polled = sleep.as_mut().poll(context);
         // A future polled earlier can exhaust tokio's cooperative budget every time, and tokio's timers never fire
         // without budget. So check the clock directly in that case.
-        if polled.is_pending() && (has_budget_remaining() || at > Instant::now()) {
+        if polled.is_pending() && (has_budget_remaining() || at > read()) {
             return Poll::Pending;
         }
         if was_waiting {
@@ -101,7 +146,7 @@ const MIN_STALL: Duration = Duration::from_millis(500);
 
 thread_local! {
     /// When this thread last resumed after a stall.
-    static RESUMED_AT: Cell<Option<Instant>> = const { Cell::new(None) };
+    pub static RESUMED_AT: Cell<Option<Instant>> = const { Cell::new(None) };
 }
 
 /// Call this when a timer set for `due` fires. Returns whether the thread has just stalled, and records it if so.
@@ -109,6 +154,7 @@ pub fn detect_stall(due: Instant) -> bool {
     let now = now();
     let stalled = now.saturating_duration_since(due) >= MIN_STALL;
     if stalled {
+        reach(Branch::StallIsDetected);
         RESUMED_AT.set(Some(now));
     }
     stalled

@@ -97,7 +97,7 @@ impl<T> Completion<T> {
     pub fn wait(&self, until: Option<Instant>) -> bool {
         let mut state = self.state();
         state.waiting += 1;
-        state = wait_while(&self.completed, state, until, |state| state.is_pending());
+        state = wait_while(&self.completed, &self.state, state, until, |state| state.is_pending());
         state.waiting -= 1;
         !state.is_pending()
     }

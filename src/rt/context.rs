@@ -52,12 +52,12 @@ impl Context {
     /// A timeout of zero or less has already expired. One that overflows the clock never expires.
     pub fn with_timeout_ms(parent: Option<&Context>, ms: i64) -> Context {
         let timeout = Duration::from_millis(u64::try_from(ms).unwrap_or(0));
-        Context::with_deadline(parent, Instant::now().checked_add(timeout))
+        Context::with_deadline(parent, clock::read().checked_add(timeout))
     }
 
     /// A context for one call, so that the call can be cancelled without cancelling `parent`.
     pub fn for_call(parent: Option<&Context>, timeout: Option<Duration>) -> Context {
-        let now = Instant::now();
+        let now = clock::read();
         let mut context = Context::with_deadline(parent, timeout.and_then(|timeout| now.checked_add(timeout)));
         if let Some(node) = Arc::get_mut(&mut context.0) {
             node.call_began = Some(now);
@@ -161,10 +161,10 @@ impl Context {
         self.check_holds();
         let deadline_passed = |at: Instant| self.0.deadline.is_some_and(|deadline| deadline <= at);
         if self.0.token.is_cancelled() {
-            let (cancelled_at, status) = self.earliest_cancellation().unwrap_or((Instant::now(), Status::Canceled));
+            let (cancelled_at, status) = self.earliest_cancellation().unwrap_or((clock::read(), Status::Canceled));
             return if deadline_passed(cancelled_at) { Status::DeadlineExceeded } else { status };
         }
-        if self.0.deadline.is_some() && deadline_passed(Instant::now()) { Status::DeadlineExceeded } else { Status::Ok }
+        if self.0.deadline.is_some() && deadline_passed(clock::read()) { Status::DeadlineExceeded } else { Status::Ok }
     }
 
     /// Like `status`, for a caller that has read the clock and needs no reason.
@@ -222,7 +222,7 @@ impl Context {
 
 impl Node {
     fn cancel(&self, status: Status) {
-        self.cancellation.get_or_init(|| (Instant::now(), status));
+        self.cancellation.get_or_init(|| (clock::read(), status));
         self.token.cancel();
     }
 }

@@ -2,7 +2,6 @@
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::{Wake, Waker};
-use std::time::Instant;
 use std::{fmt, mem, task};
 
 use super::alarm::Alarm;
@@ -10,6 +9,7 @@ use super::callback::queue::{Job, PollTimeout};
 use super::callback::target::{CallbackTarget, HostQueue};
 use super::callback::task::Executor;
 use super::callback::thread::{CallbackThread, Reservation};
+use super::clock;
 use super::context::Context;
 use super::{callback, park};
 use crate::common::error::{Error, Result};
@@ -46,8 +46,8 @@ pub fn wait(context: &Context, timeout: PollTimeout) -> Result<()> {
     if !has_ended(context)? && !matches!(timeout, PollTimeout::Zero) {
         callback::check_may_block()?;
         let until = if let PollTimeout::Until(until) = timeout { Some(until) } else { None };
-        while !has_ended(context)? && until.is_none_or(|until| Instant::now() < until) {
-            let next_check = context.check_holds().map(|pause| Instant::now() + pause);
+        while !has_ended(context)? && until.is_none_or(|until| clock::read() < until) {
+            let next_check = context.check_holds().map(|pause| clock::read() + pause);
             park::wait_until(context.cancelled(), [until, context.deadline(), next_check].into_iter().flatten().min());
         }
     }

@@ -7,11 +7,11 @@ use std::mem;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
+use super::clock;
 use super::context::Context;
 use crate::common::error::{Error, Result};
 use crate::common::metrics::Metrics;
 use crate::common::status::Status;
-use crate::ffi::uptime;
 
 /// Timers stop during a suspend, so a wait for the end of a hold reads the clock at least this often.
 pub const CHECK_INTERVAL: Duration = Duration::from_millis(250);
@@ -128,7 +128,8 @@ impl Hold {
 
     /// The time until the hold expires; zero if it has ended.
     pub fn left(&self) -> Duration {
-        let own = self.0.active_state().map_or(Duration::ZERO, |state| state.expires_at.saturating_sub(uptime::now()));
+        let own =
+            self.0.active_state().map_or(Duration::ZERO, |state| state.expires_at.saturating_sub(clock::uptime()));
         self.0.parent.as_ref().map_or(own, |parent| own.min(parent.left()))
     }
 }
@@ -138,7 +139,7 @@ impl Node {
     fn active_state(&self) -> std::result::Result<MutexGuard<'_, State>, End> {
         let inherited = self.parent.as_ref().and_then(Hold::ended);
         let state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
-        match state.end.or(inherited).or_else(|| (state.expires_at <= uptime::now()).then_some(End::Lost)) {
+        match state.end.or(inherited).or_else(|| (state.expires_at <= clock::uptime()).then_some(End::Lost)) {
             None => Ok(state),
             Some(end) => {
                 finish(state, end);
@@ -182,7 +183,7 @@ mod tests {
 
     #[test]
     fn an_expired_hold_cannot_be_extended_or_released() {
-        let hold = Hold::until(uptime::now());
+        let hold = Hold::until(clock::uptime());
         hold.extend(Duration::MAX);
         assert_eq!((hold.end(End::Released), hold.left()), (Some(End::Lost), Duration::ZERO));
     }
@@ -192,14 +193,14 @@ mod tests {
         let session = Hold::until(Duration::MAX);
         let (derived, other) = (Context::new(Some(&session.child().context(None))), session.child().context(None));
         assert_eq!(derived.status(), Status::Ok);
-        session.extend(uptime::now());
+        session.extend(clock::uptime());
         assert_eq!(derived.status(), Status::LeaseLost);
         assert!(is_woken(&other));
     }
 
     #[test]
     fn a_wait_ends_at_the_expiry_without_another_thread() {
-        let context = Hold::until(uptime::now() + Duration::from_millis(20)).context(None);
+        let context = Hold::until(clock::uptime() + Duration::from_millis(20)).context(None);
         context_end::wait(&context, PollTimeout::Infinite).unwrap();
         assert_eq!(context.status(), Status::LeaseLost);
     }

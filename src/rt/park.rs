@@ -7,6 +7,7 @@ use std::task::{Context, Poll, Wake, Waker};
 use std::time::Instant;
 
 use super::waiting::wait_while;
+use crate::common::simulation;
 
 /// Replaces `std::thread::park`, whose state is already destroyed in an exit handler or the destructor of a C++ global.
 struct Parker {
@@ -25,16 +26,21 @@ impl Parker {
     /// Waits for a wakeup. Returns false if `until` is reached first.
     fn wait(&self, until: Option<Instant>) -> bool {
         let is_woken = self.is_woken.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut is_woken = wait_while(&self.woken, is_woken, until, |is_woken| !*is_woken);
+        let mut is_woken = wait_while(&self.woken, &self.is_woken, is_woken, until, |is_woken| !*is_woken);
         std::mem::take(&mut *is_woken)
     }
 }
 
 /// Returns the future's output, or `None` if `until` is reached first. Without `until`, waits indefinitely.
 pub fn wait_until<F: Future>(future: F, until: Option<Instant>) -> Option<F::Output> {
+    let mut future = pin!(future);
+    if let Some(simulation) = simulation::current() {
+        let mut output = None;
+        simulation.block(&mut |context| future.as_mut().poll(context).map(|result| output = Some(result)), until);
+        return output;
+    }
     let parker = Arc::new(Parker { is_woken: Mutex::new(true), woken: Condvar::new() });
     let waker = Waker::from(parker.clone());
-    let mut future = pin!(future);
     while parker.wait(until) {
         if let Poll::Ready(result) = future.as_mut().poll(&mut Context::from_waker(&waker)) {
             return Some(result);

@@ -5,6 +5,7 @@ use std::pin::Pin;
 
 #[cfg(unix)]
 use super::lane::poll_set;
+use crate::common::simulation;
 
 pub fn spawn(task: impl Future<Output = ()> + Send + 'static) {
     spawn_boxed(Box::pin(task));
@@ -12,7 +13,10 @@ pub fn spawn(task: impl Future<Output = ()> + Send + 'static) {
 
 /// Not generic, so that it is compiled only once.
 #[expect(clippy::disallowed_methods, reason = "this is the wrapper that other code must use")]
-fn spawn_boxed(task: Pin<Box<dyn Future<Output = ()> + Send>>) {
+pub(super) fn spawn_boxed(task: Pin<Box<dyn Future<Output = ()> + Send>>) {
+    if let Some(simulation) = simulation::current() {
+        return simulation.spawn(task);
+    }
     #[cfg(unix)]
     if poll_set::is_on_lane() {
         poll_set::with(|set| set.tasks.push(task));

@@ -8,6 +8,7 @@ use std::time::Instant;
 
 use super::wait_group::WaitGroup;
 use crate::common::error::{Error, Result};
+use crate::common::simulation::{self, Simulation, Task};
 use crate::common::status::Status;
 use crate::ffi::{panics, signals, unload};
 
@@ -28,6 +29,9 @@ pub fn run_with_stack<T: Send + 'static>(
 
 /// Starts a thread without waiting for it.
 pub fn spawn(name: &str, body: impl FnOnce() + Send + 'static) -> io::Result<JoinHandle<()>> {
+    if simulation::current().is_some() {
+        return Err(io::Error::other("a real thread would make the simulation differ from run to run"));
+    }
     unload::never_unload();
     let builder = Builder::new().name(name.to_owned());
     signals::with_all_blocked(|| builder.spawn(move || panics::silently(body)))
@@ -49,6 +53,17 @@ impl JoinableThread {
             body();
         })?;
         Ok(Arc::new(JoinableThread { alive, handle: Mutex::new(Some(handle)) }))
+    }
+
+    /// A simulated thread, whose runtime runs `main`.
+    pub fn simulate(simulation: &dyn Simulation, main: Task) -> Arc<JoinableThread> {
+        let alive = Arc::<WaitGroup>::default();
+        let running = alive.enter_owned();
+        simulation.start_runtime(Box::pin(async move {
+            let _running = running;
+            main.await;
+        }));
+        Arc::new(JoinableThread { alive, handle: Mutex::new(None) })
     }
 
     /// Waits for the thread to exit and returns whether it did by `until`.

@@ -43,7 +43,7 @@ impl WaitGroup {
         let lock = self.lock.lock().unwrap_or_else(PoisonError::into_inner);
         // Return the count that ended the wait. A call that enters after it reached zero does not count.
         let mut remaining = 0;
-        drop(wait_while(&self.reached_zero, lock, until, |()| {
+        drop(wait_while(&self.reached_zero, &self.lock, lock, until, |()| {
             remaining = self.count.load(Ordering::SeqCst);
             remaining > 0
         }));

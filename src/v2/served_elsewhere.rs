@@ -17,7 +17,7 @@ const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Probes `others` concurrently. Any response counts, except the 404 of a server without the API.
 pub async fn is_served(session: Session<'_>, others: Vec<Arc<Endpoint>>, deadline: Option<Instant>) -> bool {
-    let left = deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()) / 4);
+    let left = deadline.map(|deadline| deadline.saturating_duration_since(clock::read()) / 4);
     let timeout = left.map_or(PROBE_TIMEOUT, |left| left.min(PROBE_TIMEOUT));
     let probe = |endpoint: Arc<Endpoint>| -> Pin<Box<dyn Future<Output = bool> + Send + '_>> {
         Box::pin(async move { is_served_by(session, &endpoint, timeout).await })

@@ -14,6 +14,7 @@ use tokio_util::sync::CancellationToken;
 use super::endpoint_session::EndpointSession;
 use super::login::Login;
 use crate::common::credentials::Credentials;
+use crate::common::simulation::{Branch, reach};
 use crate::net::deadline::Budget;
 use crate::net::progress::Progress;
 use crate::net::url::Origin;
@@ -71,6 +72,7 @@ impl EndpointSession<'_> {
     /// Returns a token that is cancelled at its end. It takes no login lock, which a suspended task would keep.
     #[cold]
     fn start_detached(&self, credentials: &Credentials, outdated: Option<&Arc<Login>>) -> CancellationToken {
+        reach(Branch::LoginIsDetached);
         let (credentials, outdated, endpoint) = (credentials.clone(), outdated.cloned(), self.endpoint.clone());
         let (mut api, ended) = (self.api.clone(), CancellationToken::new());
         api.caller = api.caller.unbounded();

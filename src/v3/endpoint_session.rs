@@ -18,6 +18,7 @@ use crate::common::credentials::Credentials;
 use crate::common::error::{Effect, Error, Outcome};
 use crate::common::log::Level;
 use crate::common::memory::over_limit_message;
+use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
 use crate::net::grpc::call::Call;
@@ -175,6 +176,7 @@ impl EndpointSession<'_> {
                 (Err(Interrupted::Refused(refusal)), Some(outdated))
                     if renewals < MAX_RENEWALS && outdated.is_outdated(&refusal) =>
                 {
+                    reach(Branch::TokenIsRenewed);
                     renewals += 1;
                     login = self.login(Some(outdated)).await?;
                 }

@@ -17,6 +17,7 @@ use crate::common::silence::Silence;
 use crate::common::status::Status;
 use crate::net::grpc::status::{Code, Refusal};
 use crate::net::url::Origin;
+use crate::rt::clock;
 
 /// The result of a login.
 #[derive(Debug)]
@@ -150,7 +151,7 @@ impl EndpointSession<'_> {
     }
 
     async fn log_in(&self, credentials: &Credentials, outdated: Option<&Arc<Login>>) -> Result<Arc<Login>> {
-        let waiting_since = Instant::now();
+        let waiting_since = clock::read();
         let lock = self.api.state.logins.lock_for(self.endpoint.origin(), credentials);
         let mut last_failure = lock.lock().await;
         if let Some(login) = self.last_login(credentials, outdated) {
@@ -161,7 +162,7 @@ impl EndpointSession<'_> {
         {
             return Err(Interrupted::Refused(failure.refusal.clone()));
         }
-        let began = Instant::now();
+        let began = clock::read();
         let is_unfinished = &self.api.state.logins.is_unfinished;
         if is_unfinished.swap(true, Ordering::Relaxed) {
             self.wait_for_detached(credentials, outdated).await;

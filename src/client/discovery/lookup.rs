@@ -56,7 +56,7 @@ async fn query_servers(
     let mut queries_left = servers.addresses.len().saturating_mul(usize::try_from(servers.attempts).unwrap_or(1));
     for attempt in 0..servers.attempts {
         for server in &servers.addresses {
-            if !failed.is_empty() && deadline.is_some_and(|deadline| deadline <= Instant::now()) {
+            if !failed.is_empty() && deadline.is_some_and(|deadline| deadline <= clock::read()) {
                 return Err(failed.join(", "));
             }
             let timeout = query_timeout(servers.timeout, deadline, queries_left);
@@ -79,7 +79,7 @@ async fn query_servers(
 
 /// Divides the remaining time among the remaining queries, so that a silent server cannot use all of it.
 fn query_timeout(timeout: Duration, deadline: Option<Instant>, queries_left: usize) -> Duration {
-    let remaining = deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()));
+    let remaining = deadline.map(|deadline| deadline.saturating_duration_since(clock::read()));
     let share = remaining.and_then(|remaining| remaining.checked_div(u32::try_from(queries_left).unwrap_or(u32::MAX)));
     share.map_or(timeout, |share| share.min(timeout))
 }

@@ -28,6 +28,7 @@ use crate::cluster::call;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::net::url::Url;
+use crate::rt::clock;
 use crate::rt::closing::Closing;
 use crate::rt::context::Context;
 use crate::rt::one_shot;
@@ -60,7 +61,7 @@ pub fn discover(
 
 /// Lookups time out shortly before the call does, so that one's records can still be used and failures can be reported.
 fn lookup_deadline(deadline: Instant) -> Instant {
-    let remaining = deadline.saturating_duration_since(Instant::now());
+    let remaining = deadline.saturating_duration_since(clock::read());
     deadline.checked_sub(remaining / 10).unwrap_or(deadline)
 }
 

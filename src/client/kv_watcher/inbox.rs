@@ -7,6 +7,7 @@ use std::time::Instant;
 use crate::client::futures::PendingResult;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
+use crate::rt::clock;
 use crate::rt::context::Context;
 use crate::types::kv::events::{Events, Receive};
 
@@ -56,7 +57,7 @@ impl Inbox {
     pub fn add(&mut self, events: Events) {
         self.received = events.revision;
         self.weight += events.weight();
-        self.batches.push_back((events, Instant::now()));
+        self.batches.push_back((events, clock::read()));
         self.failure = None;
     }
 

@@ -92,14 +92,14 @@ impl KvWatcher {
         // Until the task has its reference, another call would take a single one for a future that was freed.
         let _starting = pending.clone();
         let reader = self.enter(Reader::Future { cancel: cancel.clone(), pending: Arc::downgrade(pending) })?;
-        self.ensure_active(Some(cancel), Instant::now())?;
+        self.ensure_active(Some(cancel), clock::read())?;
         self.start_task()?;
         let (client, context) = (self.lifecycle.client.clone(), cancel.clone());
         client.start_waiting(cancel, Outcome::NotApplied, pending, Box::new(|_| Box::pin(self.claim(reader, context))))
     }
 
     async fn claim(self: Arc<Self>, reader: ReadGuard, context: Context) -> Result<Value> {
-        let (started, call) = (Instant::now(), reader.call);
+        let (started, call) = (clock::read(), reader.call);
         let poll = |inbox: &mut Inbox| Some(inbox.is_reader(call).then(|| inbox.poll())??.map(|()| inbox.claim()));
         let waiting = pin!(self.wait(Some(&context), &poll));
         let result = match context.deadline() {
@@ -144,7 +144,7 @@ impl KvWatcher {
     }
 
     fn block(&self, context: Option<&Context>, poll: PollInbox<'_>) -> Result<()> {
-        let started = Instant::now();
+        let started = clock::read();
         self.ensure_active(context, started)?;
         self.start_task()?;
         let result = park::wait_until(self.wait(context, poll), context.and_then(Context::deadline));
@@ -218,5 +218,5 @@ fn context_ended(status: Status, started: Instant) -> Error {
         Status::Canceled => "the context was cancelled",
         _ => "the lock or session of the context was lost",
     };
-    Error::new(status, format!("{what} after {} ms of waiting for a watch", started.elapsed().as_millis()))
+    Error::new(status, format!("{what} after {} ms of waiting for a watch", clock::since(started).as_millis()))
 }

@@ -8,6 +8,7 @@ use super::inbox::Inbox;
 use crate::common::error::{Error, Result};
 use crate::common::metrics::Metrics;
 use crate::common::status::Status;
+use crate::rt::clock;
 use crate::types::kv::events::{EventsClaim, Receive};
 use crate::v3::watch::follower::{Follower, Update};
 
@@ -73,7 +74,7 @@ impl SharedInbox {
         }
         let had_room = inbox.wants_more();
         let added_at = inbox.take(receive).inspect_err(|_| self.wakes_readers.notify_waiters())?;
-        self.metrics.watch_lag.observe(added_at.elapsed());
+        self.metrics.watch_lag.observe(clock::since(added_at));
         if !had_room && inbox.wants_more() {
             self.wakes_task.notify_one();
         }

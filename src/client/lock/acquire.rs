@@ -18,6 +18,7 @@ use crate::cluster::caller::Boxed;
 use crate::common::error::{Error, Outcome, Result, ServerError};
 use crate::common::key_value::KeyValue;
 use crate::common::memory;
+use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::context::within;
@@ -166,6 +167,7 @@ impl Candidate<'_> {
         }
         let other = found(&response, 0);
         let Some(existing) = found(&response, 1) else { return Err(locked(other, response.root.revision)) };
+        reach(Branch::LockEntryIsTakenOver);
         let revision = existing.entry.create_revision;
         entry.stored = Stored::CreatedAt(revision);
         if self.mode == Mode::Try && other.as_ref().is_some_and(|holder| holder.entry.create_revision < revision) {

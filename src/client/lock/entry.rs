@@ -12,6 +12,7 @@ use crate::client::dispatcher::Dispatcher;
 use crate::client::session::Session;
 use crate::cluster::caller::Boxed;
 use crate::common::error::Result;
+use crate::common::simulation::{Branch, reach};
 use crate::rt::clock;
 use crate::rt::hold::{End, Hold};
 use crate::types::kv::KvCall;
@@ -53,6 +54,7 @@ impl Entry {
     /// Records that the request to create the entry got no answer. etcd has no way to withdraw it, and it can arrive
     /// after the removal. So a task watches the key until the entry has appeared or the session has ended.
     pub fn expect_late_arrival(&mut self, dispatcher: &Dispatcher) {
+        reach(Branch::LockEntryMayArriveLate);
         self.stored = Stored::Maybe;
         if let Some(hold) = self.slot.add_unanswered(self.session.hold()) {
             let (remover, background) = (self.remover(), dispatcher.with_context(None));

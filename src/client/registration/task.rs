@@ -17,6 +17,7 @@ use crate::common::backoff::Backoff;
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::key_value::KeyValue;
 use crate::common::log::Level;
+use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::context::Context;
@@ -135,6 +136,7 @@ impl Task {
             match self.put(&dispatcher, lease, &value).await {
                 Err(error) if error.status() == Status::Condition => self.observe(error.key_value().cloned())?,
                 Err(error) if is_not_found(&error) => {
+                    reach(Branch::RegistrationLosesItsLease);
                     session.hold().end(End::Lost);
                     return Err(Error::new(Status::LeaseLost, "its lease has ended, so it takes a new one"));
                 }

@@ -21,7 +21,7 @@ use super::dispatcher::Dispatcher;
 use super::futures::PendingResult;
 use crate::cluster::caller::Boxed;
 use crate::common::error::{Outcome, Result};
-use crate::ffi::uptime;
+use crate::rt::clock;
 use crate::rt::context::Context;
 use crate::rt::hold::{End, Hold};
 use crate::rt::lane::admission::AnsweredBy;
@@ -65,7 +65,7 @@ impl Session {
                 Source::Resume(id) => dispatcher.lease(LeaseCall::KeepAlive(id)).await?.into_object()?,
             };
             // After so slow an answer, the session would be lost from the start.
-            if term.lost_at() <= uptime::now() {
+            if term.lost_at() <= clock::uptime() {
                 term = dispatcher.lease(LeaseCall::KeepAlive(term.id)).await?.into_object()?;
             }
             Session::start(client, term, matches!(source, Source::Resume(_)))
@@ -196,7 +196,7 @@ async fn grant(client: &Arc<Client>, dispatcher: &Dispatcher, ttl_ms: i64) -> Re
     let id = NewLease::new(ttl_seconds)?.id;
     let granted = dispatcher.lease(LeaseCall::GrantOwn { id, ttl_seconds }).await;
     if granted.as_ref().is_err_and(|error| error.status().is_interruption() && error.endpoint().is_some()) {
-        cleanup::revoke(client, &Lease::new(Term { id, ttl: UNUSED_LEASE_TIMEOUT, sent_at: uptime::now() }));
+        cleanup::revoke(client, &Lease::new(Term { id, ttl: UNUSED_LEASE_TIMEOUT, sent_at: clock::uptime() }));
     }
     granted?.into_object()
 }

@@ -3,7 +3,7 @@
 use std::pin::pin;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use tokio_util::sync::CancellationToken;
 
@@ -12,6 +12,7 @@ use crate::client::dispatcher::Dispatcher;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::rt::callback;
+use crate::rt::clock;
 use crate::rt::context::Context;
 use crate::rt::future::{BoxFuture, first};
 use crate::rt::wait_group::{WaitGroup, WaitGuard};
@@ -112,7 +113,7 @@ impl Lifecycle {
         if self.is_in_callback() {
             return Ok(());
         }
-        let now = Instant::now();
+        let now = clock::read();
         let until =
             if callback::is_inside() { Some(now) } else { timeout.and_then(|timeout| now.checked_add(timeout)) };
         match self.reading.wait_for_zero(until) {

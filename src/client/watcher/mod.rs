@@ -23,6 +23,7 @@ use crate::cluster::watch::Events;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::rt::callback::target::CallbackTarget;
+use crate::rt::clock;
 use crate::rt::context::Context;
 use crate::rt::future::{First, first};
 use crate::rt::{callback, park};
@@ -52,7 +53,7 @@ impl Watcher {
     pub fn next(&self, context: Option<&Context>) -> Result<Response> {
         callback::check_may_block()?;
         let _entered = self.lifecycle.enter();
-        let started = Instant::now();
+        let started = clock::read();
         self.ensure_active(context, started)?;
         let _reader = ReadGuard::enter(&self.is_being_read)?;
         // The wait begins before the task starts, because the task reports an outage only to a waiting reader.
@@ -88,7 +89,7 @@ impl Watcher {
     /// Fails if the context, the client or the watcher has ended. A context error takes precedence, even over a queued
     /// event, which remains for the next call.
     fn ensure_active(&self, context: Option<&Context>, started: Instant) -> Result<()> {
-        let waited = format!("after {} ms of waiting for an event of {}", started.elapsed().as_millis(), self.key);
+        let waited = format!("after {} ms of waiting for an event of {}", clock::since(started).as_millis(), self.key);
         match context.map_or(Status::Ok, Context::status) {
             Status::Ok => {}
             Status::DeadlineExceeded => {
@@ -120,7 +121,7 @@ impl Watcher {
     ) -> Result<()> {
         // Either `close` waits for this call, or the call sees the close.
         let _running = self.lifecycle.client.enter()?;
-        self.ensure_active(None, Instant::now())?;
+        self.ensure_active(None, clock::read())?;
         let reader = ReadGuard::enter(&self.is_being_read)?;
         let reserved = target.reserve()?;
         self.start_task()?;

@@ -1,6 +1,6 @@
 //! The steps that all keys calls share at an endpoint: sending the transaction and building the response.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use super::lifetimes::Lifetimes;
 use super::nodes;
@@ -108,7 +108,7 @@ impl KeysCall<'_> {
     async fn previous_lifetimes(&self, previous: Option<&KeyValue>, was_removed: bool) -> Lifetimes {
         let Some(previous) = previous.filter(|previous| previous.lease != 0) else { return Lifetimes::default() };
         self.session.progress.mark_applied();
-        let left = self.session.budget.deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()) / 2);
+        let left = self.session.budget.deadline.map(|deadline| deadline.saturating_duration_since(clock::read()) / 2);
         let timeout = left.map_or(PREVIOUS_TTL_TIMEOUT, |left| left.min(PREVIOUS_TTL_TIMEOUT));
         let fetching = Lifetimes::fetch_and_release(self.session, &self.state.spare_leases, previous, was_removed);
         clock::timeout(timeout, fetching).await.ok().and_then(Result::ok).unwrap_or_default()

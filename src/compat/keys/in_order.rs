@@ -13,6 +13,7 @@ use super::refused::StoreError;
 use super::set::{make_directories, marker};
 use super::tree_key::TreeKey;
 use super::{lease, lookup};
+use crate::common::random;
 use crate::rt::clock;
 use crate::types::keys::CreateInOrderOptions;
 use crate::types::value::Value;
@@ -78,7 +79,7 @@ async fn create_with_lease(
         };
         snapshot = Snapshot { revision: header.revision, marker_changed_at };
         if tries > QUICK_TRIES {
-            clock::sleep(Duration::from_millis(fastrand::u64(..MAX_PAUSE_MS))).await;
+            clock::sleep(Duration::from_millis(random::generator().u64(..MAX_PAUSE_MS))).await;
         }
     }
     Err(call.refuse(StoreError::exists(call.tree_key), &ResponseHeader::default()))

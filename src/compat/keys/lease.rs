@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use super::spare_leases::SpareLeases;
 use crate::cluster::endpoint::Endpoint;
+use crate::common::random;
 use crate::net::deadline::Budget;
 use crate::net::progress::Progress;
 use crate::rt;
@@ -52,7 +53,7 @@ pub fn is_refreshed(id: i64, before: Option<i64>) -> bool {
 }
 
 fn new_id(reason: Reason) -> i64 {
-    let random = fastrand::i64(0..REFRESH_BIT);
+    let random = random::generator().i64(0..REFRESH_BIT);
     TAG << TAG_SHIFT | random | if reason == Reason::Refresh { REFRESH_BIT } else { 0 }
 }
 

@@ -1,11 +1,12 @@
 //! Fetches the remaining time of leases, which v2 shows as the `ttl` and `expiration` of a node.
 
-use std::time::{SystemTime, UNIX_EPOCH};
+use std::time::UNIX_EPOCH;
 
 use super::lease;
 use super::lease::Lease;
 use super::spare_leases::SpareLeases;
 use crate::common::{error, memory};
+use crate::rt::clock;
 use crate::rt::future;
 use crate::types::response::{Builder, Expiration, Lifetime};
 use crate::v3::endpoint_session::{EndpointSession, Result};
@@ -102,7 +103,7 @@ impl LeaseLifetime {
     }
 
     fn new(lease: i64, ttl: i64) -> LeaseLifetime {
-        let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+        let now = clock::wall_time().duration_since(UNIX_EPOCH).unwrap_or_default();
         let unix_seconds = i64::try_from(now.as_secs()).unwrap_or(0).saturating_add(ttl);
         let nanoseconds = i32::try_from(now.subsec_nanos()).unwrap_or(0);
         LeaseLifetime { lease, ttl, expiration: Expiration { unix_seconds, nanoseconds } }

@@ -6,6 +6,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use super::lease::Lease;
+use crate::rt::clock;
 use crate::types::keys::Ttl;
 
 /// Further leases are left to expire.
@@ -23,7 +24,7 @@ struct Spare {
 impl SpareLeases {
     /// Keeps an unused lease that expires after `remaining`.
     pub fn keep(&self, lease: Lease, remaining: Duration) {
-        let now = Instant::now();
+        let now = clock::read();
         let Some(expires_at) = now.checked_add(remaining) else { return };
         let mut spares = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if spares.len() >= MAX_SPARES {
@@ -36,7 +37,7 @@ impl SpareLeases {
 
     /// Takes the newest lease with this TTL, so that the older ones expire.
     pub fn take(&self, ttl: Ttl) -> Option<Lease> {
-        let now = Instant::now();
+        let now = clock::read();
         let mut spares = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let fits = |spare: &Spare| u64::try_from(spare.lease.ttl).ok() == Some(ttl.seconds()) && spare.expires_at > now;
         let position = spares.iter().rposition(fits)?;

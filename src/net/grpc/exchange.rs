@@ -13,6 +13,7 @@ use super::error::ConnectionError;
 use super::request::GrpcRequest;
 use super::status::Refusal;
 use super::stream::{MAX_SMALL_REQUEST, Stream};
+use crate::common::simulation::{Branch, reach};
 use crate::net::cluster_id::ClusterId;
 use crate::net::deadline::Budget;
 use crate::net::exchange::{Session, failure, suspend_if_expired, within};
@@ -153,6 +154,7 @@ impl TrackedCall<'_> {
             return false;
         }
         if !self.call.close() {
+            reach(Branch::UntakenRequestIsResent);
             return true;
         }
         let may_resend = request.effect.may_resend() && !self.progress.was_sent_before();

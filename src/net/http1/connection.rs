@@ -70,7 +70,7 @@ impl Connection {
             incoming: BytesMut::new(),
             last_head: LastHead::default(),
             outgoing: Outgoing::default(),
-            idle_since: Instant::now(),
+            idle_since: clock::read(),
             requests: 0,
             slot: None,
             cluster: None,

@@ -20,6 +20,7 @@ use crate::common::log::{Level, Log};
 use crate::common::status::Status;
 use crate::net::transport::Transport;
 use crate::net::url::{Address, Origin};
+use crate::rt::clock;
 
 /// The minimum time between two checks of the files.
 const FILE_CHECK_INTERVAL: Duration = Duration::from_secs(1);
@@ -77,7 +78,7 @@ impl Tls {
                  on the way can read and change everything",
             );
         }
-        let cache = ConfigCache { material, stamps, checked_at: Instant::now(), rejected_stamps: None, config: None };
+        let cache = ConfigCache { material, stamps, checked_at: clock::read(), rejected_stamps: None, config: None };
         Ok(Tls { settings, log, cache: Mutex::new(cache) })
     }
 
@@ -148,10 +149,10 @@ impl Tls {
     /// Keeps the old certificates if a changed file cannot be loaded: it may be only partly written. Returns what
     /// to log.
     fn reload_if_changed(&self, cache: &mut ConfigCache) -> Option<(Level, String)> {
-        if cache.stamps.is_empty() || cache.checked_at.elapsed() < FILE_CHECK_INTERVAL {
+        if cache.stamps.is_empty() || clock::since(cache.checked_at) < FILE_CHECK_INTERVAL {
             return None;
         }
-        cache.checked_at = Instant::now();
+        cache.checked_at = clock::read();
         // Stamp the files before reading them, so that the next check detects a change in between.
         let stamps = files::stamps(self.settings.files());
         if stamps == cache.stamps {

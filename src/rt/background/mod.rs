@@ -5,7 +5,7 @@
 //! Main types: `Background` (starts and stops the thread, and accepts work) and `Inbox` (the tasks that the thread has
 //! not picked up yet).
 //!
-//! Start reading at `mod.rs`: `Background::spawn` starts a task, `Background::run` waits for a result, and `start`
+//! Start reading at `mod.rs`: `Background::spawn` starts a task, `Background::run` waits for a result, and `serve`
 //! holds the thread's loop. `inbox.rs` shows how the thread is woken, and what happens to tasks after it stops.
 //! `deferred.rs` wakes other threads once for a batch of results.
 
@@ -26,10 +26,13 @@ use self::deferred::Deferring;
 pub use self::deferred::wake_after_ready_tasks;
 use self::inbox::Inbox;
 use super::future::{First, first};
+use super::park;
 use super::poison::Poison;
 use super::resources::Resources;
+use super::spawn::spawn_boxed;
 use super::thread::JoinableThread;
 use crate::common::error::{Error, Result};
+use crate::common::simulation;
 use crate::common::status::Status;
 use crate::ffi::panics;
 
@@ -85,15 +88,16 @@ impl<R: Resources> Background<R> {
         call: impl FnOnce(Arc<R>) -> F,
     ) -> Result<T> {
         let (inbox, resources) = self.ensure_started()?;
-        // The channel only signals completion, so that it is not compiled once per result type.
-        let (sender, receiver) = sync_channel(1);
+        // The token only signals completion, so that it is not compiled once per result type.
+        let ended = CancellationToken::new();
+        let end_on_drop = ended.clone().drop_guard();
         let result = Arc::new(Mutex::new(None));
         let task_result = result.clone();
         inbox.put(Box::pin(panics::then(call(resources), move |result| {
             *task_result.lock().unwrap_or_else(PoisonError::into_inner) = Some(result);
-            let _ = sender.send(());
+            drop(end_on_drop);
         })));
-        let _ = receiver.recv();
+        park::wait_until(ended.cancelled(), None);
         let result = result.lock().unwrap_or_else(PoisonError::into_inner).take();
         result.unwrap_or_else(|| Err(Error::new(Status::Internal, "the internal runtime ended before the call")))
     }
@@ -149,14 +153,22 @@ impl<R> Drop for Background<R> {
     }
 }
 
-#[expect(clippy::disallowed_methods, reason = "this is the wrapper that other code must use")]
 fn start<R: Resources>(poison: &Arc<Poison>) -> Result<Worker<R>> {
+    let (stop, inbox) = (CancellationToken::new(), Arc::new(Inbox::default()));
+    let (stopped, incoming) = (stop.clone(), CloseOnDrop(inbox.clone()));
+    let thread = match simulation::current() {
+        Some(simulation) => {
+            JoinableThread::simulate(simulation, Box::pin(async move { serve(&incoming, &stopped).await }))
+        }
+        None => start_thread(incoming, stopped)?,
+    };
+    Ok(Worker { inbox, resources: Arc::new(R::for_background(poison.clone())), stop, thread })
+}
+
+fn start_thread(incoming: CloseOnDrop, stopped: CancellationToken) -> Result<Arc<JoinableThread>> {
     let failed = |what: &str, error: std::io::Error| {
         Error::new(Status::Internal, format!("cannot start the internal {what}: {error}"))
     };
-    let stop = CancellationToken::new();
-    let (stopped, inbox) = (stop.clone(), Arc::new(Inbox::default()));
-    let incoming = inbox.clone();
     let (starting, started) = sync_channel(1);
     // Build the runtime on the new thread: an exiting caller may already have lost its thread-local storage.
     let thread = JoinableThread::start("etcd-client", move || {
@@ -165,19 +177,8 @@ fn start<R: Resources>(poison: &Arc<Poison>) -> Result<Worker<R>> {
             Err(error) => return drop(starting.send(Err(error))),
         };
         let _ = starting.send(Ok(()));
-        let incoming = CloseOnDrop(incoming);
-        let serving = async {
-            loop {
-                for (number, task) in (1..).zip(incoming.0.take().await) {
-                    drop(tokio::spawn(task));
-                    if number % SPAWN_BATCH == 0 {
-                        tokio::task::yield_now().await;
-                    }
-                }
-            }
-        };
         let deferring = Deferring::begin(&runtime);
-        let _: First<(), Infallible> = runtime.block_on(first(pin!(stopped.cancelled()), pin!(serving)));
+        runtime.block_on(serve(&incoming, &stopped));
         drop(deferring);
         drop(incoming);
         runtime.shutdown_background();
@@ -187,7 +188,22 @@ fn start<R: Resources>(poison: &Arc<Poison>) -> Result<Worker<R>> {
         Ok(built) => built.map_err(|error| failed("runtime", error))?,
         Err(_) => return Err(Error::new(Status::Internal, "the internal thread has ended at its start")),
     }
-    Ok(Worker { inbox, resources: Arc::new(R::for_background(poison.clone())), stop, thread })
+    Ok(thread)
+}
+
+/// Starts the tasks that arrive, until the thread is stopped.
+async fn serve(incoming: &CloseOnDrop, stopped: &CancellationToken) {
+    let serving = async {
+        loop {
+            for (number, task) in (1..).zip(incoming.0.take().await) {
+                spawn_boxed(task);
+                if number % SPAWN_BATCH == 0 {
+                    tokio::task::yield_now().await;
+                }
+            }
+        }
+    };
+    let _: First<(), Infallible> = first(pin!(stopped.cancelled()), pin!(serving)).await;
 }
 
 /// Closes the inbox however the thread exits, so that no task stays queued forever.

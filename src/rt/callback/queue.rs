@@ -131,9 +131,11 @@ impl<S: Signal> CallbackQueue<S> {
         match timeout {
             PollTimeout::Zero => {}
             PollTimeout::Until(until) => {
-                state = wait_while(&self.changed, state, Some(until), |state| !state.has_work())
+                state = wait_while(&self.changed, &self.state, state, Some(until), |state| !state.has_work())
             }
-            PollTimeout::Infinite => state = wait_while(&self.changed, state, None, |state| !state.has_work()),
+            PollTimeout::Infinite => {
+                state = wait_while(&self.changed, &self.state, state, None, |state| !state.has_work())
+            }
         }
         state.waiters -= 1;
         let was_woken = state.wakeups > 0;

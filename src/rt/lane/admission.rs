@@ -6,6 +6,7 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Condvar, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
+use crate::rt::clock;
 use crate::rt::waiting::wait_while;
 
 /// A lower bound on the CPU time of a call, kernel included. The latency divided by this is the number of calls that
@@ -39,7 +40,7 @@ pub type Deadline<'a> = &'a dyn Fn() -> Option<Instant>;
 
 /// Whether a call must start immediately.
 fn is_urgent(deadline: Option<Instant>) -> bool {
-    deadline.is_some_and(|deadline| deadline.saturating_duration_since(Instant::now()) < URGENT_WITHIN)
+    deadline.is_some_and(|deadline| deadline.saturating_duration_since(clock::read()) < URGENT_WITHIN)
 }
 
 /// The latency class of a call. Each class has its own limit. Otherwise a few writes that wait for a disk would take
@@ -108,7 +109,7 @@ impl Admission {
             return None;
         }
         let waiter = Arc::new(Waiter::default());
-        self.waiting.push_back((Instant::now(), waiter.clone()));
+        self.waiting.push_back((clock::read(), waiter.clone()));
         Some(waiter)
     }
 
@@ -162,9 +163,9 @@ impl Waiter {
 
     /// True if admitted, false if the wait timed out. Never waits past the deadline.
     pub fn wait(&self, deadline: Option<Instant>) -> bool {
-        let until = [Instant::now().checked_add(MAX_WAIT), deadline].into_iter().flatten().min();
+        let until = [clock::read().checked_add(MAX_WAIT), deadline].into_iter().flatten().min();
         let is_admitted = self.is_admitted.lock().unwrap_or_else(PoisonError::into_inner);
-        *wait_while(&self.admitted, is_admitted, until, |is_admitted| !*is_admitted)
+        *wait_while(&self.admitted, &self.is_admitted, is_admitted, until, |is_admitted| !*is_admitted)
     }
 }
 

@@ -11,6 +11,7 @@ use super::admission::SLOW_AFTER;
 use super::poll_set;
 use super::poll_set::{BoxedTask, PollSet};
 use super::wakeup::Wakeup;
+use crate::common::simulation;
 use crate::ffi::poll;
 use crate::ffi::poll::{Interest, PollFd};
 use crate::rt::clock;
@@ -35,9 +36,9 @@ pub const READS_MAY_BLOCK: bool = cfg!(any(target_os = "linux", target_os = "and
 /// A read does not block if a timer is due sooner than this.
 const MIN_TIMER_DISTANCE: Duration = Duration::from_millis(25);
 
-/// Always true: this driver works on any thread.
+/// This driver works on any real thread. Simulated calls run on the background thread.
 pub fn can_run_here() -> bool {
-    true
+    simulation::current().is_none()
 }
 
 impl Driver {
@@ -45,7 +46,7 @@ impl Driver {
     pub fn new() -> Option<Driver> {
         let wakeup = Arc::new(Wakeup::new()?);
         let waker = Waker::from(wakeup.clone());
-        Some(Driver { wakeup, waker, set: None, started_at: Instant::now(), has_waited: false })
+        Some(Driver { wakeup, waker, set: None, started_at: clock::read(), has_waited: false })
     }
 
     /// Runs a call to completion. The future is created here to avoid moving it. Calls `on_slow` once if the call takes
@@ -56,7 +57,7 @@ impl Driver {
         mut on_slow: Option<&mut dyn FnMut(Instant)>,
     ) -> F::Output {
         let Driver { wakeup, waker, set, started_at, has_waited } = self;
-        (*started_at, *has_waited) = (Instant::now(), false);
+        (*started_at, *has_waited) = (clock::read(), false);
         let mut active = ActiveCall::begin(wakeup, set, *started_at, on_slow.is_some());
         let mut future = pin!(call());
         let mut context = Context::from_waker(waker);
@@ -153,7 +154,7 @@ impl<'a> ActiveCall<'a> {
         let Some((mut interests, next_timer)) = taken else { return };
         let next = [next_timer, self.slow_at].into_iter().flatten().min();
         // The iteration may have taken a while, so the cached time is not good enough.
-        let timeout = || next.map(|next| next.saturating_duration_since(Instant::now()));
+        let timeout = || next.map(|next| next.saturating_duration_since(clock::read()));
         if interests.is_empty() {
             if wakeup.sleep(timeout()) {
                 self.tasks_suspended_at = None;

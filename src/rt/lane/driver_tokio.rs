@@ -6,6 +6,8 @@ use std::time::{Duration, Instant};
 
 use tokio::runtime::{Builder, Runtime};
 
+use crate::rt::clock;
+
 pub struct Driver(Runtime);
 
 pub use crate::rt::one_shot::can_start_runtime as can_run_here;
@@ -22,13 +24,13 @@ impl Driver {
         on_slow: Option<&mut dyn FnMut(Instant)>,
     ) -> F::Output {
         if let Some(on_slow) = on_slow {
-            on_slow(Instant::now());
+            on_slow(clock::read());
         }
         self.0.block_on(call())
     }
 
     pub fn now(&self) -> Instant {
-        Instant::now()
+        clock::read()
     }
 
     /// Always `None`: the runtime wakes its own tasks.

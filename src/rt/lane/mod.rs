@@ -77,7 +77,7 @@ struct Lane<R> {
 
 impl<R: Resources> Lane<R> {
     fn new(shared: Arc<R::Shared>) -> Option<Box<Lane<R>>> {
-        let now = Instant::now();
+        let now = clock::read();
         Some(Box::new(Lane {
             resources: Arc::new(R::for_lane(shared)),
             driver: Driver::new()?,
@@ -151,7 +151,7 @@ impl<R: Resources> Lanes<R> {
         call: C,
     ) -> Result<F::Output, C> {
         let Some(mut lane) = self.enter(answered_by, deadline) else {
-            self.release_slot(answered_by, Instant::now());
+            self.release_slot(answered_by, clock::read());
             return Err(call);
         };
         let (resources, mut holds_slot) = (lane.resources.clone(), true);
@@ -274,7 +274,7 @@ impl<R: Resources> Lanes<R> {
 
 /// Closes idle lanes as they expire. Ends when no lane is idle.
 pub async fn reap_idle<R: Resources>(lanes: Weak<Lanes<R>>) {
-    while let Some(next) = lanes.upgrade().and_then(|lanes| lanes.close_expired(Instant::now())) {
+    while let Some(next) = lanes.upgrade().and_then(|lanes| lanes.close_expired(clock::read())) {
         clock::sleep_until(next).await;
     }
 }

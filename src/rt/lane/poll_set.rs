@@ -11,6 +11,7 @@ use std::pin::Pin;
 use std::time::Instant;
 
 use crate::ffi::poll::{Interest, PollFd};
+use crate::rt::clock;
 
 pub type BoxedTask = Pin<Box<dyn Future<Output = ()> + Send>>;
 
@@ -36,7 +37,7 @@ impl Default for PollSet {
     fn default() -> PollSet {
         let (interests, polled, tasks) = (Vec::new(), Vec::new(), Vec::new());
         PollSet {
-            now: Instant::now(),
+            now: clock::read(),
             tasks_suspended_at: None,
             interests,
             polled,

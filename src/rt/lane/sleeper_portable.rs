@@ -1,8 +1,9 @@
 //! `sleeper.rs` for systems without Linux's futex: each lane sleeps on its own condition variable.
 
 use std::sync::PoisonError;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
+use crate::rt::clock;
 use crate::rt::sync::{Condvar, Mutex};
 use crate::rt::waiting::wait_while;
 
@@ -15,9 +16,9 @@ pub struct Sleeper {
 impl Sleeper {
     /// Sleeps until `is_woken` or the timeout. Make `is_woken` true before calling `wake`.
     pub fn sleep(&self, timeout: Option<Duration>, is_woken: impl Fn() -> bool) {
-        let until = timeout.and_then(|timeout| Instant::now().checked_add(timeout));
+        let until = timeout.and_then(|timeout| clock::read().checked_add(timeout));
         let guard = self.lock.lock().unwrap_or_else(PoisonError::into_inner);
-        drop(wait_while(&self.woken, guard, until, |()| !is_woken()));
+        drop(wait_while(&self.woken, &self.lock, guard, until, |()| !is_woken()));
     }
 
     pub fn wake(&self) {

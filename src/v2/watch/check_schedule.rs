@@ -6,6 +6,7 @@ use tokio::sync::watch::Receiver;
 
 use super::silence::{HISTORY_WAIT, SILENCE_SHARE};
 use crate::cluster::watch::position::Position;
+use crate::rt::clock;
 
 /// The smallest value of the growing interval. A short idle timeout or a busy store can still shorten it.
 const MIN_INTERVAL: Duration = Duration::from_secs(1);
@@ -42,7 +43,7 @@ pub struct CheckSchedule {
 impl CheckSchedule {
     /// `index` is the current store index.
     pub fn new(index: u64) -> CheckSchedule {
-        let now = Instant::now();
+        let now = clock::read();
         CheckSchedule {
             opened_at: now,
             events: 0,
@@ -58,7 +59,7 @@ impl CheckSchedule {
 
     /// True if the watch should now subscribe to the store index.
     pub fn should_subscribe(&self) -> bool {
-        self.store.is_none() && self.opened_at.elapsed() >= SUBSCRIBE_AFTER
+        self.store.is_none() && clock::since(self.opened_at) >= SUBSCRIBE_AFTER
     }
 
     pub fn subscription(&self) -> Option<Receiver<u64>> {
@@ -92,27 +93,27 @@ impl CheckSchedule {
 
     /// True if the watch has been open long enough to have received any event from the history.
     pub fn is_established(&self) -> bool {
-        self.opened_at.elapsed() >= HISTORY_WAIT
+        clock::since(self.opened_at) >= HISTORY_WAIT
     }
 
     pub fn record_event(&mut self) {
         self.events = self.events.saturating_add(1);
         self.checked_at = None;
-        self.unverified_since = Instant::now();
+        self.unverified_since = clock::read();
     }
 
     pub fn record_history_check(&mut self) {
-        self.unverified_since = Instant::now();
+        self.unverified_since = clock::read();
     }
 
     /// True if the connection may have died since it was last verified. The threshold is half the longest interval, so
     /// that a check after a full one always exceeds it.
     pub fn is_history_check_due(&self, idle_timeout: Duration) -> bool {
-        self.unverified_since.elapsed() >= idle_timeout.mul_f64(SILENCE_SHARE / 2.0)
+        clock::since(self.unverified_since) >= idle_timeout.mul_f64(SILENCE_SHARE / 2.0)
     }
 
     pub fn since_last_check(&self) -> Duration {
-        self.checked_at.map_or(Duration::ZERO, |checked_at| checked_at.elapsed())
+        self.checked_at.map_or(Duration::ZERO, clock::since)
     }
 
     /// The maximum age at which another watch's member check can be reused.
@@ -135,17 +136,17 @@ impl CheckSchedule {
     pub fn record_member_check(&mut self, asked_at: Instant, index: u64) {
         self.has_passed_check = true;
         self.checked_at = Some(asked_at);
-        let (at, before) = std::mem::replace(&mut self.last_index, (Instant::now(), index));
-        self.max_interval = at.elapsed().saturating_mul(2);
+        let (at, before) = std::mem::replace(&mut self.last_index, (clock::read(), index));
+        self.max_interval = clock::since(at).saturating_mul(2);
         if before > 0 {
             let events = u32::try_from(index.saturating_sub(before)).unwrap_or(u32::MAX);
             self.time_for_events =
-                at.elapsed().checked_div(events).and_then(|each| each.checked_mul(EVENTS_BETWEEN_CHECKS));
+                clock::since(at).checked_div(events).and_then(|each| each.checked_mul(EVENTS_BETWEEN_CHECKS));
         }
     }
 
     pub fn interval(&self, limit: Duration) -> Duration {
-        if let Some(remaining) = HISTORY_WAIT.checked_sub(self.opened_at.elapsed()) {
+        if let Some(remaining) = HISTORY_WAIT.checked_sub(clock::since(self.opened_at)) {
             return remaining;
         }
         let limit = limit.mul_f64(SILENCE_SHARE).min(self.max_interval.max(MIN_INTERVAL));

@@ -5,11 +5,11 @@
 
 use std::time::Duration;
 
-use ring::rand::{SecureRandom, SystemRandom};
 use tokio_util::sync::CancellationToken;
 
 use super::request::{KvRequest, Rewrite};
 use crate::common::error::{Error, Outcome, Result};
+use crate::common::random;
 use crate::common::status::Status;
 use crate::rt;
 use crate::rt::clock;
@@ -39,12 +39,10 @@ pub struct NewLease {
 
 impl NewLease {
     pub fn new(ttl_seconds: i64) -> Result<NewLease> {
-        // A generator in this process would give the same ids to all its forked children.
-        let mut random = [0; 8];
-        let filled = SystemRandom::new().fill(&mut random);
-        filled.map_err(|_| Error::new(Status::Internal, "the system has no random numbers for the id of a lease"))?;
+        let missing = || Error::new(Status::Internal, "the system has no random numbers for the id of a lease");
+        let random = random::unique().ok_or_else(missing)?;
         // Positive, and above the ids by which the keys API recognizes its own leases.
-        Ok(NewLease { id: i64::from_ne_bytes(random) & i64::MAX | 1 << 62, ttl_seconds })
+        Ok(NewLease { id: random.cast_signed() & i64::MAX | 1 << 62, ttl_seconds })
     }
 }
 

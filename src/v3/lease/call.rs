@@ -8,10 +8,11 @@ use crate::cluster::caller::Boxed;
 use crate::common::error::{Effect, Error};
 use crate::common::memory;
 use crate::common::memory::SmallAllocations;
+use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
-use crate::ffi::uptime;
 use crate::net::grpc::message::encode;
 use crate::net::grpc::status::{Code, Refusal};
+use crate::rt::clock;
 use crate::types::lease::{LeaseCall, LeaseInfo, Term};
 use crate::types::value::Value;
 use crate::v3::decode::DecodeError;
@@ -61,12 +62,13 @@ impl Procedure for LeaseCall {
             session.login(None).await?;
             let mut call = *self;
             loop {
-                let ((method, request), sent_at) = (request(call)?, uptime::now());
+                let ((method, request), sent_at) = (request(call)?, clock::uptime());
                 match (session.send_encoded(method, request, call.effect()).await, call) {
                     // An earlier copy of the request was applied, at an unknown time.
                     (Err(Interrupted::Refused(refusal)), LeaseCall::GrantOwn { id, .. })
                         if RefusalCode::of(&refusal) == Some(RefusalCode::LeaseExists) =>
                     {
+                        reach(Branch::GrantFindsItsOwnLease);
                         call = LeaseCall::KeepAlive(id);
                     }
                     (response, _) => return result(call, &session, method, response?, sent_at),

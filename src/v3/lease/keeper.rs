@@ -14,8 +14,8 @@ use super::stream::Stream;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::backoff::Backoff;
 use crate::common::log::Level;
+use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
-use crate::ffi::uptime;
 use crate::rt::clock;
 use crate::rt::future::BoxFuture;
 use crate::rt::hold::CHECK_INTERVAL;
@@ -79,7 +79,7 @@ impl Keeper {
     pub async fn run(mut self) {
         let state = self.api.state.clone();
         loop {
-            if self.next_pass <= uptime::now() {
+            if self.next_pass <= clock::uptime() {
                 let leases = state.leases.current();
                 if leases.is_empty() {
                     return;
@@ -87,12 +87,12 @@ impl Keeper {
                 self.pass(&leases);
             }
             let planned = self.next_pass;
-            let mut timer = pin!(clock::sleep(planned.saturating_sub(uptime::now()).min(CHECK_INTERVAL)));
+            let mut timer = pin!(clock::sleep(planned.saturating_sub(clock::uptime()).min(CHECK_INTERVAL)));
             let mut added = pin!(state.leases.added());
             std::future::poll_fn(|context| {
                 while self.handle_event(context) {}
                 if added.as_mut().poll(context).is_ready() {
-                    self.plan_pass(uptime::now() + PASS_DELAY);
+                    self.plan_pass(clock::uptime() + PASS_DELAY);
                     return Poll::Ready(());
                 }
                 if self.next_pass < planned { Poll::Ready(()) } else { timer.as_mut().poll(context) }
@@ -107,7 +107,7 @@ impl Keeper {
 
     /// Ends the holds that have expired, sends the renewals that are due, and plans the next pass.
     fn pass(&mut self, leases: &[Arc<Lease>]) {
-        let (now, mut is_needed) = (uptime::now(), false);
+        let (now, mut is_needed) = (clock::uptime(), false);
         self.next_pass = now + MAX_PASS_INTERVAL;
         for lease in leases.iter().filter(|lease| lease.hold.ended().is_none()) {
             is_needed = true;
@@ -153,6 +153,9 @@ impl Keeper {
     fn add_member(&mut self, now: Duration) {
         self.pause = (now, Duration::MAX);
         let Some(endpoint) = self.next_endpoint() else { return };
+        if !self.members.is_empty() {
+            reach(Branch::RenewalRacesMembers);
+        }
         if self.members.len() == MAX_STREAMS {
             // The oldest stays, because it answers first if all members are slow.
             self.members.remove(1);
@@ -208,7 +211,7 @@ impl Keeper {
             lease.set_gone();
         } else {
             lease.renew(term);
-            self.plan_pass(due_at(&term).max(uptime::now() + PASS_DELAY));
+            self.plan_pass(due_at(&term).max(clock::uptime() + PASS_DELAY));
         }
     }
 
@@ -232,7 +235,7 @@ impl Keeper {
         };
         self.api.config().log.write(level, &format!("keep-alive stream: {}", error.message()));
         self.last_tried.get_or_insert(endpoint);
-        self.pause = (uptime::now(), self.pauses.next_pause());
+        self.pause = (clock::uptime(), self.pauses.next_pause());
         self.next_pass = Duration::ZERO;
     }
 }

@@ -10,7 +10,7 @@ use tokio::sync::Notify;
 
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
-use crate::ffi::uptime;
+use crate::rt::clock;
 use crate::rt::hold::{End, Hold};
 use crate::types::lease::Term;
 
@@ -58,7 +58,7 @@ impl Lease {
 
     /// How long etcd keeps the lease without another renewal.
     pub fn time_to_live(&self) -> Duration {
-        if self.is_gone() { Duration::ZERO } else { self.term().expires_at().saturating_sub(uptime::now()) }
+        if self.is_gone() { Duration::ZERO } else { self.term().expires_at().saturating_sub(clock::uptime()) }
     }
 
     /// Returns true once. The caller must then revoke the lease.

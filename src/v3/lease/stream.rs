@@ -4,14 +4,13 @@ use std::collections::VecDeque;
 use std::pin::pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, ready};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use super::call::ttl;
 use super::registry::Lease;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::Error;
 use crate::common::status::Status;
-use crate::ffi::uptime;
 use crate::net::cluster_id::ClusterId;
 use crate::net::deadline::Budget;
 use crate::net::exchange::within;
@@ -24,6 +23,7 @@ use crate::net::grpc::streaming::Next;
 use crate::net::http_errors::timeout;
 use crate::net::message::Target;
 use crate::net::progress::Progress;
+use crate::rt::clock;
 use crate::types::lease::Term;
 use crate::v3::endpoint_session::{EndpointSession, Interrupted, Result, grpc_target};
 use crate::v3::login::Login;
@@ -56,7 +56,7 @@ impl Stream {
             EndpointSession { api: &api, endpoint: &endpoint, credentials, budget: &budget, progress: &progress };
         let login = session.login(outdated.as_ref()).await?;
 
-        let (target, started) = (grpc_target(&endpoint, method::LEASE_KEEP_ALIVE), Instant::now());
+        let (target, started) = (grpc_target(&endpoint, method::LEASE_KEEP_ALIVE), clock::read());
         let limit = budget.connect_limit(started, started);
         let connecting =
             Box::pin(api.cluster().connector.connect_grpc(&target, limit.map(|limit| limit.at), Sharing::OneTask));
@@ -75,7 +75,7 @@ impl Stream {
     /// Queues a renewal, which the next `poll_answer` sends. Returns false if there is no memory for it.
     pub fn send(&mut self, lease: &Arc<Lease>) -> bool {
         let Ok(message) = encode(&LeaseKeepAliveRequest { id: lease.id }) else { return false };
-        self.unanswered.push_back((lease.clone(), uptime::now()));
+        self.unanswered.push_back((lease.clone(), clock::uptime()));
         match &self.call {
             Some(call) => call.send_message(message),
             None => {

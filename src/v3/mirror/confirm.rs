@@ -6,13 +6,14 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use tokio::sync::Notify;
 
 use super::Replica;
 use super::snapshot::{Link, Snapshot};
 use crate::common::error::Result;
+use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::context::within;
@@ -63,7 +64,7 @@ pub async fn run(replica: &Replica, api: &Api) {
         let _ = clock::timeout(AGE_CHECK_INTERVAL, replica.demand.raised.notified()).await;
         let wanted = replica.demand.revision.swap(NO_REVISION, Ordering::AcqRel);
         let latest = replica.snapshots.latest();
-        let is_old = latest.current_at.is_some_and(|at| at.elapsed() >= MAX_AGE);
+        let is_old = latest.current_at.is_some_and(|at| clock::since(at) >= MAX_AGE);
         let result = if matches!(latest.link, Link::Following) && (is_old || wanted != NO_REVISION) {
             confirm(replica, api, &latest, if is_old { 0 } else { wanted }).await
         } else if latest.is_refused() && wanted != NO_REVISION {
@@ -79,7 +80,7 @@ pub async fn run(replica: &Replica, api: &Api) {
 }
 
 async fn confirm(replica: &Replica, api: &Api, before: &Snapshot, wanted: i64) -> Result<()> {
-    let (snapshots, count, asked_at) = (&replica.snapshots, count(replica), Instant::now());
+    let (snapshots, count, asked_at) = (&replica.snapshots, count(replica), clock::read());
     let store = read(api, &KvCall::Single(count.on_same_key(count.action))).await?.revision;
     // A store that is behind the mirror has been replaced, which the watch will find out.
     if store < wanted.max(before.revision) {
@@ -93,6 +94,7 @@ async fn confirm(replica: &Replica, api: &Api, before: &Snapshot, wanted: i64) -
         let compared = snapshots.latest();
         // A failure decides nothing, because the watch may still catch up.
         if let Ok(Some(revision)) = unchanged_until(replica, api, &compared).await {
+            reach(Branch::MirrorIsConfirmedByComparison);
             snapshots.publish(&|next| {
                 if is_same_history(next) && next.last_change == compared.last_change {
                     next.revision = next.revision.max(revision);

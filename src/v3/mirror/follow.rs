@@ -9,6 +9,7 @@ use super::record::Copier;
 use super::snapshot::{Link, Snapshot, Snapshots};
 use super::tree::Tree;
 use crate::common::error::{Error, Result};
+use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::types::kv::events::Events;
@@ -43,7 +44,7 @@ pub async fn run(replica: &Replica, api: &Api) {
 async fn follow(snapshots: &Snapshots, follower: &mut Follower) -> ControlFlow<()> {
     let mut is_replaced = false;
     while !follower.has_ended() {
-        let (asked_at, known) = (Instant::now(), snapshots.latest().revision);
+        let (asked_at, known) = (clock::read(), snapshots.latest().revision);
         match follower.next().await {
             Ok(Update::Events(events)) => {
                 let is_new_history = events.is_state && (is_replaced || known == 0 || events.revision < known);
@@ -61,6 +62,7 @@ async fn follow(snapshots: &Snapshots, follower: &mut Follower) -> ControlFlow<(
             // The follower has checked the history only up to its own position. An older copy of the cluster may lack
             // the revisions that were confirmed beyond it, and use their numbers again.
             Ok(Update::Created(position)) if position < snapshots.latest().revision => {
+                reach(Branch::MirrorIsAheadOfItsWatch);
                 snapshots.publish(&|next| next.link = Link::Connecting);
                 return ControlFlow::Continue(());
             }

@@ -6,6 +6,7 @@ use super::page_size::PageSize;
 use super::window::Window;
 use crate::common::error::{Error, Result};
 use crate::common::key_value::Entry;
+use crate::common::simulation::{Branch, reach};
 use crate::types::kv::operation::{Action, Operation};
 use crate::types::kv::options::{Query, Revisions, non_negative};
 use crate::types::kv::range::{KeyRange, UNBOUNDED};
@@ -81,6 +82,7 @@ impl Cursor {
     /// Halves the size of all further pages, and makes the next one small. Returns false before the first response,
     /// whose request is small already.
     pub fn slow_down(&mut self) -> bool {
+        reach(Branch::ScanPageShrinks);
         let limit = self.limit();
         self.size.max_keys = (limit / 2).max(1);
         self.size.shrink(limit) && self.has_started()

@@ -6,6 +6,7 @@ use super::events::{Envelope, EventDecoder};
 use crate::cluster::config::Config;
 use crate::common::key_value::Entry;
 use crate::common::memory;
+use crate::common::simulation::{Branch, reach};
 use crate::types::kv::events::{Chunk, EVENTS, Events};
 use crate::v3::decode::DecodeError;
 
@@ -49,6 +50,7 @@ impl Assembler {
             self.push(chunk)?;
             return Ok(self.finish());
         }
+        reach(Branch::WatchHasFragments);
         let Some((_, last)) = chunk.revisions() else { return Ok(None) };
         let mut batch = None;
         if self.unfinished_revision() != Some(last) {

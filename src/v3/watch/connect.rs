@@ -3,7 +3,7 @@
 use std::pin::pin;
 use std::sync::{Arc, OnceLock};
 use std::task::Poll;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use bytes::Bytes;
 
@@ -122,12 +122,12 @@ impl StreamAttempt<'_> {
     /// Completes when a reachable member should have responded, and returns the time allowed. That is as long as on v2,
     /// where a watch checks its member after a short delay. A watcher added meanwhile may shorten it.
     async fn response_timer(&self) -> Duration {
-        let started = Instant::now();
+        let started = clock::read();
         loop {
             let shortest =
                 [self.idle_timeout, self.api.state.watches.shortest_idle_timeout()].into_iter().flatten().min();
             let time_limit = response_timeout(shortest).saturating_add(STABLE_AFTER);
-            let left = time_limit.saturating_sub(clock::wait_start(started).elapsed());
+            let left = time_limit.saturating_sub(clock::since(clock::wait_start(started)));
             if clock::timeout(left, self.api.state.watches.changed()).await.is_err() {
                 return time_limit;
             }
@@ -152,7 +152,7 @@ impl StreamAttempt<'_> {
     }
 
     async fn connect(&self, target: &Target, budget: &Budget) -> Result<Arc<Channel>, Error> {
-        let started = Instant::now();
+        let started = clock::read();
         let limit = budget.connect_limit(started, started);
         let connecting =
             Box::pin(self.api.cluster().connector.connect_grpc(target, limit.map(|limit| limit.at), Sharing::OneTask));

@@ -15,6 +15,7 @@ use crate::cluster::watch::report::RETRY_BACKOFF;
 use crate::common::backoff::Backoff;
 use crate::common::error::{Error, Result};
 use crate::common::faults;
+use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::types::kv::events::Events;
@@ -88,7 +89,7 @@ impl Follower {
             wants_fragments: false,
             oversized: 0,
             pauses: RETRY_BACKOFF,
-            register_at: Instant::now(),
+            register_at: clock::read(),
             final_error: None,
         })
     }
@@ -130,10 +131,10 @@ impl Follower {
     /// Reads the state if that is due, and otherwise registers a slot.
     async fn begin(&mut self) -> Result<Option<Update>> {
         faults::here(faults::Site::Follower, &self.history.range.key);
-        if self.register_at > Instant::now() {
+        if self.register_at > clock::read() {
             clock::sleep_until(self.register_at).await;
         }
-        self.register_at = Instant::now();
+        self.register_at = clock::read();
         if self.settings.state && self.position() == 0 {
             return match Box::pin(self.history.read_state()).await {
                 Ok(state) => {
@@ -171,12 +172,14 @@ impl Follower {
     /// Checks that the member's history continues the one that the watch has seen.
     async fn check_position(&self, cluster_id: u64, mut revision: i64) -> Result<Option<Lost>> {
         if cluster_id != 0 && self.cluster_id.is_some_and(|known| known != 0 && known != cluster_id) {
+            reach(Branch::WatchFindsOtherCluster);
             return Ok(Some(Lost::OtherCluster));
         }
         if revision < self.position() {
             // One member can lag.
             revision = self.history.current_revision().await?;
             if revision < self.position() {
+                reach(Branch::WatchFindsFutureRevision);
                 return Ok(Some(Lost::Future { current: revision }));
             }
         }
@@ -192,11 +195,12 @@ impl Follower {
     /// Looks for the losses that etcd does not report.
     async fn check_history(&self, revision: i64) -> Result<Option<Lost>> {
         // The cluster can also be replaced between a state and a watch that is slow to begin.
-        let is_late = self.known_put.is_some() && self.register_at.elapsed() >= STABLE_AFTER;
+        let is_late = self.known_put.is_some() && clock::since(self.register_at) >= STABLE_AFTER;
         let has_resumed = self.cluster_id.is_some() || is_late;
         if let Some(put) = self.known_put.as_ref().filter(|_| has_resumed)
             && self.history.lacks(put).await?
         {
+            reach(Branch::WatchFindsOtherHistory);
             return Ok(Some(Lost::OtherCluster));
         }
         if revision == self.position() || self.settings.skip_deletes {
@@ -245,10 +249,10 @@ impl Follower {
     }
 
     fn on_end(&mut self, ending: SlotEnd) -> Result<Option<Update>> {
-        let was_stable = self.register_at.elapsed() >= STABLE_AFTER;
+        let was_stable = clock::since(self.register_at) >= STABLE_AFTER;
         self.release();
         match ending {
-            SlotEnd::TooSlow => {}
+            SlotEnd::TooSlow => reach(Branch::WatcherIsTooSlow),
             SlotEnd::Interrupted => {
                 if was_stable {
                     self.pauses.reset()
@@ -257,7 +261,10 @@ impl Follower {
                 }
                 return Ok((self.settings.reports == Reports::Currency).then_some(Update::Interrupted));
             }
-            SlotEnd::Compacted(first) => return Ok(self.on_lost(Lost::Compacted { first: first.cast_signed() })),
+            SlotEnd::Compacted(first) => {
+                reach(Branch::WatchHistoryIsCompacted);
+                return Ok(self.on_lost(Lost::Compacted { first: first.cast_signed() }));
+            }
             SlotEnd::Failed(error) => match error.status() {
                 Status::TooLarge | Status::NoMemory if self.oversized < FRAGMENT_TRIES => {
                     self.oversized += 1;
@@ -307,7 +314,7 @@ impl Follower {
             self.cluster_id.get_or_insert(0);
         }
         let pause = self.pauses.next_pause();
-        self.register_at = Instant::now() + if is_short { pause.min(MAX_OUTAGE_PAUSE) } else { pause };
+        self.register_at = clock::read() + if is_short { pause.min(MAX_OUTAGE_PAUSE) } else { pause };
     }
 
     fn release(&mut self) {

@@ -7,6 +7,7 @@ use super::reads::{permit, with_timeout};
 use crate::cluster::unavailable::timeout_as_outage;
 use crate::common::error::{Error, Result};
 use crate::common::memory;
+use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::future::{BoxFuture, First, first};
@@ -110,6 +111,7 @@ impl History {
         if !erases_deletes(&ServerVersion::try_from(version)?.server) {
             return Ok(false);
         }
+        reach(Branch::WatchFindsErasedDeletes);
         let mod_revisions = Revisions { min: revision, max: revision };
         let puts = Query { revision, mod_revisions, limit: 1, keys_only: true, ..Query::default() };
         let end: &[u8] = if trusts_puts { &self.range.end } else { b"" };

@@ -19,6 +19,7 @@ use crate::cluster::watch::failures::Failures;
 use crate::common::backoff::Backoff;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::log::Level;
+use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::grpc::status::Refusal;
 use crate::rt;
@@ -139,6 +140,7 @@ impl Keeper {
         let failed = match ended {
             StreamEnd::Unneeded => return Ok(true),
             StreamEnd::OutdatedLogin => {
+                reach(Branch::WatchLoginIsOutdated);
                 self.outdated = stream.open.login.clone();
                 self.renewals += 1;
                 Ok(())

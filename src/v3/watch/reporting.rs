@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 use super::stream::Stream;
 use crate::net::grpc::call::Call;
 use crate::net::grpc::error::ConnectionError;
+use crate::rt::clock;
 use crate::types::kv::watch::Reports;
 use crate::v3::refusal;
 use crate::v3::refusal::RefusalKind;
@@ -44,7 +45,7 @@ impl Reporting {
             Reports::Changes => stream.request_progress(),
             Reports::Progress => stream.probe_and_request_progress(None),
             Reports::Currency => {
-                self.quorum_read = Some((stream.open.start_quorum_read()?, Instant::now()));
+                self.quorum_read = Some((stream.open.start_quorum_read()?, clock::read()));
                 Ok(())
             }
         }

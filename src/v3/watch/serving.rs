@@ -17,6 +17,7 @@ use super::stream::{Evidence, Stream};
 use crate::cluster::member_check;
 use crate::cluster::watch::check_timeout::{MIN_CHECK_TIMEOUT, check_timeout};
 use crate::common::error::Error;
+use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::grpc::call::Call;
 use crate::net::grpc::error::ConnectionError;
@@ -100,7 +101,7 @@ enum Event {
 
 impl<'a> StreamLoop<'a> {
     pub fn new(api: &'a Api, stream: &'a mut Stream, silent_streams: &'a mut u32) -> StreamLoop<'a> {
-        let now = Instant::now();
+        let now = clock::read();
         StreamLoop {
             api,
             stream,
@@ -120,7 +121,7 @@ impl<'a> StreamLoop<'a> {
 
     /// Whether the stream has delivered events or lasted for `STABLE_AFTER`.
     pub fn has_progressed(&self) -> bool {
-        self.has_delivered || self.opened_at.elapsed() >= STABLE_AFTER
+        self.has_delivered || clock::since(self.opened_at) >= STABLE_AFTER
     }
 
     /// Whether the member has shown that it follows its cluster.
@@ -158,14 +159,14 @@ impl<'a> StreamLoop<'a> {
         if idle_timeout != self.idle_timeout && self.check.is_some() {
             // A new watcher has a shorter timeout than the running check allows for, so restart the check.
             self.check = None;
-            self.stream.probed_at = self.stream.probed_at.map(|_| Instant::now());
+            self.stream.probed_at = self.stream.probed_at.map(|_| clock::read());
         }
         self.idle_timeout = idle_timeout;
         self.reporting.reports = changes.added.iter().map(|slot| slot.reports).fold(self.reporting.reports, Ord::max);
         self.stream.apply_changes(changes)?;
         self.unneeded_since = match self.stream.has_watchers() {
             true => None,
-            false => self.unneeded_since.or_else(|| Some(Instant::now())),
+            false => self.unneeded_since.or_else(|| Some(clock::read())),
         };
         Ok(())
     }
@@ -253,7 +254,7 @@ impl<'a> StreamLoop<'a> {
     }
 
     fn record_proof(&mut self) {
-        self.proved_at = Instant::now();
+        self.proved_at = clock::read();
         self.check = None;
     }
 
@@ -282,7 +283,7 @@ impl<'a> StreamLoop<'a> {
     }
 
     fn on_timer(&mut self) -> Result<(), StreamEnd> {
-        let now = Instant::now();
+        let now = clock::read();
         if self.unneeded_since.is_some_and(|since| now >= since + LINGER) {
             return Err(StreamEnd::Unneeded);
         }
@@ -302,19 +303,20 @@ impl<'a> StreamLoop<'a> {
 
     /// Starts a quorum check, and probes the stream itself.
     fn start_check(&mut self) -> Result<(), StreamEnd> {
-        let now = Instant::now();
+        let now = clock::read();
         // A member that prepares one huge response is silent too, and starts again on the next stream.
         let patience = self.progress_interval().saturating_mul(1 << (*self.silent_streams).min(4));
         if self.stream.probed_at.is_some_and(|at| now.duration_since(clock::wait_start(at)) >= patience) {
+            reach(Branch::WatchStreamIsSilent);
             *self.silent_streams = self.silent_streams.saturating_add(1);
             let text = format!("{} answers, but no longer on its watch stream", self.stream.endpoint.url());
             return Err(StreamEnd::Distrusted(Error::new(Status::Timeout, text)));
         }
-        if self.stream.probed_at.is_none() && self.opened_at.elapsed() > patience {
+        if self.stream.probed_at.is_none() && clock::since(self.opened_at) > patience {
             *self.silent_streams = 0;
         }
         self.stream.send_probe().map_err(|error| self.on_error(error))?;
-        if self.reporting.reports == Reports::Changes && self.stream.last_round_at().elapsed() >= STABLE_AFTER {
+        if self.reporting.reports == Reports::Changes && clock::since(self.stream.last_round_at()) >= STABLE_AFTER {
             self.stream.request_progress().map_err(|error| self.on_error(error))?;
         }
         let (request, next) = (self.check_request()?, now + self.quorum_check_timeout().mul_f64(RESEND_FRACTION));
@@ -349,6 +351,7 @@ impl<'a> StreamLoop<'a> {
     }
 
     fn distrust(&self, error: &Error) -> StreamEnd {
+        reach(Branch::WatchMemberIsDistrusted);
         let url = self.stream.endpoint.url();
         let text = format!("{url} has been silent and cannot speak for its cluster: {}", error.message());
         StreamEnd::Distrusted(Error::new(Status::Timeout, text).at(url).with_http_status(error.http_status()))

@@ -1,6 +1,6 @@
 //! The watches on an open stream: sends their requests and routes each response to its slot.
 
-use std::collections::HashMap;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -20,10 +20,12 @@ use crate::cluster::config::Config;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::Error;
 use crate::common::memory::over_limit_message;
+use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::status::Refusal;
 use crate::net::grpc::streaming::Next;
+use crate::rt::clock;
 use crate::v3::decode::{DecodeError, index};
 use crate::v3::messages::WatchResponse;
 use crate::v3::{decode, refusal};
@@ -35,7 +37,7 @@ pub struct Stream {
     pub open: OpenStream,
     pub endpoint: Arc<Endpoint>,
     /// The created watches, by watch id.
-    registered: HashMap<i64, Arc<WatchSlot>>,
+    registered: BTreeMap<i64, Arc<WatchSlot>>,
     /// None stands for a probe.
     unanswered: Unanswered<Option<Arc<WatchSlot>>>,
     /// When a probe was sent, until any create request gets a response.
@@ -64,7 +66,7 @@ pub enum Evidence {
 
 impl Stream {
     pub fn new(open: OpenStream, endpoint: Arc<Endpoint>, may_log_in_again: bool) -> Stream {
-        let (registered, unanswered) = (HashMap::new(), Unanswered::new(open.uses_requested_ids));
+        let (registered, unanswered) = (BTreeMap::new(), Unanswered::new(open.uses_requested_ids));
         Stream {
             open,
             endpoint,
@@ -73,7 +75,7 @@ impl Stream {
             probed_at: None,
             round_probe: None,
             rounds: Rounds::default(),
-            last_round_at: Instant::now(),
+            last_round_at: clock::read(),
             ambiguous: None,
             skipping: None,
             may_log_in_again,
@@ -124,7 +126,7 @@ impl Stream {
 
     /// The response to any create request shows that the stream is alive.
     pub fn send_probe(&mut self) -> Result<(), ConnectionError> {
-        self.probed_at.get_or_insert_with(Instant::now);
+        self.probed_at.get_or_insert_with(clock::read);
         if self.unanswered.is_empty() {
             self.unanswered.add(None);
         }
@@ -133,7 +135,7 @@ impl Stream {
 
     /// Begins a round. Does nothing at a grpc-proxy, which does not support the request.
     pub fn request_progress(&mut self) -> Result<(), ConnectionError> {
-        self.last_round_at = Instant::now();
+        self.last_round_at = clock::read();
         if !self.unanswered.uses_requested_ids() {
             return Ok(());
         }
@@ -145,7 +147,7 @@ impl Stream {
     /// had committed at `current_at`.
     pub fn probe_and_request_progress(&mut self, current_at: Option<Instant>) -> Result<(), ConnectionError> {
         if self.round_probe.is_some() {
-            self.last_round_at = Instant::now();
+            self.last_round_at = clock::read();
             return Ok(());
         }
         self.round_probe = Some(current_at);
@@ -168,12 +170,13 @@ impl Stream {
         }
         // Newer servers ignore a progress request while any watch starts after the store's revision.
         if self.registered.values().any(|slot| slot.start_revision > index(revision)) {
+            reach(Branch::WatchRoundEndsByProbe);
             self.end_round(index(revision));
         }
     }
 
     fn end_round(&mut self, store_revision: u64) {
-        self.last_round_at = Instant::now();
+        self.last_round_at = clock::read();
         if let Some(revision) = self.rounds.end(store_revision) {
             self.registered.values().for_each(|slot| slot.on_round(revision));
         }
@@ -192,6 +195,7 @@ impl Stream {
                 Err(ConnectionError::Failed(error)) if error.status() == Status::NoMemory => error,
                 next => return next,
             };
+            reach(Branch::WatchMessageIsSkipped);
             let id = peek_watch_id(self.open.incoming.partial_message());
             self.open.incoming.skip();
             if self.registered.get(&id).is_some_and(|slot| slot.is_native) {
@@ -348,7 +352,7 @@ impl Stream {
 
     /// Ends every slot on the stream.
     pub fn end(&mut self, ending: &SlotEnd) {
-        let registered = self.registered.drain().map(|(_, slot)| slot);
+        let registered = std::mem::take(&mut self.registered).into_values();
         let ambiguous = self.ambiguous.take().map(|(slot, _)| slot);
         let others = self.unanswered.drain().flatten().chain(ambiguous);
         registered.chain(others).for_each(|slot| slot.end(ending.clone()));

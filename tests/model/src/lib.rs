@@ -13,6 +13,14 @@ pub mod rt {
         pub mod wakeup;
     }
 
+    /// Replaces `src/rt/clock.rs`.
+    pub mod clock {
+        #[expect(clippy::disallowed_methods, reason = "this stands for the wrapper")]
+        pub fn read() -> std::time::Instant {
+            std::time::Instant::now()
+        }
+    }
+
     /// Replaces `src/rt/sync.rs`.
     pub mod sync {
         pub use loom::sync::atomic::{AtomicU8, Ordering};
@@ -38,6 +46,19 @@ pub mod rt {
 
         pub fn called() -> u64 {
             CALLED.with(Cell::get)
+        }
+    }
+}
+
+/// Replaces `src/common`: no simulation runs here.
+pub mod common {
+    pub mod simulation {
+        pub trait Simulation {
+            fn wait_while(&self, condition: &mut dyn FnMut() -> bool, until: Option<std::time::Instant>);
+        }
+
+        pub fn current() -> Option<&'static dyn Simulation> {
+            None
         }
     }
 }

@@ -6,15 +6,19 @@ use std::time::Duration;
 
 use etcd_test_checker::transactions::{Call, Entry, History, Outcome, Request};
 use etcd_test_checker::{Clock, Seeded};
+use etcd_test_harness::KvResult;
 use etcd_test_harness::{Client, Config, Context};
+use etcd_test_load::kv_calls::{self, KvCalls};
+use etcd_test_load::kv_requests::Requests;
 use etcd_test_support::Laboratory;
 use etcd_test_support::oracle::Stored;
 
-use super::calls;
-use super::requests::Requests;
 use crate::client_log::logging;
 use crate::faults::{Ended, Progress, StopWhenDropped};
 use crate::settings::{REQUEST_TIMEOUT_MS, Seed};
+
+/// The client has a namespace of its own.
+const CALLS: KvCalls = KvCalls("");
 
 const BLOCKING_THREADS: usize = 12;
 const THREADS: usize = BLOCKING_THREADS + 2;
@@ -96,11 +100,11 @@ impl Caller<'_> {
             if is_cancelled {
                 scope.spawn(|| context.cancel());
             }
-            calls::run(self.client.kv_with(is_cancelled.then_some(context)), &request)
+            CALLS.run(self.client.kv_with(is_cancelled.then_some(context)), &request)
         });
-        let mut outcome = calls::outcome(&request, result);
+        let mut outcome = outcome_of(&request, result);
         if resends && outcome == Outcome::Maybe {
-            outcome = calls::outcome(&request, calls::run(self.client.kv(), &request));
+            outcome = outcome_of(&request, CALLS.run(self.client.kv(), &request));
         }
         self.note(Call { start, end: self.clock.now(), request, outcome }, is_cancelled);
     }
@@ -108,14 +112,14 @@ impl Caller<'_> {
     fn call_with_futures(&mut self) {
         let running = [(); FUTURES].map(|()| {
             let (request, start) = (self.requests.choose(), self.clock.now());
-            (calls::start(self.client.kv(), &request), request, start)
+            (CALLS.start(self.client.kv(), &request), request, start)
         });
         for (future, request, start) in running {
             let is_cancelled = self.random.below(CANCELLED) == 0;
             if is_cancelled {
                 future.cancel();
             }
-            let outcome = calls::outcome(&request, future.finish_kv());
+            let outcome = outcome_of(&request, future.finish_kv());
             self.note(Call { start, end: self.clock.now(), request, outcome }, is_cancelled);
         }
     }
@@ -136,4 +140,9 @@ impl Caller<'_> {
         }
         self.calls.push(call);
     }
+}
+
+fn outcome_of(request: &Request, result: KvResult) -> Outcome {
+    kv_calls::outcome(result)
+        .unwrap_or_else(|failure| panic!("no fault explains this failure of {request:?}: {failure:?}"))
 }

@@ -1,8 +1,6 @@
 //! `etcd_kv_*` is linearizable, with ranges and transactions, and its outcomes are true, whatever happens to the cluster.
 
-mod calls;
 mod load;
-mod requests;
 
 use std::convert::identity;
 use std::iter::once;

@@ -6,23 +6,29 @@ use std::ops::Range;
 use etcd_test_checker::Seeded;
 use etcd_test_checker::transactions::{Compare, Entry, Reply, Request};
 
-const KEYS: u8 = 8;
+pub const KEYS: u8 = 8;
 
 /// One thread's requests. Their conditions come from what it saw last, so that some hold and some fail.
-pub(super) struct Requests {
+pub struct Requests {
     random: Seeded,
     thread: usize,
     puts: usize,
+    /// The size of every twentieth value; 0 for small values alone.
+    large_bytes: usize,
     revision: i64,
     seen: BTreeMap<u8, Entry>,
 }
 
 impl Requests {
-    pub(super) fn new(random: Seeded, thread: usize) -> Requests {
-        Requests { random, thread, puts: 0, revision: 0, seen: BTreeMap::new() }
+    pub fn new(random: Seeded, thread: usize) -> Requests {
+        Requests { random, thread, puts: 0, large_bytes: 0, revision: 0, seen: BTreeMap::new() }
     }
 
-    pub(super) fn note(&mut self, revision: i64, reply: &Reply) {
+    pub fn with_large_values(self, large_bytes: usize) -> Requests {
+        Requests { large_bytes, ..self }
+    }
+
+    pub fn note(&mut self, revision: i64, reply: &Reply) {
         self.revision = revision;
         let entries = match reply {
             Reply::Entries(entries) => entries.as_slice(),
@@ -32,7 +38,7 @@ impl Requests {
         self.seen.extend(entries.iter().map(|entry| (entry.key, entry.clone())));
     }
 
-    pub(super) fn choose(&mut self) -> Request {
+    pub fn choose(&mut self) -> Request {
         let key = self.key(0..KEYS);
         match self.random.below(16) {
             0..3 => Request::Get { keys: 0..KEYS, revision: 0 },
@@ -81,7 +87,9 @@ impl Requests {
     /// No two puts have the same value.
     fn put(&mut self, key: u8, prev_revision: Option<i64>) -> Request {
         self.puts += 1;
-        Request::Put { key, value: format!("{}-{}", self.thread, self.puts), prev_revision }
+        let name = format!("{}-{}", self.thread, self.puts);
+        let is_large = self.large_bytes > 0 && self.puts.is_multiple_of(20);
+        Request::Put { key, value: if is_large { format!("{name}*{}", self.large_bytes) } else { name }, prev_revision }
     }
 
     fn mod_revision(&self, key: u8) -> i64 {
