@@ -1,6 +1,5 @@
 //! Watches on a real cluster whose members are killed, frozen, restarted and cut off: no event is lost, none comes twice.
 
-use std::net::{Shutdown, TcpListener, TcpStream};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -8,7 +7,7 @@ use std::time::{Duration, Instant};
 use etcd_test_harness::capi::config::ETCD_PROTOCOL_V3;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure, Watch, Watcher};
-use etcd_test_support::{Api, EtcdCluster, EtcdServer, Oracle, wait_until};
+use etcd_test_support::{Api, EtcdCluster, EtcdServer, Oracle, Relay, wait_until};
 
 use crate::faults::{client_from, cluster};
 use crate::load::StopWhenDropped;
@@ -97,46 +96,21 @@ fn under_load(cluster: &EtcdCluster, first: usize, name: &str, fault: impl FnOnc
     });
 }
 
-/// One address that leads to the member whose number stands there when a connection comes.
-fn balancer(cluster: &EtcdCluster, member: &'static AtomicUsize) -> String {
-    let ports = [0, 1, 2].map(|number| port(&cluster[number].endpoint()));
-    let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
-    let own = listener.local_addr().expect("its address").port();
-    thread::spawn(move || {
-        for client in listener.incoming().map_while(Result::ok) {
-            let Ok(server) = TcpStream::connect(("127.0.0.1", ports[member.load(Ordering::SeqCst)])) else { continue };
-            for (from, to) in [(&client, &server), (&server, &client)] {
-                let (mut from, mut to) = (from.try_clone().expect("a socket"), to.try_clone().expect("a socket"));
-                thread::spawn(move || {
-                    let _ = std::io::copy(&mut from, &mut to);
-                    let _ = to.shutdown(Shutdown::Write);
-                });
-            }
-        }
-    });
-    cluster[0].endpoint().replace(&ports[0].to_string(), &own.to_string())
-}
-
-fn port(endpoint: &str) -> u16 {
-    endpoint.rsplit(':').next().and_then(|port| port.trim_end_matches('/').parse().ok()).expect("a port")
-}
-
 // A check over another connection reports no problem.
 #[test]
 fn a_watch_behind_a_balancer_leaves_the_frozen_member_at_the_end_of_its_connection() {
-    static MEMBER: AtomicUsize = AtomicUsize::new(0);
     let guard = cluster();
     let cluster = guard.as_ref().expect("a cluster");
     let (victim, other) = (cluster.followers()[0], cluster.leader());
-    MEMBER.store(victim, Ordering::SeqCst);
-    let client = Config::new(&[balancer(cluster, &MEMBER)]).protocol(ETCD_PROTOCOL_V3).build();
+    let balancer = Relay::to(cluster[victim].endpoint());
+    let client = Config::new(&[balancer.endpoint()]).protocol(ETCD_PROTOCOL_V3).build();
     let watcher = client.watch("/balanced", &options(0, true)).expect("a watcher");
     let oracle = Oracle::new(cluster[other].endpoint()).over(Api::V3);
     wait_until("it is watched", || {
         oracle.set("/balanced", "before");
         watcher.next_within(100).is_ok()
     });
-    MEMBER.store(other, Ordering::SeqCst);
+    balancer.route_to(cluster[other].endpoint());
     cluster[victim].stop_process();
     oracle.set("/balanced", "after");
     let started = Instant::now();

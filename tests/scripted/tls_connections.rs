@@ -2,7 +2,6 @@
 
 use std::io::{Read, Write};
 use std::net::Shutdown;
-use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::Duration;
 
@@ -10,8 +9,9 @@ use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::certificates::LOCAL_NAMES;
-use etcd_test_support::tls_server::{ANSWER, TlsStream, answer_all, carry, read_request};
-use etcd_test_support::{Authority, Place, RawServer, wait_until};
+use etcd_test_support::relay::Mode;
+use etcd_test_support::tls_server::{ANSWER, TlsStream, answer_all, read_request};
+use etcd_test_support::{Authority, Place, RawServer, Relay};
 
 use crate::member::Does::{Answers, HangsUpAt};
 use crate::member::Protocol;
@@ -125,20 +125,9 @@ fn a_handshake_that_is_cut_at_any_byte_sends_nothing(protocol: Protocol) {
     // The server's part of a handshake takes about a thousand bytes.
     for length in [0, 1, 5, 6, 100, 500] {
         let (authority, whole) = protocol.trusted_member(Answers);
-        let target = whole.front.address();
-        let cutter = RawServer::start(move |_, stream| {
-            let upstream = std::net::TcpStream::connect(target).expect("the server");
-            let (mut to, mut from) = (stream.try_clone().expect("clone"), upstream.try_clone().expect("clone"));
-            let (mut heard, mut on) = (stream, upstream);
-            let forward = thread::spawn(move || drop(std::io::copy(&mut heard, &mut on)));
-            let mut answer = vec![0; length];
-            let _ = from.read_exact(&mut answer);
-            let _ = to.write_all(&answer);
-            let _ = to.shutdown(Shutdown::Both);
-            let _ = from.shutdown(Shutdown::Both);
-            let _ = forward.join();
-        });
-        let client = protocol.trusting_raw(&authority, &cutter).build();
+        let cutter = Relay::to(whole.endpoint());
+        cutter.set_mode(Mode::CutAfter(length));
+        let client = protocol.trusting(&authority, &[cutter.endpoint()]).build();
         let failure = client.create("/foo", "bar").expect_err("cut off");
         assert_eq!(failure.statuses(), [ETCD_ERR_TLS], "{length}: {failure:?}");
         assert_eq!(failure.outcome, ETCD_NOT_APPLIED, "{length}");
@@ -169,16 +158,11 @@ fn a_server_that_closes_while_a_large_write_goes_out_fails_the_call_and_no_more(
 #[on_both_protocols]
 fn nothing_of_a_request_is_ever_seen_on_the_wire(protocol: Protocol) {
     let (authority, member) = protocol.trusted_member(Answers);
-    let (target, kept) = (member.front.address(), Arc::new(Mutex::new(Vec::new())));
-    let keeps = kept.clone();
-    let tap = RawServer::start(move |_, stream| {
-        carry(stream, std::net::TcpStream::connect(target).expect("the server"), &keeps);
-    });
-    let client = protocol.trusting_raw(&authority, &tap).credentials("user", "secret").build();
+    let tap = Relay::to(member.endpoint());
+    let client = protocol.trusting(&authority, &[tap.endpoint()]).credentials("user", "secret").build();
     client.set("/keyname", "valuetext").expect("answered");
     drop(client);
-    wait_until("something was carried", || !kept.lock().expect("lock").is_empty());
-    let bytes = kept.lock().expect("lock").clone();
+    let bytes = tap.sent();
     assert_eq!(bytes[..2], [22, 3], "a TLS handshake");
     let text = String::from_utf8_lossy(&bytes);
     for word in ["HTTP", "PUT", "keyname", "valuetext", "secret", "Basic", "dXNlcjpzZWNyZXQ"] {

@@ -2,7 +2,7 @@
 
 use etcd_test_harness::{Client, Config};
 use etcd_test_support::waiting::wait_until;
-use etcd_test_support::{EtcdServer, Oracle, RecordingProxy};
+use etcd_test_support::{EtcdServer, Oracle, Relay};
 use serde_json::Value;
 
 use crate::admin::{OWN_ID, OWN_PEER_URL};
@@ -15,7 +15,7 @@ use crate::wire::{Wire, of_the_call};
 /// A server, and the look at what reaches it.
 struct Side {
     etcd: EtcdServer,
-    proxy: RecordingProxy,
+    proxy: Relay,
     /// What no other server has, and what stands for it in a comparison.
     own: [(String, &'static str); 3],
 }
@@ -47,7 +47,7 @@ impl Side {
             (text(&member["peerURLs"][0]), OWN_PEER_URL),
             (text(&member["clientURLs"][0]), "OWN-CLIENT-URL"),
         ];
-        let proxy = RecordingProxy::to(etcd.port());
+        let proxy = Relay::to(etcd.endpoint());
         Side { etcd, proxy, own }
     }
 
@@ -113,7 +113,7 @@ impl Pair {
     /// Has both clients watch the same history. Ours has a proxy of its own for it, because a watcher asks ahead: that it
     /// asks for what comes after the last event may reach the wire or not.
     pub(crate) fn compare_watches(&mut self, watch: &Operation) -> Answer {
-        let proxy = RecordingProxy::to(self.ours.etcd.port());
+        let proxy = Relay::to(self.ours.etcd.endpoint());
         let ours = watch.run(&Client::of(&proxy.endpoint()));
         let go = self.go.ask(&[self.gos.proxy.endpoint()], watch);
         let expected = self.counts.our_wires(watch, self.gos.wires());

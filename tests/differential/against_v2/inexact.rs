@@ -8,7 +8,8 @@ use etcd_test_harness::capi::keys::etcd_keys_set;
 use etcd_test_harness::capi::options::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Delete, Get, Node, Response, Set};
-use etcd_test_support::{EtcdServer, RecordingProxy, wait_until};
+use etcd_test_support::relay::Fault;
+use etcd_test_support::{EtcdServer, Relay, wait_until};
 
 use crate::native;
 use crate::stores::client;
@@ -86,14 +87,14 @@ fn a_lease_that_is_overwritten_or_was_for_nothing_is_given_back() {
 #[test]
 fn what_was_written_twice_keeps_its_lease() {
     let (server, direct) = start();
-    let proxy = RecordingProxy::to(server.port());
+    let proxy = Relay::to(server.endpoint());
     let index = || direct.get("/met-itself").map_or(0, |response| node(response).modified_index);
     for value in ["created", "overwritten"] {
         // Its only connection, which has carried a call.
         let client = client(&proxy.endpoint(), ETCD_PROTOCOL_V3);
         client.set("/b", "").expect("set");
         let before = index();
-        proxy.lose_answers_to("/met-itself");
+        proxy.break_next("/met-itself", Fault::LoseResponses);
         let written = thread::scope(|scope| {
             let setting = scope.spawn(|| client.set_with(None, "/met-itself", value, &with_ttl(1_000_000)));
             wait_until("it is in the store", || index() > before);

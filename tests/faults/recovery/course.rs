@@ -3,9 +3,8 @@
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_test_support::{Laboratory, Skipped, wait_until};
+use etcd_test_support::{Laboratory, Relay, Skipped, wait_until};
 
-use crate::faulty_proxy::FaultyProxy;
 use crate::judgement::{Course, Judgement, Times, judge};
 use crate::record::{Moment, Record, Written, now};
 use crate::scenarios::{Asked, Broken, Place, Scenario, Way};
@@ -30,16 +29,13 @@ pub(crate) enum Lasts {
 /// The cluster, and a proxy before each member.
 pub(crate) struct Stage {
     laboratory: Laboratory,
-    proxies: Vec<FaultyProxy>,
+    proxies: Vec<Relay>,
 }
 
 impl Stage {
     pub(crate) fn new(laboratory: Laboratory) -> Stage {
         let endpoints = laboratory.endpoints();
-        let proxies = laboratory.in_client_namespace(|| {
-            let addresses = endpoints.iter().map(|endpoint| endpoint.strip_prefix("http://").expect("plain HTTP"));
-            addresses.map(|address| FaultyProxy::to(address.parse().expect("an address and a port"))).collect()
-        });
+        let proxies = laboratory.in_client_namespace(|| endpoints.into_iter().map(Relay::to).collect());
         Stage { laboratory, proxies }
     }
 

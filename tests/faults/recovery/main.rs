@@ -6,7 +6,6 @@
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
 
 mod course;
-mod faulty_proxy;
 mod go_client;
 mod judgement;
 mod ours;

@@ -1,8 +1,8 @@
 //! The faults of the table.
 
-use etcd_test_support::{Fault, Laboratory, Skipped};
+use etcd_test_support::relay::Mode;
+use etcd_test_support::{Fault, Laboratory, Relay, Skipped};
 
-use crate::faulty_proxy::{FaultyProxy, Manner};
 use crate::writer::Writer;
 
 /// Where a client finds the member that it asks first.
@@ -37,14 +37,14 @@ pub(crate) struct Place<'a> {
     pub(crate) laboratory: &'a Laboratory,
     /// The member that is asked first.
     pub(crate) asked: usize,
-    pub(crate) proxy: &'a FaultyProxy,
+    pub(crate) proxy: &'a Relay,
     pub(crate) writer: &'a Writer,
 }
 
 /// What goes on until it is ended.
 pub(crate) enum Broken<'a> {
     Member(Fault<'a>),
-    Proxy(&'a FaultyProxy),
+    Proxy(&'a Relay),
     /// The fault has already ended.
     Nothing,
 }
@@ -59,7 +59,7 @@ impl Broken<'_> {
     pub(crate) fn end(self) {
         match self {
             Broken::Member(fault) => fault.end(),
-            Broken::Proxy(proxy) => proxy.behave(Manner::Honest),
+            Broken::Proxy(proxy) => proxy.set_mode(Mode::Normal),
             Broken::Nothing => {}
         }
     }
@@ -76,8 +76,8 @@ impl<'a> Place<'a> {
         member
     }
 
-    fn proxy(&self, manner: Manner) -> Result<Broken<'a>, Skipped> {
-        self.proxy.behave(manner);
+    fn proxy(&self, mode: Mode) -> Result<Broken<'a>, Skipped> {
+        self.proxy.set_mode(mode);
         Ok(Broken::Proxy(self.proxy))
     }
 
@@ -152,6 +152,6 @@ pub(crate) const SCENARIOS: &[Scenario] = &[
             Ok(Broken::Nothing)
         })
     },
-    at_a_proxy("the member's answers stall in the middle of their bodies", |place| place.proxy(Manner::StallBodies)),
-    at_a_proxy("the member closes idle connections between the calls", |place| place.proxy(Manner::CloseResting)),
+    at_a_proxy("the member's answers stall in the middle of their bodies", |place| place.proxy(Mode::StallBodies)),
+    at_a_proxy("the member closes idle connections between the calls", |place| place.proxy(Mode::CloseIdle)),
 ];

@@ -6,8 +6,9 @@ use etcd_test_harness::capi::kv_constants::*;
 use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, KvPut, Txn};
+use etcd_test_support::relay::Fault;
 use etcd_test_support::transport::skips_over_tls;
-use etcd_test_support::{RecordingProxy, wait_until};
+use etcd_test_support::{Relay, wait_until};
 
 use crate::kv::store::{Store, not_applied, refused, with_lease, with_ttl_ms};
 
@@ -55,9 +56,9 @@ fn the_lease_of_a_put_that_may_have_happened_stays() {
         return;
     }
     let store = Store::empty();
-    let proxy = RecordingProxy::to(store.server.port());
+    let proxy = Relay::to(store.server.endpoint());
     let client = Client::of(&proxy.endpoint());
-    proxy.lose_answers_to("unanswered");
+    proxy.break_next("unanswered", Fault::LoseResponses);
     let put = client.kv().put_async("a", "unanswered", &with_ttl_ms(HOUR_MS));
     wait_until("the put is applied", || store.oracle.revision() > store.base);
     proxy.cut();

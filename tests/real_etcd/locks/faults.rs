@@ -2,13 +2,13 @@
 
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Context, KvPut, Session};
-use etcd_test_support::{Gate, wait_for, wait_until};
+use etcd_test_support::relay::Fault;
+use etcd_test_support::{Gate, Relay, wait_for, wait_until};
 
-use super::faulty_link::{Fault, FaultyLink};
 use super::fixture::*;
 
-fn behind_link(etcd: &Etcd) -> (FaultyLink, Client, Session) {
-    let link = FaultyLink::to(etcd.server.port());
+fn behind_link(etcd: &Etcd) -> (Relay, Client, Session) {
+    let link = Relay::to(etcd.server.endpoint());
     let client = config(link.endpoint()).build();
     let session = session(&client);
     // Opens the connection of the background thread, so that a fault hits a request and not a handshake.
@@ -91,12 +91,12 @@ fn what_is_given_up_during_an_outage_is_removed_afterwards() {
     let (link, client, holder) = behind_link(&etcd);
     let (lock, other) = (acquire(&holder, "holder"), session(&client));
     let waiter = etcd.enqueue(&other, "waiter");
-    link.set_down(true);
+    link.block();
     waiter.cancel();
     finished(&waiter).take_lock().expect_err("cancelled");
     lock.release(None).expect_err("no connection");
     assert_eq!((lock.status(), etcd.values().len()), (ETCD_ERR_LEASE_LOST, 2));
-    link.set_down(false);
+    link.route_to(etcd.server.endpoint());
     etcd.wait_for_values(&[]);
 }
 
@@ -108,11 +108,11 @@ fn deletions_are_noticed_after_an_outage_with_a_compaction() {
     let (observer, waiter) = (client.lock_observe_async(None, NAME, lock.revision()), etcd.enqueue(&session, "waiter"));
     let [kept, deleted] = ["kept", "deleted"].map(|name| session.acquire(None, name, "").expect("the lock"));
     wait_until("all wait for events", || etcd.server.metric("etcd_debugging_mvcc_watcher_total") >= 6);
-    link.set_down(true);
+    link.block();
     lock.release(None).expect("released");
     etcd.client.kv().delete(deleted.key()).expect("deleted");
     etcd.client.kv().compact(etcd.oracle.put("other", ""), true).expect("compacted");
-    link.set_down(false);
+    link.route_to(etcd.server.endpoint());
     assert_eq!(finished(&observer).take_kv().expect("a leader").value(), "waiter");
     won(&waiter);
     assert_ends(&deleted.context(None), ETCD_ERR_LEASE_LOST);
@@ -124,11 +124,11 @@ fn deletions_are_noticed_after_an_outage_with_a_compaction() {
 #[test]
 fn a_holder_that_is_cut_off_knows_before_the_next_one_wins() {
     let server = start_server();
-    let link = FaultyLink::to(server.port());
+    let link = Relay::to(server.endpoint());
     let (cut_off, other) = (config(link.endpoint()).build(), config(server.endpoint()).build());
     let lock = wait_for("a lock with a short TTL", || cut_off.lock(None, NAME, "", 2000).ok());
     let context = lock.context(None);
-    link.set_down(true);
+    link.block();
     let _next = acquire(&session(&other), "");
     assert_eq!((context.status(), lock.status()), (ETCD_ERR_LEASE_LOST, ETCD_ERR_LEASE_LOST));
     fails(lock.release(None), ETCD_ERR_LEASE_LOST);
@@ -137,16 +137,16 @@ fn a_holder_that_is_cut_off_knows_before_the_next_one_wins() {
 #[test]
 fn releasing_a_lost_lock_removes_the_entry_that_etcd_still_has() {
     let server = start_server();
-    let link = FaultyLink::to(server.port());
+    let link = Relay::to(server.endpoint());
     let (cut_off, other) = (config(link.endpoint()).build(), config(server.endpoint()).build());
     let lock = wait_for("a lock with a short TTL", || cut_off.session(None, 2000).ok()?.acquire(None, NAME, "").ok());
-    link.set_down(true);
+    link.block();
     // Without a lease the entry cannot expire. After a stall it is gone already, and this changes nothing.
     drop(other.kv().put_fenced(lock.key(), "", &KvPut::default(), &lock));
     assert_ends(&lock.context(None), ETCD_ERR_LEASE_LOST);
     // After this call, the background thread has seen the loss too.
     finished(&cut_off.lock_holder_async(None, NAME));
-    link.set_down(false);
+    link.route_to(server.endpoint());
     wait_until("the entry is removed", || {
         fails(lock.release(None), ETCD_ERR_LEASE_LOST);
         server.oracle().v3().all().is_empty()

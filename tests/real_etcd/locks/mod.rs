@@ -4,7 +4,6 @@ mod crowds;
 mod data_format;
 mod endings;
 mod faults;
-mod faulty_link;
 mod fences;
 mod fixture;
 mod go;

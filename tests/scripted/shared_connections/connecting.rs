@@ -1,18 +1,10 @@
 //! A call waits only briefly for the connection that another call is opening, and uses whichever is ready first.
 
-use std::net::{Shutdown, TcpStream};
-use std::{io, thread};
-
 use etcd_test_support::certificates::LOCAL_NAMES;
-use etcd_test_support::{Authority, Gate, RawServer, ScriptedGrpc, TlsFront, wait_until};
+use etcd_test_support::{Authority, Gate, RawServer, Relay, ScriptedGrpc, TlsFront, wait_until};
 
 use super::{answer, assert_get, on_threads, promptly};
 use crate::member::Protocol;
-
-fn forward(mut from: &TcpStream, mut to: &TcpStream) {
-    let _ = io::copy(&mut from, &mut to);
-    let _ = to.shutdown(Shutdown::Both);
-}
 
 /// Two calls open a connection each, and only the handshake with this number proceeds.
 fn assert_second_call_returns(handshake: usize) {
@@ -20,14 +12,10 @@ fn assert_second_call_returns(handshake: usize) {
     let tls = Protocol::V3.over_tls(authority.server(&LOCAL_NAMES).server_config(None));
     let front = TlsFront::start(server.address(), tls, true);
     let gates = [Gate::new(), Gate::new()];
-    let (held, target) = (gates.clone(), front.address());
+    let (held, relay) = (gates.clone(), Relay::to(front.endpoint()));
     let link = RawServer::start(move |number, client| {
         held[number.min(1)].wait();
-        let Ok(server) = TcpStream::connect(target) else { return };
-        thread::scope(|scope| {
-            scope.spawn(|| forward(&client, &server));
-            forward(&server, &client);
-        });
+        relay.adopt(client);
     });
     let client = Protocol::V3.trusting(&authority, &[link.https()]).patient().connect_timeout_ms(60_000).build();
     let get = |number| {

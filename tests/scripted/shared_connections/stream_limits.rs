@@ -3,7 +3,7 @@
 use etcd_client::capi::status::*;
 use etcd_client::testing::messages::{Member, MemberListResponse, ResponseHeader, WatchResponse};
 use etcd_test_harness::{Client, Context, KvPut};
-use etcd_test_support::{EtcdServer, GrpcReply, RecordingProxy, ScriptedGrpc};
+use etcd_test_support::{EtcdServer, GrpcReply, Relay, ScriptedGrpc};
 use prost::Message;
 
 use super::{answer, calls_with, config, mentions, on_threads};
@@ -30,7 +30,7 @@ fn calls_beyond_the_limit_of_etcd_use_more_connections() {
 #[test]
 fn the_limit_does_not_fail_the_check_of_the_cluster_id() {
     let etcd = etcd_with_two_streams();
-    let seed = RecordingProxy::to(etcd.port());
+    let seed = Relay::to(etcd.endpoint());
     let client = config(seed.endpoint()).build();
     client.sync().expect("the members");
     drop(seed);

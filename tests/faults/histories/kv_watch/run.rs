@@ -4,7 +4,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use etcd_test_harness::{Client, Config, Context};
-use etcd_test_support::{Balancer, Laboratory, Skipped, wait_until};
+use etcd_test_support::{Laboratory, Relay, Skipped, wait_until};
 
 use super::go_client::GoProgram;
 use super::readers::{MEASURED, Reader, readers};
@@ -28,7 +28,7 @@ pub(super) struct Run<'a> {
     pub(super) laboratory: &'a Laboratory,
     /// The member at which all readers start.
     pub(super) watched: usize,
-    pub(super) balancer: &'a Balancer,
+    pub(super) balancer: &'a Relay,
     pub(super) writers: &'a Writers<'a>,
     readers: &'a [Reader],
     length: Duration,
@@ -87,7 +87,7 @@ impl<'a> Setup<'a> {
     ) -> Result<(i64, Vec<Record>), Skipped> {
         let (laboratory, seed) = (self.laboratory, Seed::choose(&format!("{scenario:?}")));
         let watched = scenario.watched(laboratory.cluster());
-        let balancer = &Balancer::to(laboratory.member(watched));
+        let balancer = &Relay::to(laboratory.member(watched).endpoint());
         let mut endpoints = laboratory.endpoints();
         endpoints.rotate_left(watched);
         if scenario.has_balancer() {

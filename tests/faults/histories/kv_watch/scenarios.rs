@@ -64,7 +64,7 @@ impl Scenario {
     pub(super) fn strike(self, run: &Run<'_>) -> Result<(), Skipped> {
         let Run { laboratory, balancer, writers, watched, .. } = *run;
         let move_to = |number| {
-            balancer.route_to(laboratory.member(number));
+            balancer.route_to(laboratory.member(number).endpoint());
             balancer.cut();
         };
         match self {
@@ -92,7 +92,7 @@ impl Scenario {
                 run.recover();
             }
             FrozenBehindBalancer => {
-                balancer.route_to(laboratory.member(run.other(1)));
+                balancer.route_to(laboratory.member(run.other(1)).endpoint());
                 let _fault = laboratory.freeze(watched);
                 run.recover();
             }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::capi::status::ETCD_ERR_CLUSTER;
 use etcd_test_harness::{Client, Config, Context, Failure, KvGet, KvPut, KvWatch, KvWatcher, Mirror};
-use etcd_test_support::{Balancer, EtcdCluster, GrpcProxy, wait_for, wait_until};
+use etcd_test_support::{EtcdCluster, GrpcProxy, Relay, wait_for, wait_until};
 
 use super::{add_reader, as_reader, builder};
 
@@ -48,13 +48,13 @@ fn revisions(watcher: &KvWatcher, count: usize) -> Vec<i64> {
 #[test]
 fn a_mirror_loses_no_delete_at_the_revision_of_a_compaction() {
     let server = builder().start();
-    let (balancer, direct) = (Balancer::to(&server), config(server.endpoint()).build());
+    let (balancer, direct) = (Relay::to(server.endpoint()), config(server.endpoint()).build());
     let mirror = config(balancer.endpoint()).build().kv().mirror(PREFIX).expect("a mirror");
     assert_eq!(keys_at(&mirror, direct.kv().put("/watched/a", "").expect("a put").revision), ["/watched/a"]);
     balancer.block();
     direct.kv().compact(direct.kv().delete("/watched/a").expect("a delete").revision, true).expect("a compaction");
     let revision = direct.kv().put("/watched/b", "").expect("a put").revision;
-    balancer.route_to(&server);
+    balancer.route_to(server.endpoint());
     assert_eq!(keys_at(&mirror, revision), ["/watched/b"]);
 }
 
@@ -77,7 +77,7 @@ fn a_refused_watch_silences_no_other() {
 fn an_expired_login_is_renewed() {
     let server = builder().auth("root", "toor").extra_args(["--auth-token-ttl=3"]).start();
     add_reader(&server);
-    let balancer = Balancer::to(&server);
+    let balancer = Relay::to(server.endpoint());
     let client = || as_reader(config(balancer.endpoint())).build();
     let (watcher, mirror) =
         (watch(&client(), PREFIX, KvWatch::prefix()), client().kv().mirror(PREFIX).expect("a mirror"));
@@ -86,7 +86,7 @@ fn an_expired_login_is_renewed() {
     // Asking whether a token is valid would prolong it.
     thread::sleep(Duration::from_secs(5));
     let (revision, logins) = (server.oracle().v3().put("/watched/a", ""), server.count_of_calls("Authenticate"));
-    balancer.route_to(&server);
+    balancer.route_to(server.endpoint());
     assert_eq!(revisions(&watcher, 1), [revision]);
     assert_eq!(keys_at(&mirror, revision), ["/watched/a"]);
     assert!(server.count_of_calls("Authenticate") >= logins + 2);
@@ -99,7 +99,7 @@ fn progress_does_not_overtake_a_watch_that_catches_up() {
     const LAST: i64 = 50_001;
     let server = builder().start();
     put_thousands(&config(server.endpoint()).build(), "a", 50);
-    let balancer = Balancer::to(&server);
+    let balancer = Relay::to(server.endpoint());
     let client = config(balancer.endpoint()).build();
     client.kv().delete("a").expect("a delete");
     let puts = watch(&client, "a", KvWatch { skip_deletes: true, ..KvWatch::default().after(1) });
@@ -165,7 +165,7 @@ fn watchers_behind_a_grpc_proxy_get_their_own_events() {
 fn a_replaced_cluster_gives_a_new_state_or_an_error() {
     for is_younger in [true, false] {
         let (old, other) = (builder().start(), (!is_younger).then(|| builder().start()));
-        let balancer = Balancer::to(&old);
+        let balancer = Relay::to(old.endpoint());
         let client = config(balancer.endpoint()).build();
         put_thousands(&client, "/watched/old", 1);
         let [changes, state] = [KvWatch::prefix(), KvWatch::prefix().with_state()].map(|it| watch(&client, PREFIX, it));
@@ -179,7 +179,7 @@ fn a_replaced_cluster_gives_a_new_state_or_an_error() {
         }
         let new = other.as_ref().unwrap_or(&old);
         let revision = new.oracle().v3().put("/watched/new", "");
-        balancer.route_to(new);
+        balancer.route_to(new.endpoint());
         let batch = state.batch();
         assert_eq!((batch.is_state, batch.revision, batch.events.len()), (true, revision, 1));
         assert!(matches!(refusal(&changes).api_code, ETCD_API_FUTURE_REVISION | ETCD_API_COMPACTED));

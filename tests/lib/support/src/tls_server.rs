@@ -1,6 +1,6 @@
 //! A TLS server that behaves, connection by connection, as a test says: for handshakes cut short, alerts and endings.
 
-use std::io::{self, BufRead, BufReader, Read, Write};
+use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
@@ -8,6 +8,7 @@ use std::thread::{self, JoinHandle};
 
 use rustls::{ServerConfig, ServerConnection, StreamOwned};
 
+use crate::relay::Relay;
 use crate::waiting::{CEILING, wait_until};
 
 /// A connection with the server's end of TLS.
@@ -121,7 +122,7 @@ pub fn answer_all(stream: &mut (impl Read + Write)) {
 pub struct ConnectProxy {
     server: RawServer,
     heard: Arc<Mutex<Vec<String>>>,
-    carried: Arc<Mutex<Vec<u8>>>,
+    relay: Option<Arc<Relay>>,
 }
 
 impl ConnectProxy {
@@ -132,18 +133,19 @@ impl ConnectProxy {
 
     /// One that answers CONNECT with `answer`, and carries on only if there is a target.
     pub fn answering(answer: &'static str, target: Option<SocketAddr>) -> Self {
-        let (heard, carried) = (Arc::<Mutex<Vec<String>>>::default(), Arc::<Mutex<Vec<u8>>>::default());
-        let (hears, carries) = (heard.clone(), carried.clone());
+        let heard = Arc::<Mutex<Vec<String>>>::default();
+        let relay = target.map(|target| Arc::new(Relay::to(format!("tcp://{target}"))));
+        let (hears, tunnels) = (heard.clone(), relay.clone());
         let server = RawServer::start(move |_, mut stream| {
             let Some(request) = read_request(&mut stream) else { return };
             hears.lock().expect("lock").push(request);
             if stream.write_all(answer.as_bytes()).is_ok()
-                && let Some(target) = target
+                && let Some(relay) = &tunnels
             {
-                carry(stream, TcpStream::connect(target).expect("the target"), &carries);
+                relay.adopt(stream);
             }
         });
-        Self { server, heard, carried }
+        Self { server, heard, relay }
     }
 
     pub fn address(&self) -> SocketAddr {
@@ -161,28 +163,8 @@ impl ConnectProxy {
 
     /// What went to the target.
     pub fn carried(&self) -> Vec<u8> {
-        self.carried.lock().expect("lock").clone()
+        self.relay.as_deref().map_or_else(Vec::new, Relay::sent)
     }
-}
-
-/// Carries bytes both ways until both ends are closed, and keeps what goes to the target.
-pub fn carry(client: TcpStream, target: TcpStream, kept: &Arc<Mutex<Vec<u8>>>) {
-    let (mut back_from, mut back_to) = (target.try_clone().expect("clone"), client.try_clone().expect("clone"));
-    let back = thread::spawn(move || {
-        let _ = io::copy(&mut back_from, &mut back_to);
-        let _ = back_to.shutdown(std::net::Shutdown::Write);
-    });
-    let (mut from, mut to) = (BufReader::new(client), target);
-    while let Ok(piece) = from.fill_buf() {
-        let piece = piece.to_vec();
-        if piece.is_empty() || to.write_all(&piece).is_err() {
-            break;
-        }
-        kept.lock().expect("lock").extend_from_slice(&piece);
-        from.consume(piece.len());
-    }
-    let _ = to.shutdown(std::net::Shutdown::Write);
-    let _ = back.join();
 }
 
 /// Waits until the peer has closed, without reading what it may still send.

@@ -7,8 +7,9 @@ use std::thread;
 use etcd_test_harness::capi::kv_constants::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Context, Kv, KvGet, KvResult, Txn};
+use etcd_test_support::relay::Fault;
 use etcd_test_support::transport::skips_over_tls;
-use etcd_test_support::{EtcdCluster, EtcdServer, RecordingProxy, wait_until};
+use etcd_test_support::{EtcdCluster, EtcdServer, Relay, wait_until};
 
 use crate::kv::store::{Store, config, if_revision, not_applied, puts, v3_only, with_ttl_ms};
 
@@ -25,10 +26,10 @@ fn stopped() -> (EtcdServer, Client) {
 
 /// Cuts the connection after the server has run a request with the key `cut`. The client has a second way to that server.
 fn with_lost_answer(store: &Store, method: &str, call: impl FnOnce(Kv<'_>) -> KvResult + Send) -> KvResult {
-    let proxy = RecordingProxy::to(store.server.port());
+    let proxy = Relay::to(store.server.endpoint());
     let client = Client::starting_at_first(|| config(&store.server).endpoints(&[proxy.endpoint()]), &proxy.endpoint());
     let before = store.server.count_of_calls(method);
-    proxy.lose_answers_to("cut");
+    proxy.break_next("cut", Fault::LoseResponses);
     thread::scope(|scope| {
         let calling = scope.spawn(|| call(client.kv()));
         wait_until("the server has the request", || store.server.count_of_calls(method) > before);

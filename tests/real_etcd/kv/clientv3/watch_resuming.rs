@@ -15,7 +15,7 @@ fn watch_reconn_request() {
     balancer.block();
     let watcher = client.kv().watch("a", &KvWatch::default().after(store.base)).expect("a watcher");
     watcher.next_within(100).expect_err("no connection");
-    balancer.route_to(&store.server);
+    balancer.route_to(store.server.endpoint());
     assert_follows(&store, &watcher, "a=1");
 }
 
@@ -26,7 +26,7 @@ fn watch_reconn_init() {
     let watcher = watch_key(&client, "a");
     balancer.block();
     write(&store, "a=1");
-    balancer.route_to(&store.server);
+    balancer.route_to(store.server.endpoint());
     assert_sees(&watcher, "a=1");
 }
 
@@ -57,7 +57,7 @@ fn watch_resume_compacted() {
     let watcher = watch_key(&client, "a");
     balancer.block();
     store.kv().compact(write(&store, "a=1 a=2"), true).expect("a compaction");
-    balancer.route_to(&store.server);
+    balancer.route_to(store.server.endpoint());
     refused(next(&watcher), ETCD_API_COMPACTED);
 }
 

@@ -2,7 +2,7 @@
 
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure, KvEvent, KvEvents, KvWatch, KvWatcher};
-use etcd_test_support::{Balancer, wait_for};
+use etcd_test_support::{Relay, wait_for};
 
 use crate::kv::store::Store;
 
@@ -29,8 +29,8 @@ fn despite_outages<T>(call: impl Fn() -> Result<T, Failure>) -> Result<T, Failur
 }
 
 /// A client whose connections the test can cut.
-pub(super) fn behind_balancer(store: &Store) -> (Balancer, Client) {
-    let balancer = Balancer::to(&store.server);
+pub(super) fn behind_balancer(store: &Store) -> (Relay, Client) {
+    let balancer = Relay::to(store.server.endpoint());
     let client = Config::new(&[balancer.endpoint()]).patient().build();
     (balancer, client)
 }

@@ -4,7 +4,7 @@ use std::sync::mpsc;
 
 use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::{Client, Config, KvWatch};
-use etcd_test_support::{EtcdServer, RecordingProxy, refused_endpoint, wait_until};
+use etcd_test_support::{EtcdServer, Relay, refused_endpoint, wait_until};
 
 use super::{assert_state, ready, text};
 use crate::kv::store::{Store, config, refused, v3_only};
@@ -13,14 +13,14 @@ use crate::kv::store::{Store, config, refused, v3_only};
 struct Proxied {
     client: Client,
     direct: Client,
-    proxy: RecordingProxy,
+    proxy: Relay,
     server: EtcdServer,
 }
 
 impl Proxied {
     fn start() -> Proxied {
         let server = v3_only().plain().without_auth().start();
-        let proxy = RecordingProxy::to(server.port());
+        let proxy = Relay::to(server.endpoint());
         let client = Config::new(&[proxy.endpoint()]).patient().build();
         Proxied { client, direct: config(&server).build(), proxy, server }
     }

@@ -8,7 +8,7 @@ mod laboratory_machines;
 mod oracle;
 mod ports;
 mod private_dir;
-mod recording_proxy;
+mod relay;
 mod scripted_answers;
 mod scripted_connections;
 mod scripted_faults;
