@@ -1,0 +1,264 @@
+//! Who leads, when a proposal is committed, and when each member has applied it. The times are those of Raft with
+//! pre-vote and check-quorum (`raft.go` of etcd-io/raft), but no message is modelled: only who can reach whom.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::time::Duration;
+
+use super::cluster::{Cluster, Committed, Proposal};
+use super::messages::ResponseHeader;
+use super::messages::response_op::Response;
+use super::refusal::{Refusal, Result};
+use super::state::Command;
+use super::txn::View;
+use super::{ELECTION_TICKS, Etcd, REQUEST_TIMEOUT, member_id};
+use crate::machine::{self, Process};
+use crate::network::{self, Host};
+use crate::trace::{self, Level};
+
+pub(super) struct Consensus {
+    pub(super) clusters: Vec<Cluster>,
+    pub(super) current: usize,
+    pub(super) members: Vec<Member>,
+    pub(super) ticks: u64,
+}
+
+pub(super) struct Member {
+    pub(super) process: Process,
+    pub(super) cluster: usize,
+    /// The number of faults that keep it killed.
+    pub(super) kills: usize,
+    /// Whether it is ending its connections, in order to stop.
+    pub(super) is_draining: bool,
+    /// Whom it takes for the leader, rightly or not.
+    pub(super) leader: Option<usize>,
+    pub(super) term: u64,
+    /// Its own ticks since it last heard of its leader or, as the leader, of a majority.
+    pub(super) silent_ticks: u32,
+    /// The silent ticks after which it knows no leader.
+    patience: u32,
+    pub(super) applied: usize,
+    /// How long after its commit it applies an entry.
+    pub(super) lag: Duration,
+    /// The number of faults that keep it busy with the history of other clients' watches.
+    pub(super) history_loads: usize,
+    /// It has forgotten the tokens up to this index.
+    pub(super) forgotten_tokens: usize,
+    /// While it leads: when each lease expires.
+    pub(super) expiries: BTreeMap<i64, Duration>,
+}
+
+impl Consensus {
+    pub(super) fn new(cluster: Cluster, members: usize) -> Consensus {
+        let member = |_| Member {
+            process: Process::start(),
+            cluster: 0,
+            kills: 0,
+            is_draining: false,
+            leader: Some(cluster.leader),
+            term: cluster.term,
+            silent_ticks: 0,
+            patience: ELECTION_TICKS,
+            applied: cluster.log.len(),
+            lag: Duration::ZERO,
+            history_loads: 0,
+            forgotten_tokens: 0,
+            expiries: BTreeMap::new(),
+        };
+        Consensus { members: (0..members).map(member).collect(), clusters: vec![cluster], current: 0, ticks: 0 }
+    }
+
+    pub(super) fn is_running(&self, member: usize) -> bool {
+        self.members[member].kills == 0 && !self.members[member].process.is_stopped()
+    }
+
+    /// Whether what one member sends now is read by the other.
+    fn hears(&self, receiver: usize, sender: usize) -> bool {
+        self.is_running(receiver)
+            && self.is_running(sender)
+            && self.members[receiver].cluster == self.members[sender].cluster
+            && network::is_open(Host::Member(sender), Host::Member(receiver))
+    }
+
+    pub(super) fn are_connected(&self, one: usize, other: usize) -> bool {
+        self.hears(one, other) && self.hears(other, one)
+    }
+
+    fn has_majority(&self, member: usize, votes: impl Fn(&Member) -> bool) -> bool {
+        let voters = (0..self.members.len()).filter(|other| self.are_connected(member, *other));
+        voters.filter(|other| votes(&self.members[*other])).count()
+            > self.clusters[self.members[member].cluster].size / 2
+    }
+
+    /// The cluster's leader, unless it has stepped down or left.
+    fn acting_leader(&self, cluster: usize) -> Option<usize> {
+        let Cluster { leader, term, .. } = self.clusters[cluster];
+        let member = &self.members[leader];
+        (member.cluster == cluster && member.leader == Some(leader) && member.term == term).then_some(leader)
+    }
+
+    /// The cluster's leader, if it can commit now.
+    pub(super) fn working_leader(&self, cluster: usize) -> Option<usize> {
+        self.acting_leader(cluster).filter(|leader| self.has_majority(*leader, |_| true))
+    }
+
+    fn tick(&mut self, member: usize) {
+        let cluster = self.members[member].cluster;
+        let heard = match self.acting_leader(cluster) {
+            Some(leader) if leader == member => self.working_leader(cluster),
+            leader => leader.filter(|leader| self.hears(member, *leader)),
+        };
+        if heard.is_some() {
+            return self.follow(member, heard);
+        }
+        let state = &mut self.members[member];
+        state.silent_ticks += 1;
+        if state.silent_ticks >= state.patience {
+            state.leader = None;
+            state.expiries.clear();
+            // A member that still hears of a leader refuses its vote.
+            if self.has_majority(member, |voter| voter.leader.is_none() || voter.silent_ticks >= ELECTION_TICKS) {
+                self.elect(member);
+            }
+        }
+    }
+
+    fn follow(&mut self, member: usize, leader: Option<usize>) {
+        let term = self.clusters[self.members[member].cluster].term;
+        let state = &mut self.members[member];
+        if (state.leader, state.term) != (leader, term) {
+            state.patience = state.process.random(|random| random.u32(ELECTION_TICKS..2 * ELECTION_TICKS));
+            state.expiries.clear();
+        }
+        (state.leader, state.term, state.silent_ticks) = (leader, term, 0);
+        self.replicate(member);
+    }
+
+    pub(super) fn elect(&mut self, winner: usize) {
+        trace::write(Level::Event, format_args!("member {winner} becomes the leader"));
+        let number = self.members[winner].cluster;
+        let cluster = &mut self.clusters[number];
+        if cluster.leader != winner {
+            cluster.proposals.clear();
+        }
+        cluster.proposals.push(Proposal { command: Command::Nothing, committed: Rc::default() });
+        (cluster.leader, cluster.term) = (winner, cluster.term + 1);
+        for member in 0..self.members.len() {
+            if self.hears(member, winner) {
+                self.follow(member, Some(winner));
+            }
+        }
+        self.commit(number);
+        self.promote_lessor(winner);
+    }
+
+    /// A proposal waits for as long as its leader has no majority, so it can be committed after its call has ended.
+    pub(super) fn commit(&mut self, cluster: usize) {
+        let Some(leader) = self.working_leader(cluster) else { return };
+        for Proposal { command, committed } in std::mem::take(&mut self.clusters[cluster].proposals) {
+            let (index, result) = self.clusters[cluster].append(command);
+            if result.is_ok() {
+                self.update_lessor(leader, index);
+            }
+            committed.replace(Some((index, result)));
+        }
+        self.replicate(leader);
+    }
+
+    pub(super) fn replicate(&mut self, member: usize) {
+        let cluster = self.members[member].cluster;
+        if self.acting_leader(cluster).is_some_and(|leader| self.hears(member, leader)) {
+            let (state, log) = (&mut self.members[member], &self.clusters[cluster].log);
+            let due = log[state.applied..].iter().take_while(|entry| entry.committed_at + state.lag <= machine::now());
+            state.applied += due.count();
+        }
+    }
+}
+
+impl Etcd {
+    pub(super) fn tick(self: &Rc<Self>) {
+        self.change(|consensus| {
+            consensus.ticks += 1;
+            (0..consensus.clusters.len()).for_each(|cluster| consensus.commit(cluster));
+            for member in 0..consensus.members.len() {
+                if consensus.is_running(member) {
+                    consensus.tick(member);
+                    consensus.revoke_expired(member);
+                }
+            }
+        });
+    }
+
+    /// What a member has applied.
+    pub(super) fn view(&self, member: usize) -> View {
+        let cluster = self.cluster_of(member);
+        let last = cluster.log[..self.member(member).applied].last();
+        let (revision, compacted) = last.map_or((1, 0), |entry| (entry.revision, entry.compacted));
+        View { revision, compacted, hides_leases_of_keys: self.version.reads_keys_from_index() }
+    }
+
+    pub(super) fn header(&self, member: usize, revision: i64) -> Option<ResponseHeader> {
+        let (cluster_id, raft_term) = (self.cluster_of(member).id, self.member(member).term);
+        Some(ResponseHeader { cluster_id, member_id: member_id(member), revision, raft_term })
+    }
+
+    /// Returns when the member has applied the command, with its index. A proposal that gets lost is not repeated:
+    /// `processInternalRaftRequestOnce` in `etcdserver/v3_server.go`.
+    pub(super) async fn propose(self: &Rc<Self>, member: usize, command: Command) -> Result<(usize, Option<Response>)> {
+        let proposing = async {
+            // Raft takes no proposal while it knows no leader: `run` in `node.go`.
+            let leader = self.changed.wait_for(|| self.member(member).leader).await;
+            let committed = Rc::default();
+            self.forward(member, leader, Proposal { command, committed: Rc::clone(&committed) });
+            let is_applied = |(index, _): &mut Committed| *index <= self.member(member).applied;
+            let (index, result) = self.changed.wait_for(|| committed.borrow_mut().take_if(is_applied)).await;
+            Ok((index, result?))
+        };
+        machine::timeout(REQUEST_TIMEOUT, proposing).await.unwrap_or(Err(Refusal::TIMED_OUT))
+    }
+
+    fn forward(self: &Rc<Self>, member: usize, leader: usize, proposal: Proposal) {
+        let (etcd, cluster) = (self.clone(), self.member(member).cluster);
+        Process::WORLD.spawn(async move {
+            machine::sleep(2 * etcd.latency).await;
+            etcd.change(|consensus| {
+                // A frozen leader reads the proposal when it wakes up.
+                let arrives = network::is_open(Host::Member(member), Host::Member(leader));
+                if arrives && consensus.acting_leader(cluster) == Some(leader) {
+                    consensus.clusters[cluster].proposals.push(proposal);
+                    consensus.commit(cluster);
+                }
+            });
+            machine::sleep(etcd.latency).await;
+            etcd.change(|consensus| (0..consensus.members.len()).for_each(|member| consensus.replicate(member)));
+        });
+    }
+
+    /// Returns when the member has all that was committed before: `LinearizableReadLoop` in `etcdserver/read`.
+    pub(super) async fn confirm_read(&self, member: usize) -> Result<()> {
+        let term = self.member(member).term;
+        let commit_index = || {
+            let consensus = self.consensus.borrow();
+            let state = &consensus.members[member];
+            if state.term != term {
+                return Some(Err(Refusal::LEADER_CHANGED));
+            }
+            let leader = consensus.working_leader(state.cluster).filter(|leader| state.leader == Some(*leader))?;
+            consensus.are_connected(member, leader).then(|| Ok(consensus.clusters[state.cluster].log.len()))
+        };
+        let reading = async {
+            let index = self.changed.wait_for(commit_index).await?;
+            machine::sleep(2 * self.latency).await;
+            self.changed.wait_until(|| self.member(member).applied >= index).await;
+            Ok(())
+        };
+        machine::timeout(REQUEST_TIMEOUT, reading).await.unwrap_or(Err(Refusal::TIMED_OUT))
+    }
+
+    /// Completes when the streams that need a leader are ended: `monitorLeader` in `api/v3rpc/interceptor.go`.
+    pub(super) async fn leader_is_missed(&self, member: usize) {
+        let is_missed =
+            |state: &Member| state.leader.is_none() && state.silent_ticks >= state.patience + 3 * ELECTION_TICKS;
+        self.changed.wait_until(|| is_missed(&self.member(member))).await;
+    }
+}

@@ -1,0 +1,42 @@
+//! What a member without the v2 API answers to a GET over HTTP/1.1: `api/etcdhttp`.
+
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+
+use super::{Etcd, Request};
+use crate::machine;
+use crate::network::Socket;
+
+impl Etcd {
+    pub(super) async fn serve_http(&self, member: usize, socket: Socket) {
+        let (from, connection) = (socket.peer(), socket.connection());
+        let mut socket = BufReader::new(socket);
+        loop {
+            let mut head = String::new();
+            while !head.ends_with("\r\n\r\n") {
+                if !matches!(socket.read_line(&mut head).await, Ok(1..)) {
+                    return;
+                }
+            }
+            let path = head.split([' ', '?']).nth(1).unwrap_or_default();
+            let (at, method, message) = (machine::now(), path.into(), Default::default());
+            self.requests.borrow_mut().push(Request { at, member, from, connection, method, message });
+            let (status, body) = self.answer(member, path).await;
+            let response = format!("HTTP/1.1 {status}\r\nContent-Length: {}\r\n\r\n{body}", body.len());
+            if socket.write_all(response.as_bytes()).await.is_err() {
+                return;
+            }
+        }
+    }
+
+    async fn answer(&self, member: usize, path: &str) -> (&'static str, String) {
+        let (version, has_leader) = (self.version.name(), self.member(member).leader.is_some());
+        match path {
+            "/version" => ("200 OK", format!(r#"{{"etcdserver":"{version}","etcdcluster":"{}.0"}}"#, &version[..3])),
+            "/health" if has_leader && self.confirm_read(member).await.is_ok() => {
+                ("200 OK", r#"{"health":"true"}"#.to_owned())
+            }
+            "/health" => ("503 Service Unavailable", r#"{"health":"false"}"#.to_owned()),
+            _ => ("404 Not Found", "404 page not found\n".to_owned()),
+        }
+    }
+}

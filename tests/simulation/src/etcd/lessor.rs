@@ -1,0 +1,92 @@
+//! When leases expire. Only the member that takes itself for the leader keeps the time: `lease/lessor.go`.
+
+use std::rc::Rc;
+use std::time::Duration;
+
+use super::cluster::Proposal;
+use super::consensus::Consensus;
+use super::refusal::{Refusal, Result};
+use super::state::{Cause, Command};
+use super::{ELECTION_TICKS, Etcd, REQUEST_TIMEOUT, TICK};
+use crate::machine;
+
+/// `runLoop` looks for expired leases twice a second.
+const EXPIRY_TICKS: u64 = 5;
+/// One and a half election timeouts, rounded up.
+pub(super) const MIN_TTL_SECONDS: i64 = 2;
+pub(super) const MAX_TTL_SECONDS: i64 = 9_000_000_000;
+
+fn expiry_from_now(ttl_seconds: i64) -> Duration {
+    machine::now() + Duration::from_secs(ttl_seconds.unsigned_abs())
+}
+
+impl Consensus {
+    /// A new leader gives every lease its whole TTL, and an election timeout more: `Promote`.
+    pub(super) fn promote_lessor(&mut self, leader: usize) {
+        let leases = self.clusters[self.members[leader].cluster].state.leases.iter();
+        let expiries = leases.map(|(id, ttl)| (*id, expiry_from_now(*ttl) + TICK * ELECTION_TICKS));
+        self.members[leader].expiries = expiries.collect();
+    }
+
+    pub(super) fn update_lessor(&mut self, leader: usize, index: usize) {
+        let member = &mut self.members[leader];
+        match self.clusters[member.cluster].log[index - 1].command {
+            Command::Grant { id, ttl_seconds } => _ = member.expiries.insert(id, expiry_from_now(ttl_seconds)),
+            Command::Revoke(id, _) => _ = member.expiries.remove(&id),
+            _ => {}
+        }
+    }
+
+    /// The revocations of a deposed leader are lost, as they are since `ensureLeadership` in `etcdserver/server.go`.
+    pub(super) fn revoke_expired(&mut self, member: usize) {
+        let cluster = self.members[member].cluster;
+        if self.ticks.is_multiple_of(EXPIRY_TICKS) && self.working_leader(cluster) == Some(member) {
+            for (id, _) in self.members[member].expiries.iter().filter(|(_, expiry)| **expiry <= machine::now()) {
+                let command = Command::Revoke(*id, Cause::Expiry);
+                self.clusters[cluster].proposals.push(Proposal { command, committed: Rc::default() });
+            }
+            self.commit(cluster);
+        }
+    }
+}
+
+impl Etcd {
+    /// Returns the TTL, or 0 for a lease that is gone. A renewal does not go through the log, so a leader that was
+    /// deposed answers until it notices: `LeaseRenew` in `etcdserver/v3_server.go`.
+    pub(super) async fn renew(&self, member: usize, id: i64) -> Result<i64> {
+        self.ask_lessor(member, |consensus, leader| {
+            let state = &mut consensus.members[leader];
+            let ttl = consensus.clusters[state.cluster].state.leases.get(&id).copied();
+            match state.expiries.get_mut(&id) {
+                None => Some(0),
+                // The renewal of an expired lease waits for its revocation.
+                Some(expiry) if *expiry <= machine::now() => None,
+                Some(expiry) => {
+                    *expiry = expiry_from_now(ttl.unwrap_or(0));
+                    Some(ttl.unwrap_or(0))
+                }
+            }
+        })
+        .await
+    }
+
+    /// The whole seconds that are left, or -1 for a lease that is gone.
+    pub(super) async fn time_to_live(&self, member: usize, id: i64) -> Result<i64> {
+        let left = |expiry: &Duration| expiry.saturating_sub(machine::now()).as_secs() as i64;
+        self.ask_lessor(member, |consensus, leader| Some(consensus.members[leader].expiries.get(&id).map_or(-1, left)))
+            .await
+    }
+
+    /// A follower asks the leader that it knows, again and again until the request times out.
+    async fn ask_lessor<T>(&self, member: usize, ask: impl Fn(&mut Consensus, usize) -> Option<T>) -> Result<T> {
+        let answer = || {
+            let mut consensus = self.consensus.borrow_mut();
+            let leader = consensus.members[member].leader?;
+            let is_reached =
+                consensus.are_connected(member, leader) && consensus.members[leader].leader == Some(leader);
+            is_reached.then(|| ask(&mut consensus, leader))?
+        };
+        let answer = machine::timeout(REQUEST_TIMEOUT, self.changed.wait_for(answer)).await;
+        answer.ok_or_else(|| if self.member(member).leader.is_some() { Refusal::TIMED_OUT } else { Refusal::NO_LEADER })
+    }
+}

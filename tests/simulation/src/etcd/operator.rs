@@ -1,0 +1,135 @@
+//! What is done to a cluster from outside. Faults can overlap, so each `kill` needs its own `start_again`.
+
+use std::rc::Rc;
+use std::time::Duration;
+
+use super::cluster::{Cluster, Proposal};
+use super::consensus::Consensus;
+use super::{Command, Etcd};
+use crate::machine::Process;
+use crate::network::{self, Host};
+
+impl Etcd {
+    pub fn process(&self, member: usize) -> Process {
+        self.member(member).process
+    }
+
+    pub fn kill(&self, member: usize) {
+        network::stop_listening(Host::Member(member));
+        self.process(member).kill();
+        self.change(|consensus| {
+            let state = &mut consensus.members[member];
+            (state.leader, state.silent_ticks, state.is_draining) = (None, 0, false);
+            state.kills += 1;
+            state.expiries.clear();
+            // Simple tokens are kept in memory alone.
+            state.forgotten_tokens = state.forgotten_tokens.max(state.applied);
+        });
+    }
+
+    pub fn start_again(self: &Rc<Self>, member: usize) {
+        self.change(|consensus| consensus.members[member].kills -= 1);
+        if self.member(member).kills == 0 {
+            self.listen(member);
+        }
+    }
+
+    /// What SIGTERM does first: it hands the leadership over, and sends GOAWAY. A `kill` must follow.
+    pub fn drain(&self, member: usize) {
+        self.hand_over(member, None);
+        network::stop_listening(Host::Member(member));
+        self.change(|consensus| consensus.members[member].is_draining = true);
+        self.draining.notify();
+    }
+
+    /// Returns whether the member was the leader, and has reached a successor.
+    pub(super) fn hand_over(&self, member: usize, wanted: Option<usize>) -> bool {
+        self.change(|consensus| {
+            let is_leader = consensus.working_leader(consensus.members[member].cluster) == Some(member);
+            let mut others = (0..consensus.members.len()).filter(|other| wanted.is_none_or(|wanted| wanted == *other));
+            let successor =
+                others.find(|other| is_leader && *other != member && consensus.are_connected(member, *other));
+            successor.inspect(|successor| consensus.elect(*successor)).is_some()
+        })
+    }
+
+    pub fn change_lag(&self, member: usize, change: impl FnOnce(Duration) -> Duration) {
+        self.change(|consensus| consensus.members[member].lag = change(consensus.members[member].lag));
+    }
+
+    /// Other clients begin or cease to wait for so much history that a watch rarely gets its turn.
+    pub fn load_history(&self, begins: bool) {
+        self.change(|consensus| {
+            for member in &mut consensus.members {
+                member.history_loads = if begins { member.history_loads + 1 } else { member.history_loads - 1 };
+            }
+        });
+    }
+
+    pub fn expire_tokens(&self) {
+        self.change(|consensus| {
+            for member in &mut consensus.members {
+                member.forgotten_tokens = consensus.clusters[member.cluster].log.len();
+            }
+        });
+    }
+
+    /// Commits a command as soon as the current cluster can. `command` sees the cluster as it is then.
+    pub async fn commit(&self, command: impl FnOnce(&Cluster) -> Command) {
+        self.changed.wait_until(|| self.consensus.borrow().working_leader(self.current()).is_some()).await;
+        let command = command(&self.cluster());
+        self.change(|consensus| {
+            consensus.clusters[consensus.current].proposals.push(Proposal { command, committed: Rc::default() });
+            consensus.commit(consensus.current);
+            (0..consensus.members.len()).for_each(|member| consensus.replicate(member));
+        });
+    }
+
+    /// Gives all members, which must be killed, the data that they had at an earlier time.
+    pub fn restore(&self, copied_at: Duration, then: impl Iterator<Item = Command>) {
+        let copy = self.cluster().copy_at(copied_at);
+        self.replace(copy, then);
+    }
+
+    /// Gives all members, which must be killed, an empty store with the same users.
+    pub fn rebuild(&self, keeps_id: bool, then: impl Iterator<Item = Command>) {
+        let id = if keeps_id { self.cluster().id } else { self.new_cluster_id() };
+        let empty = Cluster::new(id, self.member_count(), self.cluster().state.users.is_enabled);
+        self.replace(empty, then);
+    }
+
+    fn replace(&self, mut cluster: Cluster, then: impl Iterator<Item = Command>) {
+        then.for_each(|command| drop(cluster.append(command)));
+        self.change(|consensus| {
+            consensus.current = consensus.clusters.len();
+            consensus.clusters.push(cluster);
+            (0..consensus.members.len()).for_each(|member| consensus.move_to(member, consensus.current));
+        });
+    }
+
+    /// A killed member loses its data, and is configured as a cluster of one.
+    pub fn make_stray(&self, member: usize) {
+        let cluster = Cluster::new(self.new_cluster_id(), 1, self.cluster().state.users.is_enabled);
+        self.change(|consensus| {
+            consensus.clusters.push(Cluster { is_stray: true, leader: member, ..cluster });
+            consensus.move_to(member, consensus.clusters.len() - 1);
+        });
+    }
+
+    /// A killed member is added to the current cluster again.
+    pub fn rejoin(&self, member: usize) {
+        self.change(|consensus| consensus.move_to(member, consensus.current));
+    }
+
+    fn new_cluster_id(&self) -> u64 {
+        self.clusters().len() as u64 + 1
+    }
+}
+
+impl Consensus {
+    fn move_to(&mut self, member: usize, cluster: usize) {
+        let (state, applied) = (&mut self.members[member], self.clusters[cluster].log.len());
+        (state.cluster, state.term) = (cluster, self.clusters[cluster].term);
+        (state.applied, state.forgotten_tokens) = (applied, applied);
+    }
+}

@@ -1,0 +1,20 @@
+//! What the client does at which moment. On the simulated clock these tests take no time, and can be exact.
+
+use etcd_test_simulation::front::Front;
+use etcd_test_simulation::machine::now;
+use etcd_test_simulation::world::{Setup, simulate};
+
+#[test]
+fn a_healthy_cluster_answers_in_no_time_behind_every_front() {
+    for front in Front::ALL {
+        simulate(Setup { front, ..Setup::default() }, |world| {
+            let client = world.config().build();
+            let revision = client.kv().put("a", "1").expect("a put").revision;
+            assert_eq!(client.kv().get("a").expect("a get").kv().mod_revision, revision);
+            let lock = client.lock(None, "job", "", 5000).expect("a lock");
+            lock.release(None).expect("a release");
+            client.close(1000).expect("closed");
+            assert_eq!(now(), std::time::Duration::ZERO);
+        });
+    }
+}
