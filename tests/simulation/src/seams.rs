@@ -78,10 +78,12 @@ async fn expiry(until: Option<Instant>) {
 
 impl Simulation for OperatingSystem {
     fn now(&self) -> Instant {
+        machine::count_read();
         *ORIGIN + Process::current().clock()
     }
 
     fn uptime(&self) -> Duration {
+        machine::count_read();
         UPTIME_AT_START + machine::now()
     }
 

@@ -51,7 +51,7 @@ impl Etcd {
 
     async fn serve_connection(self: Rc<Self>, member: usize, socket: Socket) {
         let (from, number) = (socket.peer(), socket.connection());
-        if socket.first_byte().await == Some(b'G') {
+        if matches!(&socket.first_bytes(3).await[..], b"GET" | b"PUT" | b"POS" | b"DEL") {
             return self.serve_http(member, socket).await;
         }
         let Some(mut connection) = handshake(socket).await else { return };

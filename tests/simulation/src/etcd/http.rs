@@ -1,10 +1,12 @@
-//! What a member without the v2 API answers to a GET over HTTP/1.1: `api/etcdhttp`.
+//! What a member without the v2 API answers over HTTP/1.1: `api/etcdhttp`.
 
-use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 
 use super::{Etcd, Request};
 use crate::machine;
 use crate::network::Socket;
+
+const PLAIN_TEXT: &str = "Content-Type: text/plain; charset=utf-8\r\nX-Content-Type-Options: nosniff";
 
 impl Etcd {
     pub(super) async fn serve_http(&self, member: usize, socket: Socket) {
@@ -17,11 +19,15 @@ impl Etcd {
                     return;
                 }
             }
+            let length = head.to_lowercase().lines().find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
+            if socket.read_exact(&mut vec![0; length.unwrap_or(0)]).await.is_err() {
+                return;
+            }
             let path = head.split([' ', '?']).nth(1).unwrap_or_default();
             let (at, method, message) = (machine::now(), path.into(), Default::default());
             self.requests.borrow_mut().push(Request { at, member, from, connection, method, message });
             let (status, body) = self.answer(member, path).await;
-            let response = format!("HTTP/1.1 {status}\r\nContent-Length: {}\r\n\r\n{body}", body.len());
+            let response = format!("HTTP/1.1 {status}\r\n{PLAIN_TEXT}\r\nContent-Length: {}\r\n\r\n{body}", body.len());
             if socket.write_all(response.as_bytes()).await.is_err() {
                 return;
             }

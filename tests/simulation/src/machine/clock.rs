@@ -13,7 +13,12 @@ use super::Process;
 /// When a timer fires, and a number that orders the timers of one moment.
 type Key = (Duration, u64);
 
+/// A task that reads the clock this often in one poll is waiting for it to move, as a real one would.
+const READS_PER_NANOSECOND: u32 = 10_000;
+const MAX_READS_IN_ONE_POLL: u32 = 10_000_000;
+
 thread_local! {
+    static READS: Cell<u32> = const { Cell::new(0) };
     static NOW: Cell<Duration> = const { Cell::new(Duration::ZERO) };
     static TIMERS: RefCell<BTreeMap<Key, Waker>> = const { RefCell::new(BTreeMap::new()) };
     static TIMERS_SET: Cell<u64> = const { Cell::new(0) };
@@ -27,6 +32,19 @@ pub(super) fn reset() {
 /// The time since the run began.
 pub fn now() -> Duration {
     NOW.get()
+}
+
+pub(super) fn begin_poll() {
+    READS.set(0);
+}
+
+/// Call this whenever the library reads the clock.
+pub fn count_read() {
+    let reads = READS.replace(READS.get() + 1) + 1;
+    assert!(reads != MAX_READS_IN_ONE_POLL, "a task loops without ever waiting");
+    if reads.is_multiple_of(READS_PER_NANOSECOND) {
+        NOW.set(now() + Duration::from_nanos(1));
+    }
 }
 
 /// Returns None if no timer is set.

@@ -15,7 +15,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::{Context, Wake, Waker};
 
-pub use self::clock::{Timer, now, sleep, sleep_until, timeout, wake_at};
+pub use self::clock::{Timer, count_read, now, sleep, sleep_until, timeout, wake_at};
 pub use self::process::Process;
 pub use self::signal::Signal;
 pub use self::thread::{Thread, block_on, wait_while};
@@ -120,6 +120,7 @@ fn add_task(owner: Owner, future: Pin<Box<dyn Future<Output = ()>>>) {
 
 fn poll(wakeup: Arc<Wakeup>) {
     let number = wakeup.task;
+    clock::begin_poll();
     wakeup.is_queued.store(false, Ordering::Relaxed);
     let Some(mut task) = TASKS.with_borrow_mut(|tasks| tasks[number].take()) else { return };
     let (owner, waker) = (task.owner, Waker::from(wakeup));

@@ -208,13 +208,20 @@ impl Socket {
         NETWORK.with_borrow(|network| network.connections[self.connection].ends[1 - self.end])
     }
 
-    /// Waits for a byte without consuming it. None at the end of the connection.
-    pub async fn first_byte(&self) -> Option<u8> {
-        let look = |network: &mut Network, context: &Context<'_>| match network.readable(self) {
-            Some(pipe) => Poll::Ready(if let Piece::Data(bytes) = &pipe.pieces[0].1 { Some(bytes[0]) } else { None }),
-            None => self.wait_for_input(network, context),
+    /// Waits for so many bytes without consuming them. Returns fewer if the connection ends first.
+    pub async fn first_bytes(&self, length: usize) -> Vec<u8> {
+        let look = |network: &mut Network| {
+            let mut bytes = Vec::new();
+            for (_, piece) in network.readable(self)?.pieces.iter().take_while(|(at, _)| *at <= machine::now()) {
+                let Piece::Data(data) = piece else { return Some(bytes) };
+                bytes.extend(data.iter().take(length - bytes.len()));
+            }
+            (bytes.len() == length).then_some(bytes)
         };
-        std::future::poll_fn(|context| NETWORK.with_borrow_mut(|network| look(network, context))).await
+        std::future::poll_fn(|context| {
+            NETWORK.with_borrow_mut(|network| look(network).map_or_else(|| self.wait_for_input(network, context), Poll::Ready))
+        })
+        .await
     }
 
     fn wait_for_input<T>(&self, network: &Network, context: &Context<'_>) -> Poll<T> {

@@ -1,0 +1,129 @@
+//! Gets, puts, deletes, transactions and scans of the v3 API.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use etcd_test_checker::Seeded;
+use etcd_test_checker::transactions::{Call, Outcome, Request};
+use etcd_test_harness::capi::refusal_codes::{ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION};
+use etcd_test_harness::capi::status::ETCD_NOT_APPLIED;
+use etcd_test_harness::{Failure, KeyValue, KvGet, KvResponse, KvResult};
+use etcd_test_load::kv_calls::{self, KvCalls};
+use etcd_test_load::kv_requests::Requests;
+
+use super::program::{Limit, Program};
+use crate::etcd::{Command, KeyRange};
+use crate::properties::watches::{is_state, told_summary};
+use crate::properties::{Check, Exception, calls, was_replaced};
+use crate::schedule::{Keys, LOAD_ENDS_AT, Limits};
+use crate::{machine, world};
+
+const CALLS: KvCalls = KvCalls(Keys::Small.prefix());
+
+pub(super) fn run(program: &Program, pause_ms: u64, large_bytes: usize, limits: Limits) {
+    let random = Seeded::new(program.below(u64::MAX));
+    let mut requests = Requests::new(random, program.load.seed as usize).with_large_values(large_bytes);
+    while program.pause_writes(pause_ms) {
+        let (request, limit, start) = (requests.choose(), program.limit(limits), calls::now());
+        let is_asynchronous = program.below(4) == 0;
+        let call = |context: Option<&_>| match program.client.kv_with(context) {
+            kv if is_asynchronous => CALLS.start(kv, &request).finish_kv(),
+            kv => CALLS.run(kv, &request),
+        };
+        let result = match request {
+            Request::Get { .. } => program.read("get", limit, call),
+            Request::Put { .. } => program.call("put", limit, call),
+            Request::Delete { .. } => program.call("delete", limit, call),
+            Request::Txn { .. } => program.call("commit", limit, call),
+        };
+        program.shared.effort.borrow_mut().bytes += large_bytes as u64 / 10;
+        if let Outcome::Answered { revision, reply } = record(program, request, start, result) {
+            requests.note(revision, &reply);
+        }
+    }
+}
+
+fn record(program: &Program, request: Request, start: u64, result: KvResult) -> Outcome {
+    fn add_bytes(program: &Program, response: &KvResponse) {
+        program.add_bytes(&response.kvs);
+        response.parts.iter().for_each(|part| add_bytes(program, part));
+    }
+    match &result {
+        Ok(response) => add_bytes(program, response),
+        Err(failure) => program.add_bytes(failure.kv.as_deref()),
+    }
+    let outcome = kv_calls::outcome(result).unwrap_or_else(|failure| {
+        check_lost_history(program, &failure);
+        if failure.outcome == ETCD_NOT_APPLIED { Outcome::NotApplied } else { Outcome::Maybe }
+    });
+    program.shared.calls.kv.borrow_mut().push(Call { start, end: calls::now(), request, outcome: outcome.clone() });
+    outcome
+}
+
+/// Returns whether the revision of a read is gone.
+fn check_lost_history(program: &Program, failure: &Failure) -> bool {
+    let is_possible = match failure.api_code {
+        ETCD_API_COMPACTED => program.etcd().clusters().iter().any(|cluster| cluster.state.store.compacted > 0),
+        ETCD_API_FUTURE_REVISION => was_replaced(program.etcd()),
+        _ => return false,
+    };
+    if !is_possible {
+        program.judge().report(Check::UnexplainedError, format_args!("{}: {}", program.host(), failure.message));
+    }
+    true
+}
+
+pub(super) fn burst(program: &Program, count: usize) {
+    while program.pause(8000) {
+        let (request, start) = (Request::Get { keys: 0..1, revision: 0 }, calls::now());
+        let futures: Vec<_> = (0..count).map(|_| CALLS.start(program.client.kv(), &request)).collect();
+        for future in futures {
+            record(program, request.clone(), start, program.call("get", Limit::Default, |_| future.finish_kv()));
+        }
+    }
+}
+
+pub(super) fn fill(program: &Program, at_ms: u64, keys: usize, bytes: usize) {
+    world::sleep(Duration::from_millis(at_ms));
+    let value = Bytes::from(vec![b'x'; bytes]);
+    for key in (0..keys).map(|number| format!("{}{number:04}", Keys::Large.prefix())) {
+        machine::block_on(program.etcd().commit(|_| Command::put(key, value.clone())));
+    }
+}
+
+pub(super) fn scan(program: &Program, page_len: i64) {
+    while program.pause(8000) {
+        let Some((revision, kvs)) = scan_once(program, page_len) else { continue };
+        let (range, etcd) = (KeyRange::prefix(Keys::Large.prefix()), program.etcd());
+        program.judge().count("scans", 1);
+        match is_state(&etcd.store(), &range, revision, &kvs, false) {
+            true => {}
+            false if was_replaced(etcd) => program.judge().except(Exception::ScanOfReplacedCluster),
+            false => {
+                program.judge().report(Check::Content, format_args!("a scan at {revision} has {}", told_summary(&kvs)))
+            }
+        }
+    }
+}
+
+/// None if the range is empty, or its revision is gone before the last page.
+fn scan_once(program: &Program, page_len: i64) -> Option<(i64, Vec<KeyValue>)> {
+    let scan = program.client.kv().scan(Keys::Large.prefix(), &KvGet::prefix(), page_len).ok()?;
+    let (mut revision, mut kvs) = (None, Vec::new());
+    loop {
+        match program.call("scan", Limit::Default, |context| scan.next_with(context)) {
+            Ok(None) => return Some((revision?, kvs)),
+            Ok(Some(page)) => {
+                program.add_bytes(&page.kvs);
+                revision.get_or_insert(page.revision);
+                kvs.extend(page.kvs);
+            }
+            Err(failure) if check_lost_history(program, &failure) => return None,
+            Err(failure) if program.has_run_out(LOAD_ENDS_AT) => {
+                program.report_late(Check::ScanStuck, &failure.message);
+                return None;
+            }
+            Err(_) => world::sleep(Duration::from_millis(300)),
+        }
+    }
+}

@@ -1,0 +1,140 @@
+//! The keys API over v3.
+
+use std::time::Duration;
+
+use etcd_test_checker::{Answer, Call, Operation, Seeded};
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Context, Response, Set, Watch};
+use etcd_test_load::keys_calls;
+
+use super::program::{Limit, Program};
+use crate::etcd::messages::KeyValue;
+use crate::properties::watches::stored_summary;
+use crate::properties::{Check, Exception, calls, was_replaced};
+use crate::schedule::{LOAD_ENDS_AT, Limits};
+use crate::world;
+
+/// The directory of the keys whose history is checked, and which the watchers follow.
+pub const DIRECTORY: &str = "/keys";
+
+pub(super) fn run(program: &Program, pause_ms: u64, limits: Limits) {
+    let mut random = Seeded::new(program.below(u64::MAX));
+    while program.pause_writes(pause_ms) {
+        let (name, client) = (program.new_name(), &program.client);
+        let result = match program.below(10) {
+            0 => program.call("create in order", Limit::Default, |_| client.create_in_order("/queue", &name, None)),
+            1 => {
+                let options = Set { ttl_ms: Some(3000), resend: Some(false), ..Set::default() };
+                program.call("set with a TTL", program.limit(limits), |context| {
+                    client.set_with(context, "/brief", &name, &options)
+                })
+            }
+            _ => {
+                let key = format!("{DIRECTORY}/{}", program.below(3));
+                keys_calls::make_random(&mut random, name, |call| record(program, &key, call, limits));
+                continue;
+            }
+        };
+        program.shared.calls.add_write(&name, &result);
+    }
+}
+
+fn record(program: &Program, key: &str, call: Call, limits: Limits) -> Answer {
+    let (start, limit) = (calls::now(), program.limit(limits));
+    let carry_out = |context: Option<&Context>| keys_calls::carry_out(&program.client, context, key, &call);
+    let result = if call == Call::Get {
+        program.read("keys get", limit, carry_out)
+    } else {
+        program.call("keys write", limit, carry_out)
+    };
+    let (answer, further_copies) =
+        (keys_calls::answer(&call, &result), keys_calls::further_copies(&call, &result, true));
+    if result.is_ok_and(|response| response.was_resent) {
+        program.judge().except(Exception::SetWasResent);
+    }
+    let (thread, end) = (program.load.seed as usize, calls::now());
+    let operation = Operation { thread, start, end, call, answer: answer.clone(), further_copies };
+    program.shared.calls.keys.borrow_mut().push((key.to_owned(), operation));
+    answer
+}
+
+pub(super) fn keep_alive(program: &Program, ttl_s: i64) {
+    let (key, client) = (format!("/alive/{}", program.load.seed), &program.client);
+    let options = Set { ttl_ms: Some(1000 * ttl_s), ..Set::default() };
+    program.shared.effort.borrow_mut().followers += 1;
+    while program.pause_writes(500) {
+        if program
+            .call("set with a TTL", Limit::Default, |context| client.set_with(context, &key, "here", &options))
+            .is_ok()
+        {
+            let keep = |context: Option<&_>| Err::<(), _>(client.keep_key_alive(context, &key, "here", 1000 * ttl_s));
+            _ = program.call("keys keep_alive", Limit::until_load_ends(), keep);
+        }
+    }
+}
+
+/// The changes of the watched keys after a revision, up to the end of the load.
+fn due(program: &Program, after: i64) -> Vec<KeyValue> {
+    let cluster = program.etcd().cluster();
+    let changes = cluster.state.store.changes(after, cluster.revision_at(LOAD_ENDS_AT)).iter();
+    let is_watched = |change: &&KeyValue| change.key.starts_with(DIRECTORY.as_bytes()) && !change.key.ends_with(b"/");
+    changes.filter(is_watched).take(8).cloned().collect()
+}
+
+pub(super) fn watch(program: &Program) {
+    let open = |after: i64| {
+        program.client.watch(DIRECTORY, &Watch { after_index: after as u64, recursive: true, ..Watch::default() })
+    };
+    let (mut position, mut watcher) = (1, open(1));
+    program.shared.effort.borrow_mut().followers += 1;
+    while let Ok(open_watcher) = &watcher
+        && (program.is_running() || (!due(program, position).is_empty() && !was_replaced(program.etcd())))
+    {
+        if program.has_run_out(LOAD_ENDS_AT) {
+            return program.report_late(Check::WatcherBehind, &format!("a watcher of the keys API is at {position}"));
+        }
+        let limit = Some(Duration::from_secs(1));
+        match program
+            .shared
+            .open_calls
+            .watch(program.judge(), &program.load, "keys next", limit, || open_watcher.next_within(1000))
+        {
+            Ok(event) => position = check_event(program, position, &event),
+            Err(failure) if failure.api_code == ETCD_API_EVENT_INDEX_CLEARED => {
+                if program.etcd().store().compacted <= position && !was_replaced(program.etcd()) {
+                    program.judge().report(Check::FalseLoss, format_args!("at {position}: {}", failure.message));
+                }
+                position = failure.api_index as i64;
+                watcher = open(position);
+                world::sleep(Duration::from_millis(100));
+            }
+            Err(failure) if failure.status == ETCD_ERR_DEADLINE_EXCEEDED => {}
+            Err(failure) => program.check_failure("a watcher of the keys API", &failure),
+        }
+    }
+}
+
+/// Returns the event's index.
+fn check_event(program: &Program, position: i64, event: &Response) -> i64 {
+    let (node, due) = (event.node.as_ref().expect("a node"), due(program, position));
+    let (index, is_delete) = (node.modified_index as i64, event.action.to_lowercase().contains("delete"));
+    let is_it = |change: &KeyValue| {
+        (&change.key[..], change.mod_revision, &change.value[..], change.version == 0)
+            == (node.key.as_bytes(), index, node.value.as_bytes(), is_delete)
+    };
+    program.judge().count("events", 1);
+    match due.first().is_some_and(is_it) || index > program.etcd().cluster().revision_at(LOAD_ENDS_AT) {
+        true => {}
+        false if was_replaced(program.etcd()) => program.judge().except(Exception::WatcherOfReplacedCluster),
+        false => {
+            let detail = format_args!(
+                "after {position} the keys API has {} {}@{index}, and etcd {}",
+                event.action,
+                node.key,
+                stored_summary(&due)
+            );
+            program.judge().report(Check::Events, detail);
+        }
+    }
+    index
+}

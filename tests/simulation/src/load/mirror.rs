@@ -1,0 +1,115 @@
+//! A mirror, whose program reads all its keys and its age again and again.
+
+use std::time::Duration;
+
+use etcd_test_harness::{KvGet, Mirror};
+
+use super::program::{Limit, Program};
+use crate::etcd::KeyRange;
+use crate::machine;
+use crate::properties::mirrors::Sample;
+use crate::properties::watches::told_summary;
+use crate::properties::{Check, was_replaced};
+use crate::schedule::{Keys, LOAD_ENDS_AT};
+
+/// The header promises an age below this while a mirror is connected.
+const MAX_AGE_MS: i64 = 5000;
+
+struct Reader<'a> {
+    program: &'a Program,
+    keys: Keys,
+    range: KeyRange,
+    mirror: Mirror,
+}
+
+pub(super) fn run(program: &Program, keys: Keys, renews_ms: Option<u64>) {
+    program.shared.effort.borrow_mut().followers += 1;
+    let pause_ms = if keys == Keys::Small { 400 } else { 1500 };
+    while let Ok(mirror) = program.client.kv().mirror(keys.prefix()) {
+        let reader = Reader { program, keys, range: KeyRange::prefix(keys.prefix()), mirror };
+        let renews_at = renews_ms.map(|ms| machine::now() + Duration::from_millis(program.below(2 * ms)));
+        while program.pause(pause_ms) && renews_at.is_none_or(|at| machine::now() < at) {
+            reader.check_age();
+            reader.wait_now_and_then();
+        }
+        if !program.is_running() {
+            program.eventually(Check::MirrorBehind, || reader.has_recovered());
+            return reader.count_bytes();
+        }
+        reader.count_bytes();
+    }
+}
+
+impl Reader<'_> {
+    /// None before the first state, and if the content is wrong.
+    fn sample(&self) -> Option<Sample<'_>> {
+        // Copying the large values would take most of a run's time.
+        let keys_only = self.keys != Keys::Small;
+        let response = self.mirror.get_with(self.keys.prefix(), &KvGet { keys_only, ..KvGet::prefix() }).ok()?;
+        self.program.judge().count("reads of mirrors", 1);
+        Some(Sample { range: &self.range, keys_only, response })
+            .filter(|sample| sample.check_content(self.program.etcd(), self.program.judge()))
+    }
+
+    fn check_age(&self) -> Option<Sample<'_>> {
+        let (sample, age_ms) = (self.sample()?, self.mirror.age_ms());
+        // The age is rounded down.
+        let current_at = machine::now().saturating_sub(Duration::from_millis(age_ms as u64 + 1));
+        if !sample.was_current_at(self.program.etcd(), current_at) {
+            self.report(Check::MirrorAge, &sample, &format!("an age of {age_ms} ms"), current_at);
+        }
+        Some(sample)
+    }
+
+    fn wait_now_and_then(&self) {
+        let (program, asked_at, limit) = (self.program, machine::now(), Limit::Deadline(2000));
+        let (wanted, known) = (program.etcd().store().revision, self.mirror.revision());
+        let result = match program.below(16) {
+            0 => program.call("wait(-1)", limit, |context| self.mirror.wait(context, -1)),
+            1 if !was_replaced(program.etcd()) => {
+                program.call("wait", limit, |context| self.mirror.wait(context, wanted))
+            }
+            2 => return drop(program.call("changed", limit, |context| self.mirror.changed(context, known))),
+            _ => return,
+        };
+        if let Some(sample) = result.ok().and_then(|()| self.sample())
+            && !sample.was_current_at(program.etcd(), asked_at)
+        {
+            self.report(Check::MirrorWait, &sample, "a wait", asked_at);
+        }
+    }
+
+    fn report(&self, check: Check, sample: &Sample<'_>, claim: &str, at: Duration) {
+        let (revision, due) = (sample.response.revision, self.program.etcd().cluster().revision_at(at));
+        let detail = format_args!(
+            "after {claim}, {} is at {revision}; etcd had {due} at {:.3}",
+            self.program.host(),
+            at.as_secs_f64()
+        );
+        self.program.judge().report(check, detail);
+    }
+
+    /// Wrong content has been reported as such.
+    fn has_recovered(&self) -> Result<(), String> {
+        let age_ms = self.mirror.age_ms();
+        let is_current =
+            |sample: &Sample<'_>| age_ms < MAX_AGE_MS && sample.was_current_at(self.program.etcd(), LOAD_ENDS_AT);
+        match self.check_age() {
+            None if age_ms < 0 => Err("it has no state".to_owned()),
+            Some(sample) if !is_current(&sample) => Err(format!(
+                "at {} it has {}, and an age of {age_ms} ms",
+                sample.response.revision,
+                told_summary(&sample.response.kvs)
+            )),
+            _ => Ok(()),
+        }
+    }
+
+    /// A mirror needs at most every change of its keys once.
+    fn count_bytes(&self) {
+        let store = self.program.etcd().store();
+        let changes = store.all_changes().iter().filter(|change| self.range.contains(&change.key));
+        let bytes: usize = changes.map(prost::Message::encoded_len).sum();
+        self.program.shared.effort.borrow_mut().bytes += bytes as u64;
+    }
+}

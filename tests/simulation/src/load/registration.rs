@@ -1,0 +1,34 @@
+//! A registration whose value changes.
+
+use etcd_test_harness::capi::status::ETCD_OK;
+
+use super::program::{Limit, Program};
+use crate::properties::Check;
+
+/// The prefix of the registrations' keys.
+pub const SERVICES: &str = "services/";
+
+pub(super) fn run(program: &Program, ttl_s: i64, change_ms: u64) {
+    let (key, mut value) = (format!("{SERVICES}{}", program.load.seed), program.new_name());
+    let registration = program.client.register(&key, &value, 1000 * ttl_s).expect("a registration");
+    program.shared.effort.borrow_mut().followers += 1;
+    while program.pause_writes(change_ms) {
+        value = program.new_name();
+        program.shared.effort.borrow_mut().calls += 1;
+        if registration.set_value(&value) != ETCD_OK {
+            return program
+                .report_late(Check::RegistrationWrong, "it has ended, though nobody else has written its key");
+        }
+        if program.below(2) == 0 {
+            _ = program.call("registration wait", Limit::Default, |context| registration.wait(context));
+        }
+    }
+    let store_has = |wanted: Option<&str>| {
+        let store = program.etcd().store();
+        let stored = store.get(key.as_bytes(), store.revision).map(|stored| String::from_utf8_lossy(&stored.value));
+        if stored.as_deref() == wanted { Ok(()) } else { Err(format!("{key} is {stored:?} and not {wanted:?}")) }
+    };
+    program.eventually(Check::RegistrationWrong, || store_has(Some(&value)));
+    _ = program.call("registration close", Limit::Default, |context| registration.close(context));
+    program.eventually(Check::RegistrationWrong, || store_has(None));
+}

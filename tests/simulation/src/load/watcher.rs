@@ -1,0 +1,135 @@
+//! A watcher of the v3 API, whose program saves its revision and resumes as the guide says.
+
+use std::sync::mpsc::{Receiver, channel};
+use std::time::Duration;
+
+use etcd_test_harness::capi::refusal_codes::{ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION};
+use etcd_test_harness::capi::status::ETCD_ERR_DEADLINE_EXCEEDED;
+use etcd_test_harness::{Context, Failure, KvEvents, KvWatch, KvWatcher, Queue};
+
+use super::program::{Limit, Program};
+use crate::machine;
+use crate::properties::Check;
+use crate::properties::watches::Follower;
+use crate::schedule::{Events, LOAD_ENDS_AT, Reader, Start, Watching};
+use crate::trace::{self, Level};
+use crate::world;
+
+/// How often a waiting program looks at its watcher's revision.
+const WAIT_MS: i64 = 700;
+
+pub(super) fn run(program: &Program, watching: Watching) {
+    let mut follower = Follower::new(program.etcd(), program.judge(), watching);
+    let mut last_failure = String::new();
+    program.shared.effort.borrow_mut().followers += 1;
+    while !is_done(program, &follower, &last_failure) {
+        let Some(open) = Open::new(program, watching, &mut follower) else { continue };
+        let resumes_at = watching.resumes_ms.map(|ms| machine::now() + Duration::from_millis(program.below(2 * ms)));
+        while !is_done(program, &follower, &last_failure) {
+            match open.next(program, watching.reader) {
+                None => follower.on_progress(open.watcher.revision()),
+                Some(Ok(batch)) => {
+                    program.add_bytes(batch.events.iter().flat_map(|event| event.prev_kv.iter().chain([&event.kv])));
+                    follower.on_batch(batch);
+                }
+                Some(Err(failure)) => {
+                    trace::write(
+                        Level::Notice,
+                        format_args!("{}: a watcher reports: {}", program.host(), failure.message),
+                    );
+                    program.check_failure("a watcher", &failure);
+                    last_failure = failure.message.clone();
+                    if has_lost_history(&mut follower, &failure) {
+                        break;
+                    }
+                }
+            }
+            if program.is_running() && resumes_at.is_some_and(|at| at <= machine::now()) {
+                follower.on_progress(open.watcher.revision());
+                drop(open);
+                program.pause(500);
+                break;
+            }
+        }
+    }
+}
+
+fn has_lost_history(follower: &mut Follower<'_>, failure: &Failure) -> bool {
+    match failure.api_code {
+        ETCD_API_COMPACTED => follower.on_compacted(failure.api_index as i64),
+        ETCD_API_FUTURE_REVISION => follower.on_future_revision(),
+        _ => return false,
+    }
+    true
+}
+
+/// After the load it has to get all that was written until then.
+fn is_done(program: &Program, follower: &Follower<'_>, last_failure: &str) -> bool {
+    if program.is_running() {
+        return false;
+    }
+    let wanted = program.etcd().cluster().revision_at(LOAD_ENDS_AT);
+    let has_reached = follower.has_reached(wanted);
+    if has_reached && follower.has_current_content() {
+        return true;
+    }
+    let has_run_out = program.has_run_out(LOAD_ENDS_AT);
+    if has_run_out && has_reached {
+        program.report_late(Check::State, "it has kept keys of a former cluster");
+    } else if has_run_out {
+        let why = format!("it is at {} of {wanted}; its last error: {last_failure}", follower.position);
+        program.report_late(Check::WatcherBehind, &why);
+    }
+    has_run_out
+}
+
+struct Open {
+    watcher: KvWatcher,
+    /// For `Reader::Callback`.
+    queue: Queue,
+    called: Receiver<Result<KvEvents, Failure>>,
+}
+
+impl Open {
+    fn new(program: &Program, watching: Watching, follower: &mut Follower<'_>) -> Option<Open> {
+        let options = KvWatch {
+            after_revision: (follower.position > 0).then_some(follower.position),
+            state: watching.start == Start::State,
+            prev_kv: watching.events == Events::WithPrevious,
+            skip_puts: watching.events == Events::Deletes,
+            skip_deletes: watching.events == Events::Puts,
+            ..KvWatch::prefix()
+        };
+        program.shared.effort.borrow_mut().calls += 1;
+        let watcher = program.client.kv().watch(watching.keys.prefix(), &options).ok()?;
+        if follower.position == 0 && !options.state {
+            if program.call("ready", Limit::Default, |context| watcher.ready_with(context)).is_err() {
+                world::sleep(Duration::from_millis(300));
+                return None;
+            }
+            follower.position = watcher.revision();
+        }
+        let (queue, (sender, called)) = (Queue::default(), channel());
+        if watching.reader == Reader::Callback {
+            watcher.start(Some(&queue), move |result| drop(sender.send(result))).0.ok()?;
+        }
+        Some(Open { watcher, queue, called })
+    }
+
+    /// None if nothing comes for a while.
+    fn next(&self, program: &Program, reader: Reader) -> Option<Result<KvEvents, Failure>> {
+        if reader == Reader::Slow && program.below(40) == 0 {
+            program.pause(5000);
+        }
+        let limit = Some(Duration::from_millis(WAIT_MS as u64));
+        let result = program.shared.open_calls.watch(program.judge(), &program.load, "next", limit, || match reader {
+            Reader::Blocking | Reader::Slow => Some(self.watcher.next_within(WAIT_MS)),
+            Reader::Future => Some(self.watcher.next_async(Some(&Context::with_timeout_ms(WAIT_MS))).finish_events()),
+            Reader::Callback => {
+                self.queue.poll(WAIT_MS, 1);
+                self.called.try_recv().ok()
+            }
+        });
+        result.filter(|result| !result.as_ref().is_err_and(|failure| failure.status == ETCD_ERR_DEADLINE_EXCEEDED))
+    }
+}

@@ -1,0 +1,131 @@
+//! Property "calls": the history is linearizable, and each outcome is true.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use etcd_test_checker::transactions::{self, Call, Entry, Outcome};
+use etcd_test_checker::{Answer, History, Operation, linearizability};
+use etcd_test_harness::Failure;
+use etcd_test_harness::capi::status::{ETCD_MAYBE_APPLIED, ETCD_NOT_APPLIED};
+use etcd_test_load::kv_calls::value_name;
+
+use super::{Check, Exception, Judge, histories};
+use crate::etcd::{Cluster, Command, Etcd, UserCommand};
+use crate::machine;
+use crate::schedule::Keys;
+
+/// Longer values name no write.
+const MAX_NAME_LEN: usize = 40;
+
+#[derive(Default)]
+pub struct Calls {
+    pub kv: RefCell<Vec<Call>>,
+    pub keys: RefCell<Vec<(String, Operation)>>,
+    /// The other writes, each by the name that it writes, with its outcome if it has failed.
+    named: RefCell<Vec<(String, Option<i32>)>>,
+}
+
+/// The time of the checker.
+pub fn now() -> u64 {
+    nanoseconds(machine::now())
+}
+
+fn nanoseconds(time: Duration) -> u64 {
+    time.as_nanos() as u64
+}
+
+impl Calls {
+    /// `name` is the value, user, role, peer URL or lease id of this write, and of no other.
+    pub fn add_write<T>(&self, name: &str, result: &Result<T, Failure>) {
+        self.named.borrow_mut().push((name.to_owned(), result.as_ref().err().map(|failure| failure.outcome)));
+    }
+
+    pub fn check(&self, etcd: &Etcd, judge: &Judge) {
+        let clusters = etcd.clusters();
+        let clusters: Vec<_> = histories(&clusters).collect();
+        for number in 0..clusters.len() {
+            let history = transactions::History {
+                calls: self.kv_calls_of(&clusters, number, judge),
+                changes: kv_changes(clusters[number]),
+            };
+            if let Err(violation) = transactions::check(&history) {
+                judge.report(Check::KvHistory, violation);
+            }
+        }
+        if let Err(violation) = linearizability::check(&self.keys_history(end_of(&clusters, 0))) {
+            judge.report(Check::KeysHistory, violation);
+        }
+        self.check_named_writes(&clusters, judge);
+    }
+
+    /// The calls that one cluster must explain: its own, and the earlier ones whose revisions it has inherited.
+    fn kv_calls_of(&self, clusters: &[&Cluster], number: usize, judge: &Judge) -> Vec<Call> {
+        let inherited = |cluster: &&Cluster| cluster.revision_at(cluster.began_at - Duration::from_nanos(1));
+        let of_this_cluster = |call: &Call| {
+            let first = (0..=number).find(|cluster| call.start < end_of(clusters, *cluster))?;
+            let Outcome::Answered { revision, .. } = call.outcome else { return Some(call.clone()) };
+            if call.end >= end_of(clusters, first) {
+                judge.except(Exception::CallOfReplacedCluster);
+                return Some(Call { outcome: Outcome::Maybe, ..call.clone() });
+            }
+            clusters[first + 1..=number].iter().all(|later| revision <= inherited(later)).then(|| call.clone())
+        };
+        self.kv.borrow().iter().filter_map(of_this_cluster).collect()
+    }
+
+    /// This checker knows one cluster alone.
+    fn keys_history(&self, replaced_at: u64) -> History {
+        let mut history = History::default();
+        for (key, operation) in self.keys.borrow().iter().filter(|(_, operation)| operation.start < replaced_at) {
+            let answer = if operation.end < replaced_at { operation.answer.clone() } else { Answer::Maybe };
+            history.add(key, Operation { answer, ..operation.clone() });
+        }
+        history
+    }
+
+    fn check_named_writes(&self, clusters: &[&Cluster], judge: &Judge) {
+        let written: Vec<_> = clusters.iter().map(|cluster| written_names(cluster)).collect();
+        for (name, outcome) in self.named.borrow().iter() {
+            let times = written.iter().filter_map(|names| names.get(name)).max().copied().unwrap_or(0);
+            let (possible, told) = match *outcome {
+                Some(ETCD_NOT_APPLIED) => (0..=0, "not applied"),
+                Some(ETCD_MAYBE_APPLIED) => (0..=1, "maybe applied"),
+                _ => (1..=1, "applied"),
+            };
+            if !possible.contains(&times) {
+                judge
+                    .report(Check::Outcome, format_args!("'{name}' was reported as {told}, and written {times} times"));
+            }
+        }
+    }
+}
+
+/// When the next cluster took its place.
+fn end_of(clusters: &[&Cluster], number: usize) -> u64 {
+    clusters.get(number + 1).map_or(u64::MAX, |next| nanoseconds(next.began_at))
+}
+
+fn kv_changes(cluster: &Cluster) -> Vec<Entry> {
+    let changes = cluster.state.store.all_changes().iter().filter_map(|change| {
+        let &[key] = change.key.strip_prefix(Keys::Small.prefix().as_bytes())? else { return None };
+        let (version, create_revision, mod_revision) = (change.version, change.create_revision, change.mod_revision);
+        Some(Entry { key, value: value_name(&change.value), version, create_revision, mod_revision })
+    });
+    changes.collect()
+}
+
+/// How often each name was written.
+fn written_names(cluster: &Cluster) -> BTreeMap<String, usize> {
+    let values = cluster.state.store.all_changes().iter().filter(|change| change.value.len() <= MAX_NAME_LEN);
+    let values = values.map(|change| String::from_utf8_lossy(&change.value).into_owned());
+    let others = cluster.log.iter().filter(|entry| !entry.was_refused).filter_map(|entry| match &entry.command {
+        Command::Users(UserCommand::AddUser { user: name, .. } | UserCommand::AddRole(name)) => Some(name.clone()),
+        Command::AddMember(member) => member.peer_urls.first().cloned(),
+        Command::Grant { id, .. } => Some(id.to_string()),
+        _ => None,
+    });
+    let mut names = BTreeMap::new();
+    values.chain(others).for_each(|name| *names.entry(name).or_default() += 1);
+    names
+}

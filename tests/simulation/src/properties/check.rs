@@ -1,0 +1,77 @@
+//! What can be violated, and what the header excepts.
+
+use std::fmt;
+
+macro_rules! checks {
+    ($($name:ident = $property:literal $text:literal;)*) => {
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+        pub enum Check { $($name),* }
+
+        impl fmt::Display for Check {
+            fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+                out.write_str(match self { $(Check::$name => concat!($property, ": ", $text)),* })
+            }
+        }
+    };
+}
+
+checks! {
+    KvHistory = "calls" "those of the v3 API are not linearizable, or an outcome is untrue";
+    KeysHistory = "calls" "those of the keys API are not linearizable, or an outcome is untrue";
+    Outcome = "calls" "a write was applied more or less often than its outcome says";
+    Content = "calls" "a scan or a lock's holder differs from the store at its revision";
+    UnexplainedError = "calls" "no fault explains an error";
+
+    Events = "watches" "an event is lost, doubled, out of order or wrong";
+    Progress = "watches" "a watcher's revision has passed an event that it has not delivered";
+    State = "watches" "a watcher's state differs from the store";
+    FalseLoss = "watches" "a watcher has given up on history that is still there";
+
+    TwoHolders = "locks" "a lock has two holders";
+    StaleWrite = "locks" "a fenced write of a former holder is in the store";
+
+    ToldTooLate = "sessions" "a lease has expired while its holder counts on it";
+
+    MirrorContent = "mirrors" "the content differs from the store at the mirror's revision";
+    MirrorAge = "mirrors" "the age is too low";
+    MirrorWait = "mirrors" "a wait has ended before the mirror had what was asked for";
+
+    PastDeadline = "return" "a call has outlasted its deadline or cancellation";
+    NeverReturns = "return" "a call waits without end";
+    Spins = "return" "tasks wake each other without end";
+    Panics = "return" "the run has panicked";
+
+    WatcherBehind = "recovery" "a watcher does not catch up";
+    MirrorBehind = "recovery" "a mirror does not become current";
+    ScanStuck = "recovery" "a scan does not end";
+    RegistrationWrong = "recovery" "the store does not follow a registration";
+    EntryLeft = "recovery" "an entry without a holder stays in the lock's queue";
+    LockRefused = "recovery" "a free lock cannot be taken";
+    CallsFail = "recovery" "a client's calls keep failing";
+    ReadTimesOut = "recovery" "a read has used up a long deadline while nothing was wrong";
+
+    OpenConnections = "cost" "too many connections are open at once";
+    Connects = "cost" "too many connections are tried";
+    Requests = "cost" "too many requests";
+    Logins = "cost" "too many logins";
+    Bytes = "cost" "too many bytes";
+}
+
+/// A case in which the header, or the guide that it refers to, promises less.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Exception {
+    /// A lock has two holders for a moment after its lease was revoked or its key deleted.
+    LockWasTakenAway,
+    /// The same after a restore or a rebuild, which is no time that runs out either.
+    LockOfReplacedCluster,
+    /// A watcher without a state cannot notice a cluster that has passed its revision.
+    WatcherOfReplacedCluster,
+    /// The pages of a scan can come from two clusters.
+    ScanOfReplacedCluster,
+    /// A call that runs while the cluster is replaced can belong to either history.
+    CallOfReplacedCluster,
+    /// etcd has no previous value after a compaction.
+    PreviousValueWasCompacted,
+    /// A plain set of the keys API may be sent again.
+    SetWasResent,
+}

@@ -1,0 +1,58 @@
+//! Property "cost": bytes, requests, logins and connections stay within a small multiple of the work.
+
+use std::time::Duration;
+
+use super::{Check, Judge};
+use crate::etcd::Etcd;
+use crate::machine;
+use crate::network::{self, Host};
+
+/// What the programs of all clients have asked for and got.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Effort {
+    pub calls: u64,
+    pub failed_calls: u64,
+    /// The keys and values that programs have sent or received, and those that a mirror had to follow.
+    pub bytes: u64,
+    /// Watchers, mirrors, sessions and registrations: each has a cost in time, too.
+    pub followers: u64,
+    pub faults: u64,
+    /// For how long there was any fault that has healed.
+    pub trouble: Duration,
+}
+
+pub fn check(etcd: &Etcd, judge: &Judge, clients: &[usize], effort: Effort) {
+    let traffic: Vec<_> = clients.iter().map(|client| network::traffic(Host::Client(*client))).collect();
+    let (requests, clients) = (etcd.requests(), clients.len() as u64);
+    let (seconds, trouble) = (machine::now().as_secs(), effort.trouble.as_secs() + effort.faults);
+    let logins = requests.iter().filter(|request| &*request.method == "Authenticate").count() as u64;
+    let bytes = traffic.iter().map(|traffic| traffic.bytes_sent + traffic.bytes_received).sum();
+    let stored: u64 = etcd.store().all_changes().iter().map(|change| change.value.len() as u64).sum();
+    let costs = [
+        // docs/guide/limits.md: a few to each endpoint, and one for watches and up to four for renewals.
+        (Check::OpenConnections, traffic.iter().map(|traffic| traffic.most_open).max().unwrap_or(0), 24),
+        (
+            Check::Connects,
+            traffic.iter().map(|traffic| traffic.connects).sum(),
+            3 * effort.calls + 10 * clients + (clients + effort.followers) * 10 * trouble,
+        ),
+        (
+            Check::Requests,
+            requests.len() as u64,
+            4 * effort.calls + (clients + effort.followers) * (4 * seconds + 10 * trouble),
+        ),
+        (Check::Logins, logins, 2 * effort.failed_calls + clients * (4 + 2 * trouble)),
+        (
+            Check::Bytes,
+            bytes,
+            3 * effort.bytes + 400 * requests.len() as u64 + stored * effort.followers * effort.faults,
+        ),
+    ];
+    for (check, cost, limit) in costs {
+        if cost > limit {
+            judge.report(check, format_args!("{cost}, where {limit} would be enough for {effort:?}"));
+        }
+    }
+    judge.count("requests", requests.len());
+    judge.count("bytes", bytes as usize);
+}

@@ -1,0 +1,184 @@
+//! Property "watches": no event is lost, doubled or out of order, and progress is true. Each batch is checked as it comes.
+
+use std::collections::BTreeMap;
+
+use etcd_test_harness::{KeyValue, KvEvent, KvEvents};
+
+use super::{Check, Exception, Judge, histories, was_replaced};
+use crate::etcd::{Etcd, KeyRange, Store, messages};
+use crate::schedule::{Events, Start, Watching};
+
+/// Whether the client's key-value is the store's. With `keys_only` it has no value or lease.
+pub fn is_same(told: &KeyValue, stored: &messages::KeyValue, keys_only: bool) -> bool {
+    (&told.key[..], told.version, told.create_revision, told.mod_revision)
+        == (&stored.key[..], stored.version, stored.create_revision, stored.mod_revision)
+        && (keys_only || (told.value == stored.value && told.lease == stored.lease))
+}
+
+/// Whether these are exactly the keys of a range at a revision.
+pub fn is_state<'a>(
+    store: &Store,
+    range: &KeyRange,
+    revision: i64,
+    told: impl IntoIterator<Item = &'a KeyValue>,
+    keys_only: bool,
+) -> bool {
+    let mut stored = store.range(range, revision);
+    revision <= store.revision
+        && told.into_iter().all(|told| stored.next().is_some_and(|stored| is_same(told, stored, keys_only)))
+        && stored.next().is_none()
+}
+
+/// The first few keys with their mod revisions, for a message.
+pub fn summary<'a>(keys: impl IntoIterator<Item = (&'a [u8], i64)>) -> String {
+    let keys: Vec<_> = keys.into_iter().map(|(key, revision)| format!("{}@{revision}", key.escape_ascii())).collect();
+    let rest = if keys.len() > 8 { format!(" and {} more", keys.len() - 8) } else { String::new() };
+    format!("[{}{rest}]", keys[..keys.len().min(8)].join(" "))
+}
+
+pub fn told_summary<'a>(told: impl IntoIterator<Item = &'a KeyValue>) -> String {
+    summary(told.into_iter().map(|kv| (&kv.key[..], kv.mod_revision)))
+}
+
+pub fn stored_summary<'a>(stored: impl IntoIterator<Item = &'a messages::KeyValue>) -> String {
+    summary(stored.into_iter().map(|kv| (&kv.key[..], kv.mod_revision)))
+}
+
+/// What a program knows from its watcher.
+pub struct Follower<'a> {
+    etcd: &'a Etcd,
+    judge: &'a Judge,
+    watching: Watching,
+    range: KeyRange,
+    /// It has all changes up to this revision. 0 before it knows where it starts.
+    pub position: i64,
+    /// The keys, for a watcher with a state.
+    content: BTreeMap<Vec<u8>, KeyValue>,
+}
+
+impl<'a> Follower<'a> {
+    pub fn new(etcd: &'a Etcd, judge: &'a Judge, watching: Watching) -> Follower<'a> {
+        let (range, position) =
+            (KeyRange::prefix(watching.keys.prefix()), (watching.start == Start::FirstRevision).into());
+        Follower { etcd, judge, watching, range, position, content: BTreeMap::new() }
+    }
+
+    /// The changes that it has yet to get, up to a revision.
+    fn due<'s>(&'s self, store: &'s Store, through: i64) -> impl Iterator<Item = &'s messages::KeyValue> {
+        let is_wanted = |change: &messages::KeyValue| match self.watching.events {
+            Events::Puts => change.version != 0,
+            Events::Deletes => change.version == 0,
+            Events::All | Events::WithPrevious => true,
+        };
+        store
+            .changes(self.position, through)
+            .iter()
+            .filter(move |change| self.range.contains(&change.key) && is_wanted(change))
+    }
+
+    fn fits_any(&self, fits: impl Fn(&Store) -> bool) -> bool {
+        histories(&self.etcd.clusters()).rev().any(|cluster| fits(&cluster.state.store))
+    }
+
+    pub fn on_batch(&mut self, batch: KvEvents) {
+        self.judge.count("events", batch.events.len());
+        let (revision, told) = (batch.revision, || batch.events.iter().map(|event| &event.kv));
+        if batch.is_state {
+            if !self.fits_any(|store| is_state(store, &self.range, revision, told(), false)) {
+                let stored = stored_summary(self.etcd.store().range(&self.range, revision));
+                self.judge.report(
+                    Check::State,
+                    format_args!("at {revision} it has {}, and etcd {stored}", told_summary(told())),
+                );
+            }
+            self.content.clear();
+        } else if !self.fits_any(|store| self.are_next_events(store, &batch)) {
+            let stored = stored_summary(self.due(&self.etcd.store(), revision));
+            let range = format!("after {} and up to {revision}", self.position);
+            self.report(Check::Events, &format!("{range} it has {}, and etcd {stored}", told_summary(told())));
+        }
+        self.position = revision;
+        for KvEvent { is_delete, kv, .. } in batch.events.into_iter().filter(|_| self.watching.start == Start::State) {
+            if is_delete {
+                self.content.remove(&kv.key)
+            } else {
+                self.content.insert(kv.key.clone(), kv)
+            };
+        }
+    }
+
+    fn are_next_events(&self, store: &Store, batch: &KvEvents) -> bool {
+        let mut due = self.due(store, batch.revision);
+        let is_next = |event: &KvEvent| {
+            let Some(change) = due.next() else { return false };
+            event.is_delete == (change.version == 0)
+                && is_same(&event.kv, change, false)
+                && self.is_previous(store, event)
+        };
+        batch.revision <= store.revision && batch.events.iter().all(is_next) && due.next().is_none()
+    }
+
+    fn is_previous(&self, store: &Store, KvEvent { kv, prev_kv, .. }: &KvEvent) -> bool {
+        let stored = store.get(&kv.key, kv.mod_revision - 1).filter(|_| self.watching.events == Events::WithPrevious);
+        match (prev_kv, stored) {
+            (Some(told), Some(stored)) => is_same(told, stored, false),
+            (None, Some(_)) if kv.mod_revision <= store.compacted => {
+                self.judge.except(Exception::PreviousValueWasCompacted);
+                true
+            }
+            (told, stored) => told.is_none() && stored.is_none(),
+        }
+    }
+
+    /// The watcher says that all changes up to this revision were delivered.
+    pub fn on_progress(&mut self, revision: i64) {
+        let is_true = |store: &Store| revision <= store.revision && self.due(store, revision).next().is_none();
+        if self.position != 0 && revision != self.position && (revision < self.position || !self.fits_any(is_true)) {
+            let missed = stored_summary(self.due(&self.etcd.store(), revision));
+            self.report(Check::Progress, &format!("it went from {} to {revision}, past {missed}", self.position));
+        }
+        self.position = revision;
+    }
+
+    /// The program accepts the gap, and continues after `resume_after`.
+    pub fn on_compacted(&mut self, resume_after: i64) {
+        // Where a compaction erases its own deletes, its revision is lost too.
+        let last_lost = |store: &Store| store.compacted - i64::from(!self.etcd.version.erases_deletes());
+        if resume_after <= self.position || !self.fits_any(|store| resume_after <= last_lost(store)) {
+            let compacted = self.etcd.store().compacted;
+            let detail = format!(
+                "at {} it was told to go on after {resume_after}; etcd has compacted at {compacted}",
+                self.position
+            );
+            self.report(Check::FalseLoss, &detail);
+        }
+        self.position = resume_after;
+    }
+
+    /// The program starts again from now on.
+    pub fn on_future_revision(&mut self) {
+        if !was_replaced(self.etcd) {
+            self.judge.report(Check::FalseLoss, format_args!("it was told that {} is in the future", self.position));
+        }
+        self.position = 0;
+    }
+
+    /// Whether it has all that the current cluster had at this revision.
+    pub fn has_reached(&self, revision: i64) -> bool {
+        let store = self.etcd.store();
+        (1..=store.revision).contains(&self.position) && self.due(&store, revision).next().is_none()
+    }
+
+    /// Whether the keys that it has collected are those of the current cluster, which each batch alone cannot show.
+    pub fn has_current_content(&self) -> bool {
+        self.watching.start != Start::State
+            || is_state(&self.etcd.store(), &self.range, self.position, self.content.values(), false)
+    }
+
+    fn report(&self, check: Check, detail: &str) {
+        match self.watching.start != Start::State && was_replaced(self.etcd) {
+            true => self.judge.except(Exception::WatcherOfReplacedCluster),
+            false => self.judge.report(check, detail),
+        }
+    }
+}

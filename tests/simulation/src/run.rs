@@ -1,0 +1,115 @@
+//! Runs one schedule, from its first call to its verdict.
+
+use std::panic::{self, AssertUnwindSafe};
+use std::rc::Rc;
+use std::time::Duration;
+
+use etcd_test_harness::Client;
+use etcd_test_harness::capi::config::ETCD_PROTOCOL_AUTO;
+
+use crate::etcd::Command;
+use crate::faults;
+use crate::load::{self, Program, Shared};
+use crate::machine::{self, Process, Thread};
+use crate::properties::watches::stored_summary;
+use crate::properties::{Check, Judge, Verdict, cost, holders};
+use crate::schedule::{Keys, LOAD_ENDS_AT, Load, Schedule};
+use crate::seams::Branches;
+use crate::trace::{Lines, Trace};
+use crate::world::{self, World};
+
+/// As many as any schedule names.
+const MAX_CLIENTS: usize = 4;
+const CLOSE_TIMEOUT_MS: i64 = 5000;
+
+pub struct Outcome {
+    pub verdict: Verdict,
+    pub branches: Branches,
+    pub trace: Trace,
+    /// The simulated time that it took.
+    pub duration: Duration,
+}
+
+impl Schedule {
+    pub fn run(&self, lines: Lines) -> Outcome {
+        let judge = Rc::new(Judge::default());
+        let (schedule, shared_judge) = (self.clone(), judge.clone());
+        let main = |world| conduct(&Rc::new(Shared::new(schedule, world, shared_judge)));
+        let (branches, trace) =
+            match panic::catch_unwind(AssertUnwindSafe(|| World::run(self.seed, self.setup, lines, main))) {
+                Ok(ending) => {
+                    ending.result.unwrap_or_else(|stuck| judge.report(Check::Spins, format_args!("{stuck:?}")));
+                    (ending.branches, ending.trace)
+                }
+                Err(panic) => {
+                    let text = panic.downcast_ref::<String>().map(String::as_str).or(panic.downcast_ref().copied());
+                    judge.report(Check::Panics, text.unwrap_or_default());
+                    (Branches::new(), crate::trace::end())
+                }
+            };
+        Outcome { verdict: judge.verdict(), branches, trace, duration: machine::now() }
+    }
+}
+
+fn conduct(shared: &Rc<Shared>) {
+    let (schedule, etcd, judge) = (&shared.schedule, &shared.world.etcd, &shared.judge);
+    let processes: Rc<[Process]> = (0..MAX_CLIENTS).map(World::start_process).collect();
+    let clients: Vec<_> =
+        (0..MAX_CLIENTS).map(|number| processes[number].enter(|| new_client(&shared.world, number))).collect();
+    for &fault in &schedule.faults {
+        let (shared, processes) = (shared.clone(), processes.clone());
+        machine::spawn(async move { faults::inject(&shared, &processes, fault).await });
+    }
+    let checking = shared.clone();
+    machine::spawn(async move { checking.holders.check_expiries(&checking.world.etcd, &checking.judge).await });
+    let start = |load: &Load| {
+        let program = Program::new(shared.clone(), *load, clients[load.client].clone());
+        processes[load.client].spawn_thread(move || program.run())
+    };
+    let threads: Vec<_> = schedule.loads.iter().map(start).collect();
+
+    // A watcher on a dead stream would seem current if nothing were written.
+    world::sleep(LOAD_ENDS_AT - Duration::from_secs(1));
+    for prefix in [Keys::Small.prefix(), Keys::Large.prefix(), &format!("{}/", load::DIRECTORY)] {
+        machine::block_on(etcd.commit(|_| Command::put(format!("{prefix}last"), "")));
+    }
+    // A load may wait for the recovery of three things in turn.
+    if wait_for(3 * shared.patience() + Duration::from_secs(30), || threads.iter().all(Thread::has_ended)) {
+        check_queue_empties(shared);
+    }
+    shared.open_calls.check_none_is_left(judge);
+    cost::check(etcd, judge, &schedule.clients(), *shared.effort.borrow());
+
+    shared.is_over.set(true);
+    let close =
+        |(process, client): (&Process, Rc<Client>)| process.spawn_thread(move || client.close(CLOSE_TIMEOUT_MS));
+    for closing in processes.iter().zip(clients).map(close).collect::<Vec<_>>() {
+        closing.join().unwrap_or_else(|failure| judge.report(Check::NeverReturns, failure.message));
+    }
+    wait_for(Duration::from_secs(5), || threads.iter().all(Thread::has_ended));
+    shared.calls.check(etcd, judge);
+    holders::check_fenced_writes(etcd, judge);
+}
+
+/// Every other client finds out by itself that the cluster speaks v3. A proxy for gRPC would not tell it.
+fn new_client(world: &World, number: usize) -> Rc<Client> {
+    let detects = number % 2 == 1 && !world.setup.front.is_proxy();
+    Rc::new(if detects { world.config().protocol(ETCD_PROTOCOL_AUTO) } else { world.config() }.build())
+}
+
+/// Nobody holds the lock or waits for it any more, but the sessions are still open.
+fn check_queue_empties(shared: &Shared) {
+    let (etcd, queue) = (&shared.world.etcd, holders::queue());
+    if !wait_for(load::RECOVERY, || etcd.store().range(&queue, i64::MAX).next().is_none()) {
+        shared.judge.report(Check::EntryLeft, stored_summary(etcd.store().range(&queue, i64::MAX)));
+    }
+}
+
+/// Returns whether the condition came true in time.
+fn wait_for(limit: Duration, condition: impl Fn() -> bool) -> bool {
+    let until = machine::now() + limit;
+    while !condition() && machine::now() < until {
+        world::sleep(Duration::from_millis(250));
+    }
+    condition()
+}

@@ -1,0 +1,263 @@
+//! Makes a schedule from a seed. Each seed has a few kinds of load and of fault, and none of the others: a fault that is
+//! always there hides those that need its absence.
+
+use std::ops::Range;
+
+use fastrand::Rng;
+
+use super::*;
+use crate::etcd::Version;
+use crate::front::Front;
+
+/// By then every client has met its cluster.
+const FIRST_FAULT_MS: u64 = 2000;
+const LATENCY_US: u64 = 300;
+
+struct Generator {
+    random: Rng,
+    setup: Setup,
+    clients: usize,
+    /// The client that most faults are aimed at, so that they meet.
+    victim: usize,
+}
+
+type Maker<T> = fn(&mut Generator) -> T;
+
+const WORKS: &[Maker<Work>] = &[
+    Generator::calls,
+    |g| Work::Burst { calls: g.pick(&[20, 50, 100]) },
+    |g| Work::Scan { page_len: g.pick(&[0, 0, 50]) },
+    Generator::watcher,
+    Generator::watcher,
+    Generator::mirror,
+    Generator::mirror,
+    Generator::lock,
+    Generator::lock,
+    |_| Work::Observer,
+    |g| Work::Registration { ttl_s: g.pick(&[3, 10, 30]), change_ms: g.pick(&[1000, 8000, 25_000]) },
+    |_| Work::Leases,
+    |_| Work::Admin,
+    |g| Work::KeysCalls { pause_ms: g.pick(&[150, 400]), limits: g.limits() },
+    |_| Work::KeysWatcher,
+    |g| Work::KeysKeepAlive { ttl_s: g.pick(&[3, 10]) },
+];
+
+const KINDS: &[Maker<Kind>] = &[
+    |g| Kind::Kill(g.who()),
+    |g| Kind::Shutdown(g.who()),
+    |g| Kind::Freeze(g.who()),
+    |g| Kind::Isolate(g.who()),
+    |g| Kind::Partition { member: g.who(), client: g.client() },
+    Generator::one_way,
+    |g| Kind::LeaderWakesCutOff { frozen_ms: g.random.u64(1000..14_000), client: g.client() },
+    |g| Kind::Lag { member: g.who(), ms: g.pick(&[200, 1500, 5000, 12_000]) },
+    |_| Kind::BusyHistory,
+    |g| Kind::Compact { keeps_revisions: g.pick(&[0, 0, 1, 2, 20]) },
+    |g| Kind::Restore { age_ms: g.pick(&[500, 3000, 15_000]), writes: g.pick(&[0, 10, 1000]) },
+    |g| Kind::Rebuild { keeps_id: g.random.bool(), writes: g.pick(&[0, 10, 1000]) },
+    |g| Kind::Stray(g.who()),
+    |_| Kind::NewPassword,
+    |_| Kind::ExpireTokens,
+    |_| Kind::RevokeLease,
+    |_| Kind::DeleteKey,
+    Generator::latency,
+    Generator::slow_link,
+    |g| Kind::Cuts {
+        host: g.host(),
+        direction: g.direction(),
+        every_bytes: 1 << g.random.u32(6..14) | g.random.usize(..64),
+    },
+    |g| Kind::Unplug(g.client()),
+    |g| Kind::Reset(g.host()),
+    |g| Kind::Silence { client: g.client(), direction: g.direction() },
+    |g| Kind::Pause(g.client()),
+    |g| Kind::Suspend(g.client()),
+    |_| Kind::Lull,
+];
+
+/// Faults that a client has to live with.
+const LASTING_KINDS: &[Maker<Kind>] = &[
+    Generator::latency,
+    Generator::slow_link,
+    |g| Kind::Kill(g.who()),
+    |g| Kind::Freeze(g.who()),
+    |g| Kind::Isolate(g.who()),
+];
+
+impl Schedule {
+    pub fn from_seed(seed: u64) -> Schedule {
+        let mut random = Rng::with_seed(seed).fork();
+        let clients = random.usize(2..=4);
+        let mut generator = Generator { victim: random.usize(..clients), random, setup: Setup::default(), clients };
+        generator.setup = generator.setup();
+        Schedule { seed, setup: generator.setup, loads: generator.loads(), faults: generator.faults() }
+    }
+
+    /// One fault of each kind.
+    pub fn kinds_of_fault() -> Vec<Kind> {
+        let mut generator = Generator { random: Rng::with_seed(0), setup: Setup::default(), clients: 1, victim: 0 };
+        KINDS.iter().map(|make| make(&mut generator)).collect()
+    }
+}
+
+impl Kind {
+    /// Whether the client's promises hold under both faults. Beside a stray member the others must stay in reach,
+    /// because a client cannot tell a stray member that is alone from a new cluster.
+    pub fn can_meet(self, other: Kind) -> bool {
+        use Kind::*;
+        let keeps_reach =
+            |kind| matches!(kind, Compact { .. } | BusyHistory | Reset(_) | Pause(_) | Lull | RevokeLease);
+        !matches!((self, other), (Stray(_), beside) | (beside, Stray(_)) if !keeps_reach(beside))
+    }
+}
+
+impl Generator {
+    fn pick<T: Copy>(&mut self, among: &[T]) -> T {
+        among[self.random.usize(..among.len())]
+    }
+
+    fn pick_some<T: Copy>(&mut self, among: &[T], count: Range<usize>) -> Vec<T> {
+        (0..self.random.usize(count)).map(|_| self.pick(among)).collect()
+    }
+
+    fn setup(&mut self) -> Setup {
+        use {Front::*, Version::*};
+        Setup {
+            version: self.pick(&[V3_7_4, V3_7_4, V3_7_4, V3_4_23, V3_4_23, V3_5_5]),
+            members: self.pick(&[1, 3, 3, 3, 3, 3]),
+            front: self.pick(&[Nothing, Nothing, Nothing, Nothing, Name, Balancer, Proxy, RefusingProxy]),
+            has_users: self.random.u8(..4) == 0,
+            latency_us: LATENCY_US,
+        }
+    }
+
+    fn loads(&mut self) -> Vec<Load> {
+        let (makers, mut works) = (self.pick_some(WORKS, 3..7), vec![self.calls(), self.calls()]);
+        for make in makers {
+            works.extend((0..self.random.usize(1..=3)).map(|_| make(self)));
+        }
+        let reads_large = |work: &Work| match work {
+            Work::Watcher(Watching { keys, .. }) | Work::Mirror { keys, .. } => *keys == Keys::Large,
+            work => matches!(work, Work::Scan { .. }),
+        };
+        if works.iter().any(reads_large) {
+            let (keys, bytes) = self.pick(&[(100, 200), (1200, 200), (400, 5000), (30, 100_000)]);
+            works.push(Work::Fill { at_ms: self.random.u64(..40_000), keys, bytes });
+        }
+        (1..).zip(works).map(|(seed, work)| Load { client: self.random.usize(..self.clients), seed, work }).collect()
+    }
+
+    fn calls(&mut self) -> Work {
+        let (pause_ms, large_bytes) = (self.pick(&[60, 150, 300, 3000]), self.pick(&[0, 0, 0, 3000, 80_000]));
+        Work::Calls { pause_ms, large_bytes, limits: self.limits() }
+    }
+
+    fn watcher(&mut self) -> Work {
+        let start = self.pick(&[Start::Now, Start::FirstRevision, Start::State]);
+        let events = [Events::All, Events::All, Events::WithPrevious, Events::Puts, Events::Deletes];
+        Work::Watcher(Watching {
+            keys: self.keys(),
+            start,
+            // A state is of no use without all changes.
+            events: self.pick(if start == Start::State { &events[..3] } else { &events }),
+            reader: self.pick(&[Reader::Blocking, Reader::Blocking, Reader::Future, Reader::Callback, Reader::Slow]),
+            resumes_ms: self.pick(&[None, None, Some(3000), Some(12_000)]),
+        })
+    }
+
+    fn mirror(&mut self) -> Work {
+        Work::Mirror { keys: self.keys(), renews_ms: self.pick(&[None, None, Some(4000)]) }
+    }
+
+    fn lock(&mut self) -> Work {
+        Work::Lock { ttl_s: self.pick(&[3, 8, 16]), hold_ms: self.pick(&[300, 3000, 30_000]), limits: self.limits() }
+    }
+
+    fn limits(&mut self) -> Limits {
+        self.pick(&[Limits::Default, Limits::Default, Limits::Mixed, Limits::Mixed, Limits::Unlimited])
+    }
+
+    fn keys(&mut self) -> Keys {
+        self.pick(&[Keys::Small, Keys::Small, Keys::Small, Keys::Large, Keys::All])
+    }
+
+    /// Faults come in storms, so that they overlap.
+    fn faults(&mut self) -> Vec<Fault> {
+        let (makers, mut faults) = (self.pick_some(KINDS, 2..6), Vec::<Fault>::new());
+        for _ in 0..self.random.usize(1..=3) {
+            let storm_ms = self.random.u64(FIRST_FAULT_MS..36_000);
+            for make in self.pick_some(&makers, 2..6) {
+                let spread_ms = self.pick(&[300, 3000, 8000]);
+                let at_ms = (storm_ms + self.random.u64(..spread_ms)) / 10 * 10;
+                let longest_ms = self.pick(&[1000, 6000, 25_000, 25_000]).min(HEALED_AT.as_millis() as u64 - at_ms);
+                let for_ms = Some(self.random.u64(longest_ms / 10..=longest_ms) / 10 * 10);
+                let kind = make(self);
+                self.add(&mut faults, Fault { at_ms, for_ms, kind });
+            }
+        }
+        if self.random.u8(..4) == 0 {
+            let (at_ms, kind) = (self.random.u64(FIRST_FAULT_MS..30_000) / 10 * 10, self.pick(LASTING_KINDS)(self));
+            self.add(&mut faults, Fault { at_ms, for_ms: None, kind });
+        }
+        faults.sort_by_key(|fault| fault.at_ms);
+        faults
+    }
+
+    fn add(&self, faults: &mut Vec<Fault>, mut fault: Fault) {
+        use Kind::*;
+        let Setup { members, front, has_users, .. } = self.setup;
+        let is_possible = match (fault.kind, fault.for_ms) {
+            (NewPassword | ExpireTokens, _) => has_users,
+            (Stray(_), _) => members > 1 && front == Front::Nothing,
+            (Kill(_), None) => members > 1,
+            // A proxy without health checks keeps sending requests to such a member.
+            (Freeze(_) | Isolate(_), None) => members > 1 && !front.is_proxy(),
+            _ => true,
+        };
+        if matches!(fault.kind, Compact { .. } | ExpireTokens | RevokeLease | DeleteKey | Reset(_) | Silence { .. }) {
+            fault.for_ms = Some(0);
+        }
+        if is_possible && faults.iter().all(|other| other.kind.can_meet(fault.kind)) {
+            faults.push(fault);
+        }
+    }
+
+    fn latency(&mut self) -> Kind {
+        Kind::Latency { client: self.client(), round_trip_ms: self.pick(&[20, 100, 200, 400]) }
+    }
+
+    fn slow_link(&mut self) -> Kind {
+        Kind::SlowLink { client: self.client(), bytes_per_second: self.pick(&[200_000, 500_000, 2_000_000]) }
+    }
+
+    fn one_way(&mut self) -> Kind {
+        let from = self.host();
+        let server = if self.random.bool() { self.member() } else { self.server() };
+        if self.random.bool() { Kind::OneWay { from, to: server } } else { Kind::OneWay { from: server, to: from } }
+    }
+
+    fn client(&mut self) -> usize {
+        if self.random.u8(..4) == 0 { self.random.usize(..self.clients) } else { self.victim }
+    }
+
+    fn who(&mut self) -> Who {
+        if self.random.u8(..3) == 0 { Who::Leader } else { Who::Member(self.random.usize(..self.setup.members)) }
+    }
+
+    fn member(&mut self) -> Host {
+        Host::Member(self.random.usize(..self.setup.members))
+    }
+
+    /// What a client connects to.
+    fn server(&mut self) -> Host {
+        if matches!(self.setup.front, Front::Nothing | Front::Name) { self.member() } else { Host::Front }
+    }
+
+    fn host(&mut self) -> Host {
+        if self.random.u8(..3) == 0 { self.member() } else { Host::Client(self.client()) }
+    }
+
+    fn direction(&mut self) -> Direction {
+        self.pick(&[Direction::Requests, Direction::Responses, Direction::Both])
+    }
+}
