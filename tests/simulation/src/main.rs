@@ -60,7 +60,7 @@ fn run_one(schedule: &Schedule) -> bool {
     println!("{schedule}");
     let outcome = schedule.run(if is_traced { Lines::Print } else { Lines::Skip });
     for violation in &outcome.verdict.violations {
-        let known = search::explain(schedule, violation.check).map(|known| format!(" (known as {})", known.name));
+        let known = search::explain(schedule, violation).map(|known| format!(" (known as {})", known.name));
         println!("\nAt {:.3} s{}:", violation.at.as_secs_f64(), known.unwrap_or_default());
         match is_traced {
             true => println!("{}\n{}", violation.check, violation.detail),

@@ -91,10 +91,15 @@ fn conduct(shared: &Rc<Shared>) {
     holders::check_fenced_writes(etcd, judge);
 }
 
-/// Every other client finds out by itself that the cluster speaks v3. A proxy for gRPC would not tell it.
+/// The clients differ in their settings.
 fn new_client(world: &World, number: usize) -> Rc<Client> {
-    let detects = number % 2 == 1 && !world.setup.front.is_proxy();
-    Rc::new(if detects { world.config().protocol(ETCD_PROTOCOL_AUTO) } else { world.config() }.build())
+    let config = match number {
+        // A proxy for gRPC would not tell it that the cluster has no v2.
+        1 if !world.setup.front.is_proxy() => world.config().protocol(ETCD_PROTOCOL_AUTO),
+        2 => world.config().max_response_bytes(4 << 20),
+        _ => world.config(),
+    };
+    Rc::new(config.build())
 }
 
 /// Nobody holds the lock or waits for it any more, but the sessions are still open.

@@ -25,7 +25,7 @@ pub enum Lines {
 pub enum Level {
     /// A fault, an election or a violation.
     Event,
-    /// A failed call, or a warning of the library.
+    /// A call that a fault has made fail, or a warning of the library.
     Notice,
     /// Any other call, and each request and connection.
     Detail,

@@ -19,7 +19,8 @@ impl Etcd {
                     return;
                 }
             }
-            let length = head.to_lowercase().lines().find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
+            let length =
+                head.to_lowercase().lines().find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
             if socket.read_exact(&mut vec![0; length.unwrap_or(0)]).await.is_err() {
                 return;
             }

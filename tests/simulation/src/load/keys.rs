@@ -109,6 +109,11 @@ pub(super) fn watch(program: &Program) {
                 world::sleep(Duration::from_millis(100));
             }
             Err(failure) if failure.status == ETCD_ERR_DEADLINE_EXCEEDED => {}
+            // It has noticed another cluster, and asks for a new watch.
+            Err(failure) if failure.status == ETCD_ERR_INVALID_RESPONSE && was_replaced(program.etcd()) => {
+                position = program.etcd().store().revision;
+                watcher = open(position);
+            }
             Err(failure) => program.check_failure("a watcher of the keys API", &failure),
         }
     }

@@ -193,12 +193,11 @@ impl Program {
         shared.effort.borrow_mut().calls += 1;
         match &result {
             Ok(_) => trace::write(Level::Detail, format_args!("{host}: {name} succeeds after {ms} ms")),
-            Err(Failure { message, outcome, .. }) => {
+            Err(Failure { status, message, outcome, .. }) => {
+                let is_impatient = time.is_some_and(|time| time < REQUEST_TIMEOUT) && *status < ETCD_ERR_CLUSTER;
+                let level = if is_impatient || *status >= ETCD_ERR_API { Level::Detail } else { Level::Notice };
                 let outcome = ["", " (maybe applied)", " (applied)"][*outcome as usize];
-                trace::write(
-                    Level::Notice,
-                    format_args!("{host}: {name} ({limit:?}) fails after {ms} ms{outcome}: {message}"),
-                );
+                trace::write(level, format_args!("{host}: {name} ({limit:?}) fails after {ms} ms{outcome}: {message}"));
             }
         }
         result.inspect_err(|failure| self.check_failure(name, failure))

@@ -22,6 +22,10 @@ pub(super) fn run(program: &Program, watching: Watching) {
     let mut follower = Follower::new(program.etcd(), program.judge(), watching);
     let mut last_failure = String::new();
     program.shared.effort.borrow_mut().followers += 1;
+    // Some start late, so that they have history to read.
+    if program.below(2) == 0 {
+        program.pause(20_000);
+    }
     while !is_done(program, &follower, &last_failure) {
         let Some(open) = Open::new(program, watching, &mut follower) else { continue };
         let resumes_at = watching.resumes_ms.map(|ms| machine::now() + Duration::from_millis(program.below(2 * ms)));

@@ -219,7 +219,9 @@ impl Socket {
             (bytes.len() == length).then_some(bytes)
         };
         std::future::poll_fn(|context| {
-            NETWORK.with_borrow_mut(|network| look(network).map_or_else(|| self.wait_for_input(network, context), Poll::Ready))
+            NETWORK.with_borrow_mut(|network| {
+                look(network).map_or_else(|| self.wait_for_input(network, context), Poll::Ready)
+            })
         })
         .await
     }

@@ -144,7 +144,9 @@ impl<'a> Follower<'a> {
     pub fn on_compacted(&mut self, resume_after: i64) {
         // Where a compaction erases its own deletes, its revision is lost too.
         let last_lost = |store: &Store| store.compacted - i64::from(!self.etcd.version.erases_deletes());
-        if resume_after <= self.position || !self.fits_any(|store| resume_after <= last_lost(store)) {
+        if !self.fits_any(|store| {
+            self.position < last_lost(store) && (self.position..=last_lost(store)).contains(&resume_after)
+        }) {
             let compacted = self.etcd.store().compacted;
             let detail = format!(
                 "at {} it was told to go on after {resume_after}; etcd has compacted at {compacted}",

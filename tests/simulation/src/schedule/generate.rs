@@ -141,7 +141,11 @@ impl Generator {
             work => matches!(work, Work::Scan { .. }),
         };
         if works.iter().any(reads_large) {
-            let (keys, bytes) = self.pick(&[(100, 200), (1200, 200), (400, 5000), (30, 100_000)]);
+            let (keys, bytes) = match self.random.u8(..16) {
+                // More than one response, and a watcher's queue, may hold.
+                0 => (100, 100_000),
+                _ => self.pick(&[(100, 200), (1200, 200), (400, 5000), (30, 100_000)]),
+            };
             works.push(Work::Fill { at_ms: self.random.u64(..40_000), keys, bytes });
         }
         (1..).zip(works).map(|(seed, work)| Load { client: self.random.usize(..self.clients), seed, work }).collect()

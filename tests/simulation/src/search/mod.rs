@@ -21,8 +21,8 @@ use crate::properties::Check;
 use crate::schedule::Schedule;
 use crate::trace::{Level, Lines};
 
-/// How many failed calls and warnings a timeline shows before the violation.
-const NOTICES: usize = 12;
+/// How many failed calls and warnings a timeline shows after the first fault, and before the violation.
+const NOTICES: usize = 6;
 /// Of real time. A run takes less than a second, or a few in a debug build.
 const MAX_RUN_TIME: Duration = Duration::from_secs(120);
 const MAX_LINE_CHARS: usize = 240;
@@ -57,7 +57,10 @@ pub fn search(seeds: impl Iterator<Item = u64> + Send + 'static, mut on_progress
             Err(RecvTimeoutError::Disconnected) => panic!("the simulation has crashed in seeds {:?}", running.keys()),
         }
         for (seed, began) in running.iter() {
-            assert!(began.elapsed() < MAX_RUN_TIME, "seed {seed} does not end; repeat it: make simulate SEED={seed} TRACE=1");
+            assert!(
+                began.elapsed() < MAX_RUN_TIME,
+                "seed {seed} does not end; repeat it: make simulate SEED={seed} TRACE=1"
+            );
         }
     }
 }
@@ -70,11 +73,15 @@ pub fn describe(schedule: &Schedule, check: Check) -> String {
     let (at, detail) = violation.map_or((Duration::MAX, "it did not happen again"), |found| (found.at, &found.detail));
     let mut text = format!("{check}\n{detail}\n\nThe smallest schedule that has it:\n{small}\n");
     let lines: Vec<_> = outcome.trace.lines.iter().filter(|line| line.at <= at).collect();
-    let mut later_notices = lines.iter().filter(|line| line.level == Level::Notice).count();
-    for line in lines {
-        later_notices -= usize::from(line.level == Level::Notice);
-        if line.level == Level::Event || (line.level == Level::Notice && later_notices < NOTICES) {
-            _ = writeln!(text, "{:.MAX_LINE_CHARS$}", line.to_string());
+    let is_notice = |number: &usize| lines[*number].level == Level::Notice;
+    let first_event = lines.iter().position(|line| line.level == Level::Event).unwrap_or(0);
+    let notices: Vec<usize> = (first_event..lines.len()).filter(is_notice).collect();
+    let left_out = notices.get(NOTICES..notices.len().saturating_sub(NOTICES)).unwrap_or_default();
+    for (number, line) in lines.iter().enumerate().skip(first_event).filter(|(_, line)| line.level != Level::Detail) {
+        match left_out.binary_search(&number) {
+            Ok(0) => _ = writeln!(text, "{:10}({} more failures and warnings)", "", left_out.len()),
+            Ok(_) => {}
+            Err(_) => _ = writeln!(text, "{:.MAX_LINE_CHARS$}", line.to_string()),
         }
     }
     text

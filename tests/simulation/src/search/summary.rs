@@ -62,7 +62,7 @@ impl Summary {
         add_once(&mut self.pairs, pairs.filter(|(one, other)| one < other));
         add_once(&mut self.branches, outcome.branches.keys().copied());
         for violation in &verdict.violations {
-            let seeds = match known::explain(schedule, violation.check) {
+            let seeds = match known::explain(schedule, violation) {
                 Some(known) => self.known.entry(known.name).or_default(),
                 None => self.failures.entry(violation.check).or_default(),
             };
