@@ -12,7 +12,7 @@ use super::refusal::{Refusal, Result};
 use super::service::Call;
 use super::state::Command;
 use super::users::UserCommand::{self, *};
-use super::users::Users;
+use super::users::{ROOT_ROLE, Users};
 use super::{KeyRange, member_id, txn};
 use crate::machine;
 
@@ -27,22 +27,20 @@ impl Call {
         let names = |names| encode(&AuthNamesResponse { header, names });
         match method {
             "Authenticate" => self.authenticate(decode(message)?).await,
-            "AuthStatus" => {
-                let status = |users: &Users| Ok((users.is_enabled, users.revision));
-                let (enabled, auth_revision) = self.read_users(status).await?;
-                Ok(encode(&AuthStatusResponse { header, enabled, auth_revision }))
-            }
+            "AuthStatus" => self.auth_status().await,
             "UserList" => self.read_users(|users| Ok(names(users.users.keys().cloned().collect()))).await,
             "RoleList" => self.read_users(|users| Ok(names(users.roles.keys().cloned().collect()))).await,
             "UserGet" => {
                 let roles = |users: &Users| Ok(users.users.get(&name()?).ok_or(Refusal::USER_NOT_FOUND)?.roles.clone());
                 Ok(names(self.read_users(roles).await?.into_iter().collect()))
             }
-            "RoleGet" => {
-                let permissions = |users: &Users| users.roles.get(&name()?).cloned().ok_or(Refusal::ROLE_NOT_FOUND);
-                Ok(encode(&AuthRoleGetResponse { header, perm: self.read_users(permissions).await? }))
+            "RoleGet" => self.role(&name()?).await,
+            "MemberList" => {
+                if decode::<MemberListRequest>(message)?.linearizable && self.etcd.version.has_api_of_3_5() {
+                    self.etcd.confirm_read(self.member).await?;
+                }
+                self.check_login_if_new().await.map(|()| self.member_list())
             }
-            "MemberList" => Ok(self.member_list()),
             "MemberAdd" => self.add_member(decode(message)?).await,
             "MemberRemove" => {
                 self.command(Command::RemoveMember(decode::<MemberRemoveRequest>(message)?.id)).await?;
@@ -55,9 +53,8 @@ impl Call {
             }
             "MemberPromote" => self.promote(decode::<MemberPromoteRequest>(message)?.id).await,
             "Status" => self.status().await,
-            // No alarm is ever raised, so the response is a header alone.
-            "Alarm" => self.command(Command::Nothing).await,
-            "Defragment" => self.check_login().await.map(|()| encode(&AuthDoneResponse { header })),
+            "Alarm" => self.alarm().await,
+            "Defragment" => self.check_maintainer().await.map(|()| encode(&AuthDoneResponse { header })),
             "HashKV" => self.hash(decode::<HashKvRequest>(message)?.revision).await,
             "MoveLeader" => self.move_leader(decode::<MoveLeaderRequest>(message)?.target_id).await,
             _ => self.command(Command::Users(user_command(method, message)?)).await,
@@ -67,16 +64,41 @@ impl Call {
     async fn authenticate(&self, AuthenticateRequest { name, password }: AuthenticateRequest) -> Result<Bytes> {
         let (etcd, member) = (&self.etcd, self.member);
         etcd.confirm_read(member).await?;
-        if !etcd.cluster_of(member).state.users.is_enabled {
+        if !self.has_auth() {
             return Err(Refusal::AUTH_NOT_ENABLED);
         }
         machine::sleep(PASSWORD_CHECK).await;
         if etcd.cluster_of(member).state.users.users.get(&name).is_none_or(|user| user.password != password) {
             return Err(Refusal::AUTH_FAILED);
         }
+        if etcd.version.checks_token_of_login() {
+            self.check_token().await?;
+        }
         let prefix: String = etcd.process(member).random(|random| (0..16).map(|_| random.alphabetic()).collect());
         let (index, _) = etcd.propose(member, Command::Users(Login { user: name, prefix: prefix.clone() })).await?;
         Ok(encode(&AuthenticateResponse { header: self.header(), token: format!("{prefix}.{index}") }))
+    }
+
+    async fn auth_status(&self) -> Result<Bytes> {
+        if !self.etcd.version.has_api_of_3_5() {
+            return Err(Refusal::NO_AUTH_STATUS);
+        }
+        // This call alone has ceased to need a login.
+        if !self.etcd.version.checks_all_logins() {
+            self.check_login().await?;
+        }
+        self.propose(Command::Nothing).await?;
+        let Users { is_enabled: enabled, changes, .. } = self.etcd.cluster_of(self.member).state.users;
+        Ok(encode(&AuthStatusResponse { header: self.header(), enabled, auth_revision: changes + 1 }))
+    }
+
+    async fn role(&self, name: &str) -> Result<Bytes> {
+        let mut perm = self.read_users(|users| users.roles.get(name).cloned().ok_or(Refusal::ROLE_NOT_FOUND)).await?;
+        if name == ROOT_ROLE && self.etcd.version.shows_rights_of_root() {
+            let KeyRange { key, end: range_end } = KeyRange::prefix("");
+            perm = vec![Permission { perm_type: permission::Type::Readwrite.into(), key, range_end }];
+        }
+        Ok(encode(&AuthRoleGetResponse { header: self.header(), perm }))
     }
 
     /// Even these reads go through the log.
@@ -86,8 +108,7 @@ impl Call {
     }
 
     fn member_list(&self) -> Bytes {
-        let mut members = self.etcd.cluster_of(self.member).state.members.clone();
-        members.sort_by_key(|member| member.id);
+        let members = self.etcd.cluster_of(self.member).state.members.clone();
         encode(&MemberListResponse { header: self.etcd.header(self.member, 0), members })
     }
 
@@ -96,7 +117,7 @@ impl Call {
         let member = Member { id, peer_urls, is_learner, ..Member::default() };
         self.command(Command::AddMember(member.clone())).await?;
         let members = self.etcd.cluster_of(self.member).state.members.clone();
-        Ok(encode(&MemberAddResponse { header: self.header(), member: Some(member), members }))
+        Ok(encode(&MemberAddResponse { header: self.etcd.header(self.member, 0), member: Some(member), members }))
     }
 
     /// A learner of the model never starts.
@@ -122,18 +143,37 @@ impl Call {
         }))
     }
 
+    /// No alarm is ever raised, so the response is at most a header.
+    async fn alarm(&self) -> Result<Bytes> {
+        let answer = self.open_command(Command::Nothing).await;
+        if self.etcd.version.completes_alarm_answers() {
+            answer
+        } else {
+            answer.map(|_| encode(&())).map_err(Refusal::untranslated)
+        }
+    }
+
+    async fn check_maintainer(&self) -> Result<()> {
+        let login = self.check_login().await;
+        if self.etcd.version.translates_maintenance_errors() { login } else { login.map_err(Refusal::untranslated) }
+    }
+
     /// The number of changes stands for the hash: members of one cluster agree on it.
     async fn hash(&self, revision: i64) -> Result<Bytes> {
-        self.check_login().await?;
+        self.check_maintainer().await?;
         let view = self.etcd.view(self.member);
         txn::check_revision(view, revision)?;
+        if revision > 0 && revision == view.compacted && !self.etcd.version.hashes_at_compaction() {
+            return Err(Refusal::COMPACTED);
+        }
+        let compact_revision = if view.compacted == 0 { -1 } else { view.compacted };
         let hash_revision = if revision == 0 { view.revision } else { revision };
         let hash = self.etcd.cluster_of(self.member).state.store.changes(view.compacted, hash_revision).len() as u32;
-        Ok(encode(&HashKvResponse { header: self.header(), hash, compact_revision: view.compacted, hash_revision }))
+        Ok(encode(&HashKvResponse { header: self.header(), hash, compact_revision, hash_revision }))
     }
 
     async fn move_leader(&self, target_id: u64) -> Result<Bytes> {
-        self.check_login().await?;
+        self.check_login_if_new().await?;
         if self.etcd.member(self.member).leader != Some(self.member) {
             return Err(Refusal::NOT_LEADER);
         }
@@ -146,7 +186,7 @@ impl Call {
     /// The keys and values stand for the database. Its digest is the last message.
     pub(super) async fn snapshot(&self, incoming: &mut Incoming, outgoing: &mut Outgoing) -> Result<()> {
         incoming.next().await?;
-        outgoing.unless_cancelled(self.check_login()).await?;
+        outgoing.unless_cancelled(self.check_maintainer()).await?;
         let mut database = vec![0; SNAPSHOT_CHUNK];
         let (all, revision) = (KeyRange::prefix(""), self.etcd.view(self.member).revision);
         self.etcd.cluster_of(self.member).state.store.range(&all, revision).for_each(|kv| kv.encode_raw(&mut database));

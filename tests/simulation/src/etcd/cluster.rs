@@ -9,7 +9,7 @@ use super::messages::Member;
 use super::messages::response_op::Response;
 use super::refusal::Result;
 use super::state::{Command, State};
-use super::users::{PASSWORD, USER, UserCommand};
+use super::users::{PASSWORD, ROOT_ROLE, USER, UserCommand};
 use crate::machine;
 use crate::network::Host;
 
@@ -58,7 +58,8 @@ impl Cluster {
             cluster.append(Command::AddMember(member)).1.expect("a new member");
         }
         let user = UserCommand::AddUser { user: USER.to_owned(), password: PASSWORD.to_owned() };
-        for command in [user, UserCommand::Enable(true)].into_iter().filter(|_| has_users) {
+        let role = UserCommand::GrantRole { user: USER.to_owned(), role: ROOT_ROLE.to_owned() };
+        for command in [user, role, UserCommand::Enable(true)].into_iter().filter(|_| has_users) {
             cluster.append(Command::Users(command)).1.expect("a new user");
         }
         cluster

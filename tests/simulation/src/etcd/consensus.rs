@@ -1,11 +1,13 @@
 //! Who leads, when a proposal is committed, and when each member has applied it. The times are those of Raft with
 //! pre-vote and check-quorum (`raft.go` of etcd-io/raft), but no message is modelled: only who can reach whom.
+//! etcd 3.4 has no pre-vote by default, so there a member that returns also causes an election, which it does not here.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::time::Duration;
 
 use super::cluster::{Cluster, Committed, Proposal};
+use super::lessor::Countdown;
 use super::messages::ResponseHeader;
 use super::messages::response_op::Response;
 use super::refusal::{Refusal, Result};
@@ -30,9 +32,13 @@ pub(super) struct Member {
     pub(super) kills: usize,
     /// Whether it is ending its connections, in order to stop.
     pub(super) is_draining: bool,
+    /// After a start it accepts connections, but reads none until it has joined: `ReadyNotify` in `embed/serve.go`.
+    pub(super) is_ready: bool,
     /// Whom it takes for the leader, rightly or not.
     pub(super) leader: Option<usize>,
     pub(super) term: u64,
+    /// How often it has learned of a leader, be it the one that it had lost: `newLeader` in `etcdserver/raft.go`.
+    leader_changes: u64,
     /// Its own ticks since it last heard of its leader or, as the leader, of a majority.
     pub(super) silent_ticks: u32,
     /// The silent ticks after which it knows no leader.
@@ -45,7 +51,7 @@ pub(super) struct Member {
     /// It has forgotten the tokens up to this index.
     pub(super) forgotten_tokens: usize,
     /// While it leads: when each lease expires.
-    pub(super) expiries: BTreeMap<i64, Duration>,
+    pub(super) expiries: BTreeMap<i64, Countdown>,
 }
 
 impl Consensus {
@@ -55,8 +61,10 @@ impl Consensus {
             cluster: 0,
             kills: 0,
             is_draining: false,
+            is_ready: true,
             leader: Some(cluster.leader),
             term: cluster.term,
+            leader_changes: 0,
             silent_ticks: 0,
             patience: ELECTION_TICKS,
             applied: cluster.log.len(),
@@ -102,6 +110,7 @@ impl Consensus {
         self.acting_leader(cluster).filter(|leader| self.has_majority(*leader, |_| true))
     }
 
+    /// `tickElection` for a follower. For the leader `tickHeartbeat`, which makes it step down without a majority.
     fn tick(&mut self, member: usize) {
         let cluster = self.members[member].cluster;
         let heard = match self.acting_leader(cluster) {
@@ -116,7 +125,7 @@ impl Consensus {
         if state.silent_ticks >= state.patience {
             state.leader = None;
             state.expiries.clear();
-            // A member that still hears of a leader refuses its vote.
+            // A member that still hears of a leader refuses its vote: `inLease` in `Step`.
             if self.has_majority(member, |voter| voter.leader.is_none() || voter.silent_ticks >= ELECTION_TICKS) {
                 self.elect(member);
             }
@@ -128,12 +137,14 @@ impl Consensus {
         let state = &mut self.members[member];
         if (state.leader, state.term) != (leader, term) {
             state.patience = state.process.random(|random| random.u32(ELECTION_TICKS..2 * ELECTION_TICKS));
+            state.leader_changes += 1;
             state.expiries.clear();
         }
-        (state.leader, state.term, state.silent_ticks) = (leader, term, 0);
+        (state.leader, state.term, state.silent_ticks, state.is_ready) = (leader, term, 0, true);
         self.replicate(member);
     }
 
+    /// `becomeLeader`. What another leader has not committed is overwritten.
     pub(super) fn elect(&mut self, winner: usize) {
         trace::write(Level::Event, format_args!("member {winner} becomes the leader"));
         let number = self.members[winner].cluster;
@@ -194,7 +205,7 @@ impl Etcd {
         let cluster = self.cluster_of(member);
         let last = cluster.log[..self.member(member).applied].last();
         let (revision, compacted) = last.map_or((1, 0), |entry| (entry.revision, entry.compacted));
-        View { revision, compacted, hides_leases_of_keys: self.version.reads_keys_from_index() }
+        View { revision, compacted, is_newer: self.version.has_newer_transactions() }
     }
 
     pub(super) fn header(&self, member: usize, revision: i64) -> Option<ResponseHeader> {
@@ -217,6 +228,7 @@ impl Etcd {
         machine::timeout(REQUEST_TIMEOUT, proposing).await.unwrap_or(Err(Refusal::TIMED_OUT))
     }
 
+    /// Nobody is told of a proposal that misses the leader: `MsgProp` in `stepFollower`.
     fn forward(self: &Rc<Self>, member: usize, leader: usize, proposal: Proposal) {
         let (etcd, cluster) = (self.clone(), self.member(member).cluster);
         Process::WORLD.spawn(async move {
@@ -236,23 +248,22 @@ impl Etcd {
 
     /// Returns when the member has all that was committed before: `LinearizableReadLoop` in `etcdserver/read`.
     pub(super) async fn confirm_read(&self, member: usize) -> Result<()> {
-        let term = self.member(member).term;
+        let leader_changes = self.member(member).leader_changes;
         let commit_index = || {
             let consensus = self.consensus.borrow();
             let state = &consensus.members[member];
-            if state.term != term {
+            if state.leader_changes != leader_changes {
                 return Some(Err(Refusal::LEADER_CHANGED));
             }
             let leader = consensus.working_leader(state.cluster).filter(|leader| state.leader == Some(*leader))?;
             consensus.are_connected(member, leader).then(|| Ok(consensus.clusters[state.cluster].log.len()))
         };
-        let reading = async {
-            let index = self.changed.wait_for(commit_index).await?;
-            machine::sleep(2 * self.latency).await;
-            self.changed.wait_until(|| self.member(member).applied >= index).await;
-            Ok(())
-        };
-        machine::timeout(REQUEST_TIMEOUT, reading).await.unwrap_or(Err(Refusal::TIMED_OUT))
+        let index = machine::timeout(REQUEST_TIMEOUT, self.changed.wait_for(commit_index)).await;
+        let index = index.unwrap_or(Err(Refusal::TIMED_OUT))?;
+        machine::sleep(2 * self.latency).await;
+        // Only the question to the leader has a time limit.
+        self.changed.wait_until(|| self.member(member).applied >= index).await;
+        Ok(())
     }
 
     /// Completes when the streams that need a leader are ended: `monitorLeader` in `api/v3rpc/interceptor.go`.

@@ -12,7 +12,7 @@ use prost::Message;
 
 use super::refusal::{Refusal, Result};
 use super::service::Call;
-use super::{Etcd, Request, Treatment};
+use super::{Etcd, GRPC_OVERHEAD_BYTES, MAX_REQUEST_BYTES, Request, Treatment};
 use crate::machine;
 use crate::network::{self, Host, Socket};
 use crate::trace::{self, Level};
@@ -51,6 +51,7 @@ impl Etcd {
 
     async fn serve_connection(self: Rc<Self>, member: usize, socket: Socket) {
         let (from, number) = (socket.peer(), socket.connection());
+        self.changed.wait_until(|| self.member(member).is_ready).await;
         if matches!(&socket.first_bytes(3).await[..], b"GET" | b"PUT" | b"POS" | b"DEL") {
             return self.serve_http(member, socket).await;
         }
@@ -115,7 +116,11 @@ impl Incoming {
     async fn read_message(&mut self) -> Result<Option<Bytes>> {
         loop {
             if let Some(mut prefix) = self.buffer.get(1..PREFIX_LEN) {
-                let length = PREFIX_LEN + prefix.get_u32() as usize;
+                let (size, limit) = (prefix.get_u32() as usize, MAX_REQUEST_BYTES + GRPC_OVERHEAD_BYTES);
+                if size > limit {
+                    return Err(Refusal::beyond_grpc_limit(size, limit));
+                }
+                let length = PREFIX_LEN + size;
                 if self.buffer.len() >= length {
                     return Ok(Some(self.buffer.split_to(length).freeze().slice(PREFIX_LEN..)));
                 }

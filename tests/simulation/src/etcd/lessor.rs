@@ -12,36 +12,51 @@ use crate::machine;
 
 /// `runLoop` looks for expired leases twice a second.
 const EXPIRY_TICKS: u64 = 5;
-/// One and a half election timeouts, rounded up.
+/// One and a half election timeouts, rounded up: `NewServer` in `etcdserver/server.go`.
 pub(super) const MIN_TTL_SECONDS: i64 = 2;
 pub(super) const MAX_TTL_SECONDS: i64 = 9_000_000_000;
 
-fn expiry_from_now(ttl_seconds: i64) -> Duration {
-    machine::now() + Duration::from_secs(ttl_seconds.unsigned_abs())
+/// What a leader knows of a lease. A deposed one keeps it, whatever its successor does with the lease.
+pub(super) struct Countdown {
+    ttl_seconds: i64,
+    expiry: Duration,
+}
+
+impl Countdown {
+    fn start(ttl_seconds: i64, extension: Duration) -> Countdown {
+        Countdown { ttl_seconds, expiry: machine::now() + Duration::from_secs(ttl_seconds.unsigned_abs()) + extension }
+    }
+
+    fn has_ended(&self) -> bool {
+        self.expiry <= machine::now()
+    }
 }
 
 impl Consensus {
     /// A new leader gives every lease its whole TTL, and an election timeout more: `Promote`.
     pub(super) fn promote_lessor(&mut self, leader: usize) {
         let leases = self.clusters[self.members[leader].cluster].state.leases.iter();
-        let expiries = leases.map(|(id, ttl)| (*id, expiry_from_now(*ttl) + TICK * ELECTION_TICKS));
+        let expiries = leases.map(|(id, ttl)| (*id, Countdown::start(*ttl, TICK * ELECTION_TICKS)));
         self.members[leader].expiries = expiries.collect();
     }
 
     pub(super) fn update_lessor(&mut self, leader: usize, index: usize) {
         let member = &mut self.members[leader];
         match self.clusters[member.cluster].log[index - 1].command {
-            Command::Grant { id, ttl_seconds } => _ = member.expiries.insert(id, expiry_from_now(ttl_seconds)),
+            Command::Grant { id, ttl_seconds } => {
+                _ = member.expiries.insert(id, Countdown::start(ttl_seconds, Duration::ZERO))
+            }
             Command::Revoke(id, _) => _ = member.expiries.remove(&id),
             _ => {}
         }
     }
 
     /// The revocations of a deposed leader are lost, as they are since `ensureLeadership` in `etcdserver/server.go`.
+    /// In 3.4.23 and 3.5.5 they can reach its successor, and end leases that were renewed there.
     pub(super) fn revoke_expired(&mut self, member: usize) {
         let cluster = self.members[member].cluster;
         if self.ticks.is_multiple_of(EXPIRY_TICKS) && self.working_leader(cluster) == Some(member) {
-            for (id, _) in self.members[member].expiries.iter().filter(|(_, expiry)| **expiry <= machine::now()) {
+            for (id, _) in self.members[member].expiries.iter().filter(|(_, countdown)| countdown.has_ended()) {
                 let command = Command::Revoke(*id, Cause::Expiry);
                 self.clusters[cluster].proposals.push(Proposal { command, committed: Rc::default() });
             }
@@ -55,29 +70,30 @@ impl Etcd {
     /// deposed answers until it notices: `LeaseRenew` in `etcdserver/v3_server.go`.
     pub(super) async fn renew(&self, member: usize, id: i64) -> Result<i64> {
         self.ask_lessor(member, |consensus, leader| {
-            let state = &mut consensus.members[leader];
-            let ttl = consensus.clusters[state.cluster].state.leases.get(&id).copied();
-            match state.expiries.get_mut(&id) {
+            match consensus.members[leader].expiries.get_mut(&id) {
                 None => Some(0),
-                // The renewal of an expired lease waits for its revocation.
-                Some(expiry) if *expiry <= machine::now() => None,
-                Some(expiry) => {
-                    *expiry = expiry_from_now(ttl.unwrap_or(0));
-                    Some(ttl.unwrap_or(0))
+                // The renewal of an expired lease waits for its revocation: `Renew`.
+                Some(countdown) if countdown.has_ended() => None,
+                Some(countdown) => {
+                    *countdown = Countdown::start(countdown.ttl_seconds, Duration::ZERO);
+                    Some(countdown.ttl_seconds)
                 }
             }
         })
         .await
     }
 
-    /// The whole seconds that are left, or -1 for a lease that is gone.
-    pub(super) async fn time_to_live(&self, member: usize, id: i64) -> Result<i64> {
-        let left = |expiry: &Duration| expiry.saturating_sub(machine::now()).as_secs() as i64;
-        self.ask_lessor(member, |consensus, leader| Some(consensus.members[leader].expiries.get(&id).map_or(-1, left)))
-            .await
+    /// The whole seconds that are left and those granted, or -1 and 0 for a lease that is gone: `leaseTimeToLive`.
+    pub(super) async fn time_to_live(&self, member: usize, id: i64) -> Result<(i64, i64)> {
+        let left =
+            |lease: &Countdown| (lease.expiry.saturating_sub(machine::now()).as_secs() as i64, lease.ttl_seconds);
+        self.ask_lessor(member, |consensus, leader| {
+            Some(consensus.members[leader].expiries.get(&id).map_or((-1, 0), left))
+        })
+        .await
     }
 
-    /// A follower asks the leader that it knows, again and again until the request times out.
+    /// A follower asks the leader that it knows, again and again until the request times out: `waitLeader`.
     async fn ask_lessor<T>(&self, member: usize, ask: impl Fn(&mut Consensus, usize) -> Option<T>) -> Result<T> {
         let answer = || {
             let mut consensus = self.consensus.borrow_mut();

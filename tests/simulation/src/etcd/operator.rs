@@ -20,9 +20,10 @@ impl Etcd {
         self.change(|consensus| {
             let state = &mut consensus.members[member];
             (state.leader, state.silent_ticks, state.is_draining) = (None, 0, false);
+            state.is_ready = false;
             state.kills += 1;
             state.expiries.clear();
-            // Simple tokens are kept in memory alone.
+            // Simple tokens are kept in memory alone: `auth/simple_token.go`.
             state.forgotten_tokens = state.forgotten_tokens.max(state.applied);
         });
     }
@@ -34,7 +35,8 @@ impl Etcd {
         }
     }
 
-    /// What SIGTERM does first: it hands the leadership over, and sends GOAWAY. A `kill` must follow.
+    /// A planned stop: the leadership is moved, and then SIGTERM sends GOAWAY (`stopServers` in `embed/etcd.go`).
+    /// SIGTERM alone would move it only after the connections have ended. A `kill` must follow.
     pub fn drain(&self, member: usize) {
         self.hand_over(member, None);
         network::stop_listening(Host::Member(member));
@@ -42,7 +44,7 @@ impl Etcd {
         self.draining.notify();
     }
 
-    /// Returns whether the member was the leader, and has reached a successor.
+    /// Returns whether the member was the leader, and has reached a successor: `MoveLeader` in `etcdserver/server.go`.
     pub(super) fn hand_over(&self, member: usize, wanted: Option<usize>) -> bool {
         self.change(|consensus| {
             let is_leader = consensus.working_leader(consensus.members[member].cluster) == Some(member);
@@ -66,6 +68,7 @@ impl Etcd {
         });
     }
 
+    /// As after five minutes without use: `simpleTokenTTLKeeper` in `auth/simple_token.go`.
     pub fn expire_tokens(&self) {
         self.change(|consensus| {
             for member in &mut consensus.members {

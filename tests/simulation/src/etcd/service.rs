@@ -24,6 +24,7 @@ pub(super) struct Call {
 
 impl Call {
     pub(super) async fn serve(&self, method: &str, incoming: &mut Incoming, outgoing: &mut Outgoing) -> Result<()> {
+        // `newUnaryInterceptor` and `newStreamInterceptor` in `api/v3rpc/interceptor.go`.
         if self.needs_leader && self.etcd.member(self.member).leader.is_none() {
             return Err(Refusal::NO_LEADER);
         }
@@ -54,11 +55,9 @@ impl Call {
             "Put" => self.key_value(Request::RequestPut(decode(message)?), size).await,
             "DeleteRange" => self.key_value(Request::RequestDeleteRange(decode(message)?), size).await,
             "Txn" => self.key_value(Request::RequestTxn(decode(message)?), size).await,
-            "Compact" => self.command(Command::Compact(decode::<CompactionRequest>(message)?.revision)).await,
+            "Compact" => self.open_command(Command::Compact(decode::<CompactionRequest>(message)?.revision)).await,
             "LeaseGrant" => self.grant(decode(message)?).await,
-            "LeaseRevoke" => {
-                self.command(Command::Revoke(decode::<LeaseRevokeRequest>(message)?.id, Cause::Request)).await
-            }
+            "LeaseRevoke" => self.revoke(decode::<LeaseRevokeRequest>(message)?.id).await,
             "LeaseTimeToLive" => self.time_to_live(decode(message)?).await,
             "LeaseLeases" => {
                 self.check_login_if_new().await?;
@@ -76,16 +75,22 @@ impl Call {
 
     /// A member first waits until it has applied the entry that a token names, with no limit but the call's own:
     /// `isValidSimpleToken` in `auth/simple_token.go`.
-    pub(super) async fn check_login(&self) -> Result<()> {
+    pub(super) async fn check_token(&self) -> Result<()> {
         let (etcd, member) = (&self.etcd, self.member);
-        if !etcd.cluster_of(member).state.users.is_enabled {
-            return Ok(());
-        }
-        let token = self.token.as_ref().ok_or(Refusal::USER_EMPTY)?;
+        let is_ignored = !self.has_auth() && etcd.version.ignores_needless_tokens();
+        let Some(token) = self.token.as_ref().filter(|_| !is_ignored) else { return Ok(()) };
         let index = token.split_once('.').and_then(|(_, index)| index.parse().ok()).ok_or(Refusal::INVALID_TOKEN)?;
         etcd.changed.wait_until(|| etcd.member(member).applied >= index).await;
         let is_known = etcd.cluster_of(member).state.users.tokens.contains_key(token);
         if is_known && index > etcd.member(member).forgotten_tokens { Ok(()) } else { Err(Refusal::INVALID_TOKEN) }
+    }
+
+    pub(super) fn has_auth(&self) -> bool {
+        self.etcd.cluster_of(self.member).state.users.is_enabled
+    }
+
+    pub(super) async fn check_login(&self) -> Result<()> {
+        if self.has_auth() && self.token.is_none() { Err(Refusal::USER_EMPTY) } else { self.check_token().await }
     }
 
     pub(super) async fn check_login_if_new(&self) -> Result<()> {
@@ -95,6 +100,17 @@ impl Call {
     /// For a command whose response has nothing but a header.
     pub(super) async fn command(&self, command: Command) -> Result<Bytes> {
         self.check_login().await?;
+        self.propose(command).await
+    }
+
+    /// The same for one that older releases take without a login.
+    pub(super) async fn open_command(&self, command: Command) -> Result<Bytes> {
+        self.check_login_if_new().await?;
+        self.propose(command).await
+    }
+
+    pub(super) async fn propose(&self, command: Command) -> Result<Bytes> {
+        self.check_token().await?;
         self.etcd.propose(self.member, command).await?;
         Ok(encode(&AuthDoneResponse { header: self.header() }))
     }
@@ -114,7 +130,7 @@ impl Call {
             if size > MAX_REQUEST_BYTES {
                 return Err(Refusal::TOO_LARGE);
             }
-            let command = Command::Write(request, etcd.version.reads_keys_from_index());
+            let command = Command::Write(request, etcd.version.has_newer_transactions());
             let (index, response) = etcd.propose(member, command).await?;
             (etcd.cluster_of(member).log[index - 1].revision, response.expect("the response of a write"))
         };
@@ -133,15 +149,22 @@ impl Call {
         }
         let id = if id == 0 { self.etcd.process(self.member).random(|random| random.i64(1..1 << 40)) } else { id };
         let ttl = ttl.max(MIN_TTL_SECONDS);
-        self.command(Command::Grant { id, ttl_seconds: ttl }).await?;
+        self.open_command(Command::Grant { id, ttl_seconds: ttl }).await?;
         Ok(encode(&LeaseGrantResponse { header: self.header(), id, ttl, error: String::new() }))
+    }
+
+    /// To delete keys needs a login in every release: `checkLeasePuts` in `etcdserver/apply/auth.go`.
+    async fn revoke(&self, id: i64) -> Result<Bytes> {
+        if self.token.is_none() && !self.etcd.cluster_of(self.member).state.keys_of_lease(id).is_empty() {
+            self.check_login().await?;
+        }
+        self.open_command(Command::Revoke(id, Cause::Request)).await
     }
 
     async fn time_to_live(&self, LeaseTimeToLiveRequest { id, keys }: LeaseTimeToLiveRequest) -> Result<Bytes> {
         self.check_login_if_new().await?;
-        let ttl = self.etcd.time_to_live(self.member, id).await?;
+        let (ttl, granted_ttl) = self.etcd.time_to_live(self.member, id).await?;
         let cluster = self.etcd.cluster_of(self.member);
-        let granted_ttl = cluster.state.leases.get(&id).copied().unwrap_or(0);
         let attached = if keys && ttl >= 0 { cluster.state.keys_of_lease(id) } else { Vec::new() };
         let keys = attached.into_iter().map(|attached| attached.key).collect();
         Ok(encode(&LeaseTimeToLiveResponse { header: self.header(), id, ttl, granted_ttl, keys }))

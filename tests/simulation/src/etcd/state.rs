@@ -14,7 +14,7 @@ use super::users::{UserCommand, Users};
 pub enum Command {
     /// The first entry of a term, or one that changes nothing in the model.
     Nothing,
-    /// The flag is `View::hides_leases_of_keys`.
+    /// The flag is `Version::has_newer_transactions`.
     Write(Request, bool),
     Compact(i64),
     Grant {
@@ -53,6 +53,8 @@ pub struct State {
     pub store: Store,
     /// The granted TTL of each lease, in seconds.
     pub leases: BTreeMap<i64, i64>,
+    /// Even a compaction at revision 0 cannot be repeated.
+    has_compacted: bool,
     pub(super) users: Users,
     pub(super) members: Vec<Member>,
 }
@@ -64,12 +66,12 @@ impl State {
         let mut response = None;
         match *command {
             Command::Nothing => {}
-            Command::Write(ref request, hides_leases_of_keys) => {
-                response = Some(txn::write(self, View { revision, compacted, hides_leases_of_keys }, request)?);
+            Command::Write(ref request, is_newer) => {
+                response = Some(txn::write(self, View { revision, compacted, is_newer }, request)?);
             }
-            Command::Compact(at) if at <= compacted && compacted > 0 => return Err(Refusal::COMPACTED),
+            Command::Compact(at) if at < 0 || at <= compacted && self.has_compacted => return Err(Refusal::COMPACTED),
             Command::Compact(at) if at > revision => return Err(Refusal::FUTURE_REVISION),
-            Command::Compact(at) => self.store.compacted = at,
+            Command::Compact(at) => (self.store.compacted, self.has_compacted) = (at, true),
             Command::Grant { id, .. } if self.leases.contains_key(&id) => return Err(Refusal::LEASE_EXISTS),
             Command::Grant { id, ttl_seconds } => _ = self.leases.insert(id, ttl_seconds),
             Command::Revoke(id, _) => {
@@ -77,18 +79,29 @@ impl State {
                 self.keys_of_lease(id).into_iter().for_each(|attached| self.store.delete(attached.key));
             }
             Command::Users(ref command) => self.users.apply(index, command)?,
-            Command::AddMember(ref new) if self.members.iter().any(|old| old.peer_urls == new.peer_urls) => {
-                return Err(Refusal::PEER_URL_EXISTS);
+            Command::AddMember(ref new) => {
+                self.check_peer_urls(new.id, &new.peer_urls)?;
+                if new.is_learner && self.members.iter().any(|old| old.is_learner) {
+                    return Err(Refusal::TOO_MANY_LEARNERS);
+                }
+                self.members.push(new.clone());
+                self.members.sort_by_key(|member| member.id);
             }
-            Command::AddMember(ref new) => self.members.push(new.clone()),
             Command::UpdateMember(id, ref urls) => {
                 let position = self.member_position(id)?;
+                self.check_peer_urls(id, urls)?;
                 self.members[position].peer_urls = urls.clone();
             }
             Command::RemoveMember(id) => _ = self.members.remove(self.member_position(id)?),
         }
         self.store.end_command();
         Ok(response)
+    }
+
+    /// `ValidateConfigurationChange` in `api/membership/cluster.go`.
+    fn check_peer_urls(&self, id: u64, urls: &[String]) -> Result<()> {
+        let mut taken = self.members.iter().filter(|other| other.id != id).flat_map(|other| &other.peer_urls);
+        if taken.any(|url| urls.contains(url)) { Err(Refusal::PEER_URL_EXISTS) } else { Ok(()) }
     }
 
     pub(super) fn member_position(&self, id: u64) -> Result<usize> {

@@ -22,8 +22,8 @@ const MAX_OPS: usize = 128;
 pub(super) struct View {
     pub(super) revision: i64,
     pub(super) compacted: i64,
-    /// See `Version::reads_keys_from_index`.
-    pub(super) hides_leases_of_keys: bool,
+    /// See `Version::has_newer_transactions`.
+    pub(super) is_newer: bool,
 }
 
 fn operations(ops: &[RequestOp]) -> impl Iterator<Item = &Request> {
@@ -125,24 +125,35 @@ pub(super) fn read(store: &Store, view: View, request: &Request) -> Result<Respo
 
 /// Changes nothing if any operation is refused.
 pub(super) fn write(state: &mut State, view: View, request: &Request) -> Result<Response> {
-    check(state, view, request)?;
+    let mut chosen = chosen_operations(&state.store, view.revision, request);
+    // Older releases check all puts of a transaction before its ranges, and a put's key before its lease.
+    let is_older_txn = !view.is_newer && matches!(request, Request::RequestTxn(_));
+    chosen.sort_by_key(|operation| is_older_txn && matches!(operation, Request::RequestRange(_)));
+    for operation in chosen {
+        match operation {
+            Request::RequestRange(range) => check_revision(view, range.revision)?,
+            Request::RequestPut(put) if is_older_txn => check_key(state, put).and(check_lease(state, put))?,
+            Request::RequestPut(put) => check_lease(state, put).and(check_key(state, put))?,
+            _ => {}
+        }
+    }
     Ok(apply(&mut state.store, view, request))
 }
 
-fn check(state: &State, view: View, request: &Request) -> Result<()> {
-    match request {
-        Request::RequestRange(range) => check_revision(view, range.revision),
-        Request::RequestPut(put) if put.lease != 0 && !state.leases.contains_key(&put.lease) => {
-            Err(Refusal::LEASE_NOT_FOUND)
-        }
-        Request::RequestPut(put) if put.ignore_value || put.ignore_lease => {
-            state.store.get(&put.key, view.revision).map(drop).ok_or(Refusal::KEY_NOT_FOUND)
-        }
-        Request::RequestPut(_) | Request::RequestDeleteRange(_) => Ok(()),
-        Request::RequestTxn(txn) => {
-            operations(choose_branch(&state.store, view.revision, txn).1).try_for_each(|part| check(state, view, part))
-        }
-    }
+/// What a request comes to after its comparisons.
+fn chosen_operations<'a>(store: &Store, revision: i64, request: &'a Request) -> Vec<&'a Request> {
+    let Request::RequestTxn(txn) = request else { return vec![request] };
+    let branch = operations(choose_branch(store, revision, txn).1);
+    branch.flat_map(|part| chosen_operations(store, revision, part)).collect()
+}
+
+fn check_lease(state: &State, put: &PutRequest) -> Result<()> {
+    if put.lease == 0 || state.leases.contains_key(&put.lease) { Ok(()) } else { Err(Refusal::LEASE_NOT_FOUND) }
+}
+
+fn check_key(state: &State, put: &PutRequest) -> Result<()> {
+    let is_missing = state.store.get(&put.key, state.store.revision).is_none();
+    if is_missing && (put.ignore_value || put.ignore_lease) { Err(Refusal::KEY_NOT_FOUND) } else { Ok(()) }
 }
 
 pub(super) fn check_revision(view: View, revision: i64) -> Result<()> {
@@ -234,7 +245,7 @@ fn read_range(store: &Store, view: View, request: &RangeRequest) -> RangeRespons
     let is_descending = request.sort_order() == SortOrder::Descend;
     found.sort_by(|a, b| if is_descending { order(request, b, a) } else { order(request, a, b) });
     let limit = usize::try_from(request.limit).ok().filter(|limit| *limit > 0).unwrap_or(usize::MAX);
-    let hides_lease = view.hides_leases_of_keys && request.sort_target() != SortTarget::Value;
+    let hides_lease = view.is_newer && request.sort_target() != SortTarget::Value;
     let returned = |found: &&KeyValue| match request.keys_only {
         true => KeyValue { value: Bytes::new(), lease: if hides_lease { 0 } else { found.lease }, ..(*found).clone() },
         false => (*found).clone(),

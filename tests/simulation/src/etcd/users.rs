@@ -8,6 +8,8 @@ use super::refusal::{Refusal, Result};
 /// The login of a cluster with users.
 pub const USER: &str = "root";
 pub const PASSWORD: &str = "simulated-secret";
+/// It can be granted without having been added.
+pub(super) const ROOT_ROLE: &str = "root";
 
 #[derive(Debug, Clone)]
 pub enum UserCommand {
@@ -49,7 +51,7 @@ pub enum UserCommand {
 #[derive(Default)]
 pub(super) struct Users {
     pub(super) is_enabled: bool,
-    pub(super) revision: u64,
+    pub(super) changes: u64,
     pub(super) users: BTreeMap<String, User>,
     pub(super) roles: BTreeMap<String, Vec<Permission>>,
     /// The user of each token.
@@ -69,16 +71,24 @@ impl Users {
                 self.tokens.insert(format!("{prefix}.{index}"), user);
                 return Ok(());
             }
-            UserCommand::Enable(is_enabled) => {
-                require(!is_enabled || self.users.contains_key(USER), Refusal::ROOT_MISSING)?;
-                self.is_enabled = is_enabled;
-                self.tokens.retain(|_, _| is_enabled);
+            UserCommand::Enable(true) => {
+                let root = self.users.get(USER).ok_or(Refusal::ROOT_MISSING)?;
+                require(root.roles.contains(ROOT_ROLE), Refusal::ROOT_ROLE_MISSING)?;
+                self.is_enabled = true;
+                return Ok(());
+            }
+            UserCommand::Enable(false) if !self.is_enabled => return Ok(()),
+            UserCommand::Enable(false) => {
+                self.is_enabled = false;
+                self.tokens.clear();
             }
             UserCommand::AddUser { user, password } => {
+                require(!user.is_empty(), Refusal::USER_EMPTY)?;
                 require(!self.users.contains_key(&user), Refusal::USER_EXISTS)?;
                 self.users.insert(user, User { password, roles: BTreeSet::new() });
             }
             UserCommand::DeleteUser(user) => {
+                require(!self.is_enabled || user != USER, Refusal::ROOT_IS_NEEDED)?;
                 self.users.remove(&user).ok_or(Refusal::USER_NOT_FOUND)?;
                 self.tokens.retain(|_, owner| *owner != user);
             }
@@ -88,31 +98,41 @@ impl Users {
             }
             UserCommand::GrantRole { user, role } => {
                 self.user(&user)?;
-                require(role == "root" || self.roles.contains_key(&role), Refusal::ROLE_NOT_FOUND)?;
-                self.user(&user)?.roles.insert(role);
+                require(role == ROOT_ROLE || self.roles.contains_key(&role), Refusal::ROLE_NOT_FOUND)?;
+                if !self.user(&user)?.roles.insert(role) {
+                    return Ok(());
+                }
             }
             UserCommand::RevokeRole { user, role } => {
+                require(!self.is_enabled || user != USER || role != ROOT_ROLE, Refusal::ROOT_IS_NEEDED)?;
                 require(self.user(&user)?.roles.remove(&role), Refusal::ROLE_NOT_GRANTED)?;
             }
             UserCommand::AddRole(role) => {
+                require(!role.is_empty(), Refusal::ROLE_EMPTY)?;
                 require(!self.roles.contains_key(&role), Refusal::ROLE_EXISTS)?;
                 self.roles.insert(role, Vec::new());
             }
             UserCommand::DeleteRole(role) => {
+                require(!self.is_enabled || role != ROOT_ROLE, Refusal::ROOT_IS_NEEDED)?;
                 self.roles.remove(&role).ok_or(Refusal::ROLE_NOT_FOUND)?;
                 self.users.values_mut().for_each(|user| _ = user.roles.remove(&role));
             }
             UserCommand::GrantPermission { role, permission } => {
-                self.remove_permission(&role, &permission)?;
-                let permissions = self.roles.entry(role).or_default();
-                permissions.push(permission);
+                let permissions = self.role(&role)?;
+                // etcd looks only at the first permission with that key, and so can list a range twice.
+                match permissions.iter_mut().find(|had| had.key == permission.key) {
+                    Some(had) if had.range_end == permission.range_end => *had = permission,
+                    _ => permissions.push(permission),
+                }
                 permissions.sort_by(|a, b| a.key.cmp(&b.key));
             }
             UserCommand::RevokePermission { role, permission } => {
-                require(self.remove_permission(&role, &permission)?, Refusal::PERMISSION_NOT_GRANTED)?;
+                let is_meant =
+                    |had: &mut Permission| had.key == permission.key && had.range_end == permission.range_end;
+                require(self.role(&role)?.extract_if(.., is_meant).count() > 0, Refusal::PERMISSION_NOT_GRANTED)?;
             }
         }
-        self.revision += 1;
+        self.changes += 1;
         Ok(())
     }
 
@@ -120,9 +140,7 @@ impl Users {
         self.users.get_mut(name).ok_or(Refusal::USER_NOT_FOUND)
     }
 
-    /// Returns whether the role had a permission on that range.
-    fn remove_permission(&mut self, role: &str, on: &Permission) -> Result<bool> {
-        let permissions = self.roles.get_mut(role).ok_or(Refusal::ROLE_NOT_FOUND)?;
-        Ok(permissions.extract_if(.., |had| (&had.key, &had.range_end) == (&on.key, &on.range_end)).count() > 0)
+    fn role(&mut self, name: &str) -> Result<&mut Vec<Permission>> {
+        self.roles.get_mut(name).ok_or(Refusal::ROLE_NOT_FOUND)
     }
 }

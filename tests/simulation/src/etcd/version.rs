@@ -1,4 +1,5 @@
-//! What releases of etcd do differently, as far as the client can tell. `docs/assumptions.md` has the sources.
+//! What releases of etcd do differently, as far as the client can tell. `docs/assumptions.md` has the sources,
+//! and `tests/differential/against_model` holds each switch against those releases.
 
 use serde::{Deserialize, Serialize};
 
@@ -35,13 +36,48 @@ impl Version {
         self != Version::V3_5_5
     }
 
-    /// Whether a renewal, and a question about a lease or the status, needs a login.
+    /// Otherwise leases, compactions, alarms, the status and the list of members need no login.
     pub(super) fn checks_all_logins(self) -> bool {
         self == Version::V3_7_4
     }
 
-    /// Whether `keys_only` leaves the lease out too.
-    pub(super) fn reads_keys_from_index(self) -> bool {
+    /// Otherwise a token is checked even while auth is off.
+    pub(super) fn ignores_needless_tokens(self) -> bool {
         self == Version::V3_7_4
+    }
+
+    /// Whether a request to log in fails if it carries a bad token.
+    pub(super) fn checks_token_of_login(self) -> bool {
+        self == Version::V3_4_23
+    }
+
+    /// Otherwise the role root shows the permissions that it was granted, though it may do everything.
+    pub(super) fn shows_rights_of_root(self) -> bool {
+        self == Version::V3_7_4
+    }
+
+    /// Otherwise `Defragment`, `HashKV` and `Snapshot` refuse a login with `Refusal::untranslated`.
+    pub(super) fn translates_maintenance_errors(self) -> bool {
+        self == Version::V3_7_4
+    }
+
+    /// Otherwise `Alarm` answers without a header, and refuses a token with `Refusal::untranslated`.
+    pub(super) fn completes_alarm_answers(self) -> bool {
+        self != Version::V3_4_23
+    }
+
+    /// Whether `keys_only` leaves the lease out too, and a transaction's operations are checked in their order.
+    pub(super) fn has_newer_transactions(self) -> bool {
+        self == Version::V3_7_4
+    }
+
+    /// Whether it has `AuthStatus`, and can list members linearizably.
+    pub(super) fn has_api_of_3_5(self) -> bool {
+        self != Version::V3_4_23
+    }
+
+    /// Whether `HashKV` accepts the revision of the last compaction.
+    pub(super) fn hashes_at_compaction(self) -> bool {
+        self != Version::V3_4_23
     }
 }

@@ -6,6 +6,7 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::future::pending;
+use std::time::Duration;
 
 use futures_lite::FutureExt;
 use prost::Message;
@@ -19,7 +20,7 @@ use super::refusal::{Refusal, Result};
 use super::service::Call;
 use super::store::KeyRange;
 use super::{GRPC_OVERHEAD_BYTES, MAX_REQUEST_BYTES};
-use crate::machine::Signal;
+use crate::machine::{self, Signal};
 
 /// `chanBufLen`.
 const MAX_QUEUED: usize = 128;
@@ -27,6 +28,8 @@ const MAX_QUEUED: usize = 128;
 const MAX_BATCH_REVISIONS: usize = 1000;
 /// A pass serves 512 watches (`maxWatchersPerSync`). With 40,000 that wait, one in so many passes serves a given one.
 const PASSES_UNDER_LOAD: u32 = 80;
+/// `progressReportInterval`, without its jitter.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(600);
 const NO_WATCH: i64 = -1;
 
 struct Watch {
@@ -35,6 +38,8 @@ struct Watch {
     /// All changes up to this revision were queued.
     position: i64,
     state: State,
+    /// Whether no event was sent in this `PROGRESS_INTERVAL`.
+    is_quiet: bool,
 }
 
 #[derive(PartialEq, Eq)]
@@ -54,7 +59,7 @@ struct Stream<'a> {
     control: VecDeque<WatchResponse>,
     /// The watches whose creation was sent.
     announced: BTreeSet<i64>,
-    /// The responses of the others.
+    /// The responses of the others. They are sent whole, even to a watch that asked for fragments.
     held: BTreeMap<i64, Vec<WatchResponse>>,
     last_pass: u64,
 }
@@ -91,7 +96,14 @@ pub(super) async fn serve(call: &Call, incoming: &mut Incoming, outgoing: &mut O
             }
         }
     };
-    receiving.or(following).or(sending).await
+    let reporting = async {
+        loop {
+            machine::sleep(PROGRESS_INTERVAL).await;
+            stream.borrow_mut().report_to_quiet_watches();
+            queued.notify();
+        }
+    };
+    receiving.or(following).or(sending).or(reporting).await
 }
 
 impl Stream<'_> {
@@ -99,12 +111,15 @@ impl Stream<'_> {
         WatchResponse { header: self.call.header(), watch_id, ..WatchResponse::default() }
     }
 
+    /// `recvLoop`, and `Watch` in `mvcc/watcher.go`.
     fn create(&mut self, mut request: WatchCreateRequest, login: Result<()>) {
+        let range = KeyRange::new(&request.key, &request.range_end);
         let refusal = match login {
             Err(refusal) if self.call.etcd.version.explains_refused_watches() => {
                 Some((NO_WATCH, refusal.as_go_error()))
             }
             Err(_) => Some((request.watch_id, Refusal::PERMISSION_DENIED.as_go_error())),
+            Ok(()) if !range.contains(&range.key) => Some((NO_WATCH, "mvcc: watcher range is empty".to_owned())),
             Ok(()) if request.watch_id != 0 && self.watches.contains_key(&request.watch_id) => {
                 Some((NO_WATCH, "mvcc: duplicate watch ID provided on the WatchStream".to_owned()))
             }
@@ -125,8 +140,7 @@ impl Stream<'_> {
         let (id, revision) = (request.watch_id, self.call.etcd.view(self.call.member).revision);
         let position = if request.start_revision == 0 { revision } else { request.start_revision - 1 };
         let state = if position < revision { State::Unsynced } else { State::Synced };
-        let range = KeyRange::new(&request.key, &request.range_end);
-        self.watches.insert(id, Watch { request, range, position, state });
+        self.watches.insert(id, Watch { request, range, position, state, is_quiet: true });
         self.control.push_back(WatchResponse { created: true, ..self.response(id) });
     }
 
@@ -148,7 +162,21 @@ impl Stream<'_> {
         }
     }
 
-    /// Queues what the member has applied. Returns whether anything is queued.
+    /// `progressTicker` in `sendLoop`.
+    fn report_to_quiet_watches(&mut self) {
+        self.follow_store();
+        let (template, revision) = (self.response(NO_WATCH), self.call.etcd.view(self.call.member).revision);
+        for (&watch_id, watch) in &mut self.watches {
+            let is_due = std::mem::replace(&mut watch.is_quiet, true) && watch.request.progress_notify;
+            let is_early = self.call.etcd.version.has_true_progress() && watch.request.start_revision > revision;
+            if is_due && !is_early && watch.state == State::Synced && self.events.len() < MAX_QUEUED {
+                self.events.push_back(WatchResponse { watch_id, ..template.clone() });
+            }
+        }
+    }
+
+    /// Queues what the member has applied. Returns whether anything is queued. This is `notify` for a synced watch,
+    /// and `syncWatchers` for the others.
     fn follow_store(&mut self) -> bool {
         let (etcd, member) = (&self.call.etcd, self.call.member);
         let (view, cluster, ticks) = (etcd.view(member), etcd.cluster_of(member), etcd.consensus.borrow().ticks);
@@ -164,6 +192,7 @@ impl Stream<'_> {
             if !is_served && (watch.state != State::Synced || watch.position >= view.revision) {
                 continue;
             }
+            // Only a pass finds that history is missing: `chooseAll` in `mvcc/watcher_group.go`.
             if is_served && watch.position + 1 < view.compacted {
                 watch.state = State::Compacted;
                 self.events.push_back(WatchResponse {
@@ -173,6 +202,7 @@ impl Stream<'_> {
                 });
                 continue;
             }
+            // `compact` in `mvcc/key_index.go`.
             let is_erased = |change: &KeyValue| {
                 is_served
                     && etcd.version.erases_deletes()
@@ -216,6 +246,7 @@ impl Stream<'_> {
             return Some(vec![response]);
         }
         let mut response = self.events.pop_front()?;
+        self.watches.entry(response.watch_id).and_modify(|watch| watch.is_quiet &= response.events.is_empty());
         let (id, request) = (response.watch_id, self.watches.get(&response.watch_id).map(|watch| &watch.request));
         if request.is_some_and(|request| request.prev_kv) {
             self.add_previous(&mut response.events);
