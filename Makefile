@@ -141,7 +141,7 @@ test-go-race: staged-debug ## develop: Run the Go package's tests in the race de
 	@$(WITH_ETCD) scripts/check-bindings $(DEBUG_STAGE) go race
 
 .PHONY: differential
-differential: ## develop: Compare with Go's v2 client and clientv3 at length (needs Go)
+differential: ## develop: Compare with Go's v2 client and clientv3, and the model with etcd, at length (needs Go)
 	@scripts/install-missing etcd
 	@scripts/differential
 

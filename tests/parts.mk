@@ -38,7 +38,7 @@ lint: ## develop: Run all linters: lint-rust and lint-scripts
 DEBUG_STAGE := $(abspath $(TARGET))/debug/stage
 UNIT_SUITES := lib layers header capi
 # The suites that some part names. test-other-suites runs the rest, so a new suite can't be forgotten.
-NAMED_SUITES := $(UNIT_SUITES) committed scripted real_etcd histories recovery against_go against_v2
+NAMED_SUITES := $(UNIT_SUITES) committed scripted real_etcd histories recovery against_go against_model against_v2
 # More threads than processors: the tests mostly wait.
 RUST_TESTS := RUST_TEST_THREADS=4 scripts/rust-tests
 WITH_ETCD = scripts/install-missing $(if $(ETCD_ENDPOINTS),,etcd); scripts/with-etcd
@@ -162,11 +162,12 @@ test-faults: test-tools ## test-more: The short form of `make faults`
 
 .PHONY: test-differential
 test-differential: test-tools ## test-more: The short form of `make differential`
-	$(RUST_TESTS) against_go against_v2
+	$(RUST_TESTS) against_go against_model against_v2
 
 .PHONY: test-differential-newest
-test-differential-newest: test-tools ## test-more: The comparison with clientv3 on the newest etcd
+test-differential-newest: test-tools ## test-more: The comparisons with clientv3 and of the model, on the newest etcd
 	$(ON_NEWEST_ETCD) scripts/rust-tests against_go -- kv::random_
+	$(ON_NEWEST_ETCD) $(RUST_TESTS) against_model
 
 .PHONY: test-tls-short
 test-tls-short: test-tools ## test-more: The short form of `make test-tls`

@@ -49,7 +49,7 @@ pub(crate) struct Failure {
     #[allow(dead_code, reason = "Go does not tell it; the comparison of both stores reads it")]
     pub(crate) http_status: i32,
     /// For people: the two clients have words of their own.
-    #[expect(dead_code, reason = "a failed comparison shows it")]
+    #[allow(dead_code, reason = "a failed comparison shows it")]
     pub(crate) text: String,
 }
 

@@ -31,10 +31,10 @@ pub(super) enum Answer {
 #[serde(rename_all = "PascalCase")]
 pub(super) struct Response {
     pub(super) revision: i64,
-    succeeded: bool,
+    pub(super) succeeded: bool,
     pub(super) entries: Vec<Entry>,
     pub(super) count: i64,
-    more: bool,
+    pub(super) more: bool,
     pub(super) parts: Vec<Response>,
 }
 

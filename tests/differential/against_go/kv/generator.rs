@@ -5,7 +5,7 @@ use fastrand::Rng;
 
 use super::answer::{Answer, Entry};
 use super::operation::{Bytes, Call, Compare, Delete, Get, LEASES, Operation, Put, Range, Txn};
-use super::pair::{MAX_REQUEST_BYTES, MAX_TXN_OPS};
+use super::{MAX_REQUEST_BYTES, MAX_TXN_OPS};
 
 /// They overlap with each other and with the keys.
 const NAMESPACES: [&[u8]; 7] = [b"", b"", b"a", b"a/", b"\0", b"\xff", b"n\xff"];

@@ -25,6 +25,10 @@ use pair::Pair;
 const OPERATIONS: u64 = 2000;
 const OPERATIONS_PER_STORE_CHECK: u64 = 250;
 
+/// Low, so that requests above it are cheap.
+const MAX_REQUEST_BYTES: usize = 128 << 10;
+const MAX_TXN_OPS: usize = 24;
+
 const REFUSALS: [i32; 9] = [
     ETCD_API_KEY_MISSING,
     ETCD_API_VALUE_PROVIDED,

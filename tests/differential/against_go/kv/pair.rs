@@ -8,12 +8,8 @@ use serde_json::json;
 
 use super::answer::{Answer, Store};
 use super::operation::{Bytes, Call, LEASES, Operation};
-use super::{differences, ours};
+use super::{MAX_REQUEST_BYTES, MAX_TXN_OPS, differences, ours};
 use crate::go_client::GoClient;
-
-/// Low, so that requests above it are cheap.
-pub(super) const MAX_REQUEST_BYTES: usize = 128 << 10;
-pub(super) const MAX_TXN_OPS: usize = 24;
 
 pub(super) struct Pair {
     /// Changes each operation of our client, to test the comparison itself.
