@@ -104,6 +104,7 @@ impl Incoming {
             match treatment.unwrap_or(Treatment::Serve) {
                 Treatment::Serve => {}
                 Treatment::ServeAfter(delay) => machine::sleep(delay).await,
+                Treatment::ServeInstead(other) => return Ok(Some(other)),
                 Treatment::Ignore if self.body.is_end_stream() => pending().await,
                 Treatment::Ignore => continue,
                 Treatment::Refuse(refusal) => return Err(refusal),

@@ -80,6 +80,8 @@ pub struct Request {
 pub enum Treatment {
     Serve,
     ServeAfter(Duration),
+    /// Serves this message in its place, so that the answer does not fit the request.
+    ServeInstead(Bytes),
     /// Neither applies it nor answers.
     Ignore,
     Refuse(Refusal),
