@@ -1,4 +1,18 @@
 //! What the client does at which moment. On the simulated clock these tests take no time, and can be exact.
+//!
+//! A read gets an equal share of its deadline at each endpoint, with one share to spare. A write that must not be sent
+//! twice has no spare one. `fixture.rs` has what the files have in common.
+
+mod deadlines;
+mod fixture;
+mod health;
+mod hedging;
+mod leases;
+mod logins;
+mod sessions;
+mod silence;
+mod watch_retries;
+mod writes;
 
 use etcd_test_simulation::front::Front;
 use etcd_test_simulation::machine::now;

@@ -1,0 +1,207 @@
+//! Clients that ask members in a known order, ways to break a member, and the list of what the members were asked.
+
+use std::time::Duration;
+
+use etcd_test_harness::{Client, Config, Context, Failure, Get, Response, Set};
+use etcd_test_simulation::etcd::messages::watch_request::RequestUnion;
+use etcd_test_simulation::etcd::messages::{RangeRequest, TxnRequest, WatchRequest, request_op};
+use etcd_test_simulation::etcd::{Request, Treatment};
+use etcd_test_simulation::machine::{self, now};
+use etcd_test_simulation::network::{self, Condition, Host};
+use etcd_test_simulation::world::{Setup, World, simulate};
+use prost::Message;
+
+/// The client under test.
+pub const CLIENT: Host = Host::Client(0);
+
+/// The revision at which `/k` is first written.
+pub const FIRST: u64 = 2;
+
+pub fn ms(count: u64) -> Duration {
+    Duration::from_millis(count)
+}
+
+/// Runs a test on three members that have the key `/k`. Member 0 leads, so the others can fail without an election.
+#[track_caller]
+pub fn on_cluster(test: impl FnOnce(&World) + 'static) {
+    simulate(Setup::default(), |world| {
+        assert_eq!(write(world, "v"), FIRST);
+        test(world);
+    });
+}
+
+/// Another client, whose requests are neither listed nor treated, does something at member 0.
+pub fn as_other_client<T: 'static>(world: &World, act: impl FnOnce(&Client) -> T + 'static) -> T {
+    let config = world.config_for(&world.endpoints[..1]);
+    World::start_process(1).spawn_thread(move || act(&config.build())).join()
+}
+
+/// Another client sets `/k`. Returns the revision.
+pub fn write(world: &World, value: &str) -> u64 {
+    let value = value.to_owned();
+    index(as_other_client(world, move |client| client.set("/k", &value)))
+}
+
+#[track_caller]
+pub fn index(response: Result<Response, Failure>) -> u64 {
+    response.expect("a response").node.expect("a node").modified_index
+}
+
+/// A client that asks these members in this order.
+pub fn client_of(world: &World, members: &[usize]) -> Client {
+    client_with(world, members, |config| config)
+}
+
+pub fn client_with(world: &World, members: &[usize], configure: impl Fn(Config) -> Config) -> Client {
+    let endpoints: Vec<_> = members.iter().map(|member| world.endpoints[*member].clone()).collect();
+    // A client shuffles its endpoints.
+    loop {
+        let client = configure(world.config_for(&endpoints)).build();
+        if client.endpoints() == endpoints {
+            return client;
+        }
+    }
+}
+
+pub fn get(client: &Client, timeout_ms: i64) -> Result<Response, Failure> {
+    client.get_with(Some(&Context::with_timeout_ms(timeout_ms)), "/k", &Get::default())
+}
+
+/// A write that must not be sent twice.
+pub fn update(client: &Client, context: &Context) -> Result<Response, Failure> {
+    client.set_with(Some(context), "/k", "new", &Set { prev_exist: 1, ..Set::default() })
+}
+
+pub fn sleep_until(at: Duration) {
+    machine::block_on(machine::sleep_until(at));
+}
+
+pub fn open_connections() -> u64 {
+    network::traffic(CLIENT).open
+}
+
+/// How a member fails before it reads any request.
+#[derive(Debug, Clone, Copy)]
+pub enum Outage {
+    /// It refuses connections.
+    Down,
+    /// The packets of the client do not reach it.
+    Unreachable,
+    /// Its kernel accepts connections, and nothing reads them.
+    Frozen,
+}
+
+impl Outage {
+    pub fn strike(self, world: &World, member: usize) {
+        match self {
+            Outage::Down => world.etcd.kill(member),
+            Outage::Unreachable => _ = Condition::OneWay { from: CLIENT, to: Host::Member(member) }.impose(),
+            Outage::Frozen => world.etcd.process(member).stop(),
+        }
+    }
+}
+
+/// What a request is for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Asked {
+    Read,
+    Write,
+    /// The library wants to know whether the member is alive.
+    AliveCheck,
+    /// The library wants to know whether the member belongs to the majority, or how far the store is.
+    QuorumCheck,
+    /// For the events from this revision on.
+    WatchFrom(u64),
+    /// A watch without events, which opens a stream or tests it.
+    WatchProbe,
+    Grant,
+    Renew,
+    Revoke,
+    Login,
+    Defragment,
+    /// Any request of the v2 API.
+    OverV2,
+    Other,
+}
+
+impl Asked {
+    pub fn of(request: &Request) -> Asked {
+        match &*request.method {
+            "Range" => match decode(request) {
+                RangeRequest { key, .. } if !key.starts_with(b"\0") => Asked::Read,
+                RangeRequest { serializable: true, .. } => Asked::AliveCheck,
+                _ => Asked::QuorumCheck,
+            },
+            "Txn" => {
+                let mut operations = decode::<TxnRequest>(request).success.into_iter().map(|op| op.request);
+                let only_reads = operations.all(|op| matches!(op, Some(request_op::Request::RequestRange(_))));
+                if only_reads { Asked::Read } else { Asked::Write }
+            }
+            "Put" => Asked::Write,
+            "Watch" => match decode::<WatchRequest>(request).request_union {
+                Some(RequestUnion::CreateRequest(create)) if create.filters.is_empty() => {
+                    Asked::WatchFrom(create.start_revision.unsigned_abs())
+                }
+                Some(RequestUnion::CreateRequest(_)) => Asked::WatchProbe,
+                _ => Asked::Other,
+            },
+            "LeaseGrant" => Asked::Grant,
+            "LeaseKeepAlive" => Asked::Renew,
+            "LeaseRevoke" => Asked::Revoke,
+            "Authenticate" => Asked::Login,
+            "Defragment" => Asked::Defragment,
+            path if path.starts_with('/') => Asked::OverV2,
+            _ => Asked::Other,
+        }
+    }
+}
+
+pub fn decode<M: Message + Default>(request: &Request) -> M {
+    M::decode(request.message.clone()).expect("a message of etcd")
+}
+
+/// Decides by the member and the kind of a request what becomes of it.
+pub fn treat(world: &World, mut decide: impl FnMut(usize, Asked) -> Treatment + 'static) {
+    world.etcd.intercept(move |request| match request.from {
+        CLIENT => decide(request.member, Asked::of(request)),
+        _ => Treatment::Serve,
+    });
+}
+
+/// Gives one kind of request this treatment at these members, and serves all else.
+pub fn treat_at(world: &World, members: &'static [usize], kind: Asked, treatment: Treatment) {
+    treat(
+        world,
+        move |member, asked| {
+            if members.contains(&member) && asked == kind { treatment.clone() } else { Treatment::Serve }
+        },
+    );
+}
+
+/// When which member has read what from the client, oldest first.
+pub fn asked(world: &World) -> Vec<(Duration, usize, Asked)> {
+    let requests = world.etcd.requests();
+    let of_client = requests.iter().filter(|request| request.from == CLIENT);
+    of_client.map(|request| (request.at, request.member, Asked::of(request))).collect()
+}
+
+/// When which member has read one kind of request.
+pub fn asked_for(world: &World, kind: Asked) -> Vec<(Duration, usize)> {
+    asked(world).into_iter().filter(|(.., asked)| *asked == kind).map(|(at, member, _)| (at, member)).collect()
+}
+
+pub fn times_of(world: &World, kind: Asked) -> Vec<Duration> {
+    asked_for(world, kind).into_iter().map(|(at, _)| at).collect()
+}
+
+/// The result of a call, and how long it has taken.
+pub fn timed<T>(call: impl FnOnce() -> T) -> (T, Duration) {
+    let start = now();
+    (call(), now() - start)
+}
+
+/// A random pause is between half of its ceiling and all of it.
+#[track_caller]
+pub fn assert_pause(pause: Duration, ceiling: Duration) {
+    assert!((ceiling / 2..=ceiling).contains(&pause), "a pause of {pause:?} for a ceiling of {ceiling:?}");
+}

@@ -1,0 +1,93 @@
+//! A member that keeps a read waiting: when another one is asked as well, and whose answer counts.
+
+use etcd_test_harness::capi::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V3};
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Context, Get};
+use etcd_test_simulation::etcd::Treatment::*;
+use etcd_test_simulation::machine::now;
+use etcd_test_simulation::network::{Condition, Host};
+
+use crate::fixture::Asked::*;
+use crate::fixture::*;
+
+#[test]
+fn a_hung_endpoint_costs_its_fair_share_of_the_deadline() {
+    for outage in [Outage::Unreachable, Outage::Frozen] {
+        on_cluster(move |world| {
+            outage.strike(world, 1);
+            let client = client_of(world, &[1, 2]);
+            get(&client, 3000).expect("the second answers");
+            get(&client, 3000).expect("the second is pinned");
+            assert_eq!(asked(world), [(ms(1000), 2, Read); 2], "{outage:?}");
+            assert_eq!(now(), ms(1000));
+        });
+    }
+}
+
+#[test]
+fn the_answer_of_an_endpoint_that_was_overtaken_still_counts() {
+    on_cluster(|world| {
+        treat(world, |member, _| if member == 0 { ServeAfter(ms(1500)) } else { Ignore });
+        let client = client_of(world, &[0, 1]);
+        get(&client, 3000).expect("the slow answer");
+        treat(world, |_, _| Serve);
+        get(&client, 3000).expect("the endpoint that answered is pinned");
+        assert_eq!(asked(world), [(ms(0), 0, Read), (ms(1000), 1, Read), (ms(1500), 0, Read)]);
+    });
+}
+
+#[test]
+fn whoever_was_overtaken_is_listed_once_by_its_endpoint() {
+    on_cluster(|world| {
+        treat(world, |_, _| Ignore);
+        let failure = get(&client_of(world, &[0, 1]), 1200).expect_err("both are silent");
+        // The spare share goes to the first again.
+        assert_eq!(asked(world), [(ms(0), 0, Read), (ms(400), 1, Read), (ms(800), 0, Read)]);
+        assert_eq!((now(), failure.status), (ms(1200), ETCD_ERR_DEADLINE_EXCEEDED));
+        assert_eq!(failure.statuses(), [ETCD_ERR_TIMEOUT; 2]);
+        let listed: Vec<_> = failure.list.into_iter().filter_map(|entry| entry.endpoint).collect();
+        assert_eq!(listed, world.endpoints[..2]);
+    });
+}
+
+// A share is 5 seconds at most, and an answer is on its way if 64 KiB of it arrive in each.
+#[test]
+fn a_large_answer_is_asked_for_again_only_if_it_trickles() {
+    for (kib_per_second, others) in [(20, vec![]), (10, vec![(ms(5000), 2)])] {
+        on_cluster(move |world| {
+            let value = "v".repeat(300 << 10);
+            write(world, &value);
+            let _slow = Condition::Rate { host: Host::Member(1), bytes_per_second: kib_per_second << 10 }.impose();
+            assert!(get(&client_of(world, &[1, 2]), 60_000).expect("the large answer").value() == value);
+            assert_eq!(asked_for(world, Read)[1..], others, "{kib_per_second} KiB/s");
+        });
+    }
+}
+
+// It gets the longest share, and then 2 seconds to show that it is alive.
+#[test]
+fn without_a_deadline_a_read_gives_a_frozen_endpoint_up() {
+    on_cluster(|world| {
+        treat(world, |_, _| Ignore);
+        let client = client_of(world, &[0]);
+        let failure = client.get_with(Some(&Context::new()), "/k", &Get::default()).expect_err("frozen");
+        assert_eq!(asked(world), [(ms(0), 0, Read), (ms(5000), 0, AliveCheck)]);
+        assert_eq!((now(), failure.status, failure.statuses()), (ms(7000), ETCD_ERR_CLUSTER, vec![ETCD_ERR_TIMEOUT]));
+    });
+}
+
+// The first call goes to v2. Once a member has said that it has none, the others get a second to contradict it.
+#[test]
+fn members_that_are_down_or_silent_do_not_keep_a_client_from_v3() {
+    for (outage, share, wait) in [(Outage::Down, 0, 0), (Outage::Unreachable, 2000, 1000), (Outage::Frozen, 2000, 1000)]
+    {
+        for (members, expected) in [([1, 2], ms(share + wait)), ([2, 1], ms(wait))] {
+            on_cluster(move |world| {
+                outage.strike(world, 1);
+                let client = client_with(world, &members, |config| config.protocol(ETCD_PROTOCOL_AUTO));
+                assert_eq!(get(&client, 6000).expect("an answer").value(), "v");
+                assert_eq!((client.protocol(), now()), (ETCD_PROTOCOL_V3, expected), "{outage:?} in {members:?}");
+            });
+        }
+    }
+}

@@ -1,0 +1,34 @@
+//! Keys with a TTL, outside of sessions.
+
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Context, KvPut, Txn};
+use etcd_test_simulation::etcd::Treatment::*;
+use etcd_test_simulation::machine::now;
+
+use crate::fixture::Asked::*;
+use crate::fixture::*;
+
+// The last tenth of the TTL is a margin.
+#[test]
+#[ignore = "when exactly no time is left, the client retries without a pause until its clock moves on"]
+fn a_keep_alive_outlasts_the_request_timeout_and_ends_when_the_key_may_expire() {
+    on_cluster(|world| {
+        Outage::Down.strike(world, 1);
+        Outage::Unreachable.strike(world, 2);
+        let client = client_with(world, &[1, 2], |config| config.request_timeout_ms(100));
+        let blocking = timed(|| client.keep_key_alive(None, "/k", "", 10_000).status);
+        let asynchronous = timed(|| client.keep_key_alive_async(None, "/k", "", 10_000).failure().status);
+        assert_eq!([blocking, asynchronous], [(ETCD_ERR_LEASE_LOST, ms(9000)); 2]);
+    });
+}
+
+// The call waits a second for it, and then 20 ms for another try, which goes on behind its back.
+#[test]
+fn an_unanswered_revocation_does_not_change_the_result() {
+    on_cluster(|world| {
+        treat_at(world, &[0], Revoke, Ignore);
+        let txn = Txn::new().otherwise().put_with("k", "v", &KvPut { ttl_ms: Some(5000), ..KvPut::default() });
+        client_of(world, &[0]).kv_with(Some(&Context::new())).commit(&txn).expect("a commit");
+        assert_eq!((now(), times_of(world, Revoke)), (ms(1020), [0, 500, 1000].map(ms).to_vec()));
+    });
+}

@@ -1,0 +1,167 @@
+//! Watches on which nothing arrives: when their member is checked, and when it is left.
+//!
+//! The first check comes after a second of silence. The silence that is allowed then doubles, up to 70% of the idle
+//! timeout. Of the other 30%, a check may take four fifths but at least 500 ms, and a new stream all and a second more.
+
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Client, Watch, Watcher};
+use etcd_test_simulation::etcd::Refusal;
+use etcd_test_simulation::etcd::Treatment::*;
+use etcd_test_simulation::machine::now;
+use etcd_test_simulation::network::{self, Direction, Host};
+use etcd_test_simulation::world::{World, sleep};
+
+use crate::fixture::Asked::*;
+use crate::fixture::*;
+
+const DEFAULT_IDLE_MS: i64 = 10_000;
+const SHORT_IDLE_MS: i64 = 2000;
+
+/// A watch that has begun, and waits for the next change of `/k`.
+fn watch(client: &Client, idle_timeout_ms: i64) -> Watcher {
+    let watcher = client.watch("/k", &Watch { after_index: FIRST, idle_timeout_ms, ..Watch::default() });
+    let watcher = watcher.expect("a watcher");
+    assert_eq!(watcher.next_within(1).expect_err("no event").status, ETCD_ERR_DEADLINE_EXCEEDED);
+    watcher
+}
+
+/// Asserts that member 2 takes the watch over at this time, from where it was.
+#[track_caller]
+fn assert_moves_at(world: &World, watcher: &Watcher, at_ms: u64) {
+    assert_eq!(watcher.next_within(5000).expect_err("no event").status, ETCD_ERR_DEADLINE_EXCEEDED);
+    let first_at_2 = asked_for(world, WatchFrom(FIRST + 1)).into_iter().find(|(_, member)| *member == 2);
+    assert_eq!(first_at_2, Some((ms(at_ms), 2)));
+    let revision = write(world, "next");
+    assert_eq!(index(watcher.next_within(1)), revision);
+}
+
+#[test]
+fn a_hundred_quiet_watches_ask_their_member_as_often_as_one() {
+    for count in [1, 100] {
+        on_cluster(move |world| {
+            let client = client_of(world, &[1]);
+            let _watchers: Vec<_> = (0..count).map(|_| watch(&client, DEFAULT_IDLE_MS)).collect();
+            sleep_until(ms(30_000));
+            assert_eq!(times_of(world, QuorumCheck), [1000, 3000, 7000, 14_000, 21_000, 28_000].map(ms));
+            assert_eq!(times_of(world, WatchFrom(FIRST + 1)).len(), count, "nobody watches anew");
+        });
+    }
+}
+
+#[test]
+fn without_an_idle_timeout_silence_is_trusted_as_in_go() {
+    on_cluster(|world| {
+        let watcher = watch(&client_of(world, &[1, 2]), 0);
+        treat(world, |_, _| Ignore);
+        assert_eq!(watcher.next_within(60_000).expect_err("silence").status, ETCD_ERR_DEADLINE_EXCEEDED);
+        let mut asked = asked(world);
+        asked.retain(|(.., asked)| *asked != Other);
+        assert_eq!(asked, [(ms(0), 1, WatchProbe), (ms(0), 1, WatchFrom(FIRST + 1))]);
+    });
+}
+
+#[test]
+fn a_member_that_opens_no_stream_costs_at_most_the_idle_timeout() {
+    for (outage, at_ms) in [(Outage::Unreachable, 2000), (Outage::Frozen, 1600)] {
+        on_cluster(move |world| {
+            outage.strike(world, 1);
+            assert_moves_at(world, &watch(&client_of(world, &[1, 2]), SHORT_IDLE_MS), at_ms);
+        });
+    }
+}
+
+#[test]
+fn a_member_that_fails_its_first_check_is_left() {
+    for (treatment, at_ms) in [(Refuse(Refusal::TIMED_OUT), 1000), (Ignore, 1500)] {
+        on_cluster(move |world| {
+            treat_at(world, &[1], QuorumCheck, treatment);
+            assert_moves_at(world, &watch(&client_of(world, &[1, 2]), SHORT_IDLE_MS), at_ms);
+        });
+    }
+}
+
+// An event makes the silence that is allowed short again.
+#[test]
+fn a_member_that_falls_silent_after_events_is_left_without_loss() {
+    on_cluster(|world| {
+        let watcher = watch(&client_of(world, &[1, 2]), DEFAULT_IDLE_MS);
+        sleep_until(ms(20_000));
+        let delivered = write(world, "delivered");
+        assert_eq!(index(watcher.next_within(1)), delivered);
+        network::silence_connections(Host::Member(1), Direction::Both);
+        let swallowed = write(world, "swallowed");
+        assert_eq!(index(watcher.next_within(DEFAULT_IDLE_MS)), swallowed);
+        assert_eq!(asked_for(world, WatchFrom(swallowed)), [(ms(20_000 + 1000 + 2400), 2)]);
+    });
+}
+
+#[test]
+fn one_watch_that_waits_long_for_its_beginning_does_not_hold_up_another_that_does_not() {
+    on_cluster(|world| {
+        Outage::Frozen.strike(world, 1);
+        let client = client_of(world, &[1, 2]);
+        let _patient = watch(&client, 60_000);
+        sleep_until(ms(1200));
+        // The time counts from the beginning of the stream that they share.
+        assert_moves_at(world, &watch(&client, SHORT_IDLE_MS), 1600);
+    });
+}
+
+#[test]
+fn one_watch_that_waits_long_for_a_sign_of_life_does_not_hold_up_another_that_does_not() {
+    on_cluster(|world| {
+        treat_at(world, &[1], QuorumCheck, Ignore);
+        let client = client_of(world, &[1, 2]);
+        let _patient = watch(&client, 60_000);
+        sleep_until(ms(1200));
+        // The check that began at 1000 ms begins again, with the shorter time.
+        assert_moves_at(world, &watch(&client, SHORT_IDLE_MS), 1200 + 500);
+    });
+}
+
+// With this idle timeout a check begins after 140 ms of silence, and fails 500 ms later.
+#[test]
+fn a_failure_of_long_ago_is_forgotten_when_a_member_was_found_alive() {
+    on_cluster(|world| {
+        let mut passed = 0..1;
+        treat(world, move |member, asked| match asked {
+            QuorumCheck if member == 1 || passed.next().is_none() => Ignore,
+            _ => Serve,
+        });
+        let failure = watch(&client_of(world, &[1, 2]), 200).next_within(60_000).expect_err("both fail");
+        assert_eq!((failure.status, failure.list.len()), (ETCD_ERR_CLUSTER, 2));
+        let watches = asked_for(world, WatchFrom(FIRST + 1));
+        let [(first, 1), (second, 2), (first_again, 1)] = watches[..] else { panic!("{watches:?}") };
+        assert_pause(second - first - ms(640), ms(50));
+        assert_pause(first_again - second - ms(140 + 640), ms(100));
+        assert_eq!(now() - first_again, ms(640));
+    });
+}
+
+#[test]
+#[ignore = "the client forgets a member's failure if its stream has lasted for a second, so the reader is never told"]
+fn the_reader_is_told_when_every_member_has_failed_its_check() {
+    on_cluster(|world| {
+        treat_at(world, &[1, 2], QuorumCheck, Ignore);
+        let failure = watch(&client_of(world, &[1, 2]), DEFAULT_IDLE_MS).next_within(60_000).expect_err("both fail");
+        assert_eq!((now(), failure.status), (2 * ms(1000 + 2400), ETCD_ERR_CLUSTER));
+    });
+}
+
+// A program that makes a watcher for each event can use it again.
+#[test]
+fn the_stream_stays_for_a_second_after_its_last_watch_has_stopped() {
+    on_cluster(|world| {
+        let client = client_of(world, &[1]);
+        let unread = client.watch("/k", &Watch::default()).expect("a watcher");
+        assert_eq!([unread.stop(0), unread.stop(0)], [ETCD_OK; 2]);
+        assert_eq!((unread.next().expect_err("stopped").status, open_connections()), (ETCD_ERR_CLOSED, 0));
+        let watcher = watch(&client, DEFAULT_IDLE_MS);
+        assert_eq!(watcher.stop(0), ETCD_OK);
+        assert_eq!(watcher.next().expect_err("stopped").status, ETCD_ERR_CLOSED);
+        sleep(ms(999));
+        assert_eq!(open_connections(), 1);
+        sleep(ms(2));
+        assert_eq!(open_connections(), 0);
+    });
+}

@@ -1,0 +1,168 @@
+//! Watches that have to ask again: how long they pause, and whom they ask.
+
+use std::time::Duration;
+
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Client, KvWatch, Watch, Watcher};
+use etcd_test_simulation::etcd::Refusal;
+use etcd_test_simulation::etcd::Treatment::*;
+use etcd_test_simulation::etcd::messages::RangeRequest;
+use etcd_test_simulation::machine::now;
+use etcd_test_simulation::network::{self, Host};
+use etcd_test_simulation::world::{Setup, World, simulate, sleep};
+
+use crate::fixture::Asked::*;
+use crate::fixture::*;
+
+fn watch(client: &Client) -> Watcher {
+    client.watch("/k", &Watch { after_index: FIRST, idle_timeout_ms: 0, ..Watch::default() }).expect("a watcher")
+}
+
+/// The ceilings of the pauses of a watch that fails again and again.
+fn ceilings() -> impl Iterator<Item = Duration> {
+    std::iter::successors(Some(ms(50)), |ceiling| Some(ms(3000).min(*ceiling * 2)))
+}
+
+#[derive(Debug, Clone, Copy)]
+enum Reader {
+    Absent,
+    Waiting,
+    Polling,
+}
+
+impl Reader {
+    const ALL: [Reader; 3] = [Reader::Absent, Reader::Waiting, Reader::Polling];
+
+    /// Reads from a watch that fails for so long that its pauses reach their limit.
+    fn read(self, watcher: &Watcher) {
+        let end = ms(13_000);
+        watcher.next().expect_err("it fails");
+        while now() < end {
+            match self {
+                Reader::Absent => sleep_until(end),
+                Reader::Waiting => _ = watcher.next().expect_err("it fails"),
+                Reader::Polling => {
+                    watcher.next_within(1).expect_err("it fails");
+                    sleep(ms(20));
+                }
+            }
+        }
+    }
+}
+
+fn pauses_between(world: &World, kind: Asked) -> Vec<Duration> {
+    let mut times = times_of(world, kind);
+    // One try can consist of several requests.
+    times.dedup();
+    times.windows(2).map(|pair| pair[1] - pair[0]).collect()
+}
+
+#[test]
+fn a_failing_member_is_not_asked_in_a_hot_loop_by_any_reader() {
+    for (reader, resets) in Reader::ALL.into_iter().flat_map(|reader| [(reader, false), (reader, true)]) {
+        on_cluster(move |world| {
+            treat(world, move |member, _| {
+                if resets {
+                    network::reset_connections(Host::Member(member));
+                }
+                Refuse(Refusal::NO_LEADER)
+            });
+            reader.read(&watch(&client_of(world, &[1])));
+            let pauses = pauses_between(world, WatchProbe);
+            assert!(pauses.len() >= 9, "{reader:?}: {pauses:?}");
+            for (pause, ceiling) in pauses.iter().zip(ceilings()) {
+                // A reader that returns cuts the pause to 200 ms.
+                let least = if let Reader::Polling = reader { ms(200).min(ceiling / 2) } else { ceiling / 2 };
+                assert!((least..=ceiling).contains(pause), "{reader:?}: {pauses:?}");
+            }
+        });
+    }
+}
+
+#[test]
+fn a_watch_that_is_refused_is_not_asked_for_in_a_hot_loop() {
+    simulate(Setup { has_users: true, ..Setup::default() }, |world| {
+        Reader::Waiting.read(&watch(&client_with(world, &[1], |config| config.anonymous())));
+        let pauses = pauses_between(world, WatchFrom(FIRST + 1));
+        assert!(pauses.len() >= 9, "{pauses:?}");
+        pauses.into_iter().zip(ceilings()).for_each(|(pause, ceiling)| assert_pause(pause, ceiling));
+    });
+}
+
+#[test]
+fn errors_do_not_pile_up_while_nobody_reads() {
+    on_cluster(|world| {
+        treat(world, |_, _| Refuse(Refusal::NO_LEADER));
+        let watcher = watch(&client_of(world, &[1]));
+        assert_eq!(watcher.next().expect_err("no leader").status, ETCD_ERR_CLUSTER);
+        sleep(ms(10_000));
+        treat(world, |_, _| Serve);
+        let revision = write(world, "next");
+        // The longest pause, and the member's next pass through its history.
+        sleep(ms(3000 + 100));
+        assert_eq!(timed(|| index(watcher.next())), (revision, Duration::ZERO));
+    });
+}
+
+#[test]
+fn resyncs_that_lead_nowhere_do_not_spin() {
+    on_cluster(|world| {
+        // Before the member gets to a watch, the history from its revision is gone.
+        treat(world, |_, asked| if matches!(asked, WatchFrom(_)) { ServeAfter(ms(10)) } else { Serve });
+        let options = Watch { after_index: FIRST, resync: true, idle_timeout_ms: 0, ..Watch::default() };
+        let watcher = client_of(world, &[1]).watch("/k", &options).expect("a watcher");
+        for ceiling in ceilings().take(9) {
+            watcher.next_within(1).expect_err("no event");
+            write(world, "lost");
+            let revision = write(world, "kept").cast_signed();
+            as_other_client(world, move |client| client.kv().compact(revision, false)).expect("a compaction");
+            // The member notices that in its next pass through the history, of which it makes ten a second.
+            let told_at = ms((now().as_millis() as u64 + 9) / 100 * 100 + 100);
+            assert_eq!(watcher.next().expect("the state").value(), "kept");
+            assert_pause(now() - told_at, ceiling);
+        }
+    });
+}
+
+// The member's revision is below the watch's, as that of a new cluster would be. Only a quorum read can tell.
+#[test]
+fn another_member_tells_the_revision_that_a_lagging_member_cannot_confirm() {
+    // A member that is only served waits until it has caught up, which costs its share of the request timeout.
+    for (treatment, wait) in [(Refuse(Refusal::TIMED_OUT), 0), (Refuse(Refusal::NO_LEADER), 0), (Serve, 2000)] {
+        on_cluster(move |world| {
+            world.etcd.change_lag(2, |_| ms(60_000));
+            let watcher = watch(&client_with(world, &[1, 2], |config| config.request_timeout_ms(6000)));
+            let revision = write(world, "seen");
+            assert_eq!(index(watcher.next()), revision);
+            sleep_until(ms(1000));
+            treat(world, move |member, asked| match (member, asked) {
+                (1, WatchProbe) => Refuse(Refusal::NO_LEADER),
+                (2, QuorumCheck) => treatment.clone(),
+                _ => Serve,
+            });
+            network::reset_connections(Host::Member(1));
+            assert_eq!(watcher.next_within(10_000).expect_err("no event").status, ETCD_ERR_DEADLINE_EXCEEDED);
+            assert_eq!(asked_for(world, QuorumCheck), [(ms(1000), 2), (ms(1000 + wait), 1)]);
+            world.etcd.change_lag(2, |_| Duration::ZERO);
+            let revision = write(world, "next");
+            assert_eq!(index(watcher.next()), revision);
+        });
+    }
+}
+
+#[test]
+fn a_state_arrives_in_smaller_pages_if_large_ones_time_out() {
+    on_cluster(|world| {
+        as_other_client(world, |client| (0..40).for_each(|n| drop(client.kv().put(format!("k{n}"), "v"))));
+        world.etcd.intercept(|request| match Asked::of(request) {
+            Read if decode::<RangeRequest>(request).limit > 64 => Ignore,
+            _ => Serve,
+        });
+        let client = client_of(world, &[1]);
+        let watcher = client.kv().watch("k", &KvWatch::prefix().with_state()).expect("a watcher");
+        let state = watcher.result().expect("no outage");
+        assert_eq!((now(), state.is_state, state.events.len()), (ms(5000), true, 40));
+        // The first request is small anyway. The large one is sent twice within the timeout, and two small ones follow.
+        assert_eq!(times_of(world, Read), [0, 0, 2500, 5000, 5000].map(ms));
+    });
+}
