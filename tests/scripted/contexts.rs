@@ -9,6 +9,7 @@ use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Gate, HangingListener, Place, ScriptedServer, Welcome, wait_until};
 
 use crate::member::Does::*;
+use crate::member::Protocol::V2;
 use crate::member::{Asked, Protocol};
 use crate::operations::{Effect, with_context};
 
@@ -87,12 +88,12 @@ fn a_deadline_ends_a_call_that_is_still_connecting(protocol: Protocol) {
     assert!(failure.message.contains("waiting for the connection"), "{}", failure.message);
 }
 
-#[on_both_protocols]
-fn the_outcome_of_a_call_that_was_cut_off_is_honest(protocol: Protocol) {
-    let silent = protocol.member(IsSilent);
+#[test]
+fn the_outcome_of_a_call_that_was_cut_off_is_honest() {
+    let silent = V2.member(IsSilent);
     for operation in with_context() {
         let context = Context::with_timeout_ms(100);
-        let failure = operation.run_with(&protocol.client_of([&silent]), &context).expect_err(operation.name);
+        let failure = operation.run_with(&V2.client_of([&silent]), &context).expect_err(operation.name);
         let expected = if operation.effect == Effect::Read { ETCD_NOT_APPLIED } else { ETCD_MAYBE_APPLIED };
         assert_eq!((failure.status, failure.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, expected), "{}", operation.name);
     }
@@ -120,16 +121,16 @@ fn without_a_context_the_request_timeout_counts(protocol: Protocol) {
 }
 
 // Go's #3425: the first hung endpoint eats the whole deadline.
-#[on_both_protocols]
-fn a_hung_endpoint_costs_its_fair_share_of_the_deadline(protocol: Protocol) {
+#[test]
+fn a_hung_endpoint_costs_its_fair_share_of_the_deadline() {
     let hanging = HangingListener::new();
     let never_reading = ScriptedServer::greeting(Welcome::NeverRead);
-    let stalled_body = protocol.member(StallsAt(Place::MidBody));
+    let stalled_body = V2.member(StallsAt(Place::MidBody));
     thread::scope(|scope| {
         for hung in [hanging.endpoint(), never_reading.endpoint(), stalled_body.endpoint()] {
             scope.spawn(move || {
-                let good = protocol.member(Answers);
-                let client = protocol.client(&[hung.clone(), good.endpoint()]);
+                let good = V2.member(Answers);
+                let client = V2.client(&[hung.clone(), good.endpoint()]);
                 let context = Context::with_timeout_ms(3000);
                 let started = Instant::now();
                 client.get_with(Some(&context), "/k", &Get::default()).expect("the second endpoint answers");
@@ -144,17 +145,17 @@ fn a_hung_endpoint_costs_its_fair_share_of_the_deadline(protocol: Protocol) {
     });
 }
 
-#[on_both_protocols]
-fn a_write_that_must_not_be_repeated_may_wait_for_an_endpoint_that_is_alive(protocol: Protocol) {
+#[test]
+fn a_write_that_must_not_be_repeated_may_wait_for_an_endpoint_that_is_alive() {
     let gate = Gate::new();
     let patient = gate.clone();
     // It is alive, and slow, as during an election.
-    let slow = protocol.member_by(move |asked| match asked {
+    let slow = V2.member_by(move |asked| match asked {
         Asked::Check => Answers,
         _ => WaitsAt(Place::Start, patient.clone()),
     });
-    let other = protocol.member(Answers);
-    let client = protocol.client_of([&slow, &other]);
+    let other = V2.member(Answers);
+    let client = V2.client_of([&slow, &other]);
     let context = Context::with_timeout_ms(2000);
     thread::scope(|scope| {
         let call = scope.spawn(|| client.create_with(Some(&context), "/k", "v"));

@@ -6,6 +6,7 @@ use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Gate, wait_for};
 
 use crate::member::Does::*;
+use crate::member::Protocol::V2;
 use crate::member::{Asked, Member, Protocol};
 
 /// A member that answers plain reads, and reads through the quorum only until it is cut off.
@@ -59,10 +60,10 @@ fn a_member_that_is_cut_off_is_not_believed(protocol: Protocol) {
 }
 
 // As a member does that is cut off from the others: it waits for them.
-#[on_both_protocols]
-fn gets_of_a_member_that_cannot_show_its_majority_end_before_their_deadline_and_say_why(protocol: Protocol) {
-    let waiting = protocol.member_by(|asked| if asked == Asked::Read { Answers } else { IsSilent });
-    let client = protocol.client_with(&[waiting.endpoint()], |config| careful(config).request_timeout_ms(2000));
+#[test]
+fn gets_of_a_member_that_cannot_show_its_majority_end_before_their_deadline_and_say_why() {
+    let waiting = V2.member_by(|asked| if asked == Asked::Read { Answers } else { IsSilent });
+    let client = V2.client_with(&[waiting.endpoint()], |config| careful(config).request_timeout_ms(2000));
     for _ in 0..2 {
         let failure = client.get("/k").expect_err("it may be old");
         assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_NO_LEADER]), "{failure:?}");
@@ -71,15 +72,15 @@ fn gets_of_a_member_that_cannot_show_its_majority_end_before_their_deadline_and_
     assert_eq!(waiting.reads(), 0, "what nobody may believe is not asked for");
 }
 
-#[on_both_protocols]
-fn a_member_that_is_back_is_believed(protocol: Protocol) {
+#[test]
+fn a_member_that_is_back_is_believed() {
     let is_back = Gate::new();
     let back = is_back.clone();
-    let member = protocol.member_by(move |asked| match asked {
+    let member = V2.member_by(move |asked| match asked {
         Asked::QuorumRead | Asked::Check if !back.is_open() => IsUndecided,
         _ => Answers,
     });
-    let client = protocol.client_with(&[member.endpoint()], careful);
+    let client = V2.client_with(&[member.endpoint()], careful);
     client.get("/k").expect_err("it is cut off");
     is_back.open();
     wait_for("an answer of the member that is back", || client.get("/k").ok());

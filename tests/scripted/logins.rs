@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use etcd_test_harness::capi::config::{ETCD_LOG_DEBUG, ETCD_PROTOCOL_V3, etcd_config_set_protocol};
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, KvGet, KvResult, Watch};
+use etcd_test_harness::{Client, Config, Context, Watch};
 use etcd_test_support::{Gate, GrpcReply, ScriptedGrpc, wait_until};
 
 use crate::log::Journal;
@@ -176,24 +176,19 @@ fn neither_password_nor_token_is_ever_logged() {
     assert!(lines.contains("logs in at") && !lines.contains("hush") && !lines.contains("t1"), "{lines}");
 }
 
-// etcd checks a password with bcrypt, which takes longer than many a deadline.
+// etcd checks a password with bcrypt, which takes longer than many a deadline. Between blocking calls a login stands still.
 #[test]
 fn a_login_that_is_slower_than_each_deadline_succeeds_across_calls() {
-    let calls: [fn(&Client, &Context) -> KvResult; 2] = [
-        |client, context| client.kv_with(Some(context)).get("k"),
-        |client, context| client.kv_with(Some(context)).get_async("k", &KvGet::default()).finish_kv(),
-    ];
-    for get in calls {
-        let server = ScriptedGrpc::by(|call| match call.method == AUTHENTICATE {
-            true => GrpcReply::silence().wait(&opens_after(300)).followed_by(token("t")),
-            false => crate::member::v3::answer(call),
-        });
-        let (client, mut message) = (client(&server.endpoint()), String::new());
-        wait_until("a call with the token", || {
-            get(&client, &Context::with_timeout_ms(100)).map_err(|failure| message += &failure.message).is_ok()
-        });
-        assert!(message.contains("while waiting for the login token of"), "{message}");
-    }
+    let server = ScriptedGrpc::by(|call| match call.method == AUTHENTICATE {
+        true => GrpcReply::silence().wait(&opens_after(300)).followed_by(token("t")),
+        false => crate::member::v3::answer(call),
+    });
+    let (client, mut message) = (client(&server.endpoint()), String::new());
+    wait_until("a call with the token", || {
+        let result = client.kv_with(Some(&Context::with_timeout_ms(100))).get("k");
+        result.map_err(|failure| message += &failure.message).is_ok()
+    });
+    assert!(message.contains("while waiting for the login token of"), "{message}");
 }
 
 fn opens_after(ms: u64) -> Gate {

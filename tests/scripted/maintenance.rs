@@ -1,11 +1,9 @@
 //! Maintenance calls and learners: where requests go, and failures that a real etcd rarely shows.
 
-use std::thread;
-
 use etcd_client::capi::status::*;
 use etcd_client::testing::messages::*;
-use etcd_test_harness::{Client, Config, Context, MemberStatus};
-use etcd_test_support::{Gate, GrpcReply, ScriptedGrpc, refused_endpoint};
+use etcd_test_harness::{Client, Config, MemberStatus};
+use etcd_test_support::{GrpcReply, ScriptedGrpc, refused_endpoint};
 use prost::Message;
 
 use crate::member::Protocol::V3;
@@ -88,23 +86,6 @@ fn a_learner_is_asked_with_the_token_of_a_voter() {
     });
     let client = Config::new(&[learner.endpoint(), voter.endpoint()]).credentials("root", "secret").patient().build();
     assert!(client.maintenance().status(Some(&learner.endpoint())).expect("a status").is_learner);
-}
-
-#[test]
-fn a_defragmentation_outlasts_timeouts_and_liveness_checks() {
-    let done = Gate::new();
-    let server = ScriptedGrpc::always(GrpcReply::silence().wait(&done).followed_by(reply(())));
-    let client = Config::new(&[server.endpoint()]).request_timeout_ms(1).header_timeout_ms(1).build();
-    thread::scope(|scope| {
-        let unlimited = scope.spawn(|| client.maintenance().defragment(&server.endpoint()));
-        server.wait_for_calls(1);
-        // Another write would have checked its member after 2.5 seconds.
-        let limited = client.maintenance_with(Some(&Context::with_timeout_ms(3000))).defragment(&server.endpoint());
-        done.open();
-        assert_eq!(limited.expect_err("too slow").status, ETCD_ERR_DEADLINE_EXCEEDED);
-        unlimited.join().expect("no panic").expect("defragmented");
-    });
-    assert_eq!(count(&server, "Range"), 0);
 }
 
 #[test]

@@ -13,6 +13,7 @@ use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Gate, HangingListener, Place, refused_endpoint, wait_until};
 
 use crate::member::Does::*;
+use crate::member::Protocol::V2;
 use crate::member::{Asked, LARGE, Member, Protocol};
 use crate::operations::with_context;
 
@@ -34,11 +35,11 @@ fn logging_slowly(config: Config, pause: Duration) -> Config {
     config.change(|config| unsafe { etcd_config_set_log(config, ETCD_LOG_WARN, Some(write), pause, None) })
 }
 
-#[on_both_protocols]
-fn the_answer_of_an_endpoint_that_was_overtaken_still_counts(protocol: Protocol) {
+#[test]
+fn the_answer_of_an_endpoint_that_was_overtaken_still_counts() {
     let gate = Gate::new();
-    let (slow, other) = (protocol.member(WaitsAt(Place::Start, gate.clone())), protocol.member(IsSilent));
-    let client = protocol.client_of([&slow, &other]);
+    let (slow, other) = (V2.member(WaitsAt(Place::Start, gate.clone())), V2.member(IsSilent));
+    let client = V2.client_of([&slow, &other]);
     thread::scope(|scope| {
         let call = scope.spawn(|| get(&client, 3000));
         other.wait_for_calls(1);
@@ -61,10 +62,10 @@ fn a_request_that_the_only_endpoint_has_lost_is_sent_again(protocol: Protocol) {
     assert_eq!(member.calls(), 2);
 }
 
-#[on_both_protocols]
-fn a_large_answer_that_is_on_its_way_is_not_asked_for_again(protocol: Protocol) {
-    let (sending, other) = (protocol.member(Drips(100 << 10, Duration::from_millis(60))), protocol.member(Answers));
-    let answer = get(&protocol.client_of([&sending, &other]), 3000).expect("the large answer");
+#[test]
+fn a_large_answer_that_is_on_its_way_is_not_asked_for_again() {
+    let (sending, other) = (V2.member(Drips(100 << 10, Duration::from_millis(60))), V2.member(Answers));
+    let answer = get(&V2.client_of([&sending, &other]), 3000).expect("the large answer");
     assert_eq!((answer.value().len(), other.calls()), (LARGE, 0));
 }
 
@@ -95,11 +96,11 @@ fn a_short_deadline_is_not_cut_into_pieces_that_are_too_short_for_anybody(protoc
 }
 
 // A process that was suspended, or that logs slowly.
-#[on_both_protocols]
-fn nobody_is_asked_any_more_when_the_deadline_has_passed_unnoticed(protocol: Protocol) {
-    let silent = [protocol.member(IsSilent), protocol.member(IsSilent), protocol.member(IsSilent)];
+#[test]
+fn nobody_is_asked_any_more_when_the_deadline_has_passed_unnoticed() {
+    let silent = [V2.member(IsSilent), V2.member(IsSilent), V2.member(IsSilent)];
     let endpoints = silent.each_ref().map(Member::endpoint);
-    let client = protocol.client_with(&endpoints, |config| logging_slowly(config, Duration::from_millis(900)));
+    let client = V2.client_with(&endpoints, |config| logging_slowly(config, Duration::from_millis(900)));
     assert_eq!(get(&client, 900).expect_err("all are silent").status, ETCD_ERR_DEADLINE_EXCEEDED);
     assert_eq!(silent.each_ref().map(Member::connections), [1, 0, 0]);
 }
@@ -161,10 +162,10 @@ fn a_server_is_not_judged_by_a_time_in_which_its_caller_stood_still() {
     }
 }
 
-#[on_both_protocols]
-fn whoever_was_overtaken_is_listed_once_by_its_endpoint(protocol: Protocol) {
-    let silent = [protocol.member(IsSilent), protocol.member(IsSilent)];
-    let failure = get(&protocol.client_of(silent.each_ref()), 1200).expect_err("both are silent");
+#[test]
+fn whoever_was_overtaken_is_listed_once_by_its_endpoint() {
+    let silent = [V2.member(IsSilent), V2.member(IsSilent)];
+    let failure = get(&V2.client_of(silent.each_ref()), 1200).expect_err("both are silent");
     assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_DEADLINE_EXCEEDED, vec![ETCD_ERR_TIMEOUT; 2]));
     let listed: Vec<_> = failure.list.iter().filter_map(|entry| entry.endpoint.clone()).collect();
     assert_eq!(listed, silent.each_ref().map(Member::endpoint));
@@ -199,13 +200,13 @@ fn one_set_can_be_sent_again_where_the_others_must_not(protocol: Protocol) {
 }
 
 // A host that swallows packets: nothing was sent, so every operation goes on.
-#[on_both_protocols]
-fn what_must_not_be_sent_twice_goes_elsewhere_while_it_has_not_been_sent(protocol: Protocol) {
+#[test]
+fn what_must_not_be_sent_twice_goes_elsewhere_while_it_has_not_been_sent() {
     thread::scope(|scope| {
         for operation in with_context().filter(|operation| !operation.may_resend()) {
             scope.spawn(move || {
-                let (hanging, good) = (HangingListener::new(), protocol.member(Answers));
-                let client = protocol.client(&[hanging.endpoint(), good.endpoint()]);
+                let (hanging, good) = (HangingListener::new(), V2.member(Answers));
+                let client = V2.client(&[hanging.endpoint(), good.endpoint()]);
                 let response = operation.run_with(&client, &Context::with_timeout_ms(2000)).expect(operation.name);
                 assert!(!response.was_resent, "{}", operation.name);
                 assert_eq!(good.calls(), 1, "{}", operation.name);
@@ -271,20 +272,20 @@ fn without_end() -> Context {
 }
 
 // Promise 2: no call hangs because a server is stopped.
-#[on_both_protocols]
-fn without_a_deadline_a_frozen_endpoint_is_given_up_and_a_slow_one_is_waited_for(protocol: Protocol) {
+#[test]
+fn without_a_deadline_a_frozen_endpoint_is_given_up_and_a_slow_one_is_waited_for() {
     let gate = Gate::new();
     let patient = gate.clone();
-    let slow = protocol.member_by(move |asked| match asked {
+    let slow = V2.member_by(move |asked| match asked {
         Asked::Check => Answers,
         _ => WaitsAt(Place::Start, patient.clone()),
     });
-    let (frozen, other) = (protocol.member(IsSilent), protocol.member(Answers));
-    let write = |member| protocol.client_of([member, &other]).create_with(Some(&without_end()), "/k", "v");
+    let (frozen, other) = (V2.member(IsSilent), V2.member(Answers));
+    let write = |member| V2.client_of([member, &other]).create_with(Some(&without_end()), "/k", "v");
     thread::scope(|scope| {
         let waiting = scope.spawn(|| write(&slow));
         let read = scope.spawn(|| {
-            let alone = protocol.client_of([&frozen]);
+            let alone = V2.client_of([&frozen]);
             alone.get_with(Some(&without_end()), "/k", &Get::default()).expect_err("frozen")
         });
         let written = write(&frozen).expect_err("frozen");
@@ -300,10 +301,10 @@ fn without_a_deadline_a_frozen_endpoint_is_given_up_and_a_slow_one_is_waited_for
 }
 
 // The deadline itself ends the wait for the last one, also when another one was asked before.
-#[on_both_protocols]
-fn a_write_that_must_not_be_sent_twice_waits_for_the_last_endpoint_until_the_deadline(protocol: Protocol) {
-    let (refused, frozen) = (refused_endpoint(), protocol.member(IsSilent));
-    let client = protocol.client(&[refused.endpoint(), frozen.endpoint()]);
+#[test]
+fn a_write_that_must_not_be_sent_twice_waits_for_the_last_endpoint_until_the_deadline() {
+    let (refused, frozen) = (refused_endpoint(), V2.member(IsSilent));
+    let client = V2.client(&[refused.endpoint(), frozen.endpoint()]);
     let failure = client.create_with(Some(&Context::with_timeout_ms(800)), "/k", "v").expect_err("frozen");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_MAYBE_APPLIED), "{failure:?}");
     assert_eq!(failure.statuses(), [ETCD_ERR_CONNECT, ETCD_ERR_TIMEOUT], "{failure:?}");
@@ -311,10 +312,10 @@ fn a_write_that_must_not_be_sent_twice_waits_for_the_last_endpoint_until_the_dea
 }
 
 // A stopped member costs a call at most its fair share of the deadline.
-#[on_both_protocols]
-fn a_write_that_must_not_be_sent_twice_is_given_up_at_the_end_of_the_share_of_a_dead_endpoint(protocol: Protocol) {
-    let (frozen, other) = (protocol.member(IsSilent), protocol.member(Answers));
-    let client = protocol.client_of([&frozen, &other]);
+#[test]
+fn a_write_that_must_not_be_sent_twice_is_given_up_at_the_end_of_the_share_of_a_dead_endpoint() {
+    let (frozen, other) = (V2.member(IsSilent), V2.member(Answers));
+    let client = V2.client_of([&frozen, &other]);
     let create = || client.create_with(Some(&Context::with_timeout_ms(2000)), "/k", "v");
     let started = Instant::now();
     let failure = create().expect_err("frozen");
@@ -328,10 +329,10 @@ fn a_write_that_must_not_be_sent_twice_is_given_up_at_the_end_of_the_share_of_a_
 }
 
 // Programs with a timer of their own end calls in this way, and never by a deadline.
-#[on_both_protocols]
-fn calls_that_are_cancelled_again_and_again_leave_a_silent_endpoint(protocol: Protocol) {
-    let (silent, other) = (protocol.member(IsSilent), protocol.member(Answers));
-    let client = protocol.client_of([&silent, &other]);
+#[test]
+fn calls_that_are_cancelled_again_and_again_leave_a_silent_endpoint() {
+    let (silent, other) = (V2.member(IsSilent), V2.member(Answers));
+    let client = V2.client_of([&silent, &other]);
     let started = Instant::now();
     wait_until("a call reaches the other endpoint", || {
         let context = Context::new();

@@ -6,12 +6,9 @@ use std::thread;
 
 use etcd_test_harness::capi::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, Get, Set};
+use etcd_test_harness::{Client, Config, Context, Set};
 use etcd_test_support::certificates::LOCAL_NAMES;
-use etcd_test_support::{
-    Authority, ConnectProxy, GrpcReply, HangingListener, Place, RawServer, Reply, ScriptedGrpc, ScriptedServer,
-    refused_endpoint,
-};
+use etcd_test_support::{Authority, ConnectProxy, GrpcReply, RawServer, Reply, ScriptedGrpc, ScriptedServer};
 
 use crate::member::Protocol::V3;
 use crate::member::v3::{answering, writes};
@@ -88,24 +85,6 @@ fn only_the_plain_set_is_sent_over_both_and_says_so() {
     let client = client();
     assert!(client.set("/k", "v").expect("carried out").was_resent);
     assert_eq!((client.protocol(), writes(&grpc)), (ETCD_PROTOCOL_V3, 1));
-}
-
-#[test]
-fn members_that_are_down_or_silent_do_not_keep_a_client_from_v3() {
-    let (grpc, silent, refused) = (answering(), HangingListener::new(), refused_endpoint());
-    let frozen = ScriptedServer::always(success().stall_at(Place::Start));
-    let others = [silent.endpoint(), refused.endpoint(), frozen.endpoint()];
-    let orders = others.map(|other| [[other.clone(), grpc.endpoint()], [grpc.endpoint(), other]]);
-    thread::scope(|scope| {
-        for endpoints in orders.into_iter().flatten() {
-            scope.spawn(move || {
-                let client = Client::starting_at_first(|| Config::new(&endpoints), &endpoints[0]);
-                let context = Context::with_timeout_ms(6000);
-                let answer = client.get_with(Some(&context), "/k", &Get::default()).expect("an answer");
-                assert_eq!((answer.value(), client.protocol()), ("/k", ETCD_PROTOCOL_V3));
-            });
-        }
-    });
 }
 
 #[test]

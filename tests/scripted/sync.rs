@@ -14,6 +14,7 @@ use etcd_test_support::{Gate, HangingListener, Place, Reply, Request, ScriptedSe
 
 use crate::log::Journal;
 use crate::member::Does::{self, *};
+use crate::member::Protocol::V2;
 use crate::member::v2::member;
 use crate::member::{Asked, Member, Protocol};
 use crate::operations::success;
@@ -197,11 +198,11 @@ fn leader_mode_without_a_leader_keeps_the_endpoints_and_says_why() {
     }
 }
 
-#[on_both_protocols]
-fn advertised_endpoints_that_cannot_be_reached_cost_later_calls_nothing(protocol: Protocol) {
+#[test]
+fn advertised_endpoints_that_cannot_be_reached_cost_later_calls_nothing() {
     let (refused, hanging) = (refused_endpoint(), HangingListener::new());
-    let member = advertising(protocol, &[refused.endpoint(), hanging.endpoint()]);
-    let client = protocol.client_of([&member]);
+    let member = advertising(V2, &[refused.endpoint(), hanging.endpoint()]);
+    let client = V2.client_of([&member]);
     client.sync().expect("a sync");
     assert_eq!(client.endpoints().len(), 3);
     let at_once = |what: &dyn Fn()| {

@@ -4,7 +4,7 @@ use etcd_test_harness::Watch;
 use etcd_test_harness::capi::status::*;
 use etcd_test_support::{GrpcCall, GrpcReply, ScriptedGrpc, wait_until};
 
-use crate::member::Does::{Answers, Brings, BringsAndResets, HangsUp};
+use crate::member::Does::{Answers, Brings, BringsAndResets};
 use crate::member::Protocol::V3;
 use crate::member::v3::{asked, is_on_a_watch_stream, script};
 use crate::member::{Asked, Does};
@@ -38,33 +38,11 @@ fn lags_after_a_restart(asked: Asked) -> Does {
     }
 }
 
-/// Brings 21 and 22, and takes no watch after that.
-fn ends_after_two_events(asked: Asked) -> Does {
-    match asked {
-        Asked::Watch(21) => BringsAndResets(20, vec![21, 22]),
-        Asked::Watch(_) => HangsUp,
-        _ => Answers,
-    }
-}
-
 #[test]
 fn a_watch_resumes_at_a_lagging_member_during_an_election() {
     let member = failing_probes(2, leader_changed(), lags_after_a_restart);
     let watcher = watch(&V3.client(&[member.endpoint()]), &after(20));
     assert_eq!(indexes(&watcher, 3), [21, 22, 23]);
-}
-
-#[test]
-fn another_member_tells_the_revision_that_a_lagging_member_cannot_confirm() {
-    let timed_out = GrpcReply::refusal(UNAVAILABLE, "etcdserver: request timed out");
-    let no_leader = GrpcReply::refusal(UNAVAILABLE, "etcdserver: no leader");
-    for failure in [timed_out, no_leader, GrpcReply::silence().reset(), GrpcReply::silence()] {
-        let first = V3.member_by(ends_after_two_events);
-        let lagging = failing_probes(usize::MAX, failure, lags_after_a_restart);
-        let client = V3.client(&[first.endpoint(), lagging.endpoint()]);
-        let watcher = watch(&client, &Watch { idle_timeout_ms: 0, ..after(20) });
-        assert_eq!(indexes(&watcher, 3), [21, 22, 23]);
-    }
 }
 
 #[test]

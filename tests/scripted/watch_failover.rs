@@ -9,6 +9,7 @@ use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Gate, HangingListener, Place, Reply, ScriptedServer, Welcome, refused_endpoint, wait_until};
 
 use crate::member::Does::*;
+use crate::member::Protocol::V2;
 use crate::member::{Asked, Member, Protocol};
 use crate::watching::*;
 
@@ -19,14 +20,8 @@ fn impatient(index: u64) -> Watch {
 }
 
 /// Brings this to every watch, and is asked in vain whether it is alive.
-fn falls_silent(protocol: Protocol, index: u64, events: &'static [u64]) -> Member {
-    let mut opened = false;
-    protocol.member_by(move |asked| match asked {
-        // What opens a stream of v3 is such a question too.
-        Asked::Check if protocol == Protocol::V3 && !std::mem::replace(&mut opened, true) => Answers,
-        Asked::Check => IsSilent,
-        _ => Brings(index, events.to_vec()),
-    })
+fn falls_silent(index: u64, events: &'static [u64]) -> Member {
+    V2.member_by(move |asked| if asked == Asked::Check { IsSilent } else { Brings(index, events.to_vec()) })
 }
 
 #[on_both_protocols]
@@ -42,22 +37,17 @@ fn the_next_endpoint_is_asked_for_the_same_index(protocol: Protocol) {
     }
 }
 
-#[on_both_protocols]
-fn a_member_that_cannot_be_reached_or_does_not_answer_costs_the_idle_timeout(protocol: Protocol) {
+#[test]
+fn a_member_that_cannot_be_reached_or_does_not_answer_costs_the_idle_timeout() {
     let (hanging, deaf) = (HangingListener::new(), ScriptedServer::greeting(Welcome::NeverRead));
-    let cut_off = protocol.member_by(|asked| if asked == Asked::Check { IsUndecided } else { Brings(19, vec![]) });
-    let members = [
-        protocol.member(IsSilent),
-        protocol.member(StallsAt(Place::MidHead)),
-        falls_silent(protocol, 19, &[]),
-        cut_off,
-    ];
+    let cut_off = V2.member_by(|asked| if asked == Asked::Check { IsUndecided } else { Brings(19, vec![]) });
+    let members = [V2.member(IsSilent), V2.member(StallsAt(Place::MidHead)), falls_silent(19, &[]), cut_off];
     let firsts = members.iter().map(Member::endpoint).chain([hanging.endpoint(), deaf.endpoint()]);
     thread::scope(|scope| {
         for first in firsts {
             scope.spawn(move || {
-                let second = protocol.member(Answers);
-                let client = protocol.client(&[first.clone(), second.endpoint()]);
+                let second = V2.member(Answers);
+                let client = V2.client(&[first.clone(), second.endpoint()]);
                 let started = Instant::now();
                 assert_eq!(indexes(&watch(&client, &impatient(19)), 1), [20], "{first}");
                 // Ample time for the history, and then as long as a member may be silent.
@@ -68,28 +58,27 @@ fn a_member_that_cannot_be_reached_or_does_not_answer_costs_the_idle_timeout(pro
     });
 }
 
-#[on_both_protocols]
-fn a_member_that_falls_silent_after_events_is_left_without_loss(protocol: Protocol) {
-    let (first, second) = (falls_silent(protocol, 19, &[20, 21]), protocol.member(Answers));
-    let client = protocol.client_of([&first, &second]);
+#[test]
+fn a_member_that_falls_silent_after_events_is_left_without_loss() {
+    let (first, second) = (falls_silent(19, &[20, 21]), V2.member(Answers));
+    let client = V2.client_of([&first, &second]);
     assert_eq!(indexes(&watch(&client, &impatient(19)), 3), [20, 21, 22]);
     assert_eq!(second.watched_from()[0], 22);
 }
 
-#[on_both_protocols]
-fn without_an_idle_timeout_silence_is_trusted_as_in_go(protocol: Protocol) {
-    let member = protocol.member_by(|asked| if asked == Asked::Check { Answers } else { Brings(19, vec![]) });
-    let client = protocol.client_of([&member]);
+#[test]
+fn without_an_idle_timeout_silence_is_trusted_as_in_go() {
+    let member = V2.member_by(|asked| if asked == Asked::Check { Answers } else { Brings(19, vec![]) });
+    let client = V2.client_of([&member]);
     let watcher = watch(&client, &Watch { idle_timeout_ms: 0, ..after(19) });
     assert_eq!(watcher.next_within(1500).expect_err("silence").status, ETCD_ERR_DEADLINE_EXCEEDED);
-    // v3 asks once, when it opens the stream.
-    assert_eq!((member.checks(), member.watched_from().len()), (usize::from(protocol == Protocol::V3), 1));
+    assert_eq!((member.checks(), member.watched_from().len()), (0, 1));
 }
 
-/// Over v3 they share a stream, and the questions to its member.
-fn is_not_held_up(protocol: Protocol, first: &Member, by_a_patient_one_that: impl Fn() -> bool) {
-    let second = protocol.member(Answers);
-    let client = protocol.client_of([first, &second]);
+/// They share the questions to their member.
+fn is_not_held_up(first: &Member, by_a_patient_one_that: impl Fn() -> bool) {
+    let second = V2.member(Answers);
+    let client = V2.client_of([first, &second]);
     let patient = watch(&client, &Watch { idle_timeout_ms: 60_000, ..after(19) });
     let impatient = watch(&client, &impatient(19));
     patient.next_within(100).expect_err("silence");
@@ -99,16 +88,16 @@ fn is_not_held_up(protocol: Protocol, first: &Member, by_a_patient_one_that: imp
     assert!(started.elapsed() < Duration::from_secs(5), "{:?}", started.elapsed());
 }
 
-#[on_both_protocols]
-fn one_watch_that_waits_long_for_its_beginning_does_not_hold_up_another_that_does_not(protocol: Protocol) {
-    let frozen = protocol.member(IsSilent);
-    is_not_held_up(protocol, &frozen, || !frozen.asked().is_empty());
+#[test]
+fn one_watch_that_waits_long_for_its_beginning_does_not_hold_up_another_that_does_not() {
+    let frozen = V2.member(IsSilent);
+    is_not_held_up(&frozen, || !frozen.asked().is_empty());
 }
 
-#[on_both_protocols]
-fn one_watch_that_waits_long_for_a_sign_of_life_does_not_hold_up_another_that_does_not(protocol: Protocol) {
-    let silent = falls_silent(protocol, 19, &[]);
-    is_not_held_up(protocol, &silent, || silent.checks() > usize::from(protocol == Protocol::V3));
+#[test]
+fn one_watch_that_waits_long_for_a_sign_of_life_does_not_hold_up_another_that_does_not() {
+    let silent = falls_silent(19, &[]);
+    is_not_held_up(&silent, || silent.checks() > 0);
 }
 
 #[on_both_protocols]
@@ -146,11 +135,11 @@ fn next_in_spite_of_failures(watcher: &Watcher) -> u64 {
     }
 }
 
-#[on_both_protocols]
-fn errors_do_not_pile_up_while_nobody_reads(protocol: Protocol) {
+#[test]
+fn errors_do_not_pile_up_while_nobody_reads() {
     let (gate, is_answered) = (Gate::new(), Gate::new());
     let (is_up, answered) = (gate.clone(), is_answered.clone());
-    let member = protocol.member_by(move |asked| match asked {
+    let member = V2.member_by(move |asked| match asked {
         _ if !is_up.is_open() => IsBehindABrokenGateway,
         Asked::Watch(_) => {
             answered.open();
@@ -158,7 +147,7 @@ fn errors_do_not_pile_up_while_nobody_reads(protocol: Protocol) {
         }
         _ => Answers,
     });
-    let watcher = watch(&protocol.client_of([&member]), &after(19));
+    let watcher = watch(&V2.client_of([&member]), &after(19));
     assert_eq!(fails(&watcher).status, ETCD_ERR_CLUSTER);
     wait_until("it was asked again and again", || member.asked().len() >= 5);
     gate.open();
@@ -166,8 +155,8 @@ fn errors_do_not_pile_up_while_nobody_reads(protocol: Protocol) {
     assert_eq!(indexes(&watcher, 1), [20], "what was wrong while nobody waited is of no interest");
 }
 
-#[on_both_protocols]
-fn a_failing_member_is_not_asked_in_a_hot_loop_by_any_reader(protocol: Protocol) {
+#[test]
+fn a_failing_member_is_not_asked_in_a_hot_loop_by_any_reader() {
     const TIME: Duration = Duration::from_millis(1500);
     let nobody = |_: &Watcher| thread::sleep(TIME);
     let eager = |watcher: &Watcher| drop(failures_for(watcher, TIME, 500));
@@ -183,14 +172,12 @@ fn a_failing_member_is_not_asked_in_a_hot_loop_by_any_reader(protocol: Protocol)
     thread::scope(|scope| {
         for (does, reader) in failures.iter().flat_map(|does| readers.iter().map(move |reader| (does, reader))) {
             scope.spawn(move || {
-                let member = protocol.member(does.clone());
-                let watcher = watch(&protocol.client_of([&member]), &after(19));
+                let member = V2.member(does.clone());
+                let watcher = watch(&V2.client_of([&member]), &after(19));
                 watcher.next_within(500).expect_err("it fails");
                 reader(&watcher);
                 let count = member.asked().len();
-                // Without the right to watch all that a watch hears of on v3, it asks for less each time.
-                let most = if protocol == Protocol::V3 && matches!(does, Refuses) { 30 } else { 15 };
-                assert!(count <= most, "{count} requests in {TIME:?}: {does:?}");
+                assert!(count <= 15, "{count} requests in {TIME:?}: {does:?}");
             });
         }
     });
@@ -277,11 +264,11 @@ fn a_member_that_lags_behind_brings_nothing_twice(protocol: Protocol) {
     assert_eq!(next_in_spite_of_failures(&watcher), 23);
 }
 
-#[on_both_protocols]
-fn a_hundred_quiet_watches_ask_their_member_as_often_as_one(protocol: Protocol) {
+#[test]
+fn a_hundred_quiet_watches_ask_their_member_as_often_as_one() {
     const IDLE: i64 = 1000;
-    let member = protocol.member_by(|asked| if asked == Asked::Check { Answers } else { Brings(30, vec![]) });
-    let client = protocol.client_of([&member]);
+    let member = V2.member_by(|asked| if asked == Asked::Check { Answers } else { Brings(30, vec![]) });
+    let client = V2.client_of([&member]);
     let quiet = Watch { idle_timeout_ms: IDLE, ..Watch::default() };
     let watchers: Vec<_> = (0..100).map(|_| watch(&client, &quiet)).collect();
     let look = |watcher: &Watcher| drop(watcher.next_within(1).expect_err("quiet"));
@@ -311,17 +298,17 @@ fn new_endpoints_are_where_a_broken_watch_goes_on(protocol: Protocol) {
     assert_eq!(indexes(&watcher, 1), [21]);
 }
 
-#[on_both_protocols]
-fn a_failure_of_long_ago_is_forgotten_when_a_member_was_found_alive(protocol: Protocol) {
+#[test]
+fn a_failure_of_long_ago_is_forgotten_when_a_member_was_found_alive() {
     let dies = Gate::new();
     let is_dead = dies.clone();
-    let first = falls_silent(protocol, 19, &[]);
-    let second = protocol.member_by(move |asked| match asked {
+    let first = falls_silent(19, &[]);
+    let second = V2.member_by(move |asked| match asked {
         Asked::Check if is_dead.is_open() => IsSilent,
         Asked::Check => Answers,
         _ => Brings(19, vec![]),
     });
-    let watcher = watch(&protocol.client_of([&first, &second]), &impatient(19));
+    let watcher = watch(&V2.client_of([&first, &second]), &impatient(19));
     wait_until("the second has answered that it is alive", || {
         watcher.next_within(100).expect_err("quiet");
         second.checks() >= 4

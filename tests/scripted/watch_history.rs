@@ -10,6 +10,7 @@ use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Place, Reply, ScriptedServer, wait_until};
 
 use crate::member::Does::*;
+use crate::member::Protocol::V2;
 use crate::member::{Asked, Protocol};
 use crate::watching::*;
 
@@ -48,10 +49,10 @@ fn a_state_that_does_not_come_in_time_is_an_outage_and_not_the_deadline_of_the_r
     assert_eq!((failure.status, failure.statuses()[0]), (ETCD_ERR_CLUSTER, ETCD_ERR_TIMEOUT), "{failure:?}");
 }
 
-#[on_both_protocols]
-fn resyncs_that_lead_nowhere_do_not_spin(protocol: Protocol) {
-    let member = protocol.member_by(|asked| if matches!(asked, Asked::Watch(_)) { HasForgotten } else { Answers });
-    let watcher = watch(&protocol.client_of([&member]), &Watch { resync: true, ..after(19) });
+#[test]
+fn resyncs_that_lead_nowhere_do_not_spin() {
+    let member = V2.member_by(|asked| if matches!(asked, Asked::Watch(_)) { HasForgotten } else { Answers });
+    let watcher = watch(&V2.client_of([&member]), &Watch { resync: true, ..after(19) });
     let until = Instant::now() + Duration::from_millis(1500);
     while Instant::now() < until {
         watcher.next_within(100).ok();

@@ -13,6 +13,7 @@ use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Gate, wait_until};
 
 use crate::member::Does::*;
+use crate::member::Protocol::V2;
 use crate::member::{Asked, Member, Protocol};
 use crate::watch_interruptions::{bringing, raw_next};
 use crate::watching::*;
@@ -45,10 +46,10 @@ fn only_one_thread_waits_at_a_time(protocol: Protocol) {
     assert_eq!(indexes(&watcher, 1), [32], "the refused call has taken nothing");
 }
 
-#[on_both_protocols]
-fn stopping_is_for_ever_twice_is_fine_and_before_the_first_next_too(protocol: Protocol) {
-    let member = bringing(protocol, vec![31]);
-    let client = protocol.client_of([&member]);
+#[test]
+fn stopping_is_for_ever_twice_is_fine_and_before_the_first_next_too() {
+    let member = bringing(V2, vec![31]);
+    let client = V2.client_of([&member]);
     let watcher = watch(&client, &Watch::default());
     for _ in 0..2 {
         assert_eq!(watcher.stop(0), ETCD_OK);

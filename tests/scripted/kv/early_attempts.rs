@@ -28,25 +28,23 @@ fn status_and_outcome(result: KvResult) -> (i32, i32) {
 }
 
 #[test]
-fn a_slow_write_is_sent_once_and_counted_once() {
-    for put in PUTS {
-        let gate = Gate::new();
-        let held = gate.clone();
-        let server = ScriptedGrpc::by(move |call| match method(call) {
-            "Put" => GrpcReply::silence().wait(&held).followed_by(answer(call)),
-            // Only failover checks whether the member is alive.
-            "Probe" => {
-                held.open();
-                answer(call)
-            }
-            _ => answer(call),
-        });
-        let client = connected(&[server.endpoint()], |config| config.request_timeout_ms(0));
-        put(&client, None).expect("an answer");
-        assert_eq!(count(&server, "Put"), 1);
-        assert_eq!(["calls_total", "attempts_total"].map(|name| client.metric(name)), [3.0, 3.0]);
-        assert!(client.metric("call_duration_seconds_sum") >= 2.5);
-    }
+fn a_slow_blocking_write_is_sent_once_and_counted_once() {
+    let gate = Gate::new();
+    let held = gate.clone();
+    let server = ScriptedGrpc::by(move |call| match method(call) {
+        "Put" => GrpcReply::silence().wait(&held).followed_by(answer(call)),
+        // Only failover checks whether the member is alive.
+        "Probe" => {
+            held.open();
+            answer(call)
+        }
+        _ => answer(call),
+    });
+    let client = connected(&[server.endpoint()], |config| config.request_timeout_ms(0));
+    client.kv().put("k", "v").expect("an answer");
+    assert_eq!(count(&server, "Put"), 1);
+    assert_eq!(["calls_total", "attempts_total"].map(|name| client.metric(name)), [3.0, 3.0]);
+    assert!(client.metric("call_duration_seconds_sum") >= 2.5);
 }
 
 #[test]

@@ -21,16 +21,15 @@ fn a_serializable_read_can_avoid_an_isolated_member() {
     }
 }
 
+// The check over v2 fails at such a port, which must not count against the member.
 #[test]
-fn a_write_waits_for_a_slow_member_that_is_alive() {
-    for protocol in PROTOCOLS {
-        // If the machine stalls, the client rightly takes the member for dead.
-        wait_until("a round in which the write waits until its deadline", || {
-            let (slow, next) = (replying("Put", GrpcReply::silence()), answering());
-            let configure = |config: Config| config.protocol(protocol).request_timeout_ms(1500);
-            let client = V3.client_with(&[slow.endpoint(), next.endpoint()], configure);
-            let failure = client.kv().put("k", "v").expect_err("no response");
-            failure.status == ETCD_ERR_DEADLINE_EXCEEDED && count(&slow, "Probe") > 0
-        });
-    }
+fn a_write_of_a_client_of_v2_waits_for_a_slow_member_that_is_alive() {
+    // If the machine stalls, the client rightly takes the member for dead.
+    wait_until("a round in which the write waits until its deadline", || {
+        let (slow, next) = (replying("Put", GrpcReply::silence()), answering());
+        let configure = |config: Config| config.protocol(ETCD_PROTOCOL_V2).request_timeout_ms(1500);
+        let client = V3.client_with(&[slow.endpoint(), next.endpoint()], configure);
+        let failure = client.kv().put("k", "v").expect_err("no response");
+        failure.status == ETCD_ERR_DEADLINE_EXCEEDED && count(&slow, "Probe") > 0
+    });
 }

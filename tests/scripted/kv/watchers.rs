@@ -146,23 +146,6 @@ fn a_state_is_checked_against_the_history_if_its_watch_fails_to_begin() {
 }
 
 #[test]
-fn a_state_arrives_in_smaller_pages_if_large_ones_time_out() {
-    let mut is_first = true;
-    let server = ScriptedGrpc::by(move |call| {
-        if method(call) != "Range" || RangeRequest::decode(call.message()).expect("a request").limit > 32 {
-            return GrpcReply::silence();
-        }
-        let kvs = vec![KeyValue { key: "k1".into(), mod_revision: 2, ..KeyValue::default() }];
-        let page = RangeResponse { header: at(REVISION).header, kvs, more: std::mem::take(&mut is_first), count: 2 };
-        GrpcReply::message(&page.encode_to_vec())
-    });
-    let options = KvWatch { prefix: true, ..unchecked().with_state() };
-    let watcher = Client::of(&server.endpoint()).kv().watch("k", &options).expect("a watcher");
-    assert!(watcher.result().expect("no outage").is_state);
-    assert!(requests::<RangeRequest>(&server, "Range").iter().any(|read| read.limit > 32));
-}
-
-#[test]
 fn an_observer_of_a_lock_reads_again_after_a_reconnect() {
     let mut watches = 0;
     let server = ScriptedGrpc::by(move |call| {

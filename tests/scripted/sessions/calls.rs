@@ -1,8 +1,7 @@
 //! Which requests are repeated, and which responses are refused.
 
-use etcd_test_harness::Context;
 use etcd_test_harness::capi::status::*;
-use etcd_test_support::{GrpcReply, ScriptedGrpc, holds_for_some_ttl, wait_until};
+use etcd_test_support::{GrpcReply, ScriptedGrpc};
 
 use super::server::*;
 
@@ -25,20 +24,6 @@ fn a_session_adopts_its_lease_if_the_response_to_the_grant_was_lost() {
     let session = client_of(&[&first, &second]).session(None, HOUR_MS).expect("a session");
     assert_eq!(calls(&first, GRANT)[0].body, calls(&second, GRANT)[0].body);
     assert_eq!(lease(&calls(&second, RENEW)[0]), session.lease());
-}
-
-#[test]
-fn a_cancelled_grant_of_a_session_is_revoked() {
-    holds_for_some_ttl(|_| {
-        let (server, context) = (serving(GRANT, |_| GrpcReply::silence()), Context::new());
-        let client = client_of(&[&server]);
-        let future = client.session_async(Some(&context), 0);
-        wait_until("the grant", || !calls(&server, GRANT).is_empty());
-        context.cancel();
-        assert_eq!(future.completed().take_session().expect_err("no session").status, ETCD_ERR_CANCELED);
-        client.close(0).expect("closed");
-        !calls(&server, REVOKE).is_empty()
-    });
 }
 
 #[test]

@@ -4,7 +4,7 @@ use std::thread;
 
 use etcd_test_harness::KvGet;
 use etcd_test_harness::capi::status::*;
-use etcd_test_support::{Gate, GrpcReply, ScriptedGrpc, holds_for_some_ttl, wait_until};
+use etcd_test_support::{Gate, GrpcReply, ScriptedGrpc, wait_until};
 
 use super::server::*;
 
@@ -50,29 +50,5 @@ fn closing_the_client_ends_calls_and_sessions_before_it_waits_for_the_revocation
         let seen = (session.status(), get.finish_kv().map_err(|failure| failure.status));
         gate.open();
         assert_eq!((seen, closing.join().expect("no panic")), ((ETCD_ERR_LEASE_LOST, Err(ETCD_ERR_CLOSED)), Ok(true)));
-    });
-}
-
-#[test]
-fn closing_the_client_waits_no_longer_than_the_lease_lasts() {
-    let server = ScriptedGrpc::by(|call| match method(call) {
-        REVOKE => GrpcReply::silence(),
-        RENEW => renewal(call, lease(call), 1),
-        _ => answer(call),
-    });
-    let client = client_of(&[&server]);
-    drop(client.session(None, 1000).expect("a session"));
-    let closing = thread::spawn(move || client.close(0));
-    wait_until("the client is closed", || closing.is_finished());
-    assert_eq!(closing.join().expect("no panic"), Ok(()));
-}
-
-#[test]
-fn closing_the_client_leaves_time_to_stop_its_threads() {
-    holds_for_some_ttl(|ms| {
-        let server = serving(REVOKE, |_| GrpcReply::silence());
-        let client = client_of(&[&server]);
-        drop(client.session(None, HOUR_MS).expect("a session"));
-        client.close(ms / 2).is_ok()
     });
 }

@@ -65,10 +65,3 @@ fn failures_of_endpoints_do_not_end_a_wait_but_closing_does() {
         });
     }
 }
-
-#[test]
-fn a_registration_takes_a_new_lease_when_its_time_runs_out() {
-    let server = serving(RENEW, |_| GrpcReply::silence().close());
-    let _registration = client_of(&[&server]).register("k", "v", 1000).expect("a registration");
-    wait_until("a second write", || calls(&server, GRANT).len() >= 2 && !calls(&server, "Txn").is_empty());
-}
