@@ -64,7 +64,7 @@ impl KeepAlive {
         loop {
             let waited = unless_interrupted(context, &cluster.closed, clock::sleep(pause)).await;
             waited.map_err(|error| error.with_outcome(outcome))?;
-            let Some(left) = lifetime.checked_sub(clock::since(confirmed_at)) else {
+            let Some(left) = lifetime.checked_sub(clock::since(confirmed_at)).filter(|left| !left.is_zero()) else {
                 return Err(unconfirmed(confirmed_at, last_failure).with_outcome(outcome));
             };
             let sent_at = clock::read();

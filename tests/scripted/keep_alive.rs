@@ -9,10 +9,10 @@ use etcd_test_support::{HangingListener, refused_endpoint};
 use crate::member::Does::*;
 use crate::member::Protocol;
 
-#[on_both_protocols]
-fn the_call_outlasts_the_request_timeout_and_ends_when_the_key_may_expire(protocol: Protocol) {
+#[test]
+fn the_call_outlasts_the_request_timeout_and_ends_when_the_key_may_expire() {
     let (refused, hanging) = (refused_endpoint(), HangingListener::new());
-    let client = protocol.config(&[refused.endpoint(), hanging.endpoint()]).request_timeout_ms(100).build();
+    let client = Protocol::V2.config(&[refused.endpoint(), hanging.endpoint()]).request_timeout_ms(100).build();
     let started = Instant::now();
     let future = client.keep_key_alive_async(None, "/k", "", 1000);
     assert_eq!(client.keep_key_alive(None, "/k", "", 1000).status, ETCD_ERR_LEASE_LOST);

@@ -67,6 +67,12 @@ impl Injection<'_> {
                 self.end().await;
                 etcd.change_lag(member, |lag| lag - added);
             }
+            Kind::Overload(who) => {
+                let member = self.member(who);
+                etcd.overload(member, true);
+                self.end().await;
+                etcd.overload(member, false);
+            }
             Kind::BusyHistory => {
                 etcd.load_history(true);
                 self.end().await;

@@ -10,6 +10,10 @@ use etcd_test_simulation::schedule::Schedule;
 use etcd_test_simulation::search::{self, Summary};
 use etcd_test_simulation::trace::Lines;
 
+/// With it a search is a fifth faster.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 const USAGE: &str = "\
 simulate FIRST..LAST   searches these seeds, the last one included
 simulate 90s, 10m, 2h  searches new seeds for so long

@@ -13,16 +13,20 @@ use super::messages::response_op::Response;
 use super::refusal::{Refusal, Result};
 use super::state::Command;
 use super::txn::View;
-use super::{ELECTION_TICKS, Etcd, REQUEST_TIMEOUT, member_id};
+use super::{ELECTION_TICKS, Etcd, REQUEST_TIMEOUT, Version, member_id};
 use crate::machine::{self, Process};
 use crate::network::{self, Host};
 use crate::trace::{self, Level};
+
+/// `ConnReadTimeout` in `api/rafthttp/peer.go`: what was sent to a member is lost if it takes longer.
+const PEER_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub(super) struct Consensus {
     pub(super) clusters: Vec<Cluster>,
     pub(super) current: usize,
     pub(super) members: Vec<Member>,
     pub(super) ticks: u64,
+    pub(super) version: Version,
 }
 
 pub(super) struct Member {
@@ -48,6 +52,8 @@ pub(super) struct Member {
     pub(super) lag: Duration,
     /// The number of faults that keep it busy with the history of other clients' watches.
     pub(super) history_loads: usize,
+    /// The number of faults that make it refuse proposals.
+    pub(super) overloads: usize,
     /// It has forgotten the tokens up to this index.
     pub(super) forgotten_tokens: usize,
     /// While it leads: when each lease expires.
@@ -55,7 +61,7 @@ pub(super) struct Member {
 }
 
 impl Consensus {
-    pub(super) fn new(cluster: Cluster, members: usize) -> Consensus {
+    pub(super) fn new(version: Version, cluster: Cluster, members: usize) -> Consensus {
         let member = |_| Member {
             process: Process::start(),
             cluster: 0,
@@ -70,10 +76,17 @@ impl Consensus {
             applied: cluster.log.len(),
             lag: Duration::ZERO,
             history_loads: 0,
+            overloads: 0,
             forgotten_tokens: 0,
             expiries: BTreeMap::new(),
         };
-        Consensus { members: (0..members).map(member).collect(), clusters: vec![cluster], current: 0, ticks: 0 }
+        Consensus {
+            members: (0..members).map(member).collect(),
+            clusters: vec![cluster],
+            current: 0,
+            ticks: 0,
+            version,
+        }
     }
 
     pub(super) fn is_running(&self, member: usize) -> bool {
@@ -133,6 +146,9 @@ impl Consensus {
     }
 
     fn follow(&mut self, member: usize, leader: Option<usize>) {
+        if leader != Some(member) {
+            self.revoke_as_deposed(member);
+        }
         let term = self.clusters[self.members[member].cluster].term;
         let state = &mut self.members[member];
         if (state.leader, state.term) != (leader, term) {
@@ -216,6 +232,9 @@ impl Etcd {
     /// Returns when the member has applied the command, with its index. A proposal that gets lost is not repeated:
     /// `processInternalRaftRequestOnce` in `etcdserver/v3_server.go`.
     pub(super) async fn propose(self: &Rc<Self>, member: usize, command: Command) -> Result<(usize, Option<Response>)> {
+        if self.member(member).overloads > 0 {
+            return Err(Refusal::TOO_MANY_REQUESTS);
+        }
         let proposing = async {
             // Raft takes no proposal while it knows no leader: `run` in `node.go`.
             let leader = self.changed.wait_for(|| self.member(member).leader).await;
@@ -228,15 +247,22 @@ impl Etcd {
         machine::timeout(REQUEST_TIMEOUT, proposing).await.unwrap_or(Err(Refusal::TIMED_OUT))
     }
 
-    /// Nobody is told of a proposal that misses the leader: `MsgProp` in `stepFollower`.
+    /// Nobody is told of a proposal that misses the leader, and one that was held up can be committed after its call has
+    /// ended. A former leader passes it on, unless it has read it before it stepped down: `MsgProp` in `stepFollower`.
     fn forward(self: &Rc<Self>, member: usize, leader: usize, proposal: Proposal) {
         let (etcd, cluster) = (self.clone(), self.member(member).cluster);
         Process::WORLD.spawn(async move {
             machine::sleep(2 * etcd.latency).await;
+            let arrival = etcd.changed.wait_until(|| network::is_open(Host::Member(member), Host::Member(leader)));
+            if machine::timeout(PEER_TIMEOUT, arrival).await.is_none() {
+                return;
+            }
+            etcd.changed.wait_until(|| !etcd.process(leader).is_stopped()).await;
             etcd.change(|consensus| {
-                // A frozen leader reads the proposal when it wakes up.
-                let arrives = network::is_open(Host::Member(member), Host::Member(leader));
-                if arrives && consensus.acting_leader(cluster) == Some(leader) {
+                let receiver = &consensus.members[leader];
+                if receiver.cluster == cluster
+                    && receiver.leader.is_some_and(|next| Some(next) == consensus.acting_leader(cluster))
+                {
                     consensus.clusters[cluster].proposals.push(proposal);
                     consensus.commit(cluster);
                 }

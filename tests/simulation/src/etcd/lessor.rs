@@ -51,8 +51,19 @@ impl Consensus {
         }
     }
 
-    /// The revocations of a deposed leader are lost, as they are since `ensureLeadership` in `etcdserver/server.go`.
-    /// In 3.4.23 and 3.5.5 they can reach its successor, and end leases that were renewed there.
+    /// A leader that wakes up deposed finds leases expired that its successor has renewed. Its revocations race with the
+    /// news, and reach the successor if they lose: etcd's issue 15247.
+    pub(super) fn revoke_as_deposed(&mut self, member: usize) {
+        let state = &self.members[member];
+        let expired = state.expiries.iter().filter(|(_, countdown)| countdown.has_ended());
+        for (id, _) in
+            expired.filter(|_| !self.version.ensures_leadership() && state.process.random(fastrand::Rng::bool))
+        {
+            let command = Command::Revoke(*id, Cause::DeposedLeader);
+            self.clusters[state.cluster].proposals.push(Proposal { command, committed: Rc::default() });
+        }
+    }
+
     pub(super) fn revoke_expired(&mut self, member: usize) {
         let cluster = self.members[member].cluster;
         if self.ticks.is_multiple_of(EXPIRY_TICKS) && self.working_leader(cluster) == Some(member) {

@@ -90,7 +90,7 @@ pub enum Treatment {
 impl Etcd {
     /// Starts a cluster that has a leader. With `has_users`, every call needs the login of `USER`.
     pub fn start(version: Version, members: usize, has_users: bool, latency: Duration) -> Rc<Etcd> {
-        let consensus = RefCell::new(Consensus::new(Cluster::new(1, members, has_users), members));
+        let consensus = RefCell::new(Consensus::new(version, Cluster::new(1, members, has_users), members));
         let (changed, draining, requests, interceptor) = Default::default();
         let etcd = Rc::new(Etcd { version, latency, consensus, changed, draining, requests, interceptor });
         (0..members).for_each(|member| etcd.listen(member));

@@ -69,6 +69,14 @@ impl Etcd {
     }
 
     /// As after five minutes without use: `simpleTokenTTLKeeper` in `auth/simple_token.go`.
+    /// A member begins or ceases to have more than `maxGapBetweenApplyAndCommitIndex` entries to apply.
+    pub fn overload(&self, member: usize, begins: bool) {
+        self.change(|consensus| {
+            let overloads = &mut consensus.members[member].overloads;
+            *overloads = if begins { *overloads + 1 } else { *overloads - 1 };
+        });
+    }
+
     pub fn expire_tokens(&self) {
         self.change(|consensus| {
             for member in &mut consensus.members {

@@ -23,6 +23,7 @@ refusals! {
     NO_LEADER = 14 "etcdserver: no leader";
     LEADER_CHANGED = 14 "etcdserver: leader changed";
     TIMED_OUT = 14 "etcdserver: request timed out";
+    TOO_MANY_REQUESTS = 2 "etcdserver: too many requests";
     NOT_LEADER = 9 "etcdserver: not leader";
     BAD_TRANSFEREE = 9 "etcdserver: bad leader transferee";
 

@@ -34,6 +34,7 @@ pub enum Command {
 pub enum Cause {
     Expiry,
     Request,
+    DeposedLeader,
 }
 
 impl Command {

@@ -80,6 +80,11 @@ impl Store {
         &self.changes
     }
 
+    /// The size of all changes, as a watcher would get them.
+    pub fn history_bytes(&self) -> u64 {
+        self.changes.iter().map(|change| prost::Message::encoded_len(change) as u64).sum()
+    }
+
     /// The revision that a command in progress sees: the next one, once it has changed something.
     pub(super) fn visible_revision(&self) -> i64 {
         self.changes.last().map_or(self.revision, |last| last.mod_revision)

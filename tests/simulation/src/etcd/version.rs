@@ -26,6 +26,11 @@ impl Version {
         self == Version::V3_7_4
     }
 
+    /// Whether a leader asks for its majority before it revokes leases: `ensureLeadership` in `etcdserver/server.go`.
+    pub(super) fn ensures_leadership(self) -> bool {
+        self == Version::V3_7_4
+    }
+
     /// Whether a compaction also erases the deletes of its own revision.
     pub fn erases_deletes(self) -> bool {
         self != Version::V3_7_4

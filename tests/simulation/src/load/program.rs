@@ -24,7 +24,7 @@ use crate::world::{self, World};
 pub const RECOVERY: Duration = Duration::from_secs(45);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 const LONG_DEADLINE_MS: u64 = 20_000;
-/// A read has had enough time if nothing was wrong for so long before its deadline.
+/// After so long without a fault, a read has had enough time, and so has a registration.
 const CALM: Duration = Duration::from_secs(15);
 
 /// What the loads and faults of a run share.
@@ -68,13 +68,18 @@ impl Shared {
         }
     }
 
+    /// Whether nothing has been wrong for a long time.
+    pub(super) fn is_calm(&self) -> bool {
+        self.active_faults.get() == 0 && machine::now() >= self.changed_at.get() + CALM
+    }
+
     /// The time to recover. A slow link that never heals gets the time to carry the store twice to each load.
     pub fn patience(&self) -> Duration {
-        let stored: usize = self.world.etcd.store().all_changes().iter().map(|change| change.value.len()).sum();
+        let stored = self.world.etcd.store().history_bytes();
         let transfers = self.schedule.faults.iter().filter_map(|fault| match (fault.kind, fault.for_ms) {
             (Kind::SlowLink { client, bytes_per_second }, None) => {
                 let loads = self.schedule.loads.iter().filter(|load| load.client == client).count();
-                Some(Duration::from_secs((2 * stored * loads) as u64 / bytes_per_second))
+                Some(Duration::from_secs(2 * stored * loads as u64 / bytes_per_second))
             }
             _ => None,
         });
@@ -211,8 +216,10 @@ impl Program {
         call: impl FnOnce(Option<&Context>) -> Result<T, Failure>,
     ) -> Result<T, Failure> {
         self.call(name, limit, call).inspect_err(|failure| {
-            let is_calm = self.shared.active_faults.get() == 0 && machine::now() >= self.shared.changed_at.get() + CALM;
-            if is_calm && limit == Limit::Deadline(LONG_DEADLINE_MS) && failure.status == ETCD_ERR_DEADLINE_EXCEEDED {
+            if self.shared.is_calm()
+                && limit == Limit::Deadline(LONG_DEADLINE_MS)
+                && failure.status == ETCD_ERR_DEADLINE_EXCEEDED
+            {
                 self.judge()
                     .report(Check::ReadTimesOut, format_args!("{name} of {}: {}", self.host(), failure.message));
             }

@@ -12,7 +12,16 @@ pub(super) fn run(program: &Program, ttl_s: i64, change_ms: u64) {
     let (key, mut value) = (format!("{SERVICES}{}", program.load.seed), program.new_name());
     let registration = program.client.register(&key, &value, 1000 * ttl_s).expect("a registration");
     program.shared.effort.borrow_mut().followers += 1;
+    let store_has = |wanted: Option<&str>| {
+        let store = program.etcd().store();
+        let stored = store.get(key.as_bytes(), store.revision).map(|stored| String::from_utf8_lossy(&stored.value));
+        if stored.as_deref() == wanted { Ok(()) } else { Err(format!("{key} is {stored:?} and not {wanted:?}")) }
+    };
     while program.pause_writes(change_ms) {
+        // The next value would hide an old one that is still there.
+        if program.shared.is_calm() {
+            program.eventually(Check::RegistrationWrong, || store_has(Some(&value)));
+        }
         value = program.new_name();
         program.shared.effort.borrow_mut().calls += 1;
         if registration.set_value(&value) != ETCD_OK {
@@ -23,11 +32,6 @@ pub(super) fn run(program: &Program, ttl_s: i64, change_ms: u64) {
             _ = program.call("registration wait", Limit::Default, |context| registration.wait(context));
         }
     }
-    let store_has = |wanted: Option<&str>| {
-        let store = program.etcd().store();
-        let stored = store.get(key.as_bytes(), store.revision).map(|stored| String::from_utf8_lossy(&stored.value));
-        if stored.as_deref() == wanted { Ok(()) } else { Err(format!("{key} is {stored:?} and not {wanted:?}")) }
-    };
     program.eventually(Check::RegistrationWrong, || store_has(Some(&value)));
     _ = program.call("registration close", Limit::Default, |context| registration.close(context));
     program.eventually(Check::RegistrationWrong, || store_has(None));

@@ -74,8 +74,10 @@ impl fmt::Display for Host {
 pub struct Traffic {
     /// Refused ones too.
     pub connects: u64,
+    pub connecting: u64,
     pub open: u64,
-    pub most_open: u64,
+    /// The most that were connecting or open at once.
+    pub most_sockets: u64,
     pub bytes_sent: u64,
     pub bytes_received: u64,
 }
@@ -128,9 +130,11 @@ pub fn stop_listening(host: Host) {
 
 /// Waits for as long as the link is blocked in either direction.
 pub async fn connect(from: Host, to: Host) -> io::Result<Socket> {
-    let round_trip = NETWORK.with_borrow_mut(|network| {
-        network.traffic.entry(from).or_default().connects += 1;
-        network.delay(from, to) + network.delay(to, from)
+    let (_attempt, round_trip) = NETWORK.with_borrow_mut(|network| {
+        let traffic = network.traffic.entry(from).or_default();
+        (traffic.connects, traffic.connecting) = (traffic.connects + 1, traffic.connecting + 1);
+        traffic.most_sockets = traffic.most_sockets.max(traffic.connecting + traffic.open);
+        (Connecting(from), network.delay(from, to) + network.delay(to, from))
     });
     let is_passable = || (is_open(from, to) && is_open(to, from)).then_some(());
     poll_fn(|context| LIFTED.with(|lifted| lifted.poll(context, is_passable()))).await;
@@ -141,6 +145,14 @@ pub async fn connect(from: Host, to: Host) -> io::Result<Socket> {
     trace::write(Level::Detail, format_args!("{from} opens connection {} to {to}", near.connection()));
     accept(far);
     Ok(near)
+}
+
+struct Connecting(Host);
+
+impl Drop for Connecting {
+    fn drop(&mut self) {
+        NETWORK.with_borrow_mut(|network| network.traffic.entry(self.0).or_default().connecting -= 1);
+    }
 }
 
 /// Whether packets get from one host to the other.

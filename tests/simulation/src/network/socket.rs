@@ -104,9 +104,7 @@ impl Connection {
 
 impl Network {
     pub(super) fn open_connection(&mut self, from: Host, to: Host) -> [Socket; 2] {
-        let traffic = self.traffic.entry(from).or_default();
-        traffic.open += 1;
-        traffic.most_open = traffic.most_open.max(traffic.open);
+        self.traffic.entry(from).or_default().open += 1;
         self.connections.push(Connection { ends: [from, to], pipes: Default::default() });
         [0, 1].map(|end| Socket { connection: self.connections.len() - 1, end })
     }

@@ -27,10 +27,10 @@ pub fn check(etcd: &Etcd, judge: &Judge, clients: &[usize], effort: Effort) {
     let (seconds, trouble) = (machine::now().as_secs(), effort.trouble.as_secs() + effort.faults);
     let logins = requests.iter().filter(|request| &*request.method == "Authenticate").count() as u64;
     let bytes = traffic.iter().map(|traffic| traffic.bytes_sent + traffic.bytes_received).sum();
-    let stored: u64 = etcd.store().all_changes().iter().map(|change| change.value.len() as u64).sum();
+    let stored = etcd.clusters().iter().map(|cluster| cluster.state.store.history_bytes()).max().unwrap_or(0);
     let costs = [
         // docs/guide/limits.md: a few to each endpoint, and one for watches and up to four for renewals.
-        (Check::OpenConnections, traffic.iter().map(|traffic| traffic.most_open).max().unwrap_or(0), 24),
+        (Check::OpenConnections, traffic.iter().map(|traffic| traffic.most_sockets).max().unwrap_or(0), 24),
         (
             Check::Connects,
             traffic.iter().map(|traffic| traffic.connects).sum(),

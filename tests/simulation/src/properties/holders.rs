@@ -25,7 +25,7 @@ pub fn queue() -> KeyRange {
 #[derive(Default)]
 pub struct Holders {
     claims: RefCell<Vec<Claim>>,
-    /// The leases that an operator has revoked, or whose keys were deleted.
+    /// The leases that an operator or a deposed leader has revoked, or whose keys were deleted.
     pub taken_away: RefCell<BTreeSet<i64>>,
 }
 
@@ -83,6 +83,9 @@ impl Holders {
         let look = || {
             let (number, cluster) = (etcd.current(), etcd.cluster());
             for entry in &cluster.log[if seen.0 == number { seen.1 } else { cluster.log.len() }..] {
+                if let Command::Revoke(lease, Cause::DeposedLeader) = entry.command {
+                    self.taken_away.borrow_mut().insert(lease);
+                }
                 let Command::Revoke(lease, Cause::Expiry) = entry.command else { continue };
                 judge.count("expired leases", 1);
                 if let Some(claim) = self.claims.borrow().iter().find(|claim| claim.lease == lease && claim.is_held()) {

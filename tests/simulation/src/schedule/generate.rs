@@ -51,6 +51,7 @@ const KINDS: &[Maker<Kind>] = &[
     Generator::one_way,
     |g| Kind::LeaderWakesCutOff { frozen_ms: g.random.u64(1000..14_000), client: g.client() },
     |g| Kind::Lag { member: g.who(), ms: g.pick(&[200, 1500, 5000, 12_000]) },
+    |g| Kind::Overload(g.who()),
     |_| Kind::BusyHistory,
     |g| Kind::Compact { keeps_revisions: g.pick(&[0, 0, 1, 2, 20]) },
     |g| Kind::Restore { age_ms: g.pick(&[500, 3000, 15_000]), writes: g.pick(&[0, 10, 1000]) },

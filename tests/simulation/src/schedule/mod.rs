@@ -193,6 +193,8 @@ pub enum Kind {
         member: Who,
         ms: u64,
     },
+    /// It refuses writes with "too many requests".
+    Overload(Who),
     /// Other clients keep the members busy with the history of their watches.
     BusyHistory,
     Compact {

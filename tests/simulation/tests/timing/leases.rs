@@ -10,7 +10,6 @@ use crate::fixture::*;
 
 // The last tenth of the TTL is a margin.
 #[test]
-#[ignore = "when exactly no time is left, the client retries without a pause until its clock moves on"]
 fn a_keep_alive_outlasts_the_request_timeout_and_ends_when_the_key_may_expire() {
     on_cluster(|world| {
         Outage::Down.strike(world, 1);
