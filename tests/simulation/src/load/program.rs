@@ -16,7 +16,7 @@ use crate::properties::cost::Effort;
 use crate::properties::holders::Holders;
 use crate::properties::returns::OpenCalls;
 use crate::properties::{Check, Judge};
-use crate::schedule::{Kind, LOAD_ENDS_AT, Limits, Load, Schedule};
+use crate::schedule::{HEALED_AT, Kind, LOAD_ENDS_AT, Limits, Load, Schedule};
 use crate::trace::{self, Level};
 use crate::world::{self, World};
 
@@ -24,7 +24,7 @@ use crate::world::{self, World};
 pub const RECOVERY: Duration = Duration::from_secs(45);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 const LONG_DEADLINE_MS: u64 = 20_000;
-/// After so long without a fault, a read has had enough time, and so has a registration.
+/// After so long without a fault, a read has had enough time.
 const CALM: Duration = Duration::from_secs(15);
 
 /// What the loads and faults of a run share.
@@ -69,7 +69,7 @@ impl Shared {
     }
 
     /// Whether nothing has been wrong for a long time.
-    pub(super) fn is_calm(&self) -> bool {
+    fn is_calm(&self) -> bool {
         self.active_faults.get() == 0 && machine::now() >= self.changed_at.get() + CALM
     }
 
@@ -254,7 +254,7 @@ impl Program {
 
     /// Reports a violation unless `attempt` succeeds within the time to recover. Its error says what is wrong.
     pub fn eventually(&self, check: Check, mut attempt: impl FnMut() -> Result<(), String>) {
-        let since = machine::now();
+        let since = machine::now().max(HEALED_AT);
         while !self.shared.is_over.get()
             && let Err(why) = attempt()
         {

@@ -19,7 +19,7 @@ pub(super) fn run(program: &Program, ttl_s: i64, change_ms: u64) {
     };
     while program.pause_writes(change_ms) {
         // The next value would hide an old one that is still there.
-        if program.shared.is_calm() {
+        if program.below(2) == 0 {
             program.eventually(Check::RegistrationWrong, || store_has(Some(&value)));
         }
         value = program.new_name();

@@ -54,8 +54,8 @@ const KINDS: &[Maker<Kind>] = &[
     |g| Kind::Overload(g.who()),
     |_| Kind::BusyHistory,
     |g| Kind::Compact { keeps_revisions: g.pick(&[0, 0, 1, 2, 20]) },
-    |g| Kind::Restore { age_ms: g.pick(&[500, 3000, 15_000]), writes: g.pick(&[0, 10, 1000]) },
-    |g| Kind::Rebuild { keeps_id: g.random.bool(), writes: g.pick(&[0, 10, 1000]) },
+    |g| Kind::Restore { age_ms: g.pick(&[500, 3000, 15_000]), writes: g.pick(&[0, 10, 3000, 3000]) },
+    |g| Kind::Rebuild { keeps_id: g.random.bool(), writes: g.pick(&[0, 10, 3000, 3000]) },
     |g| Kind::Stray(g.who()),
     |_| Kind::NewPassword,
     |_| Kind::ExpireTokens,
@@ -79,6 +79,7 @@ const KINDS: &[Maker<Kind>] = &[
 /// Faults that a client has to live with.
 const LASTING_KINDS: &[Maker<Kind>] = &[
     Generator::latency,
+    Generator::slow_link,
     Generator::slow_link,
     |g| Kind::Kill(g.who()),
     |g| Kind::Freeze(g.who()),
@@ -138,7 +139,7 @@ impl Generator {
             works.extend((0..self.random.usize(1..=3)).map(|_| make(self)));
         }
         let reads_large = |work: &Work| match work {
-            Work::Watcher(Watching { keys, .. }) | Work::Mirror { keys, .. } => *keys == Keys::Large,
+            Work::Watcher(Watching { keys, .. }) | Work::Mirror { keys, .. } => *keys != Keys::Small,
             work => matches!(work, Work::Scan { .. }),
         };
         if works.iter().any(reads_large) {
@@ -149,7 +150,7 @@ impl Generator {
             };
             works.push(Work::Fill { at_ms: self.random.u64(..40_000), keys, bytes });
         }
-        (1..).zip(works).map(|(seed, work)| Load { client: self.random.usize(..self.clients), seed, work }).collect()
+        (1..).zip(works).map(|(seed, work)| Load { client: self.host_of_load(), seed, work }).collect()
     }
 
     fn calls(&mut self) -> Work {
@@ -194,13 +195,17 @@ impl Generator {
             for make in self.pick_some(&makers, 2..6) {
                 let spread_ms = self.pick(&[300, 3000, 8000]);
                 let at_ms = (storm_ms + self.random.u64(..spread_ms)) / 10 * 10;
-                let longest_ms = self.pick(&[1000, 6000, 25_000, 25_000]).min(HEALED_AT.as_millis() as u64 - at_ms);
-                let for_ms = Some(self.random.u64(longest_ms / 10..=longest_ms) / 10 * 10);
+                let longest_ms = self.pick(&[1000, 6000, 25_000, 25_000]);
                 let kind = make(self);
+                let for_ms = match kind {
+                    Kind::LeaderWakesCutOff { frozen_ms, .. } => frozen_ms + self.random.u64(..15_000),
+                    _ => self.random.u64(longest_ms / 10..=longest_ms),
+                };
+                let for_ms = Some(for_ms.min(HEALED_AT.as_millis() as u64 - at_ms) / 10 * 10);
                 self.add(&mut faults, Fault { at_ms, for_ms, kind });
             }
         }
-        if self.random.u8(..4) == 0 {
+        if self.random.u8(..3) == 0 {
             let (at_ms, kind) = (self.random.u64(FIRST_FAULT_MS..30_000) / 10 * 10, self.pick(LASTING_KINDS)(self));
             self.add(&mut faults, Fault { at_ms, for_ms: None, kind });
         }
@@ -232,7 +237,7 @@ impl Generator {
     }
 
     fn slow_link(&mut self) -> Kind {
-        Kind::SlowLink { client: self.client(), bytes_per_second: self.pick(&[200_000, 500_000, 2_000_000]) }
+        Kind::SlowLink { client: self.client(), bytes_per_second: self.pick(&[100_000, 200_000, 500_000, 2_000_000]) }
     }
 
     fn one_way(&mut self) -> Kind {
@@ -243,6 +248,11 @@ impl Generator {
 
     fn client(&mut self) -> usize {
         if self.random.u8(..4) == 0 { self.random.usize(..self.clients) } else { self.victim }
+    }
+
+    /// The victim has most to lose.
+    fn host_of_load(&mut self) -> usize {
+        if self.random.u8(..3) == 0 { self.victim } else { self.random.usize(..self.clients) }
     }
 
     fn who(&mut self) -> Who {

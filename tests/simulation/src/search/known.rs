@@ -7,7 +7,7 @@ use crate::front::Front;
 use crate::properties::Check::{self, *};
 use crate::properties::Violation;
 use crate::schedule::Kind::{self, *};
-use crate::schedule::Schedule;
+use crate::schedule::{Schedule, Work};
 
 pub struct KnownFault {
     pub name: &'static str,
@@ -31,47 +31,80 @@ fn has_lasting_outage(schedule: &Schedule) -> bool {
     schedule.faults.iter().any(|fault| fault.for_ms.is_none() && matches!(fault.kind, Freeze(_) | Isolate(_)))
 }
 
+fn is_old(schedule: &Schedule) -> bool {
+    schedule.setup.version != Version::V3_7_4
+}
+
+fn is_replaced(schedule: &Schedule) -> bool {
+    has!(schedule, Restore { .. } | Rebuild { .. })
+}
+
+/// Whether every call in the detail of `NeverReturns` asks for a lock.
+fn names_only_locks(detail: &str) -> bool {
+    detail.split(", ").all(|call| call.starts_with("acquire ") || call.starts_with("lock "))
+}
+
+const FALSE_PROGRESS: &[Check] = &[Progress, Events, FalseLoss, MirrorContent, MirrorAge, MirrorWait];
+
 /// A violation is counted for the first that fits.
+#[rustfmt::skip]
 pub const KNOWN_FAULTS: &[KnownFault] = &[
-    known(
-        "a_client_follows_a_stray_member",
-        &[
-            KvHistory,
-            KeysHistory,
-            Outcome,
-            Content,
-            UnexplainedError,
-            Events,
-            Progress,
-            State,
-            FalseLoss,
-            TwoHolders,
-            MirrorContent,
-            MirrorAge,
-            MirrorWait,
-        ],
-        |schedule, _| has!(schedule, Stray(_)),
-    ),
-    known(
-        "a_name_leads_only_to_its_first_address",
+    // An endpoint is taken for a member.
+    known("a_client_follows_a_stray_member",
+        &[TwoHolders, KvHistory, KeysHistory, Outcome, Content, UnexplainedError, Events, Progress, State, FalseLoss, MirrorContent, MirrorAge, MirrorWait],
+        |schedule, _| has!(schedule, Stray(_))),
+    known("a_name_leads_only_to_its_first_address",
         &[CallsFail, LockRefused, WatcherBehind, MirrorBehind, ScanStuck, RegistrationWrong, NeverReturns],
-        |schedule, _| schedule.setup.front == Front::Name && has_lasting_outage(schedule),
-    ),
-    known("a_refused_stream_is_sent_again", &[KvHistory, KeysHistory, Outcome], |schedule, _| {
-        schedule.setup.front == Front::RefusingProxy
-    }),
-    known(
-        "progress_of_an_old_etcd_passes_history",
-        &[Progress, Events, MirrorContent, MirrorAge, MirrorWait],
-        |schedule, _| has!(schedule, BusyHistory) && schedule.setup.version != Version::V3_7_4,
-    ),
-    known("a_mirror_behind_a_proxy_has_a_false_age", &[MirrorAge, MirrorWait], |schedule, _| {
-        schedule.setup.front.is_proxy()
-    }),
-    known("a_request_waits_on_a_silent_connection", &[NeverReturns], |schedule, _| has!(schedule, Silence { .. })),
-    known("a_token_of_a_former_cluster_is_never_replaced", &[NeverReturns, ReadTimesOut], |schedule, _| {
-        schedule.setup.has_users && has!(schedule, Restore { .. } | Rebuild { .. })
-    }),
+        |schedule, _| schedule.setup.front == Front::Name && has_lasting_outage(schedule)),
+    known("a_mirror_behind_a_proxy_has_a_false_age", &[MirrorAge, MirrorWait],
+        |schedule, _| schedule.setup.front.is_proxy()),
+
+    // Something counts that is no proof.
+    known("a_refused_stream_is_taken_for_unsent", &[KvHistory, KeysHistory, Outcome],
+        |schedule, _| schedule.setup.front == Front::RefusingProxy),
+    known("a_probe_ends_a_round_before_the_history", FALSE_PROGRESS,
+        |schedule, _| has!(schedule, BusyHistory) && !is_old(schedule)),
+    known("progress_of_an_old_etcd_passes_the_history", FALSE_PROGRESS,
+        |schedule, _| has!(schedule, BusyHistory) && is_old(schedule)),
+    known("a_resumed_watcher_misses_an_erased_delete", &[Events, Progress],
+        |schedule, _| is_old(schedule) && (has!(schedule, Compact { .. }) || schedule.has_load(Work::Admin))),
+    known("a_deposed_leader_renews_a_lease", &[TwoHolders, ToldTooLate],
+        |schedule, _| has!(schedule, LeaderWakesCutOff { .. } | Freeze(_))),
+    known("the_age_of_a_mirror_ignores_a_suspend", &[MirrorAge],
+        |schedule, _| has!(schedule, Suspend(_))),
+
+    // Silence is not measured on the connection in question.
+    known("a_snapshot_waits_for_a_member_that_has_stopped", &[NeverReturns],
+        |_, detail| detail.starts_with("snapshot ")),
+    known("a_defragmentation_waits_for_a_member_that_has_stopped", &[NeverReturns],
+        |_, detail| detail.starts_with("defragment ")),
+    known("an_acquire_waits_on_a_silent_connection", &[NeverReturns],
+        |schedule, detail| has!(schedule, Silence { .. }) && names_only_locks(detail)),
+    known("a_call_waits_on_a_silent_connection", &[NeverReturns],
+        |schedule, _| has!(schedule, Silence { .. })),
+    known("a_call_waits_for_a_frozen_member_behind_a_balancer", &[NeverReturns],
+        |schedule, _| schedule.setup.front == Front::Balancer && has_lasting_outage(schedule)),
+    known("a_scan_on_a_slow_link_asks_for_the_same_page", &[ScanStuck],
+        |schedule, _| has!(schedule, SlowLink { .. })),
+    known("a_state_on_a_slow_link_never_arrives", &[MirrorBehind, WatcherBehind],
+        |schedule, detail| has!(schedule, SlowLink { .. }) && (detail.contains("no state") || detail.contains("is at 0 "))),
+    known("a_watcher_on_a_slow_link_downloads_one_batch_for_ever", &[WatcherBehind, MirrorBehind, Bytes, Connects],
+        |schedule, _| has!(schedule, SlowLink { .. })),
+
+    // History has gone back.
+    known("a_token_of_a_former_cluster_is_never_replaced", &[NeverReturns, ReadTimesOut],
+        |schedule, _| schedule.setup.has_users && is_replaced(schedule)),
+    known("a_mirror_keeps_the_keys_of_a_former_cluster", &[MirrorContent, MirrorAge, MirrorWait, MirrorBehind, State, Events, Progress],
+        |schedule, _| is_replaced(schedule)),
+    known("a_registration_keeps_a_restored_value", &[RegistrationWrong],
+        |schedule, _| has!(schedule, Restore { .. })),
+    known("a_restored_entry_blocks_the_lock", &[NeverReturns, EntryLeft],
+        |schedule, detail| has!(schedule, Restore { .. }) && (names_only_locks(detail) || detail.starts_with('['))),
+    known("a_fence_holds_behind_a_restored_entry", &[StaleWrite],
+        |schedule, _| has!(schedule, Restore { .. })),
+
+    // The client does not act as one.
+    known("every_waiting_call_opens_a_connection", &[OpenConnections], |_, _| true),
 ];
 
 pub fn explain(schedule: &Schedule, Violation { check, detail, .. }: &Violation) -> Option<&'static KnownFault> {
