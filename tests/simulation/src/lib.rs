@@ -1,4 +1,4 @@
-//! The client in simulated time, under faults that a seed chooses. `README.md` says what it covers.
+//! The client in simulated time, under faults that a seed chooses. `tests/README.md` says what it covers.
 //!
 //! Each module uses only those before it: `machine`, `trace`, `network`, `seams`, `etcd`, `front`, `world`, `schedule`,
 //! `properties`, `load`, `faults`, `run`, `search`. A test of one behaviour needs no more than `world`.
