@@ -145,6 +145,11 @@ differential: ## develop: Compare with Go's v2 client and clientv3, and the mode
 	@scripts/install-missing etcd
 	@scripts/differential
 
+.PHONY: simulate
+simulate: ## develop: Search for faults in simulated time: SEEDS=FIRST..LAST or a time (10m); SEED=N or SCHEDULE=FILE runs one
+	@scripts/install-missing gcc
+	cargo run --profile simulation --package etcd-test-simulation -- $(or $(SCHEDULE),$(SEED),$(SEEDS),10m)
+
 .PHONY: lock-contest
 lock-contest: ## develop: Let 20 processes compete for a lock under faults, also beside Go's, and write docs/faults.md (11 minutes, as root)
 	@scripts/install-missing etcd gcc go ip nft

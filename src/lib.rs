@@ -17,7 +17,8 @@
     clippy::undocumented_unsafe_blocks,
     clippy::print_stdout,
     clippy::print_stderr,
-    clippy::disallowed_methods
+    clippy::disallowed_methods,
+    clippy::iter_over_hash_type
 )]
 // Clippy does not recognise the fuzz targets as tests.
 #![cfg_attr(any(test, feature = "test-fuzz"), allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing))]
@@ -48,7 +49,7 @@ pub mod testing {
     pub use crate::common::status::Status;
     pub use crate::v3::{known_refusals, messages};
 
-    /// The seams, and the state of a thread, which the simulation keeps apart for each simulated one.
+    /// The seams, and the state of a thread, which the simulation keeps apart for its threads and processes.
     #[cfg(feature = "test-simulation")]
     pub mod simulation {
         pub use crate::common::simulation::{Branch, CURRENT, Simulation, Socket, Task, Timer};

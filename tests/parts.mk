@@ -8,7 +8,7 @@ IN_ONE_STEP = $(subst $(EMPTY) ,+,$(strip $1))
 QUICK := $(call IN_ONE_STEP,build-for-test test-tools) staged-debug lint-rust test-generated \
 	$(call IN_ONE_STEP,test-unit test-newest-etcd) \
 	$(call IN_ONE_STEP,test-ruby test-cpp test-python test-c scenarios test-go) \
-	test-scripted
+	test-simulation test-scripted
 MORE := $(call IN_ONE_STEP,staged build-for-more) \
 	$(call IN_ONE_STEP,valgrind lint-scripts check-cpp check-docs check-released-short test-packages-short check-installed \
 		sanitize-short site scenarios-optimised test-examples check-binary) \
@@ -37,8 +37,9 @@ lint: ## develop: Run all linters: lint-rust and lint-scripts
 
 DEBUG_STAGE := $(abspath $(TARGET))/debug/stage
 UNIT_SUITES := lib layers header capi
+SIMULATED_SUITES := timing seeds
 # The suites that some part names. test-other-suites runs the rest, so a new suite can't be forgotten.
-NAMED_SUITES := $(UNIT_SUITES) committed scripted real_etcd histories recovery against_go against_model against_v2
+NAMED_SUITES := $(UNIT_SUITES) $(SIMULATED_SUITES) committed scripted real_etcd histories recovery against_go against_model against_v2
 # More threads than processors: the tests mostly wait.
 RUST_TESTS := RUST_TEST_THREADS=4 scripts/rust-tests
 WITH_ETCD = scripts/install-missing $(if $(ETCD_ENDPOINTS),,etcd); scripts/with-etcd
@@ -47,7 +48,7 @@ ON_NEWEST_ETCD = ETCD_TEST_SERVER=$$(scripts/newest-etcd); export ETCD_TEST_SERV
 .PHONY: build-for-test
 build-for-test:
 	@scripts/install-missing gcc
-	cargo test --quiet --workspace --no-run --lib $(addprefix --test ,$(filter-out lib,$(UNIT_SUITES)) committed scripted real_etcd)
+	cargo test --quiet --workspace --no-run --lib $(addprefix --test ,$(filter-out lib,$(UNIT_SUITES)) $(SIMULATED_SUITES) committed scripted real_etcd)
 
 .PHONY: staged-debug
 staged-debug:
@@ -76,6 +77,11 @@ test-generated: test-tools ## test: The generated files are current, and the ABI
 .PHONY: test-unit
 test-unit: test-tools ## test: The unit tests, the layers, the header, and the C API from Rust
 	$(RUST_TESTS) $(UNIT_SUITES)
+
+.PHONY: test-simulation
+test-simulation: ## test: The client in simulated time: exact timing, and the first seeds of `make simulate`
+	@scripts/install-missing gcc
+	scripts/rust-tests $(SIMULATED_SUITES)
 
 .PHONY: test-scripted
 test-scripted: test-tools ## test: The client against scripted servers
@@ -148,7 +154,7 @@ scenarios-optimised: staged test-tools ## test-more: The scenarios in every lang
 	@$(WITH_ETCD) scripts/check-scenarios $(STAGE)
 
 .PHONY: test-other-suites
-test-other-suites: test-tools ## test-more: The Rust suites that no other part names: the catalogue, the model, tests/lib
+test-other-suites: test-tools ## test-more: The Rust suites that no other part names: the catalogue, the model, the schedules, tests/lib
 	@scripts/install-missing valgrind
 	$(RUST_TESTS) --except $(NAMED_SUITES)
 
@@ -215,6 +221,8 @@ check-binary: staged check-abi check-cinstall etcdc ## test-more: The optimised 
 	@packaging/cargo-deny
 	@# Only the tests' build of the library may panic on demand (the feature test-faults).
 	! grep -q 'a fault that a test asked for' $(SHARED)
+	@# And only it has the seams of the simulation (test-simulation).
+	! grep -q 'would make the simulation differ' $(SHARED)
 
 .PHONY: check-counts
 check-counts: ## test-more: The instructions, system calls and allocations of a call

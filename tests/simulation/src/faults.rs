@@ -24,21 +24,17 @@ struct Injection<'a> {
 }
 
 /// Returns when the fault has healed.
-pub async fn inject(shared: &Shared, clients: &[Process], Fault { at_ms, for_ms, kind }: Fault) {
+pub async fn inject(shared: &Shared, clients: &[Process], fault: Fault) {
+    let Fault { at_ms, for_ms, kind } = fault;
     machine::sleep_until(Duration::from_millis(at_ms)).await;
     trace::write(Level::Event, format_args!("FAULT {kind:?}"));
-    if shared.active_faults.replace(shared.active_faults.get() + 1) == 0 {
-        shared.changed_at.set(machine::now());
-    }
-    shared.effort.borrow_mut().faults += 1;
+    shared.trouble.begin(&fault);
     let ends_at = for_ms.map(|for_ms| Duration::from_millis(at_ms + for_ms));
     Injection { shared, etcd: &shared.world.etcd, clients, ends_at }.run(kind).await;
     if for_ms != Some(0) {
         trace::write(Level::Event, format_args!("healed: {kind:?}"));
     }
-    if shared.active_faults.replace(shared.active_faults.get() - 1) == 1 {
-        shared.effort.borrow_mut().trouble += machine::now() - shared.changed_at.replace(machine::now());
-    }
+    shared.trouble.end(&fault);
 }
 
 impl Injection<'_> {
@@ -207,7 +203,7 @@ impl Injection<'_> {
 
     fn revocation(&self, cluster: &Cluster) -> Command {
         let lease = Process::WORLD.random(|random| random.choice(cluster.state.leases.keys().copied()));
-        self.shared.holders.taken_away.borrow_mut().extend(lease);
+        lease.into_iter().for_each(|lease| self.shared.holders.take_away(lease));
         lease.map_or(Command::Nothing, |lease| Command::Revoke(lease, Cause::Request))
     }
 
@@ -215,7 +211,7 @@ impl Injection<'_> {
         let (store, ranges) = (&cluster.state.store, [holders::queue(), KeyRange::prefix(SERVICES)]);
         let keys: Vec<_> = ranges.iter().flat_map(|range| store.range(range, store.revision)).collect();
         let Some(victim) = Process::WORLD.random(|random| random.choice(keys)) else { return Command::Nothing };
-        self.shared.holders.taken_away.borrow_mut().insert(victim.lease);
+        self.shared.holders.take_away(victim.lease);
         Command::delete(KeyRange::single(&victim.key))
     }
 }

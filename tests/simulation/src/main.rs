@@ -10,7 +10,7 @@ use etcd_test_simulation::schedule::Schedule;
 use etcd_test_simulation::search::{self, Summary};
 use etcd_test_simulation::trace::Lines;
 
-/// With it a search is a fifth faster.
+/// A sixth of the time went into the system's allocator and its page faults.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
@@ -24,6 +24,8 @@ With the variable TRACE, a single run prints all that happens, and is not shrunk
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
 
 fn main() -> ExitCode {
+    // SAFETY: no other thread runs yet. A trace that is piped into `head` then ends quietly.
+    unsafe { libc::signal(libc::SIGPIPE, libc::SIG_DFL) };
     let arguments: Vec<String> = env::args().skip(1).collect();
     let passed = match arguments.as_slice() {
         [argument] => run(argument),
@@ -62,8 +64,8 @@ fn run(argument: &str) -> Result<bool, String> {
 fn run_one(schedule: &Schedule) -> bool {
     let is_traced = env::var_os("TRACE").is_some();
     println!("{schedule}");
-    let outcome = schedule.run(if is_traced { Lines::Print } else { Lines::Skip });
-    for violation in &outcome.verdict.violations {
+    let report = schedule.run(if is_traced { Lines::Print } else { Lines::Skip });
+    for violation in &report.verdict.violations {
         let known = search::explain(schedule, violation).map(|known| format!(" (known as {})", known.name));
         println!("\nAt {:.3} s{}:", violation.at.as_secs_f64(), known.unwrap_or_default());
         match is_traced {
@@ -73,10 +75,10 @@ fn run_one(schedule: &Schedule) -> bool {
     }
     println!(
         "{} violations; the digest of the traffic is {:016x}",
-        outcome.verdict.violations.len(),
-        outcome.trace.digest
+        report.verdict.violations.len(),
+        report.trace.digest
     );
-    outcome.verdict.violations.is_empty()
+    report.verdict.violations.is_empty()
 }
 
 fn run_many(seeds: impl Iterator<Item = u64> + Send + 'static) -> bool {

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use etcd_test_harness::Client;
 use etcd_test_harness::capi::config::ETCD_PROTOCOL_AUTO;
+use etcd_test_harness::capi::status::ETCD_OK;
 
 use crate::etcd::Command;
 use crate::faults;
@@ -22,7 +23,7 @@ use crate::world::{self, World};
 const MAX_CLIENTS: usize = 4;
 const CLOSE_TIMEOUT_MS: i64 = 5000;
 
-pub struct Outcome {
+pub struct Report {
     pub verdict: Verdict,
     pub branches: Branches,
     pub trace: Trace,
@@ -31,7 +32,7 @@ pub struct Outcome {
 }
 
 impl Schedule {
-    pub fn run(&self, lines: Lines) -> Outcome {
+    pub fn run(&self, lines: Lines) -> Report {
         let judge = Rc::new(Judge::default());
         let (schedule, shared_judge) = (self.clone(), judge.clone());
         let main = |world| conduct(&Rc::new(Shared::new(schedule, world, shared_judge)));
@@ -47,7 +48,7 @@ impl Schedule {
                     (Branches::new(), crate::trace::end())
                 }
             };
-        Outcome { verdict: judge.verdict(), branches, trace, duration: machine::now() }
+        Report { verdict: judge.verdict(), branches, trace, duration: machine::now() }
     }
 }
 
@@ -56,6 +57,11 @@ fn conduct(shared: &Rc<Shared>) {
     let processes: Rc<[Process]> = (0..MAX_CLIENTS).map(World::start_process).collect();
     let clients: Vec<_> =
         (0..MAX_CLIENTS).map(|number| processes[number].enter(|| new_client(&shared.world, number))).collect();
+    // A client that has never met its cluster cannot tell it from a stray member.
+    for number in schedule.clients() {
+        let client = clients[number].clone();
+        processes[number].spawn_thread(move || drop(client.kv().get("first")));
+    }
     for &fault in &schedule.faults {
         let (shared, processes) = (shared.clone(), processes.clone());
         machine::spawn(async move { faults::inject(&shared, &processes, fault).await });
@@ -74,17 +80,31 @@ fn conduct(shared: &Rc<Shared>) {
         machine::block_on(etcd.commit(|_| Command::put(format!("{prefix}last"), "")));
     }
     // A load may wait for the recovery of three things in turn.
-    if wait_for(3 * shared.patience() + Duration::from_secs(30), || threads.iter().all(Thread::has_ended)) {
+    if wait_for(
+        3 * (0..MAX_CLIENTS).map(|client| shared.patience(client)).max().unwrap_or_default() + Duration::from_secs(30),
+        || threads.iter().all(Thread::has_ended),
+    ) {
         check_queue_empties(shared);
     }
     shared.open_calls.check_none_is_left(judge);
-    cost::check(etcd, judge, &schedule.clients(), *shared.effort.borrow());
+    cost::check(etcd, judge, &schedule.clients(), *shared.effort.borrow(), &shared.trouble);
 
     shared.is_over.set(true);
+    let held: Vec<_> = shared
+        .sessions
+        .borrow()
+        .iter()
+        .filter(|session| session.status() == ETCD_OK)
+        .map(|session| session.lease())
+        .collect();
+    let calm = shared.trouble.calm().filter(|_| !shared.trouble.has_silent_connections());
     let close =
         |(process, client): (&Process, Rc<Client>)| process.spawn_thread(move || client.close(CLOSE_TIMEOUT_MS));
     for closing in processes.iter().zip(clients).map(close).collect::<Vec<_>>() {
         closing.join().unwrap_or_else(|failure| judge.report(Check::NeverReturns, failure.message));
+    }
+    if shared.trouble.has_stayed(calm) && held.iter().any(|lease| etcd.cluster().state.leases.contains_key(lease)) {
+        judge.report(Check::Outcome, "a client was closed, and the lease of its session is still there");
     }
     wait_for(Duration::from_secs(5), || threads.iter().all(Thread::has_ended));
     shared.calls.check(etcd, judge);

@@ -79,5 +79,7 @@ pub(crate) fn add_traffic(connection: usize, bytes: &[u8]) {
     let (words, rest) = bytes[..bytes.len().min(1024)].as_chunks();
     let words = words.iter().map(|word| u64::from_le_bytes(*word)).chain(rest.iter().map(|byte| u64::from(*byte)));
     let mix = |digest: u64, word: u64| (digest.rotate_left(5) ^ word).wrapping_mul(0x517c_c1b7_2722_0a95);
-    DIGEST.set(words.chain([machine::now().as_nanos() as u64, connection as u64, bytes.len() as u64]).fold(DIGEST.get(), mix));
+    DIGEST.set(
+        words.chain([machine::now().as_nanos() as u64, connection as u64, bytes.len() as u64]).fold(DIGEST.get(), mix),
+    );
 }

@@ -130,6 +130,9 @@ impl Consensus {
             Some(leader) if leader == member => self.working_leader(cluster),
             leader => leader.filter(|leader| self.hears(member, *leader)),
         };
+        if heard.is_some_and(|leader| leader != member) {
+            self.revoke_as_deposed(member);
+        }
         if heard.is_some() {
             return self.follow(member, heard);
         }
@@ -146,9 +149,6 @@ impl Consensus {
     }
 
     fn follow(&mut self, member: usize, leader: Option<usize>) {
-        if leader != Some(member) {
-            self.revoke_as_deposed(member);
-        }
         let term = self.clusters[self.members[member].cluster].term;
         let state = &mut self.members[member];
         if (state.leader, state.term) != (leader, term) {

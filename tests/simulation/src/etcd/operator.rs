@@ -68,7 +68,6 @@ impl Etcd {
         });
     }
 
-    /// As after five minutes without use: `simpleTokenTTLKeeper` in `auth/simple_token.go`.
     /// A member begins or ceases to have more than `maxGapBetweenApplyAndCommitIndex` entries to apply.
     pub fn overload(&self, member: usize, begins: bool) {
         self.change(|consensus| {
@@ -77,6 +76,7 @@ impl Etcd {
         });
     }
 
+    /// As after five minutes without use: `simpleTokenTTLKeeper` in `auth/simple_token.go`.
     pub fn expire_tokens(&self) {
         self.change(|consensus| {
             for member in &mut consensus.members {

@@ -84,6 +84,8 @@ fn members(program: &Program) {
     // Behind a front, a sync would lead past it.
     if program.shared.schedule.setup.front == Front::Nothing {
         _ = any(program, "sync", &|context| client.sync_with(context));
+        // It may be running already.
+        _ = client.start_auto_sync(5000);
     }
     let added = program.call("add learner", Limit::Default, |_| client.members_add_learner(&url));
     program.shared.calls.add_write(&url, &added);
@@ -120,10 +122,13 @@ fn maintenance(program: &Program) {
 /// The only call that leaves the simulation: the library writes a real file.
 fn snapshot(program: &Program, endpoint: &str, limit: Limit) {
     let name = format!("etcd-simulation-{}-{:?}-{}", process::id(), thread::current().id(), program.load.seed);
-    let (path, mut received) = (env::temp_dir().join(name), 0);
+    // The library draws the name of its temporary file from the seed, so two runs must not share a folder.
+    let (folder, mut received) = (env::temp_dir().join(name), 0);
+    fs::create_dir_all(&folder).expect("a folder");
+    let path = folder.join("snapshot");
     _ = program.call("snapshot", limit, |context| {
         program.client.maintenance_with(context).snapshot(endpoint, &path, |so_far, _| received = so_far)
     });
     program.shared.effort.borrow_mut().bytes += received;
-    _ = fs::remove_file(path);
+    _ = fs::remove_dir_all(folder);
 }

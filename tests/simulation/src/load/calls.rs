@@ -7,14 +7,14 @@ use etcd_test_checker::Seeded;
 use etcd_test_checker::transactions::{Call, Outcome, Request};
 use etcd_test_harness::capi::refusal_codes::{ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION};
 use etcd_test_harness::capi::status::ETCD_NOT_APPLIED;
-use etcd_test_harness::{Failure, KeyValue, KvGet, KvResponse, KvResult};
+use etcd_test_harness::{Failure, KvGet, KvResponse, KvResult};
 use etcd_test_load::kv_calls::{self, KvCalls};
 use etcd_test_load::kv_requests::Requests;
 
 use super::program::{Limit, Program};
 use crate::etcd::{Command, KeyRange};
 use crate::properties::watches::{is_state, told_summary};
-use crate::properties::{Check, Exception, calls, was_replaced};
+use crate::properties::{Check, Exception, calls, fits_any_history, was_replaced};
 use crate::schedule::{Keys, LOAD_ENDS_AT, Limits};
 use crate::{machine, world};
 
@@ -24,6 +24,9 @@ pub(super) fn run(program: &Program, pause_ms: u64, large_bytes: usize, limits: 
     let random = Seeded::new(program.below(u64::MAX));
     let mut requests = Requests::new(random, program.load.seed as usize).with_large_values(large_bytes);
     while program.pause_writes(pause_ms) {
+        if program.below(16) == 0 {
+            get_serializable(program, program.limit(limits));
+        }
         let (request, limit, start) = (requests.choose(), program.limit(limits), calls::now());
         let is_asynchronous = program.below(4) == 0;
         let call = |context: Option<&_>| match program.client.kv_with(context) {
@@ -40,6 +43,17 @@ pub(super) fn run(program: &Program, pause_ms: u64, large_bytes: usize, limits: 
         if let Outcome::Answered { revision, reply } = record(program, request, start, result) {
             requests.note(revision, &reply);
         }
+    }
+}
+
+/// It may be old, but it is the store at its revision.
+fn get_serializable(program: &Program, limit: Limit) {
+    let (prefix, options) = (Keys::Small.prefix(), KvGet { serializable: true, ..KvGet::prefix() });
+    let get = |context: Option<&_>| program.client.kv_with(context).get_with(prefix, &options);
+    let Ok(KvResponse { revision, kvs, .. }) = program.read("serializable get", limit, get) else { return };
+    program.add_bytes(&kvs);
+    if !fits_any_history(program.etcd(), |store| is_state(store, &KeyRange::prefix(prefix), revision, &kvs, false)) {
+        program.judge().report(Check::Content, format_args!("a get at {revision} has {}", told_summary(&kvs)));
     }
 }
 
@@ -92,31 +106,35 @@ pub(super) fn fill(program: &Program, at_ms: u64, keys: usize, bytes: usize) {
 }
 
 pub(super) fn scan(program: &Program, page_len: i64) {
+    let (range, etcd) = (KeyRange::prefix(Keys::Large.prefix()), program.etcd());
     while program.pause(8000) {
-        let Some((revision, kvs)) = scan_once(program, page_len) else { continue };
-        let (range, etcd) = (KeyRange::prefix(Keys::Large.prefix()), program.etcd());
+        let (cluster, revision_before) = (etcd.current(), etcd.store().revision);
+        let Some(pages) = scan_once(program, page_len) else { continue };
+        // Keys are only added, so an empty range was empty before.
+        let revision = pages.first().map_or(revision_before, |page| page.revision);
+        let kvs = || pages.iter().flat_map(|page| &page.kvs);
+        let is_current = revision >= revision_before && pages.iter().all(|page| page.revision == revision);
         program.judge().count("scans", 1);
-        match is_state(&etcd.store(), &range, revision, &kvs, false) {
+        match is_current && is_state(&etcd.store(), &range, revision, kvs(), false) {
             true => {}
-            false if was_replaced(etcd) => program.judge().except(Exception::ScanOfReplacedCluster),
+            false if etcd.current() != cluster => program.judge().except(Exception::ScanOfReplacedCluster),
             false => {
-                program.judge().report(Check::Content, format_args!("a scan at {revision} has {}", told_summary(&kvs)))
+                program.judge().report(Check::Content, format_args!("a scan at {revision} has {}", told_summary(kvs())))
             }
         }
     }
 }
 
-/// None if the range is empty, or its revision is gone before the last page.
-fn scan_once(program: &Program, page_len: i64) -> Option<(i64, Vec<KeyValue>)> {
+/// None if its revision is gone before the last page.
+fn scan_once(program: &Program, page_len: i64) -> Option<Vec<KvResponse>> {
     let scan = program.client.kv().scan(Keys::Large.prefix(), &KvGet::prefix(), page_len).ok()?;
-    let (mut revision, mut kvs) = (None, Vec::new());
+    let mut pages = Vec::new();
     loop {
         match program.call("scan", Limit::Default, |context| scan.next_with(context)) {
-            Ok(None) => return Some((revision?, kvs)),
+            Ok(None) => return Some(pages),
             Ok(Some(page)) => {
                 program.add_bytes(&page.kvs);
-                revision.get_or_insert(page.revision);
-                kvs.extend(page.kvs);
+                pages.push(page);
             }
             Err(failure) if check_lost_history(program, &failure) => return None,
             Err(failure) if program.has_run_out(LOAD_ENDS_AT) => {

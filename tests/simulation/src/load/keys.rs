@@ -10,7 +10,7 @@ use etcd_test_load::keys_calls;
 use super::program::{Limit, Program};
 use crate::etcd::messages::KeyValue;
 use crate::properties::watches::stored_summary;
-use crate::properties::{Check, Exception, calls, was_replaced};
+use crate::properties::{Check, Exception, calls};
 use crate::schedule::{LOAD_ENDS_AT, Limits};
 use crate::world;
 
@@ -61,14 +61,20 @@ fn record(program: &Program, key: &str, call: Call, limits: Limits) -> Answer {
 pub(super) fn keep_alive(program: &Program, ttl_s: i64) {
     let (key, client) = (format!("/alive/{}", program.load.seed), &program.client);
     let options = Set { ttl_ms: Some(1000 * ttl_s), ..Set::default() };
-    program.shared.effort.borrow_mut().followers += 1;
+    program.shared.effort.borrow_mut().long_lived += 1;
     while program.pause_writes(500) {
         if program
             .call("set with a TTL", Limit::Default, |context| client.set_with(context, &key, "here", &options))
             .is_ok()
         {
             let keep = |context: Option<&_>| Err::<(), _>(client.keep_key_alive(context, &key, "here", 1000 * ttl_s));
-            _ = program.call("keys keep_alive", Limit::until_load_ends(), keep);
+            let calm = program.trouble().calm();
+            let ending = program
+                .call("keys keep_alive", Limit::until_load_ends(), keep)
+                .expect_err("it only ends with an error");
+            if ending.status != ETCD_ERR_CANCELED && program.trouble().has_stayed(calm) {
+                program.judge().report(Check::NeedlessLoss, format_args!("{key}: {}", ending.message));
+            }
         }
     }
 }
@@ -83,25 +89,32 @@ fn due(program: &Program, after: i64) -> Vec<KeyValue> {
 
 pub(super) fn watch(program: &Program) {
     let open = |after: i64| {
-        program.client.watch(DIRECTORY, &Watch { after_index: after as u64, recursive: true, ..Watch::default() })
+        program
+            .client
+            .watch(DIRECTORY, &Watch { after_index: after as u64, recursive: true, ..Watch::default() })
+            .expect("a watcher")
     };
-    let (mut position, mut watcher) = (1, open(1));
-    program.shared.effort.borrow_mut().followers += 1;
-    while let Ok(open_watcher) = &watcher
-        && (program.is_running() || (!due(program, position).is_empty() && !was_replaced(program.etcd())))
-    {
+    let (mut position, mut cluster, mut watcher) = (1, 0, open(1));
+    program.shared.effort.borrow_mut().long_lived += 1;
+    while program.is_running() || !due(program, position).is_empty() {
         if program.has_run_out(LOAD_ENDS_AT) {
             return program.report_late(Check::WatcherBehind, &format!("a watcher of the keys API is at {position}"));
         }
         let limit = Some(Duration::from_secs(1));
-        match program
+        let next = program
             .shared
             .open_calls
-            .watch(program.judge(), &program.load, "keys next", limit, || open_watcher.next_within(1000))
-        {
+            .watch(program.judge(), &program.load, "keys next", limit, || watcher.next_within(1000));
+        match next {
+            // The keys API has no way to continue in another history.
+            _ if cluster != program.etcd().current() => {
+                program.judge().except(Exception::RevisionOfReplacedCluster);
+                (position, cluster) = (program.etcd().store().revision, program.etcd().current());
+                watcher = open(position);
+            }
             Ok(event) => position = check_event(program, position, &event),
             Err(failure) if failure.api_code == ETCD_API_EVENT_INDEX_CLEARED => {
-                if program.etcd().store().compacted <= position && !was_replaced(program.etcd()) {
+                if program.etcd().store().compacted <= position {
                     program.judge().report(Check::FalseLoss, format_args!("at {position}: {}", failure.message));
                 }
                 position = failure.api_index as i64;
@@ -109,11 +122,6 @@ pub(super) fn watch(program: &Program) {
                 world::sleep(Duration::from_millis(100));
             }
             Err(failure) if failure.status == ETCD_ERR_DEADLINE_EXCEEDED => {}
-            // It has noticed another cluster, and asks for a new watch.
-            Err(failure) if failure.status == ETCD_ERR_INVALID_RESPONSE && was_replaced(program.etcd()) => {
-                position = program.etcd().store().revision;
-                watcher = open(position);
-            }
             Err(failure) => program.check_failure("a watcher of the keys API", &failure),
         }
     }
@@ -128,18 +136,11 @@ fn check_event(program: &Program, position: i64, event: &Response) -> i64 {
             == (node.key.as_bytes(), index, node.value.as_bytes(), is_delete)
     };
     program.judge().count("events", 1);
-    match due.first().is_some_and(is_it) || index > program.etcd().cluster().revision_at(LOAD_ENDS_AT) {
-        true => {}
-        false if was_replaced(program.etcd()) => program.judge().except(Exception::WatcherOfReplacedCluster),
-        false => {
-            let detail = format_args!(
-                "after {position} the keys API has {} {}@{index}, and etcd {}",
-                event.action,
-                node.key,
-                stored_summary(&due)
-            );
-            program.judge().report(Check::Events, detail);
-        }
+    if !due.first().is_some_and(is_it) && index <= program.etcd().cluster().revision_at(LOAD_ENDS_AT) {
+        let (told, stored) = (format!("{} {}@{index}", event.action, node.key), stored_summary(&due));
+        program
+            .judge()
+            .report(Check::Events, format_args!("after {position} the keys API has {told}, and etcd {stored}"));
     }
     index
 }

@@ -3,14 +3,16 @@
 use std::rc::Rc;
 use std::time::Duration;
 
-use etcd_test_harness::capi::status::ETCD_OK;
-use etcd_test_harness::{KvPut, KvResponse, Lock, Session};
+use etcd_test_harness::capi::status::{ETCD_ERR_CANCELED, ETCD_OK};
+use etcd_test_harness::{Context, KvPut, KvResponse, Lock, Session, Txn};
 
-use super::program::{Limit, Program};
+use super::program::{Limit, NOTICE_TIME, Program};
+use crate::etcd::Store;
+use crate::etcd::messages::KeyValue;
 use crate::machine;
-use crate::properties::holders::{self, FENCED_KEY, LOCK_NAME};
+use crate::properties::holders::{self, Asked, FENCED_KEY, LOCK_NAME};
 use crate::properties::watches::{is_same, told_summary};
-use crate::properties::{Check, was_replaced};
+use crate::properties::{Check, fits_any_history};
 use crate::schedule::Limits;
 
 struct Contender<'a> {
@@ -22,7 +24,7 @@ struct Contender<'a> {
 
 pub(super) fn run(program: &Program, ttl_s: i64, hold_ms: u64, limits: Limits) {
     let mut contender = Contender { program, ttl_ms: 1000 * ttl_s, limits, session: None };
-    program.shared.effort.borrow_mut().followers += 1;
+    program.shared.effort.borrow_mut().long_lived += 1;
     while program.pause_writes(400) {
         let Some((lock, is_shared)) = contender.acquire() else { continue };
         contender.hold(&lock, hold_ms);
@@ -31,7 +33,7 @@ pub(super) fn run(program: &Program, ttl_s: i64, hold_ms: u64, limits: Limits) {
             0 => {}
             1 if is_shared => contender.close_session(),
             2 if is_shared => contender.hand_over(),
-            _ => _ = program.call("release", program.limit(limits), |context| lock.release(context)),
+            _ => contender.release(&lock),
         }
     }
     program.shared.sessions.borrow_mut().extend(contender.session);
@@ -48,25 +50,28 @@ impl Contender<'_> {
     fn acquire(&mut self) -> Option<(Rc<Lock>, bool)> {
         let (program, ttl_ms, choice) = (self.program, self.ttl_ms, self.program.below(8));
         let session = if choice < 6 { Some(self.session()?) } else { None };
-        let (limit, cluster, client) = (program.limit(self.limits), program.etcd().current(), &program.client);
+        let (limit, asked, client) = (program.limit(self.limits), Asked::now(program.etcd()), &program.client);
         let acquired = match &session {
             Some(session) if choice == 0 => {
                 program.call("try", limit, |context| session.try_lock(context, LOCK_NAME, ""))
             }
             Some(session) if choice == 1 => program.call("acquire", limit.for_waiting(), |context| {
-                session.acquire_async(context, LOCK_NAME, "").finish_lock()
+                let future = session.acquire_async(context, LOCK_NAME, "");
+                // Another call on the session waits for its turn, and nobody takes what it gets.
+                drop(session.acquire_async(Some(&Context::with_timeout_ms(3000)), LOCK_NAME, "rival"));
+                future.finish_lock()
             }),
             Some(session) => {
                 program.call("acquire", limit.for_waiting(), |context| session.acquire(context, LOCK_NAME, ""))
             }
             None => program.call("lock", limit.for_waiting(), |context| client.lock(context, LOCK_NAME, "", ttl_ms)),
         };
-        Some((self.register(acquired.ok()?, cluster), session.is_some()))
+        Some((self.register(acquired.ok()?, asked), session.is_some()))
     }
 
-    fn register(&self, lock: Lock, asked_in_cluster: usize) -> Rc<Lock> {
+    fn register(&self, lock: Lock, asked: Asked) -> Rc<Lock> {
         let (program, lock) = (self.program, Rc::new(lock));
-        program.shared.holders.add_lock(program.etcd(), program.judge(), program.host(), &lock, asked_in_cluster);
+        program.shared.holders.add_lock(program.etcd(), program.judge(), program.host(), &lock, asked);
         lock
     }
 
@@ -89,38 +94,78 @@ impl Contender<'_> {
     fn hold(&self, lock: &Lock, hold_ms: u64) {
         let program = self.program;
         let until = machine::now() + Duration::from_millis(program.below(2 * hold_ms));
-        while lock.status() == ETCD_OK && machine::now() < until && program.pause_writes(hold_ms.min(2000) / 3) {
-            let (value, limit) = (format!("{} {}", lock.revision(), program.new_name()), program.limit(self.limits));
-            if program.below(8) == 0 {
+        while lock.status() == ETCD_OK && machine::now() < until {
+            let calm = program.trouble().calm();
+            if calm.is_some() && !self.is_in_store(lock) {
                 program
-                    .shared
-                    .calls
-                    .add_write(&value, &program.call("set_value", limit, |context| lock.set_value(context, &value)));
-            } else {
-                let put = |context: Option<&_>| {
-                    program.client.kv_with(context).put_fenced(FENCED_KEY, &value, &KvPut::default(), lock)
-                };
-                program.shared.calls.add_write(&value, &program.call("fenced put", limit, put));
+                    .judge()
+                    .report(Check::LossUnnoticed, format_args!("{}, since {}", program.host(), lock.revision()));
+            }
+            if !program.pause_writes(hold_ms.min(2000) / 3) {
+                return;
+            }
+            self.write(lock);
+            if lock.status() != ETCD_OK && program.trouble().has_stayed(calm) {
+                program.judge().report(Check::NeedlessLoss, format_args!("the lock of {}", program.host()));
             }
         }
     }
 
+    fn write(&self, lock: &Lock) {
+        let (program, limit) = (self.program, self.program.limit(self.limits));
+        let (value, client) = (format!("{} {}", lock.revision(), program.new_name()), &program.client);
+        let result = match program.below(8) {
+            0 => program.call("set_value", limit, |context| lock.set_value(context, &value)),
+            1 => {
+                let txn = Txn::new().set_lock(lock).put(FENCED_KEY, &value);
+                program.call("fenced commit", limit, |context| client.kv_with(context).commit(&txn).map(drop))
+            }
+            // The lock's context ends the call when the lock is lost.
+            2 => program.call("fenced put", Limit::Deadline(5000), |context| {
+                client
+                    .kv_with(Some(&lock.context(context)))
+                    .put_fenced(FENCED_KEY, &value, &KvPut::default(), lock)
+                    .map(drop)
+            }),
+            _ => program.call("fenced put", limit, |context| {
+                client.kv_with(context).put_fenced(FENCED_KEY, &value, &KvPut::default(), lock).map(drop)
+            }),
+        };
+        program.shared.calls.add_write(&value, &result);
+    }
+
+    fn is_in_store(&self, lock: &Lock) -> bool {
+        let store = self.program.etcd().store();
+        store.get(&lock.key(), store.revision).is_some_and(|entry| entry.create_revision == lock.revision())
+    }
+
+    fn release(&self, lock: &Lock) {
+        let (program, cluster) = (self.program, self.program.etcd().current());
+        if program.call("release", program.limit(self.limits), |context| lock.release(context)).is_ok() {
+            program.require_of_store(cluster, !self.is_in_store(lock), "a released lock is still there");
+        }
+    }
+
     fn close_session(&mut self) {
-        if let Some(session) = self.session.take() {
-            _ = self.program.call("close", self.program.limit(self.limits), |context| session.close(context));
+        let (program, cluster) = (self.program, self.program.etcd().current());
+        if let Some(session) = self.session.take()
+            && program.call("close", program.limit(self.limits), |context| session.close(context)).is_ok()
+        {
+            let is_gone = !program.etcd().cluster().state.leases.contains_key(&session.lease());
+            program.require_of_store(cluster, is_gone, "the lease of a closed session is still there");
         }
     }
 
     /// Detaches the session and resumes it, as a program does that restarts, and takes the lock over.
     fn hand_over(&mut self) {
         let Some(old) = self.session.take().filter(|old| old.detach() == ETCD_OK) else { return };
-        let (program, cluster) = (self.program, self.program.etcd().current());
+        let (program, asked) = (self.program, Asked::now(self.program.etcd()));
         self.set_session(
             program.call("resume", Limit::Default, |context| program.client.resume_session(context, old.lease())).ok(),
         );
         let Some(session) = self.session.clone() else { return };
         match program.call("try", Limit::Default, |context| session.try_lock(context, LOCK_NAME, "resumed")) {
-            Ok(lock) => self.hold(&self.register(lock, cluster), 300),
+            Ok(lock) => self.hold(&self.register(lock, asked), 300),
             // The entry is still the program's to remove.
             Err(_) => self.close_session(),
         }
@@ -129,27 +174,45 @@ impl Contender<'_> {
 
 pub(super) fn observe(program: &Program) {
     let (client, mut known) = (&program.client, 0);
-    program.shared.effort.borrow_mut().followers += 1;
+    program.shared.effort.borrow_mut().long_lived += 1;
     while program.pause(200) {
+        let began = machine::now();
         let answer = match program.below(4) {
             0 => program.call("holder", Limit::Default, |context| client.lock_holder(context, LOCK_NAME)),
             _ => program
                 .call("observe", Limit::until_load_ends(), |context| client.lock_observe(context, LOCK_NAME, known)),
         };
-        if let Ok(response) = answer {
-            check_holder(program, &response);
-            known = response.kvs.first().map_or(0, |holder| holder.mod_revision);
+        match answer {
+            Ok(response) => {
+                check_holder(program, &response);
+                known = response.kvs.first().map_or(0, |holder| holder.mod_revision);
+            }
+            Err(failure) if failure.status == ETCD_ERR_CANCELED && program.trouble().calm().is_some() => {
+                let cluster = program.etcd().cluster();
+                let holder_at =
+                    |at| holder(&cluster.state.store, cluster.revision_at(at)).map_or(0, |held| held.mod_revision);
+                let holders = [machine::now() - NOTICE_TIME, machine::now()].map(holder_at);
+                if holders[0] == holders[1] && holders[0] != known && began + NOTICE_TIME < machine::now() {
+                    program
+                        .judge()
+                        .report(Check::MissedChange, format_args!("observe of {} knows {known}", program.host()));
+                }
+            }
+            Err(_) => {}
         }
     }
 }
 
+fn holder(store: &Store, revision: i64) -> Option<KeyValue> {
+    store.range(&holders::queue(), revision).min_by_key(|entry| entry.create_revision).cloned()
+}
+
 fn check_holder(program: &Program, KvResponse { revision, kvs, .. }: &KvResponse) {
-    let (store, queue) = (program.etcd().store(), holders::queue());
-    let is_right = match (kvs.first(), store.range(&queue, *revision).min_by_key(|entry| entry.create_revision)) {
-        (Some(told), Some(stored)) => is_same(told, stored, false),
+    let is_right = |store: &Store| match (kvs.first(), holder(store, *revision)) {
+        (Some(told), Some(stored)) => is_same(told, &stored, false),
         (told, stored) => told.is_none() && stored.is_none(),
     };
-    if !is_right && !was_replaced(program.etcd()) {
+    if !fits_any_history(program.etcd(), is_right) {
         program.judge().report(Check::Content, format_args!("at {revision} the holder is not {}", told_summary(kvs)));
     }
 }

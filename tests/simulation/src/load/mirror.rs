@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use etcd_test_harness::{KvGet, Mirror};
 
-use super::program::{Limit, Program};
+use super::program::{Limit, NOTICE_TIME, Program};
 use crate::etcd::KeyRange;
 use crate::machine;
 use crate::properties::mirrors::Sample;
@@ -15,7 +15,7 @@ use crate::schedule::{Keys, LOAD_ENDS_AT};
 /// The header promises an age below this while a mirror is connected.
 const MAX_AGE_MS: i64 = 5000;
 
-struct Reader<'a> {
+struct Mirrored<'a> {
     program: &'a Program,
     keys: Keys,
     range: KeyRange,
@@ -23,24 +23,27 @@ struct Reader<'a> {
 }
 
 pub(super) fn run(program: &Program, keys: Keys, renews_ms: Option<u64>) {
-    program.shared.effort.borrow_mut().followers += 1;
+    program.shared.effort.borrow_mut().long_lived += 1;
     let pause_ms = if keys == Keys::Small { 400 } else { 1500 };
     while let Ok(mirror) = program.client.kv().mirror(keys.prefix()) {
-        let reader = Reader { program, keys, range: KeyRange::prefix(keys.prefix()), mirror };
+        let mirrored = Mirrored { program, keys, range: KeyRange::prefix(keys.prefix()), mirror };
         let renews_at = renews_ms.map(|ms| machine::now() + Duration::from_millis(program.below(2 * ms)));
         while program.pause(pause_ms) && renews_at.is_none_or(|at| machine::now() < at) {
-            reader.check_age();
-            reader.wait_now_and_then();
+            mirrored.check_age();
+            if program.trouble().calm().is_some() && mirrored.mirror.age_ms() >= MAX_AGE_MS {
+                program.report_late(Check::MirrorBehind, "its age has reached 5 s while nothing was wrong");
+            }
+            mirrored.wait_now_and_then();
         }
         if !program.is_running() {
-            program.eventually(Check::MirrorBehind, || reader.has_recovered());
-            return reader.count_bytes();
+            program.eventually(Check::MirrorBehind, || mirrored.has_recovered());
+            return mirrored.count_bytes();
         }
-        reader.count_bytes();
+        mirrored.count_bytes();
     }
 }
 
-impl Reader<'_> {
+impl Mirrored<'_> {
     /// None before the first state, and if the content is wrong.
     fn sample(&self) -> Option<Sample<'_>> {
         // Copying the large values would take most of a run's time.
@@ -63,19 +66,32 @@ impl Reader<'_> {
 
     fn wait_now_and_then(&self) {
         let (program, asked_at, limit) = (self.program, machine::now(), Limit::Deadline(2000));
-        let (wanted, known) = (program.etcd().store().revision, self.mirror.revision());
+        let wanted = program.etcd().store().revision;
         let result = match program.below(16) {
             0 => program.call("wait(-1)", limit, |context| self.mirror.wait(context, -1)),
             1 if !was_replaced(program.etcd()) => {
                 program.call("wait", limit, |context| self.mirror.wait(context, wanted))
             }
-            2 => return drop(program.call("changed", limit, |context| self.mirror.changed(context, known))),
+            2 => return self.wait_for_change(),
             _ => return,
         };
         if let Some(sample) = result.ok().and_then(|()| self.sample())
             && !sample.was_current_at(program.etcd(), asked_at)
         {
             self.report(Check::MirrorWait, &sample, "a wait", asked_at);
+        }
+    }
+
+    fn wait_for_change(&self) {
+        let (program, known, calm) = (self.program, self.mirror.revision(), self.program.trouble().calm());
+        let result = program.call("changed", Limit::Deadline(3000), |context| self.mirror.changed(context, known));
+        let cluster = program.etcd().cluster();
+        let earlier =
+            cluster.state.store.changes(known, cluster.revision_at(machine::now().saturating_sub(NOTICE_TIME)));
+        // A key that came and went may be skipped, so only one that is still there counts.
+        let is_kept = |key: &[u8]| self.range.contains(key) && cluster.state.store.get(key, i64::MAX).is_some();
+        if result.is_err() && program.trouble().has_stayed(calm) && earlier.iter().any(|change| is_kept(&change.key)) {
+            program.judge().report(Check::MissedChange, format_args!("a mirror of {} after {known}", program.host()));
         }
     }
 

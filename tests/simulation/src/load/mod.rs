@@ -1,6 +1,6 @@
 //! The programs that use the clients. Each is a simulated thread that calls the C API, and has what it is told checked.
 //!
-//! Start reading at `program.rs`, through which every call goes. The other files have the kinds of `Work`.
+//! Start reading at `program.rs`, which makes and checks a call. The other files have the kinds of `Work`.
 
 mod admin;
 mod calls;
@@ -9,12 +9,16 @@ mod locks;
 mod mirror;
 mod program;
 mod registration;
+mod shared;
 mod watcher;
+
+use etcd_test_harness::{Kv, KvResult};
 
 pub use self::keys::DIRECTORY;
 use self::program::Limit;
-pub use self::program::{Program, RECOVERY, Shared};
+pub use self::program::Program;
 pub use self::registration::SERVICES;
+pub use self::shared::{RECOVERY, Shared};
 use crate::properties::Check;
 use crate::schedule::Work;
 
@@ -38,9 +42,10 @@ impl Program {
             Work::KeysKeepAlive { ttl_s } => keys::keep_alive(self, ttl_s),
         }
         self.eventually(Check::CallsFail, || {
-            self.call("get", Limit::Default, |context| self.client.kv_with(context).get("absent"))
-                .map(drop)
-                .map_err(|failure| failure.message)
+            let kv =
+                |name, call: &dyn Fn(Kv<'_>) -> KvResult| self.call(name, Limit::Default, |_| call(self.client.kv()));
+            let result = kv("put", &|kv| kv.put("recovered", "")).and_then(|_| kv("get", &|kv| kv.get("recovered")));
+            result.map(drop).map_err(|failure| failure.message)
         });
     }
 }

@@ -1,4 +1,4 @@
-//! One thread of load, and what all of them share.
+//! One thread of load: its random choices, its pauses, and the checks that all its calls get.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -6,86 +6,21 @@ use std::time::Duration;
 
 use etcd_test_harness::capi::refusal_codes::{ETCD_API_AUTH_FAILED, ETCD_API_INVALID_AUTH_TOKEN};
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Context, Failure, KeyValue, Session};
+use etcd_test_harness::{Client, Context, Failure, KeyValue};
 
+use super::shared::Shared;
 use crate::etcd::Etcd;
-use crate::machine::{self, Signal};
 use crate::network::Host;
-use crate::properties::calls::Calls;
-use crate::properties::cost::Effort;
-use crate::properties::holders::Holders;
-use crate::properties::returns::OpenCalls;
+use crate::properties::trouble::Trouble;
 use crate::properties::{Check, Judge};
-use crate::schedule::{HEALED_AT, Kind, LOAD_ENDS_AT, Limits, Load, Schedule};
+use crate::schedule::{HEALED_AT, Kind, LOAD_ENDS_AT, Limits, Load};
 use crate::trace::{self, Level};
-use crate::world::{self, World};
+use crate::{machine, world};
 
-/// Longer than the longest TTL of a load and an election, and than four idle timeouts of a watcher.
-pub const RECOVERY: Duration = Duration::from_secs(45);
+/// While all is calm, a change reaches a call that waits for it within this time, on any link of a schedule.
+pub(super) const NOTICE_TIME: Duration = Duration::from_millis(1900);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 const LONG_DEADLINE_MS: u64 = 20_000;
-/// After so long without a fault, a read has had enough time.
-const CALM: Duration = Duration::from_secs(15);
-
-/// What the loads and faults of a run share.
-pub struct Shared {
-    pub schedule: Schedule,
-    pub world: Rc<World>,
-    pub judge: Rc<Judge>,
-    pub calls: Calls,
-    pub holders: Holders,
-    pub open_calls: OpenCalls,
-    pub effort: RefCell<Effort>,
-    /// They stay open until the end, so that an entry that they have left in the queue shows.
-    pub sessions: RefCell<Vec<Rc<Session>>>,
-    pub active_faults: Cell<usize>,
-    /// When the number of active faults last changed between 0 and 1.
-    pub changed_at: Cell<Duration>,
-    pub lulls: Cell<usize>,
-    pub lull_ended: Signal,
-    /// Set when the run has given up on the loads that are left.
-    pub is_over: Cell<bool>,
-}
-
-impl Shared {
-    pub fn new(schedule: Schedule, world: Rc<World>, judge: Rc<Judge>) -> Shared {
-        let (calls, holders, open_calls, effort, sessions) = Default::default();
-        let (active_faults, changed_at, lulls, lull_ended, is_over) = Default::default();
-        Shared {
-            schedule,
-            world,
-            judge,
-            calls,
-            holders,
-            open_calls,
-            effort,
-            sessions,
-            active_faults,
-            changed_at,
-            lulls,
-            lull_ended,
-            is_over,
-        }
-    }
-
-    /// Whether nothing has been wrong for a long time.
-    fn is_calm(&self) -> bool {
-        self.active_faults.get() == 0 && machine::now() >= self.changed_at.get() + CALM
-    }
-
-    /// The time to recover. A slow link that never heals gets the time to carry the store twice to each load.
-    pub fn patience(&self) -> Duration {
-        let stored = self.world.etcd.store().history_bytes();
-        let transfers = self.schedule.faults.iter().filter_map(|fault| match (fault.kind, fault.for_ms) {
-            (Kind::SlowLink { client, bytes_per_second }, None) => {
-                let loads = self.schedule.loads.iter().filter(|load| load.client == client).count();
-                Some(Duration::from_secs(2 * stored * loads as u64 / bytes_per_second))
-            }
-            _ => None,
-        });
-        RECOVERY + transfers.sum::<Duration>()
-    }
-}
 
 /// The context of one call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -131,6 +66,10 @@ impl Program {
 
     pub(super) fn judge(&self) -> &Judge {
         &self.shared.judge
+    }
+
+    pub(super) fn trouble(&self) -> &Trouble {
+        &self.shared.trouble
     }
 
     pub(super) fn host(&self) -> Host {
@@ -191,7 +130,7 @@ impl Program {
             }
             Limit::CancelAfter(ms) => (Some(cancelled_after(ms)), Some(Duration::from_millis(ms))),
         };
-        let (shared, began) = (&self.shared, machine::now());
+        let (shared, began, calm) = (&self.shared, machine::now(), self.trouble().calm());
         let result = shared.open_calls.watch(self.judge(), &self.load, name, time, || call(context.as_deref()));
         let (host, ms) = (self.host(), (machine::now() - began).as_millis());
         self.judge().count("calls", 1);
@@ -199,8 +138,14 @@ impl Program {
         match &result {
             Ok(_) => trace::write(Level::Detail, format_args!("{host}: {name} succeeds after {ms} ms")),
             Err(Failure { status, message, outcome, .. }) => {
-                let is_impatient = time.is_some_and(|time| time < REQUEST_TIMEOUT) && *status < ETCD_ERR_CLUSTER;
-                let level = if is_impatient || *status >= ETCD_ERR_API { Level::Detail } else { Level::Notice };
+                let is_impatient = time.is_some_and(|time| time < REQUEST_TIMEOUT) || *status == ETCD_ERR_CANCELED;
+                let is_failure = (ETCD_ERR_DEADLINE_EXCEEDED..ETCD_ERR_API).contains(status) && !is_impatient;
+                let level = if is_failure { Level::Notice } else { Level::Detail };
+                // A wait for a lock can use up the long deadline.
+                let is_excused = limit == Limit::Deadline(LONG_DEADLINE_MS) || self.trouble().has_silent_connections();
+                if is_failure && !is_excused && self.trouble().has_stayed(calm) {
+                    self.judge().report(Check::NeedlessFailure, format_args!("{name} of {host}: {message}"));
+                }
                 let outcome = ["", " (maybe applied)", " (applied)"][*outcome as usize];
                 trace::write(level, format_args!("{host}: {name} ({limit:?}) fails after {ms} ms{outcome}: {message}"));
             }
@@ -216,7 +161,7 @@ impl Program {
         call: impl FnOnce(Option<&Context>) -> Result<T, Failure>,
     ) -> Result<T, Failure> {
         self.call(name, limit, call).inspect_err(|failure| {
-            if self.shared.is_calm()
+            if self.trouble().calm().is_some()
                 && limit == Limit::Deadline(LONG_DEADLINE_MS)
                 && failure.status == ETCD_ERR_DEADLINE_EXCEEDED
             {
@@ -240,6 +185,13 @@ impl Program {
         self.shared.effort.borrow_mut().failed_calls += u64::from(failure.status < ETCD_ERR_CONDITION);
     }
 
+    /// Reports a violation, unless the cluster has been replaced since `cluster` was the current one.
+    pub(super) fn require_of_store(&self, cluster: usize, holds: bool, what: &str) {
+        if !holds && self.etcd().current() == cluster {
+            self.judge().report(Check::Outcome, format_args!("{}: {what}", self.host()));
+        }
+    }
+
     /// Records keys and values that the program has sent or received.
     pub(super) fn add_bytes<'a>(&self, kvs: impl IntoIterator<Item = &'a KeyValue>) {
         let bytes: usize = kvs.into_iter().map(|kv| kv.key.len() + kv.value.len() + size_of::<[i64; 4]>()).sum();
@@ -249,7 +201,7 @@ impl Program {
     /// Whether the time to recover has passed since `since`.
     pub(super) fn has_run_out(&self, since: Duration) -> bool {
         let waited = machine::now().saturating_sub(since);
-        self.shared.is_over.get() || (waited > RECOVERY && waited > self.shared.patience())
+        self.shared.is_over.get() || waited > self.shared.patience(self.load.client)
     }
 
     /// Reports a violation unless `attempt` succeeds within the time to recover. Its error says what is wrong.

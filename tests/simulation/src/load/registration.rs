@@ -11,7 +11,7 @@ pub const SERVICES: &str = "services/";
 pub(super) fn run(program: &Program, ttl_s: i64, change_ms: u64) {
     let (key, mut value) = (format!("{SERVICES}{}", program.load.seed), program.new_name());
     let registration = program.client.register(&key, &value, 1000 * ttl_s).expect("a registration");
-    program.shared.effort.borrow_mut().followers += 1;
+    program.shared.effort.borrow_mut().long_lived += 1;
     let store_has = |wanted: Option<&str>| {
         let store = program.etcd().store();
         let stored = store.get(key.as_bytes(), store.revision).map(|stored| String::from_utf8_lossy(&stored.value));
@@ -29,10 +29,20 @@ pub(super) fn run(program: &Program, ttl_s: i64, change_ms: u64) {
                 .report_late(Check::RegistrationWrong, "it has ended, though nobody else has written its key");
         }
         if program.below(2) == 0 {
-            _ = program.call("registration wait", Limit::Default, |context| registration.wait(context));
+            let cluster = program.etcd().current();
+            if program.call("registration wait", Limit::Default, |context| registration.wait(context)).is_ok() {
+                let was_written = program.etcd().store().all_changes().iter().rev().any(|change| change.value == value);
+                program.require_of_store(
+                    cluster,
+                    was_written,
+                    "a registration's wait has ended before its value was written",
+                );
+            }
         }
     }
     program.eventually(Check::RegistrationWrong, || store_has(Some(&value)));
-    _ = program.call("registration close", Limit::Default, |context| registration.close(context));
+    if program.call("registration close", Limit::Default, |context| registration.close(context)).is_ok() {
+        store_has(None).unwrap_or_else(|why| program.report_late(Check::RegistrationWrong, &why));
+    }
     program.eventually(Check::RegistrationWrong, || store_has(None));
 }

@@ -10,7 +10,7 @@ use etcd_test_harness::{Context, Failure, KvEvents, KvWatch, KvWatcher, Queue};
 use super::program::{Limit, Program};
 use crate::machine;
 use crate::properties::Check;
-use crate::properties::watches::Follower;
+use crate::properties::watches::WatcherCheck;
 use crate::schedule::{Events, LOAD_ENDS_AT, Reader, Start, Watching};
 use crate::trace::{self, Level};
 use crate::world;
@@ -19,22 +19,29 @@ use crate::world;
 const WAIT_MS: i64 = 700;
 
 pub(super) fn run(program: &Program, watching: Watching) {
-    let mut follower = Follower::new(program.etcd(), program.judge(), watching);
+    let mut check = WatcherCheck::new(program.etcd(), program.judge(), watching);
     let mut last_failure = String::new();
-    program.shared.effort.borrow_mut().followers += 1;
+    program.shared.effort.borrow_mut().long_lived += 1;
     // Some start late, so that they have history to read.
     if program.below(2) == 0 {
         program.pause(20_000);
     }
-    while !is_done(program, &follower, &last_failure) {
-        let Some(open) = Open::new(program, watching, &mut follower) else { continue };
+    while !is_done(program, &check, &last_failure) {
+        let Some(open) = Open::new(program, watching, &mut check) else { continue };
         let resumes_at = watching.resumes_ms.map(|ms| machine::now() + Duration::from_millis(program.below(2 * ms)));
-        while !is_done(program, &follower, &last_failure) {
-            match open.next(program, watching.reader) {
-                None => follower.on_progress(open.watcher.revision()),
+        let (opened_at, mut has_heard) = (check.position, false);
+        while !is_done(program, &check, &last_failure) {
+            let next = open.next(program, watching.reader);
+            // Until it has heard of a cluster, a watcher knows no more than a saved revision does.
+            if check.is_of_former_cluster() && !has_heard {
+                break;
+            }
+            has_heard |= open.watcher.revision() != opened_at;
+            match next {
+                None => check.on_progress(open.watcher.revision()),
                 Some(Ok(batch)) => {
                     program.add_bytes(batch.events.iter().flat_map(|event| event.prev_kv.iter().chain([&event.kv])));
-                    follower.on_batch(batch);
+                    check.on_batch(batch);
                 }
                 Some(Err(failure)) => {
                     trace::write(
@@ -43,13 +50,13 @@ pub(super) fn run(program: &Program, watching: Watching) {
                     );
                     program.check_failure("a watcher", &failure);
                     last_failure = failure.message.clone();
-                    if has_lost_history(&mut follower, &failure) {
+                    if has_lost_history(&mut check, &failure) {
                         break;
                     }
                 }
             }
             if program.is_running() && resumes_at.is_some_and(|at| at <= machine::now()) {
-                follower.on_progress(open.watcher.revision());
+                check.on_progress(open.watcher.revision());
                 drop(open);
                 program.pause(500);
                 break;
@@ -58,30 +65,30 @@ pub(super) fn run(program: &Program, watching: Watching) {
     }
 }
 
-fn has_lost_history(follower: &mut Follower<'_>, failure: &Failure) -> bool {
+fn has_lost_history(check: &mut WatcherCheck<'_>, failure: &Failure) -> bool {
     match failure.api_code {
-        ETCD_API_COMPACTED => follower.on_compacted(failure.api_index as i64),
-        ETCD_API_FUTURE_REVISION => follower.on_future_revision(),
+        ETCD_API_COMPACTED => check.on_compacted(failure.api_index as i64),
+        ETCD_API_FUTURE_REVISION => check.on_future_revision(),
         _ => return false,
     }
     true
 }
 
 /// After the load it has to get all that was written until then.
-fn is_done(program: &Program, follower: &Follower<'_>, last_failure: &str) -> bool {
-    if program.is_running() {
-        return false;
+fn is_done(program: &Program, check: &WatcherCheck<'_>, last_failure: &str) -> bool {
+    if program.is_running() || program.shared.is_over.get() {
+        return program.shared.is_over.get();
     }
     let wanted = program.etcd().cluster().revision_at(LOAD_ENDS_AT);
-    let has_reached = follower.has_reached(wanted);
-    if has_reached && follower.has_current_content() {
+    let has_reached = check.has_reached(wanted);
+    if has_reached && check.has_current_content() {
         return true;
     }
     let has_run_out = program.has_run_out(LOAD_ENDS_AT);
     if has_run_out && has_reached {
-        program.report_late(Check::State, "it has kept keys of a former cluster");
+        program.report_late(Check::State, "the keys that it has collected are not those of the store");
     } else if has_run_out {
-        let why = format!("it is at {} of {wanted}; its last error: {last_failure}", follower.position);
+        let why = format!("it is at {} of {wanted}; its last error: {last_failure}", check.position);
         program.report_late(Check::WatcherBehind, &why);
     }
     has_run_out
@@ -95,9 +102,10 @@ struct Open {
 }
 
 impl Open {
-    fn new(program: &Program, watching: Watching, follower: &mut Follower<'_>) -> Option<Open> {
+    fn new(program: &Program, watching: Watching, check: &mut WatcherCheck<'_>) -> Option<Open> {
+        check.start_over_if_replaced();
         let options = KvWatch {
-            after_revision: (follower.position > 0).then_some(follower.position),
+            after_revision: (check.position > 0).then_some(check.position),
             state: watching.start == Start::State,
             prev_kv: watching.events == Events::WithPrevious,
             skip_puts: watching.events == Events::Deletes,
@@ -105,17 +113,17 @@ impl Open {
             ..KvWatch::prefix()
         };
         program.shared.effort.borrow_mut().calls += 1;
-        let watcher = program.client.kv().watch(watching.keys.prefix(), &options).ok()?;
-        if follower.position == 0 && !options.state {
+        let watcher = program.client.kv().watch(watching.keys.prefix(), &options).expect("a watcher");
+        if check.position == 0 && !options.state {
             if program.call("ready", Limit::Default, |context| watcher.ready_with(context)).is_err() {
                 world::sleep(Duration::from_millis(300));
                 return None;
             }
-            follower.position = watcher.revision();
+            check.position = watcher.revision();
         }
         let (queue, (sender, called)) = (Queue::default(), channel());
         if watching.reader == Reader::Callback {
-            watcher.start(Some(&queue), move |result| drop(sender.send(result))).0.ok()?;
+            watcher.start(Some(&queue), move |result| drop(sender.send(result))).0.expect("a start");
         }
         Some(Open { watcher, queue, called })
     }

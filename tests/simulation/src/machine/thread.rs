@@ -62,6 +62,10 @@ impl Running {
 
 impl Drop for Running {
     fn drop(&mut self) {
+        // After a panic on the thread, `resume` has not done this.
+        if std::thread::panicking() {
+            YIELDER.set(ptr::null());
+        }
         let Some(coroutine) = self.0.take() else { return };
         if coroutine.done() {
             SPARE_STACKS.with_borrow_mut(|stacks| stacks.push(coroutine.into_stack()));

@@ -53,7 +53,7 @@ impl Calls {
                 judge.report(Check::KvHistory, violation);
             }
         }
-        if let Err(violation) = linearizability::check(&self.keys_history(end_of(&clusters, 0))) {
+        if let Err(violation) = linearizability::check(&self.keys_history(end_of(&clusters, 0), judge)) {
             judge.report(Check::KeysHistory, violation);
         }
         self.check_named_writes(&clusters, judge);
@@ -75,8 +75,10 @@ impl Calls {
     }
 
     /// This checker knows one cluster alone.
-    fn keys_history(&self, replaced_at: u64) -> History {
+    fn keys_history(&self, replaced_at: u64, judge: &Judge) -> History {
         let mut history = History::default();
+        let later = self.keys.borrow().iter().filter(|(_, operation)| operation.end >= replaced_at).count();
+        (0..later).for_each(|_| judge.except(Exception::CallOfReplacedCluster));
         for (key, operation) in self.keys.borrow().iter().filter(|(_, operation)| operation.start < replaced_at) {
             let answer = if operation.end < replaced_at { operation.answer.clone() } else { Answer::Maybe };
             history.add(key, Operation { answer, ..operation.clone() });

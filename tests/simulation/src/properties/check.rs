@@ -18,8 +18,8 @@ macro_rules! checks {
 checks! {
     KvHistory = "calls" "those of the v3 API are not linearizable, or an outcome is untrue";
     KeysHistory = "calls" "those of the keys API are not linearizable, or an outcome is untrue";
-    Outcome = "calls" "a write was applied more or less often than its outcome says";
-    Content = "calls" "a scan or a lock's holder differs from the store at its revision";
+    Outcome = "calls" "the store does not have what a call has reported, or has more";
+    Content = "calls" "a scan, a serializable get or a lock's holder differs from the store at its revision";
     UnexplainedError = "calls" "no fault explains an error";
 
     Events = "watches" "an event is lost, doubled, out of order or wrong";
@@ -31,6 +31,8 @@ checks! {
     StaleWrite = "locks" "a fenced write of a former holder is in the store";
 
     ToldTooLate = "sessions" "a lease has expired while its holder counts on it";
+    LossUnnoticed = "sessions" "a holder has not noticed that its key is gone";
+    NeedlessLoss = "sessions" "a lock or a key that is kept alive was lost while nothing was wrong";
 
     MirrorContent = "mirrors" "the content differs from the store at the mirror's revision";
     MirrorAge = "mirrors" "the age is too low";
@@ -38,6 +40,7 @@ checks! {
 
     PastDeadline = "return" "a call has outlasted its deadline or cancellation";
     NeverReturns = "return" "a call waits without end";
+    MissedChange = "return" "a call has gone on waiting for a change that has happened";
     Spins = "return" "tasks wake each other without end";
     Panics = "return" "the run has panicked";
 
@@ -48,6 +51,7 @@ checks! {
     EntryLeft = "recovery" "an entry without a holder stays in the lock's queue";
     LockRefused = "recovery" "a free lock cannot be taken";
     CallsFail = "recovery" "a client's calls keep failing";
+    NeedlessFailure = "recovery" "a call has failed while nothing was wrong";
     ReadTimesOut = "recovery" "a read has used up a long deadline while nothing was wrong";
 
     OpenConnections = "cost" "too many connections are open at once";
@@ -64,11 +68,14 @@ pub enum Exception {
     LockWasTakenAway,
     /// The same after a restore or a rebuild, which is no time that runs out either.
     LockOfReplacedCluster,
-    /// A watcher without a state cannot notice a cluster that has passed its revision.
+    /// A watcher without a state cannot notice a cluster of the same id that has passed its revision.
     WatcherOfReplacedCluster,
+    /// A saved revision does not say which cluster it belongs to, so the program starts over.
+    RevisionOfReplacedCluster,
     /// The pages of a scan can come from two clusters.
     ScanOfReplacedCluster,
-    /// A call that runs while the cluster is replaced can belong to either history.
+    /// A call that runs while the cluster is replaced can belong to either history. Of the keys API, no later call is
+    /// checked for linearizability either.
     CallOfReplacedCluster,
     /// etcd has no previous value after a compaction.
     PreviousValueWasCompacted,

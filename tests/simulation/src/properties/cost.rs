@@ -1,7 +1,6 @@
 //! Property "cost": bytes, requests, logins and connections stay within a small multiple of the work.
 
-use std::time::Duration;
-
+use super::trouble::Trouble;
 use super::{Check, Judge};
 use crate::etcd::Etcd;
 use crate::machine;
@@ -15,16 +14,15 @@ pub struct Effort {
     /// The keys and values that programs have sent or received, and those that a mirror had to follow.
     pub bytes: u64,
     /// Watchers, mirrors, sessions and registrations: each has a cost in time, too.
-    pub followers: u64,
-    pub faults: u64,
-    /// For how long there was any fault that has healed.
-    pub trouble: Duration,
+    pub long_lived: u64,
 }
 
-pub fn check(etcd: &Etcd, judge: &Judge, clients: &[usize], effort: Effort) {
+pub fn check(etcd: &Etcd, judge: &Judge, clients: &[usize], effort: Effort, trouble: &Trouble) {
     let traffic: Vec<_> = clients.iter().map(|client| network::traffic(Host::Client(*client))).collect();
     let (requests, clients) = (etcd.requests(), clients.len() as u64);
-    let (seconds, trouble) = (machine::now().as_secs(), effort.trouble.as_secs() + effort.faults);
+    let (seconds, faults) = (machine::now().as_secs(), trouble.faults());
+    // In seconds. Recovering from a fault takes about one more.
+    let trouble = trouble.duration().as_secs() + faults;
     let logins = requests.iter().filter(|request| &*request.method == "Authenticate").count() as u64;
     let bytes = traffic.iter().map(|traffic| traffic.bytes_sent + traffic.bytes_received).sum();
     let stored = etcd.clusters().iter().map(|cluster| cluster.state.store.history_bytes()).max().unwrap_or(0);
@@ -34,23 +32,22 @@ pub fn check(etcd: &Etcd, judge: &Judge, clients: &[usize], effort: Effort) {
         (
             Check::Connects,
             traffic.iter().map(|traffic| traffic.connects).sum(),
-            3 * effort.calls + 10 * clients + (clients + effort.followers) * 10 * trouble,
+            3 * effort.calls + 10 * clients + (clients + effort.long_lived) * 10 * trouble,
         ),
         (
             Check::Requests,
             requests.len() as u64,
-            4 * effort.calls + (clients + effort.followers) * (4 * seconds + 10 * trouble),
+            4 * effort.calls + (clients + effort.long_lived) * (4 * seconds + 10 * trouble),
         ),
         (Check::Logins, logins, 2 * effort.failed_calls + clients * (4 + 2 * trouble)),
-        (
-            Check::Bytes,
-            bytes,
-            3 * effort.bytes + 400 * requests.len() as u64 + stored * effort.followers * effort.faults,
-        ),
+        (Check::Bytes, bytes, 3 * effort.bytes + 400 * requests.len() as u64 + stored * effort.long_lived * faults),
     ];
     for (check, cost, limit) in costs {
         if cost > limit {
-            judge.report(check, format_args!("{cost}, where {limit} would be enough for {effort:?}"));
+            judge.report(
+                check,
+                format_args!("{cost}, where {limit} would be enough for {effort:?} and {trouble} s of faults"),
+            );
         }
     }
     judge.count("requests", requests.len());

@@ -2,16 +2,17 @@
 //! of its loss before the lease ends.
 
 use std::cell::RefCell;
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::rc::Rc;
+use std::time::Duration;
 
 use etcd_test_checker::locks::{self, Change};
 use etcd_test_harness::capi::status::ETCD_OK;
-use etcd_test_harness::{Lock, Session};
+use etcd_test_harness::{Context, Lock, Session};
 
 use super::{Check, Exception, Judge, histories};
 use crate::etcd::{Cause, Command, Etcd, KeyRange, messages};
-use crate::machine::Process;
+use crate::machine::{self, Process};
 use crate::network::Host;
 
 pub const LOCK_NAME: &str = "lock";
@@ -25,8 +26,8 @@ pub fn queue() -> KeyRange {
 #[derive(Default)]
 pub struct Holders {
     claims: RefCell<Vec<Claim>>,
-    /// The leases that an operator or a deposed leader has revoked, or whose keys were deleted.
-    pub taken_away: RefCell<BTreeSet<i64>>,
+    /// When an operator or a deposed leader last revoked each lease, or deleted one of its keys.
+    taken_away: RefCell<BTreeMap<i64, Duration>>,
 }
 
 /// A session or a lock that a program counts on.
@@ -34,10 +35,23 @@ struct Claim {
     host: Host,
     process: Process,
     lease: i64,
-    /// For a lock: the cluster that was current when it was asked for.
-    lock_cluster: Option<usize>,
+    /// None for a session.
+    asked: Option<Asked>,
     /// None after it was freed.
     status: Box<dyn Fn() -> Option<i32>>,
+}
+
+/// When a lock was asked for, and which cluster was current then.
+#[derive(Clone, Copy)]
+pub struct Asked {
+    at: Duration,
+    pub cluster: usize,
+}
+
+impl Asked {
+    pub fn now(etcd: &Etcd) -> Asked {
+        Asked { at: machine::now(), cluster: etcd.current() }
+    }
 }
 
 impl Claim {
@@ -48,25 +62,29 @@ impl Claim {
 }
 
 impl Holders {
+    pub fn take_away(&self, lease: i64) {
+        self.taken_away.borrow_mut().insert(lease, machine::now());
+    }
+
     pub fn add_session(&self, host: Host, session: &Rc<Session>) {
-        let (lease, session) = (session.lease(), Rc::downgrade(session));
-        let status = Box::new(move || Some(session.upgrade()?.status()));
-        self.claims.borrow_mut().push(Claim { host, process: Process::current(), lease, lock_cluster: None, status });
+        let (lease, status) = (session.lease(), status_of(session, Session::status, session.context(None)));
+        self.claims.borrow_mut().push(Claim { host, process: Process::current(), lease, asked: None, status });
     }
 
     /// A lock that is lost stays lost, so two holders can only come about here.
-    pub fn add_lock(&self, etcd: &Etcd, judge: &Judge, host: Host, lock: &Rc<Lock>, asked_in_cluster: usize) {
+    pub fn add_lock(&self, etcd: &Etcd, judge: &Judge, host: Host, lock: &Rc<Lock>, asked: Asked) {
         let key = String::from_utf8(lock.key()).expect("text");
         let lease = i64::from_str_radix(&key[LOCK_NAME.len() + 1..], 16).expect("a lease");
-        let lock = Rc::downgrade(lock);
-        let status = Box::new(move || Some(lock.upgrade()?.status()));
-        let new = Claim { host, process: Process::current(), lease, lock_cluster: Some(asked_in_cluster), status };
+        let status = status_of(lock, Lock::status, lock.context(None));
+        let new = Claim { host, process: Process::current(), lease, asked: Some(asked), status };
         let mut claims = self.claims.borrow_mut();
-        claims.retain(|claim| claim.lock_cluster.is_none() || claim.is_held());
-        for old in claims.iter().filter(|old| old.lock_cluster.is_some() && new.is_held()) {
-            if [old, &new].iter().any(|claim| claim.lock_cluster != Some(etcd.current())) {
+        claims.retain(|claim| claim.asked.is_none() || claim.is_held());
+        for (old, old_asked) in claims.iter().filter(|_| new.is_held()).filter_map(|old| Some((old, old.asked?))) {
+            let both = [(old.lease, old_asked), (lease, asked)];
+            let was_taken = |(lease, asked): &(i64, Asked)| self.taken_away.borrow().get(lease) >= Some(&asked.at);
+            if both.iter().any(|(_, asked)| asked.cluster != etcd.current()) {
                 judge.except(Exception::LockOfReplacedCluster);
-            } else if [old, &new].iter().any(|claim| self.taken_away.borrow().contains(&claim.lease)) {
+            } else if both.iter().any(was_taken) {
                 judge.except(Exception::LockWasTakenAway);
             } else {
                 let detail = format_args!("{host} has it with lease {lease:x}, and {} with {:x}", old.host, old.lease);
@@ -84,7 +102,7 @@ impl Holders {
             let (number, cluster) = (etcd.current(), etcd.cluster());
             for entry in &cluster.log[if seen.0 == number { seen.1 } else { cluster.log.len() }..] {
                 if let Command::Revoke(lease, Cause::DeposedLeader) = entry.command {
-                    self.taken_away.borrow_mut().insert(lease);
+                    self.take_away(lease);
                 }
                 let Command::Revoke(lease, Cause::Expiry) = entry.command else { continue };
                 judge.count("expired leases", 1);
@@ -97,6 +115,12 @@ impl Holders {
         };
         etcd.changed.wait_until(look).await;
     }
+}
+
+/// The promise is for the object and for its context, so either one counts as holding.
+fn status_of<T: 'static>(object: &Rc<T>, status: fn(&T) -> i32, context: Context) -> Box<dyn Fn() -> Option<i32>> {
+    let object = Rc::downgrade(object);
+    Box::new(move || Some(context.status().min(status(&*object.upgrade()?))))
 }
 
 pub fn check_fenced_writes(etcd: &Etcd, judge: &Judge) {

@@ -1,7 +1,8 @@
 //! The eight properties. Each check compares what a client has said with what the model has committed.
 //!
 //! Start reading at `check.rs`, which lists what can be violated. `calls.rs`, `watches.rs`, `mirrors.rs`, `holders.rs`
-//! (locks and sessions), `returns.rs` and `cost.rs` have the checks. Each load in `load/` checks its own recovery.
+//! (locks and sessions), `returns.rs` and `cost.rs` have the checks. Each load in `load/` checks its own recovery, and
+//! asks `trouble.rs` whether a fault can excuse a failure.
 
 pub mod calls;
 mod check;
@@ -9,6 +10,7 @@ pub mod cost;
 pub mod holders;
 pub mod mirrors;
 pub mod returns;
+pub mod trouble;
 pub mod watches;
 
 use std::cell::RefCell;
@@ -17,7 +19,7 @@ use std::fmt::Display;
 use std::time::Duration;
 
 pub use self::check::{Check, Exception};
-use crate::etcd::{Cluster, Etcd};
+use crate::etcd::{Cluster, Etcd, Store};
 use crate::machine;
 use crate::trace::{self, Level};
 
@@ -67,6 +69,11 @@ impl Judge {
 /// The clusters that a client may have heard from, oldest first. A stray member is not one of them.
 fn histories(clusters: &[Cluster]) -> impl DoubleEndedIterator<Item = &Cluster> + Clone {
     clusters.iter().filter(|cluster| !cluster.is_stray)
+}
+
+/// Whether what a client was told fits the store of one of those clusters.
+pub fn fits_any_history(etcd: &Etcd, fits: impl Fn(&Store) -> bool) -> bool {
+    histories(&etcd.clusters()).rev().any(|cluster| fits(&cluster.state.store))
 }
 
 /// Whether there has been a restore or a rebuild.

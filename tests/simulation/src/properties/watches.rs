@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use etcd_test_harness::{KeyValue, KvEvent, KvEvents};
 
-use super::{Check, Exception, Judge, histories, was_replaced};
+use super::{Check, Exception, Judge, fits_any_history};
 use crate::etcd::{Etcd, KeyRange, Store, messages};
 use crate::schedule::{Events, Start, Watching};
 
@@ -45,22 +45,37 @@ pub fn stored_summary<'a>(stored: impl IntoIterator<Item = &'a messages::KeyValu
 }
 
 /// What a program knows from its watcher.
-pub struct Follower<'a> {
+pub struct WatcherCheck<'a> {
     etcd: &'a Etcd,
     judge: &'a Judge,
     watching: Watching,
     range: KeyRange,
     /// It has all changes up to this revision. 0 before it knows where it starts.
     pub position: i64,
+    /// The cluster that was current when it last started over.
+    cluster: usize,
     /// The keys, for a watcher with a state.
     content: BTreeMap<Vec<u8>, KeyValue>,
 }
 
-impl<'a> Follower<'a> {
-    pub fn new(etcd: &'a Etcd, judge: &'a Judge, watching: Watching) -> Follower<'a> {
-        let (range, position) =
-            (KeyRange::prefix(watching.keys.prefix()), (watching.start == Start::FirstRevision).into());
-        Follower { etcd, judge, watching, range, position, content: BTreeMap::new() }
+impl<'a> WatcherCheck<'a> {
+    pub fn new(etcd: &'a Etcd, judge: &'a Judge, watching: Watching) -> WatcherCheck<'a> {
+        let (range, content) = (KeyRange::prefix(watching.keys.prefix()), BTreeMap::new());
+        let position = (watching.start == Start::FirstRevision).into();
+        WatcherCheck { etcd, judge, watching, range, position, cluster: 0, content }
+    }
+
+    pub fn is_of_former_cluster(&self) -> bool {
+        self.cluster != self.etcd.current()
+    }
+
+    /// Call this before a new watcher gets the position.
+    pub fn start_over_if_replaced(&mut self) {
+        if self.is_of_former_cluster() && self.position > 1 {
+            self.judge.except(Exception::RevisionOfReplacedCluster);
+            self.position = 0;
+        }
+        self.cluster = self.etcd.current();
     }
 
     /// The changes that it has yet to get, up to a revision.
@@ -76,15 +91,11 @@ impl<'a> Follower<'a> {
             .filter(move |change| self.range.contains(&change.key) && is_wanted(change))
     }
 
-    fn fits_any(&self, fits: impl Fn(&Store) -> bool) -> bool {
-        histories(&self.etcd.clusters()).rev().any(|cluster| fits(&cluster.state.store))
-    }
-
     pub fn on_batch(&mut self, batch: KvEvents) {
         self.judge.count("events", batch.events.len());
         let (revision, told) = (batch.revision, || batch.events.iter().map(|event| &event.kv));
         if batch.is_state {
-            if !self.fits_any(|store| is_state(store, &self.range, revision, told(), false)) {
+            if !fits_any_history(self.etcd, |store| is_state(store, &self.range, revision, told(), false)) {
                 let stored = stored_summary(self.etcd.store().range(&self.range, revision));
                 self.judge.report(
                     Check::State,
@@ -92,7 +103,7 @@ impl<'a> Follower<'a> {
                 );
             }
             self.content.clear();
-        } else if !self.fits_any(|store| self.are_next_events(store, &batch)) {
+        } else if !fits_any_history(self.etcd, |store| self.are_next_events(store, &batch)) {
             let stored = stored_summary(self.due(&self.etcd.store(), revision));
             let range = format!("after {} and up to {revision}", self.position);
             self.report(Check::Events, &format!("{range} it has {}, and etcd {stored}", told_summary(told())));
@@ -133,7 +144,10 @@ impl<'a> Follower<'a> {
     /// The watcher says that all changes up to this revision were delivered.
     pub fn on_progress(&mut self, revision: i64) {
         let is_true = |store: &Store| revision <= store.revision && self.due(store, revision).next().is_none();
-        if self.position != 0 && revision != self.position && (revision < self.position || !self.fits_any(is_true)) {
+        if self.position != 0
+            && revision != self.position
+            && (revision < self.position || !fits_any_history(self.etcd, is_true))
+        {
             let missed = stored_summary(self.due(&self.etcd.store(), revision));
             self.report(Check::Progress, &format!("it went from {} to {revision}, past {missed}", self.position));
         }
@@ -144,7 +158,7 @@ impl<'a> Follower<'a> {
     pub fn on_compacted(&mut self, resume_after: i64) {
         // Where a compaction erases its own deletes, its revision is lost too.
         let last_lost = |store: &Store| store.compacted - i64::from(!self.etcd.version.erases_deletes());
-        if !self.fits_any(|store| {
+        if !fits_any_history(self.etcd, |store| {
             self.position < last_lost(store) && (self.position..=last_lost(store)).contains(&resume_after)
         }) {
             let compacted = self.etcd.store().compacted;
@@ -159,7 +173,7 @@ impl<'a> Follower<'a> {
 
     /// The program starts again from now on.
     pub fn on_future_revision(&mut self) {
-        if !was_replaced(self.etcd) {
+        if !self.is_of_former_cluster() {
             self.judge.report(Check::FalseLoss, format_args!("it was told that {} is in the future", self.position));
         }
         self.position = 0;
@@ -178,7 +192,10 @@ impl<'a> Follower<'a> {
     }
 
     fn report(&self, check: Check, detail: &str) {
-        match self.watching.start != Start::State && was_replaced(self.etcd) {
+        let clusters = self.etcd.clusters();
+        let ids: Vec<u64> = clusters[self.cluster..].iter().map(|cluster| cluster.id).collect();
+        let shares_an_id = (1..ids.len()).any(|later| ids[..later].contains(&ids[later]));
+        match self.watching.start != Start::State && shares_an_id {
             true => self.judge.except(Exception::WatcherOfReplacedCluster),
             false => self.judge.report(check, detail),
         }

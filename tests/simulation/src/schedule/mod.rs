@@ -235,7 +235,7 @@ pub enum Kind {
     Unplug(usize),
     /// Its open connections break.
     Reset(Host),
-    /// Its open connections lose what is sent, for good. New ones work.
+    /// Its open connections lose what is sent, for good, though something on the way acknowledges it. New ones work.
     Silence {
         client: usize,
         direction: Direction,

@@ -4,6 +4,7 @@
 
 use crate::etcd::Version;
 use crate::front::Front;
+use crate::network::Direction;
 use crate::properties::Check::{self, *};
 use crate::properties::Violation;
 use crate::schedule::Kind::{self, *};
@@ -11,7 +12,6 @@ use crate::schedule::{Schedule, Work};
 
 pub struct KnownFault {
     pub name: &'static str,
-    /// The first is the one that its own schedule violates.
     pub checks: &'static [Check],
     /// Gets the violation's detail.
     is_possible: fn(&Schedule, &str) -> bool,
@@ -44,7 +44,7 @@ fn names_only_locks(detail: &str) -> bool {
     detail.split(", ").all(|call| call.starts_with("acquire ") || call.starts_with("lock "))
 }
 
-const FALSE_PROGRESS: &[Check] = &[Progress, Events, FalseLoss, MirrorContent, MirrorAge, MirrorWait];
+const FALSE_PROGRESS: &[Check] = &[Progress, Events, State, FalseLoss, MirrorContent, MirrorAge, MirrorWait];
 
 /// A violation is counted for the first that fits.
 #[rustfmt::skip]
@@ -60,7 +60,7 @@ pub const KNOWN_FAULTS: &[KnownFault] = &[
         |schedule, _| schedule.setup.front.is_proxy()),
 
     // Something counts that is no proof.
-    known("a_refused_stream_is_taken_for_unsent", &[KvHistory, KeysHistory, Outcome],
+    known("a_refused_stream_is_taken_for_unsent", &[KvHistory, KeysHistory, Outcome, RegistrationWrong],
         |schedule, _| schedule.setup.front == Front::RefusingProxy),
     known("a_probe_ends_a_round_before_the_history", FALSE_PROGRESS,
         |schedule, _| has!(schedule, BusyHistory) && !is_old(schedule)),
@@ -70,6 +70,8 @@ pub const KNOWN_FAULTS: &[KnownFault] = &[
         |schedule, _| is_old(schedule) && (has!(schedule, Compact { .. }) || schedule.has_load(Work::Admin))),
     known("a_deposed_leader_renews_a_lease", &[TwoHolders, ToldTooLate],
         |schedule, _| has!(schedule, LeaderWakesCutOff { .. } | Freeze(_))),
+    known("an_expired_token_is_reported_as_a_missing_permission", &[UnexplainedError],
+        |schedule, detail| schedule.setup.version == Version::V3_5_5 && detail.contains("permission denied")),
     known("the_age_of_a_mirror_ignores_a_suspend", &[MirrorAge],
         |schedule, _| has!(schedule, Suspend(_))),
 
@@ -84,15 +86,21 @@ pub const KNOWN_FAULTS: &[KnownFault] = &[
         |schedule, _| has!(schedule, Silence { .. })),
     known("a_call_waits_for_a_frozen_member_behind_a_balancer", &[NeverReturns],
         |schedule, _| schedule.setup.front == Front::Balancer && has_lasting_outage(schedule)),
-    known("a_scan_on_a_slow_link_asks_for_the_same_page", &[ScanStuck],
-        |schedule, _| has!(schedule, SlowLink { .. })),
+    known("a_write_that_was_slow_to_connect_waits_for_a_frozen_member", &[NeverReturns],
+        |schedule, _| has_lasting_outage(schedule) && has!(schedule, Unplug(_) | Partition { .. } | OneWay { .. } | LeaderWakesCutOff { .. })),
+    known("a_watch_never_starts_on_a_stream_that_only_receives", &[MirrorBehind, MissedChange, LossUnnoticed],
+        |schedule, _| has!(schedule, Silence { direction: Direction::Requests, .. })),
+    known("a_short_deadline_never_lets_a_write_connect", &[NeedlessLoss],
+        |schedule, detail| has!(schedule, Latency { .. }) && detail.contains("no refresh was confirmed")),
+    known("a_scan_on_a_slow_link_asks_for_the_same_page", &[ScanStuck, Bytes],
+        |schedule, _| has!(schedule, SlowLink { .. }) && schedule.loads.iter().any(|load| matches!(load.work, Work::Scan { .. }))),
     known("a_state_on_a_slow_link_never_arrives", &[MirrorBehind, WatcherBehind],
         |schedule, detail| has!(schedule, SlowLink { .. }) && (detail.contains("no state") || detail.contains("is at 0 "))),
     known("a_watcher_on_a_slow_link_downloads_one_batch_for_ever", &[WatcherBehind, MirrorBehind, Bytes, Connects],
         |schedule, _| has!(schedule, SlowLink { .. })),
 
     // History has gone back.
-    known("a_token_of_a_former_cluster_is_never_replaced", &[NeverReturns, ReadTimesOut],
+    known("a_token_of_a_former_cluster_is_never_replaced", &[NeverReturns, ReadTimesOut, NeedlessFailure],
         |schedule, _| schedule.setup.has_users && is_replaced(schedule)),
     known("a_mirror_keeps_the_keys_of_a_former_cluster", &[MirrorContent, MirrorAge, MirrorWait, MirrorBehind, State, Events, Progress],
         |schedule, _| is_replaced(schedule)),

@@ -30,26 +30,26 @@ const MAX_LINE_CHARS: usize = 240;
 /// Runs the seeds on all processors, and calls `on_progress` after each. Panics if a run does not end.
 pub fn search(seeds: impl Iterator<Item = u64> + Send + 'static, mut on_progress: impl FnMut(&Summary)) -> Summary {
     let (seeds, running) = (Arc::new(Mutex::new(seeds)), Arc::new(Mutex::new(BTreeMap::new())));
-    let (sender, outcomes) = mpsc::channel();
+    let (sender, reports) = mpsc::channel();
     for sender in vec![sender; thread::available_parallelism().map_or(1, usize::from)] {
         let (seeds, running) = (seeds.clone(), running.clone());
         let next_seed = move || seeds.lock().expect("no panic").next();
         thread::spawn(move || {
             while let Some(schedule) = next_seed().map(Schedule::from_seed) {
                 running.lock().expect("no panic").insert(schedule.seed, Instant::now());
-                let outcome = schedule.run(Lines::Skip);
-                _ = sender.send((schedule, outcome));
+                let report = schedule.run(Lines::Skip);
+                _ = sender.send((schedule, report));
             }
         });
     }
     let mut summary = Summary::default();
     loop {
-        let ended = outcomes.recv_timeout(Duration::from_secs(1));
+        let ended = reports.recv_timeout(Duration::from_secs(1));
         let mut running = running.lock().expect("no panic");
         match ended {
-            Ok((schedule, outcome)) => {
+            Ok((schedule, report)) => {
                 running.remove(&schedule.seed);
-                summary.add(&schedule, &outcome);
+                summary.add(&schedule, &report);
                 on_progress(&summary);
             }
             Err(RecvTimeoutError::Timeout) => {}
@@ -68,11 +68,11 @@ pub fn search(seeds: impl Iterator<Item = u64> + Send + 'static, mut on_progress
 /// The violation, the smallest schedule that has it, and what happens in that.
 pub fn describe(schedule: &Schedule, check: Check) -> String {
     let small = shrink(schedule, check);
-    let outcome = small.run(Lines::Keep);
-    let violation = outcome.verdict.violations.iter().find(|violation| violation.check == check);
+    let report = small.run(Lines::Keep);
+    let violation = report.verdict.violations.iter().find(|violation| violation.check == check);
     let (at, detail) = violation.map_or((Duration::MAX, "it did not happen again"), |found| (found.at, &found.detail));
     let mut text = format!("{check}\n{detail}\n\nThe smallest schedule that has it:\n{small}\n");
-    let lines: Vec<_> = outcome.trace.lines.iter().filter(|line| line.at <= at).collect();
+    let lines: Vec<_> = report.trace.lines.iter().filter(|line| line.at <= at).collect();
     let is_notice = |number: &usize| lines[*number].level == Level::Notice;
     let first_event = lines.iter().position(|line| line.level == Level::Event).unwrap_or(0);
     let notices: Vec<usize> = (first_event..lines.len()).filter(is_notice).collect();

@@ -8,7 +8,7 @@ use etcd_client::testing::simulation::Branch;
 
 use super::known;
 use crate::properties::{Check, Exception};
-use crate::run::Outcome;
+use crate::run::Report;
 use crate::schedule::{Fault, Schedule};
 
 #[derive(Default)]
@@ -41,10 +41,10 @@ fn overlap(one: &Fault, other: &Fault) -> bool {
 }
 
 impl Summary {
-    pub(super) fn add(&mut self, schedule: &Schedule, outcome: &Outcome) {
-        let (setup, verdict) = (schedule.setup, &outcome.verdict);
+    pub(super) fn add(&mut self, schedule: &Schedule, report: &Report) {
+        let (setup, verdict) = (schedule.setup, &report.verdict);
         self.schedules += 1;
-        self.simulated += outcome.duration;
+        self.simulated += report.duration;
         verdict.counts.iter().for_each(|(what, count)| *self.counts.entry(what).or_default() += count);
         verdict.exceptions.iter().for_each(|(case, count)| *self.exceptions.entry(*case).or_default() += count);
         let users = setup.has_users.then(|| "users".to_owned());
@@ -60,7 +60,7 @@ impl Summary {
         let pairs =
             pairs.filter(|(one, other)| overlap(one, other)).map(|(one, other)| (one.kind.name(), other.kind.name()));
         add_once(&mut self.pairs, pairs.filter(|(one, other)| one < other));
-        add_once(&mut self.branches, outcome.branches.keys().copied());
+        add_once(&mut self.branches, report.branches.keys().copied());
         for violation in &verdict.violations {
             let seeds = match known::explain(schedule, violation) {
                 Some(known) => self.known.entry(known.name).or_default(),
@@ -116,7 +116,7 @@ impl Display for Summary {
         let count = |count: Option<&u64>| count.copied().unwrap_or(0);
         writeln!(out, "{} schedules, {:.1} simulated hours", self.schedules, self.simulated.as_secs_f64() / 3600.0)?;
         list(out, "Checked", self.counts.clone())?;
-        list(out, "Excepted, as the header does", self.exceptions.clone().into_iter().map(named))?;
+        list(out, "Excepted (properties/check.rs says why)", self.exceptions.clone().into_iter().map(named))?;
         list(out, "Schedules with each setup", self.setups.clone())?;
         list(out, "... with each load", self.loads.clone())?;
         let faults =

@@ -1,0 +1,69 @@
+//! What the loads and faults of a run share.
+
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+use std::time::Duration;
+
+use etcd_test_harness::Session;
+
+use crate::machine::Signal;
+use crate::properties::Judge;
+use crate::properties::calls::Calls;
+use crate::properties::cost::Effort;
+use crate::properties::holders::Holders;
+use crate::properties::returns::OpenCalls;
+use crate::properties::trouble::Trouble;
+use crate::schedule::{Kind, Schedule};
+use crate::world::World;
+
+/// Longer than the longest TTL of a load and an election, and than four idle timeouts of a watcher.
+pub const RECOVERY: Duration = Duration::from_secs(45);
+
+pub struct Shared {
+    pub schedule: Schedule,
+    pub world: Rc<World>,
+    pub judge: Rc<Judge>,
+    pub calls: Calls,
+    pub holders: Holders,
+    pub open_calls: OpenCalls,
+    pub effort: RefCell<Effort>,
+    pub trouble: Trouble,
+    /// They stay open until the end, so that an entry that they have left in the queue shows.
+    pub sessions: RefCell<Vec<Rc<Session>>>,
+    pub lulls: Cell<usize>,
+    pub lull_ended: Signal,
+    /// Set when the run has given up on the loads that are left.
+    pub is_over: Cell<bool>,
+}
+
+impl Shared {
+    pub fn new(schedule: Schedule, world: Rc<World>, judge: Rc<Judge>) -> Shared {
+        let (calls, holders, open_calls, effort, trouble, sessions, lulls, lull_ended, is_over) = Default::default();
+        Shared {
+            schedule,
+            world,
+            judge,
+            calls,
+            holders,
+            open_calls,
+            effort,
+            trouble,
+            sessions,
+            lulls,
+            lull_ended,
+            is_over,
+        }
+    }
+
+    /// A client's time to recover. A slow link that never heals gets the time to carry the store twice to each load.
+    pub fn patience(&self, client: usize) -> Duration {
+        let loads = self.schedule.loads.iter().filter(|load| load.client == client).count() as u64;
+        let transfers = self.schedule.faults.iter().filter_map(|fault| match (fault.kind, fault.for_ms) {
+            (Kind::SlowLink { client: slow, bytes_per_second }, None) if slow == client => {
+                Some(Duration::from_secs(2 * self.world.etcd.store().history_bytes() * loads / bytes_per_second))
+            }
+            _ => None,
+        });
+        RECOVERY + transfers.sum::<Duration>()
+    }
+}
