@@ -4,9 +4,9 @@ use std::panic::{self, AssertUnwindSafe};
 use std::rc::Rc;
 use std::time::Duration;
 
-use etcd_test_harness::Client;
 use etcd_test_harness::capi::config::ETCD_PROTOCOL_AUTO;
 use etcd_test_harness::capi::status::ETCD_OK;
+use etcd_test_harness::{Client, Session};
 
 use crate::etcd::Command;
 use crate::faults;
@@ -16,7 +16,7 @@ use crate::properties::watches::stored_summary;
 use crate::properties::{Check, Judge, Verdict, cost, holders};
 use crate::schedule::{Keys, LOAD_ENDS_AT, Load, Schedule};
 use crate::seams::Branches;
-use crate::trace::{Lines, Trace};
+use crate::trace::{self, Lines, Trace};
 use crate::world::{self, World};
 
 /// As many as any schedule names.
@@ -36,79 +36,86 @@ impl Schedule {
         let judge = Rc::new(Judge::default());
         let (schedule, shared_judge) = (self.clone(), judge.clone());
         let main = |world| conduct(&Rc::new(Shared::new(schedule, world, shared_judge)));
-        let (branches, trace) =
-            match panic::catch_unwind(AssertUnwindSafe(|| World::run(self.seed, self.setup, lines, main))) {
-                Ok(ending) => {
-                    ending.result.unwrap_or_else(|stuck| judge.report(Check::Spins, format_args!("{stuck:?}")));
-                    (ending.branches, ending.trace)
-                }
-                Err(panic) => {
-                    let text = panic.downcast_ref::<String>().map(String::as_str).or(panic.downcast_ref().copied());
-                    judge.report(Check::Panics, text.unwrap_or_default());
-                    (Branches::new(), crate::trace::end())
-                }
-            };
+        let running = AssertUnwindSafe(|| World::run(self.seed, self.setup, lines, main));
+        let (branches, trace) = match panic::catch_unwind(running) {
+            Ok(ending) => {
+                ending.result.unwrap_or_else(|stuck| judge.report(Check::Spins, format_args!("{stuck:?}")));
+                (ending.branches, ending.trace)
+            }
+            Err(panic) => {
+                let text = panic.downcast_ref::<String>().map(String::as_str).or(panic.downcast_ref().copied());
+                judge.report(Check::Panics, text.unwrap_or_default());
+                (Branches::new(), trace::end())
+            }
+        };
         Report { verdict: judge.verdict(), branches, trace, duration: machine::now() }
     }
 }
 
 fn conduct(shared: &Rc<Shared>) {
     let (schedule, etcd, judge) = (&shared.schedule, &shared.world.etcd, &shared.judge);
-    let processes: Rc<[Process]> = (0..MAX_CLIENTS).map(World::start_process).collect();
-    let clients: Vec<_> =
-        (0..MAX_CLIENTS).map(|number| processes[number].enter(|| new_client(&shared.world, number))).collect();
-    // A client that has never met its cluster cannot tell it from a stray member.
-    for number in schedule.clients() {
-        let client = clients[number].clone();
-        processes[number].spawn_thread(move || drop(client.kv().get("first")));
-    }
-    for &fault in &schedule.faults {
-        let (shared, processes) = (shared.clone(), processes.clone());
-        machine::spawn(async move { faults::inject(&shared, &processes, fault).await });
-    }
-    let checking = shared.clone();
-    machine::spawn(async move { checking.holders.check_expiries(&checking.world.etcd, &checking.judge).await });
-    let start = |load: &Load| {
-        let program = Program::new(shared.clone(), *load, clients[load.client].clone());
-        processes[load.client].spawn_thread(move || program.run())
-    };
-    let threads: Vec<_> = schedule.loads.iter().map(start).collect();
+    let processes: Vec<_> = (0..MAX_CLIENTS).map(World::start_process).collect();
+    let new_client = |number: usize| processes[number].enter(|| new_client(&shared.world, number));
+    let clients: Vec<_> = (0..MAX_CLIENTS).map(new_client).collect();
+    let loads = start(shared, &processes, &clients);
+    let have_ended = || loads.iter().all(Thread::has_ended);
 
     // A watcher on a dead stream would seem current if nothing were written.
     world::sleep(LOAD_ENDS_AT - Duration::from_secs(1));
     for prefix in [Keys::Small.prefix(), Keys::Large.prefix(), &format!("{}/", load::DIRECTORY)] {
         machine::block_on(etcd.commit(|_| Command::put(format!("{prefix}last"), "")));
     }
-    // A load may wait for the recovery of three things in turn.
-    if wait_for(
-        3 * (0..MAX_CLIENTS).map(|client| shared.patience(client)).max().unwrap_or_default() + Duration::from_secs(30),
-        || threads.iter().all(Thread::has_ended),
-    ) {
+
+    // A load may wait for the recovery of three things in turn, and for their last calls.
+    let patience = (0..MAX_CLIENTS).map(|client| shared.patience(client)).max().unwrap_or_default();
+    if wait_for(3 * patience + Duration::from_secs(30), have_ended) {
         check_queue_empties(shared);
     }
     shared.open_calls.check_none_is_left(judge);
     cost::check(etcd, judge, &schedule.clients(), *shared.effort.borrow(), &shared.trouble);
 
+    // This ends the calls that are stuck, whose outcomes belong to the history too.
     shared.is_over.set(true);
-    let held: Vec<_> = shared
-        .sessions
-        .borrow()
-        .iter()
-        .filter(|session| session.status() == ETCD_OK)
-        .map(|session| session.lease())
-        .collect();
-    let calm = shared.trouble.calm().filter(|_| !shared.trouble.has_silent_connections());
-    let close =
-        |(process, client): (&Process, Rc<Client>)| process.spawn_thread(move || client.close(CLOSE_TIMEOUT_MS));
-    for closing in processes.iter().zip(clients).map(close).collect::<Vec<_>>() {
-        closing.join().unwrap_or_else(|failure| judge.report(Check::NeverReturns, failure.message));
-    }
-    if shared.trouble.has_stayed(calm) && held.iter().any(|lease| etcd.cluster().state.leases.contains_key(lease)) {
-        judge.report(Check::Outcome, "a client was closed, and the lease of its session is still there");
-    }
-    wait_for(Duration::from_secs(5), || threads.iter().all(Thread::has_ended));
+    close(shared, &processes, clients);
+    wait_for(Duration::from_secs(5), have_ended);
     shared.calls.check(etcd, judge);
     holders::check_fenced_writes(etcd, judge);
+}
+
+/// Starts the faults, the checks that run beside them, and the loads, whose threads it returns.
+fn start(shared: &Rc<Shared>, processes: &[Process], clients: &[Rc<Client>]) -> Vec<Thread<()>> {
+    // A client that has never met its cluster cannot tell it from a stray member.
+    for number in shared.schedule.clients() {
+        let client = clients[number].clone();
+        processes[number].spawn_thread(move || drop(client.kv().get("first")));
+    }
+    for &fault in &shared.schedule.faults {
+        let (shared, processes) = (shared.clone(), processes.to_vec());
+        machine::spawn(async move { faults::inject(&shared, &processes, fault).await });
+    }
+    let checking = shared.clone();
+    machine::spawn(async move { checking.holders.check_expiries(&checking.world.etcd, &checking.judge).await });
+    let start_load = |load: &Load| {
+        let program = Program::new(shared.clone(), *load, clients[load.client].clone());
+        processes[load.client].spawn_thread(move || program.run())
+    };
+    shared.schedule.loads.iter().map(start_load).collect()
+}
+
+/// Closing a client revokes the leases of its sessions.
+fn close(shared: &Shared, processes: &[Process], clients: Vec<Rc<Client>>) {
+    let Shared { judge, trouble, world, .. } = shared;
+    let lease_if_held = |session: &Rc<Session>| (session.status() == ETCD_OK).then(|| session.lease());
+    let held: Vec<_> = shared.sessions.borrow().iter().filter_map(lease_if_held).collect();
+    let calm = trouble.calm().filter(|_| !trouble.has_silent_connections());
+    let closing = processes.iter().zip(clients);
+    let closing = closing.map(|(process, client)| process.spawn_thread(move || client.close(CLOSE_TIMEOUT_MS)));
+    for thread in closing.collect::<Vec<_>>() {
+        thread.join().unwrap_or_else(|failure| judge.report(Check::NeverReturns, failure.message));
+    }
+    if trouble.has_stayed(calm) && held.iter().any(|lease| world.etcd.cluster().state.leases.contains_key(lease)) {
+        judge.report(Check::Outcome, "a client was closed, and the lease of its session is still there");
+    }
 }
 
 /// The clients differ in their settings.

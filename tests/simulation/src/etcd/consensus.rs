@@ -247,8 +247,8 @@ impl Etcd {
         machine::timeout(REQUEST_TIMEOUT, proposing).await.unwrap_or(Err(Refusal::TIMED_OUT))
     }
 
-    /// Nobody is told of a proposal that misses the leader, and one that was held up can be committed after its call has
-    /// ended. A former leader passes it on, unless it has read it before it stepped down: `MsgProp` in `stepFollower`.
+    /// Nobody is told of a proposal that misses the leader, and one that was held up can be committed after its call
+    /// has ended. A former leader passes it on, unless it read it before it stepped down: `MsgProp` in `stepFollower`.
     fn forward(self: &Rc<Self>, member: usize, leader: usize, proposal: Proposal) {
         let (etcd, cluster) = (self.clone(), self.member(member).cluster);
         Process::WORLD.spawn(async move {

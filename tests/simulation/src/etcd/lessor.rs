@@ -51,8 +51,8 @@ impl Consensus {
         }
     }
 
-    /// A leader that wakes up deposed finds leases expired that its successor has renewed. Its revocations race with the
-    /// news, and reach the successor if they lose: etcd's issue 15247.
+    /// A leader that wakes up deposed finds leases expired that its successor has renewed. Its revocations race with
+    /// the news, and reach the successor if they lose: etcd's issue 15247.
     pub(super) fn revoke_as_deposed(&mut self, member: usize) {
         let state = &self.members[member];
         let expired = state.expiries.iter().filter(|(_, countdown)| countdown.has_ended());

@@ -21,7 +21,7 @@ pub enum Front {
     Name,
     /// Each connection goes to the next member.
     Balancer,
-    /// Each request goes to the next member. If its connection breaks before the answer, it gets HTTP 502, as from nginx.
+    /// Each request goes to the next member. If that connection breaks before the answer, it gets 502, as from nginx.
     Proxy,
     /// Like `Proxy`, but such a request gets REFUSED_STREAM, as from HAProxy.
     RefusingProxy,

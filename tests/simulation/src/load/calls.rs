@@ -53,7 +53,7 @@ fn get_serializable(program: &Program, limit: Limit) {
     let Ok(KvResponse { revision, kvs, .. }) = program.read("serializable get", limit, get) else { return };
     program.add_bytes(&kvs);
     if !fits_any_history(program.etcd(), |store| is_state(store, &KeyRange::prefix(prefix), revision, &kvs, false)) {
-        program.judge().report(Check::Content, format_args!("a get at {revision} has {}", told_summary(&kvs)));
+        program.report(Check::Content, format_args!("a get at {revision} has {}", told_summary(&kvs)));
     }
 }
 
@@ -82,7 +82,7 @@ fn check_lost_history(program: &Program, failure: &Failure) -> bool {
         _ => return false,
     };
     if !is_possible {
-        program.judge().report(Check::UnexplainedError, format_args!("{}: {}", program.host(), failure.message));
+        program.report(Check::UnexplainedError, &failure.message);
     }
     true
 }
@@ -118,9 +118,7 @@ pub(super) fn scan(program: &Program, page_len: i64) {
         match is_current && is_state(&etcd.store(), &range, revision, kvs(), false) {
             true => {}
             false if etcd.current() != cluster => program.judge().except(Exception::ScanOfReplacedCluster),
-            false => {
-                program.judge().report(Check::Content, format_args!("a scan at {revision} has {}", told_summary(kvs())))
-            }
+            false => program.report(Check::Content, format_args!("a scan at {revision} has {}", told_summary(kvs()))),
         }
     }
 }

@@ -73,7 +73,7 @@ pub(super) fn keep_alive(program: &Program, ttl_s: i64) {
                 .call("keys keep_alive", Limit::until_load_ends(), keep)
                 .expect_err("it only ends with an error");
             if ending.status != ETCD_ERR_CANCELED && program.trouble().has_stayed(calm) {
-                program.judge().report(Check::NeedlessLoss, format_args!("{key}: {}", ending.message));
+                program.report(Check::NeedlessLoss, format_args!("{key}: {}", ending.message));
             }
         }
     }
@@ -115,7 +115,7 @@ pub(super) fn watch(program: &Program) {
             Ok(event) => position = check_event(program, position, &event),
             Err(failure) if failure.api_code == ETCD_API_EVENT_INDEX_CLEARED => {
                 if program.etcd().store().compacted <= position {
-                    program.judge().report(Check::FalseLoss, format_args!("at {position}: {}", failure.message));
+                    program.report(Check::FalseLoss, format_args!("at {position}: {}", failure.message));
                 }
                 position = failure.api_index as i64;
                 watcher = open(position);
@@ -138,9 +138,7 @@ fn check_event(program: &Program, position: i64, event: &Response) -> i64 {
     program.judge().count("events", 1);
     if !due.first().is_some_and(is_it) && index <= program.etcd().cluster().revision_at(LOAD_ENDS_AT) {
         let (told, stored) = (format!("{} {}@{index}", event.action, node.key), stored_summary(&due));
-        program
-            .judge()
-            .report(Check::Events, format_args!("after {position} the keys API has {told}, and etcd {stored}"));
+        program.report(Check::Events, format_args!("after {position} the keys API has {told}, and etcd {stored}"));
     }
     index
 }

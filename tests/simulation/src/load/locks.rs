@@ -97,16 +97,14 @@ impl Contender<'_> {
         while lock.status() == ETCD_OK && machine::now() < until {
             let calm = program.trouble().calm();
             if calm.is_some() && !self.is_in_store(lock) {
-                program
-                    .judge()
-                    .report(Check::LossUnnoticed, format_args!("{}, since {}", program.host(), lock.revision()));
+                program.report(Check::LossUnnoticed, format_args!("the lock of revision {}", lock.revision()));
             }
             if !program.pause_writes(hold_ms.min(2000) / 3) {
                 return;
             }
             self.write(lock);
             if lock.status() != ETCD_OK && program.trouble().has_stayed(calm) {
-                program.judge().report(Check::NeedlessLoss, format_args!("the lock of {}", program.host()));
+                program.report(Check::NeedlessLoss, format_args!("the lock of revision {}", lock.revision()));
             }
         }
     }
@@ -193,9 +191,7 @@ pub(super) fn observe(program: &Program) {
                     |at| holder(&cluster.state.store, cluster.revision_at(at)).map_or(0, |held| held.mod_revision);
                 let holders = [machine::now() - NOTICE_TIME, machine::now()].map(holder_at);
                 if holders[0] == holders[1] && holders[0] != known && began + NOTICE_TIME < machine::now() {
-                    program
-                        .judge()
-                        .report(Check::MissedChange, format_args!("observe of {} knows {known}", program.host()));
+                    program.report(Check::MissedChange, format_args!("observe still knows revision {known}"));
                 }
             }
             Err(_) => {}
@@ -213,6 +209,6 @@ fn check_holder(program: &Program, KvResponse { revision, kvs, .. }: &KvResponse
         (told, stored) => told.is_none() && stored.is_none(),
     };
     if !fits_any_history(program.etcd(), is_right) {
-        program.judge().report(Check::Content, format_args!("at {revision} the holder is not {}", told_summary(kvs)));
+        program.report(Check::Content, format_args!("at {revision} the holder is not {}", told_summary(kvs)));
     }
 }

@@ -91,7 +91,7 @@ impl Mirrored<'_> {
         // A key that came and went may be skipped, so only one that is still there counts.
         let is_kept = |key: &[u8]| self.range.contains(key) && cluster.state.store.get(key, i64::MAX).is_some();
         if result.is_err() && program.trouble().has_stayed(calm) && earlier.iter().any(|change| is_kept(&change.key)) {
-            program.judge().report(Check::MissedChange, format_args!("a mirror of {} after {known}", program.host()));
+            program.report(Check::MissedChange, format_args!("a mirror, after revision {known}"));
         }
     }
 

@@ -1,6 +1,7 @@
 //! One thread of load: its random choices, its pauses, and the checks that all its calls get.
 
 use std::cell::{Cell, RefCell};
+use std::fmt::Display;
 use std::rc::Rc;
 use std::time::Duration;
 
@@ -144,7 +145,7 @@ impl Program {
                 // A wait for a lock can use up the long deadline.
                 let is_excused = limit == Limit::Deadline(LONG_DEADLINE_MS) || self.trouble().has_silent_connections();
                 if is_failure && !is_excused && self.trouble().has_stayed(calm) {
-                    self.judge().report(Check::NeedlessFailure, format_args!("{name} of {host}: {message}"));
+                    self.report(Check::NeedlessFailure, format_args!("{name}: {message}"));
                 }
                 let outcome = ["", " (maybe applied)", " (applied)"][*outcome as usize];
                 trace::write(level, format_args!("{host}: {name} ({limit:?}) fails after {ms} ms{outcome}: {message}"));
@@ -161,12 +162,9 @@ impl Program {
         call: impl FnOnce(Option<&Context>) -> Result<T, Failure>,
     ) -> Result<T, Failure> {
         self.call(name, limit, call).inspect_err(|failure| {
-            if self.trouble().calm().is_some()
-                && limit == Limit::Deadline(LONG_DEADLINE_MS)
-                && failure.status == ETCD_ERR_DEADLINE_EXCEEDED
-            {
-                self.judge()
-                    .report(Check::ReadTimesOut, format_args!("{name} of {}: {}", self.host(), failure.message));
+            let is_used_up = limit == Limit::Deadline(LONG_DEADLINE_MS) && failure.status == ETCD_ERR_DEADLINE_EXCEEDED;
+            if is_used_up && self.trouble().calm().is_some() {
+                self.report(Check::ReadTimesOut, format_args!("{name}: {}", failure.message));
             }
         })
     }
@@ -179,16 +177,19 @@ impl Program {
             _ => self.shared.is_over.get(),
         };
         if !is_explained {
-            self.judge()
-                .report(Check::UnexplainedError, format_args!("{name} of {}: {}", self.host(), failure.message));
+            self.report(Check::UnexplainedError, format_args!("{name}: {}", failure.message));
         }
         self.shared.effort.borrow_mut().failed_calls += u64::from(failure.status < ETCD_ERR_CONDITION);
+    }
+
+    pub(super) fn report(&self, check: Check, detail: impl Display) {
+        self.judge().report(check, format_args!("{}: {detail}", self.host()));
     }
 
     /// Reports a violation, unless the cluster has been replaced since `cluster` was the current one.
     pub(super) fn require_of_store(&self, cluster: usize, holds: bool, what: &str) {
         if !holds && self.etcd().current() == cluster {
-            self.judge().report(Check::Outcome, format_args!("{}: {what}", self.host()));
+            self.report(Check::Outcome, what);
         }
     }
 
@@ -220,7 +221,7 @@ impl Program {
     /// A load that was stuck in a call has been reported for that.
     pub(super) fn report_late(&self, check: Check, why: &str) {
         if !self.shared.is_over.get() {
-            self.judge().report(check, format_args!("{}: {why}", self.host()));
+            self.report(check, why);
         }
     }
 }

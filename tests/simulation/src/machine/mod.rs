@@ -1,4 +1,4 @@
-//! Runs simulated processes on one real thread. Time passes only when no task is ready, and then jumps to the next timer.
+//! Runs simulated processes on one real thread. When no task is ready, the time jumps to the next timer.
 //!
 //! Start reading at `run`. `clock.rs` has the timers, `process.rs` stops and kills, `thread.rs` lets code block, and
 //! `signal.rs` waits for a condition. Each real thread has a machine of its own.

@@ -6,8 +6,8 @@ use std::time::Duration;
 use crate::machine;
 use crate::schedule::{Fault, Kind};
 
-/// So long after the last fault, a client has noticed all that it did: a watch within its idle timeout, and a session by
-/// its next renewal.
+/// So long after the last fault, a client has noticed all that it did: a watch within its idle timeout, and a session
+/// by its next renewal.
 const SETTLING: Duration = Duration::from_secs(15);
 
 #[derive(Default)]

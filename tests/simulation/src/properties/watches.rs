@@ -1,4 +1,5 @@
-//! Property "watches": no event is lost, doubled or out of order, and progress is true. Each batch is checked as it comes.
+//! Property "watches": no event is lost, doubled or out of order, and progress is true.
+//! Each batch is checked as it comes.
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,5 @@
-//! Makes a schedule from a seed. Each seed has a few kinds of load and of fault, and none of the others: a fault that is
-//! always there hides those that need its absence.
+//! Makes a schedule from a seed. Each seed has a few kinds of load and of fault, and none of the others: a fault
+//! that is always there hides those that need its absence.
 
 use std::ops::Range;
 

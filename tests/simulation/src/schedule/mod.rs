@@ -38,7 +38,7 @@ pub struct Load {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Work {
-    /// Gets, puts, deletes and transactions on the small keys. Every twentieth value has `large_bytes`, unless that is 0.
+    /// Gets, puts, deletes and transactions on the small keys. Every twentieth value has `large_bytes`, if any.
     Calls {
         pause_ms: u64,
         large_bytes: usize,

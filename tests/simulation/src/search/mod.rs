@@ -1,7 +1,7 @@
 //! Runs many seeds, and explains those that fail.
 //!
-//! Start reading at `search`. `summary.rs` adds up what the runs have reached, `known.rs` sets aside the faults that are
-//! not yet mended, and `shrink.rs` makes a failure small.
+//! Start reading at `search`. `summary.rs` adds up what the runs have reached, `known.rs` sets aside the faults that
+//! are not yet mended, and `shrink.rs` makes a failure small.
 
 mod known;
 mod shrink;

@@ -7,8 +7,8 @@ use crate::properties::Check;
 use crate::schedule::{Events, Limits, Reader, Schedule, Work};
 use crate::trace::Lines;
 
-/// Returns a schedule that violates the same check for the same known reason or none, and no longer does after any single
-/// step of `simpler`.
+/// Returns a schedule that violates the same check for the same known reason or none, and no longer does after any
+/// single step of `simpler`.
 pub fn shrink(schedule: &Schedule, check: Check) -> Schedule {
     let reason = |schedule: &Schedule| {
         let violation = schedule.run(Lines::Skip).verdict.violations.into_iter().find(|found| found.check == check)?;
