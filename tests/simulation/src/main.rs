@@ -10,7 +10,7 @@ use etcd_test_simulation::schedule::Schedule;
 use etcd_test_simulation::search::{self, Summary};
 use etcd_test_simulation::trace::Lines;
 
-/// A sixth of the time went into the system's allocator and its page faults.
+/// A schedule frees all its memory at its end, and the system's allocator would fault the pages in again.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

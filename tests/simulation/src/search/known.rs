@@ -51,7 +51,8 @@ const FALSE_PROGRESS: &[Check] = &[Progress, Events, State, FalseLoss, MirrorCon
 pub const KNOWN_FAULTS: &[KnownFault] = &[
     // An endpoint is taken for a member.
     known("a_client_follows_a_stray_member",
-        &[TwoHolders, KvHistory, KeysHistory, Outcome, Content, UnexplainedError, Events, Progress, State, FalseLoss, MirrorContent, MirrorAge, MirrorWait],
+        &[TwoHolders, KvHistory, KeysHistory, Outcome, Content, UnexplainedError, MissedChange, Events, Progress, State,
+            FalseLoss, MirrorContent, MirrorAge, MirrorWait],
         |schedule, _| has!(schedule, Stray(_))),
     known("a_name_leads_only_to_its_first_address",
         &[CallsFail, LockRefused, WatcherBehind, MirrorBehind, ScanStuck, RegistrationWrong, NeverReturns],
@@ -84,26 +85,34 @@ pub const KNOWN_FAULTS: &[KnownFault] = &[
         |schedule, detail| has!(schedule, Silence { .. }) && names_only_locks(detail)),
     known("a_call_waits_on_a_silent_connection", &[NeverReturns],
         |schedule, _| has!(schedule, Silence { .. })),
+    known("a_login_on_a_silent_connection_blocks_every_call", &[CallsFail, ReadTimesOut, ScanStuck],
+        |schedule, detail| has!(schedule, Silence { .. }) && detail.contains("waiting for the login token")),
     known("a_call_waits_for_a_frozen_member_behind_a_balancer", &[NeverReturns],
         |schedule, _| schedule.setup.front == Front::Balancer && has_lasting_outage(schedule)),
     known("a_write_that_was_slow_to_connect_waits_for_a_frozen_member", &[NeverReturns],
-        |schedule, _| has_lasting_outage(schedule) && has!(schedule, Unplug(_) | Partition { .. } | OneWay { .. } | LeaderWakesCutOff { .. })),
+        |schedule, _| has_lasting_outage(schedule)
+            && has!(schedule, Unplug(_) | Partition { .. } | OneWay { .. } | LeaderWakesCutOff { .. })),
     known("a_watch_never_starts_on_a_stream_that_only_receives", &[MirrorBehind, MissedChange, LossUnnoticed],
         |schedule, _| has!(schedule, Silence { direction: Direction::Requests, .. })),
     known("a_short_deadline_never_lets_a_write_connect", &[NeedlessLoss],
         |schedule, detail| has!(schedule, Latency { .. }) && detail.contains("no refresh was confirmed")),
     known("a_scan_on_a_slow_link_asks_for_the_same_page", &[ScanStuck, Bytes],
-        |schedule, _| has!(schedule, SlowLink { .. }) && schedule.loads.iter().any(|load| matches!(load.work, Work::Scan { .. }))),
+        |schedule, _| has!(schedule, SlowLink { .. })
+            && schedule.loads.iter().any(|load| matches!(load.work, Work::Scan { .. }))),
     known("a_state_on_a_slow_link_never_arrives", &[MirrorBehind, WatcherBehind],
-        |schedule, detail| has!(schedule, SlowLink { .. }) && (detail.contains("no state") || detail.contains("is at 0 "))),
+        |schedule, detail| has!(schedule, SlowLink { .. })
+            && (detail.contains("no state") || detail.contains("is at 0 "))),
     known("a_watcher_on_a_slow_link_downloads_one_batch_for_ever", &[WatcherBehind, MirrorBehind, Bytes, Connects],
         |schedule, _| has!(schedule, SlowLink { .. })),
 
     // History has gone back.
     known("a_token_of_a_former_cluster_is_never_replaced", &[NeverReturns, ReadTimesOut, NeedlessFailure],
         |schedule, _| schedule.setup.has_users && is_replaced(schedule)),
-    known("a_mirror_keeps_the_keys_of_a_former_cluster", &[MirrorContent, MirrorAge, MirrorWait, MirrorBehind, State, Events, Progress],
+    known("a_mirror_keeps_the_keys_of_a_former_cluster",
+        &[MirrorContent, MirrorAge, MirrorWait, MirrorBehind, State, Events, Progress],
         |schedule, _| is_replaced(schedule)),
+    known("an_observer_waits_for_a_revision_of_a_former_cluster", &[MissedChange],
+        |schedule, detail| is_replaced(schedule) && detail.contains("observe")),
     known("a_registration_keeps_a_restored_value", &[RegistrationWrong],
         |schedule, _| has!(schedule, Restore { .. })),
     known("a_restored_entry_blocks_the_lock", &[NeverReturns, EntryLeft],
