@@ -63,7 +63,9 @@ fn conduct(shared: &Rc<Shared>) {
     // A watcher on a dead stream would seem current if nothing were written.
     world::sleep(LOAD_ENDS_AT - Duration::from_secs(1));
     for prefix in [Keys::Small.prefix(), Keys::Large.prefix(), &format!("{}/", load::DIRECTORY)] {
-        machine::block_on(etcd.commit(|_| Command::put(format!("{prefix}last"), "")));
+        let write = etcd.commit(|_| Command::put(format!("{prefix}last"), ""));
+        // A schedule that is written by hand may leave no quorum.
+        machine::block_on(machine::timeout(load::RECOVERY, write));
     }
 
     // A load may wait for the recovery of three things in turn, and for their last calls.

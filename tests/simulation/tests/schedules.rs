@@ -1,0 +1,80 @@
+//! One test for each file in `schedules/`: what a search has found, shrunk.
+
+use std::collections::BTreeSet;
+use std::fs;
+
+use etcd_test_simulation::properties::Violation;
+use etcd_test_simulation::schedule::Schedule;
+use etcd_test_simulation::search::{self, KNOWN_FAULTS};
+use etcd_test_simulation::trace::Lines;
+
+const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/schedules");
+
+/// Only a violation by the known fault of this name panics with the name of its check.
+fn assert_no_violation(name: &str) {
+    let schedule: Schedule = fs::read_to_string(format!("{FOLDER}/{name}.ron")).unwrap().parse().unwrap();
+    let violations = schedule.run(Lines::Skip).verdict.violations;
+    let is_named =
+        |violation: &&Violation| search::explain(&schedule, violation).is_some_and(|known| known.name == name);
+    let checks: Vec<_> = violations.iter().filter(is_named).map(|violation| violation.check).collect();
+    assert!(checks.is_empty(), "violates {checks:?}");
+    if let Some(violation) = violations.first() {
+        panic!("{}: {}", violation.check, violation.detail);
+    }
+}
+
+/// A name is followed by the check that it is expected to violate. Remove that with the mend, and keep the name.
+macro_rules! schedules {
+    ($($name:ident $(: $check:literal)?,)*) => {
+        const NAMES: &[&str] = &[$(stringify!($name)),*];
+        $(
+            #[test]
+            $(#[should_panic(expected = $check)])?
+            fn $name() {
+                assert_no_violation(stringify!($name));
+            }
+        )*
+    };
+}
+
+schedules! {
+    a_client_follows_a_stray_member: "Outcome",
+    a_name_leads_only_to_its_first_address: "CallsFail",
+    a_mirror_behind_a_proxy_has_a_false_age: "MirrorAge",
+    a_refused_stream_is_taken_for_unsent: "KvHistory",
+    a_probe_ends_a_round_before_the_history: "MirrorContent",
+    progress_of_an_old_etcd_passes_the_history: "Progress",
+    a_resumed_watcher_misses_an_erased_delete: "Events",
+    a_deposed_leader_renews_a_lease: "ToldTooLate",
+    an_expired_token_is_reported_as_a_missing_permission: "UnexplainedError",
+    the_age_of_a_mirror_ignores_a_suspend: "MirrorAge",
+    a_snapshot_waits_for_a_member_that_has_stopped: "NeverReturns",
+    a_defragmentation_waits_for_a_member_that_has_stopped: "NeverReturns",
+    an_acquire_waits_on_a_silent_connection: "NeverReturns",
+    a_call_waits_on_a_silent_connection: "NeverReturns",
+    an_observer_waits_on_a_silent_connection: "MissedChange",
+    a_login_on_a_silent_connection_blocks_every_call: "CallsFail",
+    a_call_waits_for_a_frozen_member_behind_a_balancer: "NeverReturns",
+    a_write_that_was_slow_to_connect_waits_for_a_frozen_member: "NeverReturns",
+    a_watch_never_starts_on_a_stream_that_only_receives: "MissedChange",
+    a_short_deadline_never_lets_a_write_connect: "NeedlessLoss",
+    a_scan_on_a_slow_link_asks_for_the_same_page: "ScanStuck",
+    a_state_on_a_slow_link_never_arrives: "WatcherBehind",
+    a_watcher_on_a_slow_link_downloads_one_batch_for_ever: "WatcherBehind",
+    a_token_of_a_former_cluster_is_never_replaced: "NeverReturns",
+    a_mirror_keeps_the_keys_of_a_former_cluster: "MirrorContent",
+    a_registration_keeps_a_restored_value: "RegistrationWrong",
+    a_restored_entry_blocks_the_lock: "NeverReturns",
+    a_fence_holds_behind_a_restored_entry: "StaleWrite",
+    every_waiting_call_opens_a_connection: "OpenConnections",
+}
+
+#[test]
+fn each_file_and_each_known_fault_has_a_test() {
+    let stem = |entry: fs::DirEntry| entry.path().file_stem().unwrap().to_str().unwrap().to_owned();
+    let files: BTreeSet<String> = fs::read_dir(FOLDER).unwrap().map(|entry| stem(entry.unwrap())).collect();
+    assert_eq!(files, NAMES.iter().map(|name| name.to_string()).collect());
+    for known in KNOWN_FAULTS {
+        assert!(NAMES.contains(&known.name), "{}", known.name);
+    }
+}
