@@ -90,6 +90,7 @@ impl Secrets {
 
 impl FragmentIndex {
     fn add(&mut self, fragments: &Fragments) {
+        #[expect(clippy::iter_over_hash_type, reason = "the counts are the same in any order")]
         for fragment in fragments {
             let count = self.fragments.entry(*fragment).or_default();
             *count = count.saturating_add(1);
@@ -97,6 +98,7 @@ impl FragmentIndex {
     }
 
     fn remove(&mut self, fragments: &Fragments) {
+        #[expect(clippy::iter_over_hash_type, reason = "the counts are the same in any order")]
         for fragment in fragments {
             if let Some(count) = self.fragments.get_mut(fragment) {
                 *count = count.saturating_sub(1);
