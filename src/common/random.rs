@@ -16,7 +16,8 @@ pub fn generator() -> fastrand::Rng {
     fastrand::Rng::with_seed(simulation::current().map_or_else(seed, Simulation::random))
 }
 
-/// A number from the operating system, for an id that must be unique among machines. None if the system has none.
+/// A number for an id that must be unique among machines, or None if the operating system has none. A generator in this
+/// process would give the same ids to all its forked children.
 pub fn unique() -> Option<u64> {
     if let Some(simulation) = simulation::current() {
         return Some(simulation.random());
