@@ -121,6 +121,7 @@ impl Channel {
                 let length = state.connection.receive(&socket.incoming, now);
                 socket.consume(length);
                 state.checks_left = state.checks_left.saturating_sub(1);
+                state.heard_at = now;
                 state.silent_since = (state.connection.counts().waiting > 0).then_some(now);
             }
             Err(error) => state.connection.fail(&error),

@@ -72,6 +72,8 @@ struct State {
     used_at: Instant,
     /// The stream whose call waits for the socket.
     reader: Option<u32>,
+    /// When bytes last arrived, or else when the connection was opened.
+    heard_at: Instant,
     /// Since when the server has owed a response and sent nothing.
     silent_since: Option<Instant>,
     /// While it is positive, the socket is checked for a close before anything is written.
@@ -100,6 +102,7 @@ impl Channel {
             socket: Some(Box::new(BufferedSocket::new(socket))),
             used_at: clock::now(),
             reader: None,
+            heard_at: clock::now(),
             silent_since: None,
             checks_left: 0,
             has_unsent_cancel: false,
@@ -135,6 +138,11 @@ impl Channel {
         let state = self.lock();
         let limit = if state.connection.is_retired() { MAX_SILENCE_AT_CANCEL } else { MAX_SILENCE };
         state.silent_since.filter(|_| state.is_silent_for(limit, now))
+    }
+
+    /// When bytes last arrived. While they do, the connection is alive, however long a message is.
+    pub fn heard_at(&self) -> Instant {
+        self.lock().heard_at
     }
 
     /// When a call last used it.
