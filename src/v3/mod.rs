@@ -7,8 +7,8 @@
 //! Start reading at `api.rs`, then `procedure.rs` and `endpoint_session.rs`. `login.rs` keeps tokens and stops two
 //! threads from logging in at once; `detached_login.rs` logs in beside the calls. `refusal.rs` and
 //! `known_refusals.rs` decide whether a refused request may have been applied, and `elections.rs` whether a read is
-//! sent again. `decode.rs` limits the memory of a decoded response. `watch/mod.rs` explains how watches survive a
-//! reconnect.
+//! sent again. `decode.rs` limits the memory of a decoded response. `stream.rs` opens the streams of watches, leases and
+//! snapshots. `watch/mod.rs` explains how watches survive a reconnect.
 //!
 //! A new native operation goes here, not in compat. Write it as a `Procedure` in a file named after its etcd service:
 //! kv for a put, lease for a grant; `maintenance/leader.rs` is an example.
@@ -41,6 +41,7 @@ pub mod procedure;
 pub mod refusal;
 pub mod refusal_code;
 pub mod scan;
+pub mod stream;
 pub mod txn;
 pub mod watch;
 

@@ -89,6 +89,20 @@ impl Session<'_> {
         Some(channel)
     }
 
+    /// Opens a channel for one task alone, to a server of the target's cluster.
+    pub async fn own_channel(self, target: &Target, budget: &Budget) -> Result<Arc<Channel>, Error> {
+        let started = clock::refresh();
+        let limit = budget.connect_limit(started, started);
+        let opening = async {
+            let channel = self.connector.connect_grpc(target, budget.connect_until(limit), Sharing::OneTask).await?;
+            if let Some(cluster) = target.cluster {
+                self.check_cluster_id_by_grpc(&channel, cluster, target, budget, started).await?;
+            }
+            Ok(channel)
+        };
+        within(limit, opening).await.unwrap_or_else(|limit| Err(timeout(target, limit, started, "connecting")))
+    }
+
     /// Returns an open channel, or opens one.
     pub async fn channel(
         &self,

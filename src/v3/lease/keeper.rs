@@ -10,7 +10,7 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use super::registry::Lease;
-use super::stream::Stream;
+use super::stream::Renewals;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::backoff::Backoff;
 use crate::common::log::Level;
@@ -57,8 +57,8 @@ struct Member {
 }
 
 enum Link {
-    Opening(BoxFuture<'static, Result<Stream>>),
-    Open { number: u64, stream: Box<Stream> },
+    Opening(BoxFuture<'static, Result<Renewals>>),
+    Open { number: u64, stream: Box<Renewals> },
 }
 
 impl Keeper {
@@ -161,7 +161,7 @@ impl Keeper {
             self.members.remove(1);
         }
         self.api.config().log.write(Level::Debug, &format!("renews leases at {}", endpoint.url()));
-        let opening = Box::pin(Stream::open(self.api.clone(), endpoint.clone(), self.outdated.clone()));
+        let opening = Box::pin(Renewals::open(self.api.clone(), endpoint.clone(), self.outdated.clone()));
         self.last_tried = Some(endpoint.clone());
         self.members.push(Member { endpoint, link: Link::Opening(opening) });
     }
@@ -219,8 +219,8 @@ impl Keeper {
         let Member { endpoint, link } = self.members.remove(position);
         let mut level = Level::Warn;
         if let (Link::Open { stream, .. }, Interrupted::Refused(refused)) = (&link, &why) {
-            if stream.login.as_ref().is_some_and(|login| login.is_outdated(refused)) {
-                (self.outdated, level) = (stream.login.clone(), Level::Debug);
+            if stream.grpc.login.as_ref().is_some_and(|login| login.is_outdated(refused)) {
+                (self.outdated, level) = (stream.grpc.login.clone(), Level::Debug);
             } else if let Some(lease) = stream.oldest_unanswered() {
                 // etcd ends the stream if the user may not renew one lease. That must not hold up the others.
                 self.api.state.leases.move_to_end(lease);

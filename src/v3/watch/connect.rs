@@ -14,36 +14,26 @@ use super::unanswered::{FIRST_ID, NO_WATCH_ID};
 use crate::cluster::attempt::{Attempt, Failed};
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::Error;
-use crate::common::log::Level;
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
-use crate::net::exchange::within;
 use crate::net::grpc::call::Call;
-use crate::net::grpc::channel::{Channel, Sharing};
 use crate::net::grpc::error::ConnectionError;
-use crate::net::grpc::message::{MessageBuffer, encode};
-use crate::net::grpc::request::GrpcRequest;
 use crate::net::grpc::status::{Code, Refusal};
 use crate::net::grpc::streaming::Next;
-use crate::net::http_errors::timeout;
-use crate::net::message::Target;
 use crate::net::progress::Progress;
 use crate::rt::clock;
-use crate::v3::endpoint_session::{EndpointSession, Interrupted, grpc_target};
+use crate::v3::endpoint_session::{EndpointSession, Interrupted};
 use crate::v3::login::Login;
 use crate::v3::messages::{WatchRequest, WatchResponse};
-use crate::v3::{Api, cluster_id, decode, method, one_member, refusal};
+use crate::v3::stream::{Purpose, Stream};
+use crate::v3::{Api, decode, method, one_member, refusal};
 
 /// etcd takes a tenth of a second to check a password, and as much again for each concurrent login.
 const LOGIN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A stream on which the member has responded.
 pub struct OpenStream {
-    pub call: Call,
-    pub incoming: MessageBuffer,
-    pub target: Target,
-    /// The login, which is fixed for the life of the stream.
-    pub login: Option<Arc<Login>>,
+    pub grpc: Stream,
     /// A key for probes. The user may watch it, unless the user may watch nothing.
     pub key: Bytes,
     /// Whether the server gave a watch the requested id.
@@ -52,14 +42,13 @@ pub struct OpenStream {
 
 impl OpenStream {
     pub fn send(&mut self, request: &WatchRequest) -> Result<(), ConnectionError> {
-        self.call.send_message(encode(request)?);
-        Ok(())
+        self.grpc.send(request)
     }
 
     /// Queues a quorum read on the stream's own connection, so that the result applies to it and its server.
     pub fn start_quorum_read(&self) -> Result<Call, Error> {
-        let request = one_member::probe_request(false, self.login.as_deref())?;
-        Ok(Call::start(self.call.channel().clone(), request, MIN_RESPONSE_LIMIT))
+        let request = one_member::probe_request(false, self.grpc.login.as_deref())?;
+        Ok(self.grpc.start_call(request, MIN_RESPONSE_LIMIT))
     }
 }
 
@@ -83,22 +72,20 @@ impl Attempt for StreamAttempt<'_> {
 
     async fn run(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<OpenStream, Failed> {
         let credentials = self.api.config().credentials_at(endpoint);
-        let login_progress = Progress::default();
-        let session = EndpointSession { api: self.api, endpoint, credentials, budget, progress: &login_progress };
+        let session = EndpointSession { api: self.api, endpoint, credentials, budget, progress };
+        let max_response = self.api.config().max_body.max(MIN_RESPONSE_LIMIT);
+        let purpose =
+            Purpose { method: method::WATCH, needs_leader: true, max_response, phase: "in the middle of a watch" };
         let mut outdated = self.outdated.cloned();
         loop {
             let logging_in = clock::timeout(LOGIN_TIMEOUT, session.login(outdated.as_ref())).await;
-            let login =
-                logging_in.unwrap_or_else(|_| Err(Interrupted::Failed(self.timed_out(endpoint, LOGIN_TIMEOUT))));
-            let login = login.map_err(|interrupted| self.login_failed(interrupted, endpoint))?;
-            // The stream gets a connection of its own.
-            let target = grpc_target(endpoint, method::WATCH);
-            if self.api.config().log.is_enabled(Level::Debug) {
-                self.api.config().log.write(Level::Debug, &format!("gRPC {}", target.url()));
-            }
-            let channel = self.connect(&target, budget).await.map_err(Failed::NotSent)?;
-            progress.start_sending(channel.byte_counts());
-            let mut starting = pin!(self.start_stream(channel, target, login.clone(), endpoint));
+            logging_in
+                .unwrap_or_else(|_| Err(Interrupted::Failed(self.timed_out(endpoint, LOGIN_TIMEOUT))))
+                .map_err(|interrupted| self.not_opened(interrupted, endpoint))?;
+            let opened = Stream::open(&session, purpose, outdated.as_ref()).await;
+            let stream = opened.map_err(|interrupted| self.not_opened(interrupted, endpoint))?;
+            let login = stream.login.clone();
+            let mut starting = pin!(self.start_stream(stream, endpoint));
             let mut timer = pin!(self.response_timer());
             let opened = std::future::poll_fn(|context| match starting.as_mut().poll(context) {
                 Poll::Pending => timer.as_mut().poll(context).map(|waited| Err(self.timed_out(endpoint, waited))),
@@ -135,7 +122,7 @@ impl StreamAttempt<'_> {
     }
 
     /// A login that one endpoint refuses is not tried at another.
-    fn login_failed(&self, interrupted: Interrupted, endpoint: &Endpoint) -> Failed {
+    fn not_opened(&self, interrupted: Interrupted, endpoint: &Endpoint) -> Failed {
         match interrupted {
             Interrupted::Failed(failed) => failed,
             Interrupted::Answered(error) => Failed::Final(error),
@@ -151,54 +138,28 @@ impl StreamAttempt<'_> {
         Failed::Unknown(Error::new(Status::Timeout, text).at(endpoint.url()))
     }
 
-    async fn connect(&self, target: &Target, budget: &Budget) -> Result<Arc<Channel>, Error> {
-        let started = clock::read();
-        let limit = budget.connect_limit(started, started);
-        let connecting =
-            Box::pin(self.api.cluster().connector.connect_grpc(target, limit.map(|limit| limit.at), Sharing::OneTask));
-        within(limit, connecting).await.unwrap_or_else(|limit| Err(timeout(target, limit, started, "connecting")))
-    }
-
     /// Starts the stream with a probe watch, because etcd sends nothing until it has a response. Returns None if the
     /// member no longer accepts the login.
-    async fn start_stream(
-        &self,
-        channel: Arc<Channel>,
-        target: Target,
-        login: Option<Arc<Login>>,
-        endpoint: &Endpoint,
-    ) -> Result<Option<OpenStream>, Failed> {
-        let broken = |error: ConnectionError| Failed::Unknown(explain(self.api, error, &target));
-        let token = login.as_ref().and_then(|login| login.token()).cloned();
-        let probe = encode(&requests::probe(FIRST_ID, self.key.clone())).map_err(Failed::Final)?;
-        let request =
-            GrpcRequest { is_streaming: true, needs_leader: true, ..GrpcRequest::read(method::WATCH, probe, token) };
-        let limit = self.api.config().max_body.max(MIN_RESPONSE_LIMIT);
-        let (mut call, mut incoming) = (Call::start(channel, request, limit), MessageBuffer::default());
-        let message = match call.next(&mut incoming, limit).await.map_err(broken)? {
+    async fn start_stream(&self, mut stream: Stream, endpoint: &Endpoint) -> Result<Option<OpenStream>, Failed> {
+        let broken = |stream: &Stream, error| Failed::Unknown(stream.explain(self.api, error));
+        let malformed = |stream: &Stream, what: &str| broken(stream, ConnectionError::Malformed(what.to_owned()));
+        stream.send(&requests::probe(FIRST_ID, self.key.clone())).map_err(|error| broken(&stream, error))?;
+        let message = match stream.next().await.map_err(|error| broken(&stream, error))? {
             Next::Message(message) => message,
             Next::End(Err(refused)) => return Err(Failed::NotSent(refusal::failure(refused, endpoint))),
-            Next::End(Ok(())) => {
-                return Err(broken(ConnectionError::Malformed("a watch that ends at once".to_owned())));
-            }
+            Next::End(Ok(())) => return Err(malformed(&stream, "a watch that ends at once")),
         };
         let created =
             decode::read::<WatchResponse>(message, MIN_RESPONSE_LIMIT).ok().filter(|response| response.created);
-        let created =
-            created.ok_or_else(|| broken(ConnectionError::Malformed("a watch that was not created".to_owned())))?;
-        if let Some(cluster) = target.cluster {
-            cluster.verify(cluster_id::from_watch_response(&created), &target.origin).map_err(Failed::NotSent)?;
-        }
+        let created = created.ok_or_else(|| malformed(&stream, "a watch that was not created"))?;
         if !created.canceled {
-            let cancel = encode(&requests::cancel(created.watch_id)).map_err(Failed::Final)?;
-            call.send_message(cancel);
-        } else if let Some(login) = &login
+            stream.send(&requests::cancel(created.watch_id)).map_err(|error| broken(&stream, error))?;
+        } else if let Some(login) = &stream.login
             && !self.accepts_login(login, &created, endpoint).await
         {
             return Ok(None);
         }
-        let (key, uses_requested_ids) = (self.key.clone(), created.watch_id == FIRST_ID);
-        Ok(Some(OpenStream { call, incoming, target, login, key, uses_requested_ids }))
+        Ok(Some(OpenStream { grpc: stream, key: self.key.clone(), uses_requested_ids: created.watch_id == FIRST_ID }))
     }
 
     async fn accepts_login(&self, login: &Login, refused: &WatchResponse, endpoint: &Endpoint) -> bool {
@@ -231,10 +192,4 @@ pub fn parse_refusal(reason: &str) -> Refusal {
     ];
     let code = codes.iter().find(|(text, _)| reason.contains(text)).map_or(Code::UNKNOWN, |(_, code)| *code);
     Refusal::new(code, reason)
-}
-
-/// The error for a broken stream.
-pub fn explain(api: &Api, error: ConnectionError, target: &Target) -> Error {
-    let session = api.caller.session();
-    session.explain_grpc_error(error, target, "in the middle of a watch")
 }

@@ -134,14 +134,14 @@ impl Keeper {
         }
         if matches!(ended, StreamEnd::Distrusted(_)) {
             // A NAT that has forgotten this connection has probably also forgotten the one for logins and reads.
-            self.api.caller.pool.channels().forget(&stream.open.target.origin);
+            self.api.caller.pool.channels().forget(&stream.open.grpc.target.origin);
         }
         let endpoint = stream.endpoint.clone();
         let failed = match ended {
             StreamEnd::Unneeded => return Ok(true),
             StreamEnd::OutdatedLogin => {
                 reach(Branch::WatchLoginIsOutdated);
-                self.outdated = stream.open.login.clone();
+                self.outdated = stream.open.grpc.login.clone();
                 self.renewals += 1;
                 Ok(())
             }

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
-use super::connect::{accepts_login, explain};
+use super::connect::accepts_login;
 use super::reporting::Reporting;
 use super::requests::MIN_RESPONSE_LIMIT;
 use super::slot::{WatchSlot, shortest_idle_timeout};
@@ -173,7 +173,7 @@ impl<'a> StreamLoop<'a> {
 
     async fn accepts_login(&self) -> bool {
         let (stream, timeout) = (&*self.stream, response_timeout(self.idle_timeout));
-        let Some(login) = &stream.open.login else { return true };
+        let Some(login) = &stream.open.grpc.login else { return true };
         accepts_login(self.api, &stream.endpoint, login, timeout).await
     }
 
@@ -358,7 +358,7 @@ impl<'a> StreamLoop<'a> {
     }
 
     fn on_error(&self, error: ConnectionError) -> StreamEnd {
-        StreamEnd::Broken(explain(self.api, error, &self.stream.open.target))
+        StreamEnd::Broken(self.stream.open.grpc.explain(self.api, error))
     }
 
     /// A member ends the stream with a refusal when it loses its leader or shuts down.

@@ -186,7 +186,7 @@ impl Stream {
     /// skipped, and its watch fails.
     pub async fn next(&mut self, limit: usize) -> Result<Next, ConnectionError> {
         loop {
-            let next = self.open.call.next(&mut self.open.incoming, limit).await;
+            let next = self.open.grpc.next().await;
             if let Some((id, error)) = self.skipping.take() {
                 self.fail(id, error)?;
             }
@@ -196,8 +196,8 @@ impl Stream {
                 next => return next,
             };
             reach(Branch::WatchMessageIsSkipped);
-            let id = peek_watch_id(self.open.incoming.partial_message());
-            self.open.incoming.skip();
+            let id = peek_watch_id(self.open.grpc.incoming.partial_message());
+            self.open.grpc.incoming.skip();
             if self.registered.get(&id).is_some_and(|slot| slot.is_native) {
                 // etcd does not split the first response of a watch that is created while it is busy sending. So the
                 // watcher may ask for fragments only after this message, which the response to a probe follows.
@@ -319,7 +319,7 @@ impl Stream {
 
     fn on_refused(&mut self, slot: Arc<WatchSlot>, id: i64, reason: &str) -> Evidence {
         let refusal = parse_refusal(reason);
-        if let Some(login) = self.open.login.as_ref().filter(|_| self.may_log_in_again) {
+        if let Some(login) = self.open.grpc.login.as_ref().filter(|_| self.may_log_in_again) {
             if login.is_outdated(&refusal) {
                 slot.end(SlotEnd::Interrupted);
                 return Evidence::OutdatedLogin;

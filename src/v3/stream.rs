@@ -1,0 +1,108 @@
+//! A gRPC stream: a watch, the renewals of leases, or a snapshot. Each has a connection of its own, so that it neither
+//! delays calls nor waits behind them.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use prost::Message;
+
+use super::Api;
+use super::endpoint_session::{EndpointSession, Interrupted, Result, grpc_target};
+use super::login::Login;
+use crate::cluster::attempt::Failed;
+use crate::common::error::Error;
+use crate::common::log::Level;
+use crate::net::grpc::call::Call;
+use crate::net::grpc::channel::Channel;
+use crate::net::grpc::error::ConnectionError;
+use crate::net::grpc::message::{MessageBuffer, encode};
+use crate::net::grpc::request::GrpcRequest;
+use crate::net::grpc::streaming::Next;
+use crate::net::message::Target;
+
+/// What a stream is for.
+#[derive(Clone, Copy)]
+pub struct Purpose {
+    pub method: &'static str,
+    /// Makes a member refuse or end the stream when it has no leader.
+    pub needs_leader: bool,
+    /// The size limit of one response.
+    pub max_response: usize,
+    /// Completes "the connection broke".
+    pub phase: &'static str,
+}
+
+pub struct Stream {
+    purpose: Purpose,
+    channel: Arc<Channel>,
+    pub target: Target,
+    /// The login, which is fixed for the life of the stream.
+    pub login: Option<Arc<Login>>,
+    /// Starts with the first request.
+    call: Option<Call>,
+    /// What has arrived of the next responses.
+    pub incoming: MessageBuffer,
+}
+
+impl Stream {
+    /// Logs in, and connects to a server of the right cluster. `outdated` is a login that a member has just rejected.
+    pub async fn open(
+        session: &EndpointSession<'_>,
+        purpose: Purpose,
+        outdated: Option<&Arc<Login>>,
+    ) -> Result<Stream> {
+        let login = session.login(outdated).await?;
+        let (target, log) = (grpc_target(session.endpoint, purpose.method), &session.api.config().log);
+        if log.is_enabled(Level::Debug) {
+            log.write(Level::Debug, &format!("gRPC {}", target.url()));
+        }
+        let connected = Box::pin(session.api.caller.session().own_channel(&target, session.budget)).await;
+        let channel = connected.map_err(|error| Interrupted::Failed(Failed::NotSent(error)))?;
+        session.progress.start_sending(channel.byte_counts());
+        Ok(Stream { purpose, channel, target, login, call: None, incoming: MessageBuffer::default() })
+    }
+
+    /// Queues a request, which leaves during the next wait for a response.
+    pub fn send(&mut self, request: &impl Message) -> std::result::Result<(), ConnectionError> {
+        let message = encode(request)?;
+        match &self.call {
+            Some(call) => call.send_message(message),
+            None => {
+                let Purpose { method, needs_leader, max_response, .. } = self.purpose;
+                let token = self.login.as_ref().and_then(|login| login.token()).cloned();
+                let request =
+                    GrpcRequest { is_streaming: true, needs_leader, ..GrpcRequest::read(method, message, token) };
+                self.call = Some(Call::start(self.channel.clone(), request, max_response));
+            }
+        }
+        Ok(())
+    }
+
+    /// Says that no request follows. The server then owes the rest of its responses.
+    pub fn end_requests(&self) {
+        self.call.iter().for_each(Call::end_request);
+    }
+
+    /// Returns the next response, or the final status. Nothing comes before the first request. Cancel-safe.
+    pub async fn next(&mut self) -> std::result::Result<Next, ConnectionError> {
+        match &mut self.call {
+            Some(call) => call.next(&mut self.incoming, self.purpose.max_response).await,
+            None => std::future::pending().await,
+        }
+    }
+
+    /// Queues a call on the stream's own connection, so that its result applies to that connection.
+    pub fn start_call(&self, request: GrpcRequest, max_response: usize) -> Call {
+        Call::start(self.channel.clone(), request, max_response)
+    }
+
+    /// When bytes last arrived. While they do, the connection is alive, however long a response is.
+    pub fn heard_at(&self) -> Instant {
+        self.channel.heard_at()
+    }
+
+    /// The error for a stream that has broken.
+    pub fn explain(&self, api: &Api, error: ConnectionError) -> Error {
+        api.caller.session().explain_grpc_error(error, &self.target, self.purpose.phase)
+    }
+}
