@@ -2,8 +2,8 @@
 //!
 //! Real servers ([`EtcdServer`], [`EtcdCluster`]), machines and cables that break on demand ([`Laboratory`]), an
 //! independent look at what is on the servers ([`Oracle`]), a server that misbehaves on demand ([`ScriptedServer`]),
-//! a relay that breaks and records connections ([`Relay`]), addresses that never respond ([`ports`]) and the way from
-//! a C source to the output of the program ([`stage`]).
+//! a relay that breaks and records connections ([`Relay`]), nginx and HAProxy ([`ReverseProxy`]), addresses that never
+//! respond ([`ports`]) and the way from a C source to the output of the program ([`stage`]).
 //!
 //! It is test code: whatever goes wrong is a panic with a message that says what was expected. Everything is safe to
 //! use from tests that run in parallel, in one process or in many: ports come from the kernel, directories are
@@ -27,9 +27,11 @@ mod plain_http;
 pub mod ports;
 pub mod private_dir;
 pub mod relay;
+pub mod reverse_proxy;
 pub mod scripted_grpc;
 pub mod scripted_server;
 pub mod stage;
+pub mod stalls;
 pub mod tls_front;
 pub mod tls_server;
 pub mod transport;
@@ -47,8 +49,10 @@ pub use oracle::{Answer, Oracle};
 pub use ports::{HangingListener, RefusedEndpoint, ReservedPort, free_port, refused_endpoint};
 pub use private_dir::PrivateDir;
 pub use relay::Relay;
+pub use reverse_proxy::{ProxyKind, ReverseProxy};
 pub use scripted_grpc::{GrpcCall, GrpcReply, ScriptedGrpc};
 pub use scripted_server::{Cut, Place, Reply, Request, ScriptedServer, Welcome};
+pub use stalls::holds_unless_stalled;
 pub use tls_front::TlsFront;
 pub use tls_server::{ConnectProxy, RawServer};
 pub use waiting::{holds_for_some_ttl, wait_for, wait_until};

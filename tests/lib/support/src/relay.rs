@@ -19,6 +19,8 @@ const IDLE: Duration = Duration::from_millis(20);
 /// Bytes of a body that pass before [`Mode::StallBodies`] stalls it; every body of etcd's is longer.
 const BODY_START: usize = 10;
 const BUFFER_SIZE: usize = 64 << 10;
+/// What [`Mode::Slow`] passes at once.
+const PACKET_SIZE: usize = 1400;
 
 /// What happens to the request that [`Relay::break_next`] waits for.
 #[derive(Debug)]
@@ -44,6 +46,8 @@ pub enum Mode {
     StallBodies,
     /// HTTP/1.1 connections close between calls, as with a short keep-alive timeout. Those of watches stay.
     CloseIdle,
+    /// Bytes pass after once to twice the delay, and at this rate, in each direction of each connection.
+    Slow { delay: Duration, bytes_per_second: u32 },
 }
 
 /// Listens on a free port of 127.0.0.1, in the network namespace where it was made, until it is dropped.
@@ -308,7 +312,7 @@ impl Shared {
                 Some(Fault::LoseResponses) => self.loses_responses.store(true, SeqCst),
                 Some(Fault::CutRequest(_)) | None => {}
             }
-            connection.send(server, bytes);
+            self.send_paced(connection, server, bytes);
         }
         connection.close_unless_forgotten();
     }
@@ -345,10 +349,19 @@ impl Shared {
     fn send_response(&self, connection: &Connection, bytes: &[u8]) {
         let is_stalling = self.mode() == Mode::StallBodies;
         let (at_once, later) = bytes.split_at(if is_stalling { stall_at(bytes) } else { bytes.len() });
-        connection.send(&connection.client, at_once);
+        self.send_paced(connection, &connection.client, at_once);
         if !later.is_empty() {
             drop(self.mode_changed.wait_while(locked(&self.mode), |mode| *mode == Mode::StallBodies));
             connection.send(&connection.client, later);
+        }
+    }
+
+    fn send_paced(&self, connection: &Connection, to: &TcpStream, bytes: &[u8]) {
+        let Mode::Slow { delay, bytes_per_second } = self.mode() else { return connection.send(to, bytes) };
+        thread::sleep(delay);
+        for packet in bytes.chunks(PACKET_SIZE) {
+            thread::sleep(Duration::from_secs(packet.len() as u64) / bytes_per_second);
+            connection.send(to, packet);
         }
     }
 

@@ -170,3 +170,17 @@ fn read_all(mut pipe: impl Read + Send + 'static) -> thread::JoinHandle<Vec<u8>>
         bytes
     })
 }
+
+/// Runs `body` in a process of its own, which is this program once more, asked for the one test `name`.
+pub fn in_a_process_of_its_own(name: &str, environment: &[(&str, &str)], body: impl FnOnce()) {
+    /// Set in the process in which the body is to run.
+    const ALONE: &str = "ETCD_CLIENT_TEST_ALONE";
+    if std::env::var_os(ALONE).is_some() {
+        return body();
+    }
+    let program = std::env::current_exe().expect("the path of this program");
+    let arguments = [name, "--exact", "--test-threads=1", "--nocapture"];
+    let output = run(program, &arguments, &[environment, &[(ALONE, "1")]].concat(), Duration::from_secs(240));
+    let text = text_of(&output);
+    assert!(output.status.success() && text.contains("1 passed"), "{text}");
+}

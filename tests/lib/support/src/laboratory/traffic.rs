@@ -67,13 +67,24 @@ impl Laboratory {
 
     /// Cuts off the processes on the client's machine that have this group id.
     pub fn cut_off_group(&self, group: u32) -> Result<Fault<'_>, Skipped> {
-        let what = format!("the client's group {group} is cut off from everybody");
+        self.drop_packets_of_group(format!("the client's group {group} is cut off from everybody"), group, None)
+    }
+
+    /// The same, but they still reach one member.
+    pub fn confine_group(&self, group: u32, number: usize) -> Result<Fault<'_>, Skipped> {
+        let what = format!("the client's group {group} reaches only member {number}");
+        self.drop_packets_of_group(what, group, Some(Node::Member(number)))
+    }
+
+    fn drop_packets_of_group(&self, what: String, group: u32, except: Option<Node>) -> Result<Fault<'_>, Skipped> {
         let network = self.network(&what)?;
         let table = format!("ip fault{}", network.fault_number());
-        let chain =
-            |hook| format!("chain {hook} {{\ntype filter hook {hook} priority 0;\nmeta skgid {group} drop\n}}\n");
+        let chain = |hook, peer| {
+            let spared = except.map_or_else(String::new, |node| format!("ip {peer} != {}", network.address_of(node)));
+            format!("chain {hook} {{\ntype filter hook {hook} priority 0;\nmeta skgid {group} {spared} drop\n}}\n")
+        };
         let nft = |script: &str| network.client().run("nft", &["-f", "-"], script);
-        nft(&format!("table {table} {{\n{}{}}}\n", chain("input"), chain("output")))
+        nft(&format!("table {table} {{\n{}{}}}\n", chain("input", "saddr"), chain("output", "daddr")))
             .map_err(|why| Skipped::because(&what, &why))?;
         Ok(Fault::new(what, move || nft(&format!("delete table {table}\n")).expect("lift the client's rules")))
     }
