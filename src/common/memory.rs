@@ -2,6 +2,7 @@
 //! process survives. The `what` parameters name the allocation's purpose in the error message.
 
 use std::borrow::Cow;
+use std::hint::black_box;
 
 use bytes::{Bytes, BytesMut};
 
@@ -112,7 +113,7 @@ pub fn concat(parts: &[&str], what: &str) -> Result<String> {
 
 /// Checks that `bytes` can be allocated right now. Call it before a dependency allocates that much infallibly.
 pub fn check_available(bytes: usize, what: &str) -> Result<()> {
-    if bytes <= LARGE { Ok(()) } else { vec_with_capacity::<u8>(bytes, what).map(drop) }
+    if bytes <= LARGE { Ok(()) } else { vec_with_capacity(bytes, what).map(drop_probe) }
 }
 
 /// Checks that the headroom for small allocations is still free.
@@ -121,7 +122,7 @@ pub fn check_headroom(what: &str) -> Result<()> {
 }
 
 /// Adds up small allocations and checks the headroom at intervals, because their sum can be large.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Clone, Copy)]
 pub struct SmallAllocations(usize);
 
 impl SmallAllocations {
@@ -132,13 +133,20 @@ impl SmallAllocations {
         if self.0 < HEADROOM / 4 {
             return Ok(());
         }
-        self.0 = 0;
-        check_headroom(what)
+        // After a failure, the next allocation checks again, however small it is.
+        check_headroom(what).inspect(|()| self.0 = 0)
     }
 }
 
 fn has_headroom_after(bytes: usize) -> bool {
-    bytes <= LARGE || Vec::<u8>::new().try_reserve_exact(HEADROOM).is_ok()
+    let mut probe = Vec::new();
+    bytes <= LARGE || probe.try_reserve_exact(HEADROOM).map(|()| drop_probe(probe)).is_ok()
+}
+
+/// Frees memory that was allocated only to see whether it exists. The optimiser removes an allocation that nothing
+/// uses, and assumes that it has succeeded.
+fn drop_probe(mut probe: Vec<u8>) {
+    black_box(probe.as_mut_ptr());
 }
 
 /// The message for a body larger than `max_body`, with advice on raising the limit.

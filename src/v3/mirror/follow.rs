@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::Replica;
-use super::record::Copier;
+use super::record::{Copier, announce_allocation};
 use super::snapshot::{Link, Snapshot, Snapshots};
-use super::tree::Tree;
+use super::tree::{BYTES_PER_CHANGE, Tree};
 use crate::common::error::{Error, Result};
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
@@ -125,6 +125,7 @@ async fn changed_tree(base: &Snapshot, events: &Events) -> Result<(Tree, i64)> {
         newest = event.entry.mod_revision.max(newest);
         // A confirmation can skip the whole life of a key, whose events arrive afterwards.
         if events.is_state || event.entry.mod_revision > base.revision {
+            announce_allocation(if events.is_state { 0 } else { BYTES_PER_CHANGE })?;
             tree.set(event.key(), if event.is_delete { None } else { Some(copier.copy(event.buffer, event.entry)?) });
         }
         if done % EVENTS_PER_TURN == 0 {

@@ -1,5 +1,6 @@
 //! A key-value in an allocation of its own, so that it does not keep its page or batch in memory.
 
+use std::cell::Cell;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -10,6 +11,19 @@ use crate::common::memory;
 use crate::common::memory::SmallAllocations;
 
 const WHAT: &str = "a mirror";
+
+thread_local! {
+    /// Of all batches of all mirrors, because only their sum may be large.
+    static ALLOCATIONS: Cell<SmallAllocations> = Cell::default();
+}
+
+/// Fails before the allocations of the mirrors use up the memory.
+pub fn announce_allocation(bytes: usize) -> Result<()> {
+    let mut allocations = ALLOCATIONS.get();
+    let result = allocations.add(bytes, WHAT);
+    ALLOCATIONS.set(allocations);
+    result
+}
 
 #[derive(Clone)]
 pub struct Record {
@@ -53,7 +67,6 @@ impl Record {
 #[derive(Default)]
 pub struct Copier {
     scratch: Vec<u8>,
-    allocations: SmallAllocations,
 }
 
 impl Copier {
@@ -64,7 +77,7 @@ impl Copier {
         self.scratch.clear();
         memory::reserve(&mut self.scratch, size, WHAT)?;
         pieces.iter().for_each(|piece| self.scratch.extend_from_slice(piece));
-        self.allocations.add(size, WHAT)?;
+        announce_allocation(size)?;
         memory::check_available(size, WHAT)?;
         let key = Span { start: entry.value.len + 1, len: entry.key.len };
         Ok(Record { bytes: self.scratch.as_slice().into(), key })

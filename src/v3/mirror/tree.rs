@@ -11,6 +11,9 @@ use super::record::Record;
 const MIN_WIDTH: usize = 8;
 const MAX_WIDTH: usize = 32;
 
+/// About what a change allocates while a clone shares the tree: a leaf and its sibling. Many changes share a branch.
+pub const BYTES_PER_CHANGE: usize = 2 * MAX_WIDTH * size_of::<Record>();
+
 #[derive(Clone, Default)]
 pub struct Tree(Arc<Node>);
 
