@@ -44,10 +44,13 @@ impl Handle for etcd_kv_scan {
 ///
 /// Without _set_prefix, _set_from_key or _set_range_end in `options`, the scan covers only `key` itself.
 ///
-/// `page_len` is the most keys of a page; 0 lets the library choose. Any page may be shorter, and pages of large values
-/// are, so that each stays within etcd_config_set_max_response_bytes. _set_limit limits the whole scan. All pages show
-/// the revision of _set_revision, or else the store's revision at the first response. The library itself applies
-/// _set_mod_revisions and _set_create_revisions, so the keys that they exclude still cross the network.
+/// `page_len` is the most keys of a page; 0 lets the library choose. Any page may be shorter: the first is, and so are
+/// those of large values or on a slow link, so that each arrives in time and stays within
+/// etcd_config_set_max_response_bytes.
+///
+/// _set_limit limits the whole scan. All pages show the revision of _set_revision, or else the store's revision at the
+/// first response. The library itself applies _set_mod_revisions and _set_create_revisions, so the keys that they
+/// exclude still cross the network.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: client or scan is NULL, page_len is negative, the options have _set_sort or
 /// _set_count_only, or etcd_kv_get would refuse the arguments.
@@ -79,7 +82,7 @@ pub unsafe extern "C" fn etcd_kv_scan_new(
 /// outlive the scan. A NULL context means the client's request timeout, for each call.
 ///
 /// etcd_kv_response_count of a page is the number of keys in the whole range. etcd_kv_response_more is false if the
-/// page is known to be the last. After an error, the next call asks for the same page again.
+/// page is known to be the last. After an error, the next call goes on at the same key.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: scan is NULL.
 /// ETCD_ERR_API: etcd refused the request. After ETCD_API_COMPACTED the scan's revision is gone: start a new scan, with

@@ -83,7 +83,7 @@ impl Client {
         let stop = CancellationToken::new();
         self.auto_sync.replace(Some(stop.clone()));
         self.spawn(|pool| {
-            let dispatcher = self.dispatcher(pool, None);
+            let dispatcher = self.background_dispatcher(pool);
             async move {
                 let _ = stop.run_until_cancelled(sync_forever(dispatcher, interval)).await;
             }

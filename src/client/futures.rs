@@ -107,8 +107,7 @@ impl Client {
                     }
                 };
                 let pool = if matches!(queue, None | Some(Queue::Native(_))) { pool.unbounded() } else { pool };
-                make_call(Dispatcher { caller: Caller { cluster, pool, context: Some(context) }, state: state.clone() })
-                    .await
+                make_call(Dispatcher { caller: Caller::new(cluster, pool, Some(context)), state: state.clone() }).await
             };
             panics::then(call, move |result| {
                 let result = result.unwrap_or_else(|panic| {

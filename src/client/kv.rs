@@ -23,7 +23,7 @@ impl Client {
     /// Runs a blocking call.
     pub fn kv(&self, request: KvRequest, context: Option<&Context>) -> Result<Box<KvResponse>> {
         self.block_on(None, context.and_then(Context::deadline), |pool| {
-            let caller = Caller { cluster: self.cluster.clone(), pool, context: context.cloned() };
+            let caller = Caller::new(self.cluster.clone(), pool, context.cloned());
             let api = Api { caller, state: self.state.v3.clone() };
             // Owns the arguments, because a call may move to the background thread.
             async move { kv::run(&api, &request).await }

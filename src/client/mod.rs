@@ -100,7 +100,12 @@ impl Client {
     }
 
     fn dispatcher(&self, pool: Arc<Pool>, context: Option<Context>) -> Dispatcher {
-        Dispatcher { caller: Caller { cluster: self.cluster.clone(), pool, context }, state: self.state.clone() }
+        Dispatcher { caller: Caller::new(self.cluster.clone(), pool, context), state: self.state.clone() }
+    }
+
+    /// For a task that goes on beside the application's calls.
+    fn background_dispatcher(&self, pool: Arc<Pool>) -> Dispatcher {
+        Dispatcher { caller: Caller::new(self.cluster.clone(), pool, None).unbounded(), state: self.state.clone() }
     }
 
     /// Starts a task on the background thread. A task that runs until the client is dropped must not hold the client.
@@ -188,7 +193,7 @@ impl Client {
         let deadline = context.as_ref().and_then(Context::deadline);
         let answered_by = if request.is_plain_read() { AnsweredBy::Member } else { AnsweredBy::Cluster };
         let answered = self.block_on(Some(answered_by), deadline, |pool| {
-            let caller = Caller { cluster, pool, context };
+            let caller = Caller::new(cluster, pool, context);
             let destination = caller.all_endpoints();
             v2::call::run_unboxed(caller, destination, request)
         })??;

@@ -50,7 +50,7 @@ impl Client {
         let reserved = target.reserve()?;
         let (context, changes) = (Context::new(context), Arc::<EventQueue<Change>>::default());
         self.spawn(|pool| {
-            let (dispatcher, changes) = (self.dispatcher(pool.unbounded(), None), Producer(changes.clone()));
+            let (dispatcher, changes) = (self.background_dispatcher(pool), Producer(changes.clone()));
             let (context, target) = (context.clone(), target.clone());
             async move {
                 let (probing, freed) = (pin!(monitor(&dispatcher, interval, &changes.0)), pin!(target.queue_freed()));

@@ -11,7 +11,7 @@ use crate::net::message::Failure;
 use crate::net::progress::Progress;
 
 /// How an attempt failed. This decides whether the call may be retried at the next endpoint.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub enum Failed {
     /// The endpoint cannot have acted on the request. Any operation may be retried.
     NotSent(Error),

@@ -23,9 +23,16 @@ pub struct Caller {
     pub pool: Arc<Pool>,
     /// If None, each request gets the client's request timeout.
     pub context: Option<Context>,
+    /// Whether the library repeats this work by itself, and no call of the application depends on one try.
+    pub is_background: bool,
 }
 
 impl Caller {
+    /// For a call of the application.
+    pub fn new(cluster: Arc<Cluster>, pool: Arc<Pool>, context: Option<Context>) -> Caller {
+        Caller { cluster, pool, context, is_background: false }
+    }
+
     pub fn config(&self) -> &Config {
         &self.cluster.config
     }
@@ -43,14 +50,14 @@ impl Caller {
         self.cluster.closed.is_closed() || self.context.as_ref().is_some_and(|context| context.has_ended(now))
     }
 
-    /// A caller without a context whose requests do not wait for a slot: for watches and member checks.
+    /// A background caller whose requests do not wait for a slot: for watches and member checks.
     pub fn unbounded(&self) -> Caller {
-        Caller { cluster: self.cluster.clone(), pool: self.pool.unbounded(), context: None }
+        Caller { cluster: self.cluster.clone(), pool: self.pool.unbounded(), context: None, is_background: true }
     }
 
-    /// A caller without a context whose requests wait for a slot.
+    /// A background caller whose requests wait for a slot.
     pub fn bounded(&self) -> Caller {
-        Caller { cluster: self.cluster.clone(), pool: self.pool.bounded(), context: None }
+        Caller { cluster: self.cluster.clone(), pool: self.pool.bounded(), context: None, is_background: true }
     }
 
     /// Sends requests over this caller's connections.

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use super::detached_login::AwaitedLogin;
 use super::lease::Leases;
 use super::login::Logins;
 use super::procedure::{GrpcAttempt, Procedure};
@@ -22,7 +21,6 @@ use crate::types::value::Value;
 #[derive(Default)]
 pub struct State {
     pub logins: Logins,
-    pub awaited_login: AwaitedLogin,
     /// The leases that share the client's keep-alive stream.
     pub leases: Leases,
     /// The watchers that share the client's watch stream.
@@ -55,7 +53,7 @@ impl Api {
 
     /// The same connections under another context, for work that is not part of this call.
     pub fn with_context(&self, context: Option<Context>) -> Api {
-        let caller = Caller { cluster: self.caller.cluster.clone(), pool: self.caller.pool.clone(), context };
+        let caller = Caller { context, ..self.caller.clone() };
         Api { caller, state: self.state.clone() }
     }
 

@@ -1,6 +1,7 @@
 //! Sends the requests of one attempt to one endpoint. At most one of them, the main request, may apply the call's
 //! write.
 
+use std::pin::pin;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -21,12 +22,14 @@ use crate::common::memory::over_limit_message;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
+use crate::net::exchange::Session;
 use crate::net::grpc::call::Call;
 use crate::net::grpc::message::{PREFIX_LEN, encode};
 use crate::net::grpc::request::GrpcRequest;
 use crate::net::grpc::status::Refusal;
 use crate::net::message::Target;
 use crate::net::progress::Progress;
+use crate::rt::future::{First, first};
 
 /// How often a request is resent with the same token after it raced with a change of users or roles. Such races are
 /// brief.
@@ -36,7 +39,7 @@ const MAX_RACES: u32 = 5;
 const MAX_RENEWALS: u32 = 2;
 
 /// Why an attempt ends early.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub enum Interrupted {
     /// The server refused the request and applied nothing.
     Refused(Refusal),
@@ -112,12 +115,20 @@ impl EndpointSession<'_> {
         effect: Effect,
         queued: Option<QueuedRequest>,
     ) -> impl Future<Output = Result<Bytes>> {
-        self.send_logged_in(method, message, effect, queued, self.progress)
+        self.send_logged_in(method, message, effect, queued, self.api.config().max_body)
+    }
+
+    /// Like `send_encoded`, for a read whose response may have at most `max_response` bytes.
+    pub async fn send_limited(&self, method: &'static str, message: Bytes, max_response: usize) -> Result<Bytes> {
+        self.send_logged_in(method, message, Effect::Read, None, max_response.min(self.api.config().max_body)).await
     }
 
     /// Sends a request that precedes or follows the main one. It never counts as having applied the call.
     pub async fn send_auxiliary<A: Decode>(&self, method: &'static str, request: &impl Message) -> Result<A> {
-        let response = self.send_logged_in(method, encode(request)?, Effect::Read, None, &Progress::default()).await;
+        // Here, so that the progress of the call shows the login.
+        self.login(None).await?;
+        let auxiliary = EndpointSession { progress: &Progress::default(), ..*self };
+        let response = auxiliary.send_encoded(method, encode(request)?, Effect::Read).await;
         self.decode(method, response.map_err(as_not_sent)?, Effect::Read)
     }
 
@@ -129,7 +140,8 @@ impl EndpointSession<'_> {
         token: Option<HeaderValue>,
     ) -> Result<A> {
         let request = GrpcRequest::read(method, encode(request)?, token);
-        let response = self.send_request(&request, None, &Progress::default()).await.map_err(as_not_sent)?;
+        let auxiliary = EndpointSession { progress: &Progress::default(), ..*self };
+        let response = auxiliary.send_request(&request, None, self.api.config().max_body).await.map_err(as_not_sent)?;
         self.decode(method, response, Effect::Read)
     }
 
@@ -145,7 +157,7 @@ impl EndpointSession<'_> {
         message: Bytes,
         effect: Effect,
         queued: Option<QueuedRequest>,
-        progress: &Progress,
+        max_response: usize,
     ) -> Result<Bytes> {
         let log = &self.api.config().log;
         if log.is_enabled(Level::Debug) {
@@ -162,8 +174,14 @@ impl EndpointSession<'_> {
             let is_streaming = method == method::LEASE_KEEP_ALIVE;
             let request =
                 GrpcRequest { method, message: message.clone(), effect, token, is_streaming, needs_leader: false };
-            login.iter().for_each(|login| self.replace_if_held(login));
-            let response = self.send_request(&request, call.take(), progress).await;
+            let ended = {
+                let response = pin!(self.send_request(&request, call.take(), max_response));
+                first(response, pin!(self.until_held(login.as_ref()))).await
+            };
+            let response = match ended {
+                First::Left(response) => response,
+                First::Right(()) => Err(self.give_up_held(&request)),
+            };
             if !matches!(response, Err(Interrupted::Failed(_))) {
                 login.iter().for_each(|login| login.silence.end());
             }
@@ -185,16 +203,33 @@ impl EndpointSession<'_> {
         }
     }
 
+    /// The former cluster may have applied the request, and a restored one may have inherited that. Of the writes that
+    /// must not be repeated, only a grant does no harm twice.
+    #[cold]
+    fn give_up_held(&self, request: &GrpcRequest) -> Interrupted {
+        let refusal = login::held_refusal();
+        if !request.effect.may_resend() && request.method != method::LEASE_GRANT {
+            let url = self.endpoint.url();
+            return Interrupted::Failed(Failed::Unknown(
+                Error::new(Status::Timeout, format!("{url}: {}", refusal.message)).at(url),
+            ));
+        }
+        if request.effect.is_write() {
+            self.progress.start_resend();
+        }
+        Interrupted::Refused(refusal)
+    }
+
     async fn send_request(
         &self,
         request: &GrpcRequest,
         mut queued: Option<Call>,
-        progress: &Progress,
+        max_response: usize,
     ) -> Result<Bytes> {
-        let session = self.api.caller.session();
+        let session = Session { max_body: max_response, ..self.api.caller.session() };
         let (target, mut elections) = (grpc_target(self.endpoint, request.method), Elections::default());
         let response = loop {
-            match session.send_grpc(request, queued.take(), &target, self.budget, progress).await {
+            match session.send_grpc(request, queued.take(), &target, self.budget, self.progress).await {
                 Ok(Err(refusal)) if elections.allow_resend(&refusal) => {}
                 response => break response,
             }

@@ -4,8 +4,8 @@
 //! Main types: `Api` (the entry point of every call), `Procedure` (the steps of a call at one endpoint) and
 //! `EndpointSession` (sends a procedure's requests).
 //!
-//! Start reading at `api.rs`, then `procedure.rs` and `endpoint_session.rs`. `login.rs` keeps tokens and stops two
-//! threads from logging in at once; `detached_login.rs` logs in beside the calls. `refusal.rs` and
+//! Start reading at `api.rs`, then `procedure.rs` and `endpoint_session.rs`. `login/mod.rs` explains how all
+//! of them share one token. `refusal.rs` and
 //! `known_refusals.rs` decide whether a refused request may have been applied, and `elections.rs` whether a read is
 //! sent again. `decode.rs` limits the memory of a decoded response. `stream.rs` opens the streams of watches, leases and
 //! snapshots. `watch/mod.rs` explains how watches survive a reconnect.
@@ -20,7 +20,6 @@
 mod api;
 pub mod cluster_id;
 pub mod decode;
-mod detached_login;
 mod elections;
 pub mod endpoint_session;
 #[cfg(any(test, feature = "test-fuzz"))]

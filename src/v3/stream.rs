@@ -1,6 +1,7 @@
 //! A gRPC stream: a watch, the renewals of leases, or a snapshot. Each has a connection of its own, so that it neither
 //! delays calls nor waits behind them.
 
+use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -8,7 +9,7 @@ use prost::Message;
 
 use super::Api;
 use super::endpoint_session::{EndpointSession, Interrupted, Result, grpc_target};
-use super::login::Login;
+use super::login::{Login, held_refusal};
 use crate::cluster::attempt::Failed;
 use crate::common::error::Error;
 use crate::common::log::Level;
@@ -19,6 +20,8 @@ use crate::net::grpc::message::{MessageBuffer, encode};
 use crate::net::grpc::request::GrpcRequest;
 use crate::net::grpc::streaming::Next;
 use crate::net::message::Target;
+use crate::net::progress::Progress;
+use crate::rt::future::{First, first};
 
 /// What a stream is for.
 #[derive(Clone, Copy)]
@@ -32,12 +35,16 @@ pub struct Purpose {
     pub phase: &'static str,
 }
 
+type Held = Pin<Box<dyn Future<Output = ()> + Send + Sync>>;
+
 pub struct Stream {
     purpose: Purpose,
     channel: Arc<Channel>,
     pub target: Target,
     /// The login, which is fixed for the life of the stream.
     pub login: Option<Arc<Login>>,
+    /// Until the first response: completes if etcd holds the stream back because of its token.
+    held: Option<Held>,
     /// Starts with the first request.
     call: Option<Call>,
     /// What has arrived of the next responses.
@@ -59,7 +66,8 @@ impl Stream {
         let connected = Box::pin(session.api.caller.session().own_channel(&target, session.budget)).await;
         let channel = connected.map_err(|error| Interrupted::Failed(Failed::NotSent(error)))?;
         session.progress.start_sending(channel.byte_counts());
-        Ok(Stream { purpose, channel, target, login, call: None, incoming: MessageBuffer::default() })
+        let held = login.clone().map(|login| until_held(session, login));
+        Ok(Stream { purpose, channel, target, login, held, call: None, incoming: MessageBuffer::default() })
     }
 
     /// Queues a request, which leaves during the next wait for a response.
@@ -85,9 +93,14 @@ impl Stream {
 
     /// Returns the next response, or the final status. Nothing comes before the first request. Cancel-safe.
     pub async fn next(&mut self) -> std::result::Result<Next, ConnectionError> {
-        match &mut self.call {
-            Some(call) => call.next(&mut self.incoming, self.purpose.max_response).await,
-            None => std::future::pending().await,
+        let Some(call) = &mut self.call else { return std::future::pending().await };
+        let next = pin!(call.next(&mut self.incoming, self.purpose.max_response));
+        let Some(held) = &mut self.held else { return next.await };
+        let ended = first(next, Pin::new(held)).await;
+        self.held = None;
+        match ended {
+            First::Left(next) => next.inspect(|_| self.login.iter().for_each(|login| login.silence.end())),
+            First::Right(()) => Ok(Next::End(Err(held_refusal()))),
         }
     }
 
@@ -105,4 +118,13 @@ impl Stream {
     pub fn explain(&self, api: &Api, error: ConnectionError) -> Error {
         api.caller.session().explain_grpc_error(error, &self.target, self.purpose.phase)
     }
+}
+
+fn until_held(session: &EndpointSession<'_>, login: Arc<Login>) -> Held {
+    let (api, endpoint, budget) = (session.api.clone(), session.endpoint.clone(), *session.budget);
+    Box::pin(async move {
+        let (credentials, progress) = (api.config().credentials_at(&endpoint), &Progress::default());
+        let session = EndpointSession { api: &api, endpoint: &endpoint, credentials, budget: &budget, progress };
+        session.until_held(Some(&login)).await;
+    })
 }

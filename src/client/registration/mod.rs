@@ -88,8 +88,7 @@ impl Registration {
             handle_life: HandleLife::default(),
         });
         let running = client.enter_async()?;
-        client
-            .spawn(|pool| Task::new(registration.clone(), client.dispatcher(pool.unbounded(), None), running).run())?;
+        client.spawn(|pool| Task::new(registration.clone(), client.background_dispatcher(pool), running).run())?;
         Ok(registration)
     }
 

@@ -64,7 +64,7 @@ pub fn start(client: &Arc<Client>, lease: &Arc<Lease>, step: Step) {
                 clock::sleep(lease.time_to_live().min(CHECK_INTERVAL)).await;
             }
         };
-        first(pin!(repeat(&owner, owner.dispatcher(pool.unbounded(), None), step)), pin!(time_limit)).await;
+        first(pin!(repeat(&owner, owner.background_dispatcher(pool), step)), pin!(time_limit)).await;
     });
 }
 

@@ -90,8 +90,7 @@ impl Session {
         if is_resumed {
             leases.forget_ended(lease.id);
         }
-        let start_keeper =
-            || client.spawn(|pool| Keeper::new(client.dispatcher(pool.unbounded(), None).into_v3()).run());
+        let start_keeper = || client.spawn(|pool| Keeper::new(client.background_dispatcher(pool).into_v3()).run());
         if let Err(error) = leases.add(&lease, &start_keeper) {
             if !is_resumed {
                 cleanup::revoke(&client, &lease);

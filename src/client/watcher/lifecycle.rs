@@ -79,7 +79,7 @@ impl Lifecycle {
             return Ok(());
         }
         self.client.spawn(|pool| {
-            let (task, on_end) = make_task(self.client.dispatcher(pool.unbounded(), None));
+            let (task, on_end) = make_task(self.client.background_dispatcher(pool));
             let (on_end, stopped, poison) = (RunOnDrop(on_end), self.stopped.clone(), self.client.shared_poison());
             async move {
                 // Dropped after a panic is recorded, so that the woken reader sees the panic.

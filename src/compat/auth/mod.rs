@@ -6,7 +6,7 @@
 //!
 //! Start reading at `users.rs`. `roles.rs` translates v2's read and write permissions for v3, `key_range.rs` translates
 //! their key patterns, and `subject.rs` translates refusals. `ranges.rs` has v3's own permissions.
-//! Logging in is in `v3/login.rs`.
+//! Logging in is in `v3/login/mod.rs`.
 
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;

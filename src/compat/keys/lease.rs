@@ -133,7 +133,7 @@ async fn revoke(api: Api, endpoint: Endpoint, id: i64) {
     let (api, endpoint) = (&api, &endpoint);
     let session = EndpointSession { api, endpoint, credentials, budget: &budget, progress: &progress };
     let request = LeaseRevokeRequest { id };
-    // Does not log in: this task can be suspended, and other calls would wait for its login.
+    // The lease expires anyway, so this is not worth a login.
     let revoking = session.send_with_token::<LeaseRevokeResponse>(method::LEASE_REVOKE, &request, session.last_token());
     // If this fails, the lease expires on its own.
     drop(clock::timeout(REVOKE_TIMEOUT, revoking).await);

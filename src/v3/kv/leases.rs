@@ -128,7 +128,7 @@ impl Procedure for LeaseCall {
                     }
                 }
                 LeaseCall::Revoke(id) => {
-                    // Does not log in: this task can be suspended, and other calls would wait for its login.
+                    // The lease expires anyway, so this is not worth a login.
                     let (request, token) = (LeaseRevokeRequest { id }, session.last_token());
                     session.send_with_token::<LeaseRevokeResponse>(method::LEASE_REVOKE, &request, token).await?;
                 }

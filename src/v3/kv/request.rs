@@ -14,8 +14,10 @@ use crate::types::kv::fence::Fence;
 use crate::types::kv::operation::{Action, Operand, Operation, Relation};
 use crate::types::kv::options::{PutOptions, Query};
 use crate::types::kv::range::{KeyRange, Namespace};
-use crate::types::kv::response::PartKind;
+use crate::types::kv::response::{KvResponse, PartKind};
 use crate::types::kv::txn::{Step, Txn, Visitor};
+use crate::v3::endpoint_session;
+use crate::v3::endpoint_session::EndpointSession;
 
 /// How the request differs from what the caller asked for. The response is converted back.
 #[derive(Clone, Copy)]
@@ -77,6 +79,16 @@ impl KvRequest {
             }
         }?;
         Ok(request)
+    }
+
+    /// Sends a read whose response may have at most `max_response` bytes.
+    pub async fn send_limited(
+        &self,
+        session: EndpointSession<'_>,
+        max_response: usize,
+    ) -> endpoint_session::Result<KvResponse> {
+        let message = session.send_limited(self.method(), self.message.clone(), max_response).await?;
+        Ok(self.result(message, session.api.config(), session.endpoint.url())?)
     }
 
     fn encode_single(&mut self, operation: &Operation<'_>, namespace: &Namespace) -> Result<Bytes> {

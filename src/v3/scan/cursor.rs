@@ -6,13 +6,14 @@ use super::page_size::PageSize;
 use super::window::Window;
 use crate::common::error::{Error, Result};
 use crate::common::key_value::Entry;
+use crate::common::memory::SmallAllocations;
 use crate::common::simulation::{Branch, reach};
 use crate::types::kv::operation::{Action, Operation};
 use crate::types::kv::options::{Query, Revisions, non_negative};
 use crate::types::kv::range::{KeyRange, UNBOUNDED};
 use crate::types::kv::response::{KvResponse, Part};
 
-/// Changes only with a response, so a request that failed is repeated.
+/// Moves only with a response, so after a failure the same keys are asked for, though perhaps fewer of them.
 pub struct Cursor {
     /// The keys that have not been read.
     remainder: KeyRange<'static>,
@@ -26,8 +27,10 @@ pub struct Cursor {
     skipped: u64,
     /// The keys that the scan may still return. 0 at its end.
     wanted: u64,
-    size: PageSize,
+    pub(super) size: PageSize,
     window: Window,
+    /// Whoever keeps all pages may fill the memory with small ones.
+    allocations: SmallAllocations,
 }
 
 impl Cursor {
@@ -51,6 +54,7 @@ impl Cursor {
             wanted: if query.limit == 0 { u64::MAX } else { query.limit.unsigned_abs() },
             size: PageSize::new(non_negative("page_len", page_len)?.unsigned_abs(), max_response_bytes),
             window: Window::default(),
+            allocations: SmallAllocations::default(),
         })
     }
 
@@ -76,28 +80,21 @@ impl Cursor {
 
     /// Makes the next request smaller. Returns false if it asks for one key already.
     pub(super) fn shrink(&mut self) -> bool {
+        reach(Branch::ScanPageShrinks);
         self.size.shrink(self.limit())
     }
 
-    /// Halves the size of all further pages, and makes the next one small. Returns false before the first response,
-    /// whose request is small already.
-    pub fn slow_down(&mut self) -> bool {
-        reach(Branch::ScanPageShrinks);
-        let limit = self.limit();
-        self.size.max_keys = (limit / 2).max(1);
-        self.size.shrink(limit) && self.has_started()
+    /// The largest response that is wanted for `request`. One key cannot be asked for in parts.
+    pub(super) fn max_response(&self) -> usize {
+        if self.limit() > 1 { self.size.max_response() } else { usize::MAX }
     }
 
     /// Moves past the response to `request`. Returns its page, unless that would be empty.
     pub(super) fn accept(&mut self, mut response: KvResponse) -> Result<Option<KvResponse>> {
-        let (is_first, limit, window_end) = (!self.has_started(), self.limit(), self.window_end());
+        self.allocations.add(response.buffer.len() + size_of_val(response.root.entries.as_slice()), "a page")?;
+        let window_end = self.window_end();
         self.learn_from(&response);
         let KvResponse { buffer, root: page } = &mut response;
-        // The first request was kept small because the size of the values was unknown. Ask again for a full page.
-        if is_first && page.more && self.limit() > limit {
-            return Ok(None);
-        }
-
         self.truncate(page);
         match (page.entries.last().filter(|_| page.more), window_end) {
             (Some(last), _) => self.remainder.start_after(last.key.of(buffer))?,

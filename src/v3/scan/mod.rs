@@ -14,4 +14,4 @@ mod page_size;
 mod window;
 
 pub use self::cursor::Cursor;
-pub use self::fetch::next_page;
+pub use self::fetch::{next_page, next_page_patiently};

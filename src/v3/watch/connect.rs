@@ -23,13 +23,10 @@ use crate::net::grpc::streaming::Next;
 use crate::net::progress::Progress;
 use crate::rt::clock;
 use crate::v3::endpoint_session::{EndpointSession, Interrupted};
-use crate::v3::login::Login;
+use crate::v3::login::{Login, held_refusal};
 use crate::v3::messages::{WatchRequest, WatchResponse};
 use crate::v3::stream::{Purpose, Stream};
 use crate::v3::{Api, decode, method, one_member, refusal};
-
-/// etcd takes a tenth of a second to check a password, and as much again for each concurrent login.
-const LOGIN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A stream on which the member has responded.
 pub struct OpenStream {
@@ -60,9 +57,6 @@ pub struct StreamAttempt<'a> {
     pub key: &'a Bytes,
     /// A login that a member has just rejected.
     pub outdated: Option<&'a Arc<Login>>,
-    /// Set if a member does not answer with this login. etcd holds a request until it has reached the Raft index in its
-    /// token, which a cluster that has replaced the old one may never do.
-    pub unanswered_login: &'a OnceLock<Arc<Login>>,
     /// Set if etcd refuses the login.
     pub login_refusal: &'a OnceLock<Refusal>,
 }
@@ -78,10 +72,6 @@ impl Attempt for StreamAttempt<'_> {
             Purpose { method: method::WATCH, needs_leader: true, max_response, phase: "in the middle of a watch" };
         let mut outdated = self.outdated.cloned();
         loop {
-            let logging_in = clock::timeout(LOGIN_TIMEOUT, session.login(outdated.as_ref())).await;
-            logging_in
-                .unwrap_or_else(|_| Err(Interrupted::Failed(self.timed_out(endpoint, LOGIN_TIMEOUT))))
-                .map_err(|interrupted| self.not_opened(interrupted, endpoint))?;
             let opened = Stream::open(&session, purpose, outdated.as_ref()).await;
             let stream = opened.map_err(|interrupted| self.not_opened(interrupted, endpoint))?;
             let login = stream.login.clone();
@@ -91,13 +81,7 @@ impl Attempt for StreamAttempt<'_> {
                 Poll::Pending => timer.as_mut().poll(context).map(|waited| Err(self.timed_out(endpoint, waited))),
                 ready => ready,
             });
-            let opened = opened.await;
-            if let (Err(Failed::Unknown(error)), Some(login)) = (&opened, &login)
-                && error.status() == Status::Timeout
-            {
-                _ = self.unanswered_login.set(login.clone());
-            }
-            match opened? {
+            match opened.await? {
                 Some(open) => return Ok(open),
                 None => outdated = login,
             }
@@ -146,6 +130,7 @@ impl StreamAttempt<'_> {
         stream.send(&requests::probe(FIRST_ID, self.key.clone())).map_err(|error| broken(&stream, error))?;
         let message = match stream.next().await.map_err(|error| broken(&stream, error))? {
             Next::Message(message) => message,
+            Next::End(Err(refused)) if refused == held_refusal() => return Ok(None),
             Next::End(Err(refused)) => return Err(Failed::NotSent(refusal::failure(refused, endpoint))),
             Next::End(Ok(())) => return Err(malformed(&stream, "a watch that ends at once")),
         };

@@ -3,12 +3,11 @@
 use std::pin::pin;
 use std::time::Duration;
 
-use super::reads::{permit, with_timeout};
+use super::reads::{permit, read_timeout, with_timeout};
 use crate::cluster::unavailable::timeout_as_outage;
 use crate::common::error::{Error, Result};
 use crate::common::memory;
 use crate::common::simulation::{Branch, reach};
-use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::future::{BoxFuture, First, first};
 use crate::types::kv::KvCall;
@@ -64,24 +63,16 @@ impl History {
         let get = operation(&self.range.key, &self.range.end, Query::default());
         let (mut cursor, mut chunks) = (Cursor::new(&get, STATE_PAGE_KEYS, self.api.config().max_body)?, Vec::new());
         let _permit = permit(&self.api).await;
-        while let Some(KvResponse { buffer, root }) = self.read_page(&mut cursor).await? {
+        let mut timeout = read_timeout(&self.api);
+        while let Some(KvResponse { buffer, root }) =
+            Box::pin(scan::next_page_patiently(&self.api, &mut cursor, &mut timeout))
+                .await
+                .map_err(timeout_as_outage)?
+        {
             memory::reserve(&mut chunks, 1, EVENTS)?;
             chunks.push(Chunk { buffer, entries: root.entries, ..Chunk::default() });
         }
         Ok(Events { is_state: true, revision: cursor.revision(), chunks })
-    }
-
-    /// After a timeout it tries a smaller page, or a slow link would never deliver a large state.
-    async fn read_page(&self, cursor: &mut Cursor) -> Result<Option<KvResponse>> {
-        let mut may_retry = true;
-        loop {
-            match Box::pin(scan::next_page(&with_timeout(&self.api), cursor)).await {
-                Err(error) if error.status() == Status::DeadlineExceeded && may_retry && cursor.slow_down() => {
-                    may_retry = false;
-                }
-                result => return result.map_err(timeout_as_outage),
-            }
-        }
     }
 
     /// The cluster's revision, by a linearizable read.

@@ -166,24 +166,15 @@ impl Keeper {
     async fn open(&mut self) -> Result<(OpenStream, Arc<Endpoint>)> {
         let config = self.api.config();
         let idle_timeout = shortest_idle_timeout(self.waiting.iter());
-        let outdated = self.outdated.take().or_else(|| self.api.state.logins.replace_unanswered(None));
+        let outdated = self.outdated.take();
         let key = self.waiting.first().map(|waiting| waiting.keys.start.clone()).unwrap_or_default();
-        let (api, login_refusal, unanswered_login) = (&self.api, &self.login_refusal, &OnceLock::new());
-        let attempt = StreamAttempt {
-            api,
-            idle_timeout,
-            key: &key,
-            outdated: outdated.as_ref(),
-            unanswered_login,
-            login_refusal,
-        };
+        let (api, login_refusal) = (&self.api, &self.login_refusal);
+        let attempt = StreamAttempt { api, idle_timeout, key: &key, outdated: outdated.as_ref(), login_refusal };
         let connect_timeout = [config.connect_timeout, idle_timeout].into_iter().flatten().min();
         let limits = Limits { deadline: None, header_timeout: None, connect_timeout, may_hedge: false };
         let endpoints = self.api.cluster().ring.current();
         let mut call_log = CallLog::new(Effect::Read);
-        let opened = run_attempts(&attempt, None, &mut endpoints.round(), &limits, &mut call_log, &config.log).await;
-        let opened =
-            opened.inspect_err(|_| drop(api.state.logins.replace_unanswered(unanswered_login.get().cloned())))?;
+        let opened = run_attempts(&attempt, None, &mut endpoints.round(), &limits, &mut call_log, &config.log).await?;
         call_log.take_errors(Status::Timeout, "").into_iter().for_each(|error| self.failures.record(error));
         Ok(opened)
     }

@@ -24,8 +24,12 @@ pub async fn permit(api: &Api) -> Option<SemaphorePermit<'_>> {
     api.state.watch_reads.0.acquire().await.ok()
 }
 
+pub fn read_timeout(api: &Api) -> Duration {
+    api.config().request_timeout.unwrap_or_default().max(MIN_READ_TIMEOUT)
+}
+
 pub fn with_timeout(api: &Api) -> Api {
-    api.with_context(within(None, api.config().request_timeout.max(Some(MIN_READ_TIMEOUT))))
+    api.with_context(within(None, Some(read_timeout(api))))
 }
 
 /// The cluster's revision, from any member that has a quorum. 0 if the user may not read it.

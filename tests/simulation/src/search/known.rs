@@ -88,8 +88,6 @@ pub const KNOWN_FAULTS: &[KnownFault] = &[
         |schedule, _| has!(schedule, Silence { .. })),
     known("an_observer_waits_on_a_silent_connection", &[MissedChange],
         |schedule, detail| has!(schedule, Silence { .. }) && detail.contains("observe")),
-    known("a_login_on_a_silent_connection_blocks_every_call", &[CallsFail, ReadTimesOut, ScanStuck],
-        |schedule, detail| has!(schedule, Silence { .. }) && detail.contains("waiting for the login token")),
     known("a_call_waits_for_a_frozen_member_behind_a_balancer", &[NeverReturns],
         |schedule, _| schedule.setup.front == Front::Balancer && has_lasting_outage(schedule)),
     known("a_write_that_was_slow_to_connect_waits_for_a_frozen_member", &[NeverReturns],
@@ -99,18 +97,10 @@ pub const KNOWN_FAULTS: &[KnownFault] = &[
         |schedule, _| has!(schedule, Silence { direction: Direction::Requests, .. })),
     known("a_short_deadline_never_lets_a_write_connect", &[NeedlessLoss],
         |schedule, detail| has!(schedule, Latency { .. }) && detail.contains("no refresh was confirmed")),
-    known("a_scan_on_a_slow_link_asks_for_the_same_page", &[ScanStuck, Bytes],
-        |schedule, _| has!(schedule, SlowLink { .. })
-            && schedule.loads.iter().any(|load| matches!(load.work, Work::Scan { .. }))),
-    known("a_state_on_a_slow_link_never_arrives", &[MirrorBehind, WatcherBehind],
-        |schedule, detail| has!(schedule, SlowLink { .. })
-            && (detail.contains("no state") || detail.contains("is at 0 "))),
     known("a_watcher_on_a_slow_link_downloads_one_batch_for_ever", &[WatcherBehind, MirrorBehind, Bytes, Connects],
         |schedule, _| has!(schedule, SlowLink { .. })),
 
     // History has gone back.
-    known("a_token_of_a_former_cluster_is_never_replaced", &[NeverReturns, ReadTimesOut, NeedlessFailure],
-        |schedule, _| schedule.setup.has_users && is_replaced(schedule)),
     known("a_mirror_keeps_the_keys_of_a_former_cluster",
         &[MirrorContent, MirrorAge, MirrorWait, MirrorBehind, State, Events, Progress],
         |schedule, _| is_replaced(schedule)),

@@ -1,25 +1,192 @@
-//! Logins that take longer than calls.
+//! A client logs in once for all its calls, streams and tasks, however slow, silent or refused that login is.
 
-use etcd_test_harness::Context;
+use std::cell::Cell;
+use std::time::Duration;
+
+use etcd_test_harness::capi::refusal_codes::ETCD_API_AUTH_FAILED;
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Client, Context, KvWatch};
 use etcd_test_simulation::etcd::Treatment::*;
-use etcd_test_simulation::world::{Setup, simulate};
+use etcd_test_simulation::etcd::{Command, PASSWORD, Treatment, USER, UserCommand};
+use etcd_test_simulation::machine::{self, now};
+use etcd_test_simulation::network::{self, Direction};
+use etcd_test_simulation::world::{Setup, World, simulate, sleep};
 
 use crate::fixture::Asked::*;
 use crate::fixture::*;
 
-// The first call abandons its own login. The second starts one that outlasts it, and the fourth gets the token.
+/// How long the model checks a password.
+const PASSWORD_CHECK_MS: u64 = 80;
+
+fn with_users(test: impl FnOnce(&World) + 'static) {
+    simulate(Setup { has_users: true, members: 1, ..Setup::default() }, test);
+}
+
+fn without_deadline() -> Context {
+    Context::new()
+}
+
+fn logins_since(world: &World, start: Duration) -> Vec<Duration> {
+    times_of(world, Login).into_iter().filter_map(|at| at.checked_sub(start)).collect()
+}
+
+fn treat_next_login(world: &World, treatment: Treatment) {
+    let treatment = Cell::new(Some(treatment));
+    treat(world, move |_, asked| if asked == Login { treatment.take().unwrap_or(Serve) } else { Serve });
+}
+
+/// A client whose token names an entry of the log that the cluster, which is rebuilt, does not reach.
+fn client_of_a_former_cluster(world: &World) -> Client {
+    as_other_client(world, |client| (0..100).for_each(|_| _ = client.kv().put("k", "v").expect("a put")));
+    let client = client_of(world, &[0]);
+    client.kv().get("k").expect("a get");
+    world.etcd.kill(0);
+    world.etcd.rebuild(true, std::iter::empty());
+    world.etcd.start_again(0);
+    sleep(ms(10_000));
+    client
+}
+
+fn set_password(world: &World, password: &str) {
+    let change = UserCommand::ChangePassword { user: USER.to_owned(), password: password.to_owned() };
+    machine::block_on(world.etcd.commit(|_| Command::Users(change)));
+}
+
 #[test]
 fn a_login_that_is_slower_than_each_deadline_succeeds_across_calls() {
-    simulate(Setup { has_users: true, ..Setup::default() }, |world| {
+    with_users(|world| {
         // With the check of the password, a login takes 250 ms.
         treat_at(world, &[0], Login, ServeAfter(ms(170)));
         let client = client_of(world, &[0]);
         let get = || client.kv_with(Some(&Context::with_timeout_ms(100))).get("k");
-        for _ in 0..3 {
+        for _ in 0..2 {
             let failure = get().expect_err("no token yet");
             assert!(failure.message.contains("while waiting for the login token of"), "{failure:?}");
         }
         get().expect("a call with the token");
-        assert_eq!(asked(world), [(ms(0), 0, Login), (ms(100), 0, Login), (ms(350), 0, Read)]);
+        assert_eq!(asked(world), [(ms(0), 0, Login), (ms(250), 0, Read)]);
+    });
+}
+
+#[test]
+fn a_busy_member_gets_ever_more_time_and_its_late_token_counts() {
+    with_users(|world| {
+        treat_at(world, &[0], Login, ServeAfter(ms(18_000)));
+        let client = client_of(world, &[0]);
+        let _registrations = ["a", "b"].map(|key| client.register(key, "v", 60_000).expect("a registration"));
+        let _watcher = client.kv().watch("k", &KvWatch::prefix()).expect("a watcher");
+        let _mirror = client.kv().mirror("k").expect("a mirror");
+        client.kv_with(Some(&Context::with_timeout_ms(60_000))).get("k").expect("a get");
+        assert_eq!(now(), ms(18_000 + PASSWORD_CHECK_MS));
+        sleep_until(ms(60_000));
+        assert_eq!(times_of(world, Login), [0, 5000, 15_000].map(ms));
+    });
+}
+
+#[test]
+fn a_login_without_an_answer_holds_up_no_later_stream() {
+    with_users(|world| {
+        let client = client_of(world, &[0]);
+        let session = client.session(None, 30_000).expect("a session");
+        world.etcd.expire_tokens();
+        treat_next_login(world, Ignore);
+        sleep_until(ms(40_000));
+        assert_eq!(session.status(), ETCD_OK);
+        assert_eq!(times_of(world, Login).len(), 3);
+    });
+}
+
+#[test]
+fn a_login_on_a_silent_connection_is_repeated_on_another() {
+    with_users(|world| {
+        let client = client_of(world, &[0]);
+        let put = client.kv_with(Some(&without_deadline())).put_async("k", "v", &Default::default());
+        sleep(ms(PASSWORD_CHECK_MS / 2));
+        network::silence_connections(CLIENT, Direction::Responses);
+        assert_eq!(put.wait(6000), ETCD_OK);
+        assert_eq!(times_of(world, Write), [ms(5000 + PASSWORD_CHECK_MS)]);
+    });
+}
+
+#[test]
+fn a_call_without_a_deadline_does_not_wait_for_ever_for_a_login() {
+    with_users(|world| {
+        treat_at(world, &[0], Login, Ignore);
+        let client = client_of(world, &[0]);
+        let failure = client.kv_with(Some(&without_deadline())).put("k", "v").expect_err("no token");
+        assert_eq!((failure.status, failure.outcome, now()), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED, ms(35_000)));
+        assert!(failure.message.contains("no answer to a login"), "{failure:?}");
+    });
+}
+
+#[test]
+fn a_read_with_the_token_of_a_former_cluster_is_sent_again() {
+    with_users(|world| {
+        let client = client_of_a_former_cluster(world);
+        let (got, took) = timed(|| client.kv_with(Some(&Context::with_timeout_ms(20_000))).get("k"));
+        assert_eq!((got.expect("a get").count, took), (0, ms(2000 + PASSWORD_CHECK_MS)));
+    });
+}
+
+#[test]
+fn a_lock_is_acquired_despite_the_token_of_a_former_cluster() {
+    with_users(|world| {
+        let client = client_of_a_former_cluster(world);
+        let (lock, took) = timed(|| client.lock(Some(&Context::with_timeout_ms(60_000)), "job", "", 30_000));
+        assert_eq!((lock.err(), took), (None, ms(2000 + PASSWORD_CHECK_MS)));
+    });
+}
+
+#[test]
+fn a_write_with_the_token_of_a_former_cluster_fails_and_is_not_sent_again() {
+    with_users(|world| {
+        let client = client_of_a_former_cluster(world);
+        let (put, took) = timed(|| client.kv_with(Some(&Context::with_timeout_ms(20_000))).put("k", "v"));
+        let failure = put.expect_err("held");
+        assert_eq!((failure.outcome, took), (ETCD_MAYBE_APPLIED, ms(2000 + PASSWORD_CHECK_MS)));
+        assert!(failure.message.contains("restored or rebuilt"), "{failure:?}");
+        assert_eq!(times_of(world, Write).len(), 1);
+        client.kv().put("k", "v").expect("the next put");
+    });
+}
+
+#[test]
+fn a_stream_with_the_token_of_a_former_cluster_is_opened_again() {
+    with_users(|world| {
+        let client = client_of_a_former_cluster(world);
+        let watcher = client.kv().watch("k", &KvWatch::prefix()).expect("a watcher");
+        assert_eq!(timed(|| watcher.ready()), (Ok(()), ms(2000 + PASSWORD_CHECK_MS)));
+    });
+}
+
+#[test]
+fn a_request_that_is_only_slow_costs_one_login_and_is_not_sent_again() {
+    with_users(|world| {
+        let client = client_of(world, &[0]);
+        treat_at(world, &[0], Write, ServeAfter(ms(9000)));
+        client.kv_with(Some(&Context::with_timeout_ms(20_000))).put("k", "v").expect("a put");
+        assert_eq!((times_of(world, Write).len(), times_of(world, Login).len()), (1, 2));
+    });
+}
+
+#[test]
+fn background_work_shares_one_pause_after_a_wrong_password_and_calls_try_at_once() {
+    with_users(|world| {
+        let client = client_of(world, &[0]);
+        let registrations: Vec<_> = (0..30).map(|key| client.register([key], "v", 5000).expect("new")).collect();
+        let _mirror = client.kv().mirror("k").expect("a mirror");
+        sleep_until(ms(1000));
+        set_password(world, "another-secret");
+        sleep_until(ms(30_000));
+        let start = now();
+        sleep(ms(30_000));
+        let logins = logins_since(world, start);
+        assert!(logins.len() >= 4 && logins.windows(2).all(|two| two[1] - two[0] >= ms(2500)), "{logins:?}");
+
+        assert_eq!(client.kv().get("k").expect_err("the old password").api_code, ETCD_API_AUTH_FAILED);
+        set_password(world, PASSWORD);
+        client.kv().get("k").expect("no pause for a call");
+        sleep(ms(2000));
+        registrations.iter().for_each(|registration| registration.wait(None).expect("registered again"));
     });
 }
