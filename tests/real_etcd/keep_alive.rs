@@ -1,11 +1,12 @@
 //! `etcd_keys_keep_alive`, over each protocol that the server speaks. `tests/scripted/keep_alive.rs` has the failures.
 
 use std::thread;
+use std::time::Duration;
 
 use etcd_test_harness::capi::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Future, Node};
-use etcd_test_support::wait_until;
+use etcd_test_support::{holds_unless_stalled, wait_until};
 
 use crate::space::{Space, server};
 
@@ -34,8 +35,8 @@ fn kept_alive(client: &Client, key: &str, prev_value: &str) -> Future {
 #[test]
 fn the_key_outlives_its_ttl_and_expires_after_the_call() {
     on_each_protocol(|client, key| {
-        // Repeated, because a stall of the machine rightly ends the call.
-        wait_until("the key lives for longer than its TTL", || {
+        // A stall of the machine rightly ends the call.
+        holds_unless_stalled("the key lives for longer than its TTL", Duration::from_millis(500), || {
             client.set(key, "mine").expect("set");
             let end = client.keep_key_alive(Some(&Context::with_timeout_ms(3000)), key, "mine", 2000);
             (end.status, end.outcome) == (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_APPLIED) && client.get(key).is_ok()

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, KvPut, KvResult};
-use etcd_test_support::{Gate, GrpcReply, ScriptedGrpc, wait_until};
+use etcd_test_support::{Gate, GrpcReply, ScriptedGrpc, holds_unless_stalled};
 
 use super::server::{answer, answering, connect, count, method, replying};
 use crate::logins::{AUTHENTICATE, UNAUTHENTICATED, logins, token};
@@ -94,8 +94,7 @@ fn a_write_that_is_interrupted_on_arrival_may_have_been_applied() {
 #[test]
 fn a_short_deadline_or_header_timeout_is_kept() {
     for (deadline_ms, header_timeout_ms) in [(10, 0), (30_000, 10)] {
-        // A busy machine can be late, so one success is enough.
-        wait_until("a call that ends in time", || {
+        holds_unless_stalled("the call ends in time", Duration::from_millis(5), || {
             let server = replying("Put", GrpcReply::silence());
             let client = V3.client_with(&[server.endpoint()], |config| config.header_timeout_ms(header_timeout_ms));
             let (is_connected, started) = (client.kv().get("k").is_ok(), Instant::now());

@@ -1,10 +1,12 @@
 //! The lease of a put with a TTL is revoked if the put certainly did not happen, and only then.
 
+use std::time::Duration;
+
 use etcd_client::testing::messages::{LeaseGrantRequest, LeaseRevokeRequest, PutRequest};
 use etcd_test_harness::capi::kv_constants::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Context, KvPut, Txn};
-use etcd_test_support::{GrpcReply, ScriptedGrpc, wait_until};
+use etcd_test_support::{GrpcReply, ScriptedGrpc, holds_unless_stalled, wait_until};
 
 use super::server::{TAKEN, answer, answering, count, method, replying, requests};
 use crate::member::Protocol::V3;
@@ -113,10 +115,10 @@ fn a_put_that_is_cancelled_during_the_grant_revokes_its_lease_afterwards() {
     assert_eq!(count(&server, "Put"), 0);
 }
 
-// The call waits only briefly for the revocation, so a round on a stalled machine is repeated.
 #[test]
 fn a_cancelled_blocking_put_revokes_its_lease_without_a_further_call() {
-    wait_until("a round with a revocation", || {
+    // The call waits only briefly for the revocation.
+    holds_unless_stalled("the lease is revoked", Duration::from_millis(20), || {
         let (server, context) = (replying("LeaseGrant", GrpcReply::silence()), Context::new());
         let client = Client::of(&server.endpoint());
         std::thread::scope(|scope| {

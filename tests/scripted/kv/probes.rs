@@ -1,9 +1,11 @@
 //! The checks of a member work for native calls whatever protocol the client has, also on a port with only gRPC.
 
+use std::time::Duration;
+
 use etcd_test_harness::capi::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2};
 use etcd_test_harness::capi::status::ETCD_ERR_DEADLINE_EXCEEDED;
 use etcd_test_harness::{Config, KvGet};
-use etcd_test_support::{GrpcReply, wait_until};
+use etcd_test_support::{GrpcReply, holds_unless_stalled};
 
 use super::server::{answering, count, replying};
 use crate::member::Protocol::V3;
@@ -25,7 +27,7 @@ fn a_serializable_read_can_avoid_an_isolated_member() {
 #[test]
 fn a_write_of_a_client_of_v2_waits_for_a_slow_member_that_is_alive() {
     // If the machine stalls, the client rightly takes the member for dead.
-    wait_until("a round in which the write waits until its deadline", || {
+    holds_unless_stalled("the write waits until its deadline", Duration::from_millis(100), || {
         let (slow, next) = (replying("Put", GrpcReply::silence()), answering());
         let configure = |config: Config| config.protocol(ETCD_PROTOCOL_V2).request_timeout_ms(1500);
         let client = V3.client_with(&[slow.endpoint(), next.endpoint()], configure);

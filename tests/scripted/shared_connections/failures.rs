@@ -5,9 +5,11 @@ use std::collections::BTreeSet;
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Context};
 use etcd_test_support::scripted_grpc::frame::{Frame, GOAWAY, PING};
-use etcd_test_support::{Gate, GrpcCall, GrpcReply, ScriptedGrpc, wait_until};
+use etcd_test_support::{Gate, GrpcCall, GrpcReply, ScriptedGrpc, holds_unless_stalled, wait_until};
 
-use super::{after, answer, assert_get, calls_with, connected, mentions, on_threads, status_and_outcome};
+use super::{
+    SUSPECT_STALL, after, answer, assert_get, calls_with, connected, mentions, on_threads, status_and_outcome,
+};
 
 const CALLS: usize = 16;
 
@@ -15,8 +17,7 @@ const CALLS: usize = 16;
 /// Returns how many requests were sent again.
 fn resent_after(fault: fn(&GrpcCall) -> GrpcReply, call: impl Fn(&Client, usize) -> bool + Sync) -> usize {
     let mut resent = 0;
-    // On a busy machine, late calls rightly avoid the silent connection.
-    wait_until("a round with all calls on one connection", || {
+    holds_unless_stalled("all calls are on one connection", SUSPECT_STALL, || {
         let gate = Gate::new();
         let held = gate.clone();
         let server = ScriptedGrpc::by(move |call| match call.connection == 0 && !mentions(call, "first") {

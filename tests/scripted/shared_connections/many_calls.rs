@@ -4,14 +4,13 @@ use std::collections::BTreeSet;
 
 use etcd_test_harness::{Client, KvGet};
 use etcd_test_support::certificates::LOCAL_NAMES;
-use etcd_test_support::{Authority, Gate, ScriptedGrpc, TlsFront, wait_until};
+use etcd_test_support::{Authority, Gate, ScriptedGrpc, TlsFront, holds_unless_stalled};
 
-use super::{assert_get, calls_with, config, holding, on_threads};
+use super::{SUSPECT_STALL, assert_get, calls_with, config, holding, on_threads};
 use crate::member::Protocol;
 
-/// A client rightly opens another connection when a busy machine stalls the first, so the round is repeated then.
 fn assert_connections(expected: usize, round: impl Fn(&ScriptedGrpc, &Gate)) {
-    wait_until(&format!("a round on {expected} connections"), || {
+    holds_unless_stalled(&format!("the calls use {expected} connections"), SUSPECT_STALL, || {
         let gate = Gate::new();
         let server = holding(&gate);
         round(&server, &gate);

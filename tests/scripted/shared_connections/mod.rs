@@ -7,11 +7,13 @@ mod idle;
 mod large_messages;
 mod many_calls;
 mod parallel;
+mod stopping;
 mod stream_limits;
 mod stuck_callers;
 
 use std::sync::Barrier;
 use std::thread;
+use std::time::{Duration, Instant};
 
 use etcd_client::testing::messages::{PutResponse, ResponseHeader};
 use etcd_test_harness::{Client, Config, KvResult};
@@ -19,6 +21,9 @@ use etcd_test_support::{Gate, GrpcCall, GrpcReply, ScriptedGrpc};
 use prost::Message;
 
 use crate::member::{Protocol, v3};
+
+/// After a stall of this length, a client rightly takes a connection or the thread that uses it for stuck.
+const SUSPECT_STALL: Duration = Duration::from_millis(50);
 
 /// Timeouts are so long that no timer rescues a call before its test has failed.
 fn config(endpoint: String) -> Config {
@@ -82,9 +87,18 @@ fn on_threads(count: usize, work: impl Fn(usize) + Sync, meanwhile: impl FnOnce(
     });
 }
 
+/// Ends what other threads do, also after a panic.
+struct OnDrop<F: Fn()>(F);
+
+impl<F: Fn()> Drop for OnDrop<F> {
+    fn drop(&mut self) {
+        self.0();
+    }
+}
+
 /// Fails unless `work` ends well before the client's own timers would try another connection.
 fn promptly<T>(work: impl FnOnce() -> T) -> T {
-    let started = std::time::Instant::now();
+    let started = Instant::now();
     let result = work();
     assert!(started.elapsed().as_secs() < 4, "it took {:?}", started.elapsed());
     result

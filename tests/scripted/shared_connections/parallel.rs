@@ -6,45 +6,25 @@ use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::SeqCst;
 
 use etcd_test_harness::Client;
-use etcd_test_support::{GrpcCall, GrpcReply, ScriptedGrpc, wait_until};
+use etcd_test_support::stalls::{pin_this_thread, processors};
+use etcd_test_support::{GrpcCall, GrpcReply, ScriptedGrpc, holds_unless_stalled, wait_until};
 
-use super::{answer, calls_with, connected, on_threads};
+use super::{OnDrop, SUSPECT_STALL, answer, calls_with, connected, on_threads};
 use crate::member::v3::is_on_a_watch_stream;
 
 const THREADS: usize = 8;
 
 /// Two of the processors that this process may use.
 fn two_processors() -> Option<[usize; 2]> {
-    // SAFETY: a zeroed set is valid, and the function gets its size.
-    let allowed = unsafe {
-        let mut set: libc::cpu_set_t = std::mem::zeroed();
-        libc::sched_getaffinity(0, size_of_val(&set), &raw mut set);
-        (0..libc::CPU_SETSIZE as usize).filter(|processor| libc::CPU_ISSET(*processor, &set)).collect::<Vec<_>>()
-    };
-    let found = allowed.first_chunk().copied();
+    let found = processors().first_chunk().copied();
     if found.is_none() {
         eprintln!("SKIPPED: parallel connections need two processors");
     }
     found
 }
 
-fn pin_this_thread(processor: usize) {
-    // SAFETY: as above.
-    unsafe {
-        let mut set: libc::cpu_set_t = std::mem::zeroed();
-        libc::CPU_SET(processor, &mut set);
-        assert_eq!(libc::sched_setaffinity(0, size_of_val(&set), &raw const set), 0);
-    }
-}
-
 /// Writes from both processors until the condition holds. No write may fail.
 fn put_until(client: &Client, processors: [usize; 2], what: &str, condition: impl Fn() -> bool) {
-    struct EndsLoad<'a>(&'a AtomicBool);
-    impl Drop for EndsLoad<'_> {
-        fn drop(&mut self) {
-            self.0.store(true, SeqCst);
-        }
-    }
     let is_over = AtomicBool::new(false);
     let load = |number: usize| {
         pin_this_thread(processors[number % 2]);
@@ -53,7 +33,7 @@ fn put_until(client: &Client, processors: [usize; 2], what: &str, condition: imp
         }
     };
     on_threads(THREADS, load, || {
-        let _ends_load = EndsLoad(&is_over);
+        let _ends_load = OnDrop(|| is_over.store(true, SeqCst));
         wait_until(what, condition);
     });
 }
@@ -74,8 +54,7 @@ fn tried(server: &ScriptedGrpc) -> BTreeSet<usize> {
 #[test]
 fn busy_threads_on_two_processors_spread_over_connections() {
     let Some(processors) = two_processors() else { return };
-    // A busy machine can make each of the few tries too slow, so a new client is taken after some of them.
-    wait_until("writes on a further connection", || {
+    holds_unless_stalled("writes use a further connection", SUSPECT_STALL, || {
         let server = trying(GrpcReply::head().data(&[]));
         let is_used = || !tried(&server).is_disjoint(&connections_of(calls_with(&server, "load")));
         put_until(&connected(&server), processors, "a try", || is_used() || server.connections() > 3);
@@ -87,8 +66,7 @@ fn busy_threads_on_two_processors_spread_over_connections() {
 fn a_connection_that_is_accepted_and_not_served_gets_no_call() {
     let Some(processors) = two_processors() else { return };
     for reply in [GrpcReply::silence(), GrpcReply::silence().close()] {
-        // A client rightly leaves a connection that a busy machine has stalled, so the round is repeated then.
-        wait_until("two tries, and all writes on the first connection", || {
+        holds_unless_stalled("all writes are on the first connection", SUSPECT_STALL, || {
             let server = trying(reply.clone());
             put_until(&connected(&server), processors, "two tries", || server.connections() >= 3);
             connections_of(calls_with(&server, "load")) == BTreeSet::from([0])

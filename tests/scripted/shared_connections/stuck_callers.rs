@@ -3,123 +3,81 @@
 use std::ffi::{c_char, c_void};
 use std::sync::atomic::Ordering::SeqCst;
 use std::sync::atomic::{AtomicBool, AtomicUsize};
-use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
-use std::thread;
 use std::time::{Duration, Instant};
 
 use etcd_client::capi::config::{ETCD_LOG_DEBUG, etcd_config_set_log};
-use etcd_test_support::{Gate, ScriptedGrpc};
+use etcd_test_support::{Gate, ScriptedGrpc, holds_unless_stalled, stage};
 
-use super::{answer, assert_get, config, connected, holding, on_threads, promptly};
+use super::stopping::{Moment, Thread, holds_within};
+use super::{OnDrop, answer, assert_get, config, connected, holding, on_threads, promptly};
 
-static MUST_STAY: AtomicBool = AtomicBool::new(false);
-static IS_IN_HANDLER: AtomicBool = AtomicBool::new(false);
+/// Another call takes over within 100 ms, and needs time for its own request.
+const TAKEOVER: Duration = Duration::from_millis(200);
 
-/// Returns whether the condition came true in time. It takes no lock and does not allocate.
-fn holds_within(limit: Duration, condition: impl Fn() -> bool) -> bool {
-    let started = Instant::now();
-    while !condition() && started.elapsed() < limit {
-        thread::sleep(Duration::from_millis(1));
-    }
-    condition()
-}
-
-extern "C" fn stay(_: i32) {
-    IS_IN_HANDLER.store(true, SeqCst);
-    holds_within(Duration::from_secs(10), || !MUST_STAY.load(SeqCst));
-    IS_IN_HANDLER.store(false, SeqCst);
-}
-
-/// Holds a thread in a signal handler. There is one at a time.
-struct Stopper {
-    thread: OnceLock<libc::pthread_t>,
-    _exclusive: MutexGuard<'static, ()>,
-}
-
-impl Stopper {
-    fn new() -> Stopper {
-        static EXCLUSIVE: Mutex<()> = Mutex::new(());
-        // SAFETY: the handler only sleeps and uses atomics, and no other test uses this signal.
-        unsafe { libc::signal(libc::SIGUSR1, stay as extern "C" fn(i32) as libc::sighandler_t) };
-        Stopper { thread: OnceLock::new(), _exclusive: EXCLUSIVE.lock().unwrap_or_else(PoisonError::into_inner) }
-    }
-
-    fn choose_this_thread(&self) {
-        // SAFETY: it has no conditions.
-        self.thread.get_or_init(|| unsafe { libc::pthread_self() });
-    }
-
-    fn while_stopped<T>(&self, work: impl FnOnce() -> T) -> T {
-        let wait_for = |wanted| assert!(holds_within(Duration::from_secs(30), || IS_IN_HANDLER.load(SeqCst) == wanted));
-        MUST_STAY.store(true, SeqCst);
-        // SAFETY: the tests let the thread end only afterwards.
-        assert_eq!(unsafe { libc::pthread_kill(*self.thread.wait(), libc::SIGUSR1) }, 0);
-        wait_for(true);
-        let result = work();
-        MUST_STAY.store(false, SeqCst);
-        wait_for(false);
-        result
-    }
-}
+/// The part of that time that the machine may take.
+const HARMFUL_STALL: Duration = Duration::from_millis(50);
 
 #[test]
 fn another_call_replaces_a_reader_that_is_in_a_signal_handler() {
-    let (stopper, gate) = (Stopper::new(), Gate::new());
+    let (reader, gate) = (Thread::default(), Gate::new());
     let server = holding(&gate);
     let client = connected(&server);
     let read = |_| {
-        stopper.choose_this_thread();
+        reader.choose_this_one();
         assert_get(&client, "held");
     };
+    let is_prompt = || {
+        let started = Instant::now();
+        client.kv().put("key", "v").expect("an answer");
+        started.elapsed() < TAKEOVER
+    };
     on_threads(1, read, || {
+        let _ends_read = OnDrop(|| gate.open());
         server.wait_for_calls(2);
-        let is_delayed = || {
-            let started = Instant::now();
-            client.kv().put("key", "v").expect("an answer");
-            started.elapsed().as_secs() >= 4
-        };
-        // A single signal may arrive before the call has become the reader, or while it holds a mutex.
-        let delays = (0..10).filter(|_| stopper.while_stopped(is_delayed)).count();
-        gate.open();
-        assert!(delays <= 2, "{delays} of 10 stops delayed the other call");
+        for _ in 0..10 {
+            holds_unless_stalled("the put is prompt", HARMFUL_STALL, || {
+                reader.while_stopped(Moment::InAWait, is_prompt)
+            });
+        }
     });
 }
 
-// A signal can also arrive within the few instructions for which a thread holds a mutex, such as that of malloc.
+// The guide's one exception is a thread that is stopped with a lock, which may be that of malloc. Other tests would make
+// the server share that lock.
 #[test]
-fn signal_handlers_at_random_moments_rarely_delay_other_calls() {
-    // A stall of the machine looks like a delay, so a bad round is repeated.
-    assert!((0..4).any(|_| delays_among(60) <= 10), "in each round, over a sixth of the stops delayed other calls");
+fn a_signal_handler_at_any_moment_delays_other_calls_only_by_a_lock() {
+    let name = "shared_connections::stuck_callers::a_signal_handler_at_any_moment_delays_other_calls_only_by_a_lock";
+    stage::in_a_process_of_its_own(name, &[], stop_one_of_four_busy_threads);
 }
 
-/// Stops one of four busy threads again and again. Returns how often the others stopped too.
-fn delays_among(stops: usize) -> usize {
-    let (stopper, server) = (Stopper::new(), ScriptedGrpc::by(answer));
+fn stop_one_of_four_busy_threads() {
+    const STOPS: usize = 60;
+    let server = ScriptedGrpc::by(answer);
     let (client, is_over) = (connected(&server), AtomicBool::new(false));
-    let finished = [const { AtomicUsize::new(0) }; 4];
+    let (threads, finished) = (<[Thread; 4]>::default(), [const { AtomicUsize::new(0) }; 4]);
     let load = |number: usize| {
-        if number == 0 {
-            stopper.choose_this_thread();
-        }
+        threads[number].choose_this_one();
         while !is_over.load(SeqCst) {
             assert_get(&client, &format!("key{number}"));
             finished[number].fetch_add(1, SeqCst);
         }
     };
-    let advance = |first_thread: usize| {
+    // Each of the two calls may have to take over.
+    let advance = |first_thread: usize, limit| {
         let before = finished.each_ref().map(|count| count.load(SeqCst));
         let has_advanced = |number: usize| finished[number].load(SeqCst) >= before[number] + 2;
-        holds_within(Duration::from_millis(400), || (first_thread..finished.len()).all(has_advanced))
+        holds_within(limit, || (first_thread..finished.len()).all(has_advanced))
     };
-    let mut delays = 0;
-    on_threads(finished.len(), load, || {
-        for _ in 0..stops {
-            advance(0);
-            delays += usize::from(!stopper.while_stopped(|| advance(1)));
+    let others_continue = || advance(1, 2 * TAKEOVER) || threads[1..].iter().any(Thread::waits_for_a_lock);
+    on_threads(threads.len(), load, || {
+        let _ends_load = OnDrop(|| is_over.store(true, SeqCst));
+        for _ in 0..STOPS {
+            holds_unless_stalled("the other calls continue", 2 * HARMFUL_STALL, || {
+                assert!(advance(0, Duration::from_secs(30)), "the load runs");
+                threads[0].while_stopped(Moment::Any, others_continue)
+            });
         }
-        is_over.store(true, SeqCst);
     });
-    delays
 }
 
 /// A log callback that holds the next thread after `is_armed` is set.
