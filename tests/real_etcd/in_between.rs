@@ -4,6 +4,7 @@ use std::process::{Child, Command, Stdio};
 
 use etcd_test_harness::{Client, Watch};
 use etcd_test_support::child_process::spawn_for_life;
+use etcd_test_support::transport::skips_over_tls;
 use etcd_test_support::{EtcdServer, Oracle, PrivateDir, Relay, free_port, wait_until};
 
 use crate::faults::{client_from, cluster};
@@ -45,7 +46,7 @@ impl Drop for EtcdProxy {
 
 #[test]
 fn behind_etcds_own_proxy_events_come_though_it_holds_streams_back() {
-    if ONE_CONNECTION_PER_WATCH.skips() {
+    if ONE_CONNECTION_PER_WATCH.skips() || skips_over_tls("the proxy has no certificates") {
         return;
     }
     let server = EtcdServer::start();
@@ -63,7 +64,7 @@ fn behind_etcds_own_proxy_events_come_though_it_holds_streams_back() {
 
 #[test]
 fn behind_one_address_for_all_members_a_watch_goes_on_when_its_own_freezes() {
-    if ONE_CONNECTION_PER_WATCH.skips() {
+    if ONE_CONNECTION_PER_WATCH.skips() || skips_over_tls("the relay cannot read which request is the watch") {
         return;
     }
     let guard = cluster();
