@@ -141,5 +141,5 @@ fn check_refusal(input: &[u8]) -> bool {
     assert!(known.is_none_or(|known| refusal.message.contains(known.text)));
     assert_eq!(refusal::classify(&refusal), known.map_or(refusal::RefusalKind::Unknown, |known| known.kind));
     assert!(RefusalCode::of(&refusal).is_none_or(|code| !code.advice().is_empty()));
-    refusal::max_request_bytes(&refusal).is_some() || known.is_some()
+    refusal::size_advice(&refusal).is_some() || known.is_some()
 }

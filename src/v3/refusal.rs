@@ -33,7 +33,7 @@ pub fn classify(refusal: &Refusal) -> RefusalKind {
     }
     // The text comes from a newer etcd or an intermediary.
     match refusal.code {
-        // The service is missing: the server is an old etcd, or not etcd at all.
+        // The service or method is missing: the server is an old etcd, or not etcd at all.
         Code::UNIMPLEMENTED => RefusalKind::NotStarted,
         Code::DEADLINE_EXCEEDED => RefusalKind::Undecided,
         // Either the request or the response to a write may have exceeded a limit.
@@ -60,9 +60,12 @@ pub fn failure(refusal: Refusal, endpoint: &Endpoint) -> Error {
     let Refusal { code, message, .. } = refusal;
     let text = format!("{url}: {message} (gRPC code {})", code.0);
     if code == Code::UNIMPLEMENTED {
-        return Error::new(Status::ApiNotServed, format!("{text}; it serves no etcd v3"))
-            .at(url)
-            .with_grpc_code(code.0);
+        // A proxy without a route gives no reason.
+        let meaning = match message.is_empty() || message.contains("unknown service") {
+            true => "it serves no etcd v3",
+            false => "it lacks this method or option: it is an older etcd, or has only a part of etcd's API",
+        };
+        return Error::new(Status::ApiNotServed, format!("{text}; {meaning}")).at(url).with_grpc_code(code.0);
     }
     let grpc_code = code.0;
     let has_leader = !message.contains("no leader");
@@ -132,14 +135,11 @@ pub fn numbered_at(refusal: Refusal, url: &str, status: Status) -> Error {
     let refusal_code = RefusalCode::of(&refusal);
     let code = refusal_code.map_or(0, RefusalCode::number);
     let what = refusal.explanation.as_ref().unwrap_or(&refusal.message);
-    let text = match (max_request_bytes(&refusal), refusal_code) {
+    let text = match (size_advice(&refusal), refusal_code) {
         _ if is_other_message_too_large(&refusal) => {
             format!("{what} at {url} ({}); ask for less at once, or raise that limit", refusal.message)
         }
-        (Some(limit), _) => format!(
-            "the request is too large for {url} ({what}); the limit is etcd's --max-request-bytes, there {limit} bytes: \
-             send less at once, or raise that flag"
-        ),
+        (Some(advice), _) => format!("the request is too large for {url} ({what}); {advice}"),
         (None, Some(refusal_code)) => format!("{what} at {url}; {}", refusal_code.advice()),
         (None, None) => format!("{what} (gRPC code {}) at {url}; see the log of that server", refusal.code.0),
     };
@@ -172,12 +172,22 @@ fn is_other_message_too_large(refusal: &Refusal) -> bool {
     refusal.explanation.as_deref() == Some(OTHER_MESSAGE_TOO_LARGE)
 }
 
-/// Derives the server's --max-request-bytes from its refusal of a request that is too large.
-pub fn max_request_bytes(refusal: &Refusal) -> Option<usize> {
+/// Tells whose limit refused a request that is too large, and what to do.
+pub fn size_advice(refusal: &Refusal) -> Option<String> {
     /// etcd's allowance for the rest of a message.
     const OVERHEAD: usize = 512 << 10;
+    /// What a gRPC server takes that sets no limit, which etcd always does.
+    const GRPC_DEFAULT: usize = 4 << 20;
     let (_, limit) = size_and_limit(&refusal.message).filter(|_| !is_other_message_too_large(refusal))?;
-    limit.checked_sub(OVERHEAD)
+    // Only a proxy sends the request on.
+    Some(if refusal.message.contains("trying to send") {
+        format!("a proxy passes on {limit} bytes at most: send less at once, or raise grpc-proxy's --max-send-bytes")
+    } else if limit == GRPC_DEFAULT {
+        format!("the limit of {limit} bytes is gRPC's default, so probably that of a proxy: send less at once")
+    } else {
+        let bytes = limit.checked_sub(OVERHEAD)?;
+        format!("the limit is etcd's --max-request-bytes, there {bytes} bytes: send less at once, or raise that flag")
+    })
 }
 
 /// The numbers of `received message larger than max (9000000 vs. 2097152)`.

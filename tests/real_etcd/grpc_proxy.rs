@@ -1,7 +1,8 @@
 //! What is behind etcd's own proxy for gRPC, which answers some questions itself.
 
-use etcd_test_harness::Client;
+use etcd_test_harness::capi::config::ETCD_PROTOCOL_V3;
 use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Client, Config};
 use etcd_test_support::{EtcdServer, GrpcProxy, transport};
 
 const NO_CERTIFICATES: &str = "the proxy has none";
@@ -33,4 +34,22 @@ fn a_sync_takes_the_address_that_a_proxy_tells_without_scheme() {
     assert_eq!(client.endpoints()[0], proxy.endpoint());
     client.set("/k", "v").expect("a set");
     assert_eq!(client.get("/k").expect("a get").value(), "v");
+}
+
+#[test]
+fn a_request_that_is_too_large_for_a_proxy_names_the_limit_of_the_proxy() {
+    if transport::skips_over_tls(NO_CERTIFICATES) {
+        return;
+    }
+    let server = EtcdServer::start();
+    let proxy = GrpcProxy::of(&server);
+    let client = Config::new(&[proxy.endpoint()]).protocol(ETCD_PROTOCOL_V3).patient().build();
+    for (len, limit) in [(3_000_000, "--max-send-bytes"), (5_000_000, "4194304 bytes")] {
+        let value = "x".repeat(len);
+        for failure in [client.kv().put("k", &value).err(), client.create("/k", &value).err()] {
+            let message = failure.expect("too large").message;
+            assert!(message.contains("proxy") && message.contains(limit), "{message}");
+            assert!(!message.contains("--max-request-bytes"), "{message}");
+        }
+    }
 }

@@ -137,6 +137,19 @@ fn the_size_limit_is_derived_from_the_text_of_grpc() {
 }
 
 #[test]
+fn a_missing_method_is_not_taken_for_a_missing_api() {
+    for (text, serves_v3) in [
+        ("delete is not implemented by kine", true),
+        ("unknown method Put", true),
+        ("unknown service etcdserverpb.KV", false),
+    ] {
+        let failure = refused_put(12, text);
+        assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED));
+        assert_eq!(failure.message.contains("serves no etcd v3"), !serves_v3, "{failure:?}");
+    }
+}
+
+#[test]
 fn a_write_whose_response_was_too_large_for_a_proxy_may_have_been_applied() {
     for verb in ["received", "trying to send"] {
         let text = format!("grpc: {verb} message larger than max (9000000 vs. 4194304)");

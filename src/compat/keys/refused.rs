@@ -91,8 +91,8 @@ pub fn with_limit_advice(refusal: Refusal, endpoint: &Endpoint, tree_key: &TreeK
     let advice: Cow<'_, str> = if is_too_deep(&refusal.message) {
         let depth = tree_key.depth();
         format!("the key lies in {depth} directories; etcd takes some 42, unless its --max-txn-ops allows more").into()
-    } else if let Some(limit) = refusal::max_request_bytes(&refusal) {
-        format!("this server takes {limit} bytes in one request, as its --max-request-bytes says").into()
+    } else if let Some(advice) = refusal::size_advice(&refusal) {
+        advice.into()
     } else if contains("request is too large") {
         "etcd v3 takes 1.5 MiB in one request, unless its --max-request-bytes says otherwise".into()
     } else if contains("database space exceeded") {
