@@ -1,5 +1,8 @@
 //! The members API on v3.
 
+use std::pin::pin;
+use std::time::Duration;
+
 use super::unary;
 use super::unary::{Refusals, V2Error};
 use crate::cluster::attempt::Failed;
@@ -9,7 +12,10 @@ use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Effect, Error, Outcome, Result, ServerError};
 use crate::common::memory;
 use crate::common::status::Status;
-use crate::net::grpc::status::Refusal;
+use crate::net::deadline::Budget;
+use crate::net::grpc::status::{Code, Refusal};
+use crate::rt::clock;
+use crate::rt::future::{First, first};
 use crate::types::member::{self, Member};
 use crate::types::value::Value;
 use crate::v3::endpoint_session::{EndpointSession, Interrupted};
@@ -23,11 +29,10 @@ use crate::v3::refusal_code::RefusalCode;
 use crate::v3::{Api, messages, method};
 
 pub async fn list(api: Api) -> Result<Vec<Member>> {
-    let answered = list_at(&api, &api.caller.all_endpoints()).await?;
-    memory::collect(answered.response.members.into_iter().map(member), "a list of members")
+    api.run(&List).await?.try_into()
 }
 
-/// Reads one member's local list, as v2 does, because the list is needed most when the quorum is lost.
+/// Reads one member's own list, which needs no quorum and may be old.
 pub async fn list_at(api: &Api, destination: &Destination) -> Result<Answered<MemberListResponse>> {
     let request = MemberListRequest { linearizable: false };
     unary::run_at(api, destination, method::MEMBER_LIST, &request, Effect::Read, refusals(&|_| None)).await
@@ -119,6 +124,49 @@ fn explain_with_id(refusal: &Refusal, id: &str) -> Option<V2Error> {
 fn no_such_member(id: &str) -> V2Error {
     let advice = "etcd_members_list shows the members and their ids";
     V2Error { http_status: 404, message: format!("No such member: {id}"), advice }
+}
+
+/// Asks for the quorum's list, and else for the member's own, because the list is needed most when the quorum is lost.
+/// etcd before 3.5 always gives its own.
+struct List;
+
+impl Procedure for List {
+    fn refusal_status(&self) -> Status {
+        Status::Members
+    }
+
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+        Box::pin(async move {
+            let (of_quorum, own) =
+                (MemberListRequest { linearizable: true }, MemberListRequest { linearizable: false });
+            let read = |request| session.send::<MemberListResponse>(method::MEMBER_LIST, request, Effect::Read);
+            // The first request stays, because it may only be waiting for a connection.
+            let delayed = async {
+                clock::sleep(quorum_timeout(session.budget)).await;
+                read(&own).await
+            };
+            let (First::Left(result) | First::Right(result)) = first(pin!(read(&of_quorum)), pin!(delayed)).await;
+            let list = if result.as_ref().is_err_and(may_lack_quorum) { read(&own).await } else { result }?;
+            Ok(Value::Members(memory::collect(list.members.into_iter().map(member), "a list of members")?))
+        })
+    }
+}
+
+/// Leaves half of the attempt's time for the member's own list.
+fn quorum_timeout(budget: &Budget) -> Duration {
+    const LONGEST: Duration = Duration::from_secs(1);
+    let left =
+        [budget.deadline, budget.share_end].map(|end| end.map(|end| end.saturating_duration_since(clock::read())));
+    left.into_iter().chain([budget.header_timeout]).flatten().map(|time| time / 2).fold(LONGEST, Duration::min)
+}
+
+/// Whether the member itself said that it could not decide.
+fn may_lack_quorum(interrupted: &Interrupted) -> bool {
+    let Interrupted::Failed(Failed::NotSent(error) | Failed::Unknown(error) | Failed::Pending(error)) = interrupted
+    else {
+        return false;
+    };
+    [Code::UNAVAILABLE, Code::DEADLINE_EXCEEDED].contains(&Code(error.grpc_code()))
 }
 
 /// Asks one member for the leader's id, then finds the leader in its member list.

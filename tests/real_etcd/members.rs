@@ -1,7 +1,7 @@
 //! The members API of real clusters.
 
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Failure, Member};
+use etcd_test_harness::{Client, Context, Failure, Member};
 use etcd_test_support::{EtcdCluster, Oracle, RefusedEndpoint, refused_endpoint, wait_for, wait_until};
 
 use crate::without_v2;
@@ -128,5 +128,7 @@ fn without_a_quorum_there_is_no_leader_and_the_error_says_so() {
     let failure = wait_for("the leader is lost", || client.members_leader(None).err());
     assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_NO_LEADER]), "{failure:?}");
     assert!(failure.message.contains("has no leader"), "{}", failure.message);
-    assert_eq!(client.members_list(None).expect("the list is known all the same").len(), 3);
+    for context in [None, Some(Context::with_timeout_ms(900))] {
+        assert_eq!(client.members_list(context.as_ref()).expect("the list is known all the same").len(), 3);
+    }
 }

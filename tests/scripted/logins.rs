@@ -136,7 +136,7 @@ fn where_auth_is_off_calls_go_without_a_token_until_one_is_refused() {
         (AUTHENTICATE, _) => token("t"),
         // Authentication is enabled after the second call.
         (_, None) if is_on.load(Ordering::Relaxed) == 0 => {
-            if call.message().is_empty() {
+            if call.method.ends_with("/MemberList") {
                 return GrpcReply::message(&[]);
             }
             is_on.store(1, Ordering::Relaxed);

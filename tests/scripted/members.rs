@@ -1,8 +1,12 @@
 //! The members API: answers, ids and URLs. What holds for every call is in `administration`.
 
+use etcd_client::testing::messages::{self, MemberListRequest, MemberListResponse};
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Failure, Member};
-use etcd_test_support::{Reply, ScriptedServer};
+use etcd_test_harness::{Client, Context, Failure, Member};
+use etcd_test_support::{GrpcReply, Reply, ScriptedGrpc, ScriptedServer};
+use prost::Message;
+
+use crate::member::Protocol::V3;
 
 fn member(id: &str, name: &str, peer_urls: &[&str], client_urls: &[&str]) -> Member {
     let list = |urls: &[&str]| urls.iter().map(|url| (*url).to_owned()).collect();
@@ -112,4 +116,29 @@ fn the_lists_of_a_member_can_be_neither_changed_nor_freed() {
     let body = r#"{"members":[{"id":"1","name":"a","peerURLs":["http://a:1"],"clientURLs":[]}]}"#;
     let server = ScriptedServer::always(Reply::json(200, body));
     assert!(Client::of(&server.endpoint()).member_lists_survive_misuse());
+}
+
+/// A member that lags: it knows of the member "new" only through the quorum, where `with_quorum` gives the reply.
+fn name_listed(with_quorum: fn(GrpcReply) -> GrpcReply, context: Option<&Context>) -> String {
+    let server = ScriptedGrpc::by(move |call| {
+        let list = |name: &str| {
+            let members = vec![messages::Member { id: 1, name: name.into(), ..Default::default() }];
+            GrpcReply::message(&MemberListResponse { header: None, members }.encode_to_vec())
+        };
+        let is_list = call.method.ends_with("/MemberList");
+        match is_list && MemberListRequest::decode(call.message()).expect("a request").linearizable {
+            true => with_quorum(list("new")),
+            false => list("old"),
+        }
+    });
+    V3.client(&[server.endpoint()]).members_list(context).expect("a list").remove(0).name
+}
+
+#[test]
+fn over_v3_the_list_is_that_of_the_quorum_or_else_the_members_own() {
+    assert_eq!(name_listed(|list| list, None), "new");
+    assert_eq!(name_listed(|_| GrpcReply::refusal(14, "etcdserver: request timed out"), None), "old");
+    assert_eq!(name_listed(|_| GrpcReply::silence(), None), "old");
+    assert_eq!(name_listed(|_| GrpcReply::silence(), Some(&Context::new())), "old");
+    assert_eq!(name_listed(|_| GrpcReply::silence(), Some(&Context::with_timeout_ms(900))), "old");
 }
