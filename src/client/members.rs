@@ -10,7 +10,7 @@ use crate::v2::{members_request as request, members_response as response};
 
 impl Dispatcher {
     pub async fn members_list(self) -> Result<Vec<Member>> {
-        self.dispatch(
+        self.dispatch_to_either(
             |caller| run_and_decode(caller, request::list(), response::list),
             |api| Box::pin(compat::members::list(api)),
         )
@@ -58,7 +58,7 @@ impl Dispatcher {
     }
 
     pub async fn members_leader(self) -> Result<Member> {
-        self.dispatch(
+        self.dispatch_to_either(
             |caller| run_and_decode(caller, request::leader(), response::leader),
             |api| Box::pin(async move { compat::members::leader(&api, &api.caller.all_endpoints()).await }),
         )

@@ -22,14 +22,18 @@ use crate::{v2, v3};
 impl Dispatcher {
     /// Fetches the versions of the responding server and of its cluster.
     pub async fn version(self) -> Result<ServerVersion> {
-        let error = match v2::call::run(&self.caller, v2::version::request()).await {
+        let dispatcher = self.with_shared_deadline();
+        let error = match v2::call::run(&dispatcher.caller, v2::version::request()).await {
             Ok(answered) => match v2::version::decode(&answered.response, &answered.endpoint) {
                 Ok(version) => return Ok(version),
                 Err(error) => answered.annotate(error),
             },
             Err(error) => error,
         };
-        self.fall_back_to_grpc(error, &self.caller.all_endpoints(), &v3::maintenance::Version).await?.try_into()
+        dispatcher
+            .fall_back_to_grpc(error, &dispatcher.caller.all_endpoints(), &v3::maintenance::Version)
+            .await?
+            .try_into()
     }
 
     /// Checks the health of `endpoint`, or of the first endpoint that responds if it is None.
@@ -37,25 +41,27 @@ impl Dispatcher {
         let is_single = endpoint.is_some();
         let destination =
             endpoint.map_or_else(|| Ok(self.caller.all_endpoints()), |url| self.single_destination(&url))?;
-        let error = match v2::call::run_at(&self.caller, destination.clone(), v2::health::request()).await {
+        let dispatcher = self.with_shared_deadline();
+        let error = match v2::call::run_at(&dispatcher.caller, destination.clone(), v2::health::request()).await {
             Ok(answered) => return v2::health::decode(&answered),
             Err(error) => error,
         };
-        match self.fall_back_to_grpc(error, &destination, &v3::maintenance::Health).await {
+        match dispatcher.fall_back_to_grpc(error, &destination, &v3::maintenance::Health).await {
             Ok(value) => value.try_into(),
             Err(error) if is_single => Err(unwrap_single_error(error)),
             Err(error) => Err(error),
         }
     }
 
-    /// Retries over gRPC if the server speaks another protocol or lacks the HTTP path. For example, etcd's grpc-proxy
+    /// Retries over gRPC if the server may speak another protocol, or lacks the HTTP path. For example, etcd's grpc-proxy
     /// reports its version only over gRPC.
     async fn fall_back_to_grpc(&self, error: Error, at: &Destination, procedure: &dyn Procedure) -> Result<Value> {
         let speaks_something_else = |status| matches!(status, Status::InvalidResponse | Status::ApiNotServed);
         let may_serve_grpc =
-            |error: &Error| speaks_something_else(error.status()) && matches!(error.http_status(), 0 | 404);
+            |error: &Error| speaks_something_else(error.status()) && matches!(error.http_status(), 0 | 404 | 415);
         let mut errors = std::iter::once(&error).chain(error.list());
-        if self.cluster().protocol.get() == Protocol::V2 || !errors.any(may_serve_grpc) {
+        let is_worth_a_try = errors.any(may_serve_grpc) || v2::not_served::may_be_grpc_only(&error);
+        if self.cluster().protocol.get() == Protocol::V2 || !is_worth_a_try {
             return Err(error);
         }
         self.v3().run_at(at, procedure).await.map(|answered| answered.response).map_err(|_| error)

@@ -8,6 +8,7 @@ use crate::cluster::protocol::Protocol;
 use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::log::Level;
 use crate::common::status::Status;
+use crate::v2::not_served::{may_be_grpc_only, with_protocol_advice};
 use crate::v3::Api;
 use crate::v3::maintenance::ServesV3;
 
@@ -50,14 +51,31 @@ impl Dispatcher {
         }
     }
 
+    /// Like `dispatch`, for a read that concerns no store. It also tries v3 where it stays uncertain whether v2 is
+    /// served, which decides nothing.
+    pub async fn dispatch_to_either<T>(
+        self,
+        v2: impl FnOnce(Caller) -> Boxed<T>,
+        v3: fn(Api) -> Boxed<T>,
+    ) -> Result<T> {
+        let is_undecided = self.cluster().protocol.get() == Protocol::Auto;
+        let dispatcher = if is_undecided { self.with_shared_deadline() } else { self };
+        let error = match dispatcher.clone().dispatch(v2, v3).await {
+            Err(error) if dispatcher.cluster().protocol.get() == Protocol::Auto && may_be_grpc_only(&error) => error,
+            result => return result,
+        };
+        v3(dispatcher.into_v3()).await.map_err(|_| error)
+    }
+
     /// Decides the protocol from the result of a first v2 call, and probes v3 if v2 is not served. Returns `Auto` if
-    /// the error is inconclusive.
+    /// the error is inconclusive, or else the error with advice if setting the protocol may help.
     pub async fn detect_protocol(&self, error: Option<&Error>, effect: Effect) -> Result<Protocol> {
         let protocol = &self.cluster().protocol;
         // A request that another member may have applied over v2 is retried over v3 only if it is safe to resend.
         let may_retry = |error: &Error| effect.may_resend() || error.outcome() == Outcome::NotApplied;
         let not_served = match error {
             Some(error) if error.status() == Status::ApiNotServed && may_retry(error) => error,
+            Some(error) if may_be_grpc_only(error) && !is_v2_refusal(error) => return Err(with_protocol_advice(error)),
             Some(error) if !is_v2_refusal(error) => return Ok(Protocol::Auto),
             _ => return Ok(protocol.decide(Protocol::V2)),
         };

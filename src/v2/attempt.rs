@@ -248,6 +248,9 @@ impl<'a> HttpAttempt<'a> {
                 tls::advice::tls_required(&target.origin).with_http_status(response.http_status),
             ));
         }
+        if not_served::is_grpc_only(&response) {
+            return Err(boxed_cold(|| self.not_served(not_served::grpc_only_error(target), endpoint, budget)).await);
+        }
         if self.request.path != version::PATH && not_served::is_not_served(&response) {
             return Err(boxed_cold(|| self.diagnose_missing_v2(endpoint, target, budget)).await);
         }

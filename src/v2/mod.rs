@@ -25,7 +25,7 @@ mod json_writer;
 pub mod keys;
 pub mod members_request;
 pub mod members_response;
-mod not_served;
+pub mod not_served;
 pub mod one_member;
 mod peer_port;
 mod redirect;

@@ -15,7 +15,7 @@ use crate::rt::clock;
 /// Limits how long an unresponsive member can delay protocol detection.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Probes `others` concurrently. Any response counts, except the 404 of a server without the API.
+/// Probes `others` concurrently. Any response counts, except that of a server without the API.
 pub async fn is_served(session: Session<'_>, others: Vec<Arc<Endpoint>>, deadline: Option<Instant>) -> bool {
     let left = deadline.map(|deadline| deadline.saturating_duration_since(clock::read()) / 4);
     let timeout = left.map_or(PROBE_TIMEOUT, |left| left.min(PROBE_TIMEOUT));
@@ -47,5 +47,5 @@ async fn is_served_by(session: Session<'_>, endpoint: &Endpoint, timeout: Durati
     let progress = Progress::default();
     let session = Session { long_lived_body: false, ..session };
     let response = session.send(&request, &target, &budget, &progress).await;
-    response.is_ok_and(|response| !not_served::is_not_served(&response))
+    response.is_ok_and(|response| !not_served::is_not_served(&response) && !not_served::is_grpc_only(&response))
 }

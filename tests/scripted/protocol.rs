@@ -4,14 +4,16 @@
 use std::io::Read;
 use std::thread;
 
+use etcd_client::testing::messages::RangeRequest;
 use etcd_test_harness::capi::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Set};
 use etcd_test_support::certificates::LOCAL_NAMES;
 use etcd_test_support::{Authority, ConnectProxy, GrpcReply, RawServer, Reply, ScriptedGrpc, ScriptedServer};
+use prost::Message;
 
 use crate::member::Protocol::V3;
-use crate::member::v3::{answering, writes};
+use crate::member::v3::{answer, answering, writes};
 use crate::operations::success;
 use crate::tls_connections::trusting;
 
@@ -158,4 +160,52 @@ fn grpc_goes_through_the_tunnel_of_a_proxy() {
     client.get("/k").expect("through the same tunnel");
     assert_eq!((proxy.heard().len(), writes(&server)), (1, 1));
     assert!(proxy.heard()[0].starts_with("CONNECT etcd.invalid:2379 HTTP/1.1\r\n"), "{:?}", proxy.heard());
+}
+
+/// kine has no serializable reads.
+#[test]
+fn a_server_without_serializable_reads_shows_v3_too() {
+    let server = ScriptedGrpc::by(|call| {
+        let is_range = call.method.ends_with("/Range");
+        match is_range && RangeRequest::decode(call.message()).expect("a range").serializable {
+            true => GrpcReply::refusal(12, "serializable is not implemented by kine"),
+            false => answer(call),
+        }
+    });
+    let client = Client::of(&server.endpoint());
+    client.members_list(None).expect("the members");
+    assert_eq!(client.protocol(), ETCD_PROTOCOL_V3);
+}
+
+#[test]
+fn a_415_of_grpc_means_that_v2_is_not_served() {
+    let proxy = ScriptedServer::always(Reply::new(415).header("Content-Type", "application/grpc"));
+    let grpc = answering();
+    let endpoints = [grpc.endpoint(), proxy.endpoint()];
+    for first in &endpoints {
+        let client = Client::starting_at_first(|| Config::new(&endpoints), first);
+        client.get("/k").expect("an answer");
+        assert_eq!(client.protocol(), ETCD_PROTOCOL_V3);
+    }
+    let client = Config::new(&[proxy.endpoint()]).protocol(ETCD_PROTOCOL_V2).build();
+    let failure = client.create("/k", "v").expect_err("no v2");
+    assert_eq!((failure.status, failure.outcome), (ETCD_ERR_API_NOT_SERVED, ETCD_NOT_APPLIED), "{failure:?}");
+}
+
+#[test]
+fn a_failure_that_a_proxy_for_grpc_could_cause_names_the_setting_until_the_protocol_is_known() {
+    for reply in [Reply::new(502), Reply::hang_up()] {
+        let server = ScriptedServer::always(reply);
+        for protocol in [ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2] {
+            let client = Config::new(&[server.endpoint()]).protocol(protocol).build();
+            let failure = client.create("/k", "v").expect_err("no answer");
+            let names_it = failure.message.contains("etcd_config_set_protocol");
+            assert_eq!(
+                (names_it, failure.outcome),
+                (protocol == ETCD_PROTOCOL_AUTO, ETCD_MAYBE_APPLIED),
+                "{failure:?}"
+            );
+            assert_eq!(client.protocol(), protocol);
+        }
+    }
 }

@@ -4,6 +4,7 @@
 use crate::cluster::attempt::Failed;
 use crate::common::error::Effect;
 use crate::common::status::Status;
+use crate::net::grpc::status::Code;
 use crate::types::value::Value;
 use crate::types::version::ServerVersion;
 use crate::v3::endpoint_session::{EndpointSession, Interrupted};
@@ -94,7 +95,15 @@ impl Procedure for ServesV3 {
         Box::pin(async move {
             let request =
                 RangeRequest { key: ABSENT_KEY.into(), serializable: true, keys_only: true, ..Default::default() };
-            match session.send_auxiliary::<RangeResponse>(method::RANGE, &request).await {
+            let mut result = session.send_auxiliary::<RangeResponse>(method::RANGE, &request).await;
+            // kine lacks serializable reads. etcd gets one first, because it needs no quorum.
+            if let Err(Interrupted::Failed(Failed::NotSent(error))) = &result
+                && Code(error.grpc_code()) == Code::UNIMPLEMENTED
+            {
+                let plain = RangeRequest { key: request.key, ..Default::default() };
+                result = session.send_auxiliary(method::RANGE, &plain).await;
+            }
+            match result {
                 // A refusal, such as for a missing permission, also proves that v3 is served.
                 Ok(_) | Err(Interrupted::Refused(_)) => Ok(Value::Nothing),
                 Err(interrupted) => Err(interrupted),
