@@ -2768,9 +2768,13 @@ ETCD_API etcd_status etcd_watcher_stop(struct etcd_watcher *watcher, int64_t tim
 ETCD_API void etcd_watcher_free(struct etcd_watcher *watcher);
 
 /**
- * Lists the members of the cluster, as known to the responding member. The caller frees the list with
- * etcd_members_free. A NULL context means the client's request timeout. Over v2 it requires no user; over v3 any user
- * suffices. This is a read, so it may be retried on each endpoint until one responds.
+ * Lists the members of the cluster. The caller frees the list with etcd_members_free. A NULL context means the client's
+ * request timeout. Over v2 it requires no user; over v3 any user suffices. This is a read, so it may be retried on
+ * each endpoint until one responds.
+ *
+ * Over v3, etcd 3.5 and newer confirm the list with the quorum. Otherwise it is the responding member's own, which may
+ * be old. So it is if the quorum does not answer within 1 s, or half of the time for that endpoint: the call also
+ * works in a cluster that has lost its quorum.
  *
  * ETCD_ERR_INVALID_ARGUMENT: client or members is NULL.
  * ETCD_ERR_MEMBERS: etcd refused the request; etcd_error_api_message returns the reason.

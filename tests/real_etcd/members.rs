@@ -128,7 +128,8 @@ fn without_a_quorum_there_is_no_leader_and_the_error_says_so() {
     let failure = wait_for("the leader is lost", || client.members_leader(None).err());
     assert_eq!((failure.status, failure.statuses()), (ETCD_ERR_CLUSTER, vec![ETCD_ERR_NO_LEADER]), "{failure:?}");
     assert!(failure.message.contains("has no leader"), "{}", failure.message);
-    for context in [None, Some(Context::with_timeout_ms(900))] {
+    for timeout_ms in [None, Some(900)] {
+        let context = timeout_ms.map(Context::with_timeout_ms);
         assert_eq!(client.members_list(context.as_ref()).expect("the list is known all the same").len(), 3);
     }
 }
