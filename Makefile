@@ -96,6 +96,15 @@ test-watches: ## develop: Check watchers and mirrors under every fault, on etcd 
 		cargo test --workspace --test histories kv_watch:: -- --include-ignored --skip table::; \
 	done
 
+.PHONY: test-proxies
+test-proxies: ## develop: Run the histories behind nginx and HAProxy, also over a slow link, on etcd 3.4 and the newest (long, as root)
+	@scripts/install-missing etcd gcc nginx haproxy
+	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing ip nft || true
+	@for version in 3.4 $$(scripts/newest-etcd); do \
+		echo "etcd $$version"; export ETCD_TEST_SERVER=$$version; \
+		ETCD_FAULT_SECONDS=$${ETCD_FAULT_SECONDS:-30} RUST_TEST_THREADS=2 scripts/rust-tests histories -- proxies:: --include-ignored; \
+	done
+
 .PHONY: test-upgrade
 test-upgrade: ## develop: Upgrade clusters from 3.5 over 3.6 to 3.7 under load, for ETCD_FAULT_SECONDS (120)
 	@for version in 3.5 3.6 3.7; do scripts/etcd-version $$version >/dev/null || [ $$? -eq 3 ]; done
@@ -159,7 +168,7 @@ lock-contest: ## develop: Let 20 processes compete for a lock under faults, also
 faults: ## develop: Break real clusters under load, check the histories, and write docs/faults.md (20 minutes, as root)
 	@scripts/install-missing etcd gcc
 	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing ip nft strace || true
-	ETCD_FAULT_SECONDS=$${ETCD_FAULT_SECONDS:-60} cargo test --workspace --test histories -- --include-ignored --skip locks::twenty --skip kv_watch::
+	ETCD_FAULT_SECONDS=$${ETCD_FAULT_SECONDS:-60} cargo test --workspace --test histories -- --include-ignored --skip locks::twenty --skip kv_watch:: --skip proxies::
 	cargo test --workspace --test scripted shared_connections::idle -- --ignored
 	ETCD_FAULT_TABLE=1 cargo test --workspace --test recovery
 	cargo test --workspace --test histories kv_watch::table -- --ignored

@@ -12,8 +12,8 @@ QUICK := $(call IN_ONE_STEP,build-for-test test-tools) staged-debug lint-rust te
 MORE := $(call IN_ONE_STEP,staged build-for-more) \
 	$(call IN_ONE_STEP,valgrind lint-scripts check-cpp check-docs check-released-short test-packages-short check-installed \
 		sanitize-short site scenarios-optimised test-examples check-binary test-scarce-memory) \
-	check-etcdc check-counts test-other-suites test-real-etcd test-faults test-differential test-differential-newest \
-	test-tls-short test-async-short
+	check-etcdc check-counts test-other-suites test-real-etcd test-faults test-proxies-short test-differential \
+	test-differential-newest test-tls-short test-async-short
 
 # For the scripts, which print how to repeat a failed test: scripts/one-test.sh.
 export ETCD_TEST_PART = $@
@@ -168,7 +168,12 @@ test-real-etcd: test-tools ## test-more: Every call on etcd 3.4 with its v2 API,
 
 .PHONY: test-faults
 test-faults: test-tools ## test-more: The short form of `make faults`
-	$(RUST_TESTS) histories recovery
+	$(RUST_TESTS) histories recovery -- --skip proxies::
+
+.PHONY: test-proxies-short
+test-proxies-short: test-tools ## test-more: The short form of `make test-proxies`
+	@scripts/install-missing nginx haproxy
+	$(ON_NEWEST_ETCD) $(RUST_TESTS) histories -- proxies::
 
 .PHONY: test-differential
 test-differential: test-tools ## test-more: The short form of `make differential`

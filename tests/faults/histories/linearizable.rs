@@ -7,6 +7,7 @@ use std::time::Instant;
 
 use etcd_test_checker::in_order_queue::{self, Create, Entry};
 use etcd_test_checker::{Answer, Call, Clock, History, linearizability};
+use etcd_test_harness::capi::config::ETCD_PROTOCOL_V3;
 use etcd_test_harness::{Client, Config};
 use etcd_test_support::Laboratory;
 
@@ -66,6 +67,18 @@ pub(crate) fn assert_linearizable(history: &History) {
     let undecided = history.count(|operation| operation.answer == Answer::Maybe);
     println!("{judged:?} in {:?}, {undecided} undecided", started.elapsed());
     assert!(judged.answered > 500, "a running load: {judged:?}");
+}
+
+/// Checks a client of these endpoints, which lead to the v3 API, while `steps` happen to the cluster.
+pub(crate) fn check_at(cluster: &Laboratory, endpoints: &[String], steps: impl Iterator<Item = Step> + Send) {
+    let workload = Workload::new("/keys", Seed::choose("keys"), PlainSets::SentOnce);
+    let run = cluster.in_client_namespace(|| {
+        let config = Config::new(endpoints).request_timeout_ms(REQUEST_TIMEOUT_MS).protocol(ETCD_PROTOCOL_V3);
+        let client = logging(config).resend_sets(false).build();
+        during(&client, &workload, "/keys", |progress| drive(cluster, &client, steps, progress))
+    });
+    assert_linearizable(&run.history);
+    assert_in_order("/keys", &run);
 }
 
 /// The one run with all faults that several tests look at.

@@ -13,6 +13,7 @@ mod kv_watch;
 mod laboratory;
 mod linearizable;
 mod locks;
+mod proxies;
 mod queue;
 mod schedule;
 mod settings;

@@ -47,11 +47,22 @@ impl Load {
         configure: impl FnOnce(Config) -> Config + Send,
         faults: impl FnOnce(&Client, &Progress) + Send,
     ) -> History {
+        self.run_at(laboratory, &laboratory.endpoints(), configure, faults)
+    }
+
+    /// The same with other endpoints than the members' own.
+    pub(super) fn run_at(
+        self,
+        laboratory: &Laboratory,
+        endpoints: &[String],
+        configure: impl FnOnce(Config) -> Config + Send,
+        faults: impl FnOnce(&Client, &Progress) + Send,
+    ) -> History {
         let store = laboratory.member(0).oracle().v3();
         let before = store.revision();
         let namespace = format!("load-{before}/");
         let calls = laboratory.in_client_namespace(|| {
-            let config = Config::new(&laboratory.endpoints()).request_timeout_ms(REQUEST_TIMEOUT_MS);
+            let config = Config::new(endpoints).request_timeout_ms(REQUEST_TIMEOUT_MS);
             self.record(&configure(logging(config)).namespace(&namespace).build(), faults)
         });
         let of_the_load = |Stored { key, value, version, create_revision, mod_revision, .. }| {

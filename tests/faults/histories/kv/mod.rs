@@ -6,10 +6,10 @@ use std::convert::identity;
 use std::iter::once;
 
 use etcd_test_checker::transactions::{History, Outcome, check};
-use etcd_test_harness::Config;
+use etcd_test_harness::{Client, Config};
 use etcd_test_support::{Authority, EtcdServer, Laboratory, TlsFiles};
 
-use crate::faults::drive;
+use crate::faults::{Progress, drive};
 use crate::laboratory::laboratory;
 use crate::linearizable::without_answers;
 use crate::schedule::{ALL, Fault, Kind, Lasts, Step, Victim, schedule};
@@ -22,6 +22,12 @@ fn assert_linearizable(history: &History) {
     let counts = check(history).unwrap_or_else(|violation| panic!("{violation}"));
     println!("{counts:?}");
     assert!(counts.answered >= 300, "a running load: {counts:?}");
+}
+
+/// Checks the load of a client of these endpoints while `steps` happen to the cluster.
+pub(crate) fn check_at(laboratory: &Laboratory, endpoints: &[String], steps: impl Iterator<Item = Step> + Send) {
+    let faults = |client: &Client, progress: &Progress| drive(laboratory, client, steps, progress);
+    assert_linearizable(&Load::new("transactions").run_at(laboratory, endpoints, identity, faults));
 }
 
 #[test]

@@ -19,7 +19,8 @@ use serde_json::json;
 
 use crate::schedule::Kind;
 use run::Setup;
-use scenarios::Scenario::{self, *};
+pub(crate) use scenarios::Scenario;
+use scenarios::Scenario::*;
 
 fn builder() -> EtcdServerBuilder {
     EtcdServer::builder().enable_v2(false).plain().without_auth()
@@ -40,6 +41,11 @@ fn add_reader(server: &EtcdServer) {
 
 fn as_reader(config: Config) -> Config {
     config.credentials("reader", "secret")
+}
+
+/// Checks readers at these endpoints in a scenario that has no balancer of its own.
+pub(crate) fn check_at(laboratory: &Laboratory, endpoints: &[String], scenario: Scenario) {
+    Setup { endpoints: Some(endpoints), ..Setup::new(laboratory) }.check(scenario);
 }
 
 #[test]

@@ -17,6 +17,8 @@ use crate::settings::Seed;
 
 pub(super) struct Setup<'a> {
     pub(super) laboratory: &'a Laboratory,
+    /// What the readers get in place of the members' endpoints.
+    pub(super) endpoints: Option<&'a [String]>,
     pub(super) configure: &'a (dyn Fn(Config) -> Config + Sync),
     /// The least time that a fault lasts.
     pub(super) length: Duration,
@@ -45,7 +47,7 @@ impl Drop for CancelWhenDropped<'_> {
 
 impl<'a> Setup<'a> {
     pub(super) fn new(laboratory: &'a Laboratory) -> Self {
-        Setup { laboratory, configure: &|config| config, length: Duration::ZERO, go: None }
+        Setup { laboratory, endpoints: None, configure: &|config| config, length: Duration::ZERO, go: None }
     }
 
     /// Panics if one of our readers breaks a guarantee. Returns the verdicts on all, or none if the fault was skipped.
@@ -90,7 +92,9 @@ impl<'a> Setup<'a> {
         let balancer = &Relay::to(laboratory.member(watched).endpoint());
         let mut endpoints = laboratory.endpoints();
         endpoints.rotate_left(watched);
-        if scenario.has_balancer() {
+        if let Some(given) = self.endpoints {
+            endpoints = given.to_vec();
+        } else if scenario.has_balancer() {
             endpoints = vec![balancer.endpoint()];
         }
         let client = || Client::starting_at_first(|| (self.configure)(logging(Config::new(&endpoints))), &endpoints[0]);

@@ -14,7 +14,7 @@ const OUTAGE: Duration = Duration::from_secs(7);
 const LAG: Duration = Duration::from_millis(300);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Scenario {
+pub(crate) enum Scenario {
     /// The fault is at the watched member, which is a follower.
     Follower(Kind),
     /// The fault is at the watched member, which leads.

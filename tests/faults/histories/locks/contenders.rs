@@ -17,6 +17,7 @@ const FIRST_GROUP: u32 = 40_000;
 
 pub(super) struct Contenders<'a> {
     laboratory: &'a Laboratory,
+    endpoints: &'a [String],
     programs: &'a [&'a Path],
     ttl_seconds: u64,
     seeds: Seeded,
@@ -27,17 +28,24 @@ pub(super) struct Contenders<'a> {
 
 impl<'a> Contenders<'a> {
     /// Starts one process of each program.
-    pub(super) fn start(laboratory: &'a Laboratory, programs: &'a [&'a Path], ttl_seconds: u64, seeds: Seeded) -> Self {
+    pub(super) fn start(
+        laboratory: &'a Laboratory,
+        endpoints: &'a [String],
+        programs: &'a [&'a Path],
+        ttl_seconds: u64,
+        seeds: Seeded,
+    ) -> Self {
         let dir = PrivateDir::in_memory();
         let notes = Notes::of(File::create_new(dir.path().join("notes")).expect("create the notes"));
-        let mut contenders = Contenders { laboratory, programs, ttl_seconds, seeds, dir, children: Vec::new(), notes };
+        let mut contenders =
+            Contenders { laboratory, endpoints, programs, ttl_seconds, seeds, dir, children: Vec::new(), notes };
         contenders.children = (0..programs.len()).map(|process| contenders.spawn(process)).collect();
         contenders
     }
 
     fn spawn(&mut self, process: usize) -> Child {
         let mut command = Command::new(self.programs[process]);
-        command.env_clear().args([process.to_string(), self.laboratory.endpoints().join(",")]);
+        command.env_clear().args([process.to_string(), self.endpoints.join(",")]);
         command
             .args([self.ttl_seconds.to_string(), self.seeds.below(1 << 30).to_string()])
             .arg(self.keep_file(process));
@@ -87,6 +95,11 @@ impl<'a> Contenders<'a> {
 
     pub(super) fn cut_off(&self, process: usize) -> Result<Fault<'a>, Skipped> {
         self.laboratory.cut_off_group(FIRST_GROUP + process as u32)
+    }
+
+    /// Cuts it off from all members but one.
+    pub(super) fn confine(&self, process: usize, member: usize) -> Result<Fault<'a>, Skipped> {
+        self.laboratory.confine_group(FIRST_GROUP + process as u32, member)
     }
 
     pub(super) fn kill_and_replace(&mut self, process: usize) {

@@ -23,7 +23,7 @@ const LOOKS_UNTIL_ORPHANED: u32 = 100;
 const MOST_LOOKS: u32 = 600;
 
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(super) enum Step {
+pub(crate) enum Step {
     KillHolder,
     StopHolder,
     CutOffHolder,
@@ -31,6 +31,11 @@ pub(super) enum Step {
     StopAny,
     Leader(Kind),
     Follower(Kind),
+    /// Two faults begin together at the leader. The first ends while the leases last, and the second after them.
+    LeaderWithBoth(Kind, Kind),
+    FollowerWithBoth(Kind, Kind),
+    /// The leader is frozen and cut off from its peers, and continues while it is cut off. The holder reaches no other member.
+    DeposeLeaderOfHolder,
 }
 
 struct Contest<'a> {
@@ -46,12 +51,25 @@ struct Contest<'a> {
     record: Record,
 }
 
+/// Runs a contest on a cluster of its own.
 pub(super) fn run(programs: &[&Path], ttl_seconds: u64, seed: Seed, steps: impl Iterator<Item = Step>) -> Record {
-    let laboratory = &Laboratory::start_with(3, EtcdServer::builder().plain());
+    let laboratory = Laboratory::start_with(3, EtcdServer::builder().plain());
+    run_at(&laboratory, &laboratory.endpoints(), programs, ttl_seconds, seed, steps)
+}
+
+/// Runs a contest through these endpoints, on a cluster whose store is new.
+pub(super) fn run_at(
+    laboratory: &Laboratory,
+    endpoints: &[String],
+    programs: &[&Path],
+    ttl_seconds: u64,
+    seed: Seed,
+    steps: impl Iterator<Item = Step>,
+) -> Record {
     let mut contest = Contest {
         laboratory,
         store: laboratory.member(0).oracle().v3(),
-        contenders: Contenders::start(laboratory, programs, ttl_seconds, seed.sequence(0)),
+        contenders: Contenders::start(laboratory, endpoints, programs, ttl_seconds, seed.sequence(0)),
         ttl: Duration::from_secs(ttl_seconds),
         random: seed.sequence(1),
         steps: Vec::new(),
@@ -101,11 +119,23 @@ impl Contest<'_> {
             Step::Leader(Kind::Freeze) => self.freeze_leader(),
             Step::Leader(kind) => self.break_member(kind, self.laboratory.cluster().leader())?,
             Step::Follower(kind) => {
-                let follower = *self.random.choose(&self.laboratory.cluster().followers());
+                let follower = self.choose_follower();
                 self.break_member(kind, follower)?;
             }
+            Step::LeaderWithBoth(first, second) => {
+                self.break_member_twice([first, second], self.laboratory.cluster().leader())?;
+            }
+            Step::FollowerWithBoth(first, second) => {
+                let follower = self.choose_follower();
+                self.break_member_twice([first, second], follower)?;
+            }
+            Step::DeposeLeaderOfHolder => self.depose_leader_of_holder()?,
         }
         Ok(())
+    }
+
+    fn choose_follower(&mut self) -> usize {
+        *self.random.choose(&self.laboratory.cluster().followers())
     }
 
     /// Half of these faults meet one long tenure, and half a lock that changes hands.
@@ -118,17 +148,57 @@ impl Contest<'_> {
         Ok(())
     }
 
-    /// A leader that wakes up can revoke leases that its successor has renewed (etcd-io/etcd#15247). The proof is that
-    /// it expired leases, and logged that it had been replaced.
+    fn break_member_twice(&mut self, kinds: [Kind; 2], number: usize) -> Result<(), Skipped> {
+        self.pin_holder();
+        let laboratory = self.laboratory;
+        let expired_before = expired_leases(laboratory.member(number));
+        let [first, second] = kinds.map(|kind| laboratory.inject(Fault { kind, victim: Victim::Member(number) }));
+        let (first, second) = (first?, second?);
+        sleep(self.within_leases());
+        drop(first);
+        sleep(self.ttl);
+        self.bring_back(number, expired_before, second);
+        Ok(())
+    }
+
+    /// The former leader answers renewals until it misses its peers, while the holder's lease runs out at the new one.
+    fn depose_leader_of_holder(&mut self) -> Result<(), Skipped> {
+        let (holder, laboratory) = (self.pin_holder(), self.laboratory);
+        let leader = laboratory.cluster().leader();
+        let _confined = self.contenders.confine(holder.process, leader)?;
+        // By then its renewals go to the leader.
+        sleep(self.ttl);
+        let expired_before = expired_leases(laboratory.member(leader));
+        let frozen = laboratory.freeze(leader);
+        let cut = laboratory.cut_off_from_peers(leader)?;
+        sleep(self.within_leases());
+        frozen.end();
+        self.successor(&holder);
+        self.wait_for_loss(&holder);
+        self.bring_back(leader, expired_before, cut);
+        Ok(())
+    }
+
+    /// A time without renewals that a session survives: it renews after a third of the TTL.
+    fn within_leases(&self) -> Duration {
+        self.ttl * 11 / 20
+    }
+
     fn freeze_leader(&mut self) {
         self.pin_holder();
-        let number = self.laboratory.cluster().leader();
-        let member = self.laboratory.member(number);
-        let expired_before = expired_leases(member);
-        let frozen = self.laboratory.freeze(number);
+        let leader = self.laboratory.cluster().leader();
+        let expired_before = expired_leases(self.laboratory.member(leader));
+        let frozen = self.laboratory.freeze(leader);
         sleep(self.ttl * 3 / 2);
+        self.bring_back(leader, expired_before, frozen);
+    }
+
+    /// Ends the last fault of a member. A former leader can then revoke leases that its successor has renewed
+    /// (etcd-io/etcd#15247). The proof is that it expired leases, and logged that it had been replaced.
+    fn bring_back<Faults>(&mut self, number: usize, expired_before: u64, faults: Faults) {
+        let member = self.laboratory.member(number);
         let (logged, woke_at) = (member.log().len(), now());
-        frozen.end();
+        drop(faults);
         sleep(REVOCATION_WINDOW);
         let expired = expired_leases(member) - expired_before;
         if let Some(line) = member.log()[logged..].lines().find(|line| line.contains("became follower"))

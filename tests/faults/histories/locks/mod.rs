@@ -9,15 +9,17 @@ mod notes;
 mod record;
 mod table;
 
+use std::iter::once;
 use std::path::Path;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_test_support::{fault_page, go_program, stage};
+use etcd_test_support::{Laboratory, fault_page, go_program, stage};
 
-use self::contest::Step::{self, *};
+pub(crate) use self::contest::Step;
+use self::contest::Step::*;
 use self::record::Record;
-use crate::schedule::Kind::{CutOff, Freeze, Isolate, Kill};
+use crate::schedule::Kind::{CutOff, Deafen, Freeze, Isolate, Kill, LoseAnswers, LosePackets, SlowDisk};
 use crate::settings::{Seed, length};
 
 const CONTENDER: &str = "tests/faults/histories/locks/contender.c";
@@ -26,6 +28,13 @@ const TTL_SECONDS: u64 = 5;
 
 /// A shorter run does not replace the table.
 const FULL_LENGTH: Duration = Duration::from_secs(600);
+
+/// Checks a contest of four processes that have these endpoints. The cluster's store must be new.
+pub(crate) fn check_at(laboratory: &Laboratory, endpoints: &[String], steps: impl Iterator<Item = Step>) {
+    let program = stage::compile_c(CONTENDER, &[]);
+    let record = contest::run_at(laboratory, endpoints, &[program.as_ref(); 4], 2, Seed::choose("locks"), steps);
+    record.score(0..4).assert_correct();
+}
 
 #[test]
 fn one_process_at_a_time_holds_the_lock() {
@@ -57,11 +66,14 @@ fn twenty_processes_compete_alone_and_beside_go() {
     }
 }
 
-/// Alternates between faults of processes and of members.
+/// Alternates between faults of processes and of members. A member has one or two at a time.
 fn long_contest(programs: &[&Path], seed: Seed) -> Record {
     let of_processes = [CutOffHolder, KillHolder, StopHolder, KillHolder, CutOffHolder, StopAny].into_iter().cycle();
-    let of_members =
-        [Freeze, Kill, CutOff, Isolate].into_iter().flat_map(|kind| [Leader(kind), Follower(kind)]).cycle();
+    let alone = [Freeze, Kill, CutOff, Isolate].map(|kind| [Leader(kind), Follower(kind)]);
+    let together = [(Freeze, Isolate), (Isolate, LoseAnswers), (Freeze, Deafen), (SlowDisk, LosePackets)]
+        .map(|(first, second)| [LeaderWithBoth(first, second), FollowerWithBoth(first, second)]);
+    let round = |(alone, together): ([Step; 2], [Step; 2])| once(DeposeLeaderOfHolder).chain(alone).chain(together);
+    let of_members = alone.into_iter().zip(together).flat_map(round).cycle();
     let steps = of_processes.zip(of_members).flat_map(<[Step; 2]>::from);
     let mut started = None;
     let in_time = steps.take_while(|_| started.get_or_insert_with(Instant::now).elapsed() < length());

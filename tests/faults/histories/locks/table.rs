@@ -7,7 +7,8 @@ use etcd_test_checker::locks::Overlap;
 use super::record::Score;
 
 pub(super) const METHOD: &str = "\
-A holder keeps the lock for 0.2 s, or throughout a fault. Members are killed, stopped, cut off and isolated for 1.5 TTLs. Holders are
+A holder keeps the lock for 0.2 s, or throughout a fault. Members are killed, stopped, cut off and isolated for 1.5 TTLs, and also get two
+faults at once: for example, the leader is stopped and isolated, and continues while the holder reaches no other member. Holders are
 killed, stopped and cut off, and any process is stopped at random. Every eighth acquire has a deadline of 2 to 2048 ms.
 Go's processes use `concurrency.Mutex`, and `IsOwner` as the fence. Both clients have their default settings.
 
