@@ -76,7 +76,7 @@ impl Dispatcher {
         let current = self.cluster().ring.current();
         let known = current.list().iter().find(|known| known.is_same_endpoint(&parsed)).cloned();
         let with_credentials = known.is_some();
-        let endpoints = Endpoints::in_order(vec![known.unwrap_or(parsed)], Vec::new());
+        let endpoints = Endpoints::in_order(vec![Arc::new(known.unwrap_or(parsed).for_any_cluster())], Vec::new());
         Ok(Destination { endpoints: Arc::new(endpoints), with_credentials })
     }
 

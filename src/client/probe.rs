@@ -110,6 +110,10 @@ impl ClusterIdQuery for ClusterIdProbe {
         v2::members_request::list()
     }
 
+    fn in_response(&self, message: &[u8]) -> Option<ClusterId> {
+        v3::cluster_id::in_response(message)
+    }
+
     fn send_grpc(
         &self,
         channel: Arc<Channel>,

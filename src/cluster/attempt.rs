@@ -62,6 +62,11 @@ pub trait Attempt: Sync {
         Proof::Alive
     }
 
+    /// Whether a healthy member may work on it for longer than `MAX_WAIT`.
+    fn may_take_long(&self) -> bool {
+        false
+    }
+
     /// Checks whether a slow endpoint is still alive, within the given timeout.
     fn is_alive<'a>(
         &'a self,

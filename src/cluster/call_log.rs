@@ -10,6 +10,7 @@ use super::endpoint::Endpoint;
 use super::health::Symptom;
 use crate::common::error::{Effect, Error, Outcome};
 use crate::common::status::Status;
+use crate::net::addresses::Route;
 use crate::net::progress::Progress;
 use crate::rt::clock;
 
@@ -24,7 +25,8 @@ pub struct CallLog<'a> {
     resends: u32,
 }
 
-/// The call's attempts at one endpoint: one, or two if the request was resent while the first was pending.
+/// The call's attempts at one endpoint: one for each address of its name, and another if the request was resent while
+/// one was pending.
 #[derive(Debug)]
 struct Visit<'a> {
     endpoint: &'a Arc<Endpoint>,
@@ -32,6 +34,9 @@ struct Visit<'a> {
     /// The attempts that are running.
     running: SmallVec<[Arc<Progress>; 1]>,
     was_resent: bool,
+    /// The address of the newest attempt.
+    route: Option<Route>,
+    addresses_tried: usize,
     error: Option<Error>,
 }
 
@@ -73,6 +78,8 @@ impl<'a> CallLog<'a> {
             started,
             running: SmallVec::from_buf([progress.clone()]),
             was_resent: false,
+            route: endpoint.route(),
+            addresses_tried: 1,
             error: None,
         });
         (VisitNumber(self.visits.len().saturating_sub(1)), progress)
@@ -81,10 +88,22 @@ impl<'a> CallLog<'a> {
     /// Registers a second attempt at the first pending endpoint that has had only one.
     pub fn begin_resend(&mut self) -> Option<(VisitNumber, &'a Arc<Endpoint>, Arc<Progress>)> {
         let number = self.visits.iter().position(Visit::can_resend)?;
+        self.visits.get_mut(number)?.was_resent = true;
+        self.begin_again(number)
+    }
+
+    /// Registers an attempt at the first endpoint that has failed at one address and has more.
+    pub fn begin_at_other_address(&mut self) -> Option<(VisitNumber, &'a Arc<Endpoint>, Arc<Progress>)> {
+        let number = self.visits.iter().position(Visit::has_other_address)?;
         let visit = self.visits.get_mut(number)?;
-        let progress = Arc::new(Progress::default());
+        (visit.started, visit.addresses_tried) = (clock::now(), visit.addresses_tried + 1);
+        self.begin_again(number)
+    }
+
+    fn begin_again(&mut self, number: usize) -> Option<(VisitNumber, &'a Arc<Endpoint>, Arc<Progress>)> {
+        let (visit, progress) = (self.visits.get_mut(number)?, Arc::new(Progress::default()));
         visit.running.push(progress.clone());
-        visit.was_resent = true;
+        visit.route = visit.endpoint.route();
         self.resends += 1;
         Some((VisitNumber(number), visit.endpoint, progress))
     }
@@ -121,6 +140,10 @@ impl<'a> CallLog<'a> {
         let outcome = if sent && self.effect.is_write() { Outcome::MaybeApplied } else { Outcome::NotApplied };
         self.outcome = self.outcome.max(outcome);
         if let Some(visit) = self.visits.get_mut(number.0) {
+            // Connecting has already tried every address.
+            if !matches!(error.status(), Status::Connect | Status::Dns | Status::Tls) {
+                visit.leave_address();
+            }
             // The first attempt may have been applied, however the second one failed.
             let before = visit.error.as_ref().map_or(Outcome::NotApplied, Error::outcome);
             visit.error = Some(with_configured_url(error, visit.endpoint).with_outcome(outcome.max(before)));
@@ -173,6 +196,7 @@ impl<'a> CallLog<'a> {
         for visit in self.visits.iter().filter(|visit| !visit.running.is_empty()) {
             if let Some(trouble) = Symptom::from_silence(visit.waited()) {
                 visit.endpoint.health().record_failure(trouble);
+                visit.leave_address();
             }
         }
     }
@@ -181,7 +205,9 @@ impl<'a> CallLog<'a> {
     pub fn mark_cancelled(&self) {
         let is_silent = |visit: &&Visit<'_>| visit.running.iter().map(|progress| progress.received()).max() == Some(0);
         for visit in self.visits.iter().filter(is_silent) {
-            visit.endpoint.health().record_cancel(clock::wait_start(visit.started), clock::now());
+            if visit.endpoint.health().record_cancel(clock::wait_start(visit.started), clock::now()) {
+                visit.leave_address();
+            }
         }
     }
 
@@ -199,6 +225,16 @@ impl Visit<'_> {
 
     fn can_resend(&self) -> bool {
         !self.running.is_empty() && !self.was_resent
+    }
+
+    fn leave_address(&self) {
+        self.route.iter().for_each(Route::leave);
+    }
+
+    fn has_other_address(&self) -> bool {
+        self.running.is_empty()
+            && self.route.as_ref().is_some_and(Route::is_left)
+            && self.addresses_tried < self.endpoint.address_count()
     }
 
     fn activity(&self) -> &'static str {

@@ -1,20 +1,25 @@
 //! An endpoint: a URL, and what this client has learned about the server there.
 
+use std::net::IpAddr;
 use std::ops::Deref;
 use std::sync::Arc;
 use std::time::Instant;
 
 use super::health::Health;
 use crate::common::error::Error;
+use crate::net::addresses::{Addresses, Route};
 use crate::net::cluster_id::ClusterId;
 use crate::net::message::Target;
-use crate::net::url::Url;
+use crate::net::url::{Address, Url};
 
-/// Clones share their health and their last check.
+/// Clones share their addresses, their health and their last check.
 #[derive(Debug, Clone)]
 pub struct Endpoint {
     url: Url,
     cluster: Option<ClusterId>,
+    is_for_own_cluster: bool,
+    /// None unless its host is a name.
+    addresses: Option<Arc<Addresses>>,
     health: Arc<Health>,
     last_check: Arc<LastCheck>,
 }
@@ -22,7 +27,24 @@ pub struct Endpoint {
 impl Endpoint {
     /// An endpoint about which nothing is known yet.
     pub fn new(url: Url) -> Endpoint {
-        Endpoint { url, cluster: None, health: Arc::default(), last_check: Arc::default() }
+        let is_name = matches!(&url.origin().address, Address::Tcp { host, .. } if host.parse::<IpAddr>().is_err());
+        let (addresses, health, last_check) = (is_name.then(Arc::default), Arc::default(), Arc::default());
+        Endpoint { url, cluster: None, is_for_own_cluster: true, addresses, health, last_check }
+    }
+
+    /// For a call that names its server, and wants its answer whichever cluster it belongs to.
+    pub fn for_any_cluster(&self) -> Endpoint {
+        Endpoint { is_for_own_cluster: false, ..self.clone() }
+    }
+
+    /// The address of its name that is in use now.
+    pub fn route(&self) -> Option<Route> {
+        self.addresses.as_ref().map(Addresses::route)
+    }
+
+    /// How many addresses its name had at the last lookup.
+    pub fn address_count(&self) -> usize {
+        self.addresses.as_ref().map_or(1, |addresses| addresses.count())
     }
 
     /// Marks an endpoint that a member has advertised: requests go there only if the server belongs to `cluster`.
@@ -50,6 +72,8 @@ impl Endpoint {
             path_and_query,
             credentials: None,
             cluster: self.cluster,
+            is_for_own_cluster: self.is_for_own_cluster,
+            addresses: self.addresses.clone(),
         }
     }
 }

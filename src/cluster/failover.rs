@@ -19,7 +19,7 @@ use crate::common::error::{Error, Result};
 use crate::common::log::{Level, Log};
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
-use crate::net::deadline::{Budget, MAX_SHARE, MIN_RETRY_TIME, fair_share};
+use crate::net::deadline::{Budget, MAX_SHARE, MAX_WAIT, MIN_RETRY_TIME, fair_share};
 use crate::net::progress::Progress;
 use crate::rt::clock;
 
@@ -89,6 +89,8 @@ pub struct Failover<'a, 'r, A> {
     share: Option<Instant>,
     /// The liveness check of `newest`, scheduled to finish by the end of its share.
     alive_check: Option<ScheduledCheck>,
+    /// The endpoint that has passed the last check, the bytes received from it, and since when these are unchanged.
+    quiet: Option<(VisitNumber, u64, Instant)>,
 }
 
 #[derive(Clone, Copy)]
@@ -106,7 +108,8 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         call_log: &'a mut CallLog<'r>,
         log: &'a Log,
     ) -> Failover<'a, 'r, A> {
-        Failover { attempt, round, limits, call_log, log, newest: None, received: 0, share: None, alive_check: None }
+        let (newest, share, alive_check, quiet) = Default::default();
+        Failover { attempt, round, limits, call_log, log, newest, received: 0, share, alive_check, quiet }
     }
 
     /// When `on_timeout` is next due.
@@ -114,10 +117,16 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         self.alive_check.map(|alive_check| alive_check.at).or(self.share)
     }
 
-    /// Registers an attempt at the next untried endpoint.
+    /// Registers an attempt at the next untried endpoint, or else at another address of one that has failed.
     pub fn next_attempt(&mut self) -> Option<NextAttempt<'r>> {
-        let endpoint = self.round.next_endpoint()?;
-        Some(self.begin(endpoint, clock::now()))
+        if let Some(endpoint) = self.round.next_endpoint() {
+            return Some(self.begin(endpoint, clock::now()));
+        }
+        let next = self.call_log.begin_at_other_address()?;
+        reach(Branch::CallTriesOtherAddress);
+        self.received = 0;
+        self.start_share(next.0, clock::now(), 1, self.call_log.effect().may_resend());
+        Some(next)
     }
 
     /// Registers the first attempt, which is already running. Its share counts from its own start.
@@ -177,6 +186,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
             header_timeout: self.limits.header_timeout,
             connect_timeout: self.limits.connect_timeout,
             may_resend: self.call_log.effect().may_resend(),
+            has_next_endpoint: self.round.left() > 0,
         }
     }
 
@@ -214,7 +224,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     }
 
     fn after_failure(&mut self, number: VisitNumber) -> OnResult<'r, A::Response> {
-        if self.newest != Some(number) {
+        if self.newest != Some(number) && self.call_log.first_running().is_some() {
             if self.share.is_none() && self.limits.deadline.is_none() {
                 // The failed endpoint may have been under a liveness check. Rearm the alarm to check the others.
                 self.share = clock::now().checked_add(MAX_SHARE);
@@ -300,7 +310,10 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
             return self.check_alive(slow, ALIVE_CHECK_TIMEOUT);
         }
         if self.round.left() == 0 {
-            // No other endpoint remains. The connect timeout or the deadline ends the wait.
+            // No other endpoint remains. The connect timeout or the deadline ends the wait, but a write that is
+            // sent meanwhile needs its checks.
+            self.share = clock::now().checked_add(MAX_SHARE).filter(|_| self.limits.deadline.is_none());
+            self.newest = Some(slow);
             return OnTimeout::Wait;
         }
         let error = self.call_log.no_response_error(slow, "its share of the deadline passed");
@@ -318,7 +331,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     }
 
     pub fn on_alive_check(&mut self, number: VisitNumber, alive: Result<()>) -> Result<Alive> {
-        let Err(why) = alive else {
+        let Err(why) = alive.and_then(|()| self.check_progress(number)) else {
             // Wait for a live endpoint until the deadline. Without a deadline, check it again later.
             self.share = if self.limits.deadline.is_none() { clock::now().checked_add(MAX_SHARE) } else { None };
             return Ok(Alive::Yes);
@@ -339,6 +352,18 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         }
         self.share = Some(clock::now());
         Ok(Alive::No)
+    }
+
+    /// A check may take another connection, or reach another member. So it does not excuse silence for ever.
+    fn check_progress(&mut self, number: VisitNumber) -> Result<()> {
+        let received = self.call_log.received(number);
+        self.quiet.take_if(|(checked, before, _)| (*checked, *before) != (number, received));
+        let (.., since) = *self.quiet.get_or_insert((number, received, clock::now()));
+        if self.attempt.may_take_long() || clock::now().saturating_duration_since(clock::wait_start(since)) < MAX_WAIT {
+            return Ok(());
+        }
+        let text = format!("it answers checks, but has sent nothing for this call in {} s", MAX_WAIT.as_secs());
+        Err(Error::new(Status::Timeout, text))
     }
 
     pub fn all_failed(&mut self) -> Error {

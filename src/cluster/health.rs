@@ -106,13 +106,15 @@ impl Health {
         self.is_unhealthy.store(true, Ordering::Relaxed);
     }
 
-    /// Records a call that was cancelled after it had waited in vain since `started`.
-    pub fn record_cancel(&self, started: Instant, now: Instant) {
-        if now.saturating_duration_since(started) >= MIN_WAIT_OF_CANCELLED
-            && self.of_cancelled_calls.has_reached(MIN_SILENCE_OF_CANCELLED, started, now)
-        {
+    /// Records a call that was cancelled after it had waited in vain since `started`. Returns whether the endpoint is
+    /// silent.
+    pub fn record_cancel(&self, started: Instant, now: Instant) -> bool {
+        let is_silent = now.saturating_duration_since(started) >= MIN_WAIT_OF_CANCELLED
+            && self.of_cancelled_calls.has_reached(MIN_SILENCE_OF_CANCELLED, started, now);
+        if is_silent {
             self.record_failure(Symptom::Silent);
         }
+        is_silent
     }
 
     pub fn record_response(&self, proof: Proof) {

@@ -8,6 +8,7 @@ use super::endpoint::{Check, Endpoint};
 use super::health::{Proof, Symptom};
 use crate::common::error::Error;
 use crate::common::status::Status;
+use crate::net::addresses::Route;
 use crate::net::deadline::{Budget, MAX_SHARE};
 use crate::rt::clock;
 use crate::rt::future::BoxFuture;
@@ -74,8 +75,9 @@ pub async fn check_without_lock(caller: &Caller, endpoint: &Endpoint, timeout: D
 
 /// Sends a quorum read and updates the endpoint's health.
 async fn run_probe(caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<u64, Error> {
-    let started = clock::read();
+    let (started, route) = (clock::read(), endpoint.route());
     let result = caller.cluster.probe.read_with_quorum(caller, endpoint, timeout).await;
+    route.iter().filter(|_| result.is_err()).for_each(Route::leave);
     record_result(endpoint, started, result.as_ref().err());
     result
 }

@@ -41,8 +41,11 @@ use crate::common::error::Result;
 use crate::common::log::Log;
 use crate::common::metrics::Metrics;
 use crate::common::secrets::Secrets;
+use crate::net::cluster_check::OwnCluster;
+use crate::net::cluster_id::SharedClusterId;
 use crate::net::cluster_id_query::ClusterIdQuery;
 use crate::net::connector::Connector;
+use crate::net::message::Target;
 use crate::net::proxy::Proxies;
 use crate::net::tls::Tls;
 use crate::net::url::Url;
@@ -57,6 +60,7 @@ pub struct Cluster {
     /// Set once a server has reported a version that supports TTL refresh. Before etcd 2.3 a refresh empties the key.
     pub supports_refresh: AtomicBool,
     pub ring: Ring,
+    id: SharedClusterId,
     pub connector: Connector,
     pub metrics: Arc<Metrics>,
     /// The passwords and tokens to remove from errors and from the log.
@@ -91,6 +95,7 @@ impl Cluster {
             protocol: Decision::new(config.protocol),
             supports_refresh: AtomicBool::new(false),
             ring,
+            id: SharedClusterId::default(),
             connector: Connector::new(proxies, tls, metrics.clone(), cluster_id_query),
             metrics,
             secrets,
@@ -99,6 +104,24 @@ impl Cluster {
             probe,
             config,
         })
+    }
+}
+
+impl OwnCluster for Cluster {
+    fn id(&self) -> &SharedClusterId {
+        &self.id
+    }
+
+    fn endpoint_count(&self) -> usize {
+        self.ring.current().list().len()
+    }
+
+    fn targets(&self) -> Vec<Target> {
+        self.ring.current().list().iter().map(|endpoint| endpoint.request_target(String::new())).collect()
+    }
+
+    fn log(&self) -> &Log {
+        &self.config.log
     }
 }
 

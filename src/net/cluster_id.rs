@@ -3,6 +3,7 @@
 
 use std::fmt;
 use std::num::NonZeroU64;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use super::http1::headers::{Headers, Name};
 use super::url::Origin;
@@ -42,5 +43,30 @@ impl ClusterId {
 impl fmt::Display for ClusterId {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "{:x}", self.0)
+    }
+}
+
+/// An id that several threads read and write. It may be unknown.
+#[derive(Debug, Default)]
+pub struct SharedClusterId(AtomicU64);
+
+impl SharedClusterId {
+    pub fn get(&self) -> Option<ClusterId> {
+        ClusterId::new(self.0.load(Ordering::Relaxed))
+    }
+
+    pub fn set(&self, id: ClusterId) {
+        self.0.store(id.0.get(), Ordering::Relaxed);
+    }
+
+    /// Sets it only if it is unknown, and returns what it is then.
+    pub fn get_or_set(&self, id: ClusterId) -> ClusterId {
+        let known = self.0.compare_exchange(0, id.0.get(), Ordering::Relaxed, Ordering::Relaxed).err();
+        known.and_then(ClusterId::new).unwrap_or(id)
+    }
+
+    /// Returns false, and changes nothing, unless it is `old`.
+    pub fn replace(&self, old: ClusterId, new: ClusterId) -> bool {
+        self.0.compare_exchange(old.0.get(), new.0.get(), Ordering::Relaxed, Ordering::Relaxed).is_ok()
     }
 }

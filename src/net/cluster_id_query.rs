@@ -13,6 +13,9 @@ pub trait ClusterIdQuery: Sync {
     /// A request whose response has the id in a header.
     fn http_request(&self) -> Request;
 
+    /// The id in the header of any gRPC response.
+    fn in_response(&self, message: &[u8]) -> Option<ClusterId>;
+
     /// Returns None if the server reports no id.
     fn send_grpc(
         &self,

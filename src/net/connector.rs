@@ -3,20 +3,19 @@
 use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use tokio::net::TcpStream;
 #[cfg(unix)]
 use tokio::net::UnixStream;
 
+use super::addresses::{Addresses, race};
 use super::cluster_id_query::ClusterIdQuery;
-use super::grpc::channel::{Channel, Sharing};
-use super::grpc::request::Authority;
 use super::http1::connection::Connection;
-use super::message::{Failure, Target};
+use super::message::Failure;
 use super::proxy::{Proxies, Via};
 use super::resolver::Resolver;
-use super::socket::{Socket, Stream};
+use super::socket::Stream;
 use super::tls::{Alpn, Tls, TlsProbe, advice};
 use super::transport::Transport;
 use super::tunnel;
@@ -25,6 +24,7 @@ use crate::common::error::{Error, Result};
 use crate::common::metrics::Metrics;
 use crate::common::status::Status;
 use crate::rt::clock;
+use crate::rt::future::BoxFuture;
 #[cfg(unix)]
 use crate::rt::lane::poll_set;
 #[cfg(unix)]
@@ -39,6 +39,9 @@ const TCP_USER_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The time allowed for probing the protocols of a server that sent no response.
 const ALPN_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// What makes a connection of a socket.
+pub(super) type Handshake<'a, T> = dyn Fn(Transport) -> BoxFuture<'a, Result<T>> + Sync + 'a;
 
 pub struct Connector {
     resolver: Resolver,
@@ -64,40 +67,36 @@ impl Connector {
         if origin.scheme.is_encrypted() { Ok(None) } else { self.proxies.via(origin) }
     }
 
-    /// Opens an HTTP/1.1 connection. `until` is when the caller gives up. The time is divided among the host's
-    /// addresses, so that one address that drops packets cannot use all of it.
-    pub async fn connect(&self, origin: &Origin, until: Option<Instant>) -> Result<Box<Connection>> {
-        if !origin.scheme.is_encrypted() {
-            return Ok(Box::new(Connection::new(Stream::Plain(self.transport(origin, until).await?))));
-        }
-        let transport = self.tunnel(origin, until).await?;
-        Ok(Box::new(Connection::new(Stream::Tls(self.tls.connect(origin, transport, Alpn::Http1).await?))))
+    /// Opens an HTTP/1.1 connection. `addresses` are those of `origin`.
+    pub async fn connect(&self, origin: &Origin, addresses: Option<&Arc<Addresses>>) -> Result<Box<Connection>> {
+        let stream = match origin.scheme.is_encrypted() {
+            true => {
+                self.tunnel(origin, addresses, &|transport| Box::pin(self.secure(origin, transport, Alpn::Http1)))
+                    .await?
+            }
+            false => Stream::Plain(self.direct(origin, addresses, &unchanged).await?),
+        };
+        Ok(Box::new(Connection::new(stream)))
     }
 
-    /// Like `connect`, for gRPC. Even plain connections tunnel through a proxy, because proxies do not take HTTP/2
-    /// requests.
-    pub async fn connect_grpc(
-        &self,
-        target: &Target,
-        until: Option<Instant>,
-        sharing: Sharing,
-    ) -> Result<Arc<Channel>> {
-        let origin = &target.origin;
-        let mut transport = self.tunnel(origin, until).await?;
-        transport.share();
-        let stream = match origin.scheme.is_encrypted() {
-            true => Stream::Tls(self.tls.connect(origin, transport, Alpn::Http2).await?),
-            false => Stream::Plain(transport),
-        };
-        let authority = Authority { host: target.host_header.clone(), is_encrypted: origin.scheme.is_encrypted() };
-        Ok(Channel::new(Socket::new(stream), authority, sharing))
+    /// Sets up TLS, if the origin has it.
+    pub(super) async fn secure(&self, origin: &Origin, transport: Transport, alpn: Alpn) -> Result<Stream> {
+        match origin.scheme.is_encrypted() {
+            true => self.tls.connect(origin, transport, alpn).await.map(Stream::Tls),
+            false => Ok(Stream::Plain(transport)),
+        }
     }
 
     /// Opens a byte stream to the origin itself, through a proxy if there is one.
-    async fn tunnel(&self, origin: &Origin, until: Option<Instant>) -> Result<Transport> {
+    pub(super) async fn tunnel<T: Send>(
+        &self,
+        origin: &Origin,
+        addresses: Option<&Arc<Addresses>>,
+        handshake: &Handshake<'_, T>,
+    ) -> Result<T> {
         match self.proxies.via(origin)? {
-            Some(via) => self.connect_through_proxy(&via, origin, until).await,
-            None => self.transport(origin, until).await,
+            Some(via) => handshake(self.connect_through_proxy(&via, origin).await?).await,
+            None => self.direct(origin, addresses, handshake).await,
         }
     }
 
@@ -111,7 +110,8 @@ impl Connector {
         let (Failure::NotSent(error) | Failure::Unknown(error)) = &unexplained;
         let got_no_response = error.status() == Status::Io && error.http_status() == 0;
         let is_direct = !origin.scheme.is_encrypted() && matches!(self.via(origin), Ok(None));
-        if !got_no_response || !is_direct || !self.probe.speaks_tls(origin, self.transport(origin, None)).await {
+        if !got_no_response || !is_direct || !self.probe.speaks_tls(origin, self.direct(origin, None, &unchanged)).await
+        {
             return unexplained;
         }
         match unexplained {
@@ -124,7 +124,7 @@ impl Connector {
     /// Go's gRPC servers accept it and then close the connection silently.
     pub async fn speaks_only_http2(&self, origin: &Origin) -> bool {
         let negotiates = async |alpn| {
-            let transport = self.tunnel(origin, None).await.ok()?;
+            let transport = self.tunnel(origin, None, &unchanged).await.ok()?;
             let stream = self.tls.connect(origin, transport, alpn).await.ok()?;
             Some(stream.get_ref().1.alpn_protocol().is_some())
         };
@@ -145,36 +145,61 @@ impl Connector {
         options
     }
 
-    async fn connect_through_proxy(&self, via: &Via, origin: &Origin, until: Option<Instant>) -> Result<Transport> {
-        let connected = self.transport(&via.origin, until).await;
+    async fn connect_through_proxy(&self, via: &Via, origin: &Origin) -> Result<Transport> {
+        let connected = self.direct(&via.origin, None, &unchanged).await;
         let mut transport = connected.map_err(|error| proxy_error(&error, origin))?;
         tunnel::open(&mut transport, origin, via).await.map_err(|why| connect_error(Status::Connect, origin, why))?;
         Ok(transport)
     }
 
-    async fn transport(&self, origin: &Origin, until: Option<Instant>) -> Result<Transport> {
-        let connected = match &origin.address {
-            Address::Tcp { host, port } => self.connect_tcp(origin, host, *port, until).await,
-            Address::Unix { path } => connect_unix(origin, path).await,
+    /// Returns the first connection whose handshake succeeds, so an address that hangs or fails TLS is passed over.
+    async fn direct<T: Send>(
+        &self,
+        origin: &Origin,
+        addresses: Option<&Arc<Addresses>>,
+        handshake: &Handshake<'_, T>,
+    ) -> Result<T> {
+        let (host, port) = match &origin.address {
+            Address::Tcp { host, port } => (host, *port),
+            Address::Unix { path } => {
+                let transport = connect_unix(origin, path).await?;
+                self.metrics.connections.add(1);
+                return handshake(transport).await;
+            }
         };
-        connected.inspect(|_| self.metrics.connections.add(1))
+        let resolved = self.resolver.resolve(host, port).await;
+        let mut resolved = resolved
+            .map_err(|error| connect_error(Status::Dns, origin, format_args!("cannot resolve '{host}': {error}")))?;
+        if let Some(addresses) = addresses {
+            resolved = addresses.arrange(&resolved);
+        }
+        let route = &addresses.map(Addresses::route);
+        let connect = |address| -> BoxFuture<'_, Result<(SocketAddr, T)>> {
+            Box::pin(async move {
+                let mut transport = connect_tcp(address).await.map_err(|error| self.tcp_error(origin, port, &error))?;
+                self.metrics.connections.add(1);
+                transport.route.clone_from(route);
+                Ok((address, handshake(transport).await?))
+            })
+        };
+        let (winner, connection) = race(resolved.into_iter().map(connect).collect()).await.map_err(|errors| {
+            // A server that was reached says more than an address that refuses.
+            let error = errors.into_iter().max_by_key(|error| error.status() != Status::Connect);
+            error.unwrap_or_else(|| connect_error(Status::Connect, origin, "the name has no address"))
+        })?;
+        addresses.into_iter().for_each(|addresses| addresses.prefer(winner));
+        Ok(connection)
     }
 
-    async fn connect_tcp(&self, origin: &Origin, host: &str, port: u16, until: Option<Instant>) -> Result<Transport> {
-        let resolved = self.resolver.resolve(host, port).await;
-        let addresses = resolved
-            .map_err(|error| connect_error(Status::Dns, origin, format_args!("cannot resolve '{host}': {error}")))?;
-        let mut last_error = io::Error::new(io::ErrorKind::NotFound, "the name has no address");
-        for (position, address) in addresses.iter().enumerate() {
-            match connect_within(*address, address_timeout(until, addresses.len().saturating_sub(position))).await {
-                Ok(stream) => return Ok(stream),
-                Err(error) => last_error = error,
-            }
-        }
+    fn tcp_error(&self, origin: &Origin, port: u16, error: &io::Error) -> Error {
         let is_direct = matches!(self.proxies.via(origin), Ok(None));
         let advice = if is_direct { port_advice(port) } else { "" };
-        Err(connect_error(Status::Connect, origin, format_args!("{last_error}{advice}")))
+        connect_error(Status::Connect, origin, format_args!("{error}{advice}"))
     }
+}
+
+fn unchanged(transport: Transport) -> BoxFuture<'static, Result<Transport>> {
+    Box::pin(std::future::ready(Ok(transport)))
 }
 
 /// Returns a hint for the default ports, which suggest that the URL lacks a port.
@@ -186,21 +211,8 @@ fn port_advice(port: u16) -> &'static str {
     }
 }
 
-/// Returns one address's share of the remaining time. Returns None for the last address, and when the time has expired,
-/// perhaps because the process stalled: the caller's own timeout decides then.
-fn address_timeout(until: Option<Instant>, addresses_left: usize) -> Option<Duration> {
-    let left = u32::try_from(addresses_left).ok().filter(|left| *left > 1)?;
-    until?.checked_duration_since(clock::read())?.checked_div(left)
-}
-
-async fn connect_within(address: SocketAddr, limit: Option<Duration>) -> io::Result<Transport> {
-    let connecting = connect_to(address);
-    let transport = match limit {
-        Some(limit) => {
-            clock::timeout(limit, connecting).await.map_err(|_| io::Error::from(io::ErrorKind::TimedOut))??
-        }
-        None => connecting.await?,
-    };
+async fn connect_tcp(address: SocketAddr) -> io::Result<Transport> {
+    let transport = connect_to(address).await?;
     transport.socket().map_or(Ok(()), |socket| set_socket_options(&socket))?;
     Ok(transport)
 }
@@ -259,15 +271,5 @@ mod tests {
     fn only_the_ports_of_urls_without_one_are_worth_a_hint() {
         assert!(port_advice(80).contains("port 80") && port_advice(443).contains("2379"));
         assert_eq!([2379, 8080].map(port_advice), ["", ""]);
-    }
-
-    #[test]
-    fn each_address_but_the_last_has_a_share_until_the_time_is_over() {
-        let soon = Instant::now() + Duration::from_secs(60);
-        assert!(address_timeout(Some(soon), 2).is_some_and(|timeout| timeout > Duration::from_secs(20)));
-        assert_eq!(
-            [address_timeout(Some(soon), 1), address_timeout(None, 2), address_timeout(Some(Instant::now()), 2)],
-            [None; 3]
-        );
     }
 }

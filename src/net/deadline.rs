@@ -19,7 +19,7 @@ pub enum Reason {
 }
 
 /// The time limits of one attempt.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, Default)]
 pub struct Budget {
     pub deadline: Option<Instant>,
     /// When this attempt's share of the time ends and another endpoint is tried, if there is one.
@@ -28,24 +28,21 @@ pub struct Budget {
     pub connect_timeout: Option<Duration>,
     /// Whether the request may be sent again after it has been sent.
     pub may_resend: bool,
+    /// Whether the call has an untried endpoint, which is a better choice than this one again.
+    pub has_next_endpoint: bool,
 }
 
 impl Budget {
     /// The budget of a read from one member, which its caller abandons after `timeout`.
     pub fn for_one_member(timeout: Duration) -> Budget {
         let share = clock::read().checked_add(timeout);
-        Budget { deadline: None, share_end: share, header_timeout: None, connect_timeout: None, may_resend: true }
+        Budget { share_end: share, may_resend: true, ..Budget::default() }
     }
 
     /// The limit for getting a connection.
     pub fn connect_limit(&self, now: Instant, request_started: Instant) -> Option<Limit> {
         let connect = limit(now, self.connect_timeout, Reason::ConnectTimeout);
         [connect, self.header_limit(request_started)].into_iter().flatten().min_by_key(|limit| limit.at)
-    }
-
-    /// When a connection is no longer of use, given the `connect_limit`.
-    pub fn connect_until(&self, limit: Option<Limit>) -> Option<Instant> {
-        [limit.map(|limit| limit.at), self.share_end, self.deadline].into_iter().flatten().min()
     }
 
     /// The limit for receiving the headers. It counts from the start of each request, and again after a redirect. It
@@ -62,6 +59,10 @@ fn limit(from: Instant, after: Option<Duration>, reason: Reason) -> Option<Limit
 
 /// The longest wait for one endpoint before the call is hedged, with or without a deadline.
 pub const MAX_SHARE: Duration = Duration::from_secs(5);
+
+/// How long a call without a deadline waits for the next byte from a server that passes its checks. etcd gives a
+/// request up after 5 s and two election timeouts, which are at most 50 s each.
+pub const MAX_WAIT: Duration = Duration::from_secs(120);
 
 /// The least time that makes a retry worthwhile.
 pub const MIN_RETRY_TIME: Duration = Duration::from_millis(250);
@@ -105,13 +106,7 @@ mod tests {
     #[test]
     fn the_header_timeout_counts_from_the_start_of_the_hop() {
         let started = Instant::now();
-        let budget = Budget {
-            deadline: None,
-            share_end: None,
-            header_timeout: Some(SECOND),
-            connect_timeout: None,
-            may_resend: true,
-        };
+        let budget = Budget { header_timeout: Some(SECOND), ..Budget::default() };
         let limit = Limit { at: started + SECOND, reason: Reason::HeaderTimeout };
         assert_eq!(budget.header_limit(started), Some(limit));
         assert_eq!(budget.connect_limit(started + SECOND / 2, started), Some(limit));

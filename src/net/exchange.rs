@@ -4,6 +4,8 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::body::StreamingResponse;
+use super::cluster_check::{Asking, OwnCluster};
+use super::cluster_id::ClusterId;
 use super::connector;
 use super::connector::Connector;
 use super::deadline::{Budget, Limit};
@@ -26,6 +28,7 @@ use crate::rt::future::boxed_cold;
 pub struct Session<'a> {
     pub connector: &'a Connector,
     pub pool: &'a Pool,
+    pub own_cluster: &'a dyn OwnCluster,
     pub max_body: usize,
     /// Whether the body of a successful response is an open-ended stream, which should hold only its socket while idle.
     pub long_lived_body: bool,
@@ -59,19 +62,23 @@ impl Session<'_> {
         loop {
             let connected = self.connection(peer, target, budget, started).await;
             let mut connection = connected.map_err(|error| failure(error, progress))?;
-            if let Some(cluster) =
-                target.cluster.filter(|cluster| !connection.is_verified_for(*cluster, &target.origin))
+            let expected = self.expected_cluster(target);
+            let mut is_verified = expected.is_some_and(|cluster| connection.is_verified_for(cluster, &target.origin));
+            // A read at an endpoint of the application does no harm, and its response has the id.
+            let is_harmless = target.cluster.is_none() && !request.effect.is_write();
+            if let Some(cluster) = expected.filter(|_| !is_verified && !is_harmless && self.needs_cluster_check(target))
             {
                 if !is_cluster_checked {
                     // The pool is a stack, so the check takes this connection and then leaves it for the request.
                     if connection.mark_idle() {
                         self.pool.put(peer, connection);
                     }
-                    self.check_cluster_id(cluster, target, budget).await.map_err(|error| failure(error, progress))?;
+                    self.check_cluster_id(target, budget).await.map_err(|error| failure(error, progress))?;
                     is_cluster_checked = true;
                     continue;
                 }
                 connection.set_cluster(cluster, &target.origin);
+                is_verified = true;
             }
             let (written, read) = (connection.byte_counts().written(), connection.byte_counts().read());
             progress.start_sending(connection.byte_counts());
@@ -79,6 +86,17 @@ impl Session<'_> {
             let (error, timed_out) = match self.head(&mut connection, target, budget, started).await {
                 Ok(head) => {
                     progress.start_reading();
+                    if !is_verified
+                        && target.is_for_own_cluster
+                        && let Some(reported) = ClusterId::from_headers(&head.headers)
+                    {
+                        if self.learn_cluster_id(target, reported) {
+                            connection.set_cluster(reported, &target.origin);
+                        } else if is_harmless {
+                            let admitted = boxed_cold(|| self.admit(target, Some(reported), Asking::OverHttp)).await;
+                            admitted.map_err(Failure::NotSent)?;
+                        }
+                    }
                     return Ok(StreamingResponse::new(
                         head,
                         connection,
@@ -132,7 +150,8 @@ impl Session<'_> {
             return Ok(connection);
         }
         let limit = budget.connect_limit(began, started);
-        let connecting = boxed_cold(|| self.connector.connect(peer, budget.connect_until(limit)));
+        let addresses = target.addresses.as_ref().filter(|_| *peer == target.origin);
+        let connecting = boxed_cold(|| self.connector.connect(peer, addresses));
         let connected =
             within(limit, connecting).await.unwrap_or_else(|limit| Err(timeout(target, limit, started, "connecting")));
         let mut connection =

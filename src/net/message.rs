@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
+use super::addresses::{Addresses, Route};
 use super::cluster_id::ClusterId;
 use super::http1::headers::Headers;
 use super::url::Origin;
@@ -74,9 +75,34 @@ pub struct Target {
     pub credentials: Option<Credentials>,
     /// The cluster that the server must belong to. Set for addresses that the application did not configure.
     pub cluster: Option<ClusterId>,
+    /// Whether the request is meant for the client's cluster, and not for whichever server is there.
+    pub is_for_own_cluster: bool,
+    /// None unless the origin is an endpoint with a host name.
+    pub addresses: Option<Arc<Addresses>>,
 }
 
 impl Target {
+    /// A server of which nothing is known or expected.
+    pub fn new(origin: Arc<Origin>, host_header: Arc<str>, path_and_query: String) -> Target {
+        let (credentials, cluster, addresses) = (None, None, None);
+        Target { origin, host_header, path_and_query, credentials, cluster, is_for_own_cluster: false, addresses }
+    }
+
+    /// Without the demand for the client's own cluster. That for an advertised address remains.
+    pub fn for_any_cluster(&self) -> Target {
+        Target { is_for_own_cluster: false, ..self.clone() }
+    }
+
+    /// How many addresses the origin's name had at the last lookup.
+    pub fn address_count(&self) -> usize {
+        self.addresses.as_ref().map_or(1, |addresses| addresses.count())
+    }
+
+    /// The address of the origin's name that is in use now.
+    pub fn route(&self) -> Option<Route> {
+        self.addresses.as_ref().map(Addresses::route)
+    }
+
     pub fn url(&self) -> String {
         format!("{}{}", self.origin, self.path_and_query)
     }

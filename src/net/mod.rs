@@ -7,12 +7,14 @@
 //! Start reading at `exchange.rs`, which also decides whether a request is sent again after a stale connection;
 //! `grpc/exchange.rs` does the same for gRPC. `progress.rs` tracks whether a byte was sent. The size of a response is
 //! limited in `body.rs` and `grpc/message.rs`, concurrent requests in `slots.rs`, and time in `deadline.rs`.
-//! `connector.rs` opens connections and `pool.rs` keeps idle ones. Errors get their advice in `http_errors.rs`, TLS errors
-//! in `tls/advice.rs` and `tls/certificate_failure.rs`. `cluster_check.rs` keeps requests away from other clusters.
+//! `connector.rs` opens connections, at the address that `addresses.rs` prefers, and `pool.rs` keeps idle ones. Errors
+//! get their advice in `http_errors.rs`, TLS errors in `tls/advice.rs` and `tls/certificate_failure.rs`.
+//! `cluster_check.rs` keeps requests away from other clusters.
 #![forbid(unsafe_code)]
 
+pub mod addresses;
 pub mod body;
-mod cluster_check;
+pub mod cluster_check;
 pub mod cluster_id;
 pub mod cluster_id_query;
 pub mod connector;

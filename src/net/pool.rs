@@ -118,7 +118,9 @@ impl Pool {
 
     /// Takes the most recently used connection, which is the least likely to have been closed.
     pub fn take(&self, origin: &Arc<Origin>) -> Option<Box<Connection>> {
-        self.inner.idle().get_mut(origin)?.pop()
+        let mut idle = self.inner.idle();
+        let connections = idle.get_mut(origin)?;
+        std::iter::from_fn(|| connections.pop()).find(|connection| !connection.is_left())
     }
 
     pub fn put(&self, origin: &Arc<Origin>, connection: Box<Connection>) {

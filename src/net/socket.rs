@@ -11,6 +11,7 @@ use rustls::ProtocolVersion;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio_rustls::client::TlsStream;
 
+use super::addresses::Route;
 use super::tls::advice;
 pub use super::transport::ByteCounts;
 use super::transport::Transport;
@@ -42,6 +43,13 @@ impl Socket {
 
     pub fn byte_counts(&self) -> &Arc<ByteCounts> {
         &self.byte_counts
+    }
+
+    pub fn route(&self) -> Option<&Route> {
+        match &self.stream {
+            Stream::Plain(transport) => transport.route.as_ref(),
+            Stream::Tls(stream) => stream.get_ref().0.route.as_ref(),
+        }
     }
 
     /// Prepares for a request. With `check_closed`, fails if the server has closed the connection.

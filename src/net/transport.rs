@@ -11,6 +11,7 @@ use tokio::net::TcpStream;
 #[cfg(unix)]
 use tokio::net::UnixStream;
 
+use super::addresses::Route;
 #[cfg(feature = "test-simulation")]
 use crate::common::simulation;
 #[cfg(unix)]
@@ -64,6 +65,8 @@ const MAX_BYTES_PER_POLL: usize = 256 << 10;
 pub struct Transport {
     kind: SocketKind,
     byte_counts: Arc<ByteCounts>,
+    /// None unless the endpoint's host name has led here.
+    pub route: Option<Route>,
     received: u64,
     is_handshaking: bool,
     /// Bytes read and written since the last yield or pending read.
@@ -109,7 +112,14 @@ impl From<Box<dyn simulation::Socket>> for Transport {
 
 impl Transport {
     fn new(kind: SocketKind) -> Transport {
-        Transport { kind, byte_counts: Arc::default(), received: 0, is_handshaking: false, bytes_since_yield: 0 }
+        Transport {
+            kind,
+            byte_counts: Arc::default(),
+            route: None,
+            received: 0,
+            is_handshaking: false,
+            bytes_since_yield: 0,
+        }
     }
 
     pub fn byte_counts(&self) -> &Arc<ByteCounts> {

@@ -194,13 +194,7 @@ mod tests {
 
     fn target() -> Target {
         let endpoint = Url::parse("http://h:1").map(Endpoint::new).expect("valid");
-        Target {
-            origin: endpoint.origin().clone(),
-            host_header: "h:1".into(),
-            path_and_query: "/".into(),
-            credentials: None,
-            cluster: None,
-        }
+        Target::new(endpoint.origin().clone(), "h:1".into(), "/".into())
     }
 
     #[test]

@@ -83,7 +83,7 @@ fn check_responses(input: &[u8]) -> bool {
 fn check_redirect(input: &[u8]) -> bool {
     let url = Url::parse(ENDPOINT).expect("a URL");
     let (origin, host_header) = (url.origin().clone(), url.host_header().clone());
-    let from = Target { origin, host_header, path_and_query: "/v2/keys/a?b".into(), credentials: None, cluster: None };
+    let from = Target::new(origin, host_header, "/v2/keys/a?b".into());
     let (head, mut ranges) = (Bytes::from([b"Location:", input].concat()), ValueRanges::default());
     ranges.record(&head, "Location", &head[head.len() - input.len()..]);
     let response = HttpResponse { headers: Headers::new(head, ranges), ..response(307, b"") };

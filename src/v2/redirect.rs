@@ -85,13 +85,7 @@ fn absolute(url: &str) -> Option<Target> {
     let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
     let path_and_query = format!("{}{query}", uri.path());
     let origin = Arc::clone(endpoint.origin());
-    Some(Target {
-        origin,
-        host_header: endpoint.host_header().clone(),
-        path_and_query,
-        credentials: None,
-        cluster: None,
-    })
+    Some(Target::new(origin, endpoint.host_header().clone(), path_and_query))
 }
 
 /// Removes `.` and `..` from the path and keeps the query.
@@ -128,13 +122,8 @@ mod tests {
 
     fn target(origin: &str, path_and_query: &str) -> Target {
         let endpoint = Url::parse(origin).expect("valid");
-        Target {
-            origin: endpoint.origin().clone(),
-            host_header: endpoint.host_header().clone(),
-            path_and_query: path_and_query.into(),
-            credentials: Some(Credentials::new("u", "p")),
-            cluster: None,
-        }
+        let target = Target::new(endpoint.origin().clone(), endpoint.host_header().clone(), path_and_query.into());
+        Target { credentials: Some(Credentials::new("u", "p")), ..target }
     }
 
     fn follow(origin: &str, location: &str) -> Result<Target> {

@@ -41,8 +41,7 @@ async fn is_served_by(session: Session<'_>, endpoint: &Endpoint, timeout: Durati
     let request = members_request::list();
     let target = endpoint.request_target(endpoint.path_and_query(&request.path, &request.query));
     let limit = Some(timeout);
-    let budget =
-        Budget { deadline: None, share_end: None, header_timeout: limit, connect_timeout: limit, may_resend: true };
+    let budget = Budget { header_timeout: limit, connect_timeout: limit, may_resend: true, ..Budget::default() };
     // Separate progress: this request does not affect the call's outcome.
     let progress = Progress::default();
     let session = Session { long_lived_body: false, ..session };

@@ -3,10 +3,9 @@
 
 use std::sync::Arc;
 
-use prost::Message;
+use prost::encoding::decode_varint;
 
 use super::maintenance::ABSENT_KEY;
-use super::messages::WatchResponse;
 use super::method;
 use super::watch::requests::{MIN_RESPONSE_LIMIT, probe};
 use super::watch::unanswered::FIRST_ID;
@@ -25,12 +24,17 @@ pub async fn fetch(channel: Arc<Channel>) -> Result<Option<ClusterId>, Connectio
     let mut call = Call::start(channel, request, MIN_RESPONSE_LIMIT);
     // The call is dropped after the first message, which ends it.
     match call.next(&mut MessageBuffer::default(), MIN_RESPONSE_LIMIT).await? {
-        Next::Message(message) => Ok(WatchResponse::decode(message).ok().as_ref().and_then(from_watch_response)),
+        Next::Message(message) => Ok(in_response(&message)),
         Next::End(_) => Ok(None),
     }
 }
 
-/// The cluster id in the header of a watch response.
-pub fn from_watch_response(response: &WatchResponse) -> Option<ClusterId> {
-    response.header.as_ref().and_then(|header| ClusterId::new(header.cluster_id))
+/// Every response begins with its header, and that with the id.
+pub fn in_response(message: &[u8]) -> Option<ClusterId> {
+    const HEADER_TAG: u8 = 0x0a;
+    const CLUSTER_ID_TAG: u8 = 0x08;
+    let mut rest = message.strip_prefix(&[HEADER_TAG])?;
+    let length = usize::try_from(decode_varint(&mut rest).ok()?).ok()?;
+    let mut id = rest.get(..length)?.strip_prefix(&[CLUSTER_ID_TAG])?;
+    ClusterId::new(decode_varint(&mut id).ok()?)
 }

@@ -46,6 +46,11 @@ pub trait Procedure: Send + Sync {
         false
     }
 
+    /// See `Attempt::may_take_long`.
+    fn may_take_long(&self) -> bool {
+        false
+    }
+
     /// The status for refusals that the procedure does not convert itself.
     fn refusal_status(&self) -> Status {
         Status::Api
@@ -118,6 +123,10 @@ impl Attempt for GrpcAttempt<'_> {
 
     fn proof(&self, _: &Self::Response) -> Proof {
         if self.procedure.needs_quorum() { Proof::Quorum } else { Proof::Alive }
+    }
+
+    fn may_take_long(&self) -> bool {
+        self.procedure.may_take_long()
     }
 
     async fn is_alive(&self, endpoint: &Endpoint, timeout: Duration) -> std::result::Result<(), Error> {

@@ -2,17 +2,21 @@
 //! delays calls nor waits behind them.
 
 use std::pin::{Pin, pin};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Instant;
 
+use bytes::Bytes;
 use prost::Message;
 
-use super::Api;
 use super::endpoint_session::{EndpointSession, Interrupted, Result, grpc_target};
 use super::login::{Login, held_refusal};
+use super::{Api, cluster_id};
 use crate::cluster::attempt::Failed;
+use crate::cluster::caller::Caller;
 use crate::common::error::Error;
 use crate::common::log::Level;
+use crate::net::addresses::Route;
+use crate::net::cluster_check::Asking;
 use crate::net::grpc::call::Call;
 use crate::net::grpc::channel::Channel;
 use crate::net::grpc::error::ConnectionError;
@@ -21,7 +25,7 @@ use crate::net::grpc::request::GrpcRequest;
 use crate::net::grpc::streaming::Next;
 use crate::net::message::Target;
 use crate::net::progress::Progress;
-use crate::rt::future::{First, first};
+use crate::rt::future::{BoxFuture, First, first};
 
 /// What a stream is for.
 #[derive(Clone, Copy)]
@@ -38,6 +42,9 @@ pub struct Purpose {
 type Held = Pin<Box<dyn Future<Output = ()> + Send + Sync>>;
 
 pub struct Stream {
+    caller: Caller,
+    /// The mutex only lets threads share the stream.
+    admission: Mutex<Admission>,
     purpose: Purpose,
     channel: Arc<Channel>,
     pub target: Target,
@@ -49,6 +56,14 @@ pub struct Stream {
     call: Option<Call>,
     /// What has arrived of the next responses.
     pub incoming: MessageBuffer,
+}
+
+/// No response is passed on before the first has shown that the server belongs to the client's cluster.
+enum Admission {
+    Due,
+    /// It returns that response.
+    Running(BoxFuture<'static, std::result::Result<Bytes, Error>>),
+    Done,
 }
 
 impl Stream {
@@ -67,7 +82,18 @@ impl Stream {
         let channel = connected.map_err(|error| Interrupted::Failed(Failed::NotSent(error)))?;
         session.progress.start_sending(channel.byte_counts());
         let held = login.clone().map(|login| until_held(session, login));
-        Ok(Stream { purpose, channel, target, login, held, call: None, incoming: MessageBuffer::default() })
+        let (caller, admission) = (session.api.caller.clone(), Mutex::new(Admission::Due));
+        Ok(Stream {
+            caller,
+            admission,
+            purpose,
+            channel,
+            target,
+            login,
+            held,
+            call: None,
+            incoming: MessageBuffer::default(),
+        })
     }
 
     /// Queues a request, which leaves during the next wait for a response.
@@ -93,6 +119,27 @@ impl Stream {
 
     /// Returns the next response, or the final status. Nothing comes before the first request. Cancel-safe.
     pub async fn next(&mut self) -> std::result::Result<Next, ConnectionError> {
+        loop {
+            if let Admission::Running(running) = self.admission() {
+                let admitted = running.await;
+                *self.admission() = if admitted.is_ok() { Admission::Done } else { Admission::Due };
+                return Ok(Next::Message(admitted?));
+            }
+            match self.receive().await? {
+                Next::Message(response) if matches!(self.admission(), Admission::Due) => {
+                    *self.admission() =
+                        Admission::Running(Box::pin(admit(self.caller.clone(), self.target.clone(), response)));
+                }
+                next => return Ok(next),
+            }
+        }
+    }
+
+    fn admission(&mut self) -> &mut Admission {
+        self.admission.get_mut().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    async fn receive(&mut self) -> std::result::Result<Next, ConnectionError> {
         let Some(call) = &mut self.call else { return std::future::pending().await };
         let next = pin!(call.next(&mut self.incoming, self.purpose.max_response));
         let Some(held) = &mut self.held else { return next.await };
@@ -102,6 +149,11 @@ impl Stream {
             First::Left(next) => next.inspect(|_| self.login.iter().for_each(|login| login.silence.end())),
             First::Right(()) => Ok(Next::End(Err(held_refusal()))),
         }
+    }
+
+    /// Call this when the member has failed. If the endpoint's name has other addresses, connections then go to the next.
+    pub fn leave_address(&self) {
+        self.channel.route.iter().for_each(Route::leave);
     }
 
     /// Queues a call on the stream's own connection, so that its result applies to that connection.
@@ -127,4 +179,9 @@ fn until_held(session: &EndpointSession<'_>, login: Arc<Login>) -> Held {
         let session = EndpointSession { api: &api, endpoint: &endpoint, credentials, budget: &budget, progress };
         session.until_held(Some(&login)).await;
     })
+}
+
+async fn admit(caller: Caller, target: Target, response: Bytes) -> std::result::Result<Bytes, Error> {
+    caller.session().admit(&target, cluster_id::in_response(&response), Asking::OverGrpc).await?;
+    Ok(response)
 }

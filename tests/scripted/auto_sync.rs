@@ -140,12 +140,12 @@ fn in_the_background_failures_are_warnings_and_it_goes_on(protocol: Protocol) {
     let (member, journal) = (member(protocol, &up), Journal::new());
     let client = journal.on(protocol.config(&[member.endpoint()]), ETCD_LOG_WARN).build();
     client.start_auto_sync(50).expect("started");
-    wait_for_lists(&member, 4);
+    let warnings =
+        || journal.lines().iter().filter(|(_, line)| line.contains("auto-sync failed and tries again in")).count();
+    wait_until("several syncs have failed", || warnings() >= 3);
     up.store(true, Ordering::SeqCst);
     let failed = member.lists();
     wait_for_lists(&member, failed + 3);
-    let lines = journal.lines();
-    assert!(lines.iter().any(|(_, line)| line.contains("auto-sync failed and tries again in")), "{lines:?}");
     client.get("/k").expect("calls go on meanwhile");
 }
 

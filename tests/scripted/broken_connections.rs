@@ -106,8 +106,10 @@ impl Case {
             (PlainSet, false) => says(ETCD_ERR_CLUSTER, ETCD_MAYBE_APPLIED),
             (OneShot, _) => says(ETCD_ERR_IO, ETCD_MAYBE_APPLIED) && at_other == 0,
         };
-        // A connection that ends before any read may also have ended before any write; then every call may continue.
-        let untouched = self.breaks == Where::Request(0)
+        // A connection that ends before any read of the request may also have ended before any write; then every call
+        // may continue.
+        let preface = if self.is_reused { 0 } else { self.protocol.preface_bytes() };
+        let untouched = matches!(self.breaks, Where::Request(count) if count <= preface)
             && match self.has_other {
                 true => told == Ok(&()) && at_other == 1,
                 false => told.is_err_and(|(status, list, outcome)| {
@@ -131,6 +133,11 @@ impl Case {
 }
 
 impl Protocol {
+    /// What a client sends on a new connection before it waits for the server's settings.
+    fn preface_bytes(self) -> usize {
+        if self == Protocol::V3 { 64 } else { 0 }
+    }
+
     /// HTTP/2 acknowledges the settings of the server with the first request or with a later one.
     fn unsteady_bytes(self) -> usize {
         if self == Protocol::V3 { 9 } else { 0 }

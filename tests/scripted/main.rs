@@ -28,6 +28,7 @@ mod member_checks;
 mod members;
 mod metrics;
 mod operations;
+mod other_clusters;
 mod outcomes;
 mod overload;
 mod overtaking;

@@ -117,6 +117,12 @@ impl Protocol {
         }
     }
 
+    /// What a server must say on a new connection before it gets a request.
+    pub(crate) fn greeting(self) -> &'static [u8] {
+        const EMPTY_SETTINGS: &[u8] = &[0, 0, 0, 4, 0, 0, 0, 0, 0];
+        if self == Protocol::V3 { EMPTY_SETTINGS } else { b"" }
+    }
+
     /// The configuration of a client that speaks it.
     pub(crate) fn config(self, endpoints: &[String]) -> Config {
         match self {

@@ -1,11 +1,13 @@
 //! Whether a write happened: told by the error object alone, and never wrongly.
 
+use std::io::Write;
+use std::sync::Mutex;
 use std::thread;
 
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Context};
 use etcd_test_on_both_protocols::on_both_protocols;
-use etcd_test_support::{Reply, ScriptedServer, Welcome, refused_endpoint};
+use etcd_test_support::{RawServer, Reply, ScriptedServer, refused_endpoint};
 
 use crate::member::Does::*;
 use crate::member::Protocol;
@@ -136,8 +138,12 @@ fn a_write_whose_answer_only_has_a_bad_header_was_applied() {
 // The request itself is cut off: the server has taken only a part of it when it is given up.
 #[on_both_protocols]
 fn a_request_that_went_out_in_part_may_have_been_applied(protocol: Protocol) {
-    let deaf = ScriptedServer::greeting(Welcome::NeverRead);
-    let client = protocol.client_with(&[deaf.endpoint()], |config| config.header_timeout_ms(300));
+    let held = Mutex::new(Vec::new());
+    let deaf = RawServer::start(move |_, mut stream| {
+        stream.write_all(protocol.greeting()).expect("a greeting");
+        held.lock().expect("the connections").push(stream);
+    });
+    let client = protocol.client_with(&[deaf.http()], |config| config.header_timeout_ms(300));
     let failure = client.create("/k", &"x".repeat(4_000_000)).expect_err("never read");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED), "{failure:?}");
 }

@@ -260,9 +260,9 @@ fn a_call_passes_over_endpoints_that_are_known_to_be_bad(protocol: Protocol) {
 
 #[on_both_protocols]
 fn when_all_are_bad_every_one_is_still_tried(protocol: Protocol) {
-    let members = [0, 1, 2].map(|_| protocol.member_in_turn([IsBehindABrokenGateway, Answers]));
+    let members = [0, 1, 2].map(|_| protocol.member_in_turn([HasNoLeader, Answers]));
     let client = protocol.client_of(members.each_ref());
-    assert_eq!(get(&client, 5000).expect_err("502").list.len(), 3);
+    assert_eq!(get(&client, 5000).expect_err("no leader").list.len(), 3);
     get(&client, 5000).expect("they have recovered, and a call finds out before a look does");
 }
 

@@ -149,7 +149,9 @@ fn a_server_that_never_answers_the_handshake_costs_no_more_than_the_deadline(pro
 fn a_server_that_closes_while_a_large_write_goes_out_fails_the_call_and_no_more(protocol: Protocol) {
     let authority = Authority::new("tests");
     let config = protocol.over_tls(authority.server(&LOCAL_NAMES).server_config(None));
-    let closing = RawServer::tls(config, |_, mut stream| drop(stream.read_exact(&mut [0; 1000])));
+    let closing = RawServer::tls(config, move |_, mut stream| {
+        drop(stream.write_all(protocol.greeting()).and_then(|()| stream.read_exact(&mut [0; 1000])));
+    });
     let client = protocol.trusting_raw(&authority, &closing).build();
     let failure = client.create("/foo", &"x".repeat(2 << 20)).expect_err("closed");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_IO, ETCD_MAYBE_APPLIED), "{failure:?}");

@@ -7,6 +7,7 @@ use etcd_client::testing::messages::{
     AuthNamesResponse, AuthRoleGetResponse, AuthStatusResponse, Permission, permission,
 };
 use etcd_test_harness::capi::status::*;
+use etcd_test_support::scripted_grpc::frame::Frame;
 use etcd_test_support::{GrpcCall, GrpcReply, ScriptedGrpc};
 use prost::Message;
 
@@ -16,6 +17,7 @@ use crate::member::v3::{answer, answering, is_write, writes};
 use crate::operations::OPERATIONS;
 
 const REFUSED_STREAM: u32 = 7;
+const NOT_FOUND: u32 = 5;
 const UNAVAILABLE: u32 = 14;
 
 /// Answers everything but writes, and does this with them.
@@ -30,6 +32,9 @@ fn a_write_that_breaks_off_may_have_been_applied_and_is_not_sent_again() {
         GrpcReply::silence().go_away_after_it().close(),
         GrpcReply::refusal(UNAVAILABLE, "etcdserver: server stopped"),
         GrpcReply::raw("nonsense, and more of it"),
+        // HAProxy sends it when its connection to the member breaks, whatever the member has got.
+        GrpcReply::reset_stream(REFUSED_STREAM),
+        GrpcReply::head().data(b"").status(NOT_FOUND, "from a filter"),
     ] {
         for operation in OPERATIONS.iter().filter(|operation| !operation.may_resend()) {
             let server = doing(reply.clone());
@@ -44,17 +49,68 @@ fn a_write_that_breaks_off_may_have_been_applied_and_is_not_sent_again() {
 
 #[test]
 fn what_a_member_did_not_take_goes_to_the_next_one() {
-    for reply in [
-        GrpcReply::go_away_without_it(),
-        GrpcReply::reset_stream(REFUSED_STREAM),
-        GrpcReply::refusal(UNAVAILABLE, "etcdserver: no leader"),
-    ] {
+    // A server that closes is asked again on new connections.
+    for (reply, tries) in
+        [(GrpcReply::go_away_without_it(), 10), (GrpcReply::refusal(UNAVAILABLE, "etcdserver: no leader"), 1)]
+    {
         let (server, next) = (doing(reply.clone()), answering());
         let client = V3.client(&[server.endpoint(), next.endpoint()]);
         client.create("/k", "v").unwrap_or_else(|failure| panic!("{reply:?}: {failure:?}"));
-        assert_eq!((writes(&server), writes(&next)), (1, 1), "{reply:?}");
+        assert_eq!((writes(&server), writes(&next)), (tries, 1), "{reply:?}");
         let failure = V3.client(&[server.endpoint()]).create("/k", "v").expect_err("there is no other");
         assert_eq!(failure.outcome, ETCD_NOT_APPLIED, "{reply:?}: {failure:?}");
+    }
+}
+
+#[test]
+fn a_write_that_a_new_connection_did_not_take_is_sent_again() {
+    let seen = AtomicUsize::new(0);
+    let server = ScriptedGrpc::by(move |call| match seen.fetch_add(1, Relaxed) {
+        0 => GrpcReply::go_away_without_it(),
+        _ => answer(call),
+    });
+    V3.client(&[server.endpoint()]).create("/k", "v").expect("the second connection");
+}
+
+/// As Envoy does with `max_requests_per_connection: 1`.
+#[test]
+fn no_call_fails_at_a_server_that_takes_one_request_on_each_connection() {
+    let server = ScriptedGrpc::by(|call| GrpcReply::silence().go_away_after_it().followed_by(answer(call)));
+    let client = V3.client(&[server.endpoint()]);
+    std::thread::scope(|scope| {
+        for _ in 0..8 {
+            scope.spawn(|| (0..50).for_each(|_| drop(client.create("/k", "v").expect("a write"))));
+        }
+    });
+}
+
+#[test]
+fn a_read_is_repeated_after_the_http_statuses_that_mean_unavailable() {
+    for status in [429, 502, 503, 504] {
+        let seen = AtomicUsize::new(0);
+        let server = ScriptedGrpc::by(move |call| match seen.fetch_add(1, Relaxed) {
+            0..3 => GrpcReply::http_status(status),
+            _ => answer(call),
+        });
+        V3.client(&[server.endpoint()]).get("/k").expect("the fourth time");
+    }
+}
+
+#[test]
+fn the_error_names_what_a_proxy_has_said() {
+    const GOAWAY: u8 = 7;
+    let calm_down = Frame::new(GOAWAY, 0, 0, b"\0\0\0\x01\0\0\0\x0btoo_many_pings");
+    for (reply, expected) in [
+        (GrpcReply::http_status(413), "too large for a proxy"),
+        (
+            GrpcReply::silence().headers(0, &[(":status", "200"), ("content-type", "text/html")]).piece(b"<html>"),
+            "text/html",
+        ),
+        (GrpcReply::silence().frame(calm_down).close(), "ENHANCE_YOUR_CALM: too_many_pings"),
+    ] {
+        let server = doing(reply);
+        let failure = V3.client(&[server.endpoint()]).create("/k", "v").expect_err(expected);
+        assert!(failure.message.contains(expected), "{failure:?}");
     }
 }
 

@@ -126,8 +126,7 @@ pub fn release_unused(session: EndpointSession<'_>, spares: &SpareLeases, lease:
 }
 
 async fn revoke(api: Api, endpoint: Endpoint, id: i64) {
-    let budget =
-        Budget { deadline: None, share_end: None, header_timeout: None, connect_timeout: None, may_resend: false };
+    let budget = Budget::default();
     let progress = Progress::default();
     let credentials = api.config().credentials_at(&endpoint);
     let (api, endpoint) = (&api, &endpoint);

@@ -103,8 +103,15 @@ impl Call {
 
     /// Whether `error` may be due to the connection's age or load, and so says nothing about the server.
     pub fn may_be_stale(&self, error: &ConnectionError) -> bool {
-        let is_not_taken = matches!(error, ConnectionError::NotTaken(_));
-        self.id != FIRST_STREAM && (is_not_taken || self.with_connection(|connection, _| connection.has_answered()))
+        matches!(error, ConnectionError::NotTaken(_))
+            || (self.id != FIRST_STREAM && self.with_connection(|connection, _| connection.has_answered()))
+    }
+
+    /// Whether the server has closed the connection for this call, after earlier ones.
+    pub fn was_overtaken(&self, error: &ConnectionError) -> bool {
+        matches!(error, ConnectionError::NotTaken(_))
+            && self.id != FIRST_STREAM
+            && self.with_connection(|connection, _| connection.is_going_away())
     }
 
     /// Calls `access` with the connection and the id of this call's stream.

@@ -16,6 +16,7 @@ use crate::net::grpc::status::Code;
 use crate::net::socket;
 
 const MAX_SIZE: usize = 1 << 20;
+const REFUSED: u32 = 7;
 
 fn run<T>(future: impl Future<Output = T>) -> T {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
@@ -81,11 +82,12 @@ fn an_answer_comes_whatever_is_said_beside_it() {
 
 #[test]
 fn what_the_server_says_that_it_did_not_take_is_known() {
-    const REFUSED: u32 = 7;
-    for reply in [GrpcReply::go_away_without_it(), GrpcReply::reset_stream(REFUSED)] {
-        let result = call_with_reply(reply.clone()).0;
-        assert!(matches!(&result, Err(ConnectionError::NotTaken(_))), "{reply:?}: {result:?}");
-    }
+    let result = call_with_reply(GrpcReply::go_away_without_it()).0;
+    assert!(matches!(&result, Err(ConnectionError::NotTaken(_))), "{result:?}");
+    // Nobody can have applied a part of a write.
+    let server = ScriptedGrpc::hasty(|_| Some(GrpcReply::reset_stream(REFUSED)), |_| GrpcReply::silence());
+    let result = run(async { write(&open(server.address()).await, vec![b'x'; 16 << 20]).await });
+    assert!(matches!(&result, (Err(ConnectionError::NotTaken(_)), false)), "{result:?}");
     // The GOAWAY precedes the end of the response, so the client has read it when the call returns.
     let (result, stays_open) = call_with_reply(GrpcReply::head().go_away_after_it().data(b"yes").status(0, ""));
     assert!(result.is_ok_and(|result| result.is_ok()) && !stays_open, "this call was taken, and no other will be");
@@ -101,6 +103,8 @@ fn of_everything_else_nobody_knows_what_it_has_done() {
         gone.clone().close(),
         gone.reset(),
         GrpcReply::reset_stream(CANCELLED),
+        GrpcReply::reset_stream(REFUSED),
+        GrpcReply::head().data(b"a whole message").status(5, "from a filter"),
         GrpcReply::head().close(),
         GrpcReply::head().data(b"a whole message").close(),
     ] {

@@ -16,7 +16,10 @@ use crate::net::slots::SLOTS_PER_ORIGIN;
 use crate::net::url::Origin;
 
 /// With this many channels to one origin, a call shares a busy one.
-const MAX_BUSY_CHANNELS: usize = SLOTS_PER_ORIGIN;
+pub const MAX_BUSY_CHANNELS: usize = SLOTS_PER_ORIGIN;
+
+/// With this many silent ones, it is the server that is slow and not a connection. A call then shares the newest.
+const MAX_SILENT_CHANNELS: usize = 4;
 
 /// How many channels small calls choose from. With more, fewer requests would arrive together, which costs etcd more.
 const MAX_CHOICES: usize = 4;
@@ -83,6 +86,12 @@ impl ChannelList {
         if !free.is_empty() {
             return self.share(&free, demand);
         }
+        let mut silent = busy.iter().filter(|(_, channel)| channel.suspect_since(demand.now).is_some());
+        if silent.clone().count() >= MAX_SILENT_CHANNELS
+            && let Some((_, newest)) = silent.next_back()
+        {
+            return Found::Channel(newest.clone());
+        }
         let is_full = busy.len() >= MAX_BUSY_CHANNELS;
         let least_busy = busy.into_iter().filter(|_| is_full).min_by_key(|(calls, _)| *calls);
         least_busy.map_or(Found::Nothing, |(_, channel)| Found::Channel(channel))
@@ -116,12 +125,7 @@ impl ChannelList {
         self.0.append(&mut later);
     }
 
-    /// Without a stream limit, a new channel would attract every waiting call and then turn most of them away.
     pub fn add(&mut self, origin: &Arc<Origin>, channel: &Arc<Channel>, is_parallel: bool) {
-        let mut others = self.0.iter().rev().filter(|entry| entry.leads_to(origin));
-        if let Some(limit) = others.find_map(|other| other.channel.with_connection(|other| other.stream_limit())) {
-            channel.with_connection(|connection| connection.inherit_stream_limit(limit));
-        }
         let (origin, channel) = (origin.clone(), channel.clone());
         self.0.push(Entry { origin, channel, is_parallel, processor: 0, processor_changes: 0 });
     }

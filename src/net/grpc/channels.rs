@@ -1,36 +1,44 @@
 //! The channels of a client's lanes, or of its background thread. Calls that find none at the same time open only one.
 
 use std::pin::pin;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
-use tokio_util::sync::CancellationToken;
+use tokio::sync::Notify;
 
 use super::channel::Channel;
-use super::channel_list::{ChannelList, Demand, Found};
-use crate::common::error::Result;
+use super::channel_list::{ChannelList, Demand, Found, MAX_BUSY_CHANNELS};
+use crate::common::error::{Error, Result};
 use crate::ffi::processor;
 use crate::net::url::Origin;
 use crate::rt::clock;
 use crate::rt::future::{BoxFuture, First, first};
 
-/// How long calls wait for a connection that another call is opening, whose thread may be stuck.
-const MAX_CONNECT_WAIT: Duration = Duration::from_millis(100);
+/// How long calls wait for a connection that another call is opening, whose thread may be stuck. Then one more tries,
+/// and the others wait twice as long for either.
+const FIRST_CONNECT_WAIT: Duration = Duration::from_millis(100);
+const MAX_DOUBLINGS: usize = 8;
 
 #[derive(Default)]
-pub struct Channels(Mutex<State>);
+pub struct Channels {
+    state: Mutex<State>,
+    connect_ended: Notify,
+}
 
 #[derive(Default)]
 struct State {
     open: ChannelList,
+    /// Oldest first.
     connecting: Vec<Arc<Connecting>>,
+    connects_begun: u64,
 }
 
 struct Connecting {
     origin: Arc<Origin>,
-    /// When other calls stop waiting for it.
+    number: u64,
+    /// When another call tries too.
     overdue_at: Instant,
-    ended: CancellationToken,
+    error: OnceLock<Error>,
 }
 
 /// Ends a `Connecting`, however its call ends.
@@ -58,36 +66,37 @@ impl Channels {
         is_large_request: bool,
         connect: BoxFuture<'_, Result<Arc<Channel>>>,
     ) -> Result<Arc<Channel>> {
-        let mut awaited: Option<Arc<Connecting>> = None;
-        let _guard = loop {
-            let pending = {
+        let begun_before = self.state().connects_begun;
+        let guard = loop {
+            let connect_ended = pin!(self.connect_ended.notified());
+            let awaited = {
                 let mut state = self.state();
                 if let Some(channel) = state.find_any(origin, is_large_request) {
                     return Ok(channel);
                 }
-                // If calls took turns at a server that fails slowly, their waits would add up.
-                let may_wait = !is_large_request && awaited.is_none();
-                match state.connecting.iter().find(|pending| may_wait && pending.origin == *origin) {
-                    Some(pending) => pending.clone(),
+                match state.connect_to_await(origin, is_large_request) {
+                    Some(awaited) => awaited,
                     None => break ConnectGuard(self, state.begin_connect(origin)),
                 }
             };
-            first(pin!(pending.ended.cancelled()), pin!(clock::sleep_until(pending.overdue_at))).await;
-            awaited = Some(pending);
+            first(connect_ended, pin!(clock::sleep_until(awaited.overdue_at))).await;
+            // If calls took turns at a server that fails, their waits would add up. An older failure may be outdated.
+            if let Some(error) = awaited.error.get().filter(|_| awaited.number > begun_before) {
+                return Err(error.clone());
+            }
         };
         let opened_by_other = async {
-            if let Some(pending) = awaited {
-                pending.ended.cancelled().await;
-                if let Some(channel) = self.state().find_any(origin, is_large_request) {
+            loop {
+                let connect_ended = self.connect_ended.notified();
+                if !is_large_request && let Some(channel) = self.state().find_any(origin, false) {
                     return channel;
                 }
+                connect_ended.await;
             }
-            std::future::pending().await
         };
-        // On a slow link, the other call is still ahead of this one.
         let channel = match first(pin!(opened_by_other), pin!(connect)).await {
             First::Left(channel) => return Ok(channel),
-            First::Right(connected) => connected?,
+            First::Right(connected) => connected.inspect_err(|error| _ = guard.1.error.set(error.clone()))?,
         };
         let mut state = self.state();
         Ok(state.find_any(origin, is_large_request).unwrap_or_else(|| {
@@ -112,7 +121,7 @@ impl Channels {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -133,9 +142,22 @@ impl State {
         }
     }
 
+    /// Returns None if the call should connect itself. A large request wants a channel of its own.
+    fn connect_to_await(&self, origin: &Origin, is_large_request: bool) -> Option<Arc<Connecting>> {
+        let newest = self.connecting_to(origin).next_back().filter(|newest| clock::now() < newest.overdue_at)?;
+        (!is_large_request || self.connecting_to(origin).count() >= MAX_BUSY_CHANNELS).then(|| newest.clone())
+    }
+
+    fn connecting_to(&self, origin: &Origin) -> impl DoubleEndedIterator<Item = &Arc<Connecting>> {
+        self.connecting.iter().filter(move |connecting| *connecting.origin == *origin)
+    }
+
     fn begin_connect(&mut self, origin: &Arc<Origin>) -> Arc<Connecting> {
-        let (overdue_at, ended) = (clock::now() + MAX_CONNECT_WAIT, CancellationToken::new());
-        let connecting = Arc::new(Connecting { origin: origin.clone(), overdue_at, ended });
+        let overdue_at =
+            clock::now() + FIRST_CONNECT_WAIT * (1 << self.connecting_to(origin).count().min(MAX_DOUBLINGS));
+        self.connects_begun += 1;
+        let (origin, number) = (origin.clone(), self.connects_begun);
+        let connecting = Arc::new(Connecting { origin, number, overdue_at, error: OnceLock::new() });
         self.connecting.push(connecting.clone());
         connecting
     }
@@ -144,7 +166,7 @@ impl State {
 impl Drop for ConnectGuard<'_> {
     fn drop(&mut self) {
         self.0.state().connecting.retain(|other| !Arc::ptr_eq(other, &self.1));
-        self.1.ended.cancel();
+        self.0.connect_ended.notify_waiters();
     }
 }
 

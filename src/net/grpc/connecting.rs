@@ -3,15 +3,21 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use super::channel::watchdog::SILENCE_LIMIT;
 use super::channel::{Channel, Sharing};
 use super::channel_list::Found;
+use super::error::ConnectionError;
+use super::request::Authority;
 use crate::common::error::Error;
 use crate::common::status::Status;
-use crate::net::cluster_id::ClusterId;
 use crate::net::deadline::Budget;
 use crate::net::exchange::{Session, suspend_if_expired, within};
 use crate::net::http_errors::timeout;
 use crate::net::message::Target;
+use crate::net::socket::Socket;
+use crate::net::tls::Alpn;
+use crate::net::transport::Transport;
+use crate::rt::future::BoxFuture;
 use crate::rt::{clock, lane};
 
 /// How many connections a request tries in all. Other calls may take a connection's last stream first, which is no
@@ -46,12 +52,12 @@ impl Session<'_> {
                 Some(channel) => channel,
                 None => self.channel(is_large_request, target, budget, started).await?,
             };
-            let Some(cluster) = target.cluster.filter(|_| !is_verified(&channel, target.cluster)) else {
+            if self.is_verified(&channel, target) {
                 return Ok(channel);
-            };
+            }
             let was_used = channel.with_connection(|connection| connection.has_answered());
             let is_retired = || channel.with_connection(|connection| connection.is_retired());
-            match self.check_cluster_id_by_grpc(&channel, cluster, target, budget, started).await {
+            match self.check_cluster_id_by_grpc(&channel, target, budget, started).await {
                 Ok(()) => return Ok(channel),
                 Err(error) if tries >= MAX_TRIES => return Err(error),
                 // It was closed while idle, which says nothing about the server.
@@ -66,45 +72,40 @@ impl Session<'_> {
         }
     }
 
+    /// Whether the channel's server is known to be one that the request may go to.
+    pub(super) fn is_verified(&self, channel: &Channel, target: &Target) -> bool {
+        let expected = self.expected_cluster(target);
+        expected.is_none() || channel.cluster.get() == expected || !self.needs_cluster_check(target)
+    }
+
     /// Opens a parallel channel if that is quick and the call has time to spare. The call does not depend on it.
     async fn open_parallel(&self, target: &Target, budget: &Budget, started: Instant) -> Option<Arc<Channel>> {
         let now = clock::now();
-        let until = budget.connect_until(budget.connect_limit(now, started));
-        if !lane::shares_sockets() || until.is_some_and(|until| until < now + MIN_TIME_FOR_PARALLEL) {
+        let limits = [budget.connect_limit(now, started).map(|limit| limit.at), budget.share_end, budget.deadline];
+        if !lane::shares_sockets() || limits.into_iter().flatten().any(|until| until < now + MIN_TIME_FOR_PARALLEL) {
             return None;
         }
         let open = Box::pin(async {
-            let until = Some(now + MAX_PARALLEL_CONNECT);
-            let channel = self.connector.connect_grpc(target, until, Sharing::Threads).await.ok()?;
-            // A balancer may accept a connection that it does not serve, so no call gets it before it has responded.
-            let reported = self.connector.cluster_id_query.send_grpc(channel.clone()).await.ok()?;
-            if let Some(cluster) = target.cluster {
-                cluster.verify(reported, &target.origin).ok()?;
-                channel.cluster.get_or_init(|| cluster);
-            }
-            Some(channel)
+            let channel = self.connect_grpc(target, Sharing::Threads).await.ok()?;
+            // A proxy may accept a connection that it does not serve, so no call gets it before etcd has responded.
+            self.check_cluster_id_by_grpc(&channel, target, budget, started).await.ok().map(|()| channel)
         });
         let channel = clock::timeout(MAX_PARALLEL_CONNECT, open).await.ok()??;
         self.pool.channels().add_parallel(&target.origin, &channel);
         Some(channel)
     }
 
-    /// Opens a channel for one task alone, to a server of the target's cluster.
+    /// Opens a channel for one task alone. At an endpoint of the application, the caller checks the cluster by the
+    /// first response.
     pub async fn own_channel(self, target: &Target, budget: &Budget) -> Result<Arc<Channel>, Error> {
-        let started = clock::refresh();
-        let limit = budget.connect_limit(started, started);
-        let opening = async {
-            let channel = self.connector.connect_grpc(target, budget.connect_until(limit), Sharing::OneTask).await?;
-            if let Some(cluster) = target.cluster {
-                self.check_cluster_id_by_grpc(&channel, cluster, target, budget, started).await?;
-            }
-            Ok(channel)
-        };
-        within(limit, opening).await.unwrap_or_else(|limit| Err(timeout(target, limit, started, "connecting")))
+        let (target, started) = (&target.for_any_cluster(), clock::refresh());
+        let opening = self.connect_verified(target, budget, started, Sharing::OneTask);
+        let opened = within(budget.connect_limit(started, started), opening).await;
+        opened.unwrap_or_else(|limit| Err(timeout(target, limit, started, "connecting")))
     }
 
     /// Returns an open channel, or opens one.
-    pub async fn channel(
+    async fn channel(
         &self,
         is_large_request: bool,
         target: &Target,
@@ -114,13 +115,59 @@ impl Session<'_> {
         suspend_if_expired(budget.deadline).await;
         let limit = budget.connect_limit(clock::now(), started);
         let sharing = if lane::shares_sockets() { Sharing::Threads } else { Sharing::Tasks };
-        let connect = Box::pin(self.connector.connect_grpc(target, budget.connect_until(limit), sharing));
+        let connect = Box::pin(self.connect_verified(target, budget, started, sharing));
         let opened = within(limit, self.pool.channels().open(&target.origin, is_large_request, connect)).await;
         self.pool.start_reaper();
         opened.unwrap_or_else(|limit| Err(timeout(target, limit, started, "connecting")))
     }
-}
 
-pub(super) fn is_verified(channel: &Channel, cluster: Option<ClusterId>) -> bool {
-    cluster.is_none() || channel.cluster.get() == cluster.as_ref()
+    /// Checks the cluster before other calls get the channel, or each of them would.
+    async fn connect_verified(
+        &self,
+        target: &Target,
+        budget: &Budget,
+        started: Instant,
+        sharing: Sharing,
+    ) -> Result<Arc<Channel>, Error> {
+        let channel = self.connect_grpc(target, sharing).await?;
+        if self.needs_cluster_check(target) {
+            self.check_cluster_id_by_grpc(&channel, target, budget, started).await?;
+        }
+        Ok(channel)
+    }
+
+    /// Opens a channel. Even a plain one tunnels through a proxy, because proxies do not take HTTP/2 requests.
+    pub(in crate::net) fn connect_grpc<'a>(
+        &'a self,
+        target: &'a Target,
+        sharing: Sharing,
+    ) -> BoxFuture<'a, Result<Arc<Channel>, Error>> {
+        Box::pin(async move {
+            let (origin, addresses) = (&target.origin, target.addresses.as_ref());
+            self.connector
+                .tunnel(origin, addresses, &|transport| Box::pin(self.start_http2(transport, target, sharing)))
+                .await
+        })
+    }
+
+    async fn start_http2(
+        &self,
+        mut transport: Transport,
+        target: &Target,
+        sharing: Sharing,
+    ) -> Result<Arc<Channel>, Error> {
+        transport.share();
+        let stream = self.connector.secure(&target.origin, transport, Alpn::Http2).await?;
+        let authority =
+            Authority { host: target.host_header.clone(), is_encrypted: target.origin.scheme.is_encrypted() };
+        let channel = Channel::new(Socket::new(stream), authority, sharing);
+        // A stream has its own limit for a first response, and with one address nothing is to be chosen.
+        if sharing == Sharing::OneTask && target.address_count() == 1 {
+            return Ok(channel);
+        }
+        let exchanged = clock::timeout(SILENCE_LIMIT, channel.exchange_settings()).await;
+        let exchanged = exchanged.unwrap_or(Err(ConnectionError::Silent(SILENCE_LIMIT)));
+        exchanged.map_err(|error| self.explain_grpc_error(error, target, "before the answer"))?;
+        Ok(channel)
+    }
 }

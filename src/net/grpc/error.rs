@@ -2,6 +2,7 @@
 
 use std::io;
 use std::sync::Arc;
+use std::time::Duration;
 
 use super::message::Malformed;
 use crate::common::error::Error;
@@ -18,6 +19,8 @@ pub enum ConnectionError {
     NotTaken(String),
     /// The connection ended.
     Socket(Arc<io::Error>),
+    /// The connection was given up, because it owed a response and sent nothing for this long.
+    Silent(Duration),
     /// The server reset only this stream.
     Reset(String),
     /// The server speaks HTTP but not gRPC, so it did not understand the request.
@@ -72,6 +75,14 @@ impl Session<'_> {
                 tls_error
                     .unwrap_or_else(|| error(Status::Io, format!("{origin}: the connection broke {phase}: {cause}")))
             }
+            ConnectionError::Silent(limit) => error(
+                Status::Timeout,
+                format!(
+                    "{origin}: the connection was given up {phase}, after {} s without a byte; the server hangs, or \
+                     the network has lost the connection",
+                    limit.as_secs()
+                ),
+            ),
             ConnectionError::Reset(why) => {
                 error(Status::Io, format!("{origin}: the server ended the call {phase}: {why}"))
             }
@@ -87,7 +98,11 @@ impl Session<'_> {
                 format!("{origin} does not answer in gRPC ({what}); is it an etcd client port?"),
             ),
             ConnectionError::HttpStatus(http_status) => {
-                let text = format!("{origin} answered HTTP {http_status} in place of gRPC; is a proxy before etcd?");
+                let advice = match http_status {
+                    413 => "the request is too large for a proxy before etcd (client_max_body_size in nginx)",
+                    _ => "is a proxy before etcd?",
+                };
+                let text = format!("{origin} answered HTTP {http_status} in place of gRPC; {advice}");
                 let status = if http_status >= 500 { Status::HttpStatus } else { Status::InvalidResponse };
                 error(status, text).with_http_status(http_status)
             }

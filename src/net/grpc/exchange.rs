@@ -1,18 +1,19 @@
 //! One gRPC request and its response. As in HTTP/1.1, the point of failure decides whether it may be sent again.
 
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
 use super::call::{Call, CallResult};
 use super::channel::Availability;
 use super::channel_list::Found;
-use super::connecting::{MAX_TRIES, is_verified};
+use super::connecting::MAX_TRIES;
 use super::error::ConnectionError;
 use super::request::GrpcRequest;
-use super::status::Refusal;
+use super::status::{Code, Refusal};
 use super::stream::{MAX_SMALL_REQUEST, Stream};
+use crate::common::error::Effect;
 use crate::common::simulation::{Branch, reach};
 use crate::net::cluster_id::ClusterId;
 use crate::net::deadline::Budget;
@@ -27,6 +28,13 @@ use crate::rt::future::boxed_cold;
 /// A server that ends this many connections under one request has failed, even if each looked merely stale.
 const MAX_STALE_CONNECTIONS: usize = 10;
 
+/// How often a read is sent again to a proxy that has found its member unavailable. With one member of three down, a
+/// proxy that chooses at random fails one read in a million.
+const MAX_PROXY_REPEATS: u32 = 12;
+
+/// The pause before a repeat is this much longer than the one before. The first has none.
+const PROXY_PAUSE_STEP: Duration = Duration::from_millis(2);
+
 impl Session<'_> {
     /// Queues a request if there is a channel that it can use at once. `send_grpc` can take the call over.
     pub fn queue_grpc(
@@ -40,7 +48,9 @@ impl Session<'_> {
             return None;
         }
         let channel = self.pool.channels().find_ready(origin, request.message.len() > MAX_SMALL_REQUEST, now)?;
-        is_verified(&channel, cluster).then(|| Call::start_at(channel, request, self.max_body, now))
+        let expected = cluster.or(self.own_cluster.id().get());
+        (expected.is_none() || channel.cluster.get() == expected)
+            .then(|| Call::start_at(channel, request, self.max_body, now))
     }
 
     /// Sends a request and reads its single response message. With `queued`, the first copy is already on its way.
@@ -62,13 +72,15 @@ impl Session<'_> {
         if self.pool.is_bounded() {
             _slot = self.slot(&target.origin, target, budget, started).await.map_err(failed)?;
         }
-        let (mut tries, mut stale_connections) = (0, 0);
+        let (mut tries, mut stale_connections, mut proxy_repeats) = (0, 0, 0);
+        let mut unchecked: Option<Box<Target>> = None;
         loop {
             let call = match queued.take() {
                 Some(call) => call,
                 None => {
+                    let target = unchecked.as_deref().unwrap_or(target);
                     let channel = match self.pool.channels().find(&target.origin, is_large) {
-                        Found::Channel(channel) if is_verified(&channel, target.cluster) => channel,
+                        Found::Channel(channel) if self.is_verified(&channel, target) => channel,
                         found => {
                             let opening = || self.verified_channel(found, is_large, target, budget, started);
                             boxed_cold(opening).await.map_err(failed)?
@@ -86,8 +98,23 @@ impl Session<'_> {
                 drop(tracked);
                 return Err(failed(timeout(target, limit, started, "waiting for the answer")));
             }
-            let cause = match tracked.response(request.is_streaming, self.max_body).await {
+            let result = tracked.response(request.is_streaming, self.max_body).await;
+            if is_unavailable_at_proxy(&result)
+                && request.effect == Effect::Read
+                && !budget.has_next_endpoint
+                && proxy_repeats < MAX_PROXY_REPEATS
+            {
+                reach(Branch::ReadIsResentToProxy);
+                drop(tracked);
+                boxed_cold(|| clock::sleep(PROXY_PAUSE_STEP * proxy_repeats)).await;
+                proxy_repeats += 1;
+                continue;
+            }
+            let cause = match result {
                 Ok(response) => {
+                    if let Ok(message) = &response {
+                        self.learn_from_response(tracked.call.channel(), target, message);
+                    }
                     // Any complete response ends this request. Later failures do not concern it.
                     progress.next_request();
                     return Ok(response);
@@ -98,7 +125,13 @@ impl Session<'_> {
                 return Err(Failure::Unknown(self.explain_grpc_error(cause, target, "in the middle of the answer")));
             }
             let availability = tracked.call.channel().availability(is_large, clock::now());
-            stale_connections += usize::from(availability == Availability::Retired);
+            // A server may close each connection after a few requests. It works, and other calls were quicker.
+            let was_overtaken = tracked.call.was_overtaken(&cause);
+            if was_overtaken && tries > 0 && unchecked.is_none() {
+                // It may take only one, which the check of its cluster would be every time.
+                unchecked = Some(Box::new(target.for_any_cluster()));
+            }
+            stale_connections += usize::from(availability == Availability::Retired && !was_overtaken);
             tries += 1;
             if !tracked.prepare_retry(request, &cause)
                 || stale_connections >= MAX_STALE_CONNECTIONS
@@ -107,6 +140,16 @@ impl Session<'_> {
                 return Err(failed(self.explain_grpc_error(cause, target, "before the answer")));
             }
         }
+    }
+}
+
+/// Whether something before etcd has said "unavailable". It may send the next request to another member.
+fn is_unavailable_at_proxy(result: &CallResult) -> bool {
+    match result {
+        Ok(Ok(_)) => false,
+        Ok(Err(refusal)) => refusal.code == Code::UNAVAILABLE && !refusal.message.contains("etcdserver: "),
+        // These are what gRPC maps to UNAVAILABLE.
+        Err(error) => matches!(error, ConnectionError::HttpStatus(429 | 502..=504)),
     }
 }
 
@@ -158,7 +201,7 @@ impl TrackedCall<'_> {
             return true;
         }
         let may_resend = request.effect.may_resend() && !self.progress.was_sent_before();
-        let is_resent = may_resend && matches!(cause, ConnectionError::Socket(_));
+        let is_resent = may_resend && matches!(cause, ConnectionError::Socket(_) | ConnectionError::Silent(_));
         if is_resent {
             self.progress.start_resend();
         }

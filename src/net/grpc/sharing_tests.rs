@@ -1,4 +1,4 @@
-//! Calls on shared channels, polled one step at a time. The server never speaks.
+//! Calls on shared channels, polled one step at a time. The server sends only its settings.
 
 use std::net::TcpListener;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -12,7 +12,6 @@ use crate::net::grpc::channel::Sharing;
 use crate::net::grpc::request::{Authority, GrpcRequest};
 use crate::net::http2::frame;
 use crate::net::socket::{Socket, Stream};
-use crate::net::url::Url;
 
 pub fn with_server(test: impl AsyncFnOnce(&TcpListener)) {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
@@ -21,11 +20,12 @@ pub fn with_server(test: impl AsyncFnOnce(&TcpListener)) {
 
 pub async fn connect(server: &TcpListener, sharing: Sharing) -> Arc<Channel> {
     let stream = TcpStream::connect(server.local_addr().expect("an address")).await.expect("connected");
-    Channel::new(
-        Socket::new(Stream::Plain(stream.into())),
-        Authority { host: "h".into(), is_encrypted: false },
-        sharing,
-    )
+    let authority = Authority { host: "h".into(), is_encrypted: false };
+    let channel = Channel::new(Socket::new(Stream::Plain(stream.into())), authority, sharing);
+    let mut settings = Vec::new();
+    frame::write(&mut settings, frame::kind::SETTINGS, 0, 0, &[]);
+    channel.with_connection(|connection| connection.receive(&settings, Instant::now()));
+    channel
 }
 
 pub fn start(channel: &Arc<Channel>) -> Call {
@@ -87,29 +87,5 @@ fn a_thread_blocks_signals_only_while_it_uses_the_socket_for_others() {
             assert!(polled.is_pending());
             assert_eq!((were_blocked, signal_mask()), (has_others, before));
         }
-    });
-}
-
-#[test]
-fn a_new_channel_has_the_stream_limit_of_the_last_until_its_settings_arrive() {
-    let receive_settings = |channel: &Channel, payload: &[u8]| {
-        let mut input = Vec::new();
-        frame::write(&mut input, frame::kind::SETTINGS, 0, 0, payload);
-        channel.with_connection(|connection| connection.receive(&input, Instant::now()));
-    };
-    let is_full = |channel: &Channel| channel.with_connection(|connection| connection.is_full());
-    with_server(async |server| {
-        let origin = Arc::new(Url::parse("http://etcd.test").expect("a URL").origin().clone());
-        let channels = Channels::default();
-        let open = || channels.open(&origin, false, Box::pin(async { Ok(connect(server, Sharing::Tasks).await) }));
-        let first = open().await.expect("a channel");
-        receive_settings(&first, &[0, 3, 0, 0, 0, 1]);
-        let _on_first = start(&first);
-        let second = open().await.expect("another channel");
-        assert!(!is_full(&second));
-        let _on_second = start(&second);
-        assert!(is_full(&second));
-        receive_settings(&second, &[]);
-        assert!(!is_full(&second));
     });
 }

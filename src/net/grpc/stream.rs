@@ -10,9 +10,10 @@ use super::message;
 use super::message::{Malformed, PREFIX_LEN};
 use super::request::GrpcRequest;
 use super::status::{Code, Refusal};
+use crate::common::error::one_line;
 use crate::common::memory::MAX_PREALLOCATION;
 use crate::common::{memory, percent};
-use crate::net::http2::frame::{HEAD_LEN, MAX_PAYLOAD, flag, kind};
+use crate::net::http2::frame::{HEAD_LEN, MAX_PAYLOAD, MAX_WINDOW, flag, kind};
 use crate::net::http2::reader::Fields;
 use crate::net::http2::{Violation, frame};
 
@@ -39,12 +40,15 @@ pub struct Stream {
     pub is_request_complete: bool,
     /// How many bytes the socket had sent when the headers were written. None until then.
     pub started_at_byte: Option<u64>,
+    pub sent_bytes: u64,
     has_sent_end: bool,
     pub send_window: i64,
     receive_window: u32,
     /// The limit for the response of a unary call.
     max_response: usize,
     pub has_head: bool,
+    /// The length that the response of a unary call has announced, with its prefix.
+    announced: usize,
     /// The response of a unary call.
     pub body: Vec<u8>,
     /// What a streaming call has yet to take, in pieces so small that their allocation cannot fail.
@@ -64,11 +68,13 @@ impl Stream {
             queued: VecDeque::new(),
             is_request_complete: !request.is_streaming,
             started_at_byte: None,
+            sent_bytes: 0,
             has_sent_end: false,
             send_window: 0,
             receive_window: SHARED_WINDOW,
             max_response,
             has_head: false,
+            announced: 0,
             body: Vec::new(),
             pieces: VecDeque::new(),
             is_large: request.message.len() > MAX_SMALL_REQUEST,
@@ -81,6 +87,11 @@ impl Stream {
 
     pub fn has_sent_end(&self) -> bool {
         self.has_sent_end
+    }
+
+    /// Whether the server can have a whole request, and so act on it.
+    pub fn has_sent_message(&self) -> bool {
+        self.has_sent_end || (self.request.is_streaming && self.sent_bytes > 0)
     }
 
     /// Appends as much of the request as both windows allow, and keeps `out` within `max_len`. Returns whether nothing
@@ -104,6 +115,7 @@ impl Stream {
             let flags = if self.has_sent_end { flag::END_STREAM } else { 0 };
             frame::write(out, kind::DATA, flags, id, message.get(..length).unwrap_or_default());
             message.advance(length);
+            self.sent_bytes += length as u64;
             self.send_window -= length as i64;
             *connection_window -= length as i64;
         }
@@ -121,6 +133,11 @@ impl Stream {
         match (fields.http_status, status) {
             (None, _) => return Some(Err(Violation("an answer without an HTTP status").into())),
             (Some(100..200), _) if !is_last => {}
+            (Some(200), None) if !fields.other_content_type.is_empty() => {
+                let content_type = String::from_utf8_lossy(&fields.other_content_type);
+                let content_type = one_line(&content_type.chars().take(100).collect::<String>());
+                return Some(Err(ConnectionError::Malformed(format!("an answer of the type {content_type}"))));
+            }
             (Some(200), None) if !is_last => self.has_head = true,
             // A refusal has no body, and its trailers are in the head.
             (Some(200), status) | (_, status @ Some(Err(_))) => return Some(status.ok_or_else(|| NO_STATUS.into())),
@@ -160,6 +177,7 @@ impl Stream {
         if self.body.len() + more.len() > total {
             return Err(Malformed::MoreThanOne.into());
         }
+        self.announced = total;
         self.is_large |= total > SHARED_WINDOW as usize;
         // The announced size is untrusted, so cap it.
         let missing = total.min(MAX_PREALLOCATION).saturating_sub(self.body.len());
@@ -167,9 +185,15 @@ impl Stream {
     }
 
     /// Widens the response's window to `size` when it is running out. Returns the increment to send.
-    pub fn widen_window(&mut self, size: u32) -> Option<u32> {
+    pub fn widen_window(&mut self, mut size: u32) -> Option<u32> {
+        let missing = u32::try_from(self.announced.saturating_sub(self.body.len())).unwrap_or(MAX_WINDOW);
         let is_needed = match self.request.is_streaming {
             true => self.pieces.is_empty() && self.receive_window < size / 2,
+            // It delays no other call, so all of it may come within one round trip.
+            false if size == EXCLUSIVE_WINDOW && missing > EXCLUSIVE_WINDOW => {
+                size = missing.saturating_add(SHARED_WINDOW).min(MAX_WINDOW);
+                self.receive_window < missing.min(MAX_WINDOW / 2)
+            }
             false => self.receive_window < if self.is_large { size / 2 } else { MAX_PAYLOAD as u32 },
         };
         (is_needed && self.has_head && self.ending.is_none())
@@ -185,6 +209,11 @@ impl Stream {
     /// The result of a unary call that has ended.
     pub fn take_response(&mut self) -> Result<Result<Bytes, Refusal>, ConnectionError> {
         if let Err(refusal) = self.ending.take().ok_or(Malformed::Unfinished)?? {
+            // etcd refuses in place of a response, so this status comes from something between.
+            if self.request.effect.is_write() && !self.body.is_empty() {
+                let Refusal { code, message, .. } = refusal;
+                return Err(ConnectionError::Reset(format!("{message} (gRPC code {})", code.0)));
+            }
             return Ok(Err(refusal));
         }
         let body = std::mem::take(&mut self.body);

@@ -16,6 +16,7 @@ use super::head::Head;
 use super::last_head::LastHead;
 use super::{ConnectionError, head, request};
 use crate::common::error::Result;
+use crate::net::addresses::Route;
 use crate::net::cluster_id::ClusterId;
 use crate::net::message::{Request, Target};
 use crate::net::proxy::Via;
@@ -256,6 +257,11 @@ impl Connection {
             self.ensure_capacity(self.incoming.len() + READ_SIZE);
         }
         poll_read_buf(Pin::new(&mut self.socket), context, &mut self.incoming)
+    }
+
+    /// Whether the client has moved on to another address of the endpoint's name.
+    pub fn is_left(&self) -> bool {
+        self.socket.route().is_some_and(Route::is_left)
     }
 
     /// Marks the connection idle after a complete response. Returns whether it can be reused.

@@ -36,7 +36,7 @@ type Outcome = (std::result::Result<(u16, Vec<u8>), Status>, bool);
 fn target() -> Target {
     let endpoint = Url::parse("http://h:1").expect("valid");
     let (origin, host_header) = (endpoint.origin().clone(), endpoint.host_header().clone());
-    Target { origin, host_header, path_and_query: "/".into(), credentials: None, cluster: None }
+    Target::new(origin, host_header, "/".into())
 }
 
 fn get() -> Request {

@@ -48,6 +48,7 @@ pub mod setting {
 pub struct Reason(pub u32);
 
 impl Reason {
+    pub const NO_ERROR: Reason = Reason(0);
     pub const REFUSED_STREAM: Reason = Reason(7);
     pub const CANCEL: Reason = Reason(8);
 }

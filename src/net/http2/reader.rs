@@ -29,6 +29,7 @@ pub enum Frame<'a> {
     GoAway {
         last_stream: u32,
         reason: Reason,
+        details: &'a [u8],
     },
     WindowUpdate {
         stream: u32,
@@ -47,6 +48,8 @@ pub struct Fields {
     pub grpc_status: Option<u32>,
     /// Percent-encoded.
     pub grpc_message: Vec<u8>,
+    /// Empty unless it is another than gRPC's.
+    pub other_content_type: Vec<u8>,
 }
 
 /// The settings that the server has changed.
@@ -123,13 +126,14 @@ impl FrameReader {
             b":status" => fields.http_status = decimal(value).and_then(|status| status.try_into().ok()),
             b"grpc-status" => fields.grpc_status = decimal(value),
             b"grpc-message" => fields.grpc_message = value.to_vec(),
+            b"content-type" if !value.starts_with(b"application/grpc") => fields.other_content_type = value.to_vec(),
             _ => {}
         })?;
         Ok(fields)
     }
 }
 
-fn control_frame(kind: u8, flags: u8, stream: u32, payload: &[u8]) -> Result<Frame<'static>, Violation> {
+fn control_frame(kind: u8, flags: u8, stream: u32, payload: &[u8]) -> Result<Frame<'_>, Violation> {
     Ok(match (kind, stream) {
         (kind::SETTINGS | kind::PING, 0) if flags & flag::ACK != 0 => Frame::Other,
         (kind::SETTINGS, 0) => Frame::Settings(settings(payload)?),
@@ -137,7 +141,8 @@ fn control_frame(kind: u8, flags: u8, stream: u32, payload: &[u8]) -> Result<Fra
         (kind::RST_STREAM, 1..) => Frame::Reset { stream, reason: Reason(number(payload)?) },
         (kind::GOAWAY, 0) => {
             let (last_stream, reason) = payload.get(..4).zip(payload.get(4..8)).ok_or(WRONG_LENGTH)?;
-            Frame::GoAway { last_stream: number(last_stream)? & MAX_STREAM_ID, reason: Reason(number(reason)?) }
+            let (last_stream, details) = (number(last_stream)? & MAX_STREAM_ID, payload.get(8..).unwrap_or_default());
+            Frame::GoAway { last_stream, reason: Reason(number(reason)?), details }
         }
         (kind::WINDOW_UPDATE, _) => Frame::WindowUpdate { stream, increment: number(payload)? & MAX_WINDOW },
         (kind::PUSH_PROMISE, _) => return Err(Violation("a pushed response, which this client has disabled")),

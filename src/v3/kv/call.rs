@@ -59,6 +59,10 @@ impl Procedure for KvRequest {
         self.is_serializable
     }
 
+    fn may_take_long(&self) -> bool {
+        self.method() == method::COMPACT
+    }
+
     fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
         self.send(session, None)
     }

@@ -94,6 +94,10 @@ impl Procedure for Adopted<'_> {
         self.request.is_plain_read()
     }
 
+    fn may_take_long(&self) -> bool {
+        self.request.may_take_long()
+    }
+
     fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
         self.request.send(session, self.queued.lock().unwrap_or_else(PoisonError::into_inner).take())
     }

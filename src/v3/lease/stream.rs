@@ -43,8 +43,7 @@ impl Renewals {
     /// `outdated` is a login that a member has just rejected.
     pub async fn open(api: Api, endpoint: Arc<Endpoint>, outdated: Option<Arc<Login>>) -> Result<Renewals> {
         let (credentials, connect_timeout) = (api.config().credentials_at(&endpoint), api.config().connect_timeout);
-        let budget =
-            Budget { deadline: None, share_end: None, header_timeout: None, connect_timeout, may_resend: true };
+        let budget = Budget { connect_timeout, may_resend: true, ..Budget::default() };
         let progress = Progress::default();
         let session =
             EndpointSession { api: &api, endpoint: &endpoint, credentials, budget: &budget, progress: &progress };

@@ -6,7 +6,10 @@ use bytes::Bytes;
 
 use crate::cluster::attempt::Failed;
 use crate::common::error::{Effect, Result};
+use crate::net::deadline::MAX_WAIT;
+use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::streaming::Next;
+use crate::rt::clock;
 use crate::rt::event_queue::EventQueue;
 use crate::types::value::Value;
 use crate::v3::endpoint_session::{self, EndpointSession, Interrupted, decode};
@@ -66,7 +69,9 @@ impl Snapshot<'_> {
         stream.send(&SnapshotRequest {}).map_err(|error| broken(stream, error))?;
         stream.end_requests();
         loop {
-            let message = match stream.next().await.map_err(|error| broken(stream, error))? {
+            // A proxy answers PINGs in place of a member that hangs.
+            let next = clock::timeout(MAX_WAIT, stream.next()).await.unwrap_or(Err(ConnectionError::Silent(MAX_WAIT)));
+            let message = match next.map_err(|error| broken(stream, error))? {
                 Next::Message(message) => message,
                 Next::End(status) => return status.map_err(|refusal| session.interruption(refusal, Effect::Read)),
             };

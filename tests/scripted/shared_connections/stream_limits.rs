@@ -55,7 +55,7 @@ fn a_refused_stream_is_not_retried_until_the_deadline() {
     let client = config(seed.endpoint()).build();
     client.sync().expect("the members");
     drop(seed);
-    let failure = client.kv_with(Some(&Context::with_timeout_ms(30_000))).put("refused", "v").expect_err("refused");
+    let failure = client.kv_with(Some(&Context::with_timeout_ms(30_000))).get("refused").expect_err("refused");
     assert_eq!((failure.status, failure.outcome), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED), "{failure:?}");
     assert!(calls_with(&refusing, "refused").len() < 50);
 }

@@ -9,9 +9,12 @@
 use std::task::{Context, Poll, Waker};
 use std::time::Instant;
 
+use super::watchdog::{SILENCE_LIMIT, Verdict};
 use super::{Channel, Locked, Sharing, State, unlock};
+use crate::common::simulation::{Branch, reach};
 use crate::ffi::signals::Blocked;
 use crate::net::grpc::buffered_socket::BufferedSocket;
+use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::stream::Stream;
 use crate::rt::clock;
 
@@ -43,6 +46,8 @@ impl Channel {
             if is_ready(stream) || stream.ending.is_some() {
                 break Poll::Ready(());
             }
+            // A stream that stays open on its own connection may be waiting for an event.
+            let is_owed = self.sharing != Sharing::OneTask || stream.is_request_complete;
             if !state.connection.to_wake.is_empty() {
                 // A woken thread may take this one's processor, so the socket must not be held now.
                 unlock(state);
@@ -50,6 +55,9 @@ impl Channel {
                 continue;
             }
             let Some(socket) = self.take_socket_if_needed(&mut state, id, interests) else {
+                if is_owed && interests.input && state.act_on_silence(context) {
+                    continue;
+                }
                 if let Some(stream) = state.connection.stream(id) {
                     stream.waker = Some(context.waker().clone());
                 }
@@ -122,6 +130,7 @@ impl Channel {
                 socket.consume(length);
                 state.checks_left = state.checks_left.saturating_sub(1);
                 state.heard_at = now;
+                state.watchdog.reset();
                 state.silent_since = (state.connection.counts().waiting > 0).then_some(now);
             }
             Err(error) => state.connection.fail(&error),
@@ -180,6 +189,19 @@ impl Channel {
 }
 
 impl State {
+    /// Returns whether it has changed the connection.
+    fn act_on_silence(&mut self, context: &mut Context<'_>) -> bool {
+        match self.watchdog.poll(|| self.connection.unanswered_upload(), context) {
+            Poll::Pending => return false,
+            Poll::Ready(Verdict::Ping) => self.connection.ping(),
+            Poll::Ready(Verdict::GiveUp) => {
+                reach(Branch::SilentConnectionIsGivenUp);
+                self.connection.fail(&ConnectionError::Silent(SILENCE_LIMIT));
+            }
+        }
+        true
+    }
+
     /// Makes the call the reader, or moves it to another connection if a stopped thread has the socket.
     fn take_over(&mut self, id: u32) {
         self.reader = Some(id);

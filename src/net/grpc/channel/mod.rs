@@ -6,27 +6,32 @@
 //!
 //! Main types: `Channel`, `Sharing` (who runs its calls) and `Availability` (whether a new call should use it).
 //!
-//! Start reading at `mod.rs`, where calls come and go. `io.rs` decides which call reads and writes.
+//! Start reading at `mod.rs`, where calls come and go. `io.rs` decides which call reads and writes, and
+//! `watchdog.rs` when a silent connection is given up.
 
 mod io;
+pub mod watchdog;
 
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::task::Poll;
 use std::time::{Duration, Instant};
 
+use self::watchdog::Watchdog;
 use super::buffered_socket::BufferedSocket;
 use super::connection::Connection;
 use super::error::ConnectionError;
 use super::request::Authority;
 use super::stream::Stream;
-use crate::net::cluster_id::ClusterId;
+use crate::net::addresses::Route;
+use crate::net::cluster_id::SharedClusterId;
 use crate::net::socket::{ByteCounts, MAX_UNCHECKED_IDLE, Socket};
 use crate::rt::{clock, lane};
 
-/// New calls avoid a connection that has sent its waiting calls nothing for this long. It is below `MIN_RETRY_TIME`, so
-/// that a second attempt does not use the connection that may have lost the first.
+/// New calls avoid a connection that has sent its waiting calls nothing for a round trip and this long. It is below
+/// `MIN_RETRY_TIME`, so that a second attempt does not use the connection that may have lost the first.
 const MAX_SILENCE: Duration = Duration::from_millis(200);
 
-/// A call that gives up after this much silence retires the connection.
+/// A call that gives up after a round trip and this much silence retires the connection.
 const MAX_SILENCE_AT_CANCEL: Duration = Duration::from_millis(20);
 
 /// The socket never blocks, so a thread that holds it for this long has been stopped.
@@ -61,7 +66,9 @@ pub struct Channel {
     sharing: Sharing,
     byte_counts: Arc<ByteCounts>,
     /// The cluster that the server has been checked against.
-    pub cluster: OnceLock<ClusterId>,
+    pub cluster: SharedClusterId,
+    /// None if the endpoint is no host name.
+    pub route: Option<Route>,
 }
 
 struct State {
@@ -82,6 +89,9 @@ struct State {
     has_unsent_cancel: bool,
     /// A moving average of the time from a request to its response.
     response_time: Duration,
+    /// The shortest time in which the server has responded to anything.
+    round_trip: Duration,
+    watchdog: Watchdog,
 }
 
 type Locked<'a> = MutexGuard<'a, State>;
@@ -94,9 +104,9 @@ pub struct Removed {
 }
 
 impl Channel {
-    /// Starts HTTP/2 on a connection. Sends nothing before the first request.
+    /// Starts HTTP/2 on a connection. Sends nothing yet.
     pub fn new(socket: Socket, authority: Authority, sharing: Sharing) -> Arc<Channel> {
-        let byte_counts = socket.byte_counts().clone();
+        let (byte_counts, route) = (socket.byte_counts().clone(), socket.route().cloned());
         let state = State {
             connection: Connection::new(authority),
             socket: Some(Box::new(BufferedSocket::new(socket))),
@@ -107,8 +117,34 @@ impl Channel {
             checks_left: 0,
             has_unsent_cancel: false,
             response_time: Duration::ZERO,
+            round_trip: Duration::ZERO,
+            watchdog: Watchdog::default(),
         };
-        Arc::new(Channel { state: Mutex::new(state), sharing, byte_counts, cluster: OnceLock::new() })
+        Arc::new(Channel { state: Mutex::new(state), sharing, byte_counts, cluster: SharedClusterId::default(), route })
+    }
+
+    /// Waits for the server's settings, because the kernel of a member that hangs still accepts connections. Only the
+    /// owner of a new channel may call this.
+    pub async fn exchange_settings(&self) -> Result<(), ConnectionError> {
+        let started = clock::read();
+        std::future::poll_fn(|context| {
+            let State { connection, socket: Some(socket), .. } = &mut *self.lock() else { return Poll::Ready(Ok(())) };
+            while !connection.has_settings() {
+                connection.write(&mut socket.outgoing, 0, started);
+                socket.send(context);
+                if !socket.receive(context)? {
+                    return Poll::Pending;
+                }
+                let length = connection.receive(&socket.incoming, started);
+                socket.consume(length);
+                connection.failure().cloned().map_or(Ok(()), Err)?;
+            }
+            Poll::Ready(Ok::<(), ConnectionError>(()))
+        })
+        .await?;
+        let (now, mut state) = (clock::read(), self.lock());
+        (state.used_at, state.heard_at, state.round_trip) = (now, now, now.saturating_duration_since(started));
+        Ok(())
     }
 
     pub fn byte_counts(&self) -> &Arc<ByteCounts> {
@@ -122,7 +158,11 @@ impl Channel {
     pub fn availability(&self, is_large_request: bool, now: Instant) -> Availability {
         let state = self.lock();
         let (counts, is_silent) = (state.connection.counts(), state.is_silent_for(MAX_SILENCE, now));
-        if state.connection.is_retired() || (counts.waiting == 0 && (is_silent || state.connection.is_full())) {
+        let is_left = self.route.as_ref().is_some_and(Route::is_left);
+        if is_left
+            || state.connection.is_retired()
+            || (counts.waiting == 0 && (is_silent || state.connection.is_full()))
+        {
             Availability::Retired
         } else if state.connection.is_full() || state.is_socket_stuck(now) {
             Availability::Unavailable
@@ -171,7 +211,7 @@ impl Channel {
             (_, None) => false,
             _ if stream.has_head => true,
             (Some(Err(ConnectionError::NotTaken(_) | ConnectionError::HttpOnly)), _) => false,
-            (_, Some(start)) => !state.connection.has_failed() || self.byte_counts.written() > start,
+            (_, Some(start)) => state.connection.failure().is_none() || self.byte_counts.written() > start,
         };
         let is_cancelled = stream.ending.is_none() && !(stream.request.is_streaming && stream.has_head);
         if is_cancelled && self.sharing != Sharing::OneTask {
@@ -184,7 +224,9 @@ impl Channel {
         }
         if stream.has_head && !stream.request.is_streaming {
             // The last use of the socket saves a reading of the clock.
-            state.response_time = (state.response_time + state.used_at.saturating_duration_since(started_at)) / 2;
+            let response_time = state.used_at.saturating_duration_since(started_at);
+            state.response_time = (state.response_time + response_time) / 2;
+            state.round_trip = state.round_trip.min(response_time);
         }
         state.reader.take_if(|reader| *reader == id);
         state.has_unsent_cancel |= is_cancelled;
@@ -211,7 +253,7 @@ impl Channel {
 
 impl State {
     fn is_silent_for(&self, limit: Duration, now: Instant) -> bool {
-        self.silent_since.is_some_and(|since| now.saturating_duration_since(since) >= limit)
+        self.silent_since.is_some_and(|since| now.saturating_duration_since(since) >= limit + self.round_trip)
     }
 
     fn is_socket_stuck(&self, now: Instant) -> bool {

@@ -70,7 +70,7 @@ impl Connection {
             assert!(stream.ending.is_none() || stream.waker.is_none(), "an ended call was not woken");
         }
         assert_eq!(self.counts, counts);
-        assert!(!self.has_failed || counts.waiting == 0);
+        assert!(self.failure.is_none() || counts.waiting == 0);
     }
 }
 
@@ -92,7 +92,7 @@ fn check(input: &[u8]) -> bool {
             if length > 0 {
                 connection.check_counts();
             }
-            if connection.has_failed() {
+            if connection.failure().is_some() {
                 break;
             }
         }
@@ -106,7 +106,7 @@ fn check(input: &[u8]) -> bool {
         let results: Vec<_> = ids.into_iter().map(result).collect();
         sent.extend(connection.take_frames(now));
         check_stream_states(&sent);
-        (connection.has_failed(), results, streamed, sent)
+        (connection.failure().is_some(), results, streamed, sent)
     });
     !has_failed
 }

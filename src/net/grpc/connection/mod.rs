@@ -11,6 +11,7 @@ pub mod fuzz;
 mod receiving;
 mod sending;
 
+use std::io;
 use std::task::Waker;
 use std::time::Instant;
 
@@ -43,10 +44,8 @@ pub struct Connection {
     send_window: i64,
     /// The send window of a new stream.
     stream_window: u32,
-    /// None until the server's settings arrive.
-    max_streams: Option<usize>,
-    /// The limit of an earlier connection to this server.
-    inherited_max_streams: Option<usize>,
+    has_settings: bool,
+    max_streams: usize,
     /// The received bytes that have not been added to the connection's window again.
     used_window: u32,
     /// The bytes received since the last frame of a response.
@@ -54,7 +53,10 @@ pub struct Connection {
     has_answered: bool,
     /// Whether it takes no new calls. Those that it has continue.
     is_retired: bool,
-    has_failed: bool,
+    is_going_away: bool,
+    failure: Option<ConnectionError>,
+    /// What a GOAWAY has given as the server's reason, if that is an error.
+    complaint: Option<String>,
     /// The wakers of calls that have news. They are woken after the channel's lock is released.
     pub to_wake: Vec<Waker>,
 }
@@ -115,13 +117,15 @@ impl Connection {
             bandwidth_ping_at: None,
             send_window: DEFAULT_WINDOW.into(),
             stream_window: DEFAULT_WINDOW,
-            max_streams: None,
-            inherited_max_streams: None,
+            has_settings: false,
+            max_streams: usize::MAX,
             used_window: 0,
             bytes_without_response: 0,
             has_answered: false,
             is_retired: false,
-            has_failed: false,
+            is_going_away: false,
+            failure: None,
+            complaint: None,
             to_wake: Vec::new(),
         }
     }
@@ -169,8 +173,14 @@ impl Connection {
     /// Ends every call. Nothing is written afterwards.
     #[cold]
     pub fn fail(&mut self, error: &ConnectionError) {
-        self.has_failed = true;
-        self.end_after(0, error);
+        let error = match (error, self.complaint.take()) {
+            (ConnectionError::Socket(cause), Some(complaint)) => {
+                io::Error::new(cause.kind(), format!("the server closed it after {complaint}")).into()
+            }
+            _ => error.clone(),
+        };
+        self.end_after(0, &error);
+        self.failure = Some(error);
     }
 
     fn end_after(&mut self, last_kept: u32, error: &ConnectionError) {
@@ -182,8 +192,6 @@ impl Connection {
     fn end(&mut self, id: u32, ending: Ending) {
         let Some(stream) = self.streams.get_waiting(id) else { return };
         self.counts.stop_waiting(stream);
-        // Without the server's settings, requests are sent one at a time.
-        self.may_send |= self.max_streams.is_none() && !self.sending.is_empty();
         // The fault may lie with this connection, so the next call gets a new one.
         self.is_retired |= ending.is_err() && stream.started_at_byte.is_some();
         self.has_answered |= ending.is_ok();
@@ -218,6 +226,12 @@ impl Connection {
         self.counts
     }
 
+    /// How many bytes were sent of the requests whose response has not begun.
+    pub fn unanswered_upload(&self) -> u64 {
+        let unanswered = self.streams.0.iter().filter(|(_, stream)| stream.ending.is_none() && !stream.has_head);
+        unanswered.map(|(_, stream)| stream.sent_bytes).sum()
+    }
+
     /// The number of streams, ended or not.
     pub fn stream_count(&self) -> usize {
         self.streams.0.len()
@@ -225,17 +239,12 @@ impl Connection {
 
     /// Whether the server allows no further stream now.
     pub fn is_full(&self) -> bool {
-        self.stream_limit().is_some_and(|max| self.counts.waiting >= max)
+        self.counts.waiting >= self.max_streams
     }
 
-    /// How many streams the server allows, or is expected to allow.
-    pub fn stream_limit(&self) -> Option<usize> {
-        self.max_streams.or(self.inherited_max_streams)
-    }
-
-    /// Assumes this limit until the server's settings arrive. At least one call is needed to read them.
-    pub fn inherit_stream_limit(&mut self, limit: usize) {
-        self.inherited_max_streams = Some(limit.max(1));
+    /// Whether the server's first settings have arrived.
+    pub fn has_settings(&self) -> bool {
+        self.has_settings
     }
 
     /// Whether a call has had a response. Only such a connection can have gone stale.
@@ -243,8 +252,14 @@ impl Connection {
         self.has_answered
     }
 
-    pub fn has_failed(&self) -> bool {
-        self.has_failed
+    /// Whether the server has sent a GOAWAY.
+    pub fn is_going_away(&self) -> bool {
+        self.is_going_away
+    }
+
+    /// Why the connection has ended, if it has.
+    pub fn failure(&self) -> Option<&ConnectionError> {
+        self.failure.as_ref()
     }
 
     pub fn is_retired(&self) -> bool {

@@ -4,8 +4,9 @@ use std::time::Instant;
 
 use super::Connection;
 use super::sending::BANDWIDTH_PING;
+use crate::common::error::one_line;
 use crate::net::grpc::error::ConnectionError;
-use crate::net::grpc::stream::{EXCLUSIVE_WINDOW, SHARED_WINDOW};
+use crate::net::grpc::stream::{EXCLUSIVE_WINDOW, SHARED_WINDOW, Stream};
 use crate::net::http2::frame::{MAX_WINDOW, Reason, flag, kind};
 use crate::net::http2::reader::{Fields, Frame, Settings};
 use crate::net::http2::{Violation, frame};
@@ -15,6 +16,9 @@ const MAX_BYTES_WITHOUT_RESPONSE: usize = 1 << 20;
 
 /// A server that asks for more acknowledgements than this, and reads none, gets no further ones.
 const MAX_UNSENT_CONTROL: usize = 16 << 10;
+
+/// How many bytes of the debug data of a GOAWAY an error shows.
+const MAX_DETAILS: usize = 200;
 
 impl Connection {
     /// Processes the complete frames at the start of `input`, and returns their length.
@@ -40,7 +44,7 @@ impl Connection {
                 Frame::Ping(payload) => self.acknowledge(kind::PING, &payload),
                 Frame::Settings(settings) => self.on_settings(&settings),
                 Frame::Reset { stream, reason } => self.on_reset(stream, reason),
-                Frame::GoAway { last_stream, reason } => self.on_go_away(last_stream, reason),
+                Frame::GoAway { last_stream, reason, details } => self.on_go_away(last_stream, reason, details),
                 Frame::Other => {}
             }
         }
@@ -127,7 +131,8 @@ impl Connection {
 
     #[cold]
     fn on_settings(&mut self, settings: &Settings) {
-        self.max_streams = settings.max_streams.map(|max| max as usize).or(self.max_streams).or(Some(usize::MAX));
+        self.has_settings = true;
+        self.max_streams = settings.max_streams.map_or(self.max_streams, |max| max as usize);
         if let Some(size) = settings.header_table_size {
             self.encoder.limit_table(size);
         }
@@ -148,8 +153,12 @@ impl Connection {
 
     #[cold]
     fn on_reset(&mut self, id: u32, reason: Reason) {
+        // RFC 9113 makes REFUSED_STREAM a proof, but HAProxy sends it also for a request that it has passed on.
+        let may_be_applied = |stream: &mut Stream| stream.request.effect.is_write() && stream.has_sent_message();
         let error = match reason {
-            Reason::REFUSED_STREAM => ConnectionError::NotTaken(format!("it did not take the request ({reason})")),
+            Reason::REFUSED_STREAM if !self.streams.get(id).is_some_and(may_be_applied) => {
+                ConnectionError::NotTaken(format!("it did not take the request ({reason})"))
+            }
             _ => ConnectionError::Reset(format!("it reset the stream with {reason}")),
         };
         self.end(id, Err(error));
@@ -157,11 +166,18 @@ impl Connection {
 
     /// The server will process no stream after `last_stream`, and no new one may start.
     #[cold]
-    fn on_go_away(&mut self, last_stream: u32, reason: Reason) {
+    fn on_go_away(&mut self, last_stream: u32, reason: Reason, details: &[u8]) {
+        let details = String::from_utf8_lossy(details.get(..MAX_DETAILS).unwrap_or(details));
+        let goaway = match details.is_empty() {
+            true => format!("GOAWAY with {reason}"),
+            false => format!("GOAWAY with {reason}: {}", one_line(&details)),
+        };
         // A stream with a response was processed, whatever the server says now.
         let answered = self.streams.0.iter().filter(|(_, stream)| stream.has_head).map(|(id, _)| *id);
         let last_stream = answered.fold(last_stream, u32::max);
-        let error = ConnectionError::NotTaken(format!("it did not take the request (GOAWAY with {reason})"));
+        let error = ConnectionError::NotTaken(format!("it did not take the request ({goaway})"));
+        self.is_going_away = true;
+        self.complaint = Some(goaway).filter(|_| reason != Reason::NO_ERROR);
         self.end_after(last_stream, &error);
         self.sending.clone().into_iter().for_each(|id| self.withdraw(id, "the server was closing the connection"));
     }

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use super::*;
 use crate::net::grpc::connection::fuzz::Sent;
+use crate::net::grpc::request::GrpcRequest;
 use crate::net::grpc::status::{Code, Refusal};
 use crate::net::http2::frame::{MAX_PAYLOAD, MAX_STREAM_ID};
 use crate::net::http2::fuzz::{HEAD, TRAILERS, conversation};
@@ -78,7 +79,7 @@ fn an_invalid_frame_fails_the_connection() {
         let mut client = Client::new();
         client.call(5, false);
         client.receive(kind, flags, id, payload);
-        assert!(client.connection.has_failed(), "kind {kind} on stream {id}");
+        assert!(client.connection.failure().is_some(), "kind {kind} on stream {id}");
     }
 }
 
@@ -139,6 +140,18 @@ fn an_unread_stream_buffers_one_window_at_most() {
         assert!(client.receive(kind::DATA, 0, 1, &[0; MAX_PAYLOAD]).is_empty());
     }
     assert_eq!(client.receive(kind::DATA, 0, 1, &[0])[0].0, kind::RST_STREAM);
+}
+
+#[test]
+fn a_response_that_is_alone_gets_a_window_of_its_announced_length() {
+    const LENGTH: u32 = 50 << 20;
+    let mut client = Client::new();
+    client.connection.add(Stream::new(GrpcRequest::read("/test.Echo/Echo", "question".into(), None), usize::MAX));
+    client.connection.take_frames(client.now);
+    client.receive(kind::HEADERS, flag::END_HEADERS, 1, HEAD);
+    let sent = client.receive(kind::DATA, 0, 1, &[&[0][..], &LENGTH.to_be_bytes()].concat());
+    assert_eq!(sent, [(kind::WINDOW_UPDATE, 0, 1, (LENGTH + 5).to_be_bytes().into())]);
+    assert!(client.receive(kind::DATA, 0, 1, &[0; MAX_PAYLOAD]).is_empty());
 }
 
 #[test]

@@ -24,7 +24,12 @@ const BANDWIDTH_PING_DELAY: Duration = Duration::from_millis(10);
 impl Connection {
     /// Whether `write` may have something to append.
     pub fn has_output(&self) -> bool {
-        (self.may_send || !self.control.is_empty()) && !self.has_failed
+        (self.may_send || !self.control.is_empty()) && self.failure.is_none()
+    }
+
+    /// Asks the server for a sign of life.
+    pub fn ping(&mut self) {
+        frame::write(&mut self.control, kind::PING, 0, 0, &[0; 8]);
     }
 
     /// Queues another message of a streaming request, or with None its end.
@@ -59,14 +64,13 @@ impl Connection {
     fn write_stream(&mut self, id: u32, out: &mut Vec<u8>, sent_bytes: u64) -> bool {
         let Some(stream) = self.streams.get_waiting(id) else { return true };
         if stream.started_at_byte.is_none() {
-            match self.max_streams {
-                // The server's limit is not known yet.
-                None if self.counts.started > 0 => return false,
-                Some(max) if self.counts.started >= max => {
-                    self.withdraw(id, "the server allows no more calls on the connection (--max-concurrent-streams)");
-                    return true;
-                }
-                _ => {}
+            // nginx can refuse a request that comes before the acknowledgement of its settings.
+            if !self.has_settings {
+                return false;
+            }
+            if self.counts.started >= self.max_streams {
+                self.withdraw(id, "the server allows no more calls on the connection (--max-concurrent-streams)");
+                return true;
             }
             self.counts.started += 1;
             (stream.started_at_byte, stream.send_window) = (Some(sent_bytes), self.stream_window.into());

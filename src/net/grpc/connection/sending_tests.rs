@@ -128,10 +128,8 @@ fn run(seed: u64) -> usize {
     let mut client = Client { connection: Connection::for_test(), socket, outgoing: Vec::new(), incoming: Vec::new() };
     let (mut calls, mut to_start, mut answered) = (Vec::new(), 16, 0);
     for _ in 0..100_000 {
-        // h2 does not refill a window that its own settings made negative.
-        let is_ready = window >= 65_535 || client.connection.max_streams.is_some();
         let odds = if client.connection.is_full() { 100 } else { 3 };
-        if to_start > 0 && is_ready && random.u8(..odds) == 0 {
+        if to_start > 0 && random.u8(..odds) == 0 {
             calls.push(Call::start(&mut client.connection, 600_000.min(10 * window as usize), &mut random));
             to_start -= 1;
         }
@@ -158,14 +156,13 @@ fn h2_echoes_random_calls() {
 }
 
 #[test]
-fn calls_take_turns_at_a_server_that_sends_no_settings() {
+fn no_request_precedes_the_acknowledgement_of_the_servers_settings() {
     let (mut connection, now) = (Connection::for_test(), Instant::now());
-    let [first, second] = ["first", "second"].map(|message| connection.call(message, false));
+    connection.call("request", false);
     connection.write(&mut Vec::new(), 0, now);
-    assert_eq!(connection.counts().started, 1);
-    let mut refusal = Vec::new();
-    let flags = flag::END_HEADERS | flag::END_STREAM;
-    frame::write(&mut refusal, kind::HEADERS, flags, first, b"\x88\0\x0bgrpc-status\x015");
-    connection.receive(&refusal, now);
-    assert!(connection.take_frames(now).iter().any(|&(kind, _, id, _)| (kind, id) == (kind::HEADERS, second)));
+    let mut settings = Vec::new();
+    frame::write(&mut settings, kind::SETTINGS, 0, 0, &[]);
+    connection.receive(&settings, now);
+    let kinds: Vec<_> = connection.take_frames(now).into_iter().map(|(kind, ..)| kind).collect();
+    assert_eq!(kinds, [kind::SETTINGS, kind::HEADERS, kind::DATA]);
 }

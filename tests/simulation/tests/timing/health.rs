@@ -20,7 +20,12 @@ const STEP: Duration = Duration::from_millis(50);
 fn a_silent_endpoint_gets_checks_instead_of_calls_until_it_answers_one() {
     on_cluster(|world| {
         let mut unanswered = 0..2;
-        treat(world, move |member, _| if member == 0 && unanswered.next().is_some() { Ignore } else { Serve });
+        treat(
+            world,
+            move |member, asked| {
+                if member == 0 && asked != WatchProbe && unanswered.next().is_some() { Ignore } else { Serve }
+            },
+        );
         let client = client_of(world, &[0, 1]);
         get(&client, 1500).expect("the first is overtaken");
         let overtaken_at = now();

@@ -3,12 +3,14 @@
 //! A read gets an equal share of its deadline at each endpoint, with one share to spare. A write that must not be sent
 //! twice has no spare one. `fixture.rs` has what the files have in common.
 
+mod connections;
 mod deadlines;
 mod fixture;
 mod health;
 mod hedging;
 mod leases;
 mod logins;
+mod servers;
 mod sessions;
 mod silence;
 mod watch_retries;

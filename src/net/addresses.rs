@@ -1,0 +1,147 @@
+//! The addresses of a host name, which may each lead to another member. A client stays at one until it fails there.
+
+use std::net::SocketAddr;
+use std::pin::pin;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::task::Poll;
+use std::time::Duration;
+
+use crate::rt::clock;
+use crate::rt::future::BoxFuture;
+
+/// How long an address has to itself before the next one is tried beside it, as in RFC 8305.
+const HEAD_START: Duration = Duration::from_millis(250);
+
+#[derive(Debug, Default)]
+pub struct Addresses {
+    /// The one in use comes first, and the one that has failed last comes last.
+    order: Mutex<Vec<SocketAddr>>,
+    /// How often the address in use was left.
+    moves: AtomicU64,
+}
+
+/// The address that was in use when a connection or an attempt began.
+#[derive(Debug, Clone)]
+pub struct Route {
+    addresses: Arc<Addresses>,
+    moves: u64,
+}
+
+impl Addresses {
+    /// How many the last lookup has found.
+    pub fn count(&self) -> usize {
+        self.order().len()
+    }
+
+    pub fn route(self: &Arc<Self>) -> Route {
+        Route { addresses: self.clone(), moves: self.moves.load(Ordering::Relaxed) }
+    }
+
+    /// Takes the result of a lookup, and returns it in the order in which to try it.
+    pub fn arrange(&self, resolved: &[SocketAddr]) -> Vec<SocketAddr> {
+        let mut order = self.order();
+        order.retain(|known| resolved.contains(known));
+        let mut position = order.len().min(1);
+        for address in resolved {
+            if !order.contains(address) {
+                order.insert(position, *address);
+                position += 1;
+            }
+        }
+        order.clone()
+    }
+
+    /// Records the address that has won a race. Those before it have failed, or are slower.
+    pub fn prefer(&self, winner: SocketAddr) {
+        let mut order = self.order();
+        let position = order.iter().position(|address| *address == winner);
+        order.rotate_left(position.unwrap_or(0));
+    }
+
+    fn order(&self) -> MutexGuard<'_, Vec<SocketAddr>> {
+        self.order.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Route {
+    /// Makes new connections prefer the next address. A hundred calls that fail together move on by one.
+    pub fn leave(&self) {
+        let mut order = self.addresses.order();
+        if order.len() > 1 && !self.is_left() {
+            order.rotate_left(1);
+            self.addresses.moves.fetch_add(1, Ordering::Relaxed);
+        }
+    }
+
+    /// Whether a connection on this route should get no more calls.
+    pub fn is_left(&self) -> bool {
+        self.addresses.moves.load(Ordering::Relaxed) != self.moves
+    }
+}
+
+/// Starts each future when the one before has failed or has had its head start. Returns the first success, or else all
+/// errors in the order of their arrival.
+pub async fn race<'a, T, E>(futures: Vec<BoxFuture<'a, Result<T, E>>>) -> Result<T, Vec<E>> {
+    let (mut untried, mut running, mut errors) = (futures.into_iter(), Vec::new(), Vec::new());
+    loop {
+        running.extend(untried.next());
+        if running.is_empty() {
+            return Err(errors);
+        }
+        let is_last = untried.len() == 0;
+        let mut head_start = pin!(clock::sleep_until(clock::now() + HEAD_START));
+        let finished = std::future::poll_fn(|context| {
+            for (position, future) in running.iter_mut().enumerate() {
+                if let Poll::Ready(result) = future.as_mut().poll(context) {
+                    return Poll::Ready(Some((position, result)));
+                }
+            }
+            if is_last { Poll::Pending } else { head_start.as_mut().poll(context).map(|()| None) }
+        });
+        match finished.await {
+            Some((_, Ok(value))) => return Ok(value),
+            Some((position, Err(error))) => {
+                drop(running.remove(position));
+                errors.push(error);
+            }
+            None => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn at(ports: &[u16]) -> Vec<SocketAddr> {
+        ports.iter().map(|port| SocketAddr::from(([127, 0, 0, 1], *port))).collect()
+    }
+
+    #[test]
+    fn calls_that_fail_together_move_on_by_one() {
+        let addresses = Arc::<Addresses>::default();
+        assert_eq!(addresses.arrange(&at(&[1, 2, 3])), at(&[1, 2, 3]));
+        let routes = [addresses.route(), addresses.route()];
+        routes.iter().for_each(Route::leave);
+        assert_eq!(addresses.arrange(&at(&[1, 2, 3])), at(&[2, 3, 1]));
+        assert!(routes[1].is_left() && !addresses.route().is_left());
+    }
+
+    #[test]
+    fn a_new_address_comes_after_the_one_in_use_and_before_those_that_have_failed() {
+        let addresses = Arc::<Addresses>::default();
+        addresses.arrange(&at(&[1, 2, 3]));
+        addresses.prefer(at(&[3])[0]);
+        assert_eq!(addresses.arrange(&at(&[4, 1, 4, 3, 5])), at(&[3, 4, 5, 1]));
+    }
+
+    #[test]
+    fn the_only_address_is_never_left() {
+        let addresses = Arc::<Addresses>::default();
+        addresses.arrange(&at(&[1]));
+        let route = addresses.route();
+        route.leave();
+        assert!(!route.is_left());
+    }
+}

@@ -1,0 +1,61 @@
+//! Gives up a connection that owes a response and sends no byte. A PING tells it from a server that is only slow.
+
+use std::pin::Pin;
+use std::task::{Context, Poll, ready};
+use std::time::Duration;
+
+use crate::rt::clock;
+use crate::rt::clock::Sleep;
+
+/// Silence is counted in ticks, so that a stall of this process counts as one at most.
+const TICK: Duration = Duration::from_millis(2500);
+
+/// etcd closes a connection whose PINGs are less than 5 s apart (`--grpc-keepalive-min-time`).
+const TICKS_BEFORE_PING: u64 = 2;
+const TICKS_IN_ALL: u64 = 4;
+
+/// The least time for which a connection may be silent.
+pub const SILENCE_LIMIT: Duration = TICK.saturating_mul(TICKS_IN_ALL as u32);
+
+/// A PING waits behind what was written before it, so each such amount earns another tick.
+const UPLOAD_PER_TICK: u64 = 64 << 10;
+
+pub enum Verdict {
+    Ping,
+    GiveUp,
+}
+
+#[derive(Default)]
+pub struct Watchdog {
+    timer: Option<Sleep>,
+    /// The ticks since bytes arrived. The first of them may have come at once.
+    ticks: u64,
+}
+
+impl Watchdog {
+    /// Records that bytes have arrived.
+    pub fn reset(&mut self) {
+        self.ticks = 0;
+    }
+
+    /// Call this while a response is owed, after a read has found nothing. `upload` counts the bytes of the requests
+    /// that may still be on their way.
+    pub fn poll(&mut self, upload: impl Fn() -> u64, context: &mut Context<'_>) -> Poll<Verdict> {
+        loop {
+            let now = clock::now();
+            let timer = self.timer.get_or_insert_with(|| clock::sleep_until(now + TICK));
+            // A timer that has expired while nothing was owed would report a stall if it were polled.
+            if now < timer.at() {
+                ready!(Pin::new(timer).poll(context));
+            }
+            let whole_ticks = self.ticks;
+            (self.timer, self.ticks) = (None, whole_ticks + 1);
+            if whole_ticks == TICKS_BEFORE_PING {
+                return Poll::Ready(Verdict::Ping);
+            }
+            if whole_ticks > TICKS_BEFORE_PING && whole_ticks >= TICKS_IN_ALL + upload() / UPLOAD_PER_TICK {
+                return Poll::Ready(Verdict::GiveUp);
+            }
+        }
+    }
+}

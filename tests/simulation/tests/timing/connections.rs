@@ -1,0 +1,91 @@
+//! When a connection is given up, and how many a client opens.
+
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Context, KvGet};
+use etcd_test_simulation::etcd::Treatment::*;
+use etcd_test_simulation::machine::now;
+use etcd_test_simulation::network::{self, Condition, Direction};
+
+use crate::fixture::Asked::*;
+use crate::fixture::*;
+
+#[test]
+fn a_silent_connection_is_given_up_although_a_new_one_answers() {
+    for direction in [Direction::Requests, Direction::Responses] {
+        on_cluster(move |world| {
+            let (client, unlimited) = (client_of(world, &[0]), Context::new());
+            let kv = client.kv_with(Some(&unlimited));
+            kv.get("k").expect("a get");
+            network::silence_connections(CLIENT, direction);
+            let failure = kv.put("k", "v").expect_err("no answer");
+            assert_eq!((now(), failure.status, failure.outcome), (ms(12_500), ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED));
+            assert!(failure.message.contains("10 s without a byte"), "{failure:?}");
+
+            kv.get("k").expect("a get on a new connection");
+            network::silence_connections(CLIENT, direction);
+            let (read, took) = timed(|| kv.get("k"));
+            assert!(read.is_ok() && (ms(10_000)..=ms(12_500)).contains(&took), "{read:?} after {took:?}");
+        });
+    }
+}
+
+#[test]
+fn a_slow_upload_is_no_silence() {
+    on_cluster(|world| {
+        let _slow = Condition::Rate { host: CLIENT, bytes_per_second: 30 << 10 }.impose();
+        let (client, patient) = (client_of(world, &[0]), Context::with_timeout_ms(60_000));
+        client.kv_with(Some(&patient)).put("k", vec![b'v'; 1 << 20]).expect("a put");
+        assert!(now() > ms(34_000), "{:?}", now());
+    });
+}
+
+#[test]
+fn a_member_that_answers_only_checks_is_given_up_after_two_minutes() {
+    on_cluster(|world| {
+        treat_at(world, &[0], Write, ServeAfter(ms(600_000)));
+        let failure = update(&client_of(world, &[0]), &Context::new()).expect_err("no answer");
+        assert_eq!((now(), failure.status, failure.outcome), (ms(122_500), ETCD_ERR_TIMEOUT, ETCD_MAYBE_APPLIED));
+    });
+}
+
+#[test]
+fn a_compaction_may_take_longer() {
+    on_cluster(|world| {
+        treat_at(world, &[0], Other, ServeAfter(ms(200_000)));
+        client_of(world, &[0]).kv_with(Some(&Context::new())).compact(1, true).expect("a compaction");
+        assert_eq!(now(), ms(200_000));
+    });
+}
+
+#[test]
+fn a_member_that_hangs_gets_no_write_on_a_new_connection() {
+    on_cluster(|world| {
+        Outage::Frozen.strike(world, 1);
+        update(&client_of(world, &[1, 2]), &Context::with_timeout_ms(2000)).expect("the other member");
+        assert_eq!(asked(world), [(ms(1000), 2, Write)]);
+    });
+}
+
+#[test]
+fn many_first_calls_on_a_long_link_open_few_connections() {
+    on_cluster(|world| {
+        // Connecting then takes as long as with TLS at 200 ms.
+        let _far = Condition::Delay { host: CLIENT, each_way: ms(150) }.impose();
+        let client = client_of(world, &[0]);
+        let calls: Vec<_> = (0..200).map(|_| client.kv().get_async("k", &KvGet::default())).collect();
+        calls.iter().for_each(|call| drop(call.finish_kv().expect("a get")));
+        assert_eq!(network::traffic(CLIENT).connects, 3);
+    });
+}
+
+#[test]
+fn many_calls_share_the_failure_of_a_connect() {
+    on_cluster(|world| {
+        Outage::Down.strike(world, 1);
+        let _far = Condition::Delay { host: CLIENT, each_way: ms(40) }.impose();
+        let client = client_of(world, &[1]);
+        let calls: Vec<_> = (0..200).map(|_| client.kv().get_async("k", &KvGet::default())).collect();
+        calls.iter().for_each(|call| assert_eq!(call.finish_kv().expect_err("down").statuses(), [ETCD_ERR_CONNECT]));
+        assert_eq!((network::traffic(CLIENT).connects, now()), (2, ms(160)));
+    });
+}

@@ -1,0 +1,109 @@
+//! An endpoint is not a member: a name has several addresses, a proxy chooses, and a server may be of another cluster.
+
+use std::time::Duration;
+
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Client, Context};
+use etcd_test_simulation::etcd::Refusal;
+use etcd_test_simulation::etcd::Treatment::*;
+use etcd_test_simulation::machine::now;
+use etcd_test_simulation::network::{self, Host};
+use etcd_test_simulation::world::{World, sleep};
+
+use crate::fixture::Asked::*;
+use crate::fixture::*;
+
+/// What Envoy says of a member that is down.
+const UNAVAILABLE: Refusal = Refusal { grpc_code: 14, message: "upstream connect error" };
+
+/// A client whose only endpoint is a name. The leader has the last address.
+fn client_of_name(world: &World) -> Client {
+    world.config_for(&[network::add_name("etcd.test", [1, 2, 0].map(Host::Member).into())]).build()
+}
+
+fn make_stray(world: &World, member: usize) {
+    world.etcd.kill(member);
+    world.etcd.make_stray(member);
+    world.etcd.start_again(member);
+    // It elects itself.
+    sleep(ms(2000));
+}
+
+#[test]
+fn a_new_connection_passes_over_an_address_that_does_not_answer() {
+    for (outage, wait) in [(Outage::Down, 0), (Outage::Unreachable, 250), (Outage::Frozen, 250)] {
+        on_cluster(move |world| {
+            outage.strike(world, 1);
+            update(&client_of_name(world), &Context::new()).expect("the second address");
+            assert_eq!(asked(world), [(ms(wait), 2, Write)], "{outage:?}");
+        });
+    }
+}
+
+#[test]
+fn a_read_that_waits_at_one_address_is_also_sent_to_the_next() {
+    on_cluster(|world| {
+        treat_at(world, &[1], Read, Ignore);
+        let client = client_of_name(world);
+        get(&client, 3000).expect("the second address");
+        get(&client, 3000).expect("the client stays there");
+        assert_eq!(asked_for(world, Read), [(ms(0), 1), (ms(1500), 2), (ms(1500), 2)]);
+    });
+}
+
+#[test]
+fn a_write_that_one_address_refuses_goes_to_each_of_the_others_once() {
+    on_cluster(|world| {
+        let client = client_of_name(world);
+        treat_at(world, &[1, 2], Write, Refuse(Refusal::NO_LEADER));
+        update(&client, &Context::new()).expect("the last address");
+        treat_at(world, &[0, 1, 2], Write, Refuse(Refusal::NO_LEADER));
+        let failure = update(&client, &Context::new()).expect_err("no leader");
+        assert_eq!((failure.statuses(), failure.outcome), (vec![ETCD_ERR_NO_LEADER], ETCD_NOT_APPLIED));
+        assert_eq!(asked_for(world, Write), [1, 2, 0, 0, 1, 2].map(|member| (Duration::ZERO, member)));
+    });
+}
+
+#[test]
+fn a_read_is_repeated_at_a_proxy_that_says_unavailable_and_a_write_is_not() {
+    on_cluster(|world| {
+        let (client, mut turns) = (client_of(world, &[0]), (0..3).cycle());
+        treat(world, move |_, _| if turns.next() == Some(2) { Serve } else { Refuse(UNAVAILABLE) });
+        (0..10).for_each(|_| drop(client.kv().get("k").expect("a get")));
+
+        treat(world, |_, _| Refuse(UNAVAILABLE));
+        let (read, took) = timed(|| client.kv().get("k"));
+        assert_eq!((read.expect_err("all are down").status, took), (ETCD_ERR_CLUSTER, ms(132)));
+        assert_eq!(client.kv().put("k", "v").expect_err("unavailable").outcome, ETCD_MAYBE_APPLIED);
+        assert_eq!(asked_for(world, Write).len(), 1);
+    });
+}
+
+#[test]
+fn a_member_that_comes_back_as_a_cluster_of_its_own_gets_no_calls() {
+    for is_name in [false, true] {
+        on_cluster(move |world| {
+            let client = if is_name { client_of_name(world) } else { client_of(world, &[1, 2, 0]) };
+            get(&client, 3000).expect("a get");
+            make_stray(world, 1);
+            assert_eq!(get(&client, 3000).expect("a member of the cluster").value(), "v");
+            update(&client, &Context::new()).expect("a write");
+            assert_eq!((asked_for(world, Write), now()), (vec![(ms(2000), 2)], ms(2000)));
+        });
+    }
+}
+
+#[test]
+fn a_cluster_that_was_replaced_as_a_whole_is_followed() {
+    for (members, wait) in [(&[1][..], 0), (&[1, 0], 0), (&[1, 2], 1500)] {
+        on_cluster(move |world| {
+            let client = client_of(world, members);
+            get(&client, 3000).expect("a get");
+            make_stray(world, 1);
+            Outage::Down.strike(world, 0);
+            Outage::Unreachable.strike(world, 2);
+            assert_eq!(client.kv().put("k", "v").expect("a put").revision, 2);
+            assert_eq!(now(), ms(2000 + wait), "{members:?}");
+        });
+    }
+}
