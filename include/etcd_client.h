@@ -3326,8 +3326,9 @@ etcd_status etcd_maintenance_status(struct etcd_client *client,
 
 /**
  * Rewrites one member's database, which returns the space that compaction has freed to the file system. The member
- * serves nothing meanwhile, so defragment one at a time. A NULL context means no limit, and the header timeout does
- * not apply. etcd carries on if the context ends. Requires the role root while authentication is enabled.
+ * serves nothing meanwhile, so defragment one at a time. A NULL context means no deadline, and the header timeout
+ * does not apply. The call fails when the server has not answered a ping within 5 s; a proxy for HTTP/2 answers in its
+ * place. etcd carries on if the call ends. Requires the role root while authentication is enabled.
  *
  * Statuses and `endpoint` as for etcd_maintenance_status.
  * ETCD_ERR_INVALID_ARGUMENT: also if endpoint is NULL.
@@ -3375,8 +3376,9 @@ etcd_status etcd_maintenance_move_leader(struct etcd_client *client,
 
 /**
  * Saves one member's database in the file `path`, for `etcdutl snapshot restore`. The namespace does not apply. Memory
- * use does not grow with the database. A NULL context means no limit, and the header timeout does not apply. `progress`
- * may be NULL. Requires the role root while authentication is enabled.
+ * use does not grow with the database. A NULL context means no deadline, and the header timeout does not apply. The call
+ * fails when the server has not answered a ping within 5 s, or has sent no data for 2 minutes. `progress` may be NULL.
+ * Requires the role root while authentication is enabled.
  *
  * The snapshot is written beside `path` with mode 0600, checked against etcd's digest, flushed to the disk, and then
  * renamed to `path`. After a failure `path` is as it was. Only a process that dies meanwhile leaves the temporary

@@ -1,6 +1,7 @@
 //! Drives the attempts of one call. After a failure it tries the next endpoint, if the request may be resent. If an
-//! endpoint is slow it hedges: it also tries the next one, and the first response wins. `failover.rs` makes the
-//! decisions; this file polls the futures and the timer.
+//! endpoint is slow it hedges: it also tries the next one, and the first response wins. Of a write that must not be
+//! sent twice, the first attempt that sends it wins. `failover.rs` makes the decisions; this file polls the futures and the
+//! timer.
 
 use std::pin::{Pin, pin};
 use std::sync::Arc;
@@ -16,6 +17,7 @@ use super::ring::Round;
 use crate::common::error::Result;
 use crate::common::log::Log;
 use crate::net::deadline::Budget;
+use crate::net::progress::Progress;
 use crate::rt::clock;
 use crate::rt::clock::Timeout;
 use crate::rt::future::boxed_cold;
@@ -34,7 +36,7 @@ pub async fn run_attempts<'r, A: Attempt>(
         AttemptResult { number, progress, result }
     };
     let first = pin!(None);
-    let mut attempts = Attempts::new(first);
+    let mut attempts = Attempts::new(first, !call_log.effect().may_resend());
     let mut alarm: Option<(Instant, Timeout)> = None;
     let check_alive = |number: VisitNumber, endpoint: &'r Arc<Endpoint>, timeout: Duration| {
         boxed_cold(move || async move {
@@ -50,15 +52,17 @@ pub async fn run_attempts<'r, A: Attempt>(
     };
     loop {
         if let Some(next_attempt) = next_attempt.take() {
-            attempts.begin(next_attempt.0, run_attempt(next_attempt, failover.budget()));
+            let label =
+                Label { number: next_attempt.0, progress: attempts.is_one_shot.then(|| next_attempt.2.clone()) };
+            attempts.begin(label, run_attempt(next_attempt, failover.budget()));
         }
         let at = failover.alarm();
         if alarm.as_ref().map(|(at, _)| *at) != at {
             alarm = at.map(|at| (at, clock::start_timeout(at.saturating_duration_since(clock::now()))));
         }
         let event = std::future::poll_fn(|context| {
-            if let Poll::Ready(finished) = attempts.poll(context) {
-                return Poll::Ready(finished.map_or(Event::AllFailed, Event::Finished));
+            if let Poll::Ready(event) = attempts.poll(context) {
+                return Poll::Ready(event);
             }
             if let Some(checked) = poll_if_any(&mut alive_check, context) {
                 return checked.map(Event::AliveChecked);
@@ -78,12 +82,13 @@ pub async fn run_attempts<'r, A: Attempt>(
                     OnResult::Wait => {}
                 }
             }
+            Event::Sent(number) => {
+                alive_check = None;
+                attempts.cancel(|other| other != number);
+                failover.on_sent(number);
+            }
             Event::Alarm => match failover.on_timeout() {
                 OnTimeout::Start(next) => next_attempt = Some(next),
-                OnTimeout::GiveUp(late, next) => {
-                    attempts.cancel(late);
-                    next_attempt = next;
-                }
                 OnTimeout::CheckAlive(number, endpoint, timeout) => {
                     alive_check = Some((number, check_alive(number, endpoint, timeout)));
                 }
@@ -92,7 +97,7 @@ pub async fn run_attempts<'r, A: Attempt>(
             Event::AliveChecked((number, alive)) => {
                 alive_check = None;
                 if failover.on_alive_check(number, alive)? == Alive::No {
-                    attempts.cancel(number);
+                    attempts.cancel(|other| other == number);
                 }
             }
             Event::AllFailed => return Err(failover.all_failed()),
@@ -109,6 +114,8 @@ fn poll_if_any<F: Future>(
 
 enum Event<T> {
     Finished(AttemptResult<T>),
+    /// A write that must not be sent twice has left in one of several attempts. No other may be polled again.
+    Sent(VisitNumber),
     Alarm,
     AliveChecked((VisitNumber, Result<()>)),
     AllFailed,
@@ -116,50 +123,69 @@ enum Event<T> {
 
 /// The running attempts. There is nearly always just one, which needs no allocation.
 struct Attempts<'a, F> {
-    first: (VisitNumber, Pin<&'a mut Option<F>>),
-    more: Vec<(VisitNumber, Pin<Box<F>>)>,
+    first: (Label, Pin<&'a mut Option<F>>),
+    more: Vec<(Label, Pin<Box<F>>)>,
+    /// Whether only one of them may send its request.
+    is_one_shot: bool,
 }
 
-impl<'a, F: Future> Attempts<'a, F> {
+#[derive(Default)]
+struct Label {
+    number: VisitNumber,
+    /// None unless only one attempt may send.
+    progress: Option<Arc<Progress>>,
+}
+
+impl Label {
+    fn has_sent_one_shot(&self) -> bool {
+        self.progress.as_ref().is_some_and(|progress| progress.is_sent())
+    }
+}
+
+impl<'a, T, F: Future<Output = AttemptResult<T>>> Attempts<'a, F> {
     /// `first` is the storage for the first attempt.
-    fn new(first: Pin<&'a mut Option<F>>) -> Attempts<'a, F> {
-        Attempts { first: (VisitNumber::default(), first), more: Vec::new() }
+    fn new(first: Pin<&'a mut Option<F>>, is_one_shot: bool) -> Attempts<'a, F> {
+        Attempts { first: (Label::default(), first), more: Vec::new(), is_one_shot }
     }
 
-    fn begin(&mut self, number: VisitNumber, attempt: F) {
+    fn begin(&mut self, label: Label, attempt: F) {
         if self.first.1.is_none() {
-            self.first.0 = number;
+            self.first.0 = label;
             self.first.1.set(Some(attempt));
         } else {
-            self.more.push((number, Box::pin(attempt)));
+            self.more.push((label, Box::pin(attempt)));
         }
     }
 
-    /// Returns the result of the first attempt to finish, or None if none is running.
-    fn poll(&mut self, context: &mut Context<'_>) -> Poll<Option<F::Output>> {
+    fn poll(&mut self, context: &mut Context<'_>) -> Poll<Event<T>> {
+        let are_several = self.more.len() + usize::from(self.first.1.is_some()) > 1;
         if let Some(first) = self.first.1.as_mut().as_pin_mut() {
             if let Poll::Ready(output) = first.poll(context) {
                 self.first.1.set(None);
-                return Poll::Ready(Some(output));
+                return Poll::Ready(Event::Finished(output));
+            }
+            if are_several && self.first.0.has_sent_one_shot() {
+                return Poll::Ready(Event::Sent(self.first.0.number));
             }
         } else if self.more.is_empty() {
-            return Poll::Ready(None);
+            return Poll::Ready(Event::AllFailed);
         }
-        for position in 0..self.more.len() {
-            if let Some((_, attempt)) = self.more.get_mut(position)
-                && let Poll::Ready(output) = attempt.as_mut().poll(context)
-            {
+        for (position, (label, attempt)) in self.more.iter_mut().enumerate() {
+            if let Poll::Ready(output) = attempt.as_mut().poll(context) {
                 self.more.swap_remove(position);
-                return Poll::Ready(Some(output));
+                return Poll::Ready(Event::Finished(output));
+            }
+            if are_several && label.has_sent_one_shot() {
+                return Poll::Ready(Event::Sent(label.number));
             }
         }
         Poll::Pending
     }
 
-    fn cancel(&mut self, number: VisitNumber) {
-        if self.first.0 == number {
+    fn cancel(&mut self, is_cancelled: impl Fn(VisitNumber) -> bool) {
+        if is_cancelled(self.first.0.number) {
             self.first.1.set(None);
         }
-        self.more.retain(|(visit, _)| *visit != number);
+        self.more.retain(|(label, _)| !is_cancelled(label.number));
     }
 }

@@ -154,6 +154,10 @@ impl<'a> CallLog<'a> {
         self.visits.get(number.0).map(|visit| visit.endpoint)
     }
 
+    pub fn error(&self, number: VisitNumber) -> Option<&Error> {
+        self.visits.get(number.0)?.error.as_ref()
+    }
+
     /// Whether no part of the request has been sent to the endpoint yet.
     pub fn is_unsent(&self, number: VisitNumber) -> bool {
         self.visits.get(number.0).is_some_and(|visit| visit.running.iter().all(|progress| !progress.is_sent()))
@@ -165,9 +169,10 @@ impl<'a> CallLog<'a> {
         self.visits.get(number.0).map_or(0, received)
     }
 
-    /// The first endpoint whose response is pending.
-    pub fn first_running(&self) -> Option<VisitNumber> {
-        self.visits.iter().position(|visit| !visit.running.is_empty()).map(VisitNumber)
+    /// The endpoints whose response is pending, in the order tried.
+    pub fn running(&self) -> impl Iterator<Item = VisitNumber> {
+        let running = self.visits.iter().enumerate().filter(|(_, visit)| !visit.running.is_empty());
+        running.map(|(number, _)| VisitNumber(number))
     }
 
     /// The timeout error for an endpoint that has not responded.
@@ -291,9 +296,9 @@ mod tests {
         let (other, progress) = call_log.begin(&endpoint, Instant::now());
         call_log.record_end(other, &progress);
         assert!(call_log.begin_resend().is_none());
-        assert_eq!(call_log.first_running(), Some(number));
+        assert_eq!(call_log.running().next(), Some(number));
         call_log.record_cancel(number);
-        assert!(call_log.first_running().is_none() && call_log.newest_running().is_none());
+        assert!(call_log.running().next().is_none() && call_log.newest_running().is_none());
         drop(first);
     }
 }

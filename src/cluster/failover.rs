@@ -60,8 +60,6 @@ pub enum OnResult<'r, T> {
 pub enum OnTimeout<'r> {
     /// Hedge: start another attempt and keep the running ones.
     Start(NextAttempt<'r>),
-    /// Cancel an attempt that has sent nothing, and start another instead.
-    GiveUp(VisitNumber, Option<NextAttempt<'r>>),
     /// No other endpoint may be tried. Check within this timeout that the member is alive.
     CheckAlive(VisitNumber, &'r Arc<Endpoint>, Duration),
     Wait,
@@ -218,20 +216,20 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         self.record_failure(number, error, sent);
         if !may_retry {
             self.round.pin_after(endpoint);
-            return Err(self.unknown_outcome_error());
+            return Err(self.unknown_outcome_error(number));
         }
         Ok(self.after_failure(number))
     }
 
     fn after_failure(&mut self, number: VisitNumber) -> OnResult<'r, A::Response> {
-        if self.newest != Some(number) && self.call_log.first_running().is_some() {
+        if self.newest != Some(number) && self.call_log.running().next().is_some() {
             if self.share.is_none() && self.limits.deadline.is_none() {
                 // The failed endpoint may have been under a liveness check. Rearm the alarm to check the others.
                 self.share = clock::now().checked_add(MAX_SHARE);
             }
             return OnResult::Wait;
         }
-        self.newest = None;
+        (self.newest, self.alive_check) = (None, None);
         if let Some(next) = self.next_attempt() {
             return OnResult::Start(next);
         }
@@ -303,28 +301,42 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         self.check_alive_if_no_deadline()
     }
 
-    /// A write that must not be sent twice can move to another endpoint only while it is unsent.
+    /// A write that must not be sent twice is offered to another endpoint only while it is unsent. The slow attempt
+    /// goes on, because on a long link every endpoint needs more than a share.
     fn on_one_shot_share_expired(&mut self, slow: VisitNumber) -> OnTimeout<'r> {
         if !self.call_log.is_unsent(slow) {
             // It was sent in the second half of the share.
             return self.check_alive(slow, ALIVE_CHECK_TIMEOUT);
         }
-        if self.round.left() == 0 {
-            // No other endpoint remains. The connect timeout or the deadline ends the wait, but a write that is
-            // sent meanwhile needs its checks.
-            self.share = clock::now().checked_add(MAX_SHARE).filter(|_| self.limits.deadline.is_none());
-            self.newest = Some(slow);
-            return OnTimeout::Wait;
+        if let Some(next) = self.next_attempt() {
+            reach(Branch::UnsentWriteMovesOn);
+            return OnTimeout::Start(next);
         }
-        let error = self.call_log.no_response_error(slow, "its share of the deadline passed");
-        self.call_log.record_cancel(slow);
-        self.record_failure(slow, error, false);
-        reach(Branch::UnsentWriteMovesOn);
-        OnTimeout::GiveUp(slow, self.next_attempt())
+        // The connect timeout or the deadline ends the wait, but a write that is sent meanwhile needs its checks.
+        self.share = clock::now().checked_add(MAX_SHARE).filter(|_| self.limits.deadline.is_none());
+        self.newest = Some(slow);
+        OnTimeout::Wait
+    }
+
+    /// Records that a write has left in this attempt, and that the others were cancelled before they had sent it.
+    pub fn on_sent(&mut self, number: VisitNumber) {
+        let others: Vec<_> = self.call_log.running().filter(|other| *other != number).collect();
+        for other in others {
+            let error = self.call_log.no_response_error(other, "another endpoint was quicker");
+            self.call_log.record_cancel(other);
+            self.record_failure(other, error, false);
+        }
+        self.received = 0;
+        self.start_share(number, clock::now(), self.round.left().saturating_add(1), false);
+        // A check may have to connect too.
+        if let Some(check) = &mut self.alive_check {
+            check.timeout = check.timeout.max(self.call_log.waited(number));
+        }
     }
 
     fn check_alive_if_no_deadline(&mut self) -> OnTimeout<'r> {
-        match self.call_log.first_running().filter(|_| self.limits.deadline.is_none()) {
+        let oldest = self.call_log.running().next();
+        match oldest.filter(|_| self.limits.deadline.is_none()) {
             Some(number) => self.check_alive(number, ALIVE_CHECK_TIMEOUT),
             None => OnTimeout::Wait,
         }
@@ -348,7 +360,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
             if let Some(endpoint) = self.call_log.endpoint(number) {
                 self.round.pin_after(endpoint);
             }
-            return Err(self.unknown_outcome_error());
+            return Err(self.unknown_outcome_error(number));
         }
         self.share = Some(clock::now());
         Ok(Alive::No)
@@ -372,12 +384,13 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         cluster_unavailable(self.take_errors()).with_outcome(outcome)
     }
 
-    /// The error for a write that must not be resent: the last endpoint's error, with all errors in its list.
-    fn unknown_outcome_error(&mut self) -> Error {
+    /// The error for a write that must not be resent: that of the endpoint which has it, with all errors in its list.
+    fn unknown_outcome_error(&mut self, number: VisitNumber) -> Error {
         let outcome = self.call_log.outcome();
-        let list = self.take_errors();
-        let Some(last) = list.last() else { return Error::new(Status::Internal, "an attempt left no error") };
-        last.clone().with_outcome(outcome).with_list(list)
+        let Some(error) = self.call_log.error(number).cloned() else {
+            return Error::new(Status::Internal, "an attempt left no error");
+        };
+        error.with_outcome(outcome).with_list(self.take_errors())
     }
 
     fn take_errors(&mut self) -> Vec<Error> {

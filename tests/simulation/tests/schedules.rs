@@ -63,7 +63,7 @@ schedules! {
     a_watcher_on_a_slow_link_downloads_one_batch_for_ever: "WatcherBehind",
     a_token_of_a_former_cluster_is_never_replaced,
     a_mirror_keeps_the_keys_of_a_former_cluster: "MirrorContent",
-    a_registration_keeps_a_restored_value,
+    a_registration_keeps_a_restored_value: "RegistrationWrong",
     a_restored_entry_blocks_the_lock: "NeverReturns",
     a_fence_holds_behind_a_restored_entry: "StaleWrite",
     every_waiting_call_opens_a_connection,

@@ -67,6 +67,18 @@ fn a_member_that_hangs_gets_no_write_on_a_new_connection() {
 }
 
 #[test]
+fn a_write_whose_shares_are_too_short_to_connect_is_sent_once_where_it_connects_first() {
+    on_cluster(|world| {
+        let _far = Condition::Delay { host: CLIENT, each_way: ms(200) }.impose();
+        let (client, short) = (client_of(world, &[0, 1, 2]), Context::with_timeout_ms(1500));
+        client.kv_with(Some(&short)).put("k", "v").expect("a put");
+        assert_eq!(now(), ms(1200));
+        sleep_until(ms(10_000));
+        assert_eq!(asked_for(world, Write), [(ms(1000), 0)]);
+    });
+}
+
+#[test]
 fn many_first_calls_on_a_long_link_open_few_connections() {
     on_cluster(|world| {
         // Connecting then takes as long as with TLS at 200 ms.
