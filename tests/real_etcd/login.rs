@@ -4,7 +4,7 @@ use std::thread;
 
 use etcd_test_harness::capi::auth_roles::ETCD_READ_WRITE;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Delete, Failure, Watch, Watcher};
+use etcd_test_harness::{Client, Config, Context, Delete, Failure, KvWatch, Watch, Watcher};
 use etcd_test_support::{EtcdServer, wait_until};
 
 /// Of v3 alone, with the user root, who may do everything.
@@ -181,4 +181,23 @@ fn a_watch_that_begins_when_the_token_has_expired_logs_in_again_and_the_others_g
     let second = watch("/second");
     next(&second, "/second");
     next(&first, "/first");
+}
+
+/// etcd holds back a request until its log has reached the entry that the token names.
+#[test]
+fn calls_and_streams_with_the_token_of_a_former_cluster_go_on() {
+    let server = start(&[]);
+    let writer = user(&server, "root", "toor");
+    (0..100).for_each(|_| _ = writer.kv().put("k", "v").expect("a put"));
+    let [reader, locker, watcher] = [(); 3].map(|()| user(&server, "root", "toor"));
+    [&reader, &locker, &watcher].iter().for_each(|client| _ = client.kv().get("k").expect("a token"));
+    server.start_anew();
+    let root = user(&server, "root", "toor");
+    root.auth().user_add("root", "toor").expect("added");
+    root.auth().enable().expect("enabled");
+
+    let context = Context::with_timeout_ms(30_000);
+    assert_eq!(reader.kv_with(Some(&context)).get("k").expect("a get").count, 0);
+    locker.lock(Some(&context), "job", "", 60_000).expect("a lock");
+    watcher.kv().watch("k", &KvWatch::prefix()).expect("a watcher").ready_with(Some(&context)).expect("ready");
 }

@@ -117,7 +117,7 @@ impl Exchange {
             }
         });
         if clock::timeout(self.limit, replaced.as_mut()).await.is_err() {
-            reach(Branch::LoginIsDetached);
+            reach(Branch::LoginIsOverdue);
             self.is_overdue.store(true, Ordering::Relaxed);
             logins.changed.notify_waiters();
             _ = clock::timeout(OVERTIME, replaced).await;

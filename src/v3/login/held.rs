@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 
 use super::Login;
 use super::users::Next;
+use crate::common::simulation::{Branch, reach};
 use crate::net::grpc::status::{Code, Refusal};
 use crate::rt::clock;
 use crate::rt::future::first;
@@ -36,6 +37,7 @@ impl EndpointSession<'_> {
         if !Box::pin(self.proves_held(login, sent_at)).await {
             std::future::pending::<()>().await;
         }
+        reach(Branch::TokenIsOfFormerCluster);
     }
 
     async fn proves_held(&self, login: &Arc<Login>, sent_at: Instant) -> bool {

@@ -9,6 +9,7 @@ use super::Login;
 use super::exchange::Exchange;
 use crate::common::backoff::Backoff;
 use crate::common::credentials::Credentials;
+use crate::common::simulation::{Branch, reach};
 use crate::net::grpc::status::Refusal;
 use crate::net::url::Origin;
 use crate::rt::clock;
@@ -109,6 +110,7 @@ impl User {
             return Next::Use(last.clone());
         }
         if let Some((refusal, _)) = self.wrong_password.as_ref().filter(|(_, until)| is_background && now < *until) {
+            reach(Branch::LoginPausesAfterRefusal);
             return Next::Fail(refusal.clone());
         }
         let previous = self.exchanges.iter().find(|exchange| exchange.origin == *origin).cloned();
@@ -136,11 +138,11 @@ mod tests {
         let (logins, url) = (Logins::default(), Url::parse("http://etcd:2379").unwrap());
         let [ann, bob] = ["ann", "bob"].map(|name| Credentials::new(name, "hush"));
         let Next::Start(exchange) = logins.next(&ann, url.origin(), None, false) else { panic!("no exchange") };
-        for token in ["first", "late"] {
+        for token in ["early", "late"] {
             logins.store(&exchange, Login::with_token(token, Duration::ZERO).unwrap());
         }
-        assert!(logins.last(&ann).is_some_and(|last| last.token().unwrap() == "first") && logins.last(&bob).is_none());
+        assert!(logins.last(&ann).is_some_and(|last| last.token().unwrap() == "early") && logins.last(&bob).is_none());
         let shown = format!("{logins:?}");
-        assert!(!shown.contains("first") && !shown.contains("hush"), "{shown}");
+        assert!(!shown.contains("early") && !shown.contains("hush"), "{shown}");
     }
 }

@@ -117,6 +117,19 @@ static etcd_status range(const char *prefix, size_t bytes)
     return etcd_kv_get(client, NULL, prefix, ETCD_STRLEN, options, &response, NULL);
 }
 
+static etcd_status scan(const char *prefix, size_t bytes)
+{
+    etcd_client *client = started_client();
+    etcd_kv_scan *pages = NULL;
+    etcd_kv_response *page = NULL;
+    etcd_status status = etcd_kv_scan_new(client, prefix, ETCD_STRLEN, with_prefix(), 0, &pages, NULL);
+    limit_to(bytes);
+    while (status == ETCD_OK && (status = etcd_kv_scan_next(pages, NULL, &page, NULL)) == ETCD_OK && page != NULL) {
+        etcd_kv_response_free(page);
+    }
+    return status;
+}
+
 static etcd_status directory(const char *key, size_t bytes)
 {
     etcd_client *client = started_client();
@@ -147,6 +160,21 @@ static etcd_status certificates(const char *start, size_t bytes)
     return status == ETCD_ERR_INVALID_ARGUMENT ? ETCD_OK : status;
 }
 
+/* Returns how the process of a case has ended. */
+static int run_alone(etcd_status (*run)(const char *, size_t), const char *argument, size_t bytes)
+{
+    int ending = 0;
+    pid_t child = fork();
+    if (child == 0) {
+        etcd_status status = run(argument, bytes);
+        if (status != ETCD_OK && status != ETCD_ERR_NO_MEMORY) printf("# %s\n", etcd_status_name(status));
+        (void)fflush(stdout);
+        _exit(status == ETCD_OK ? ENOUGH : status == ETCD_ERR_NO_MEMORY ? REFUSED : 1);
+    }
+    if (child < 0 || waitpid(child, &ending, 0) != child) bail_out("no process");
+    return ending;
+}
+
 /* Runs a case with ever more memory, until it has enough. */
 static void with_ever_more(const char *what, etcd_status (*run)(const char *, size_t), const char *argument)
 {
@@ -154,14 +182,7 @@ static void with_ever_more(const char *what, etcd_status (*run)(const char *, si
     /* Steps that fit no size of anything, so that many allocations are once the one that fails. */
     size_t bytes = MIB + MIB / 4;
     for (; bytes < 100 * MIB; bytes += bytes / 8 + 77777, refusals++) {
-        pid_t child = fork();
-        if (child == 0) {
-            etcd_status status = run(argument, bytes);
-            if (status != ETCD_OK && status != ETCD_ERR_NO_MEMORY) printf("# %s\n", etcd_status_name(status));
-            (void)fflush(stdout);
-            _exit(status == ETCD_OK ? ENOUGH : status == ETCD_ERR_NO_MEMORY ? REFUSED : 1);
-        }
-        if (child < 0 || waitpid(child, &ending, 0) != child) bail_out("no process");
+        ending = run_alone(run, argument, bytes);
         if (!WIFEXITED(ending) || WEXITSTATUS(ending) != REFUSED) break;
     }
     CHECK(ending == 0 && refusals > 0, "%s: refused %d times, and then with %zu bytes %s", what, refusals, bytes,
@@ -214,6 +235,7 @@ int main(void)
     with_ever_more("a directory", directory, test_key("directory"));
     with_ever_more("a list of strings", strings, &value[LARGE_VALUE / 2]);
     with_ever_more("certificates", certificates, "-----BEGIN CERTIFICATE-----");
+    CHECK(run_alone(scan, test_key("large/"), 2 * MIB) == 0, "a scan takes smaller pages if it has little memory");
     in_a_child(remove_keys);
     return checks_done();
 }

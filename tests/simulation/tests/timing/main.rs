@@ -10,6 +10,7 @@ mod health;
 mod hedging;
 mod leases;
 mod logins;
+mod scans;
 mod servers;
 mod sessions;
 mod silence;
