@@ -1422,7 +1422,8 @@ ETCD_API void etcd_config_free(struct etcd_config *config);
  * The forms are http://host:port, https://host:port, unix:///path/to/socket, and unixs for TLS over a socket. A bare
  * host:port uses https if another endpoint does, or if any TLS setter is called, with any value, before or after this
  * call. Otherwise it uses http. An https endpoint never falls back to plain text. A bracketed IPv6 address may name
- * its interface, as in http://[fe80::1%25eth0]:2379.
+ * its interface, as in http://[fe80::1%25eth0]:2379. The relative path of a socket refers to the working directory at
+ * the time of this call, unless the absolute path would be too long for a socket, at about 100 bytes.
  *
  * A path in the URL is kept as a prefix. The library appends the API path, such as /v2/keys, and etcd_client_new
  * rejects an endpoint that already contains it. A query is merged into every request, as in the Go client. Keep
@@ -1596,7 +1597,7 @@ ETCD_API etcd_status etcd_config_set_protocol(struct etcd_config *config, etcd_p
  *
  * etcd_client_new reads the file, and returns ETCD_ERR_TLS if it cannot. The client reloads a changed file when it
  * opens a connection, at most once a second. If the new file is unusable, the client logs a warning and keeps the old
- * contents.
+ * contents. A relative path refers to the working directory at the time of this call.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config or path is NULL, or path is empty, is not UTF-8, or is PEM text instead of a path.
  * If no authority was accepted, etcd_client_new then fails and reports the reason.
@@ -4512,6 +4513,8 @@ etcd_status etcd_kv_get(struct etcd_client *client,
  * ETCD_ERR_CONDITION: _set_prev_revision found another state, which etcd_error_kv returns. Nothing was changed.
  * ETCD_ERR_LEASE_LOST: the lock of _set_lock is no longer held. Nothing was changed.
  * ETCD_ERR_API: for example ETCD_API_REQUEST_TOO_LARGE, ETCD_API_LEASE_NOT_FOUND or ETCD_API_NO_SPACE.
+ * ETCD_ERR_UNSUPPORTED: the server is older than etcd 3.3 and lacks something that the call needs. The message names
+ * both versions. Nothing was changed.
  * ETCD_ERR_IO, ETCD_ERR_TIMEOUT, ETCD_ERR_HTTP_STATUS: the endpoint failed after the write was sent.
  */
 ETCD_API

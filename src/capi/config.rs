@@ -115,7 +115,8 @@ pub unsafe extern "C" fn etcd_config_free(config: *mut etcd_config) {
 /// The forms are http://host:port, https://host:port, unix:///path/to/socket, and unixs for TLS over a socket. A bare
 /// host:port uses https if another endpoint does, or if any TLS setter is called, with any value, before or after this
 /// call. Otherwise it uses http. An https endpoint never falls back to plain text. A bracketed IPv6 address may name
-/// its interface, as in http://[fe80::1%25eth0]:2379.
+/// its interface, as in http://[fe80::1%25eth0]:2379. The relative path of a socket refers to the working directory at
+/// the time of this call, unless the absolute path would be too long for a socket, at about 100 bytes.
 ///
 /// A path in the URL is kept as a prefix. The library appends the API path, such as /v2/keys, and etcd_client_new
 /// rejects an endpoint that already contains it. A query is merged into every request, as in the Go client. Keep

@@ -13,7 +13,7 @@ use crate::ffi::strings;
 ///
 /// etcd_client_new reads the file, and returns ETCD_ERR_TLS if it cannot. The client reloads a changed file when it
 /// opens a connection, at most once a second. If the new file is unusable, the client logs a warning and keeps the old
-/// contents.
+/// contents. A relative path refers to the working directory at the time of this call.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config or path is NULL, or path is empty, is not UTF-8, or is PEM text instead of a path.
 /// If no authority was accepted, etcd_client_new then fails and reports the reason.

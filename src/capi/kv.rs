@@ -80,6 +80,8 @@ pub unsafe extern "C" fn etcd_kv_get(
 /// ETCD_ERR_CONDITION: _set_prev_revision found another state, which etcd_error_kv returns. Nothing was changed.
 /// ETCD_ERR_LEASE_LOST: the lock of _set_lock is no longer held. Nothing was changed.
 /// ETCD_ERR_API: for example ETCD_API_REQUEST_TOO_LARGE, ETCD_API_LEASE_NOT_FOUND or ETCD_API_NO_SPACE.
+/// ETCD_ERR_UNSUPPORTED: the server is older than etcd 3.3 and lacks something that the call needs. The message names
+/// both versions. Nothing was changed.
 /// ETCD_ERR_IO, ETCD_ERR_TIMEOUT, ETCD_ERR_HTTP_STATUS: the endpoint failed after the write was sent.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_put(

@@ -153,9 +153,9 @@ impl Url {
         if user.is_some_and(|(user, _)| user.contains(':')) {
             return Err("has a user name, which etcd_config_set_credentials takes for a socket".into());
         }
-        let origin = Origin { scheme, address: Address::Unix { path: path.to_owned() } };
+        let origin = Origin { scheme, address: Address::Unix { path: absolute_socket_path(path) } };
         Ok(Url {
-            url: origin.to_string().into(),
+            url: format!("{}://{path}", scheme.name()).into(),
             origin: Arc::new(origin),
             host_header: "localhost".into(),
             path: String::new(),
@@ -353,6 +353,14 @@ fn port_of(authority: &Authority, host_header: &str, scheme: Scheme) -> Result<u
 fn credentials_of(userinfo: &str) -> Credentials {
     let (username, password) = userinfo.split_once(':').unwrap_or((userinfo, ""));
     Credentials::new(&percent::decode(username), &percent::decode(password))
+}
+
+/// Makes a path independent of the working directory, unless it would then be too long for a socket's address.
+fn absolute_socket_path(path: &str) -> String {
+    const MAX_LEN: usize = if cfg!(target_os = "linux") { 107 } else { 103 };
+    let is_relative = cfg!(unix) && !path.starts_with('/');
+    let absolute = is_relative.then(|| std::path::absolute(path).ok()?.into_os_string().into_string().ok()).flatten();
+    absolute.filter(|absolute| absolute.len() <= MAX_LEN).unwrap_or_else(|| path.to_owned())
 }
 
 #[cfg(test)]

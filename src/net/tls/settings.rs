@@ -158,7 +158,8 @@ fn check_size(argument: &str, text: &[u8]) -> Result<()> {
     memory::check_available(text.len().saturating_mul(4), "certificates and keys")
 }
 
-/// Rejects PEM passed as a path: paths appear in messages, and a key must not.
+/// Rejects PEM passed as a path: paths appear in messages, and a key must not. The result is absolute, because the file
+/// is read again later. Symbolic links stay, because a renewal may change their targets.
 fn checked_path(argument: &str, path: &str) -> Result<PathBuf> {
     if path.is_empty() {
         return Err(Error::invalid_argument(argument, "is empty"));
@@ -168,5 +169,5 @@ fn checked_path(argument: &str, path: &str) -> Result<PathBuf> {
                    etcd_config_set_client_cert_pem take the text";
         return Err(Error::invalid_argument(argument, why));
     }
-    Ok(PathBuf::from(path))
+    Ok(std::path::absolute(path).unwrap_or_else(|_| path.into()))
 }

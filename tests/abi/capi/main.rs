@@ -30,3 +30,4 @@ mod snapshot_memory;
 mod statuses;
 mod text;
 mod tls;
+mod working_directory;
