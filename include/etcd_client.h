@@ -3896,8 +3896,9 @@ struct etcd_future *etcd_keys_delete_async(struct etcd_client *client,
  * Failures of endpoints are logged as warnings and retried. Any number of threads may call it at once.
  *
  * It blocks, and returns only with an error; a NULL context sets no limit. It never creates or deletes the key, which
- * expires `ttl_ms` after the last refresh. The outcome is ETCD_APPLIED if any refresh succeeded. The return can come
- * after the key's expiry if the process was stopped or the machine suspended.
+ * expires `ttl_ms` after the last refresh. The outcome is ETCD_APPLIED if any refresh succeeded. Time counts while the
+ * process is stopped or the machine suspended. If the key may have expired meanwhile, the call returns within 250 ms
+ * after the process runs again.
  *
  * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
  * ETCD_ERR_API: etcd refused a refresh: ETCD_API_KEY_NOT_FOUND if the key has expired or was deleted,
@@ -4843,8 +4844,9 @@ etcd_status etcd_lease_revoke(struct etcd_client *client,
 
 /**
  * Renews a lease once. `*ttl_ms` receives its TTL in milliseconds, or 0 after a failure; `ttl_ms` may be NULL. Count
- * the TTL from the start of the call. A renewal is retried at other endpoints, like a read. The context, threads and
- * other statuses are as for etcd_lease_grant.
+ * the TTL from the start of the call. The call succeeds only when a quorum has confirmed the leader that renewed the
+ * lease. It is retried at other endpoints, like a read. The context, threads and other statuses are as for
+ * etcd_lease_grant.
  *
  * ETCD_ERR_API with ETCD_API_LEASE_NOT_FOUND: the lease does not exist.
  */
@@ -4971,8 +4973,9 @@ ETCD_API void etcd_leases_free(struct etcd_leases *leases);
  * share one stream. Keys that are put with etcd_session_lease disappear at most `ttl_ms` milliseconds after the process
  * dies. 0 means 60 seconds; other values are rounded up to seconds and to the server's minimum.
  *
- * The context limits this call, not the session; NULL means the client's request timeout. The caller frees the session
- * with etcd_session_free. May be called from any thread. The other statuses are those of etcd_lease_grant.
+ * The context limits this call, not the session; NULL or one without a deadline means the client's request timeout. The
+ * caller frees the session with etcd_session_free. May be called from any thread. The other statuses are those of
+ * etcd_lease_grant.
  *
  * ETCD_ERR_INVALID_ARGUMENT: client or session is NULL, or ttl_ms is negative.
  */
@@ -4986,6 +4989,9 @@ etcd_status etcd_session_new(struct etcd_client *client,
 /**
  * Like etcd_session_new, for a lease that exists, such as one from before a restart. Renews it at once, and keeps its
  * TTL. The caller frees the session with etcd_session_free.
+ *
+ * The earlier session must be detached, or its process gone. Two sessions with one lease both get its locks, with the
+ * same revision, and no fence tells them apart.
  *
  * ETCD_ERR_API with ETCD_API_LEASE_NOT_FOUND: the lease has expired or was revoked.
  */
@@ -5035,7 +5041,8 @@ ETCD_API int64_t etcd_session_lease(const struct etcd_session *session);
  * Returns ETCD_OK while the session is held. Sends nothing and never blocks.
  *
  * A session counts as lost before etcd can let its lease expire, even if the process was stopped or the machine
- * suspended. A loss is final. A lease that somebody revokes is noticed at the next renewal.
+ * suspended. A renewal counts only when a quorum has confirmed its leader. A loss is final. A lease that somebody
+ * revokes is noticed at the next renewal.
  *
  * ETCD_ERR_LEASE_LOST: the session was lost or closed, or its client was closed.
  * ETCD_ERR_CLOSED: the session was detached.
@@ -5109,7 +5116,9 @@ ETCD_API void etcd_session_free(struct etcd_session *session);
 /**
  * Starts to keep `key` in etcd, on the client's background thread, and returns at once. The registration writes the key
  * with a lease of its own and renews that. It writes the key again after a loss of the lease, a deletion, or a
- * replacement of the cluster, and keeps trying after any failure. The user needs the rights to read and write the key.
+ * replacement of the cluster, and keeps trying after any failure. Only a value that is too large for etcd is not sent
+ * again until the next etcd_registration_set_value or etcd_registration_wait. The user needs the rights to read and
+ * write the key.
  *
  * The first write replaces whatever is there. If another program overwrites the key later, the registration ends and
  * leaves the key alone.
@@ -5479,8 +5488,9 @@ etcd_status etcd_future_take_kv_events(struct etcd_future *future,
  * the lock "n" also waits for the holders of "n/b". After etcd_session_resume, the call takes over the entry that the
  * lease already has, with its place and revision, and sets its value.
  *
- * A waiter keeps its place while endpoints fail. A call that fails removes its entry. It waits up to 250 ms for that,
- * even past its deadline, and then leaves it to the background thread.
+ * Each request also has the client's request timeout. If etcd has not confirmed the entry by then, the call fails with
+ * ETCD_ERR_CLUSTER. After that, a waiter keeps its place while endpoints fail. A call that fails removes its entry. It
+ * waits up to 250 ms for that, even past its deadline, and then leaves it to the background thread.
  *
  * ETCD_ERR_INVALID_ARGUMENT: session or lock is NULL, or name is empty, ends in a slash or is longer than 64 KiB.
  * ETCD_ERR_LEASE_LOST: the session has ended, or somebody deleted the waiter's entry.
@@ -5590,7 +5600,8 @@ etcd_status etcd_future_take_lock(struct etcd_future *future,
 /**
  * Releases the lock. It is given up whatever the call returns: if etcd cannot be reached, the background thread
  * removes its key as soon as it can. The caller still frees the lock. A NULL context means the client's request
- * timeout. Do not pass the lock's own context, which this call ends.
+ * timeout, which also limits each request under another context. Do not pass the lock's own context, which this call
+ * ends.
  *
  * ETCD_ERR_INVALID_ARGUMENT: lock is NULL.
  * ETCD_ERR_LEASE_LOST: the lock had been lost or released before.
@@ -5635,7 +5646,7 @@ struct etcd_future *etcd_lock_set_value_async(struct etcd_lock *lock,
 /**
  * Returns ETCD_OK while the lock is held. Sends nothing. When the session's time runs out, it reports the loss before
  * etcd can give the lock to another. If somebody deletes the key or revokes the lease, it reports the loss when that
- * event arrives.
+ * event arrives. If a restore of the cluster takes the lock away, it reports that after the client has reconnected.
  *
  * ETCD_ERR_LEASE_LOST: the lock was lost or released, or its session or client was closed.
  * ETCD_ERR_CLOSED: the session is detached.
@@ -5702,8 +5713,8 @@ struct etcd_future *etcd_lock_holder_async(struct etcd_client *client,
  * Like etcd_lock_holder, but waits until the holder or its value has changed. `known_revision` is the mod revision of
  * the key-value in the last response, or 0 at first and after a response without one. So with 0 it waits while nobody
  * holds the lock. It returns the current state, and may skip states in between. A NULL context means no time limit.
- * Once etcd has answered, the call keeps waiting while endpoints fail. The caller frees the response with
- * etcd_kv_response_free.
+ * etcd must first answer within the client's request timeout. After that, the call keeps waiting while endpoints fail.
+ * The caller frees the response with etcd_kv_response_free.
  *
  * Statuses as for etcd_lock_holder, and:
  * ETCD_ERR_INVALID_ARGUMENT: known_revision is negative.
@@ -5734,6 +5745,7 @@ struct etcd_future *etcd_lock_observe_async(struct etcd_client *client,
  * etcd_kv_txn_set_lock.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options or lock is NULL.
+ * ETCD_ERR_CLOSED: the lock's session is detached. Options that were fenced before still work while its key exists.
  * ETCD_ERR_NO_MEMORY: out of memory for the copy.
  */
 ETCD_API etcd_status etcd_kv_put_options_set_lock(struct etcd_kv_put_options *options, const struct etcd_lock *lock);
@@ -5742,6 +5754,7 @@ ETCD_API etcd_status etcd_kv_put_options_set_lock(struct etcd_kv_put_options *op
  * Fences the delete; see etcd_kv_put_options_set_lock.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options or lock is NULL.
+ * ETCD_ERR_CLOSED: the lock's session is detached.
  * ETCD_ERR_NO_MEMORY: out of memory for the copy.
  */
 ETCD_API
@@ -5751,12 +5764,15 @@ etcd_status etcd_kv_delete_options_set_lock(struct etcd_kv_delete_options *optio
 /**
  * Fences the whole transaction: neither branch runs unless `lock` is still held in the store. Otherwise like
  * etcd_kv_put_options_set_lock. May be called at any point while the transaction is built. The fence counts as one
- * operation against etcd's limit. A fenced transaction cannot be nested.
+ * operation against etcd's limit, and as two if the lock was waited for or resumed. A fenced transaction cannot be nested.
  *
  * ETCD_ERR_INVALID_ARGUMENT: txn or lock is NULL.
+ * ETCD_ERR_CLOSED: the lock's session is detached.
  * ETCD_ERR_NO_MEMORY: out of memory for the copy.
  */
-ETCD_API etcd_status etcd_kv_txn_set_lock(struct etcd_kv_txn *txn, const struct etcd_lock *lock);
+ETCD_API
+etcd_status etcd_kv_txn_set_lock(struct etcd_kv_txn *txn,
+                                 const struct etcd_lock *lock);
 
 /**
  * Creates a mirror of all keys that begin with `prefix`, which is copied. An empty prefix means all keys. The caller

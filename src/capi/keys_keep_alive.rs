@@ -23,8 +23,9 @@ unsafe fn arguments(key: *const c_char, prev_value: *const c_char, len: usize, t
 /// Failures of endpoints are logged as warnings and retried. Any number of threads may call it at once.
 ///
 /// It blocks, and returns only with an error; a NULL context sets no limit. It never creates or deletes the key, which
-/// expires `ttl_ms` after the last refresh. The outcome is ETCD_APPLIED if any refresh succeeded. The return can come
-/// after the key's expiry if the process was stopped or the machine suspended.
+/// expires `ttl_ms` after the last refresh. The outcome is ETCD_APPLIED if any refresh succeeded. Time counts while the
+/// process is stopped or the machine suspended. If the key may have expired meanwhile, the call returns within 250 ms
+/// after the process runs again.
 ///
 /// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
 /// ETCD_ERR_API: etcd refused a refresh: ETCD_API_KEY_NOT_FOUND if the key has expired or was deleted,

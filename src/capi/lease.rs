@@ -79,8 +79,9 @@ pub unsafe extern "C" fn etcd_lease_revoke(
 }
 
 /// Renews a lease once. `*ttl_ms` receives its TTL in milliseconds, or 0 after a failure; `ttl_ms` may be NULL. Count
-/// the TTL from the start of the call. A renewal is retried at other endpoints, like a read. The context, threads and
-/// other statuses are as for etcd_lease_grant.
+/// the TTL from the start of the call. The call succeeds only when a quorum has confirmed the leader that renewed the
+/// lease. It is retried at other endpoints, like a read. The context, threads and other statuses are as for
+/// etcd_lease_grant.
 ///
 /// ETCD_ERR_API with ETCD_API_LEASE_NOT_FOUND: the lease does not exist.
 #[unsafe(no_mangle)]

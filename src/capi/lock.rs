@@ -62,7 +62,8 @@ unsafe fn start_write(lock: *mut etcd_lock, context: *const etcd_context, prepar
 
 /// Releases the lock. It is given up whatever the call returns: if etcd cannot be reached, the background thread
 /// removes its key as soon as it can. The caller still frees the lock. A NULL context means the client's request
-/// timeout. Do not pass the lock's own context, which this call ends.
+/// timeout, which also limits each request under another context. Do not pass the lock's own context, which this call
+/// ends.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: lock is NULL.
 /// ETCD_ERR_LEASE_LOST: the lock had been lost or released before.
@@ -117,7 +118,7 @@ pub unsafe extern "C" fn etcd_lock_set_value_async(
 
 /// Returns ETCD_OK while the lock is held. Sends nothing. When the session's time runs out, it reports the loss before
 /// etcd can give the lock to another. If somebody deletes the key or revokes the lease, it reports the loss when that
-/// event arrives.
+/// event arrives. If a restore of the cluster takes the lock away, it reports that after the client has reconnected.
 ///
 /// ETCD_ERR_LEASE_LOST: the lock was lost or released, or its session or client was closed.
 /// ETCD_ERR_CLOSED: the session is detached.

@@ -20,6 +20,7 @@ unsafe fn set(fence: &mut Option<Fence>, lock: *const etcd_lock) -> Result<()> {
 /// etcd_kv_txn_set_lock.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: options or lock is NULL.
+/// ETCD_ERR_CLOSED: the lock's session is detached. Options that were fenced before still work while its key exists.
 /// ETCD_ERR_NO_MEMORY: out of memory for the copy.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_put_options_set_lock(
@@ -32,6 +33,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_lock(
 /// Fences the delete; see etcd_kv_put_options_set_lock.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: options or lock is NULL.
+/// ETCD_ERR_CLOSED: the lock's session is detached.
 /// ETCD_ERR_NO_MEMORY: out of memory for the copy.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_delete_options_set_lock(
@@ -43,9 +45,10 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_lock(
 
 /// Fences the whole transaction: neither branch runs unless `lock` is still held in the store. Otherwise like
 /// etcd_kv_put_options_set_lock. May be called at any point while the transaction is built. The fence counts as one
-/// operation against etcd's limit. A fenced transaction cannot be nested.
+/// operation against etcd's limit, and as two if the lock was waited for or resumed. A fenced transaction cannot be nested.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: txn or lock is NULL.
+/// ETCD_ERR_CLOSED: the lock's session is detached.
 /// ETCD_ERR_NO_MEMORY: out of memory for the copy.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_txn_set_lock(txn: *mut etcd_kv_txn, lock: *const etcd_lock) -> etcd_status {

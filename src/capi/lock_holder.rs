@@ -65,8 +65,8 @@ pub unsafe extern "C" fn etcd_lock_holder_async(
 /// Like etcd_lock_holder, but waits until the holder or its value has changed. `known_revision` is the mod revision of
 /// the key-value in the last response, or 0 at first and after a response without one. So with 0 it waits while nobody
 /// holds the lock. It returns the current state, and may skip states in between. A NULL context means no time limit.
-/// Once etcd has answered, the call keeps waiting while endpoints fail. The caller frees the response with
-/// etcd_kv_response_free.
+/// etcd must first answer within the client's request timeout. After that, the call keeps waiting while endpoints fail.
+/// The caller frees the response with etcd_kv_response_free.
 ///
 /// Statuses as for etcd_lock_holder, and:
 /// ETCD_ERR_INVALID_ARGUMENT: known_revision is negative.

@@ -55,7 +55,9 @@ unsafe fn call(
 
 /// Starts to keep `key` in etcd, on the client's background thread, and returns at once. The registration writes the key
 /// with a lease of its own and renews that. It writes the key again after a loss of the lease, a deletion, or a
-/// replacement of the cluster, and keeps trying after any failure. The user needs the rights to read and write the key.
+/// replacement of the cluster, and keeps trying after any failure. Only a value that is too large for etcd is not sent
+/// again until the next etcd_registration_set_value or etcd_registration_wait. The user needs the rights to read and
+/// write the key.
 ///
 /// The first write replaces whatever is there. If another program overwrites the key later, the registration ends and
 /// leaves the key alone.

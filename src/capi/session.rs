@@ -89,8 +89,9 @@ pub(super) unsafe fn hold_context(
 /// share one stream. Keys that are put with etcd_session_lease disappear at most `ttl_ms` milliseconds after the process
 /// dies. 0 means 60 seconds; other values are rounded up to seconds and to the server's minimum.
 ///
-/// The context limits this call, not the session; NULL means the client's request timeout. The caller frees the session
-/// with etcd_session_free. May be called from any thread. The other statuses are those of etcd_lease_grant.
+/// The context limits this call, not the session; NULL or one without a deadline means the client's request timeout. The
+/// caller frees the session with etcd_session_free. May be called from any thread. The other statuses are those of
+/// etcd_lease_grant.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: client or session is NULL, or ttl_ms is negative.
 #[unsafe(no_mangle)]
@@ -106,6 +107,9 @@ pub unsafe extern "C" fn etcd_session_new(
 
 /// Like etcd_session_new, for a lease that exists, such as one from before a restart. Renews it at once, and keeps its
 /// TTL. The caller frees the session with etcd_session_free.
+///
+/// The earlier session must be detached, or its process gone. Two sessions with one lease both get its locks, with the
+/// same revision, and no fence tells them apart.
 ///
 /// ETCD_ERR_API with ETCD_API_LEASE_NOT_FOUND: the lease has expired or was revoked.
 #[unsafe(no_mangle)]
@@ -175,7 +179,8 @@ pub unsafe extern "C" fn etcd_session_lease(session: *const etcd_session) -> i64
 /// Returns ETCD_OK while the session is held. Sends nothing and never blocks.
 ///
 /// A session counts as lost before etcd can let its lease expire, even if the process was stopped or the machine
-/// suspended. A loss is final. A lease that somebody revokes is noticed at the next renewal.
+/// suspended. A renewal counts only when a quorum has confirmed its leader. A loss is final. A lease that somebody
+/// revokes is noticed at the next renewal.
 ///
 /// ETCD_ERR_LEASE_LOST: the session was lost or closed, or its client was closed.
 /// ETCD_ERR_CLOSED: the session was detached.

@@ -7,9 +7,11 @@ use std::sync::Arc;
 
 use super::admission::AsyncAdmission;
 use super::lock::Locks;
+use super::registration::Pacing;
 use crate::cluster::Cluster;
 use crate::cluster::caller::Caller;
 use crate::rt::context::Context;
+use crate::rt::uptime_timers::UptimeTimers;
 use crate::v2::watch::state::WatchState;
 use crate::{compat, v3};
 
@@ -18,6 +20,8 @@ use crate::{compat, v3};
 pub struct CallState {
     pub admission: AsyncAdmission,
     pub locks: Arc<Locks>,
+    pub registrations: Pacing,
+    pub uptime_timers: UptimeTimers,
     pub v2_watches: Arc<WatchState>,
     pub v3: Arc<v3::State>,
     pub compat: Arc<compat::State>,

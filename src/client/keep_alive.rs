@@ -1,7 +1,7 @@
 //! Keeps a key of the keys API alive, by refreshing its TTL on the background thread.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use super::Client;
 use super::dispatcher::Dispatcher;
@@ -14,6 +14,7 @@ use crate::common::log::Level;
 use crate::common::memory;
 use crate::common::status::Status;
 use crate::rt::context::{Context, within};
+use crate::rt::hold::{CHECK_INTERVAL, Hold};
 use crate::rt::{callback, clock};
 use crate::types::keys::{Operation, PREV_VALUE_LABEL, PrevExist, SetOptions, Ttl};
 use crate::types::value::Value;
@@ -59,25 +60,32 @@ impl KeepAlive {
         // A silent endpoint must leave time for the next one.
         let timeout = cluster.config.request_timeout.map_or(interval, |timeout| timeout.min(interval));
         let mut retries = Backoff::between(FIRST_RETRY, LONGEST_RETRY.min(interval / 2));
-        let (mut confirmed_at, mut pause) = (clock::read(), Duration::ZERO);
+        // By `uptime`, because the TTL runs on during a suspend.
+        let (mut confirmed_at, mut due_at) = (clock::uptime(), Duration::ZERO);
         let (mut outcome, mut last_failure) = (Outcome::NotApplied, None);
         loop {
-            let waited = unless_interrupted(context, &cluster.closed, clock::sleep(pause)).await;
-            waited.map_err(|error| error.with_outcome(outcome))?;
-            let Some(left) = lifetime.checked_sub(clock::since(confirmed_at)).filter(|left| !left.is_zero()) else {
+            let pause = dispatcher.state.uptime_timers.sleep_until(due_at);
+            unless_interrupted(context, &cluster.closed, pause).await.map_err(|error| error.with_outcome(outcome))?;
+            let (sent_at, lost_at) = (clock::uptime(), confirmed_at + lifetime);
+            if lost_at <= sent_at {
                 return Err(unconfirmed(confirmed_at, last_failure).with_outcome(outcome));
-            };
-            let sent_at = clock::read();
-            match self.refresh(dispatcher.with_context(within(context, Some(timeout.min(left)))))?.await {
+            }
+            // It ends before the timeout only after a suspend.
+            let key = Hold::until(lost_at + CHECK_INTERVAL);
+            let limited = within(Some(&key.context(context)), Some(timeout.min(lost_at - sent_at)));
+            match self.refresh(dispatcher.with_context(limited))?.await {
                 Ok(_) => {
                     (confirmed_at, outcome, last_failure) = (sent_at, Outcome::Applied, None);
                     retries.reset();
-                    pause = interval.saturating_sub(clock::since(sent_at));
+                    due_at = sent_at + interval;
                 }
                 Err(error) if is_transient(error.status()) => {
                     cluster.config.log.write(Level::Warn, &format!("a keep-alive could not refresh its key: {error}"));
                     (outcome, last_failure) = (outcome.max(error.outcome()), Some(error));
-                    pause = retries.next_pause().min(lifetime.saturating_sub(clock::since(confirmed_at)));
+                    due_at = lost_at.min(clock::uptime() + retries.next_pause());
+                }
+                Err(error) if error.status() == Status::LeaseLost && key.ended().is_some() => {
+                    outcome = outcome.max(error.outcome());
                 }
                 Err(error) => return Err(error.with_outcome(outcome)),
             }
@@ -100,8 +108,8 @@ fn is_transient(status: Status) -> bool {
     )
 }
 
-fn unconfirmed(confirmed_at: Instant, last_failure: Option<Error>) -> Error {
-    let ms = clock::since(confirmed_at).as_millis();
+fn unconfirmed(confirmed_at: Duration, last_failure: Option<Error>) -> Error {
+    let ms = clock::uptime().saturating_sub(confirmed_at).as_millis();
     let why = last_failure.as_ref().map_or("this process did not run", Error::message);
     let text = format!("no refresh was confirmed for {ms} ms, so the key may expire and must be set again: {why}");
     Error::new(Status::LeaseLost, text).with_list(last_failure.map(|error| error.list().to_vec()).unwrap_or_default())

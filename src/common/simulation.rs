@@ -122,8 +122,10 @@ branches! {
     MirrorIsConfirmedByComparison,
     MirrorIsAheadOfItsWatch,
     RenewalRacesMembers,
+    RenewalIsOfFormerTerm,
     GrantFindsItsOwnLease,
     LockEntryMayArriveLate,
     LockEntryIsTakenOver,
+    LockEntryIsRestored,
     RegistrationLosesItsLease,
 }

@@ -33,6 +33,8 @@ struct Node {
     cancellation: OnceLock<(Instant, Status)>,
     /// The lease or lock with which this context ends.
     hold: Option<Hold>,
+    /// See `Hold::kept_context`.
+    is_hold_kept: bool,
     /// Whether this context or an ancestor has a hold.
     has_hold: bool,
     /// Whether calls continue while their client closes.
@@ -78,10 +80,10 @@ impl Context {
         self.0.is_for_cleanup
     }
 
-    pub(super) fn with_hold(parent: Option<&Context>, hold: &Hold) -> Context {
+    pub(super) fn with_hold(parent: Option<&Context>, hold: &Hold, is_kept: bool) -> Context {
         let mut context = Context::new(parent);
         if let Some(node) = Arc::get_mut(&mut context.0) {
-            (node.hold, node.has_hold) = (Some(hold.clone()), true);
+            (node.hold, node.is_hold_kept, node.has_hold) = (Some(hold.clone()), is_kept, true);
         }
         hold.add_dependent(context.0.clone());
         context
@@ -129,6 +131,7 @@ impl Context {
             deadline,
             cancellation: OnceLock::new(),
             hold: None,
+            is_hold_kept: false,
             has_hold: parent.is_some_and(Context::has_hold),
             is_for_cleanup: parent.is_some_and(Context::is_for_cleanup),
             call_began: None,
@@ -188,13 +191,13 @@ impl Context {
         self.0.has_hold
     }
 
-    /// Cancels the context if one of its holds has ended. Returns how soon to check again, or None if it has no hold.
+    /// Cancels the context if one of its holds has ended. Returns how soon to check again, or None if that is needless.
     pub(super) fn check_holds(&self) -> Option<Duration> {
         let check = |node: &Node| {
             let hold = node.hold.as_ref()?;
             // The thread that has ended the hold may not have reached this context yet.
             hold.ended().into_iter().for_each(|end| node.end_with(end));
-            Some(hold.left().min(CHECK_INTERVAL))
+            (!node.is_hold_kept).then(|| hold.left().min(CHECK_INTERVAL))
         };
         self.with_ancestors().take_while(|node| node.has_hold).filter_map(check).min()
     }

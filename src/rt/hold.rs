@@ -83,7 +83,12 @@ impl Hold {
 
     /// A context that ends with this hold or with `parent`.
     pub fn context(&self, parent: Option<&Context>) -> Context {
-        Context::with_hold(parent, self)
+        Context::with_hold(parent, self, false)
+    }
+
+    /// Like `context`, for a task on the thread of the keeper that ends this hold in time. Waiting for it needs no timer.
+    pub fn kept_context(&self, parent: Option<&Context>) -> Context {
+        Context::with_hold(parent, self, true)
     }
 
     /// Counts a lost lease if this hold is lost.

@@ -34,6 +34,7 @@ pub mod resources;
 pub mod spawn;
 mod sync;
 pub mod thread;
+pub mod uptime_timers;
 pub mod wait_group;
 mod waiting;
 

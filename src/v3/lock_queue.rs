@@ -41,17 +41,18 @@ impl LockQueue {
     }
 
     pub fn get_holder(&self) -> Result<Operation<'_>> {
-        self.get_one(false, Query::default())
+        self.get_sorted(false, Query { limit: 1, ..Query::default() })
     }
 
-    /// Reads the key of the last entry up to the create revision `max`; 0 means the last of all.
-    fn get_last(&self, max: i64) -> Result<Operation<'_>> {
-        self.get_one(true, Query { keys_only: true, create_revisions: Revisions { min: 0, max }, ..Query::default() })
+    /// Reads the keys of the last entries up to the create revision `max`, the newest first; 0 means the last of all.
+    pub fn get_last(&self, limit: i64, max: i64) -> Result<Operation<'_>> {
+        let create_revisions = Revisions { min: 0, max };
+        self.get_sorted(true, Query { limit, keys_only: true, create_revisions, ..Query::default() })
     }
 
-    fn get_one(&self, descending: bool, query: Query) -> Result<Operation<'_>> {
+    fn get_sorted(&self, descending: bool, query: Query) -> Result<Operation<'_>> {
         let sort = Some(Sort { field: SortField::CreateRevision, descending });
-        Ok(Operation { action: Action::Get(Query { limit: 1, sort, ..query }), range: self.range()?, value: b"" })
+        Ok(Operation { action: Action::Get(Query { sort, ..query }), range: self.range()?, value: b"" })
     }
 }
 
@@ -64,9 +65,13 @@ pub struct EntryKey {
 
 impl EntryKey {
     pub fn new(queue: LockQueue, lease: i64) -> EntryKey {
-        // Go writes a negative number with a sign, not in two's complement.
-        let suffix = format!("{}{:x}\0", if lease < 0 { "-" } else { "" }, lease.unsigned_abs());
-        EntryKey { key_with_nul: [&queue.prefix, suffix.as_bytes()].concat(), queue, lease }
+        EntryKey { key_with_nul: [&queue.prefix, suffix(lease).as_bytes(), b"\0"].concat(), queue, lease }
+    }
+
+    /// The reverse of `bytes`.
+    pub fn parse(key: &[u8], lease: i64) -> Option<EntryKey> {
+        let name = key.strip_suffix(suffix(lease).as_bytes())?.strip_suffix(b"/")?;
+        Some(EntryKey::new(LockQueue::new(name).ok()?, lease))
     }
 
     /// A NUL follows it.
@@ -78,7 +83,7 @@ impl EntryKey {
     /// entry (`Wait`) or the holder (`Try`) from before. The second has this entry, if it existed.
     pub fn enqueue(&self, mode: Mode, value: &[u8]) -> Result<Txn> {
         let (must_be_empty, get_other) = match mode {
-            Mode::Wait => (KeyRange::single(self.bytes())?, self.queue.get_last(0)?),
+            Mode::Wait => (KeyRange::single(self.bytes())?, self.queue.get_last(1, 0)?),
             Mode::Try => (self.queue.range()?, self.queue.get_holder()?),
         };
         let mut txn = if_created_at(must_be_empty, 0, &get_other)?;
@@ -91,10 +96,6 @@ impl EntryKey {
 
     pub fn get(&self) -> Result<Operation<'_>> {
         Operation::get(self.bytes(), None)
-    }
-
-    pub fn get_predecessor(&self, revision: i64) -> Result<Txn> {
-        self.if_exists(revision, &self.queue.get_last(revision.saturating_sub(1))?)
     }
 
     pub fn set_value(&self, revision: i64, value: &[u8]) -> Result<Txn> {
@@ -113,6 +114,11 @@ impl EntryKey {
     fn if_exists(&self, revision: i64, then: &Operation<'_>) -> Result<Txn> {
         if_created_at(KeyRange::single(self.bytes())?, revision, then)
     }
+}
+
+/// Go writes a negative number with a sign, not in two's complement.
+fn suffix(lease: i64) -> String {
+    format!("{}{:x}", if lease < 0 { "-" } else { "" }, lease.unsigned_abs())
 }
 
 fn if_created_at(range: KeyRange<'_>, revision: i64, then: &Operation<'_>) -> Result<Txn> {

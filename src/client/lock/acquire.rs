@@ -6,14 +6,15 @@ use std::time::Duration;
 
 use tokio::sync::OwnedSemaphorePermit;
 
-use super::changes::Changes;
+use super::changes::{Change, Changes};
 use super::entry::{Entry, Stored};
-use super::requests::{found, is_refusal, read_until_answered, send_limited, wait};
+use super::requests::{Place, found, read_place, send_limited, wait};
 use super::slot::Slot;
 use super::{Call, Lock, OwnedLock, entry_deleted};
 use crate::client::Client;
 use crate::client::dispatcher::Dispatcher;
 use crate::client::session::Session;
+use crate::client::session::request::{is_refusal, with_timeout};
 use crate::cluster::caller::Boxed;
 use crate::common::error::{Error, Outcome, Result, ServerError};
 use crate::common::key_value::KeyValue;
@@ -70,22 +71,25 @@ impl Acquisition {
             let Acquisition { owner, mode, queue, value } = self;
             let (session, owns_session) = match owner {
                 Owner::Shared(session) => (session, false),
-                Owner::Private { client, ttl_ms } => (Session::grant(client, dispatcher.clone(), ttl_ms).await?, true),
+                Owner::Private { client, ttl_ms } => {
+                    (with_timeout(&dispatcher, |dispatcher| Session::grant(client, dispatcher, ttl_ms)).await?, true)
+                }
             };
-            let context = session.handle_hold().context(dispatcher.caller.context.as_ref());
+            let context = session.handle_hold().kept_context(dispatcher.caller.context.as_ref());
             let dispatcher = dispatcher.with_context(Some(context));
             let slot = dispatcher.state.locks.slot(EntryKey::new(queue, session.lease()));
             let turn = take_turn(&dispatcher, &slot, mode).await.map_err(|error| explain(&session, error))?;
-            let mut entry = Entry::new(session.clone(), slot.clone(), turn);
+            let mut entry = Entry::new(session.clone(), owns_session, slot.clone(), turn);
             let handle = session.hold().child();
             let hold = handle.child();
             slot.set_user(&hold);
 
             let candidate = Candidate { dispatcher: &dispatcher, session: &session, slot: &slot, mode };
             match candidate.win(&mut entry, &value).await {
-                Ok((revision, deletion)) => {
+                Ok(Win { revision, has_waited, deletion }) => {
                     let entry = Mutex::new(Some(entry));
-                    let lock = Arc::new(Lock { session, owns_session, slot, revision, handle, hold, entry });
+                    let lock =
+                        Arc::new(Lock { session, owns_session, slot, revision, has_waited, handle, hold, entry });
                     lock.watch_entry(&dispatcher, deletion);
                     Ok(Value::Object(Box::new(OwnedLock(lock))))
                 }
@@ -132,29 +136,40 @@ struct Candidate<'a> {
     mode: Mode,
 }
 
+struct Win {
+    /// The create revision of the entry.
+    revision: i64,
+    has_waited: bool,
+    deletion: Box<Changes>,
+}
+
 impl Candidate<'_> {
-    /// Returns the entry's create revision, and the watch for its deletion.
-    async fn win(&self, entry: &mut Entry, value: &[u8]) -> Result<(i64, Box<Changes>)> {
-        let (revision, mut queue) = self.enqueue(entry, value).await?;
-        let mut deletion = Changes::deletions(self.dispatcher, self.slot.key.bytes(), queue.root.revision)?;
+    async fn win(&self, entry: &mut Entry, value: &[u8]) -> Result<Win> {
+        let asked_at = clock::uptime();
+        let (revision, mut place) = self.enqueue(entry, value).await?;
+        // An entry that was taken over may have waited earlier.
+        let has_waited = place.predecessor.is_some() || place.seen != revision;
+        let mut deletion = Changes::deletions(self.dispatcher, self.slot.key.bytes(), place.seen)?.asked_at(asked_at);
         // Each waiter watches only its predecessor, so that a release wakes one of them.
-        while let Some(KeyValue { buffer, entry: predecessor }) = found(&queue, 0) {
+        while let Some(KeyValue { buffer, entry: predecessor }) = place.predecessor.clone() {
             let key = predecessor.key.of(&buffer);
             let mut departure = Changes::deletions(self.dispatcher, key, 0)?;
-            while found(&queue, 0).is_some_and(|found| found.entry.key.of(&found.buffer) == key) {
-                let seen = queue.root.revision;
-                let either = async { _ = first(pin!(deletion.after(seen)), pin!(departure.after(seen))).await };
+            while place.predecessor.as_ref().is_some_and(|found| found.entry.key.of(&found.buffer) == key) {
+                let seen = place.seen;
+                // Both watches report a reconnect, and one read of the queue is enough.
+                let deleted = async { while deletion.after(seen).await == Change::Reconnected {} };
+                let either = async { _ = first(pin!(deleted), pin!(departure.after(seen))).await };
                 wait(self.dispatcher, Box::pin(either)).await.map_err(while_waiting)?;
-                queue = self.read_predecessor(revision).await?;
+                place = self.read_place(revision).await?;
             }
         }
         // The answer may be older than the end of the session.
         self.session.handle_hold().check()?;
-        Ok((revision, deletion))
+        Ok(Win { revision, has_waited, deletion })
     }
 
-    /// Creates the entry or takes it over. Returns its create revision, and a response that has its predecessor.
-    async fn enqueue(&self, entry: &mut Entry, value: &[u8]) -> Result<(i64, Box<KvResponse>)> {
+    /// Creates the entry or takes it over. Returns its create revision and its place.
+    async fn enqueue(&self, entry: &mut Entry, value: &[u8]) -> Result<(i64, Place)> {
         let (dispatcher, key) = (self.dispatcher, &self.slot.key);
         let result = send_limited(dispatcher, &KvCall::Commit(&key.enqueue(self.mode, value)?)).await;
         if result.as_ref().is_err_and(|error| error.outcome() != Outcome::NotApplied) {
@@ -163,7 +178,10 @@ impl Candidate<'_> {
         let response = result?;
         if response.root.succeeded {
             entry.stored = Stored::CreatedAt(response.root.revision);
-            return Ok((response.root.revision, response));
+            return Ok((
+                response.root.revision,
+                Place { seen: response.root.revision, predecessor: found(&response, 0) },
+            ));
         }
         let other = found(&response, 0);
         let Some(existing) = found(&response, 1) else { return Err(locked(other, response.root.revision)) };
@@ -176,14 +194,12 @@ impl Candidate<'_> {
         if existing.entry.value.of(&existing.buffer) != value || existing.entry.lease != self.session.lease() {
             send_limited(dispatcher, &KvCall::Commit(&key.set_value(revision, value)?)).await?;
         }
-        Ok((revision, self.read_predecessor(revision).await?))
+        Ok((revision, self.read_place(revision).await?))
     }
 
     /// The same request proves that the own entry still exists, and with it the lease.
-    async fn read_predecessor(&self, revision: i64) -> Result<Box<KvResponse>> {
-        let txn = self.slot.key.get_predecessor(revision)?;
-        let response = read_until_answered(self.dispatcher, &KvCall::Commit(&txn)).await?;
-        if response.root.succeeded { Ok(response) } else { Err(entry_deleted()) }
+    async fn read_place(&self, revision: i64) -> Result<Place> {
+        read_place(self.dispatcher, &self.slot.key, revision).await?.ok_or_else(entry_deleted)
     }
 }
 

@@ -1,8 +1,12 @@
 //! A watch that tells its reader when to read again, and that outlasts outages and compactions.
 
+use std::time::Duration;
+
 use crate::client::dispatcher::Dispatcher;
+use crate::client::session::Reconnects;
 use crate::common::error::Result;
 use crate::common::status::Status;
+use crate::rt::clock;
 use crate::rt::future::BoxFuture;
 use crate::types::kv::range::KeyRange;
 use crate::types::kv::watch::WatchSettings;
@@ -15,6 +19,8 @@ pub enum Change {
     Certain,
     /// The watch may have missed one.
     Possible,
+    /// The watch has started again, perhaps on a cluster that was restored.
+    Reconnected,
 }
 
 pub struct Changes {
@@ -24,7 +30,7 @@ pub struct Changes {
     follower: Follower,
     /// Whether the watch begins at a revision that etcd has not told yet.
     is_starting: bool,
-    was_created: bool,
+    reconnects: Reconnects,
 }
 
 impl Changes {
@@ -35,12 +41,19 @@ impl Changes {
         let follower = Follower::new(&api, &range, settings)?;
         let range = range.try_to_owned()?;
         let is_starting = settings.after_revision == 0;
-        Ok(Box::new(Changes { api, range, settings, follower, is_starting, was_created: false }))
+        let reconnects = Reconnects::since(clock::uptime());
+        Ok(Box::new(Changes { api, range, settings, follower, is_starting, reconnects }))
     }
 
     pub fn deletions(dispatcher: &Dispatcher, key: &[u8], after_revision: i64) -> Result<Box<Changes>> {
         let settings = WatchSettings { after_revision, skip_puts: true, ..WatchSettings::default() };
         Changes::new(dispatcher, KeyRange::single(key)?, settings)
+    }
+
+    /// For a watch that continues from a request, which was sent at this uptime.
+    pub fn asked_at(mut self: Box<Changes>, uptime: Duration) -> Box<Changes> {
+        self.reconnects = Reconnects::since(uptime);
+        self
     }
 
     /// Waits until a read that saw `revision` may be out of date. Safe to cancel.
@@ -55,10 +68,12 @@ impl Changes {
                     // A lower revision can be that of a cluster that was restored from an older copy.
                     Ok(Update::Events(_)) => return Change::Possible,
                     Ok(Update::Created(start)) => {
-                        // A reconnect can lead to a new cluster with the same id, which sends no event for lost keys.
-                        let has_reconnected = std::mem::replace(&mut self.was_created, true);
-                        if (std::mem::take(&mut self.is_starting) && start != revision) || has_reconnected {
+                        let has_reconnected = self.reconnects.on_created();
+                        if std::mem::take(&mut self.is_starting) && start != revision {
                             return Change::Possible;
+                        }
+                        if has_reconnected {
+                            return Change::Reconnected;
                         }
                     }
                     Ok(_) => {}

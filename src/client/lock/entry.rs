@@ -7,17 +7,22 @@ use tokio_util::sync::CancellationToken;
 
 use super::changes::Changes;
 use super::requests::{RETRY_PAUSES, send, wait};
+use super::restored;
 use super::slot::Slot;
 use crate::client::dispatcher::Dispatcher;
 use crate::client::session::Session;
+use crate::client::session::request::is_refusal;
 use crate::cluster::caller::Boxed;
-use crate::common::error::Result;
+use crate::common::error::{Outcome, Result};
 use crate::common::simulation::{Branch, reach};
 use crate::rt::clock;
 use crate::rt::hold::{End, Hold};
 use crate::types::kv::KvCall;
+use crate::types::kv::operation::Operation;
 use crate::types::kv::range::KeyRange;
 use crate::types::kv::watch::WatchSettings;
+use crate::v3::lock_queue::EntryKey;
+use crate::v3::refusal_code::RefusalCode;
 
 /// What is known about the entry in etcd.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -31,14 +36,16 @@ pub enum Stored {
 pub struct Entry {
     pub stored: Stored,
     session: Arc<Session>,
+    /// Whether the session ends with the entry.
+    owns_session: bool,
     slot: Arc<Slot>,
     turn: Option<OwnedSemaphorePermit>,
     removed: CancellationToken,
 }
 
 impl Entry {
-    pub fn new(session: Arc<Session>, slot: Arc<Slot>, turn: OwnedSemaphorePermit) -> Entry {
-        Entry { stored: Stored::No, session, slot, turn: Some(turn), removed: CancellationToken::new() }
+    pub fn new(session: Arc<Session>, owns_session: bool, slot: Arc<Slot>, turn: OwnedSemaphorePermit) -> Entry {
+        Entry { stored: Stored::No, session, owns_session, slot, turn: Some(turn), removed: CancellationToken::new() }
     }
 
     /// Starts the removal. The token is cancelled when that has ended.
@@ -48,6 +55,7 @@ impl Entry {
 
     /// For an entry that is gone already, or is to stay.
     pub fn forget(mut self) {
+        self.remember_key();
         self.stored = Stored::No;
     }
 
@@ -59,18 +67,26 @@ impl Entry {
         if let Some(hold) = self.slot.add_unanswered(self.session.hold()) {
             let (remover, background) = (self.remover(), dispatcher.with_context(None));
             let task = async move { drop(remover.remove_late_entries(background).await) };
-            let while_needed = dispatcher.with_context(Some(hold.context(None)));
+            let while_needed = dispatcher.with_context(Some(hold.kept_context(None)));
             super::spawn(dispatcher, Box::pin(async move { _ = wait(&while_needed, Box::pin(task)).await }));
         }
     }
 
     fn remover(&self) -> Remover {
-        Remover { slot: self.slot.clone(), session: self.session.hold().clone(), is_resumed: self.session.is_resumed() }
+        // In a resumed session, an entry may be older than the unanswered request.
+        Remover { settles: !self.session.is_resumed(), ..Remover::new(self.slot.clone(), self.session.hold().clone()) }
+    }
+
+    fn remember_key(&self) {
+        if self.stored != Stored::No && !self.owns_session {
+            restored::remember(&self.session, self.slot.key.bytes());
+        }
     }
 }
 
 impl Drop for Entry {
     fn drop(&mut self) {
+        self.remember_key();
         let until_removed = (self.turn.take(), self.removed.clone().drop_guard());
         // The entry of a closed session goes with its lease, and that of a detached one stays for its next process.
         if self.stored != Stored::No && matches!(self.session.hold().ended(), None | Some(End::Lost)) {
@@ -85,13 +101,18 @@ impl Drop for Entry {
 
 /// Holds no `Session`, which would keep the lease renewed.
 #[derive(Clone)]
-struct Remover {
+pub struct Remover {
     slot: Arc<Slot>,
     session: Hold,
-    is_resumed: bool,
+    /// Whether an entry of unknown revision is that of an unanswered request.
+    settles: bool,
 }
 
 impl Remover {
+    pub fn new(slot: Arc<Slot>, session: Hold) -> Remover {
+        Remover { slot, session, settles: false }
+    }
+
     /// One try. The caller keeps the slot's turn until a try has succeeded.
     #[inline(never)]
     fn remove(self, dispatcher: Dispatcher, stored: Stored) -> Boxed<()> {
@@ -100,19 +121,27 @@ impl Remover {
             let revision = match stored {
                 Stored::No => return Ok(()),
                 Stored::CreatedAt(revision) => revision,
-                Stored::Maybe => match send(&dispatcher, &KvCall::Single(key.get()?)).await?.root.entries.first() {
+                Stored::Maybe => match create_revision(&dispatcher, key).await? {
                     // After a detach, the entry may be that of the process that resumed the session.
-                    Some(entry) if self.session.ended() != Some(End::Detached) => entry.create_revision,
+                    Some(revision) if self.session.ended() != Some(End::Detached) => revision,
                     _ => return Ok(()),
                 },
             };
-            send(&dispatcher, &KvCall::Commit(&key.delete(revision)?)).await?;
-            // In a resumed session, the entry may have been older than the unanswered request.
-            if stored == Stored::Maybe && !self.is_resumed {
+            delete(&dispatcher, key, revision, &self.session).await?;
+            if stored == Stored::Maybe && self.settles {
                 self.slot.settle_unanswered();
             }
             Ok(())
         })
+    }
+
+    /// Removes whatever entry there is, however often that fails. The caller has the slot's turn.
+    async fn remove_any(&self, dispatcher: &Dispatcher) -> Result<()> {
+        let mut pauses = RETRY_PAUSES;
+        while self.clone().remove(dispatcher.clone(), Stored::Maybe).await.is_err() {
+            wait(dispatcher, Box::pin(clock::sleep(pauses.next_pause()))).await?;
+        }
+        Ok(())
     }
 
     async fn remove_late_entries(self, dispatcher: Dispatcher) -> Result<()> {
@@ -120,10 +149,53 @@ impl Remover {
         let mut puts = Changes::new(&dispatcher, KeyRange::single(self.slot.key.bytes())?, settings)?;
         loop {
             puts.after(0).await;
-            let (_turn, mut pauses) = (self.slot.turn.acquire().await, RETRY_PAUSES);
-            while self.clone().remove(dispatcher.clone(), Stored::Maybe).await.is_err() {
-                wait(&dispatcher, Box::pin(clock::sleep(pauses.next_pause()))).await?;
-            }
+            let _turn = self.slot.turn.acquire().await;
+            self.remove_any(&dispatcher).await?;
+        }
+    }
+
+    /// Removes the entry once no acquisition of the session uses its key.
+    pub async fn remove_restored(&self, dispatcher: &Dispatcher) -> Result<()> {
+        let Ok(only_one) = self.slot.restore_check.try_acquire() else { return Ok(()) };
+        let removal = async {
+            let _turn = self.slot.turn.acquire().await;
+            drop(only_one);
+            reach(Branch::LockEntryIsRestored);
+            let _permit = dispatcher.state.locks.requests.acquire().await;
+            drop(self.remove_any(dispatcher).await);
+        };
+        wait(dispatcher, Box::pin(removal)).await
+    }
+}
+
+async fn create_revision(dispatcher: &Dispatcher, key: &EntryKey) -> Result<Option<i64>> {
+    Ok(send(dispatcher, &KvCall::Single(key.get()?)).await?.root.entries.first().map(|entry| entry.create_revision))
+}
+
+/// Deletes the entry of this create revision. Returns false if it was gone before. The caller has the slot's turn.
+pub async fn delete(dispatcher: &Dispatcher, key: &EntryKey, revision: i64, session: &Hold) -> Result<bool> {
+    match send(dispatcher, &KvCall::Commit(&key.delete(revision)?)).await {
+        // When their store is full, older servers refuse every transaction, and may have applied it all the same.
+        Err(error) if is_refusal(&error, RefusalCode::NoSpace) => {}
+        result => return Ok(result?.root.succeeded),
+    }
+    if create_revision(dispatcher, key).await? == Some(revision) {
+        let plain_delete = KvCall::Single(Operation::delete(key.bytes(), None)?);
+        let mut unanswered = LoseOnDrop(Some(session));
+        let result = send(dispatcher, &plain_delete).await;
+        unanswered.0.take_if(|_| result.as_ref().err().is_none_or(|error| error.outcome() == Outcome::NotApplied));
+        result?;
+    }
+    Ok(true)
+}
+
+/// A plain delete that has no answer can still arrive and remove the session's next entry, so there must be none.
+struct LoseOnDrop<'a>(Option<&'a Hold>);
+
+impl Drop for LoseOnDrop<'_> {
+    fn drop(&mut self) {
+        if let Some(session) = self.0 {
+            session.end(End::Lost);
         }
     }
 }

@@ -5,6 +5,7 @@
 //!
 //! Start reading at `acquire.rs`, then `entry.rs`. `slot.rs` orders the threads that share a session. `holder.rs` is for
 //! those who only look at a lock. `call.rs` chooses the thread, `requests.rs` sends, and `changes.rs` watches.
+//! `restored.rs` removes the entries that a restore of the cluster brings back.
 
 mod acquire;
 mod call;
@@ -12,6 +13,7 @@ mod changes;
 mod entry;
 pub mod holder;
 mod requests;
+mod restored;
 mod slot;
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -20,11 +22,13 @@ pub use self::acquire::{Acquisition, Owner};
 pub use self::call::{Call, CallKind};
 use self::changes::{Change, Changes};
 use self::entry::{Entry, Stored};
-use self::requests::{read_until_answered, send, wait};
+use self::requests::{read_place, read_until_answered, send, wait};
+pub use self::restored::FormerKeys;
 pub use self::slot::Locks;
 use self::slot::Slot;
 use super::dispatcher::Dispatcher;
 use super::session::Session;
+use super::session::request::with_timeout;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::rt;
@@ -32,7 +36,6 @@ use crate::rt::future::BoxFuture;
 use crate::rt::hold::{End, Hold};
 use crate::types::kv::KvCall;
 use crate::types::kv::fence::Fence;
-use crate::types::kv::txn::Txn;
 use crate::types::value::Value;
 pub use crate::v3::lock_queue::Mode;
 
@@ -42,11 +45,19 @@ pub struct Lock {
     slot: Arc<Slot>,
     /// The create revision of the entry.
     revision: i64,
+    /// Whether an older entry may have existed beside this one. A restore can then bring that back.
+    has_waited: bool,
     /// Ends with the session, or when the lock is freed. That interrupts the calls on the lock.
     handle: Hold,
     /// Ends with `handle`, or when the lock is released or its entry deleted.
     hold: Hold,
     entry: Mutex<Option<Entry>>,
+}
+
+enum Loss {
+    Deleted,
+    /// A restore has brought an older entry back.
+    Displaced,
 }
 
 /// The application's reference. Dropping it releases the lock in the background.
@@ -74,7 +85,12 @@ impl Lock {
     }
 
     pub fn fence(&self) -> Result<Fence> {
-        Fence::new(&self.session.client().cluster().config.namespace, self.key(), self.revision)
+        // The entry may belong to the process that has resumed the session, and etcd cannot tell the two apart.
+        if self.session.hold().ended() == Some(End::Detached) {
+            return Err(End::Detached.error());
+        }
+        let fence = Fence::new(&self.session.client().cluster().config.namespace, self.key(), self.revision)?;
+        if self.has_waited { fence.first_in_queue() } else { Ok(fence) }
     }
 
     /// Gives the lock up at once. The call removes the entry; if it fails or never runs, the background thread does.
@@ -96,35 +112,37 @@ impl Lock {
         let txn = self.slot.key.set_value(self.revision, value)?;
         Ok(Box::new(|dispatcher| {
             Box::pin(async move {
-                if self.commit(&dispatcher.with_shared_deadline(), &txn).await? {
+                let result = send(&self.until_freed(&dispatcher.with_shared_deadline()), &KvCall::Commit(&txn)).await;
+                if result.map_err(|error| self.explain(error))?.root.succeeded {
                     return Ok(Value::Nothing);
                 }
-                self.lose();
+                self.lose(Loss::Deleted);
                 Err(entry_deleted())
             })
         }))
     }
 
-    /// Returns whether the entry still existed.
-    async fn commit(&self, dispatcher: &Dispatcher, txn: &Txn) -> Result<bool> {
-        let dispatcher = dispatcher.with_context(Some(self.handle.context(dispatcher.caller.context.as_ref())));
-        match (send(&dispatcher, &KvCall::Commit(txn)).await, self.handle.ended()) {
-            (Err(error), Some(End::Released | End::Detached)) if error.status() == Status::Canceled => {
-                let text = "the lock was freed, or its session closed or detached, during the call";
-                Err(Error::new(Status::Closed, text).with_outcome(error.outcome()))
-            }
-            (result, _) => Ok(result?.root.succeeded),
-        }
+    fn until_freed(&self, dispatcher: &Dispatcher) -> Dispatcher {
+        dispatcher.with_context(Some(self.handle.context(dispatcher.caller.context.as_ref())))
     }
 
-    /// Ends the lock when its entry is deleted, and frees the slot when the session ends.
+    /// For the error of a request under `until_freed`.
+    fn explain(&self, error: Error) -> Error {
+        if error.status() != Status::Canceled || matches!(self.handle.ended(), None | Some(End::Lost)) {
+            return error;
+        }
+        let text = "the lock was freed, or its session closed or detached, during the call";
+        Error::new(Status::Closed, text).with_outcome(error.outcome())
+    }
+
+    /// Ends the lock when the store says that it is lost, and frees the slot when the session ends.
     fn watch_entry(self: &Arc<Lock>, dispatcher: &Dispatcher, mut deletion: Box<Changes>) {
-        let (lock, held) = (self.clone(), dispatcher.with_context(Some(self.hold.context(None))));
+        let (lock, held) = (self.clone(), dispatcher.with_context(Some(self.hold.kept_context(None))));
         spawn(
             dispatcher,
             Box::pin(async move {
-                if lock.wait_for_deletion(&held, &mut deletion).await.is_ok() {
-                    lock.lose();
+                if let Ok(loss) = lock.wait_for_loss(&held, &mut deletion).await {
+                    lock.lose(loss);
                 }
                 if lock.session.hold().ended().is_some() {
                     // Removing the entry now would take away the holder's time to stop its work.
@@ -134,29 +152,40 @@ impl Lock {
         );
     }
 
-    async fn wait_for_deletion(&self, dispatcher: &Dispatcher, deletion: &mut Changes) -> Result<()> {
-        let (get, mut change) = (KvCall::Single(self.slot.key.get()?), Change::Possible);
+    async fn wait_for_loss(&self, dispatcher: &Dispatcher, deletion: &mut Changes) -> Result<Loss> {
+        let mut change = Change::Possible;
         loop {
             wait(dispatcher, Box::pin(async { change = deletion.after(self.revision).await })).await?;
             if change == Change::Certain {
-                return Ok(());
+                return Ok(Loss::Deleted);
             }
-            if let Ok(response) = read_until_answered(dispatcher, &get).await
-                && response.root.entries.first().is_none_or(|entry| entry.create_revision != self.revision)
-            {
-                return Ok(());
+            if let Ok(Some(loss)) = Box::pin(self.read_loss(dispatcher)).await {
+                return Ok(loss);
             }
         }
     }
 
-    fn lose(&self) {
+    async fn read_loss(&self, dispatcher: &Dispatcher) -> Result<Option<Loss>> {
+        if self.has_waited {
+            let place = read_place(dispatcher, &self.slot.key, self.revision).await?;
+            return Ok(place.map_or(Some(Loss::Deleted), |place| place.predecessor.map(|_| Loss::Displaced)));
+        }
+        let response = read_until_answered(dispatcher, &KvCall::Single(self.slot.key.get()?)).await?;
+        let exists = response.root.entries.first().is_some_and(|entry| entry.create_revision == self.revision);
+        Ok((!exists).then_some(Loss::Deleted))
+    }
+
+    fn lose(&self, loss: Loss) {
         if self.hold.end(End::Lost).is_none() {
             if self.owns_session {
                 // Calls in progress must report the loss, and not the closing of the session.
                 self.handle.end(End::Lost);
             }
             self.close_own_session();
-            self.forget_entry();
+            match loss {
+                Loss::Deleted => self.forget_entry(),
+                Loss::Displaced => drop(self.entry().take()),
+            }
         }
     }
 
@@ -168,7 +197,7 @@ impl Lock {
             && self.session.hold().ended() == Some(End::Lost)
             && let Ok(turn) = self.slot.turn.clone().try_acquire_owned()
         {
-            let mut entry = Entry::new(self.session.clone(), self.slot.clone(), turn);
+            let mut entry = Entry::new(self.session.clone(), false, self.slot.clone(), turn);
             entry.stored = Stored::CreatedAt(self.revision);
             entry.remove();
         }
@@ -198,13 +227,15 @@ struct Release {
 impl Release {
     async fn run(mut self, dispatcher: Dispatcher) -> Result<Value> {
         let lock = &self.lock;
-        let was_held = lock.commit(&dispatcher, &lock.slot.key.delete(lock.revision)?).await?;
+        let deleted =
+            entry::delete(&lock.until_freed(&dispatcher), &lock.slot.key, lock.revision, lock.session.hold()).await;
+        let was_held = deleted.map_err(|error| lock.explain(error))?;
         self.entry.take().into_iter().for_each(Entry::forget);
         if lock.owns_session
             && let Ok(closing) = lock.session.close()
         {
             // The lock is free already, and a failed revocation continues in the background.
-            _ = closing.revoke(dispatcher).await;
+            _ = with_timeout(&dispatcher, |dispatcher| closing.revoke(dispatcher)).await;
         }
         if was_held { Ok(Value::Nothing) } else { Err(entry_deleted()) }
     }

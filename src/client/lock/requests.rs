@@ -3,29 +3,29 @@
 use std::time::Duration;
 
 use crate::client::dispatcher::Dispatcher;
+use crate::client::session::request::{is_outage, with_timeout};
 use crate::cluster::call::unless_interrupted;
 use crate::common::backoff::Backoff;
-use crate::common::error::{Error, Result};
+use crate::common::error::Result;
 use crate::common::key_value::KeyValue;
-use crate::common::status::Status;
 use crate::rt::clock;
-use crate::rt::context::within;
 use crate::rt::future::BoxFuture;
 use crate::types::kv::KvCall;
 use crate::types::kv::response::KvResponse;
 use crate::v3::kv;
 use crate::v3::kv::KvRequest;
-use crate::v3::refusal_code::RefusalCode;
+use crate::v3::lock_queue::EntryKey;
 
 pub const RETRY_PAUSES: Backoff = Backoff::between(Duration::from_millis(50), Duration::from_secs(1));
 
 type Reply<'a> = BoxFuture<'a, Result<Box<KvResponse>>>;
 
+/// Every request of a lock passes here, and gets the request timeout.
 #[inline(never)]
 pub fn send<'a>(dispatcher: &'a Dispatcher, call: &'a KvCall<'_>) -> Reply<'a> {
     Box::pin(async move {
-        let request = KvRequest::new(call, &dispatcher.caller.config().namespace)?;
-        kv::run(&dispatcher.v3(), &request).await
+        let request = &KvRequest::new(call, &dispatcher.caller.config().namespace)?;
+        with_timeout(dispatcher, |dispatcher| async move { kv::run(&dispatcher.into_v3(), request).await }).await
     })
 }
 
@@ -39,34 +39,43 @@ pub fn send_limited<'a>(dispatcher: &'a Dispatcher, call: &'a KvCall<'_>) -> Rep
     })
 }
 
-/// Repeats a read until etcd answers or the call is interrupted, so that a waiter keeps its place during an outage.
+/// So that a waiter keeps its place during an outage.
 #[inline(never)]
 pub fn read_until_answered<'a>(dispatcher: &'a Dispatcher, call: &'a KvCall<'_>) -> Reply<'a> {
-    Box::pin(async move {
-        let (caller, mut pauses) = (&dispatcher.caller, RETRY_PAUSES);
-        loop {
-            let attempt = dispatcher.with_context(within(caller.context.as_ref(), caller.config().request_timeout));
-            match send_limited(&attempt, call).await {
-                Err(error) if is_temporary(&error) => {}
-                result => return result,
-            }
-            wait(dispatcher, Box::pin(clock::sleep(pauses.next_pause()))).await?;
-        }
-    })
+    Box::pin(async move { until_answered(dispatcher, &|| send_limited(dispatcher, call)).await })
 }
 
-fn is_temporary(error: &Error) -> bool {
-    match error.status() {
-        Status::Api => is_refusal(error, RefusalCode::TooManyRequests),
-        status => {
-            status == Status::DeadlineExceeded
-                || (Status::Cluster.number()..Status::Api.number()).contains(&status.number())
+/// Repeats a request until etcd answers or the call is interrupted.
+pub async fn until_answered<'a, T>(
+    dispatcher: &Dispatcher,
+    send: &(dyn Fn() -> BoxFuture<'a, Result<T>> + Sync + 'a),
+) -> Result<T> {
+    let mut pauses = RETRY_PAUSES;
+    loop {
+        match send().await {
+            Err(error) if is_outage(&error) => {}
+            result => return result,
         }
+        wait(dispatcher, Box::pin(clock::sleep(pauses.next_pause()))).await?;
     }
 }
 
-pub fn is_refusal(error: &Error, code: RefusalCode) -> bool {
-    error.server().is_some_and(|server| server.code == code.number())
+/// Where an entry stands in its queue.
+pub struct Place {
+    /// The store's revision.
+    pub seen: i64,
+    pub predecessor: Option<KeyValue>,
+}
+
+/// Returns None if the entry is gone. This is a plain get, because older servers refuse every transaction when their
+/// store is full.
+pub async fn read_place(dispatcher: &Dispatcher, key: &EntryKey, revision: i64) -> Result<Option<Place>> {
+    let get = KvCall::Single(key.queue.get_last(2, revision)?);
+    let KvResponse { buffer, root } = *read_until_answered(dispatcher, &get).await?;
+    let exists =
+        root.entries.first().is_some_and(|own| own.create_revision == revision && own.key.of(&buffer) == key.bytes());
+    let predecessor = root.entries.get(1).map(|&entry| KeyValue { buffer, entry });
+    Ok(exists.then_some(Place { seen: root.revision, predecessor }))
 }
 
 /// Waits for `future`, unless the call's context ends or the client is closed first.

@@ -29,7 +29,13 @@ impl Locks {
         let mut slots = self.slots.lock().unwrap_or_else(PoisonError::into_inner);
         slots.get(key.bytes()).and_then(Weak::upgrade).unwrap_or_else(|| {
             let turn = Arc::new(Semaphore::new(1));
-            let slot = Arc::new(Slot { key, turn, state: Mutex::default(), locks: self.clone() });
+            let slot = Arc::new(Slot {
+                key,
+                turn,
+                restore_check: Semaphore::new(1),
+                state: Mutex::default(),
+                locks: self.clone(),
+            });
             slots.insert(slot.key.bytes().to_vec(), Arc::downgrade(&slot));
             slot
         })
@@ -40,6 +46,8 @@ pub(super) struct Slot {
     pub key: EntryKey,
     /// One permit, given in order of arrival.
     pub turn: Arc<Semaphore>,
+    /// Held by the task that waits for the turn in order to remove a restored entry.
+    pub restore_check: Semaphore,
     state: Mutex<State>,
     locks: Arc<Locks>,
 }

@@ -3,8 +3,10 @@
 //! Main types: `Registration` (what the application's calls share with the background task) and `Writes` (tells the
 //! registration's own writes from those of other programs).
 //!
-//! Start reading at `task.rs`, which writes and watches the key. `mod.rs` has the application's calls.
+//! Start reading at `task.rs`, which writes and watches the key. `pacing.rs` spreads the requests of many
+//! registrations, and `mod.rs` has the application's calls.
 
+mod pacing;
 mod task;
 mod writes;
 
@@ -15,6 +17,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use bytes::Bytes;
 use tokio::sync::Notify;
 
+pub use self::pacing::Pacing;
 use self::task::Task;
 use self::writes::Writes;
 use super::Client;

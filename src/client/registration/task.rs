@@ -1,5 +1,5 @@
-//! The background task of a registration. It writes the key, then waits until the key changes, the session is lost or
-//! the application asks, and starts over.
+//! The background task of a registration. It writes the key, then waits until the key changes, the session is lost, the
+//! watch reconnects or the application asks, and starts over.
 //!
 //! Every write but the first compares the mod revision, so that it never replaces what another program has written.
 
@@ -11,7 +11,8 @@ use bytes::Bytes;
 
 use super::{Registration, closed, overwritten};
 use crate::client::dispatcher::Dispatcher;
-use crate::client::session::Session;
+use crate::client::session::request::{is_outage, is_refusal};
+use crate::client::session::{Reconnects, Session};
 use crate::cluster::call::unless_interrupted;
 use crate::common::backoff::Backoff;
 use crate::common::error::{Error, Outcome, Result};
@@ -29,9 +30,11 @@ use crate::types::kv::options::PutOptions;
 use crate::types::kv::range::KeyRange;
 use crate::types::kv::watch::WatchSettings;
 use crate::v3::lease::is_not_found;
+use crate::v3::refusal_code::RefusalCode;
 use crate::v3::watch::follower::{Follower, Update};
 
-const PAUSES: Backoff = Backoff::between(Duration::from_millis(20), Duration::from_secs(1));
+/// After refusals. The pauses of an outage are shared.
+const PAUSES: Backoff = Backoff::between(Duration::from_millis(20), Duration::from_secs(10));
 
 /// For a client without a request timeout. Otherwise one silent member could hold up the registration for ever.
 const FALLBACK_TIMEOUT: Duration = Duration::from_secs(10);
@@ -46,6 +49,7 @@ pub struct Task {
     stored: Option<Stored>,
     /// Watches the key from `stored` on.
     follower: Option<Follower>,
+    reconnects: Reconnects,
     _running: OwnedWaitGuard,
 }
 
@@ -64,12 +68,16 @@ impl Drop for Task {
 
 impl Task {
     pub fn new(registration: Arc<Registration>, dispatcher: Dispatcher, running: OwnedWaitGuard) -> Task {
-        Task { registration, dispatcher, stored: None, follower: None, _running: running }
+        let reconnects = Reconnects::since(clock::uptime());
+        Task { registration, dispatcher, stored: None, follower: None, reconnects, _running: running }
     }
 
     pub async fn run(mut self) {
         let (registration, mut pauses) = (self.registration.clone(), PAUSES);
-        while registration.active.status() == Status::Ok && registration.client.ensure_open().is_ok() {
+        let (pacing, closing) = (&registration.client.state.registrations, &registration.client.cluster.closed);
+        while registration.client.ensure_open().is_ok()
+            && let Ok(permit) = unless_interrupted(Some(&registration.active), closing, pacing.permit()).await
+        {
             let (asked, value) = {
                 let state = registration.state();
                 (state.asked, state.value.clone())
@@ -77,21 +85,30 @@ impl Task {
             let (context, idle): (Context, BoxFuture<'_, ()>) = match self.ensure_stored(value).await {
                 Ok(context) => {
                     pauses.reset();
+                    pacing.on_success();
                     self.confirm(asked);
                     (context, Box::pin(self.wait_for_change()))
                 }
                 Err(error) => {
+                    let pause: BoxFuture<'_, ()> = if is_outage(&error) {
+                        Box::pin(pacing.wait_in_outage())
+                    } else if is_refusal(&error, RefusalCode::RequestTooLarge) {
+                        // Only another value helps.
+                        Box::pin(std::future::pending())
+                    } else {
+                        Box::pin(clock::sleep(pauses.next_pause()))
+                    };
                     self.report(asked, error);
-                    (registration.active.clone(), Box::pin(clock::sleep(pauses.next_pause())))
+                    (registration.active.clone(), pause)
                 }
             };
+            drop(permit);
             registration.answered.notify_waiters();
             let new_request = async {
                 while registration.state().asked == asked {
                     registration.asked.notified().await;
                 }
             };
-            let closing = &registration.client.cluster.closed;
             let _ = unless_interrupted(Some(&context), closing, first(pin!(idle), pin!(new_request))).await;
         }
     }
@@ -123,7 +140,7 @@ impl Task {
     /// Makes sure that etcd has the key. Returns a context that ends with its session or with the registration.
     async fn ensure_stored(&mut self, value: Bytes) -> Result<Context> {
         let session = self.session().await?;
-        let (lease, context) = (session.lease(), session.hold().context(Some(&self.registration.active)));
+        let (lease, context) = (session.lease(), session.hold().kept_context(Some(&self.registration.active)));
         let dispatcher = self.dispatcher_for(&context);
         if self.has(lease, &value) {
             match self.registration.read(&dispatcher).await {
@@ -179,12 +196,12 @@ impl Task {
         let options = PutOptions { lease, prev_revision, ..PutOptions::default() };
         let put = registration.send(dispatcher, Operation::put(&registration.key, value, Some(&options))?)?;
         let is_new = registration.state().writes.add(lease, value);
-        let result = put.await;
+        let (asked_at, result) = (clock::uptime(), put.await);
         if is_new && result.as_ref().is_err_and(|error| error.outcome() == Outcome::NotApplied) {
             registration.state().writes.remove_last();
         }
         self.stored = Some(Stored { revision: result?.root.revision, lease, value: value.clone() });
-        self.follower = None;
+        (self.follower, self.reconnects) = (None, Reconnects::since(asked_at));
         Ok(())
     }
 
@@ -209,6 +226,7 @@ impl Task {
         let events = loop {
             match self.next_update().await {
                 Ok(Update::Events(events)) => break events,
+                Ok(Update::Created(_)) if self.reconnects.on_created() => return,
                 Ok(_) => {}
                 Err(error) => {
                     self.log(&error);

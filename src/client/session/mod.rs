@@ -3,35 +3,35 @@
 //! Main types: `Session` (a lease that is renewed until the last reference is dropped) and `Closing` (a session whose
 //! lease is yet to be revoked).
 //!
-//! Start reading at `mod.rs`. `cleanup.rs` removes in the background what the application has given up. `rt/hold.rs`
-//! decides when a session is lost, and `v3/lease/keeper.rs` renews it.
+//! Start reading at `mod.rs`. `grant.rs` gets the lease, and `cleanup.rs` removes in the background what the application
+//! has given up. `rt/hold.rs` decides when a session is lost, and `v3/lease/keeper.rs` renews it. Locks and registrations
+//! share `request.rs`, which limits their requests, and `reconnects.rs`, which tells them when to read again.
 
 pub(super) mod cleanup;
+mod grant;
 mod handle_life;
+mod reconnects;
+pub(super) mod request;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
 
 pub use self::cleanup::Step;
 pub use self::handle_life::HandleLife;
+pub use self::reconnects::Reconnects;
 use super::Client;
 use super::admission::Queue;
 use super::dispatcher::Dispatcher;
 use super::futures::PendingResult;
+use super::lock::FormerKeys;
 use crate::cluster::caller::Boxed;
 use crate::common::error::{Outcome, Result};
-use crate::rt::clock;
 use crate::rt::context::Context;
 use crate::rt::hold::{End, Hold};
 use crate::rt::lane::admission::AnsweredBy;
-use crate::types::lease::{LeaseCall, Term, session_ttl_seconds};
+use crate::types::lease::{LeaseCall, Term};
 use crate::types::value::Value;
-use crate::v3::kv::NewLease;
 use crate::v3::lease::{Keeper, Lease, is_not_found};
-
-/// A lease whose grant was interrupted holds nothing, so its revocation gets little time.
-const UNUSED_LEASE_TIMEOUT: Duration = Duration::from_millis(500);
 
 const QUEUE: Queue = Queue::Native(AnsweredBy::Cluster);
 
@@ -49,6 +49,7 @@ pub struct Session {
     handle_life: HandleLife,
     is_resumed: bool,
     revokes_on_drop: AtomicBool,
+    former_keys: Arc<FormerKeys>,
 }
 
 impl Session {
@@ -60,14 +61,17 @@ impl Session {
     pub fn open(client: Arc<Client>, dispatcher: Dispatcher, source: Source) -> Boxed<Arc<Session>> {
         Box::pin(async move {
             let dispatcher = dispatcher.with_shared_deadline();
-            let mut term = match source {
-                Source::Grant { ttl_ms } => grant(&client, &dispatcher, ttl_ms).await?,
-                Source::Resume(id) => dispatcher.lease(LeaseCall::KeepAlive(id)).await?.into_object()?,
+            let owner = &client;
+            let ask = |dispatcher: Dispatcher| async move {
+                match source {
+                    Source::Grant { ttl_ms } => grant::grant(owner, &dispatcher, ttl_ms).await,
+                    Source::Resume(id) => grant::resume(&dispatcher, id).await,
+                }
             };
-            // After so slow an answer, the session would be lost from the start.
-            if term.lost_at() <= clock::uptime() {
-                term = dispatcher.lease(LeaseCall::KeepAlive(term.id)).await?.into_object()?;
-            }
+            let term = match dispatcher.caller.context.as_ref().and_then(Context::deadline) {
+                Some(_) => ask(dispatcher).await?,
+                None => request::with_timeout(&dispatcher, ask).await?,
+            };
             Session::start(client, term, matches!(source, Source::Resume(_)))
         })
     }
@@ -105,6 +109,7 @@ impl Session {
             lease,
             is_resumed,
             revokes_on_drop: AtomicBool::new(true),
+            former_keys: Arc::default(),
         }))
     }
 
@@ -118,6 +123,10 @@ impl Session {
 
     pub fn is_resumed(&self) -> bool {
         self.is_resumed
+    }
+
+    pub fn former_keys(&self) -> &Arc<FormerKeys> {
+        &self.former_keys
     }
 
     /// The hold on the lease.
@@ -188,16 +197,6 @@ impl Drop for Session {
             cleanup::revoke(&self.client, &self.lease);
         }
     }
-}
-
-async fn grant(client: &Arc<Client>, dispatcher: &Dispatcher, ttl_ms: i64) -> Result<Term> {
-    let ttl_seconds = session_ttl_seconds(ttl_ms)?;
-    let id = NewLease::new(ttl_seconds)?.id;
-    let granted = dispatcher.lease(LeaseCall::GrantOwn { id, ttl_seconds }).await;
-    if granted.as_ref().is_err_and(|error| error.status().is_interruption() && error.endpoint().is_some()) {
-        cleanup::revoke(client, &Lease::new(Term { id, ttl: UNUSED_LEASE_TIMEOUT, sent_at: clock::uptime() }));
-    }
-    granted?.into_object()
 }
 
 /// A session that has ended. Unless `revoke` succeeds, its lease is revoked in the background.

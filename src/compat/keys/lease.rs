@@ -13,7 +13,7 @@ use crate::types::keys::Ttl;
 use crate::v3::endpoint_session::{EndpointSession, Interrupted, Result};
 use crate::v3::messages::{
     LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseRevokeRequest,
-    LeaseRevokeResponse, LeaseTimeToLiveResponse,
+    LeaseRevokeResponse, LeaseTimeToLiveResponse, ResponseHeader,
 };
 use crate::v3::{Api, method};
 
@@ -62,7 +62,7 @@ pub async fn grant(session: EndpointSession<'_>, spares: &SpareLeases, ttl: Ttl,
         && let Some(spare) = spares.take(ttl)
     {
         match renew(session, spare.id, ttl).await {
-            Ok(Some(lease)) => return Ok(Lease { is_spare: true, ..lease }),
+            Ok(Some((lease, _))) => return Ok(Lease { is_spare: true, ..lease }),
             Ok(None) | Err(Interrupted::Refused(_)) => {}
             Err(interrupted) => return Err(interrupted),
         }
@@ -80,12 +80,12 @@ pub async fn grant(session: EndpointSession<'_>, spares: &SpareLeases, ttl: Ttl,
 }
 
 /// Restarts a lease. Returns None if it has expired or has a different TTL.
-pub async fn renew(session: EndpointSession<'_>, id: i64, ttl: Ttl) -> Result<Option<Lease>> {
+pub async fn renew(session: EndpointSession<'_>, id: i64, ttl: Ttl) -> Result<Option<(Lease, ResponseHeader)>> {
     let renewed: LeaseKeepAliveResponse =
         session.send_auxiliary(method::LEASE_KEEP_ALIVE, &LeaseKeepAliveRequest { id }).await?;
     // The response has the granted TTL, which counts from now, or 0 if the lease has expired.
     let has_same_ttl = u64::try_from(renewed.ttl).ok() == Some(ttl.seconds());
-    Ok(has_same_ttl.then_some(Lease { id, ttl: renewed.ttl, is_spare: false }))
+    Ok(has_same_ttl.then_some((Lease { id, ttl: renewed.ttl, is_spare: false }, renewed.header.unwrap_or_default())))
 }
 
 /// Revokes a lease that a key no longer uses, or keeps it as a spare. It is left alone if `info` shows that other

@@ -10,18 +10,20 @@ use super::{lease, lookup};
 use crate::types::keys::{SetOptions, Ttl};
 use crate::types::value::Value;
 use crate::v3::endpoint_session::Result;
+use crate::v3::lease::is_proven;
 use crate::v3::messages::{KeyValue, PutRequest, ResponseHeader, TxnRequest, TxnResponse};
 use crate::v3::method;
 use crate::v3::txn::{Responses, put, was_changed_at};
 
 pub async fn refresh(call: KeysCall<'_>, kind: SetKind, ttl: Ttl, options: &SetOptions) -> Result<Value> {
     loop {
-        let file = fetch_file(call, kind, options).await?;
+        let (current, file) = fetch_file(call, kind, options).await?;
         let renewed =
             if lease::is_ours(file.lease) { lease::renew(call.session, file.lease, ttl).await? } else { None };
         let lease = match renewed {
-            Some(lease) => lease,
-            None => lease::grant(call.session, &call.state.spare_leases, ttl, Reason::Refresh).await?,
+            // The TTL counts from the start of the call, so the read can be the proof.
+            Some((lease, header)) if is_proven(&header, &current) => lease,
+            _ => lease::grant(call.session, &call.state.spare_leases, ttl, Reason::Refresh).await?,
         };
         // Retry if the key has changed since it was read.
         if let Some((header, node)) = attach_lease(call, &file, lease).await? {
@@ -38,7 +40,7 @@ pub async fn refresh(call: KeysCall<'_>, kind: SetKind, ttl: Ttl, options: &SetO
 }
 
 /// Reads the file to refresh and checks the conditions.
-async fn fetch_file(call: KeysCall<'_>, kind: SetKind, options: &SetOptions) -> Result<KeyValue> {
+async fn fetch_file(call: KeysCall<'_>, kind: SetKind, options: &SetOptions) -> Result<(ResponseHeader, KeyValue)> {
     let tree_key = call.tree_key;
     call.refuse_too_deep().await?;
     let request = TxnRequest { success: lookup::existence_requests(tree_key), ..Default::default() };
@@ -52,7 +54,7 @@ async fn fetch_file(call: KeysCall<'_>, kind: SetKind, options: &SetOptions) -> 
             let (value, index) = (options.prev_value.as_deref(), options.prev_index);
             match mismatch(&file, value.filter(|_| !options.dir), index)? {
                 Some(store_error) => store_error,
-                None => return Ok(file),
+                None => return Ok((header, file)),
             }
         }
     };

@@ -22,7 +22,7 @@ pub enum Operand {
     /// Compared with the operation's value.
     Value,
     Lease(i64),
-    /// The create revision of a lock's key, which has its namespace already.
+    /// The create revision of a lock's key or queue, which has its namespace already.
     Fence(i64),
 }
 

@@ -117,7 +117,11 @@ fn write_operation(
             };
             writer.number(1, *relation as i64);
             writer.number(2, target);
-            writer.bytes(3, if matches!(operand, Operand::Fence(_)) { [b"", &operation.range.key] } else { key });
+            let (key, range_end): ([&[u8]; 2], [&[u8]; 2]) = match operand {
+                Operand::Fence(_) => ([b"", &operation.range.key], [b"", &operation.range.end]),
+                _ => (key, range_end),
+            };
+            writer.bytes(3, key);
             match number {
                 Some(number) => writer.explicit_number(field, number),
                 None => writer.explicit_bytes(field, value),

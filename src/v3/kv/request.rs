@@ -108,20 +108,24 @@ impl KvRequest {
         let compare = write.on_same_key(Action::Compare(Relation::Equal, Operand::ModRevision(expected)));
         let read = write.on_same_key(Action::Get(Query::default()));
         let steps = [Step::Operation(&compare), Step::Operation(write), Step::Else, Step::Operation(&read)];
-        let Some(is_held) = fence.map(Fence::comparison) else {
+        let Some(is_held) = fence.map(Fence::comparisons) else {
             return self.encode_steps(&|visitor| steps.into_iter().try_for_each(visitor), namespace);
         };
         // The write stays at the top level, because some versions of etcd check no permissions below it.
         self.nesting = 1;
-        let is_held = Step::Operation(&is_held);
-        let steps = [&[is_held][..], &steps, &[Step::Begin, is_held, Step::End]].concat();
+        let is_held: Vec<_> = is_held.iter().map(Step::Operation).collect();
+        let steps = [&is_held[..], &steps, &[Step::Begin], &is_held, &[Step::End]].concat();
         self.encode_steps(&|visitor| steps.iter().copied().try_for_each(visitor), namespace)
     }
 
     fn encode_fenced(&mut self, operation: Steps<'_>, fence: &Fence, namespace: &Namespace) -> Result<Bytes> {
         self.rewrite = Rewrite::Fenced;
-        let is_held = fence.comparison();
-        self.encode_steps(&|visitor| visitor(Step::Operation(&is_held)).and_then(|()| operation(visitor)), namespace)
+        let is_held = fence.comparisons();
+        let steps = |visitor: Visitor<'_>| {
+            is_held.iter().try_for_each(|comparison| visitor(Step::Operation(comparison)))?;
+            operation(visitor)
+        };
+        self.encode_steps(&steps, namespace)
     }
 
     fn encode_commit(&mut self, txn: &Txn, namespace: &Namespace) -> Result<Bytes> {

@@ -1,9 +1,11 @@
 //! The single calls about leases: grant, revoke, keep alive once, inspect and list.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
 
+use super::proof;
 use crate::cluster::caller::Boxed;
 use crate::common::error::{Effect, Error};
 use crate::common::memory;
@@ -12,6 +14,7 @@ use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::grpc::message::encode;
 use crate::net::grpc::status::{Code, Refusal};
+use crate::net::progress::Progress;
 use crate::rt::clock;
 use crate::types::lease::{LeaseCall, LeaseInfo, Term};
 use crate::types::value::Value;
@@ -28,6 +31,9 @@ use crate::v3::{Api, kv, method};
 /// etcd's limit. It also keeps the sums of times from overflowing.
 const MAX_TTL_SECONDS: i64 = 9_000_000_000;
 
+/// An election can come between a renewal and its proof, and a proxy may choose a better member next time.
+const RENEWAL_TRIES: usize = 3;
+
 const KEYS: &str = "the keys of a lease";
 
 /// Runs a call at the client's endpoints. Boxed, so that the failover code is not compiled into each caller.
@@ -35,6 +41,44 @@ const KEYS: &str = "the keys of a lease";
 pub fn run(api: Api, call: LeaseCall) -> Boxed<Value> {
     kv::record_native_call(&api);
     Box::pin(async move { api.run(&call).await })
+}
+
+/// Like `run`, and also returns whether a request may have reached a member.
+pub async fn run_traced(api: Api, call: LeaseCall) -> (std::result::Result<Value, Error>, bool) {
+    kv::record_native_call(&api);
+    let traced = Traced { call, was_sent: AtomicBool::new(false) };
+    (Box::pin(api.run(&traced)).await, traced.was_sent.load(Ordering::Relaxed))
+}
+
+struct Traced {
+    call: LeaseCall,
+    was_sent: AtomicBool,
+}
+
+/// Looks at the progress of an attempt however that ends.
+struct Trace<'a>(&'a Progress, &'a AtomicBool);
+
+impl Drop for Trace<'_> {
+    fn drop(&mut self) {
+        self.1.fetch_or(self.0.is_sent() || self.0.was_sent_before(), Ordering::Relaxed);
+    }
+}
+
+impl Procedure for Traced {
+    fn effect(&self) -> Effect {
+        self.call.effect()
+    }
+
+    fn needs_quorum(&self) -> bool {
+        self.call.needs_quorum()
+    }
+
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+        Box::pin(async move {
+            let _trace = Trace(session.progress, &self.was_sent);
+            self.call.run(session).await
+        })
+    }
 }
 
 pub fn is_not_found(error: &Error) -> bool {
@@ -53,14 +97,14 @@ impl Procedure for LeaseCall {
     }
 
     fn needs_quorum(&self) -> bool {
-        !matches!(self, LeaseCall::KeepAlive(_) | LeaseCall::Get { .. } | LeaseCall::List)
+        !matches!(self, LeaseCall::Get { .. } | LeaseCall::List)
     }
 
     fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             // A login is slow, and must not count against the lease.
             session.login(None).await?;
-            let mut call = *self;
+            let (mut call, mut tries) = (*self, 1..RENEWAL_TRIES);
             loop {
                 let ((method, request), sent_at) = (request(call)?, clock::uptime());
                 match (session.send_encoded(method, request, call.effect()).await, call) {
@@ -71,11 +115,25 @@ impl Procedure for LeaseCall {
                         reach(Branch::GrantFindsItsOwnLease);
                         call = LeaseCall::KeepAlive(id);
                     }
+                    (Ok(response), LeaseCall::KeepAlive(_)) => {
+                        let term = result(call, &session, method, response.clone(), sent_at)?;
+                        if Box::pin(is_renewal_proven(&session, response)).await? {
+                            return Ok(term);
+                        }
+                        tries.next().ok_or_else(|| proof::unproven(session.endpoint.url()))?;
+                    }
+                    // A grant passes through Raft, so it is its own proof.
                     (response, _) => return result(call, &session, method, response?, sent_at),
                 }
             }
         })
     }
+}
+
+async fn is_renewal_proven(session: &EndpointSession<'_>, response: Bytes) -> Result<bool> {
+    let (url, limit) = (session.endpoint.url(), session.api.config().max_body);
+    let renewed: LeaseKeepAliveResponse = decode(url, method::LEASE_KEEP_ALIVE, response, Effect::Read, limit)?;
+    Ok(proof::is_proven(&renewed.header.unwrap_or_default(), &proof::current_term(session).await?))
 }
 
 fn request(call: LeaseCall) -> Result<(&'static str, Bytes)> {

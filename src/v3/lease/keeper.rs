@@ -1,7 +1,9 @@
 //! The task that renews all leases of a client, each after a third of its TTL.
 //!
-//! It normally has one stream. If a lease has no answer after another third, the keeper adds a stream to the next member
-//! and sends on both. The first stream that answers remains.
+//! It normally has one stream. If that is silent, or a lease has no proven renewal after another third, the keeper adds
+//! a stream to the next member and sends on both. The first stream that brings a proven renewal remains.
+//!
+//! The keeper also ends the holds whose time has run out, so that the locks and registrations of a client need no timers.
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -14,6 +16,7 @@ use super::stream::Renewals;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::backoff::Backoff;
 use crate::common::log::Level;
+use crate::common::random;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::rt::clock;
@@ -22,10 +25,17 @@ use crate::rt::hold::CHECK_INTERVAL;
 use crate::types::lease::Term;
 use crate::v3::endpoint_session::{Interrupted, Result};
 use crate::v3::login::Login;
+use crate::v3::refusal::RefusalKind;
 use crate::v3::{Api, refusal};
 
+/// How long a stream may owe an answer and send no bytes. etcd fails a renewal that it cannot serve within 7 seconds.
+const MAX_SILENCE: Duration = Duration::from_secs(10);
+
 /// The pauses after streams that have failed.
-const PAUSES: Backoff = Backoff::between(Duration::from_millis(10), Duration::from_secs(1));
+const PAUSES: Backoff = Backoff::between(Duration::from_millis(10), MAX_SILENCE);
+
+/// As a loss comes near, the pauses shrink to this.
+const LAST_PAUSE: Duration = Duration::from_secs(1);
 
 /// A pass visits every lease, so it waits this long for more work.
 const PASS_DELAY: Duration = Duration::from_millis(20);
@@ -42,13 +52,34 @@ pub struct Keeper {
     streams_opened: u64,
     /// The endpoint that was tried last, if none has answered since.
     last_tried: Option<Arc<Endpoint>>,
-    /// When a stream was last added or has failed, and the longest pause from then to the next one.
-    pause: (Duration, Duration),
+    pause: Pause,
     pauses: Backoff,
     /// A login that a member has rejected.
     outdated: Option<Arc<Login>>,
     /// All times are by `uptime`.
     next_pass: Duration,
+}
+
+/// The time from one stream to the next.
+enum Pause {
+    /// A stream was added at this time.
+    AfterOpening(Duration),
+    /// `spread` is a random factor for a pause that a lease cuts short, so that clients do not retry in step.
+    AfterFailure { since: Duration, length: Duration, spread: f64 },
+}
+
+impl Pause {
+    /// When the pause ends for a lease that is due. The last third of its TTL has room for several streams.
+    fn end(&self, term: &Term) -> Duration {
+        let longest = (term.ttl / 15).min(MAX_SILENCE);
+        match *self {
+            Pause::AfterOpening(since) => since + longest,
+            Pause::AfterFailure { since, length, spread } => {
+                let affordable = (term.lost_at().saturating_sub(since) / 6).max(LAST_PAUSE);
+                since + length.min(longest.min(affordable).mul_f64(spread))
+            }
+        }
+    }
 }
 
 struct Member {
@@ -61,6 +92,14 @@ enum Link {
     Open { number: u64, stream: Box<Renewals> },
 }
 
+impl Link {
+    fn leave_address(&self) {
+        if let Link::Open { stream, .. } = self {
+            stream.grpc.leave_address();
+        }
+    }
+}
+
 impl Keeper {
     pub fn new(api: Api) -> Keeper {
         Keeper {
@@ -68,7 +107,7 @@ impl Keeper {
             members: Vec::new(),
             streams_opened: 0,
             last_tried: None,
-            pause: (Duration::ZERO, Duration::ZERO),
+            pause: Pause::AfterFailure { since: Duration::ZERO, length: Duration::ZERO, spread: 1.0 },
             pauses: PAUSES,
             outdated: None,
             next_pass: Duration::ZERO,
@@ -142,20 +181,25 @@ impl Keeper {
         }
     }
 
-    /// When a renewal that is due needs one more member. The last third of the TTL has room for several.
+    /// When a renewal that is due needs one more member.
     fn next_member_at(&self, term: &Term) -> Duration {
-        let (since, pause) = self.pause;
-        let earliest = since + pause.min(term.ttl / 15);
-        let has_stream = self.members.iter().any(|member| matches!(member.link, Link::Open { .. }));
-        if has_stream { earliest.max(due_at(term) + term.ttl / 3) } else { earliest }
+        let overdue_at = due_at(term) + term.ttl / 3;
+        let trusted_until = self.members.iter().filter_map(|member| match &member.link {
+            Link::Open { stream, .. } => {
+                Some(stream.silent_since().map_or(overdue_at, |since| overdue_at.min(since + MAX_SILENCE)))
+            }
+            Link::Opening(_) => None,
+        });
+        trusted_until.fold(self.pause.end(term), Duration::max)
     }
 
     fn add_member(&mut self, now: Duration) {
-        self.pause = (now, Duration::MAX);
+        self.pause = Pause::AfterOpening(now);
         let Some(endpoint) = self.next_endpoint() else { return };
         if !self.members.is_empty() {
             reach(Branch::RenewalRacesMembers);
         }
+        self.members.iter().for_each(|overdue| overdue.link.leave_address());
         if self.members.len() == MAX_STREAMS {
             // The oldest stays, because it answers first if all members are slow.
             self.members.remove(1);
@@ -226,6 +270,9 @@ impl Keeper {
                 self.api.state.leases.move_to_end(lease);
             }
         }
+        if !matches!(&why, Interrupted::Refused(refused) if refusal::classify(refused) == RefusalKind::Refused) {
+            link.leave_address();
+        }
         let error = match why {
             Interrupted::Refused(refused) | Interrupted::MaybeApplied(refused) => {
                 refusal::numbered(refused, &endpoint, Status::Api)
@@ -235,7 +282,8 @@ impl Keeper {
         };
         self.api.config().log.write(level, &format!("keep-alive stream: {}", error.message()));
         self.last_tried.get_or_insert(endpoint);
-        self.pause = (clock::uptime(), self.pauses.next_pause());
+        let spread = 0.5 + random::generator().f64() / 2.0;
+        self.pause = Pause::AfterFailure { since: clock::uptime(), length: self.pauses.next_pause(), spread };
         self.next_pass = Duration::ZERO;
     }
 }

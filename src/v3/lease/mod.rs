@@ -4,13 +4,17 @@
 //! them).
 //!
 //! Start reading at `keeper.rs`, which decides when a renewal is sent and to which member. `stream.rs` is one
-//! keep-alive stream, `registry.rs` has what the keeper shares with the sessions, and `call.rs` has the single calls.
+//! keep-alive stream. `proof.rs` says when a renewal counts, and `confirmer.rs` gets that proof for a stream.
+//! `registry.rs` has what the keeper shares with the sessions, and `call.rs` has the single calls.
 
 mod call;
+mod confirmer;
 mod keeper;
+mod proof;
 mod registry;
 mod stream;
 
-pub use self::call::{is_not_found, run};
+pub use self::call::{is_not_found, run, run_traced};
 pub use self::keeper::Keeper;
+pub use self::proof::is_proven;
 pub use self::registry::{Lease, Leases};

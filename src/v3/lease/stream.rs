@@ -1,4 +1,4 @@
-//! One keep-alive stream, and the renewals that wait for an answer on it.
+//! One keep-alive stream, and the renewals that wait on it for their answer and its proof.
 
 use std::collections::VecDeque;
 use std::pin::pin;
@@ -7,19 +7,22 @@ use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use super::call::ttl;
+use super::confirmer::Confirmer;
+use super::proof;
 use super::registry::Lease;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::Error;
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
 use crate::net::grpc::error::ConnectionError;
+use crate::net::grpc::status::Refusal;
 use crate::net::grpc::streaming::Next;
 use crate::net::progress::Progress;
 use crate::rt::clock;
 use crate::types::lease::Term;
 use crate::v3::endpoint_session::{EndpointSession, Interrupted, Result};
 use crate::v3::login::Login;
-use crate::v3::messages::{LeaseKeepAliveRequest, LeaseKeepAliveResponse};
+use crate::v3::messages::{LeaseKeepAliveRequest, LeaseKeepAliveResponse, ResponseHeader};
 use crate::v3::stream::{Purpose, Stream};
 use crate::v3::{Api, decode, method, refusal};
 
@@ -35,8 +38,28 @@ const PURPOSE: Purpose = Purpose {
 
 pub struct Renewals {
     pub grpc: Stream,
-    /// The renewals with the times at which they were sent, oldest first.
-    unanswered: VecDeque<(Arc<Lease>, Duration)>,
+    /// How many renewals were sent.
+    sent: u64,
+    /// Oldest first.
+    unanswered: VecDeque<Renewal>,
+    /// In the order of their answers, each with its TTL and header.
+    unproven: VecDeque<(Renewal, Duration, ResponseHeader)>,
+    confirmer: Confirmer,
+    /// Why the member has ended the stream. The renewals that it has answered before can still be proven.
+    refusal: Option<Refusal>,
+}
+
+struct Renewal {
+    lease: Arc<Lease>,
+    number: u64,
+    sent_at: Duration,
+}
+
+impl Renewal {
+    fn into_term(self, ttl: Duration) -> (Arc<Lease>, Term) {
+        let term = Term { id: self.lease.id, ttl, sent_at: self.sent_at };
+        (self.lease, term)
+    }
 }
 
 impl Renewals {
@@ -48,37 +71,70 @@ impl Renewals {
         let session =
             EndpointSession { api: &api, endpoint: &endpoint, credentials, budget: &budget, progress: &progress };
         let grpc = Stream::open(&session, PURPOSE, outdated.as_ref()).await?;
-        Ok(Renewals { grpc, unanswered: VecDeque::new() })
+        let (unanswered, unproven, confirmer) = Default::default();
+        Ok(Renewals { grpc, sent: 0, unanswered, unproven, confirmer, refusal: None })
     }
 
-    /// Queues a renewal, which the next `poll_answer` sends. Returns false if there is no memory for it.
+    /// Queues a renewal, which the next `poll_answer` sends. Returns false if the stream has ended or memory is short.
     pub fn send(&mut self, lease: &Arc<Lease>) -> bool {
-        let is_queued = self.grpc.send(&LeaseKeepAliveRequest { id: lease.id }).is_ok();
+        let is_queued = self.refusal.is_none() && self.grpc.send(&LeaseKeepAliveRequest { id: lease.id }).is_ok();
         if is_queued {
-            self.unanswered.push_back((lease.clone(), clock::uptime()));
+            self.sent += 1;
+            self.unanswered.push_back(Renewal { lease: lease.clone(), number: self.sent, sent_at: clock::uptime() });
         }
         is_queued
     }
 
     /// The lease that the member is working on.
     pub fn oldest_unanswered(&self) -> Option<&Arc<Lease>> {
-        self.unanswered.front().map(|(lease, _)| lease)
+        self.unanswered.front().map(|renewal| &renewal.lease)
     }
 
-    /// Waits for the answer to a renewal. A TTL of zero means that the lease is gone.
+    /// The uptime since which the connection has owed something and sent no bytes.
+    pub fn silent_since(&self) -> Option<Duration> {
+        let oldest = self.unproven.front().map(|(renewal, ..)| renewal).or(self.unanswered.front())?;
+        Some(oldest.sent_at.max(clock::uptime().saturating_sub(clock::since(self.grpc.heard_at()))))
+    }
+
+    /// Waits for a renewal that is answered and proven. A TTL of zero means that the lease is gone.
     pub fn poll_answer(&mut self, api: &Api, context: &mut Context<'_>) -> Poll<Result<(Arc<Lease>, Term)>> {
-        let next = ready!(pin!(self.grpc.next()).poll(context));
-        let response = self.response(api, next)?;
-        // etcd answers in order, but its grpc-proxy does not.
-        let position = self.unanswered.iter().position(|(lease, _)| lease.id == response.id);
-        match position.and_then(|position| self.unanswered.remove(position)) {
-            Some((lease, sent_at)) => {
-                Poll::Ready(Ok((lease, Term { id: response.id, ttl: ttl(response.ttl), sent_at })))
+        loop {
+            if let Some(current) = self.unproven.front().and_then(|first| self.confirmer.term_after(first.0.number))
+                && let Some((renewal, ttl, header)) = self.unproven.pop_front()
+            {
+                return Poll::Ready(match proof::is_proven(&header, current) {
+                    true => Ok(renewal.into_term(ttl)),
+                    false => Err(proof::unproven(&self.grpc.target.url())),
+                });
             }
-            // An answer without a request does not say from when its TTL counts.
-            None => {
-                context.waker().wake_by_ref();
-                Poll::Pending
+            if let Some(refusal) = self.refusal.take_if(|_| self.unproven.is_empty()) {
+                return Poll::Ready(Err(Interrupted::Refused(refusal)));
+            }
+            let next = if self.refusal.is_none() { pin!(self.grpc.next()).poll(context) } else { Poll::Pending };
+            let Poll::Ready(next) = next else {
+                let patience = self.unproven.front().map(|(_, ttl, _)| *ttl / 15);
+                ready!(self.confirmer.poll(api, &self.grpc, self.sent, patience, context))?;
+                continue;
+            };
+            let response = match self.response(api, next) {
+                Err(Interrupted::Refused(refusal)) => {
+                    self.refusal = Some(refusal);
+                    continue;
+                }
+                response => response?,
+            };
+            // etcd answers in order, but its grpc-proxy does not.
+            let position = self.unanswered.iter().position(|renewal| renewal.lease.id == response.id);
+            match position.and_then(|position| self.unanswered.remove(position)) {
+                Some(renewal) if response.ttl <= 0 => return Poll::Ready(Ok(renewal.into_term(Duration::ZERO))),
+                Some(renewal) => {
+                    self.unproven.push_back((renewal, ttl(response.ttl), response.header.unwrap_or_default()));
+                }
+                // An answer without a request does not say from when its TTL counts.
+                None => {
+                    context.waker().wake_by_ref();
+                    return Poll::Pending;
+                }
             }
         }
     }

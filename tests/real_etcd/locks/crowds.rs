@@ -31,6 +31,8 @@ fn a_handover_takes_one_request_from_each_side() {
     let sent = requests() - before;
     assert!((20..23).contains(&sent), "{sent} requests for 10 handovers");
     drop(lock);
+    wait_until("each session keeps one watch", || server.metric(WATCHES) == sessions.len() as u64);
+    drop(sessions);
     wait_until("no watch is left", || server.metric(WATCHES) == 0);
 }
 

@@ -45,7 +45,7 @@ schedules! {
     a_probe_ends_a_round_before_the_history: "MirrorContent",
     progress_of_an_old_etcd_passes_the_history: "Progress",
     a_resumed_watcher_misses_an_erased_delete: "Events",
-    a_deposed_leader_renews_a_lease: "ToldTooLate",
+    a_deposed_leader_renews_a_lease,
     an_expired_token_is_reported_as_a_missing_permission,
     the_age_of_a_mirror_ignores_a_suspend,
     a_snapshot_waits_for_a_member_that_has_stopped,
@@ -63,9 +63,9 @@ schedules! {
     a_watcher_on_a_slow_link_downloads_one_batch_for_ever: "WatcherBehind",
     a_token_of_a_former_cluster_is_never_replaced,
     a_mirror_keeps_the_keys_of_a_former_cluster: "MirrorContent",
-    a_registration_keeps_a_restored_value: "RegistrationWrong",
-    a_restored_entry_blocks_the_lock: "NeverReturns",
-    a_fence_holds_behind_a_restored_entry: "StaleWrite",
+    a_registration_keeps_a_restored_value,
+    a_restored_entry_blocks_the_lock,
+    a_fence_holds_behind_a_restored_entry,
     every_waiting_call_opens_a_connection,
 }
 

@@ -59,6 +59,11 @@ pub fn wake_at(at: Duration, waker: Waker) {
     TIMERS.with_borrow_mut(|timers| timers.insert(new_key(at), waker));
 }
 
+/// Counts the timers of all processes.
+pub fn timers_set() -> u64 {
+    TIMERS_SET.get()
+}
+
 fn new_key(at: Duration) -> Key {
     (at, TIMERS_SET.replace(TIMERS_SET.get() + 1))
 }

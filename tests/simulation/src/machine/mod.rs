@@ -15,7 +15,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::{Context, Wake, Waker};
 
-pub use self::clock::{Timer, count_read, now, sleep, sleep_until, timeout, wake_at};
+pub use self::clock::{Timer, count_read, now, sleep, sleep_until, timeout, timers_set, wake_at};
 pub use self::process::Process;
 pub use self::signal::Signal;
 pub use self::thread::{Thread, block_on, wait_while};

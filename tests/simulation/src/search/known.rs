@@ -39,11 +39,6 @@ fn is_replaced(schedule: &Schedule) -> bool {
     has!(schedule, Restore { .. } | Rebuild { .. })
 }
 
-/// Whether every call in the detail of `NeverReturns` asks for a lock.
-fn names_only_locks(detail: &str) -> bool {
-    detail.split(", ").all(|call| call.starts_with("acquire ") || call.starts_with("lock "))
-}
-
 const FALSE_PROGRESS: &[Check] = &[Progress, Events, State, FalseLoss, MirrorContent, MirrorAge, MirrorWait];
 
 /// A violation is counted for the first that fits.
@@ -69,8 +64,6 @@ pub const KNOWN_FAULTS: &[KnownFault] = &[
         |schedule, _| has!(schedule, BusyHistory) && is_old(schedule)),
     known("a_resumed_watcher_misses_an_erased_delete", &[Events, Progress],
         |schedule, _| is_old(schedule) && (has!(schedule, Compact { .. }) || schedule.has_load(Work::Admin))),
-    known("a_deposed_leader_renews_a_lease", &[TwoHolders, ToldTooLate],
-        |schedule, _| has!(schedule, LeaderWakesCutOff { .. } | Freeze(_))),
     known("an_expired_token_is_reported_as_a_missing_permission", &[UnexplainedError, WatcherBehind],
         |schedule, detail| schedule.setup.version == Version::V3_5_5 && schedule.setup.has_users
             && (detail.contains("permission denied") || detail.contains("a watcher of the keys API is at"))),
@@ -82,12 +75,8 @@ pub const KNOWN_FAULTS: &[KnownFault] = &[
         |_, detail| detail.starts_with("snapshot ")),
     known("a_defragmentation_waits_for_a_member_that_has_stopped", &[NeverReturns],
         |_, detail| detail.starts_with("defragment ")),
-    known("an_acquire_waits_on_a_silent_connection", &[NeverReturns],
-        |schedule, detail| has!(schedule, Silence { .. }) && names_only_locks(detail)),
     known("a_call_waits_on_a_silent_connection", &[NeverReturns],
         |schedule, _| has!(schedule, Silence { .. })),
-    known("an_observer_waits_on_a_silent_connection", &[MissedChange],
-        |schedule, detail| has!(schedule, Silence { .. }) && detail.contains("observe")),
     known("a_call_waits_for_a_frozen_member_behind_a_balancer", &[NeverReturns],
         |schedule, _| schedule.setup.front == Front::Balancer && has_lasting_outage(schedule)),
     known("a_write_that_was_slow_to_connect_waits_for_a_frozen_member", &[NeverReturns],
@@ -104,12 +93,6 @@ pub const KNOWN_FAULTS: &[KnownFault] = &[
     known("a_mirror_keeps_the_keys_of_a_former_cluster",
         &[MirrorContent, MirrorAge, MirrorWait, MirrorBehind, State, Events, Progress],
         |schedule, _| is_replaced(schedule)),
-    known("a_registration_keeps_a_restored_value", &[RegistrationWrong],
-        |schedule, _| has!(schedule, Restore { .. })),
-    known("a_restored_entry_blocks_the_lock", &[NeverReturns, EntryLeft],
-        |schedule, detail| has!(schedule, Restore { .. }) && (names_only_locks(detail) || detail.starts_with('['))),
-    known("a_fence_holds_behind_a_restored_entry", &[StaleWrite],
-        |schedule, _| has!(schedule, Restore { .. })),
 
     // The client does not act as one.
     known("every_waiting_call_opens_a_connection", &[OpenConnections], |_, _| true),

@@ -8,6 +8,7 @@ mod deadlines;
 mod fixture;
 mod health;
 mod hedging;
+mod holders;
 mod leases;
 mod logins;
 mod scans;

@@ -1,0 +1,60 @@
+//! Gets the lease of a session, and leaves none behind if that fails.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::cleanup;
+use crate::client::Client;
+use crate::client::dispatcher::Dispatcher;
+use crate::cluster::call::unless_interrupted;
+use crate::common::error::Result;
+use crate::common::status::Status;
+use crate::rt::clock;
+use crate::types::lease::{LeaseCall, Term, session_ttl_seconds};
+use crate::v3::kv::NewLease;
+use crate::v3::lease::{Lease, run_traced};
+
+/// A lease whose grant has failed holds nothing, so its revocation gets little time.
+const UNUSED_LEASE_TIMEOUT: Duration = Duration::from_millis(500);
+
+/// A revocation can overtake its grant, which a member keeps proposing for up to 7 seconds.
+const LATE_GRANT: Duration = Duration::from_secs(8);
+
+pub async fn grant(client: &Arc<Client>, dispatcher: &Dispatcher, ttl_ms: i64) -> Result<Term> {
+    let ttl_seconds = session_ttl_seconds(ttl_ms)?;
+    let id = NewLease::new(ttl_seconds)?.id;
+    let revoke = || revoke_unused(client, id, Duration::from_secs(ttl_seconds.unsigned_abs()));
+    let (granted, was_sent) = run_traced(dispatcher.v3(), LeaseCall::GrantOwn { id, ttl_seconds }).await;
+    if was_sent && granted.as_ref().is_err_and(|error| error.status() != Status::Api) {
+        revoke();
+    }
+    renew_if_late(dispatcher, granted?.into_object()?).await.inspect_err(|_| revoke())
+}
+
+pub async fn resume(dispatcher: &Dispatcher, id: i64) -> Result<Term> {
+    renew_if_late(dispatcher, dispatcher.lease(LeaseCall::KeepAlive(id)).await?.into_object()?).await
+}
+
+/// After a very slow answer, the session would be lost from the start.
+async fn renew_if_late(dispatcher: &Dispatcher, term: Term) -> Result<Term> {
+    if term.lost_at() > clock::uptime() {
+        return Ok(term);
+    }
+    dispatcher.lease(LeaseCall::KeepAlive(term.id)).await?.into_object()
+}
+
+fn revoke_unused(client: &Arc<Client>, id: i64, ttl: Duration) {
+    cleanup::revoke(client, &Lease::new(Term { id, ttl: UNUSED_LEASE_TIMEOUT, sent_at: clock::uptime() }));
+    if ttl <= LATE_GRANT {
+        return;
+    }
+    // If this fails too, the lease expires.
+    _ = client.spawn(|pool| {
+        let dispatcher = client.background_dispatcher(pool);
+        async move {
+            if unless_interrupted(None, &dispatcher.cluster().closed, clock::sleep(LATE_GRANT)).await.is_ok() {
+                drop(dispatcher.lease(LeaseCall::Discard(id)).await);
+            }
+        }
+    });
+}

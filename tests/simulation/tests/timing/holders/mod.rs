@@ -1,0 +1,31 @@
+//! Sessions, locks and registrations: what counts as proof that they are held, and what they cost.
+
+mod crowds;
+mod proof;
+mod requests;
+mod restores;
+
+use std::time::Duration;
+
+use etcd_test_harness::{Client, Session};
+use etcd_test_simulation::etcd::KeyRange;
+use etcd_test_simulation::world::World;
+
+const TTL_MS: i64 = 30_000;
+const HOUR_MS: i64 = 3_600_000;
+
+fn session(client: &Client, ttl_ms: i64) -> Session {
+    client.session(None, ttl_ms).expect("a session")
+}
+
+/// The values of the keys below a prefix, in the order of their creation.
+fn values(world: &World, prefix: &str) -> Vec<String> {
+    let (store, range) = (world.etcd.store(), KeyRange::prefix(prefix));
+    let mut entries: Vec<_> = store.range(&range, store.revision).collect();
+    entries.sort_by_key(|entry| entry.create_revision);
+    entries.iter().map(|entry| String::from_utf8_lossy(&entry.value).into_owned()).collect()
+}
+
+fn seconds(count: u64) -> Duration {
+    Duration::from_secs(count)
+}

@@ -1,0 +1,150 @@
+//! Each request of a lock has a time limit, and a request that fails leaves nothing behind.
+
+use std::rc::Rc;
+
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Context, KvPut, Txn};
+use etcd_test_simulation::etcd::Refusal;
+use etcd_test_simulation::etcd::Treatment::*;
+use etcd_test_simulation::machine::{self, Process, now};
+use etcd_test_simulation::network;
+use etcd_test_simulation::world::sleep;
+
+use super::*;
+use crate::fixture::Asked::*;
+use crate::fixture::*;
+
+const NO_SPACE: Refusal = Refusal { grpc_code: 8, message: "etcdserver: mvcc: database space exceeded" };
+
+// The member answers everything else, so its connection is not silent.
+#[test]
+fn no_limit_is_only_for_the_wait_in_the_queue() {
+    type Call = fn(&Client, &Session, &Context) -> Option<i32>;
+    let calls: [(Asked, Call); 5] = [
+        (Write, |_, session, context| session.acquire(Some(context), "free", "").err().map(|error| error.status)),
+        (Grant, |client, _, context| client.lock(Some(context), "free", "", 0).err().map(|error| error.status)),
+        (Grant, |client, _, context| client.session(Some(context), 0).err().map(|error| error.status)),
+        (Read, |client, _, context| client.lock_observe(Some(context), "free", 0).err().map(|error| error.status)),
+        (Write, |_, session, context| {
+            let lock = session.acquire(None, "held", "").expect("the lock");
+            lock.release(Some(context)).err().map(|error| error.status)
+        }),
+    ];
+    for (number, (kind, call)) in calls.into_iter().enumerate() {
+        on_cluster(move |world| {
+            let client = client_with(world, &[0], |config| config.request_timeout_ms(700));
+            let (session, mut served) = (session(&client, HOUR_MS), 0..usize::from(number == 4));
+            treat(world, move |_, asked| if asked == kind && served.next().is_none() { Ignore } else { Serve });
+            let context = Rc::new(Context::new());
+            let watchdog = context.clone();
+            Process::current().spawn(async move {
+                machine::sleep(seconds(60)).await;
+                watchdog.cancel();
+            });
+            assert_eq!(call(&client, &session, &context), Some(ETCD_ERR_CLUSTER), "call {number}");
+            assert!((ms(700)..=ms(950)).contains(&now()), "call {number}: {:?}", now());
+        });
+    }
+}
+
+#[test]
+fn a_detached_lock_is_no_fence() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        let session = session(&client, TTL_MS);
+        let lock = session.acquire(None, "job", "").expect("the lock");
+        assert_eq!(session.detach(), ETCD_OK);
+        let put = client.kv().put_fenced("result", "put", &KvPut::default(), &lock);
+        let commit = client.kv().commit(&Txn::new().put("result", "commit").set_lock(&lock));
+        assert_eq!([put, commit].map(|result| result.err().map(|error| error.status)), [Some(ETCD_ERR_CLOSED); 2]);
+        assert_eq!(values(world, "result"), [""; 0]);
+    });
+}
+
+#[test]
+fn a_grant_that_is_applied_after_its_revocation_is_revoked_again() {
+    on_cluster(|world| {
+        let client = client_of(world, &[1]);
+        client.kv().get("k").expect("a connection");
+        let held_up = network::Condition::OneWay { from: network::Host::Member(1), to: network::Host::Member(0) };
+        let held_up = held_up.impose();
+        treat_at(world, &[1], Revoke, Refuse(Refusal::LEASE_NOT_FOUND));
+        assert!(client.session(Some(&Context::with_timeout_ms(100)), HOUR_MS).is_err());
+        sleep(ms(100));
+        held_up.lift();
+        treat(world, |_, _| Serve);
+        sleep(ms(100));
+        assert_eq!(world.etcd.cluster().state.leases.len(), 1);
+        sleep(seconds(10));
+        assert_eq!(world.etcd.cluster().state.leases.len(), 0);
+    });
+}
+
+#[test]
+fn a_grant_whose_connection_breaks_is_revoked() {
+    on_cluster(|world| {
+        let client = client_of(world, &[1]);
+        client.kv().get("k").expect("a connection");
+        world.etcd.change_lag(1, |_| seconds(1));
+        let future = client.session_async(None, HOUR_MS);
+        sleep(ms(100));
+        world.etcd.kill(1);
+        assert_eq!(future.completed().take_session().expect_err("no session").status, ETCD_ERR_CLUSTER);
+        assert_eq!(world.etcd.cluster().state.leases.len(), 1);
+        sleep(seconds(2));
+        world.etcd.start_again(1);
+        sleep(seconds(10));
+        assert_eq!(world.etcd.cluster().state.leases.len(), 0);
+    });
+}
+
+/// etcd before 3.5.7 refuses every transaction when its store is full.
+fn fill_store(world: &World, deletes: etcd_test_simulation::etcd::Treatment) {
+    world.etcd.intercept(move |request| match &*request.method {
+        "Txn" | "Put" | "LeaseGrant" => Refuse(NO_SPACE),
+        "DeleteRange" => deletes.clone(),
+        _ => Serve,
+    });
+}
+
+#[test]
+fn a_lock_is_handed_over_in_a_full_store() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        let own = client.lock(None, "job", "own", TTL_MS).expect("the lock");
+        let sessions = [(); 3].map(|()| session(&client, TTL_MS));
+        let waiters = sessions.each_ref().map(|session| session.acquire_async(None, "job", "waiter"));
+        sleep(ms(100));
+        fill_store(world, Serve);
+        own.release(None).expect("released");
+        waiters[0].finish_lock().expect("the lock").release(None).expect("released");
+        drop(waiters[1].finish_lock().expect("the lock"));
+        assert_eq!(waiters[2].finish_lock().expect("the lock").status(), ETCD_OK);
+        assert_eq!(sessions.each_ref().map(Session::status), [ETCD_OK; 3]);
+    });
+}
+
+// It could still arrive, and delete the next entry of the session.
+#[test]
+fn a_plain_delete_without_an_answer_ends_the_session() {
+    on_cluster(|world| {
+        let session = session(&client_of(world, &[0]), TTL_MS);
+        let lock = session.acquire(None, "job", "").expect("the lock");
+        fill_store(world, Ignore);
+        assert!(lock.release(None).is_err());
+        assert_eq!(session.status(), ETCD_ERR_LEASE_LOST);
+    });
+}
+
+#[test]
+fn a_value_that_is_too_large_is_sent_again_only_on_request() {
+    on_cluster(|world| {
+        let registration = client_of(world, &[0]).register("service", vec![b'x'; 1_600_000], TTL_MS).expect("started");
+        sleep(seconds(60));
+        assert_eq!(times_of(world, Write).len(), 1);
+        assert_eq!(registration.wait(None).expect_err("too large").api_code, 1010);
+        assert_eq!(registration.set_value("small"), ETCD_OK);
+        sleep(ms(1));
+        assert_eq!(values(world, "service"), ["small"]);
+    });
+}
