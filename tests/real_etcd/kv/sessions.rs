@@ -1,12 +1,16 @@
 //! `etcd_session_*`, and what closing the client releases.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Config, Context, Session};
-use etcd_test_support::{EtcdCluster, GrpcProxy, holds_for_some_ttl, wait_until};
+use etcd_test_support::{EtcdCluster, GrpcProxy, holds_unless_stalled, wait_until};
 
 use crate::kv::store::{Store, config, not_applied, v3_only, with_lease};
+
+/// For a session that must survive its TTL. A renewal then has 1.7 seconds, and 0.7 at a second member.
+const TTL_MS: i64 = 3000;
+const HARMFUL_STALL: Duration = Duration::from_millis(400);
 
 /// A session of a minute that holds this key.
 fn holding(store: &Store, key: &str) -> Session {
@@ -107,8 +111,8 @@ fn a_session_that_nobody_takes_is_revoked() {
 fn a_session_outlasts_its_ttl_and_its_login_while_a_freed_or_detached_one_expires() {
     let server = v3_only().plain().auth("root", "toor").start();
     let (client, oracle) = (config(&server).credentials("root", "toor").build(), server.oracle().v3());
-    holds_for_some_ttl(|ttl_ms| {
-        let sessions = [(); 3].map(|()| client.session(None, ttl_ms.min(20_000)));
+    holds_unless_stalled("the session is renewed", HARMFUL_STALL, || {
+        let sessions = [(); 3].map(|()| client.session(None, TTL_MS));
         let [Ok(kept), Ok(freed), Ok(detached)] = sessions else { return false };
         drop(freed);
         detached.detach();
@@ -125,18 +129,39 @@ fn a_session_is_renewed_through_a_grpc_proxy() {
     let server = v3_only().plain().without_auth().start();
     let proxy = GrpcProxy::of(&server);
     let client = Config::new(&[proxy.endpoint()]).anonymous().patient().build();
-    holds_for_some_ttl(|ttl_ms| {
-        client.session(None, ttl_ms).is_ok_and(|session| is_renewed(&session) && is_renewed(&session))
+    holds_unless_stalled("the session is renewed twice", HARMFUL_STALL, || {
+        client.session(None, TTL_MS).is_ok_and(|session| is_renewed(&session) && is_renewed(&session))
     });
+}
+
+// Such a user is refused the read that confirms a renewal.
+#[test]
+fn a_user_without_permissions_renews_leases_with_and_without_a_grpc_proxy() {
+    let server = v3_only().plain().without_auth().start();
+    // The proxy does not report itself healthy once users are enabled.
+    let (proxy, admin) = (GrpcProxy::of(&server), config(&server).anonymous().build());
+    for user in ["root", "nobody"] {
+        admin.auth().user_add(user, "secret").expect("a user");
+    }
+    admin.auth().user_grant("root", &["root"]).expect("a role");
+    admin.auth().enable().expect("users");
+    for endpoint in [server.endpoint(), proxy.endpoint()] {
+        let client = Config::new(&[endpoint]).credentials("nobody", "secret").patient().build();
+        let lease = client.lease_grant(None, 60_000, 0).expect("a lease");
+        assert_eq!(client.lease_keep_alive(None, lease.id), Ok(60_000));
+        holds_unless_stalled("the session is renewed twice", HARMFUL_STALL, || {
+            client.session(None, TTL_MS).is_ok_and(|session| is_renewed(&session) && is_renewed(&session))
+        });
+    }
 }
 
 #[test]
 fn a_session_survives_a_member_that_freezes() {
     let cluster = EtcdCluster::start_with(3, v3_only());
-    holds_for_some_ttl(|ttl_ms| {
+    holds_unless_stalled("the session survives", HARMFUL_STALL, || {
         let member = &cluster.members()[cluster.followers()[0]];
         let client = config(member).build();
-        let Some(session) = client.session(None, ttl_ms).ok().filter(is_renewed) else { return false };
+        let Some(session) = client.session(None, TTL_MS).ok().filter(is_renewed) else { return false };
         client.set_endpoints(&cluster.endpoints()).expect("endpoints");
         member.stop_process();
         let survived = is_renewed(&session);

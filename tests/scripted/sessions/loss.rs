@@ -8,7 +8,7 @@ use std::{ptr, thread};
 use etcd_test_harness::Config;
 use etcd_test_harness::capi::config::{ETCD_LOG_WARN, etcd_config_set_log};
 use etcd_test_harness::capi::status::*;
-use etcd_test_support::{Gate, GrpcReply, ScriptedGrpc, holds_for_some_ttl};
+use etcd_test_support::{Gate, GrpcReply, ScriptedGrpc, holds_unless_stalled};
 
 use super::server::*;
 
@@ -32,12 +32,12 @@ fn a_loss_interrupts_a_call_while_the_background_thread_is_stuck() {
         "Put" => GrpcReply::silence(),
         _ => answer(call),
     });
-    holds_for_some_ttl(|ttl_ms| {
+    holds_unless_stalled("the put is sent before the loss", HARMFUL_STALL, || {
         // SAFETY: the configuration is alive, and the callback has no user data.
         let set_log =
             |config| unsafe { etcd_config_set_log(config, ETCD_LOG_WARN, Some(block), ptr::null_mut(), None) };
         let client = Config::new(&[server.endpoint()]).patient().change(set_log).build();
-        let Ok(session) = client.session(None, ttl_ms) else { return false };
+        let Ok(session) = client.session(None, SHORT_TTL_MS) else { return false };
         let context = session.context(None).child();
         let put = || client.kv_with(Some(&context)).put("k", "v").expect_err("interrupted");
         let (interrupted, later) = (put(), put());

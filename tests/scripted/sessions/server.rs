@@ -1,5 +1,7 @@
 //! A server for the Lease service. It renews every lease for an hour, so that a session needs only one renewal.
 
+use std::time::Duration;
+
 use etcd_client::testing::messages::*;
 use etcd_test_harness::capi::status::ETCD_OK;
 use etcd_test_harness::{Client, Config, Session};
@@ -12,6 +14,9 @@ pub(super) const REVOKE: &str = "LeaseRevoke";
 /// The client has ended its side of a stream.
 const END: &str = "End";
 pub(super) const HOUR_MS: i64 = 3_600_000;
+/// For a session whose time matters, and the stall of the machine that can spoil such a test.
+pub(super) const SHORT_TTL_MS: i64 = 1000;
+pub(super) const HARMFUL_STALL: Duration = Duration::from_millis(200);
 
 pub(super) fn method(call: &GrpcCall) -> &str {
     if call.body.is_empty() { END } else { call.method.rsplit('/').next().expect("a method") }

@@ -55,4 +55,4 @@ pub use scripted_server::{Cut, Place, Reply, Request, ScriptedServer, Welcome};
 pub use stalls::holds_unless_stalled;
 pub use tls_front::TlsFront;
 pub use tls_server::{ConnectProxy, RawServer};
-pub use waiting::{holds_for_some_ttl, wait_for, wait_until};
+pub use waiting::{wait_for, wait_until};

@@ -27,10 +27,3 @@ pub fn wait_for<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T {
         thread::sleep(TICK);
     }
 }
-
-/// Runs a scenario that needs a lease to survive, with longer and longer TTLs in milliseconds until it returns true. A
-/// stall of the machine spoils only the short ones, but a fault spoils all.
-#[track_caller]
-pub fn holds_for_some_ttl(scenario: impl FnMut(i64) -> bool) {
-    assert!([1000, 3000, 9000, 27_000].into_iter().any(scenario), "the scenario failed with every TTL");
-}
