@@ -5229,15 +5229,15 @@ etcd_status etcd_kv_watcher_ready(struct etcd_kv_watcher *watcher,
  * Between calls about 8 MiB are buffered. A slower reader continues from etcd's history.
  *
  * Two losses can go unnoticed without _set_state. Before 3.4.36 and 3.5.18, etcd erases the deletes of the revision at
- * which it compacts, which a watch that starts exactly there misses. And a new cluster looks like the old one if it has
- * the same id and has passed the watcher's revision.
+ * which it compacts: a watch that resumes exactly there has lost its history, but continues if that revision also put
+ * a watched key. And a new cluster looks like the old one if it has the same id and has passed the watcher's revision.
  *
  * ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION, ETCD_ERR_CLOSED, ETCD_ERR_FORKED and ETCD_ERR_PANIC are final: every
  * later call returns the same error. After any other error, call again. The watcher continues at the same position,
  * after a pause of up to 3 seconds.
  *
  * ETCD_ERR_API: etcd refused the watch or the login, or the history is lost and the watcher has no _set_state. After
- * ETCD_API_COMPACTED, etcd_error_api_index is the revision before the first one that etcd still has.
+ * ETCD_API_COMPACTED, etcd_error_api_index is the last revision that is lost, after which a new watch can start.
  * ETCD_API_FUTURE_REVISION means that the cluster has not reached the watcher's revision, or is another cluster.
  * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. No batch is lost.
  * ETCD_ERR_CLOSED: the watcher was stopped or the client closed, or the watcher was freed during the wait.
@@ -5305,13 +5305,16 @@ ETCD_API etcd_status etcd_kv_watcher_stop(struct etcd_kv_watcher *watcher, int64
 
 /**
  * Returns the revision up to which all changes were delivered. Save it to resume later with _set_after_revision. While
- * the watched keys do not change, it follows the store's revision within a few seconds. It falls only with the state of
- * a replaced cluster. The batch of a running callback counts inside that callback, and for other threads after it.
+ * the watched keys do not change, it follows the store's revision within a few seconds, unless etcd is busy with the
+ * history of this client's watches. Before 3.4.25 and 3.5.8, a watch that has resumed in the past or had a burst of
+ * events may follow only after its next event or etcd's periodic notification. It falls only with the state of a replaced
+ * cluster. The batch of a running callback counts inside that callback, and for other threads after it.
  *
  * Returns 0 if watcher is NULL or was inherited through fork, and while the watch has no position yet. May be called
  * from any thread, also after the watcher has ended.
  */
-ETCD_API int64_t etcd_kv_watcher_revision(const struct etcd_kv_watcher *watcher);
+ETCD_API
+int64_t etcd_kv_watcher_revision(const struct etcd_kv_watcher *watcher);
 
 /**
  * Stops the watch and frees the watcher. NULL is ignored. Never blocks: a call that waits on another thread or in a
@@ -5844,8 +5847,9 @@ ETCD_API int64_t etcd_mirror_revision(const struct etcd_mirror *mirror);
  * for that. `revision` may be NULL. It receives the mirror's revision, which is the next call's `known_revision`, or 0
  * after a failure. A NULL context means no limit. Failures of endpoints do not end the wait.
  *
- * After the cluster was replaced, the next call on this mirror returns at once, whatever its `known_revision`. So each
- * thread that follows changes needs a mirror of its own.
+ * The state of a replaced cluster is a change for every call that waits, for the next call, and for any call with a
+ * revision that the mirror has not reached since. But the new cluster uses the old numbers again. So where several
+ * threads follow one mirror, each also compares etcd_mirror_replacements before it waits.
  *
  * ETCD_ERR_INVALID_ARGUMENT: mirror is NULL, or known_revision is negative.
  * The other statuses are those of etcd_mirror_wait.
@@ -5858,9 +5862,15 @@ etcd_status etcd_mirror_changed(struct etcd_mirror *mirror,
                                 struct etcd_error **error);
 
 /**
- * Returns the milliseconds since the mirror was last known to have all that the cluster had committed. While it is
- * connected, that stays below 5000, even if nothing changes. Returns -1 before the first state, for NULL, and in a
- * forked child.
+ * Returns how often the mirror has taken the state of a cluster that was restored or replaced. Revisions from before
+ * and after cannot be compared. Returns 0 for NULL and in a forked child. May be called from any thread.
+ */
+ETCD_API int64_t etcd_mirror_replacements(const struct etcd_mirror *mirror);
+
+/**
+ * Returns the milliseconds since the mirror was last known to have all that the cluster had committed, including any
+ * time for which the machine was suspended. While it is connected, that stays below 5000, even if nothing changes.
+ * Returns -1 before the first state, for NULL, and in a forked child.
  */
 ETCD_API int64_t etcd_mirror_age_ms(const struct etcd_mirror *mirror);
 

@@ -108,15 +108,15 @@ pub unsafe extern "C" fn etcd_kv_watcher_ready(
 /// Between calls about 8 MiB are buffered. A slower reader continues from etcd's history.
 ///
 /// Two losses can go unnoticed without _set_state. Before 3.4.36 and 3.5.18, etcd erases the deletes of the revision at
-/// which it compacts, which a watch that starts exactly there misses. And a new cluster looks like the old one if it has
-/// the same id and has passed the watcher's revision.
+/// which it compacts: a watch that resumes exactly there has lost its history, but continues if that revision also put
+/// a watched key. And a new cluster looks like the old one if it has the same id and has passed the watcher's revision.
 ///
 /// ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION, ETCD_ERR_CLOSED, ETCD_ERR_FORKED and ETCD_ERR_PANIC are final: every
 /// later call returns the same error. After any other error, call again. The watcher continues at the same position,
 /// after a pause of up to 3 seconds.
 ///
 /// ETCD_ERR_API: etcd refused the watch or the login, or the history is lost and the watcher has no _set_state. After
-/// ETCD_API_COMPACTED, etcd_error_api_index is the revision before the first one that etcd still has.
+/// ETCD_API_COMPACTED, etcd_error_api_index is the last revision that is lost, after which a new watch can start.
 /// ETCD_API_FUTURE_REVISION means that the cluster has not reached the watcher's revision, or is another cluster.
 /// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. No batch is lost.
 /// ETCD_ERR_CLOSED: the watcher was stopped or the client closed, or the watcher was freed during the wait.
@@ -231,8 +231,10 @@ pub unsafe extern "C" fn etcd_kv_watcher_stop(watcher: *mut etcd_kv_watcher, tim
 }
 
 /// Returns the revision up to which all changes were delivered. Save it to resume later with _set_after_revision. While
-/// the watched keys do not change, it follows the store's revision within a few seconds. It falls only with the state of
-/// a replaced cluster. The batch of a running callback counts inside that callback, and for other threads after it.
+/// the watched keys do not change, it follows the store's revision within a few seconds, unless etcd is busy with the
+/// history of this client's watches. Before 3.4.25 and 3.5.8, a watch that has resumed in the past or had a burst of
+/// events may follow only after its next event or etcd's periodic notification. It falls only with the state of a replaced
+/// cluster. The batch of a running callback counts inside that callback, and for other threads after it.
 ///
 /// Returns 0 if watcher is NULL or was inherited through fork, and while the watch has no position yet. May be called
 /// from any thread, also after the watcher has ended.

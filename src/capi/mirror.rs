@@ -3,7 +3,6 @@
 use std::ffi::c_char;
 use std::ptr;
 use std::sync::Arc;
-use std::time::Instant;
 
 use super::client::{ClientHandle, etcd_client};
 use super::context::etcd_context;
@@ -17,7 +16,6 @@ use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, strings};
-use crate::rt::clock;
 use crate::rt::context::Context;
 use crate::types::kv::response::LocalResponse;
 
@@ -65,9 +63,10 @@ unsafe fn wait(
     })
 }
 
-unsafe fn position(mirror: *const etcd_mirror) -> (i64, Option<Instant>) {
+/// Returns `default` for a mirror that cannot be used.
+unsafe fn inspect(mirror: *const etcd_mirror, default: i64, read: fn(&Mirror) -> Option<i64>) -> i64 {
     let handle = handle::borrow(mirror).filter(|handle| !handle.client.is_inherited());
-    guard::infallible(None, || Some(handle?.mirror.position())).unwrap_or_default()
+    guard::infallible(None, || read(&handle?.mirror)).unwrap_or(default)
 }
 
 /// Creates a mirror of all keys that begin with `prefix`, which is copied. An empty prefix means all keys. The caller
@@ -160,15 +159,16 @@ pub unsafe extern "C" fn etcd_mirror_get(
 /// only if the cluster is replaced. Returns 0 before the first state, for NULL, and in a forked child.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_mirror_revision(mirror: *const etcd_mirror) -> i64 {
-    position(mirror).0
+    inspect(mirror, 0, |mirror| Some(mirror.revision()))
 }
 
 /// Waits until a key of the mirror has changed after `known_revision`. The first state counts as a change, so 0 waits
 /// for that. `revision` may be NULL. It receives the mirror's revision, which is the next call's `known_revision`, or 0
 /// after a failure. A NULL context means no limit. Failures of endpoints do not end the wait.
 ///
-/// After the cluster was replaced, the next call on this mirror returns at once, whatever its `known_revision`. So each
-/// thread that follows changes needs a mirror of its own.
+/// The state of a replaced cluster is a change for every call that waits, for the next call, and for any call with a
+/// revision that the mirror has not reached since. But the new cluster uses the old numbers again. So where several
+/// threads follow one mirror, each also compares etcd_mirror_replacements before it waits.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: mirror is NULL, or known_revision is negative.
 /// The other statuses are those of etcd_mirror_wait.
@@ -186,12 +186,19 @@ pub unsafe extern "C" fn etcd_mirror_changed(
     })
 }
 
-/// Returns the milliseconds since the mirror was last known to have all that the cluster had committed. While it is
-/// connected, that stays below 5000, even if nothing changes. Returns -1 before the first state, for NULL, and in a
-/// forked child.
+/// Returns how often the mirror has taken the state of a cluster that was restored or replaced. Revisions from before
+/// and after cannot be compared. Returns 0 for NULL and in a forked child. May be called from any thread.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_mirror_replacements(mirror: *const etcd_mirror) -> i64 {
+    inspect(mirror, 0, |mirror| i64::try_from(mirror.replacements()).ok())
+}
+
+/// Returns the milliseconds since the mirror was last known to have all that the cluster had committed, including any
+/// time for which the machine was suspended. While it is connected, that stays below 5000, even if nothing changes.
+/// Returns -1 before the first state, for NULL, and in a forked child.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_mirror_age_ms(mirror: *const etcd_mirror) -> i64 {
-    position(mirror).1.map_or(-1, |at| i64::try_from(clock::since(at).as_millis()).unwrap_or(i64::MAX))
+    inspect(mirror, -1, |mirror| Some(i64::try_from(mirror.age()?.as_millis()).unwrap_or(i64::MAX)))
 }
 
 /// Frees a mirror and ends its watch. Calls that wait in etcd_mirror_wait or etcd_mirror_changed return

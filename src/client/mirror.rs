@@ -20,6 +20,7 @@ use crate::types::kv::response::LocalResponse;
 use crate::v3::mirror::Replica;
 use crate::v3::mirror::snapshot::{Link, Snapshot};
 use crate::v3::refusal_code::RefusalCode;
+use crate::v3::watch::commits::Moment;
 
 /// Stands for the revision that etcd has now.
 const CURRENT: i64 = -1;
@@ -64,9 +65,17 @@ impl Mirror {
         self.replica.get(key, options)
     }
 
-    /// The revision, and when the mirror was last known to be current.
-    pub fn position(&self) -> (i64, Option<Instant>) {
-        self.replica.snapshots.read(|view| (view.snapshot.revision, view.snapshot.current_at))
+    pub fn revision(&self) -> i64 {
+        self.replica.snapshots.read(|view| view.snapshot.revision)
+    }
+
+    /// The time since the mirror was last known to be current.
+    pub fn age(&self) -> Option<Duration> {
+        self.replica.snapshots.read(|view| view.snapshot.current_at()).map(Moment::age)
+    }
+
+    pub fn replacements(&self) -> usize {
+        self.replica.snapshots.read(|view| view.snapshot.replacements)
     }
 
     pub fn wait(&self, context: Option<&Context>, revision: i64) -> Result<()> {
@@ -74,9 +83,9 @@ impl Mirror {
             return Err(Error::invalid_argument("revision", format_args!("is {revision}, but must be at least -1")));
         }
         if revision == CURRENT {
-            let now = Some(clock::read());
+            let now = Some(Moment::now());
             self.replica.demand.raise(0);
-            return self.block(context, Some(0), &|snapshot| snapshot.current_at >= now).map(drop);
+            return self.block(context, Some(0), &|snapshot| snapshot.current_at() >= now).map(drop);
         }
         let (revision, replacements) = (revision.max(1), self.replica.snapshots.latest().replacements);
         let is_decided = |snapshot: &Snapshot| snapshot.revision >= revision || snapshot.replacements != replacements;
@@ -97,7 +106,8 @@ impl Mirror {
         non_negative("known_revision", known_revision)?;
         let known_replacements = self.known_replacements.load(Ordering::Acquire);
         let snapshot = self.block(context, None, &|snapshot| {
-            snapshot.last_change > known_revision || snapshot.replacements > known_replacements
+            let is_of_former_cluster = snapshot.replacements > 0 && known_revision > snapshot.revision;
+            snapshot.last_change > known_revision || snapshot.replacements > known_replacements || is_of_former_cluster
         })?;
         self.known_replacements.fetch_max(snapshot.replacements, Ordering::AcqRel);
         Ok(snapshot.revision)

@@ -40,12 +40,6 @@ pub async fn is_alive(api: &Api, endpoint: &Endpoint, timeout: Duration) -> Resu
     read(api, endpoint, request, timeout).await.map(|_| ())
 }
 
-/// Whether the member still accepts this login.
-pub async fn accepts_login(api: &Api, endpoint: &Endpoint, login: &Login, timeout: Duration) -> Result<bool> {
-    let response = read(api, endpoint, probe_request(true, Some(login))?, timeout).await?;
-    Ok(response.err().is_none_or(|refusal| !login.is_outdated(&refusal)))
-}
-
 /// A read of an absent key. It needs the quorum unless it is `serializable`.
 pub fn probe_request(serializable: bool, login: Option<&Login>) -> Result<GrpcRequest> {
     let request = RangeRequest { key: ABSENT_KEY.into(), serializable, keys_only: true, ..Default::default() };

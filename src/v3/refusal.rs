@@ -191,7 +191,7 @@ pub fn size_advice(refusal: &Refusal) -> Option<String> {
 }
 
 /// The numbers of `received message larger than max (9000000 vs. 2097152)`.
-fn size_and_limit(message: &str) -> Option<(usize, usize)> {
+pub fn size_and_limit(message: &str) -> Option<(usize, usize)> {
     let (_, numbers) = message.split_once("message larger than max (")?;
     let (size, limit) = numbers.split_once(')')?.0.split_once(" vs. ")?;
     Some((size.parse().ok()?, limit.parse().ok()?))

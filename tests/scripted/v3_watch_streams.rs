@@ -15,6 +15,8 @@ use crate::member::v3::{
 };
 use crate::watching::{after, fails, indexes, next, watch};
 
+const PERMISSION_DENIED: u32 = 7;
+
 // 22 and 23 happen while nothing comes, and only the client can find out.
 #[test]
 fn a_stream_that_goes_silent_is_left_without_loss_though_its_member_answers_all_other_calls() {
@@ -153,6 +155,9 @@ fn tight_lipped(known: &'static str) -> ScriptedGrpc {
                 refuses_by_name(call)
             }
             false if !is_known => GrpcReply::refusal(UNAUTHENTICATED, "etcdserver: invalid auth token"),
+            false if call.message().windows(7).any(|text| text == b"/secret") => {
+                GrpcReply::refusal(PERMISSION_DENIED, "etcdserver: permission denied")
+            }
             _ => answer(call),
         }
     })

@@ -62,6 +62,7 @@ func TestV3AMirrorFollowsUntilItIsClosed(t *testing.T) {
 	wantEqual(t, try(mirror.Map()).ok(t), map[string]string{"c/1": "c/1"})
 	_, ok := mirror.Age()
 	wantEqual(t, ok && mirror.Revision() >= revision, true)
+	wantEqual(t, mirror.Replacements(), int64(0))
 
 	waiting, cancel := context.WithCancel(ctx)
 	cancelled := inBackground(func() error { return mirror.Wait(waiting, 1<<62) })

@@ -76,7 +76,7 @@ func (m *Mirror) Map() (map[string]string, error) {
 }
 
 // Changed waits until a key has changed after the known revision, and returns the revision for the next call. 0 waits for the
-// first state. Only one caller learns that the cluster was replaced, so each goroutine that calls it needs its own mirror.
+// first state. Where several goroutines follow one mirror, each also compares Replacements before it waits.
 func (m *Mirror) Changed(ctx context.Context, known int64) (int64, error) {
 	var revision C.int64_t
 	err := m.block(ctx, func(context cContext, cErr cError) C.etcd_status {
@@ -90,6 +90,13 @@ func (m *Mirror) Revision() int64 {
 	m.users.RLock()
 	defer m.users.RUnlock()
 	return int64(C.etcd_mirror_revision(m.c))
+}
+
+// Replacements counts the states of a restored or replaced cluster, whose revisions cannot be compared with earlier ones.
+func (m *Mirror) Replacements() int64 {
+	m.users.RLock()
+	defer m.users.RUnlock()
+	return int64(C.etcd_mirror_replacements(m.c))
 }
 
 // Age is the time since the mirror was last known to be current, which stays below 5 s while it is connected. ok is false before

@@ -444,6 +444,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_mirror_get": (c_int32, c_void_p, c_char_p, c_size_t, c_void_p, c_void_p, c_void_p),
     "etcd_mirror_revision": (c_int64, c_void_p),
     "etcd_mirror_changed": (c_int32, c_void_p, c_void_p, c_int64, c_void_p, c_void_p),
+    "etcd_mirror_replacements": (c_int64, c_void_p),
     "etcd_mirror_age_ms": (c_int64, c_void_p),
     "etcd_mirror_free": (None, c_void_p),
 }

@@ -101,6 +101,12 @@ class _MirrorBase(ClientPart, Mapping[bytes, bytes]):
             return int(lib.etcd_mirror_revision(self._handle))
 
     @property
+    def replacements(self) -> int:
+        """Counts the states of a restored or replaced cluster, whose revisions cannot be compared with earlier ones."""
+        with self._in_use():
+            return int(lib.etcd_mirror_replacements(self._handle))
+
+    @property
     def age(self) -> Optional[float]:
         """The seconds since it was last known to be current; None before the first state."""
         with self._in_use():

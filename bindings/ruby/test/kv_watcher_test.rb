@@ -38,6 +38,7 @@ class KVWatcherTest < V3Test
         assert_equal({ "m/a" => "1" }, patiently { states.pop })
         assert_operator mirror.wait(:current).revision, :>=, revision
         assert_kind_of Float, mirror.age
+        assert_equal 0, mirror.replacements
       end
     end
     assert reader.join(PATIENCE)

@@ -1,27 +1,39 @@
 //! Collects a watch's failures as it moves from endpoint to endpoint, until none is left.
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use crate::cluster::Cluster;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::health::Symptom;
 use crate::cluster::unavailable::cluster_unavailable;
 use crate::common::error::{Error, Result};
+use crate::common::status::Status;
+use crate::rt::clock;
+
+/// After this time an endpoint may be back. A timeout counts for longer, because it takes long to repeat.
+const FAILURE_LASTS: Duration = Duration::from_secs(1);
+const TIMEOUT_LASTS: Duration = Duration::from_secs(10);
+
+/// Endpoints that take long to fail make every failure old, so a second chance is given only once in this time.
+const SECOND_CHANCE_LASTS: Duration = Duration::from_secs(60);
 
 /// The failures since a member last delivered data or passed a check.
 #[derive(Default)]
-pub struct Failures(Vec<Error>);
+pub struct Failures {
+    list: Vec<(Error, Instant)>,
+    second_chance_at: Option<Instant>,
+}
 
 impl Failures {
     pub fn clear(&mut self) {
-        self.0.clear();
+        *self = Failures::default();
     }
 
     /// Records an error, replacing any earlier one from the same endpoint.
     pub fn record(&mut self, error: Error) {
-        self.0.retain(|failure| failure.endpoint() != error.endpoint());
-        self.0.push(error);
+        self.list.retain(|(failure, _)| failure.endpoint() != error.endpoint());
+        self.list.push((error, clock::read()));
     }
 
     /// Marks the endpoint as failed and moves the pin past it. Returns an error only once every endpoint has failed.
@@ -33,9 +45,22 @@ impl Failures {
         }
         endpoints.pin_after(endpoint);
         self.record(error.at(endpoint.url()));
-        if self.0.len() < endpoints.list().len() {
+        if self.list.len() < endpoints.list().len() || self.gives_second_chance() {
             return Ok(());
         }
-        Err(cluster_unavailable(std::mem::take(&mut self.0)))
+        Err(cluster_unavailable(std::mem::take(self).list.into_iter().map(|(error, _)| error).collect()))
+    }
+
+    /// Whether the watch must try again before it says that no endpoint answers.
+    fn gives_second_chance(&mut self) -> bool {
+        let is_old = |(error, at): &(Error, Instant)| {
+            clock::since(*at) >= if error.status() == Status::Timeout { TIMEOUT_LASTS } else { FAILURE_LASTS }
+        };
+        let had_one = self.second_chance_at.is_some_and(|at| clock::since(at) < SECOND_CHANCE_LASTS);
+        let gives_one = !had_one && self.list.iter().any(is_old);
+        if gives_one {
+            self.second_chance_at = Some(clock::read());
+        }
+        gives_one
     }
 }

@@ -118,13 +118,13 @@ impl V3Follower {
         let mut guard = self.register();
         loop {
             match guard.slot.next().await {
-                SlotUpdate::Created(header, endpoint) => {
+                SlotUpdate::Created(header, endpoint, _) => {
                     Box::pin(self.on_created(&header, &endpoint)).await?;
                     guard.created = Some((endpoint, index(header.revision)));
                 }
                 SlotUpdate::Events(response) => self.on_events(*response, &mut guard).await?,
                 SlotUpdate::Progress(revision) => self.position.skip_to(index(revision).saturating_add(1)),
-                SlotUpdate::Batch(_) | SlotUpdate::Committed(..) => {}
+                SlotUpdate::Batch(_) | SlotUpdate::Unconfirmed { .. } => {}
                 SlotUpdate::Ended(ending) => return Box::pin(self.on_end(ending, &guard)).await,
             }
         }

@@ -144,7 +144,7 @@ impl Session<'_> {
 }
 
 /// Whether something before etcd has said "unavailable". It may send the next request to another member.
-fn is_unavailable_at_proxy(result: &CallResult) -> bool {
+pub fn is_unavailable_at_proxy(result: &CallResult) -> bool {
     match result {
         Ok(Ok(_)) => false,
         Ok(Err(refusal)) => refusal.code == Code::UNAVAILABLE && !refusal.message.contains("etcdserver: "),

@@ -1,9 +1,10 @@
 //! Proves by reads that the mirror is current.
 //!
-//! Writes outside the prefix raise the store's revision without an event. The watch learns of them a second or two
-//! later, and through etcd's gRPC proxy never. But if no key of the prefix is newer than the mirror, and there are as
-//! many as it has, then they are the same keys.
+//! Writes outside the prefix raise the store's revision without an event. The watch learns of them some seconds later,
+//! and through etcd's gRPC proxy never. But if no key of the prefix is newer than the mirror, and there are as many as it
+//! has, then they are the same keys. It runs only on demand: of a caller, or of a watch that cannot confirm the mirror.
 
+use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::Duration;
@@ -17,21 +18,21 @@ use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::context::within;
+use crate::rt::future::{First, first};
 use crate::types::kv::KvCall;
 use crate::types::kv::operation::{Action, Operand, Operation, Relation};
 use crate::types::kv::options::Query;
 use crate::types::kv::response::Part;
 use crate::types::kv::txn::Txn;
 use crate::v3::kv::KvRequest;
+use crate::v3::watch::commits::Moment;
+use crate::v3::watch::reads::permit;
 use crate::v3::{Api, kv};
-
-/// A mirror that gets this old is confirmed without a demand.
-const MAX_AGE: Duration = Duration::from_millis(3200);
-const AGE_CHECK_INTERVAL: Duration = Duration::from_millis(500);
 
 /// etcd reads every key for a comparison, so the watch first gets several times as long as that would take.
 const GRACE: Duration = Duration::from_millis(2);
 const GRACE_PER_KEY: Duration = Duration::from_micros(10);
+const MAX_DOUBLED_GRACE: Duration = Duration::from_secs(3);
 
 /// The client's request timeout may be unlimited, and a read that hangs would prevent all later ones.
 const READ_TIMEOUT: Duration = Duration::from_secs(5);
@@ -61,12 +62,18 @@ impl Demand {
 
 pub async fn run(replica: &Replica, api: &Api) {
     loop {
-        let _ = clock::timeout(AGE_CHECK_INTERVAL, replica.demand.raised.notified()).await;
+        replica.demand.raised.notified().await;
         let wanted = replica.demand.revision.swap(NO_REVISION, Ordering::AcqRel);
         let latest = replica.snapshots.latest();
-        let is_old = latest.current_at.is_some_and(|at| clock::since(at) >= MAX_AGE);
-        let result = if matches!(latest.link, Link::Following) && (is_old || wanted != NO_REVISION) {
-            confirm(replica, api, &latest, if is_old { 0 } else { wanted }).await
+        let result = if matches!(latest.link, Link::Following) && wanted != NO_REVISION {
+            // Reads that still wait for their turn are pointless once the watch has broken.
+            let has_broken = |snapshot: &Snapshot| !is_same_history(snapshot, &latest);
+            let (confirming, broken) =
+                (confirm(replica, api, &latest, wanted), replica.snapshots.wait_for(&has_broken));
+            match first(pin!(broken), Box::pin(confirming).as_mut()).await {
+                First::Left(_) => Ok(()),
+                First::Right(result) => result,
+            }
         } else if latest.is_refused() && wanted != NO_REVISION {
             // The watch pauses for seconds, and a caller should learn sooner whether etcd still refuses.
             read(api, &KvCall::Single(count(replica))).await.map(drop)
@@ -80,15 +87,13 @@ pub async fn run(replica: &Replica, api: &Api) {
 }
 
 async fn confirm(replica: &Replica, api: &Api, before: &Snapshot, wanted: i64) -> Result<()> {
-    let (snapshots, count, asked_at) = (&replica.snapshots, count(replica), clock::read());
+    let (snapshots, count, asked_at) = (&replica.snapshots, count(replica), Moment::now());
     let store = read(api, &KvCall::Single(count.on_same_key(count.action))).await?.revision;
     // A store that is behind the mirror has been replaced, which the watch will find out.
     if store < wanted.max(before.revision) {
         return Ok(());
     }
-    let is_same_history =
-        |snapshot: &Snapshot| matches!(snapshot.link, Link::Following) && snapshot.replacements == before.replacements;
-    let is_decided = |snapshot: &Snapshot| snapshot.revision >= store || !is_same_history(snapshot);
+    let is_decided = |snapshot: &Snapshot| snapshot.revision >= store;
     let mut grace = GRACE + GRACE_PER_KEY * u32::try_from(before.tree.len()).unwrap_or(u32::MAX);
     while clock::timeout(grace, snapshots.wait_for(&is_decided)).await.is_err() {
         let compared = snapshots.latest();
@@ -96,19 +101,27 @@ async fn confirm(replica: &Replica, api: &Api, before: &Snapshot, wanted: i64) -
         if let Ok(Some(revision)) = unchanged_until(replica, api, &compared).await {
             reach(Branch::MirrorIsConfirmedByComparison);
             snapshots.publish(&|next| {
-                if is_same_history(next) && next.last_change == compared.last_change {
-                    next.revision = next.revision.max(revision);
+                if is_same_history(next, before) && next.last_change == compared.last_change {
+                    (next.revision, next.compared) = (next.revision.max(revision), next.compared.max(revision));
                 }
             });
         }
-        grace = grace.max(MAX_AGE.min(grace * 2));
+        grace = grace.max(MAX_DOUBLED_GRACE.min(grace * 2));
     }
     snapshots.publish(&|next| {
-        if is_same_history(next) {
-            next.current_at = next.current_at.max(Some(asked_at));
+        if is_same_history(next, before) {
+            next.confirmed_at = next.confirmed_at.max(Some(asked_at));
         }
     });
     Ok(())
+}
+
+/// Whether the mirror still follows the stream that it did before.
+fn is_same_history(snapshot: &Snapshot, before: &Snapshot) -> bool {
+    let stream = |snapshot: &Snapshot| snapshot.commits.as_ref().map(Arc::as_ptr);
+    matches!(snapshot.link, Link::Following)
+        && snapshot.replacements == before.replacements
+        && stream(snapshot) == stream(before)
 }
 
 /// Returns the store's revision if its keys are those of the snapshot.
@@ -128,6 +141,7 @@ fn count(replica: &Replica) -> Operation<'_> {
 }
 
 async fn read(api: &Api, call: &KvCall<'_>) -> Result<Part> {
+    let _permit = permit(api).await;
     let request = KvRequest::new(call, &api.config().namespace)?;
     let api = api.with_context(within(None, Some(READ_TIMEOUT)));
     Ok(Box::pin(kv::run(&api, &request)).await?.root)

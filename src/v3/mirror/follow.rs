@@ -2,7 +2,7 @@
 
 use std::ops::ControlFlow;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use super::Replica;
 use super::record::{Copier, announce_allocation};
@@ -15,6 +15,7 @@ use crate::rt::clock;
 use crate::types::kv::events::Events;
 use crate::types::kv::watch::{Reports, WatchSettings};
 use crate::v3::Api;
+use crate::v3::watch::commits::Moment;
 use crate::v3::watch::follower::{Follower, Update};
 
 const PAUSE_WITHOUT_MEMORY: Duration = Duration::from_secs(1);
@@ -28,7 +29,7 @@ pub async fn run(replica: &Replica, api: &Api) {
     loop {
         match Follower::new(api, &replica.range(), settings) {
             Ok(mut follower) => {
-                if follow(snapshots, &mut follower).await.is_break() {
+                if follow(replica, &mut follower).await.is_break() {
                     return;
                 }
             }
@@ -41,14 +42,12 @@ pub async fn run(replica: &Replica, api: &Api) {
 }
 
 /// Returns `Continue` if a new follower has to read the state again.
-async fn follow(snapshots: &Snapshots, follower: &mut Follower) -> ControlFlow<()> {
-    let mut is_replaced = false;
+async fn follow(replica: &Replica, follower: &mut Follower) -> ControlFlow<()> {
+    let (snapshots, mut is_replaced) = (&replica.snapshots, false);
     while !follower.has_ended() {
-        let (asked_at, known) = (clock::read(), snapshots.latest().revision);
         match follower.next().await {
             Ok(Update::Events(events)) => {
-                let is_new_history = events.is_state && (is_replaced || known == 0 || events.revision < known);
-                while let Err(error) = apply(snapshots, &events, is_new_history, asked_at).await {
+                while let Err(error) = apply(snapshots, &events, is_replaced, follower.state_read_at()).await {
                     report(snapshots, error);
                     clock::sleep(PAUSE_WITHOUT_MEMORY).await;
                 }
@@ -67,9 +66,18 @@ async fn follow(snapshots: &Snapshots, follower: &mut Follower) -> ControlFlow<(
                 return ControlFlow::Continue(());
             }
             Ok(Update::Created(revision) | Update::Progress(revision)) => snapshots.publish(&|next| {
+                next.set_commits(follower.commits());
                 (next.revision, next.link) = (next.revision.max(revision), Link::Following);
             }),
-            Ok(Update::Current(at)) => snapshots.publish(&|next| next.current_at = next.current_at.max(Some(at))),
+            Ok(Update::Unconfirmed(at)) => {
+                let latest = snapshots.latest();
+                if latest.compared > follower.position() {
+                    follower.skip_history();
+                }
+                if latest.current_at() < Some(at) {
+                    replica.demand.raise(0);
+                }
+            }
             Err(error) => report(snapshots, error),
         }
     }
@@ -90,26 +98,27 @@ fn report(snapshots: &Snapshots, error: Error) {
     });
 }
 
-/// `is_new_history` means that the batch is a state whose revisions cannot be compared with earlier ones. A state was
-/// read after `asked_at`.
-async fn apply(snapshots: &Snapshots, events: &Events, is_new_history: bool, asked_at: Instant) -> Result<()> {
+/// The other arguments apply to a state: whether it is known to be of another history, and when its read began.
+async fn apply(snapshots: &Snapshots, events: &Events, is_replaced: bool, read_at: Moment) -> Result<()> {
     let base = snapshots.latest();
-    let (tree, mut last_change) = changed_tree(&base, events).await?;
+    let (tree, mut last_change, contradicts) = changed_tree(&base, events).await?;
+    let is_new_history =
+        events.is_state && (is_replaced || contradicts || base.revision == 0 || events.revision < base.revision);
     if events.is_state && (is_new_history || last_change > base.revision || tree.len() != base.tree.len()) {
         // A state does not say when keys were deleted.
         last_change = events.revision;
     }
     snapshots.publish(&|next| {
+        if events.is_state {
+            (next.confirmed_at, next.commits) = (next.confirmed_at.max(Some(read_at)), None);
+        }
         if is_new_history {
             next.replacements += usize::from(next.revision != 0);
-            (next.revision, next.last_change) = (0, 0);
+            (next.revision, next.compared, next.last_change) = (0, 0, 0);
         }
-        // A confirmation may have overtaken the batch.
-        if events.revision >= next.revision {
-            (next.tree, next.revision) = (tree.clone(), events.revision);
-        }
-        if events.is_state {
-            next.current_at = next.current_at.max(Some(asked_at));
+        // A comparison may have overtaken the batch.
+        if events.revision >= next.compared {
+            (next.tree, next.revision) = (tree.clone(), next.revision.max(events.revision));
         }
         next.last_change = next.last_change.max(last_change);
         next.link = if events.is_state { Link::Connecting } else { Link::Following };
@@ -117,14 +126,19 @@ async fn apply(snapshots: &Snapshots, events: &Events, is_new_history: bool, ask
     Ok(())
 }
 
-/// Returns the tree after the batch, and the highest mod revision in the batch.
-async fn changed_tree(base: &Snapshot, events: &Events) -> Result<(Tree, i64)> {
+/// Returns the tree after the batch, the highest mod revision in the batch, and whether it is a state with a key that
+/// the mirror should have had and lacks.
+async fn changed_tree(base: &Snapshot, events: &Events) -> Result<(Tree, i64, bool)> {
     let mut tree = if events.is_state { Tree::default() } else { base.tree.clone() };
-    let (mut copier, mut newest) = (Copier::default(), 0);
+    let (mut copier, mut newest, mut contradicts) = (Copier::default(), 0, false);
     for (done, event) in (1..).zip(events.iter()) {
         newest = event.entry.mod_revision.max(newest);
-        // A confirmation can skip the whole life of a key, whose events arrive afterwards.
-        if events.is_state || event.entry.mod_revision > base.revision {
+        if events.is_state && event.entry.mod_revision <= base.revision {
+            let known = base.tree.get(event.key()).map(|known| (known.entry().mod_revision, known.value()));
+            contradicts |= known != Some((event.entry.mod_revision, event.value()));
+        }
+        // A comparison can skip the whole life of a key, whose events arrive afterwards.
+        if events.is_state || event.entry.mod_revision > base.compared {
             announce_allocation(if events.is_state { 0 } else { BYTES_PER_CHANGE })?;
             tree.set(event.key(), if event.is_delete { None } else { Some(copier.copy(event.buffer, event.entry)?) });
         }
@@ -132,7 +146,7 @@ async fn changed_tree(base: &Snapshot, events: &Events) -> Result<(Tree, i64)> {
             tokio::task::yield_now().await;
         }
     }
-    Ok((tree, newest.min(events.revision)))
+    Ok((tree, newest.min(events.revision), contradicts))
 }
 
 #[cfg(test)]
@@ -143,18 +157,19 @@ mod tests {
     use crate::types::kv::events::Chunk;
 
     #[test]
-    fn events_that_a_confirmation_has_overtaken_do_not_change_the_keys() {
+    fn only_events_that_a_comparison_has_overtaken_leave_the_keys_unchanged() {
         let snapshots = Snapshots::default();
-        snapshots.publish(&|next| next.revision = 9);
+        snapshots.publish(&|next| (next.revision, next.compared) = (9, 7));
         let put = |mod_revision| {
             let entries = vec![Entry { key: Span { start: 0, len: 1 }, mod_revision, ..Entry::default() }];
             let chunk = Chunk { buffer: "k\0".into(), entries, deletes: vec![false], ..Chunk::default() };
             let events = Events { is_state: false, revision: mod_revision, chunks: vec![chunk] };
-            wait_until(apply(&snapshots, &events, false, Instant::now()), None).unwrap().unwrap();
+            wait_until(apply(&snapshots, &events, false, Moment::now()), None).unwrap().unwrap();
             let latest = snapshots.latest();
             (latest.revision, latest.last_change, latest.tree.len())
         };
         assert_eq!(put(7), (9, 7, 0));
+        assert_eq!(put(8), (9, 8, 1), "only a report of progress had passed it");
         assert_eq!(put(10), (10, 10, 1));
     }
 }

@@ -47,11 +47,15 @@ fn select<'a>(tree: &'a Tree, mut ranks: Range<usize>, query: &Query) -> Result<
     }
     let mut selected = memory::vec_with_capacity(ranks.len(), WHAT)?;
     tree.visit(ranks, &mut |records| selected.extend(records.iter().filter(|record| passes(record, query))));
-    if query.sort.is_some() {
-        selected.sort_unstable_by(|left, right| compare(left, right, sort));
+    let (more, mut order) = (selected.len() > limit, |left: &&Record, right: &&Record| compare(left, right, sort));
+    if more && query.sort.is_some() {
+        // Only the records within the limit need an order.
+        selected.select_nth_unstable_by(limit, &mut order);
     }
-    let more = selected.len() > limit;
     selected.truncate(limit);
+    if query.sort.is_some() {
+        selected.sort_unstable_by(order);
+    }
     Ok((selected, more))
 }
 

@@ -6,7 +6,6 @@
 use std::cell::Cell;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
-use std::time::Instant;
 
 use bytes::Bytes;
 use tokio::sync::Notify;
@@ -15,6 +14,7 @@ use super::record::Record;
 use super::tree::Tree;
 use crate::common::error::Error;
 use crate::common::status::Status;
+use crate::v3::watch::commits::{Commits, Moment};
 
 const SLOTS: usize = 64;
 
@@ -33,8 +33,12 @@ pub struct Snapshot {
     pub revision: i64,
     /// No key has changed after this revision.
     pub last_change: i64,
-    /// The tree has all that the cluster had committed at this time.
-    pub current_at: Option<Instant>,
+    /// A read has shown that the tree has the keys of this revision, whatever events up to it are still to come.
+    pub compared: i64,
+    /// The tree has all that the cluster had committed at this time. `commits` may know a later one.
+    pub confirmed_at: Option<Moment>,
+    /// The quorum reads of the stream whose history the tree belongs to.
+    pub commits: Option<Arc<Commits>>,
     /// How many states came from another cluster than the one before.
     pub replacements: usize,
     pub link: Link,
@@ -54,6 +58,15 @@ pub enum Link {
 }
 
 impl Snapshot {
+    /// The last time at which the tree is known to have had all that the cluster had committed.
+    pub fn current_at(&self) -> Option<Moment> {
+        self.confirmed_at.max(self.commits.as_ref().and_then(|commits| commits.current_at(self.revision)))
+    }
+
+    pub fn set_commits(&mut self, commits: Option<Arc<Commits>>) {
+        (self.confirmed_at, self.commits) = (self.current_at(), commits);
+    }
+
     pub fn is_refused(&self) -> bool {
         matches!(&self.link, Link::Failed(error) if error.status() == Status::Api)
     }

@@ -7,18 +7,20 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
+use super::checks::response_timeout;
+use super::refusals::parse_refusal;
 use super::requests;
 use super::requests::MIN_RESPONSE_LIMIT;
-use super::serving::{STABLE_AFTER, response_timeout};
-use super::unanswered::{FIRST_ID, NO_WATCH_ID};
+use super::serving::STABLE_AFTER;
+use super::side_read::is_undelivered;
+use super::unanswered::FIRST_ID;
 use crate::cluster::attempt::{Attempt, Failed};
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::Error;
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
-use crate::net::grpc::call::Call;
 use crate::net::grpc::error::ConnectionError;
-use crate::net::grpc::status::{Code, Refusal};
+use crate::net::grpc::status::Refusal;
 use crate::net::grpc::streaming::Next;
 use crate::net::progress::Progress;
 use crate::rt::clock;
@@ -26,13 +28,26 @@ use crate::v3::endpoint_session::{EndpointSession, Interrupted};
 use crate::v3::login::{Login, held_refusal};
 use crate::v3::messages::{WatchRequest, WatchResponse};
 use crate::v3::stream::{Purpose, Stream};
-use crate::v3::{Api, decode, method, one_member, refusal};
+use crate::v3::{Api, decode, method, refusal};
+
+/// How often a stream is opened again at a proxy that has chosen a dead member. Each time costs a connection.
+const MAX_UNDELIVERED: u32 = 4;
+
+enum Start {
+    Open(Box<OpenStream>),
+    /// The member no longer accepts the login.
+    OutdatedLogin,
+    /// A proxy could not pass the stream on.
+    Undelivered(Failed),
+}
 
 /// A stream on which the member has responded.
 pub struct OpenStream {
     pub grpc: Stream,
     /// A key for probes. The user may watch it, unless the user may watch nothing.
     pub key: Bytes,
+    /// 0 if the server does not tell.
+    pub cluster_id: u64,
     /// Whether the server gave a watch the requested id.
     pub uses_requested_ids: bool,
 }
@@ -40,12 +55,6 @@ pub struct OpenStream {
 impl OpenStream {
     pub fn send(&mut self, request: &WatchRequest) -> Result<(), ConnectionError> {
         self.grpc.send(request)
-    }
-
-    /// Queues a quorum read on the stream's own connection, so that the result applies to it and its server.
-    pub fn start_quorum_read(&self) -> Result<Call, Error> {
-        let request = one_member::probe_request(false, self.grpc.login.as_deref())?;
-        Ok(self.grpc.start_call(request, MIN_RESPONSE_LIMIT))
     }
 }
 
@@ -70,7 +79,7 @@ impl Attempt for StreamAttempt<'_> {
         let max_response = self.api.config().max_body.max(MIN_RESPONSE_LIMIT);
         let purpose =
             Purpose { method: method::WATCH, needs_leader: true, max_response, phase: "in the middle of a watch" };
-        let mut outdated = self.outdated.cloned();
+        let (mut outdated, mut undelivered) = (self.outdated.cloned(), 0);
         loop {
             let opened = Stream::open(&session, purpose, outdated.as_ref()).await;
             let stream = opened.map_err(|interrupted| self.not_opened(interrupted, endpoint))?;
@@ -82,8 +91,10 @@ impl Attempt for StreamAttempt<'_> {
                 ready => ready,
             });
             match opened.await? {
-                Some(open) => return Ok(open),
-                None => outdated = login,
+                Start::Open(open) => return Ok(*open),
+                Start::OutdatedLogin => outdated = login,
+                Start::Undelivered(_) if undelivered < MAX_UNDELIVERED && !budget.has_next_endpoint => undelivered += 1,
+                Start::Undelivered(failed) => return Err(failed),
             }
         }
     }
@@ -122,59 +133,35 @@ impl StreamAttempt<'_> {
         Failed::Unknown(Error::new(Status::Timeout, text).at(endpoint.url()))
     }
 
-    /// Starts the stream with a probe watch, because etcd sends nothing until it has a response. Returns None if the
-    /// member no longer accepts the login.
-    async fn start_stream(&self, mut stream: Stream, endpoint: &Endpoint) -> Result<Option<OpenStream>, Failed> {
+    /// Starts the stream with a probe watch, because etcd sends nothing until it has a response.
+    async fn start_stream(&self, mut stream: Stream, endpoint: &Endpoint) -> Result<Start, Failed> {
         let broken = |stream: &Stream, error| Failed::Unknown(stream.explain(self.api, error));
         let malformed = |stream: &Stream, what: &str| broken(stream, ConnectionError::Malformed(what.to_owned()));
         stream.send(&requests::probe(FIRST_ID, self.key.clone())).map_err(|error| broken(&stream, error))?;
-        let message = match stream.next().await.map_err(|error| broken(&stream, error))? {
-            Next::Message(message) => message,
-            Next::End(Err(refused)) if refused == held_refusal() => return Ok(None),
-            Next::End(Err(refused)) => return Err(Failed::NotSent(refusal::failure(refused, endpoint))),
-            Next::End(Ok(())) => return Err(malformed(&stream, "a watch that ends at once")),
+        let response = match stream.next().await {
+            Ok(Next::Message(message)) => Ok(Ok(message)),
+            Ok(Next::End(Err(refused))) => Ok(Err(refused)),
+            Ok(Next::End(Ok(()))) => return Err(malformed(&stream, "a watch that ends at once")),
+            Err(error) => Err(error),
+        };
+        let is_undelivered = is_undelivered(&response);
+        let fail = |failed| if is_undelivered { Ok(Start::Undelivered(failed)) } else { Err(failed) };
+        let message = match response {
+            Ok(Ok(message)) => message,
+            Ok(Err(refused)) if refused == held_refusal() => return Ok(Start::OutdatedLogin),
+            Ok(Err(refused)) => return fail(Failed::NotSent(refusal::failure(refused, endpoint))),
+            Err(error) => return fail(broken(&stream, error)),
         };
         let created =
             decode::read::<WatchResponse>(message, MIN_RESPONSE_LIMIT).ok().filter(|response| response.created);
         let created = created.ok_or_else(|| malformed(&stream, "a watch that was not created"))?;
         if !created.canceled {
             stream.send(&requests::cancel(created.watch_id)).map_err(|error| broken(&stream, error))?;
-        } else if let Some(login) = &stream.login
-            && !self.accepts_login(login, &created, endpoint).await
-        {
-            return Ok(None);
+        } else if stream.login.as_ref().is_some_and(|login| login.is_outdated(&parse_refusal(&created.cancel_reason))) {
+            return Ok(Start::OutdatedLogin);
         }
-        Ok(Some(OpenStream { grpc: stream, key: self.key.clone(), uses_requested_ids: created.watch_id == FIRST_ID }))
+        let (key, cluster_id) = (self.key.clone(), created.header.map_or(0, |header| header.cluster_id));
+        let uses_requested_ids = created.watch_id == FIRST_ID;
+        Ok(Start::Open(Box::new(OpenStream { grpc: stream, key, cluster_id, uses_requested_ids })))
     }
-
-    async fn accepts_login(&self, login: &Login, refused: &WatchResponse, endpoint: &Endpoint) -> bool {
-        if login.is_outdated(&parse_refusal(&refused.cancel_reason)) {
-            return false;
-        }
-        let time_limit = response_timeout(self.idle_timeout);
-        !is_ambiguous(refused.watch_id, login) || accepts_login(self.api, endpoint, login, time_limit).await
-    }
-}
-
-/// Whether a refusal could mean either an outdated login or a missing permission. That holds up to etcd 3.4.21 and
-/// 3.5.5, whose refusals carry the requested watch id.
-pub fn is_ambiguous(watch_id: i64, login: &Login) -> bool {
-    watch_id != NO_WATCH_ID && login.token().is_some()
-}
-
-/// Whether the member still accepts the login after refusing a watch. If the check fails, the refusal stands.
-pub async fn accepts_login(api: &Api, endpoint: &Endpoint, login: &Login, time_limit: Duration) -> bool {
-    Box::pin(one_member::accepts_login(api, endpoint, login, time_limit)).await.unwrap_or(true)
-}
-
-/// Derives the gRPC code from the text, which is all that etcd sends when it refuses a watch.
-pub fn parse_refusal(reason: &str) -> Refusal {
-    let codes = [
-        ("permission denied", Code::PERMISSION_DENIED),
-        ("user name is empty", Code::INVALID_ARGUMENT),
-        ("revision of auth store is old", Code::INVALID_ARGUMENT),
-        ("invalid auth token", Code::UNAUTHENTICATED),
-    ];
-    let code = codes.iter().find(|(text, _)| reason.contains(text)).map_or(Code::UNKNOWN, |(_, code)| *code);
-    Refusal::new(code, reason)
 }

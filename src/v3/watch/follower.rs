@@ -2,11 +2,12 @@
 //! registers a new one from its position. When the history after that position is gone, it reads the state again or
 //! ends.
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::history::{History, KnownPut, has_code};
+use super::commits::{Commits, Moment};
+use super::continuity::{Continuity, Creation};
+use super::history::{History, has_code};
 use super::keeper::register;
 use super::lost::Lost;
 use super::serving::STABLE_AFTER;
@@ -34,17 +35,15 @@ const FRAGMENT_TRIES: u8 = 3;
 /// The longest pause after an outage. The keeper paces the connections, so this only paces the errors.
 const MAX_OUTAGE_PAUSE: Duration = Duration::from_millis(500);
 
-/// The most quorum reads that wait for the position to reach their revision.
-const MAX_COMMITS: usize = 4;
-
 pub enum Update {
-    /// etcd has the watch. All changes up to this revision were returned.
+    /// etcd has the watch. All changes up to this revision were returned. When it comes again, history may
+    /// have gone back: with `Reports::Changes` nothing has checked that, and the keys must be read again.
     Created(i64),
     Events(Events),
     /// All changes up to this revision were returned.
     Progress(i64),
-    /// What was returned includes all that the cluster had committed at this time.
-    Current(Instant),
+    /// What was returned may lack changes from before this time.
+    Unconfirmed(Moment),
     /// The cluster is another one, or an older copy. A state follows.
     Replaced,
     /// The stream has broken. Only with `Reports::Currency`.
@@ -57,13 +56,15 @@ pub struct Follower {
     /// `after_revision` is the position: all changes up to it were returned. It is 0 while it is unknown.
     settings: WatchSettings,
     slot: Option<Arc<WatchSlot>>,
-    /// The cluster id and revision of a member that has created the watch, until they are checked.
-    unchecked: Option<(u64, i64)>,
-    /// Set once a member has had the watch, or a failure has followed a state. 0 if the id is unknown.
-    cluster_id: Option<u64>,
-    known_put: Option<Box<KnownPut>>,
-    /// Revisions with the times at which they were the cluster's newest, oldest first.
-    commits: VecDeque<(i64, Instant)>,
+    /// An update of the slot that waits for reads. It is kept here so that `next` can be cancelled.
+    unchecked: Option<SlotUpdate>,
+    continuity: Continuity,
+    /// What the last review has found, unless events have followed.
+    is_stuck: bool,
+    /// The position from which `skip_history` was last tried.
+    skipped_from: i64,
+    /// Whether the slot watches from now on although there is a position: see `skip_history`.
+    skips_history: bool,
     wants_fragments: bool,
     /// The responses in a row that were too large.
     oversized: u8,
@@ -83,9 +84,10 @@ impl Follower {
             settings,
             slot: None,
             unchecked: None,
-            cluster_id: None,
-            known_put: None,
-            commits: VecDeque::new(),
+            continuity: Continuity::new(),
+            is_stuck: false,
+            skipped_from: 0,
+            skips_history: false,
             wants_fragments: false,
             oversized: 0,
             pauses: RETRY_BACKOFF,
@@ -105,27 +107,54 @@ impl Follower {
             if let Some(error) = &self.final_error {
                 return Err(error.clone());
             }
-            if let Some((_, at)) = self.commits.front().copied().filter(|commit| commit.0 <= self.position()) {
-                self.commits.pop_front();
-                return Ok(Update::Current(at));
-            }
             // Rare paths are boxed to keep the future small, since a watch is mostly idle.
-            let step = match (&self.slot, self.unchecked) {
-                (None, _) => Box::pin(self.begin()).await,
-                (Some(_), Some((cluster_id, revision))) => Box::pin(self.on_created(cluster_id, revision)).await,
-                (Some(slot), None) => {
+            let (step, is_paced_by_keeper) = match &self.slot {
+                None => (Box::pin(self.begin()).await, false),
+                Some(_) if self.unchecked.is_some() => (Box::pin(self.check()).await, true),
+                Some(slot) => {
                     let update = slot.next().await;
-                    self.on_update(update)
+                    (self.screen(update), true)
                 }
             };
-            if let Some(update) = step.inspect_err(|error| self.pause(error.status() == Status::Cluster))? {
-                return Ok(update);
+            match step {
+                Ok(None) => {}
+                Ok(Some(update)) => return Ok(update),
+                // The batch is kept for the next check, since it may have taken long to download.
+                Err(error) if matches!(self.unchecked, Some(SlotUpdate::Batch(_))) => {
+                    clock::sleep(MAX_OUTAGE_PAUSE).await;
+                    return Err(error);
+                }
+                Err(error) => {
+                    self.pause(is_paced_by_keeper && error.status() == Status::Cluster);
+                    return Err(error);
+                }
             }
         }
     }
 
-    fn position(&self) -> i64 {
+    /// All changes up to this revision were returned.
+    pub fn position(&self) -> i64 {
         self.settings.after_revision
+    }
+
+    /// The last state has all that the cluster had committed at this time.
+    pub fn state_read_at(&self) -> Moment {
+        self.continuity.began_at
+    }
+
+    /// The quorum reads of the stream on which the watch was last created.
+    pub fn commits(&self) -> Option<Arc<Commits>> {
+        self.continuity.accepted.as_ref().map(|creation| creation.commits.clone())
+    }
+
+    /// An old server never says that a watch has read a history without events. So a watch that is stuck starts again
+    /// from now on, and reads decide whether it has missed anything. If so, it returns to its position.
+    pub fn skip_history(&mut self) {
+        if self.is_stuck {
+            self.skipped_from = self.position();
+            self.release();
+            self.skips_history = true;
+        }
     }
 
     /// Reads the state if that is due, and otherwise registers a slot.
@@ -136,11 +165,9 @@ impl Follower {
         }
         self.register_at = clock::read();
         if self.settings.state && self.position() == 0 {
+            self.continuity = Continuity::new();
             return match Box::pin(self.history.read_state()).await {
-                Ok(state) => {
-                    self.on_commit(state.revision, self.register_at);
-                    Ok(Some(self.on_events(state)))
-                }
+                Ok(state) => Ok(Some(self.on_events(state))),
                 // The revision of the first page was gone before the last page.
                 Err(error) if has_code(&error, RefusalCode::Compacted) => {
                     self.pause(true);
@@ -151,101 +178,94 @@ impl Follower {
         }
         let History { api, range } = &self.history;
         let (key, end) = api.config().namespace.in_store(range)?;
-        let slot = Arc::new(WatchSlot::native(key.into()..end.into(), &self.settings, self.wants_fragments));
+        let after_revision = if self.skips_history { 0 } else { self.position() };
+        let settings = WatchSettings { after_revision, ..self.settings };
+        let slot = Arc::new(WatchSlot::native(key.into()..end.into(), &settings, self.wants_fragments));
         register(api, self.slot.insert(slot).clone());
         Ok(None)
     }
 
-    async fn on_created(&mut self, cluster_id: u64, revision: i64) -> Result<Option<Update>> {
-        if self.position() == 0 {
-            // A grpc-proxy reports no revision for a watch that it merges with another one.
-            self.settings.after_revision =
-                if revision > 0 { revision } else { self.history.current_revision().await? };
-        } else if let Some(lost) = Box::pin(self.check_position(cluster_id, revision)).await? {
+    /// Handles an update, or keeps it for `check`.
+    fn screen(&mut self, update: SlotUpdate) -> Result<Option<Update>> {
+        let needs_check = match &update {
+            SlotUpdate::Created(..) => true,
+            SlotUpdate::Batch(events) => self.continuity.needs_check(Some(events), &self.settings),
+            SlotUpdate::Progress(_) | SlotUpdate::Unconfirmed { .. } => {
+                self.continuity.needs_check(None, &self.settings)
+            }
+            SlotUpdate::Events(_) | SlotUpdate::Ended(_) => false,
+        };
+        if !needs_check {
+            return self.on_update(update);
+        }
+        self.unchecked = Some(update);
+        Ok(None)
+    }
+
+    async fn check(&mut self) -> Result<Option<Update>> {
+        if let Some(SlotUpdate::Created(header, _, commits)) = &self.unchecked {
+            let (cluster_id, revision, commits) = (header.cluster_id, header.revision, commits.clone());
+            return self.on_created(Creation { cluster_id, revision, commits }).await;
+        }
+        if let Some(lost) = self.continuity.check_deletes(&self.history, &self.settings).await? {
             return Ok(self.on_lost(lost));
         }
-        self.unchecked = None;
-        self.cluster_id = self.cluster_id.max(Some(cluster_id));
-        Ok(Some(Update::Created(self.position())))
+        self.unchecked.take().map_or(Ok(None), |update| self.on_update(update))
     }
 
-    /// Checks that the member's history continues the one that the watch has seen.
-    async fn check_position(&self, cluster_id: u64, mut revision: i64) -> Result<Option<Lost>> {
-        if cluster_id != 0 && self.cluster_id.is_some_and(|known| known != 0 && known != cluster_id) {
-            reach(Branch::WatchFindsOtherCluster);
-            return Ok(Some(Lost::OtherCluster));
-        }
-        if revision < self.position() {
-            // One member can lag.
-            revision = self.history.current_revision().await?;
-            if revision < self.position() {
-                reach(Branch::WatchFindsFutureRevision);
-                return Ok(Some(Lost::Future { current: revision }));
+    async fn on_created(&mut self, creation: Creation) -> Result<Option<Update>> {
+        let (continuity, history, position) = (&mut self.continuity, &self.history, self.settings.after_revision);
+        if position == 0 {
+            self.settings.after_revision =
+                if creation.revision > 0 { creation.revision } else { history.current_revision().await? };
+        } else if self.skips_history {
+            if !continuity.may_skip_to(history, &self.settings, &creation).await {
+                self.release();
+                return Ok(None);
             }
+            reach(Branch::WatchSkipsHistory);
+            continuity.on_progress();
+            self.settings.after_revision = creation.revision;
+        } else if let Some(lost) = continuity.check(history, &self.settings, &creation).await? {
+            return Ok(self.on_lost(lost));
         }
-        // A program may start at the first revision that etcd still has, whatever is left of it.
-        if !self.settings.state && self.cluster_id.is_none() {
-            return Ok(None);
-        }
-        // A server that refuses these reads can still serve the watch.
-        let found = self.check_history(revision).await;
-        found.or_else(|error| if error.status() == Status::Cluster { Err(error) } else { Ok(None) })
-    }
-
-    /// Looks for the losses that etcd does not report.
-    async fn check_history(&self, revision: i64) -> Result<Option<Lost>> {
-        // The cluster can also be replaced between a state and a watch that is slow to begin.
-        let is_late = self.known_put.is_some() && clock::since(self.register_at) >= STABLE_AFTER;
-        let has_resumed = self.cluster_id.is_some() || is_late;
-        if let Some(put) = self.known_put.as_ref().filter(|_| has_resumed)
-            && self.history.lacks(put).await?
-        {
-            reach(Branch::WatchFindsOtherHistory);
-            return Ok(Some(Lost::OtherCluster));
-        }
-        if revision == self.position() || self.settings.skip_deletes {
-            return Ok(None);
-        }
-        let (first, trusts_puts) = (self.position() + 1, !(self.settings.state && has_resumed));
-        Ok(self.history.may_have_erased_deletes(first, trusts_puts).await?.then_some(Lost::Compacted { first }))
+        // A mirror takes a creation for a possible change of history.
+        let is_news = self.settings.reports != Reports::Currency || !continuity.is_same_stream(&creation);
+        continuity.accept(creation);
+        self.unchecked = None;
+        Ok(Some(if is_news { Update::Created(self.position()) } else { Update::Progress(self.position()) }))
     }
 
     fn on_update(&mut self, update: SlotUpdate) -> Result<Option<Update>> {
         match update {
-            SlotUpdate::Created(header, _) => self.unchecked = Some((header.cluster_id, header.revision)),
             SlotUpdate::Batch(events) => {
                 self.pauses.reset();
-                return Ok(Some(self.on_events(events)));
+                Ok(Some(self.on_events(events)))
             }
             SlotUpdate::Progress(revision) if revision > self.position() => {
                 self.settings.after_revision = revision;
-                return Ok(Some(Update::Progress(revision)));
+                self.continuity.on_progress();
+                Ok(Some(Update::Progress(revision)))
             }
-            SlotUpdate::Committed(revision, at) => self.on_commit(revision, at),
-            SlotUpdate::Ended(ending) => return self.on_end(ending),
-            SlotUpdate::Progress(_) | SlotUpdate::Events(_) => {}
+            SlotUpdate::Unconfirmed { at, is_stuck } => {
+                self.is_stuck = is_stuck;
+                if self.settings.reports == Reports::Progress && self.skipped_from != self.position() {
+                    self.skip_history();
+                }
+                Ok(Some(Update::Unconfirmed(at)))
+            }
+            SlotUpdate::Ended(ending) => self.on_end(ending),
+            SlotUpdate::Created(..) | SlotUpdate::Progress(_) | SlotUpdate::Events(_) => Ok(None),
         }
-        Ok(None)
     }
 
     fn on_events(&mut self, events: Events) -> Update {
         self.settings.after_revision = events.revision;
-        self.oversized = 0;
+        (self.oversized, self.is_stuck) = (0, false);
         // A state with large values can still be followed by a delete of all its keys.
         self.wants_fragments = !events.is_state && events.weight() / events.len().max(1) >= LARGE_EVENT;
-        if self.settings.state
-            && let Some(put) = KnownPut::of(&events)
-        {
-            self.known_put = Some(Box::new(put));
-        }
+        self.continuity.on_events(&events, &self.settings);
         Update::Events(events)
-    }
-
-    fn on_commit(&mut self, revision: i64, at: Instant) {
-        if self.settings.reports == Reports::Currency {
-            self.commits.truncate(MAX_COMMITS - 1);
-            self.commits.push_back((revision, at));
-        }
     }
 
     fn on_end(&mut self, ending: SlotEnd) -> Result<Option<Update>> {
@@ -254,6 +274,7 @@ impl Follower {
         match ending {
             SlotEnd::TooSlow => reach(Branch::WatcherIsTooSlow),
             SlotEnd::Interrupted => {
+                self.continuity.was_interrupted = true;
                 if was_stable {
                     self.pauses.reset()
                 } else {
@@ -297,28 +318,25 @@ impl Follower {
             return None;
         }
         self.forget_position();
-        (!matches!(lost, Lost::Compacted { .. })).then_some(Update::Replaced)
+        matches!(lost, Lost::Future { .. } | Lost::OtherCluster).then_some(Update::Replaced)
     }
 
     /// Starts again with a state.
     fn forget_position(&mut self) {
         self.pause(true);
-        (self.settings.after_revision, self.cluster_id, self.known_put) = (0, None, None);
-        self.commits.clear();
+        self.settings.after_revision = 0;
     }
 
     /// Gives the slot up, and delays the next one.
     fn pause(&mut self, is_short: bool) {
         self.release();
-        if self.known_put.is_some() {
-            self.cluster_id.get_or_insert(0);
-        }
+        self.continuity.was_interrupted = true;
         let pause = self.pauses.next_pause();
         self.register_at = clock::read() + if is_short { pause.min(MAX_OUTAGE_PAUSE) } else { pause };
     }
 
     fn release(&mut self) {
-        self.unchecked = None;
+        (self.unchecked, self.is_stuck, self.skips_history) = (None, false, false);
         if let Some(slot) = self.slot.take() {
             self.history.api.state.watches.remove(slot);
         }

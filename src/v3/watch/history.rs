@@ -11,11 +11,12 @@ use crate::common::simulation::{Branch, reach};
 use crate::rt::clock;
 use crate::rt::future::{BoxFuture, First, first};
 use crate::types::kv::KvCall;
-use crate::types::kv::events::{Chunk, EVENTS, Event, Events};
+use crate::types::kv::events::{Chunk, EVENTS, Events};
 use crate::types::kv::operation::{Action, Operation};
 use crate::types::kv::options::{Query, Revisions};
 use crate::types::kv::range::KeyRange;
 use crate::types::kv::response::KvResponse;
+use crate::types::kv::txn::Txn;
 use crate::types::version::ServerVersion;
 use crate::v3::kv::KvRequest;
 use crate::v3::refusal_code::RefusalCode;
@@ -28,29 +29,11 @@ const RESEND_AFTER: Duration = Duration::from_millis(500);
 /// A state is kept whole, so small pages would save no memory, and only cost etcd time.
 const STATE_PAGE_KEYS: i64 = 1 << 16;
 
-/// A put that a watcher has delivered. A cluster that lacks it has another history, whatever its id and revision.
-pub struct KnownPut {
-    key: Vec<u8>,
-    value_start: Vec<u8>,
-    mod_revision: i64,
-    /// A revision at which the key had this value.
-    seen_at: i64,
-}
+/// etcd allows 128 operations in a transaction, unless it is configured otherwise.
+pub const MAX_COMPARED_REVISIONS: i64 = 128;
 
-impl KnownPut {
-    /// The newest put of a batch.
-    pub fn of(events: &Events) -> Option<KnownPut> {
-        const COMPARED_LEN: usize = 64;
-        let put: Event<'_> = events.iter().filter(|put| !put.is_delete).max_by_key(|put| put.entry.mod_revision)?;
-        let (value, mod_revision) = (put.value(), put.entry.mod_revision);
-        Some(KnownPut {
-            key: memory::copy_bytes(put.key(), "a key").ok()?,
-            value_start: value.get(..COMPARED_LEN).unwrap_or(value).to_vec(),
-            mod_revision,
-            seen_at: if events.is_state { events.revision } else { mod_revision },
-        })
-    }
-}
+/// The most keys that etcd should have to count for one proof.
+const MAX_COUNTED_KEYS: i64 = 100_000;
 
 /// Reads only watched keys, because the user may have rights on no others.
 pub struct History {
@@ -80,14 +63,38 @@ impl History {
         Ok(self.get(&self.range.key, b"", Query { count_only: true, ..Query::default() }).await?.root.revision)
     }
 
-    /// Returns false if the history is too short to tell.
-    pub async fn lacks(&self, put: &KnownPut) -> Result<bool> {
-        let found = self.get(&put.key, b"", Query { revision: put.seen_at, ..Query::default() }).await;
-        let Some(found) = unless_compacted(found)?.filter(|found| found.root.revision >= put.seen_at) else {
+    /// Reads all watched keys. Returns None if the query's revision has been compacted.
+    pub async fn get_range(&self, query: Query) -> Result<Option<Box<KvResponse>>> {
+        unless_compacted(self.get(&self.range.key, &self.range.end, query).await)
+    }
+
+    /// The same for one of them.
+    pub async fn get_key(&self, key: &[u8], query: Query) -> Result<Option<Box<KvResponse>>> {
+        unless_compacted(self.get(key, b"", query).await)
+    }
+
+    /// Returns true only if no watched key has changed after revision `after` and up to `through`. If the keys at the
+    /// end are all older, they were there all the time, and any other key shows in the count of some revision.
+    pub async fn is_unchanged(&self, after: i64, through: i64) -> Result<bool> {
+        let revisions = through.saturating_sub(after);
+        if !(1..=MAX_COMPARED_REVISIONS).contains(&revisions) {
+            return Ok(revisions == 0);
+        }
+        let is_cheap = |count: &i64| count.saturating_mul(revisions) <= MAX_COUNTED_KEYS;
+        let count_at = |revision| Query { revision, count_only: true, ..Query::default() };
+        let Some(count) = self.get_range(count_at(through)).await?.map(|found| found.root.count).filter(is_cheap)
+        else {
             return Ok(false);
         };
-        Ok(!found.root.entries.iter().any(|entry| {
-            entry.mod_revision == put.mod_revision && entry.value.of(&found.buffer).starts_with(&put.value_start)
+        if self.get_range(newer_than(after, through)).await?.is_none_or(|newer| !newer.root.entries.is_empty()) {
+            return Ok(false);
+        }
+        let mut txn = Txn::default();
+        (after..through)
+            .try_for_each(|revision| txn.add(&operation(&self.range.key, &self.range.end, count_at(revision))))?;
+        let request = KvRequest::new(&KvCall::Commit(&txn), &self.api.config().namespace)?;
+        Ok(unless_compacted(self.send(request).await)?.is_some_and(|found| {
+            found.root.parts.iter().filter(|part| part.count == count).count() as i64 == revisions
         }))
     }
 
@@ -95,7 +102,7 @@ impl History {
     /// revision at which they compact. With `trusts_puts`, a revision that put a watched key is taken to have no deletes.
     pub async fn may_have_erased_deletes(&self, revision: i64, trusts_puts: bool) -> Result<bool> {
         let before = Query { revision: revision - 1, count_only: true, ..Query::default() };
-        if unless_compacted(self.get(&self.range.key, b"", before).await)?.is_some() {
+        if self.get_key(&self.range.key, before).await?.is_some() {
             return Ok(false);
         }
         let version = Box::pin(with_timeout(&self.api).run(&maintenance::Version)).await.map_err(timeout_as_outage)?;
@@ -112,9 +119,13 @@ impl History {
     }
 
     fn get<'a>(&'a self, key: &'a [u8], end: &'a [u8], query: Query) -> BoxFuture<'a, Result<Box<KvResponse>>> {
+        let request = KvRequest::new(&KvCall::Single(operation(key, end, query)), &self.api.config().namespace);
+        Box::pin(async move { self.send(request?).await })
+    }
+
+    fn send(&self, request: KvRequest) -> BoxFuture<'_, Result<Box<KvResponse>>> {
         Box::pin(async move {
             let _permit = permit(&self.api).await;
-            let request = KvRequest::new(&KvCall::Single(operation(key, end, query)), &self.api.config().namespace)?;
             let api = with_timeout(&self.api);
             let send = || -> BoxFuture<'_, _> { Box::pin(kv::run(&api, &request)) };
             let resend = async {
@@ -125,6 +136,12 @@ impl History {
             result.map_err(timeout_as_outage)
         })
     }
+}
+
+/// Asks for one of the keys at `revision` that were put after `newest`. etcd counts the keys before it filters them.
+pub fn newer_than(newest: i64, revision: i64) -> Query {
+    let mod_revisions = Revisions { min: newest.saturating_add(1), max: 0 };
+    Query { revision, mod_revisions, limit: 1, keys_only: true, ..Query::default() }
 }
 
 fn operation<'a>(key: &'a [u8], end: &'a [u8], query: Query) -> Operation<'a> {

@@ -5,9 +5,10 @@
 //! `follower.rs` or `compat/watch/follower.rs`.
 
 use std::sync::{Arc, OnceLock};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use super::connect::{OpenStream, StreamAttempt};
+use super::refusals::Oversized;
 use super::serving::{StreamEnd, StreamLoop};
 use super::slot::{SlotEnd, WatchSlot, shortest_idle_timeout};
 use super::stream::Stream;
@@ -26,9 +27,16 @@ use crate::rt;
 use crate::rt::clock;
 use crate::v3::Api;
 use crate::v3::login::Login;
+use crate::v3::maintenance::ABSENT_KEY;
 
 /// The pauses between streams that make no progress. A watcher whose reader is waiting registers again at once.
-const PAUSES: Backoff = Backoff::between(Duration::from_millis(50), Duration::from_secs(1));
+const PAUSES: Backoff = Backoff::between(Duration::from_millis(50), Duration::from_secs(3));
+
+/// Longer than a watcher pauses after an error.
+const SETBACKS_LAST: Duration = Duration::from_secs(5);
+
+/// A longer key might be too large for the member, and no other watcher must fail for that.
+const MAX_PROBE_KEY_LEN: usize = 64 << 10;
 
 /// The limit of new logins in a row without progress on a stream. One is enough unless users or roles are being
 /// changed.
@@ -38,17 +46,32 @@ pub struct Keeper {
     api: Api,
     /// The slots that are not on a stream yet.
     waiting: Vec<Arc<WatchSlot>>,
+    setbacks: Setbacks,
+    /// Set if the last stream could not be opened because etcd refused the login.
+    login_refusal: OnceLock<Refusal>,
+    /// Set on a normal exit, after which another keeper may be running.
+    has_ended: bool,
+}
+
+/// What went wrong with the last streams. It outlasts the keeper, which ends whenever all watchers are between slots.
+pub struct Setbacks {
     failures: Failures,
     pauses: Backoff,
     /// The login that a member rejected. `renewals` counts such rejections in a row.
     outdated: Option<Arc<Login>>,
     renewals: u32,
-    /// See `StreamLoop`.
+    /// See `Checks`.
     silent_streams: u32,
-    /// Set if the last stream could not be opened because etcd refused the login.
-    login_refusal: OnceLock<Refusal>,
-    /// Set on a normal exit, after which another keeper may be running.
-    has_ended: bool,
+    oversized: Option<Oversized>,
+    /// When the last keeper ended.
+    left_at: Option<Instant>,
+}
+
+impl Default for Setbacks {
+    fn default() -> Setbacks {
+        let (failures, pauses) = (Failures::default(), PAUSES);
+        Setbacks { failures, pauses, outdated: None, renewals: 0, silent_streams: 0, oversized: None, left_at: None }
+    }
 }
 
 /// Adds a slot to the stream, and starts a keeper if none is running.
@@ -70,26 +93,21 @@ impl Drop for Keeper {
 
 impl Keeper {
     fn new(api: Api) -> Keeper {
-        Keeper {
-            api,
-            waiting: Vec::new(),
-            failures: Failures::default(),
-            pauses: PAUSES,
-            outdated: None,
-            renewals: 0,
-            silent_streams: 0,
-            login_refusal: OnceLock::new(),
-            has_ended: false,
-        }
+        let is_recent = |setbacks: &Setbacks| setbacks.left_at.is_some_and(|at| clock::since(at) < SETBACKS_LAST);
+        let setbacks = api.state.watches.replace_setbacks(None).filter(is_recent).unwrap_or_default();
+        Keeper { api, waiting: Vec::new(), setbacks, login_refusal: OnceLock::new(), has_ended: false }
     }
 
     async fn run(mut self) {
         loop {
             self.waiting.extend(self.api.state.watches.take().added);
             self.waiting.retain(|slot| !slot.is_released());
+            self.setbacks.oversized.iter().for_each(|oversized| oversized.turn_away(&mut self.waiting));
             if self.waiting.is_empty() {
                 self.has_ended = self.api.state.watches.try_stop_keeper();
                 if self.has_ended {
+                    let setbacks = Setbacks { left_at: Some(clock::read()), ..std::mem::take(&mut self.setbacks) };
+                    self.api.state.watches.replace_setbacks(Some(setbacks));
                     return;
                 }
                 continue;
@@ -103,10 +121,10 @@ impl Keeper {
                 }),
             };
             if let Some(ending) = slot_end {
-                self.failures.clear();
+                self.setbacks.failures.clear();
                 self.waiting.drain(..).for_each(|waiting| waiting.end(ending.clone()));
             }
-            clock::sleep(self.pauses.next_pause()).await;
+            clock::sleep(self.setbacks.pauses.next_pause()).await;
         }
     }
 
@@ -116,33 +134,42 @@ impl Keeper {
         let (open, endpoint) = Box::pin(self.open()).await?;
         // Opening consumed the notification for the slots added meanwhile, so take them now.
         self.waiting.extend(self.api.state.watches.take().added);
-        let mut stream = Stream::new(open, endpoint, self.renewals < MAX_RENEWALS);
+        let mut stream = Stream::new(open, endpoint, self.setbacks.renewals < MAX_RENEWALS);
         let (ended, progressed, was_trusted) = {
-            let mut stream_loop = StreamLoop::new(&self.api, &mut stream, &mut self.silent_streams);
+            let Setbacks { silent_streams, oversized, .. } = &mut self.setbacks;
+            let mut stream_loop = StreamLoop::new(&self.api, &mut stream, *silent_streams, oversized.as_ref());
             let ended = stream_loop.serve(std::mem::take(&mut self.waiting)).await;
+            *silent_streams = stream_loop.checks.silent_streams;
             (ended, stream_loop.has_progressed(), stream_loop.was_trusted())
         };
         if was_trusted {
-            self.failures.clear();
+            self.setbacks.failures.clear();
         }
         if progressed {
-            self.pauses.reset();
-            self.renewals = 0;
+            self.setbacks.pauses.reset();
+            self.setbacks.renewals = 0;
         }
         if matches!(ended, StreamEnd::Broken(_) | StreamEnd::Distrusted(_)) {
             self.api.cluster().metrics.watch_reconnects.add(1);
+            // The next member may have another limit.
+            self.setbacks.oversized = None;
         }
         if matches!(ended, StreamEnd::Distrusted(_)) {
             // A NAT that has forgotten this connection has probably also forgotten the one for logins and reads.
             self.api.caller.pool.channels().forget(&stream.open.grpc.target.origin);
+            stream.open.grpc.leave_address();
         }
         let endpoint = stream.endpoint.clone();
         let failed = match ended {
             StreamEnd::Unneeded => return Ok(true),
             StreamEnd::OutdatedLogin => {
                 reach(Branch::WatchLoginIsOutdated);
-                self.outdated = stream.open.grpc.login.clone();
-                self.renewals += 1;
+                self.setbacks.outdated = stream.open.grpc.login.clone();
+                self.setbacks.renewals += 1;
+                Ok(())
+            }
+            StreamEnd::Oversized(oversized) => {
+                self.setbacks.oversized = Some(oversized);
                 Ok(())
             }
             StreamEnd::Broken(error) if progressed => {
@@ -166,8 +193,9 @@ impl Keeper {
     async fn open(&mut self) -> Result<(OpenStream, Arc<Endpoint>)> {
         let config = self.api.config();
         let idle_timeout = shortest_idle_timeout(self.waiting.iter());
-        let outdated = self.outdated.take();
-        let key = self.waiting.first().map(|waiting| waiting.keys.start.clone()).unwrap_or_default();
+        let outdated = self.setbacks.outdated.take();
+        let mut keys = self.waiting.iter().map(|waiting| &waiting.keys.start);
+        let key = keys.find(|key| key.len() <= MAX_PROBE_KEY_LEN).cloned().unwrap_or(ABSENT_KEY.into());
         let (api, login_refusal) = (&self.api, &self.login_refusal);
         let attempt = StreamAttempt { api, idle_timeout, key: &key, outdated: outdated.as_ref(), login_refusal };
         let connect_timeout = [config.connect_timeout, idle_timeout].into_iter().flatten().min();
@@ -175,7 +203,7 @@ impl Keeper {
         let endpoints = self.api.cluster().ring.current();
         let mut call_log = CallLog::new(Effect::Read);
         let opened = run_attempts(&attempt, None, &mut endpoints.round(), &limits, &mut call_log, &config.log).await?;
-        call_log.take_errors(Status::Timeout, "").into_iter().for_each(|error| self.failures.record(error));
+        call_log.take_errors(Status::Timeout, "").into_iter().for_each(|error| self.setbacks.failures.record(error));
         Ok(opened)
     }
 
@@ -185,6 +213,6 @@ impl Keeper {
 
     fn fail_over(&mut self, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
         self.log(&error);
-        self.failures.fail_over(self.api.cluster(), error, endpoint)
+        self.setbacks.failures.fail_over(self.api.cluster(), error, endpoint)
     }
 }

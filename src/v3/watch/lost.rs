@@ -12,6 +12,10 @@ pub enum Lost {
     Compacted {
         first: i64,
     },
+    /// An old server has compacted at this revision, and so erased any deletes in it.
+    ErasedDeletes {
+        revision: i64,
+    },
     /// The cluster has only reached revision `current`.
     Future {
         current: i64,
@@ -23,6 +27,9 @@ impl Lost {
     pub fn error(self, position: i64) -> Error {
         let why = match self {
             Lost::Compacted { first } => format!("the history has been compacted at revision {first}"),
+            Lost::ErasedDeletes { revision } => {
+                format!("the history has been compacted at revision {revision}, whose deletes this etcd erases")
+            }
             Lost::Future { current } => {
                 format!("the cluster is only at revision {current}, and may have been restored")
             }
@@ -30,6 +37,7 @@ impl Lost {
         };
         let (code, what, index) = match self {
             Lost::Compacted { first } => (RefusalCode::Compacted, "has been compacted", index(first - 1)),
+            Lost::ErasedDeletes { revision } => (RefusalCode::Compacted, "has been compacted", index(revision)),
             _ => (RefusalCode::FutureRevision, "is a future revision", 0),
         };
         let text = format!(

@@ -1,143 +1,259 @@
 //! Decides how far the watches of a stream have got while they receive no events.
 //!
-//! Before etcd 3.4.25 and 3.5.8, the response to a progress request can overtake events, and is sent even while a watch
-//! still reads history. So a revision counts only one round of requests later, and only for watches that have caught up.
+//! Since 3.4.25 and 3.5.8, a report of progress is *ordered*: it follows all earlier events, and is withheld while any
+//! watch of the stream is behind. Older servers answer at once, whatever is still to come. Their report counts only for
+//! a watch that is known to be *synced*, which etcd gives each event as it happens, and only after a further report
+//! without older events in between.
 
 use super::events::Envelope;
+use crate::v3::decode::index;
 
 /// etcd sends a watch at most this many revisions of history at once, so a smaller batch is the last.
-const HISTORY_BATCH: u64 = 1000;
+const HISTORY_BATCH: usize = 1000;
 
-/// A member reads this many revisions of history in less than a round.
-const SHORT_HISTORY: u64 = 100_000;
+/// etcd queues this many responses for a stream. A watch whose response does not fit is no longer synced.
+const SERVER_QUEUE: usize = 128;
 
-/// A member serves the history of 512 watches at a time, and of at least this many in a round.
-const WATCHES_PER_ROUND: u64 = 1024;
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Report {
+    /// Every watch that the server had has received all events up to this revision.
+    Ordered(u64),
+    /// Every synced watch has.
+    Settled(u64),
+}
 
-/// After this many rounds without events, a member has no more history for a watch. That holds only for rounds that
-/// begin with a probe, which waits while the member reads history.
-const QUIET_ROUNDS: u64 = 8;
-
-/// The rounds of one stream.
+/// The requests for progress on one stream, and their responses.
 #[derive(Default)]
 pub struct Rounds {
-    /// The store's revision in an earlier round.
+    is_ordered: bool,
+    /// The responses that may still come. A server whose reports are ordered drops the requests that it cannot answer.
+    owed: u32,
+    /// The last request, until it is answered.
+    open: Option<Request>,
+    /// The store's revision in an earlier report that was not ordered.
     candidate: u64,
     /// Whether events from before the candidate have arrived in this round, so that more may be on their way.
     has_late_events: bool,
-    is_open: bool,
+    /// The responses with events in this round, and in those before it that may belong to the same burst.
+    messages: usize,
+    earlier_messages: usize,
+}
+
+struct Request {
+    /// Of the first create request after it.
+    next_id: i64,
+    had_watches: bool,
+    /// Whether a later create request was answered, and whether events have arrived.
+    is_overtaken: bool,
+    has_events: bool,
 }
 
 impl Rounds {
-    pub fn begin(&mut self) {
-        self.is_open = true;
+    pub fn is_ordered(&self) -> bool {
+        self.is_ordered
+    }
+
+    pub fn owed(&self) -> u32 {
+        self.owed
+    }
+
+    pub fn is_unanswered(&self) -> bool {
+        self.open.is_some()
+    }
+
+    /// A report settles the one before only if it was requested after that had arrived.
+    pub fn may_begin(&self) -> bool {
+        self.is_ordered || self.open.is_none()
+    }
+
+    pub fn begin(&mut self, next_id: i64, had_watches: bool) {
+        // The server has since been idle and responsive, so it holds no report back.
+        if self.open.as_ref().is_some_and(|last| last.is_overtaken && !last.has_events) {
+            self.owed = 0;
+        }
+        self.owed = self.owed.saturating_add(1);
+        self.open = Some(Request { next_id, had_watches, is_overtaken: false, has_events: false });
+    }
+
+    /// Records the response to the create request with this id. Older servers answer both kinds of request in order, so
+    /// a response that overtakes a report shows a newer one. It always does on a stream without watches.
+    pub fn on_created(&mut self, requested_id: i64) {
+        let Some(request) = self.open.as_mut().filter(|request| requested_id >= request.next_id) else { return };
+        (self.is_ordered, request.is_overtaken) = (true, true);
+        if !request.had_watches {
+            (self.owed, self.open) = (self.owed.saturating_sub(1), None);
+        }
     }
 
     pub fn on_events(&mut self, store_revision: u64) {
         self.has_late_events |= store_revision <= self.candidate;
+        self.messages = self.messages.saturating_add(1);
+        if let Some(request) = &mut self.open {
+            request.has_events = true;
+        }
     }
 
-    /// Ends the round. Returns the revision up to which the events of all watches that have caught up have arrived.
-    pub fn end(&mut self, store_revision: u64) -> Option<u64> {
-        if !std::mem::take(&mut self.is_open) || std::mem::take(&mut self.has_late_events) {
+    /// Whether the server's queue may have been full.
+    pub fn is_congested(&self) -> bool {
+        self.messages.saturating_add(self.earlier_messages) >= SERVER_QUEUE
+    }
+
+    /// Interprets a response for all watches.
+    pub fn end(&mut self, store_revision: u64) -> Option<Report> {
+        (self.owed, self.open) = (self.owed.checked_sub(1)?, None);
+        if self.is_ordered {
+            return Some(Report::Ordered(store_revision));
+        }
+        if std::mem::take(&mut self.has_late_events) {
             return None;
         }
-        Some(std::mem::replace(&mut self.candidate, store_revision))
+        self.earlier_messages = std::mem::take(&mut self.messages);
+        Some(Report::Settled(std::mem::replace(&mut self.candidate, store_revision)))
     }
 }
 
-/// Whether the member may still have history to send to one watch.
+/// How far one watch is known to be.
 #[derive(Default)]
-pub struct Backlog {
-    /// The rounds that the member may need, whatever events arrive.
-    rounds: u64,
-    /// The rounds with a probe that it may need, unless a short batch arrives.
-    quiet_rounds: u64,
+pub struct Standing {
+    /// All events up to this revision have arrived.
+    complete: u64,
+    is_synced: bool,
+    is_filtered: bool,
+    /// The store's revision when the watch was created, and the reports from before that which may still come.
+    created_at: u64,
+    earlier_reports: u32,
     /// The number of events so far in a fragmented response.
-    fragment_events: u64,
+    fragment_events: usize,
+    /// The reviews since the watch was created or last had events. None if that was after the previous review.
+    quiet_reviews: Option<u32>,
 }
 
-impl Backlog {
-    /// For a watch that starts `history` revisions in the past, on a stream of this many watches.
-    pub fn new(history: u64, is_filtered: bool, watches: usize) -> Backlog {
-        // A filter can shorten or hide a batch, so allow a round for each.
-        let batches = if is_filtered { history / HISTORY_BATCH } else { 0 };
-        Backlog {
-            rounds: if history == 0 { 0 } else { 1 + batches + watches as u64 / WATCHES_PER_ROUND },
-            quiet_rounds: if history < SHORT_HISTORY { 0 } else { QUIET_ROUNDS },
+impl Standing {
+    /// For a watch of the events after revision `after`.
+    pub fn new(after: u64, created_at: u64, is_filtered: bool, earlier_reports: u32) -> Standing {
+        let is_synced = after >= created_at;
+        let quiet_reviews = Some(0);
+        Standing {
+            complete: after,
+            is_synced,
+            is_filtered,
+            created_at,
+            earlier_reports,
             fragment_events: 0,
+            quiet_reviews,
         }
+    }
+
+    pub fn complete(&self) -> u64 {
+        self.complete
+    }
+
+    pub fn is_synced(&self) -> bool {
+        self.is_synced
+    }
+
+    /// Counts a review. Returns how many in a row have found the watch *stuck*: quiet, and not known to be synced.
+    pub fn on_review(&mut self) -> u32 {
+        let reviews = self.quiet_reviews.map_or(0, |reviews| reviews.saturating_add(1));
+        self.quiet_reviews = Some(reviews);
+        if self.is_synced { 0 } else { reviews }
     }
 
     /// `last_revision` is that of the message's last event.
-    pub fn on_events(&mut self, envelope: &Envelope, last_revision: i64) {
-        let count = self.fragment_events.saturating_add(envelope.event_count as u64);
+    pub fn on_events(&mut self, envelope: &Envelope, last_revision: i64, is_congested: bool) {
+        let count = self.fragment_events.saturating_add(envelope.event_count);
+        // A filter can shorten a full batch.
+        let is_last = last_revision == envelope.revision || (count < HISTORY_BATCH && !self.is_filtered);
+        self.is_synced = is_last && !envelope.is_fragment && !is_congested;
+        (self.earlier_reports, self.quiet_reviews) = (0, None);
         self.fragment_events = if envelope.is_fragment { count } else { 0 };
-        self.quiet_rounds = if count < HISTORY_BATCH || last_revision == envelope.revision { 0 } else { QUIET_ROUNDS };
-    }
-
-    /// Whether a response has arrived only in part.
-    pub fn is_between_fragments(&self) -> bool {
-        self.fragment_events > 0
-    }
-
-    /// Counts a round. Returns whether the watch had caught up before it.
-    pub fn on_round(&mut self, had_probe: bool) -> bool {
-        let has_caught_up = self.rounds == 0 && self.quiet_rounds == 0 && !self.is_between_fragments();
-        match self.rounds {
-            0 => self.quiet_rounds = self.quiet_rounds.saturating_sub(had_probe.into()),
-            _ => self.rounds -= 1,
+        if !envelope.is_fragment {
+            self.complete = self.complete.max(index(last_revision));
         }
-        has_caught_up
+    }
+
+    /// Returns the watch's new position, if the report gives it one.
+    pub fn on_report(&mut self, report: Report) -> Option<u64> {
+        match report {
+            Report::Ordered(revision) if revision <= self.created_at && self.earlier_reports > 0 => {
+                self.earlier_reports -= 1;
+                None
+            }
+            Report::Ordered(revision) => self.on_notification(revision),
+            Report::Settled(revision) if self.is_synced => self.advance(revision),
+            Report::Settled(_) => None,
+        }
+    }
+
+    /// The same for a notification to this one watch, which is ordered on every version.
+    pub fn on_notification(&mut self, revision: u64) -> Option<u64> {
+        if self.fragment_events > 0 {
+            return None;
+        }
+        (self.is_synced, self.earlier_reports) = (true, 0);
+        self.advance(revision)
+    }
+
+    fn advance(&mut self, revision: u64) -> Option<u64> {
+        (revision > self.complete).then(|| {
+            self.complete = revision;
+            revision
+        })
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use super::Report::*;
     use super::*;
 
-    fn round(rounds: &mut Rounds, revision: u64) -> Option<u64> {
-        rounds.begin();
+    fn round(rounds: &mut Rounds, revision: u64) -> Option<Report> {
+        rounds.begin(7, true);
         rounds.end(revision)
     }
 
-    fn rounds_to_catch_up(backlog: &mut Backlog, had_probe: bool) -> Option<u64> {
-        (0..100).find(|_| backlog.on_round(had_probe))
-    }
-
     #[test]
-    fn a_revision_counts_after_a_round_without_older_events() {
+    fn an_old_server_settles_a_revision_by_a_round_without_older_events() {
         let mut rounds = Rounds::default();
-        assert_eq!(round(&mut rounds, 10), Some(0));
+        assert_eq!(round(&mut rounds, 10), Some(Settled(0)));
         assert_eq!(rounds.end(11), None, "a second response is no round");
         rounds.on_events(10);
         assert_eq!(round(&mut rounds, 20), None);
         rounds.on_events(11);
-        assert_eq!([30, 40].map(|revision| round(&mut rounds, revision)), [Some(10), Some(30)]);
+        assert_eq!([30, 40].map(|revision| round(&mut rounds, revision)), [Some(Settled(10)), Some(Settled(30))]);
     }
 
     #[test]
-    fn a_new_watch_waits_as_long_as_its_history_may_take() {
-        for (history, is_filtered, watches, expected) in
-            [(0, true, 5000, 0), (5000, false, 1, 1), (5000, true, 1, 6), (1, false, 5000, 5), (400_000, false, 1, 9)]
-        {
-            assert_eq!(rounds_to_catch_up(&mut Backlog::new(history, is_filtered, watches), true), Some(expected));
-        }
+    fn a_server_that_lets_a_later_request_overtake_a_report_orders_its_reports() {
+        let mut rounds = Rounds::default();
+        rounds.begin(7, false);
+        rounds.on_created(6);
+        assert!(!rounds.may_begin());
+        rounds.on_created(7);
+        assert_eq!((rounds.owed(), round(&mut rounds, 10)), (0, Some(Ordered(10))));
+    }
+
+    #[test]
+    fn a_report_that_may_be_older_than_a_watch_does_not_pass_its_history() {
+        let mut standing = Standing::new(5, 10, false, 2);
+        assert_eq!([10; 3].map(|revision| standing.on_report(Ordered(revision))), [None, None, Some(10)]);
+        assert_eq!(Standing::new(5, 10, false, 2).on_report(Ordered(11)), Some(11));
     }
 
     #[test]
     fn a_full_batch_announces_more_unless_it_reaches_the_revision_of_the_store() {
-        let mut backlog = Backlog::new(400_000, false, 1);
-        assert_eq!(rounds_to_catch_up(&mut backlog, false), None);
-        for (event_count, is_fragment, last, expected) in [
-            (1000, false, 7, None),
-            (900, true, 7, None),
-            (100, false, 7, None),
-            (999, false, 7, Some(0)),
-            (5000, false, 9, Some(0)),
+        let mut standing = Standing::new(1, 9, false, 0);
+        assert_eq!(standing.on_report(Settled(9)), None);
+        for (event_count, is_fragment, last, is_congested, is_synced) in [
+            (1000, false, 7, false, false),
+            (900, true, 7, false, false),
+            (100, false, 7, false, false),
+            (999, false, 7, false, true),
+            (5000, false, 9, false, true),
+            (1, false, 9, true, false),
         ] {
-            backlog.on_events(&Envelope { watch_id: 1, revision: 9, is_fragment, event_count }, last);
-            assert_eq!(rounds_to_catch_up(&mut backlog, false), expected, "after {event_count} events");
+            standing.on_events(&Envelope { watch_id: 1, revision: 9, is_fragment, event_count }, last, is_congested);
+            assert_eq!(standing.is_synced(), is_synced, "after {event_count} events");
         }
     }
 }

@@ -7,13 +7,13 @@ use crate::v3::messages::watch_create_request::FilterType;
 use crate::v3::messages::watch_request::RequestUnion;
 use crate::v3::messages::{WatchCancelRequest, WatchCreateRequest, WatchProgressRequest, WatchRequest};
 
-/// Creates the watch of a slot with the given id.
-pub fn create(watch_id: i64, slot: &WatchSlot) -> WatchRequest {
+/// Creates the watch of a slot with the given id. A `start_revision` of 0 means from now on.
+pub fn create(watch_id: i64, slot: &WatchSlot, start_revision: u64) -> WatchRequest {
     let filters = [slot.skip_puts.then_some(FilterType::Noput), slot.skip_deletes.then_some(FilterType::Nodelete)];
     request(RequestUnion::CreateRequest(WatchCreateRequest {
         key: slot.keys.start.clone(),
         range_end: slot.keys.end.clone(),
-        start_revision: i64::try_from(slot.start_revision).unwrap_or(i64::MAX),
+        start_revision: i64::try_from(start_revision).unwrap_or(i64::MAX),
         progress_notify: true,
         filters: filters.into_iter().flatten().map(Into::into).collect(),
         prev_kv: slot.prev_kv,
@@ -24,8 +24,18 @@ pub fn create(watch_id: i64, slot: &WatchSlot) -> WatchRequest {
 
 /// Creates a watch that filters out all events, only to get a response. The user should be permitted to watch `key`.
 pub fn probe(watch_id: i64, key: Bytes) -> WatchRequest {
+    request(RequestUnion::CreateRequest(probe_request(watch_id, key)))
+}
+
+/// A probe of an empty range. etcd refuses it, which is a response too and leaves no watch to cancel.
+pub fn empty_probe(watch_id: i64, key: Bytes) -> WatchRequest {
+    let create = WatchCreateRequest { range_end: key.clone(), ..probe_request(watch_id, key) };
+    request(RequestUnion::CreateRequest(create))
+}
+
+fn probe_request(watch_id: i64, key: Bytes) -> WatchCreateRequest {
     let filters = vec![FilterType::Noput.into(), FilterType::Nodelete.into()];
-    request(RequestUnion::CreateRequest(WatchCreateRequest { key, filters, watch_id, ..Default::default() }))
+    WatchCreateRequest { key, filters, watch_id, ..Default::default() }
 }
 
 pub fn cancel(watch_id: i64) -> WatchRequest {

@@ -3,14 +3,15 @@
 use std::collections::VecDeque;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use bytes::Bytes;
 use tokio::sync::Notify;
 
 use super::assembler::Assembler;
+use super::commits::{Commits, Moment};
 use super::events::Envelope;
-use super::progress::Backlog;
+use super::progress::{Report, Standing};
 use crate::cluster::config::Config;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::Error;
@@ -54,9 +55,9 @@ struct SlotState {
     weight: usize,
     /// The watch id on the stream.
     id: Option<i64>,
-    /// The highest revision of `SlotUpdate::Progress`.
-    complete: u64,
-    backlog: Backlog,
+    standing: Standing,
+    /// Whether the watch was requested anew, from now on.
+    is_restarted: bool,
     assembler: Assembler,
     /// Set once the watcher has given the slot up.
     is_released: bool,
@@ -65,13 +66,18 @@ struct SlotState {
 /// A message from the stream to a watcher.
 pub enum SlotUpdate {
     /// A member has created the watch. Events after the header's revision will follow.
-    Created(ResponseHeader, Arc<Endpoint>),
+    Created(ResponseHeader, Arc<Endpoint>, Arc<Commits>),
     Events(Box<WatchResponse>),
     Batch(Events),
     /// All events up to this revision have arrived.
     Progress(i64),
-    /// The cluster had committed nothing after this revision at this time.
-    Committed(i64, Instant),
+    /// The stream has not shown that the watch has all that was committed at this time. A mirror hears this after each
+    /// such round, a watcher once if it is stuck.
+    Unconfirmed {
+        at: Moment,
+        /// Whether reports of progress would count for a watch from now on, and do not for this one.
+        is_stuck: bool,
+    },
     /// The last update of the slot.
     Ended(SlotEnd),
 }
@@ -151,24 +157,41 @@ impl WatchSlot {
         Some(update)
     }
 
-    /// Records that the member has created the watch with this id, on a stream of this many watches.
-    pub fn on_created(&self, id: i64, header: ResponseHeader, endpoint: &Arc<Endpoint>, watches: usize) {
+    /// Records that the member has created the watch with this id. So many reports from before that may still come.
+    pub fn on_created(
+        &self,
+        id: i64,
+        header: ResponseHeader,
+        endpoint: Arc<Endpoint>,
+        commits: Arc<Commits>,
+        earlier_reports: u32,
+    ) {
         let now = index(header.revision);
         let after = self.start_revision.checked_sub(1).unwrap_or(now);
         let mut state = self.state();
         state.id = Some(id);
-        state.backlog = Backlog::new(now.saturating_sub(after), self.skip_puts || self.skip_deletes, watches);
+        state.standing = Standing::new(after, now, self.skip_puts || self.skip_deletes, earlier_reports);
         state.assembler = Assembler::after(after.cast_signed());
-        self.push(state, SlotUpdate::Created(header, endpoint.clone()));
+        self.push(state, SlotUpdate::Created(header, endpoint, commits));
+    }
+
+    /// Returns true, once, if the watch starts after this revision.
+    pub fn begin_restart(&self, store_revision: u64) -> bool {
+        self.start_revision > store_revision && !std::mem::replace(&mut self.state().is_restarted, true)
+    }
+
+    /// Returns the previous id.
+    pub fn replace_id(&self, id: i64) -> Option<i64> {
+        self.state().id.replace(id)
     }
 
     /// Queues events for the keys API. If the queue is full, ends the slot with `SlotEnd::TooSlow` instead.
-    pub fn push_events(&self, response: WatchResponse) -> Result<(), TooSlow> {
+    pub fn push_events(&self, response: WatchResponse, is_congested: bool) -> Result<(), TooSlow> {
         let WatchResponse { watch_id, fragment: is_fragment, .. } = response;
         let (revision, event_count) = (response.header.unwrap_or_default().revision, response.events.len());
         let last = response.events.last().and_then(|event| event.kv.as_ref()).map_or(0, |kv| kv.mod_revision);
         let mut state = self.state();
-        state.backlog.on_events(&Envelope { watch_id, revision, is_fragment, event_count }, last);
+        state.standing.on_events(&Envelope { watch_id, revision, is_fragment, event_count }, last, is_congested);
         self.push_if_room(state, SlotUpdate::Events(Box::new(response)))
     }
 
@@ -178,10 +201,11 @@ impl WatchSlot {
         message: Bytes,
         envelope: &Envelope,
         config: &Config,
+        is_congested: bool,
     ) -> Result<Result<(), TooSlow>, DecodeError> {
         let mut state = self.state();
         let batch = state.assembler.add(message, envelope, self.prev_kv, config)?;
-        state.backlog.on_events(envelope, batch.as_ref().map_or(0, |batch| batch.revision));
+        state.standing.on_events(envelope, batch.as_ref().map_or(0, |batch| batch.revision), is_congested);
         Ok(batch.map_or(Ok(()), |batch| self.push_if_room(state, SlotUpdate::Batch(batch))))
     }
 
@@ -215,27 +239,19 @@ impl WatchSlot {
         self.notify.notify_one();
     }
 
-    /// Records a progress notification for this watch, which is ordered with its events.
-    pub fn on_watch_progress(&self, revision: u64) {
-        let mut state = self.state();
-        if !state.backlog.is_between_fragments() {
-            state.backlog = Backlog::default();
-            self.advance(state, revision);
-        }
+    /// Records a progress notification for this one watch.
+    pub fn on_notification(&self, revision: u64) {
+        self.advance(|standing| standing.on_notification(revision));
     }
 
-    /// Records the result of `Rounds::end`.
-    pub fn on_round(&self, revision: u64) {
-        let mut state = self.state();
-        if state.backlog.on_round(self.reports != Reports::Changes) {
-            self.advance(state, revision);
-        }
+    pub fn on_report(&self, report: Report) {
+        self.advance(|standing| standing.on_report(report));
     }
 
     /// Reports do not pile up for a watcher that nobody reads.
-    fn advance(&self, mut state: MutexGuard<'_, SlotState>, revision: u64) {
-        if revision > state.complete {
-            state.complete = revision;
+    fn advance(&self, new_position: impl FnOnce(&mut Standing) -> Option<u64>) {
+        let mut state = self.state();
+        if let Some(revision) = new_position(&mut state.standing) {
             if matches!(state.queue.back(), Some(SlotUpdate::Progress(_))) {
                 state.queue.pop_back();
             }
@@ -243,10 +259,21 @@ impl WatchSlot {
         }
     }
 
-    pub fn on_committed(&self, revision: i64, at: Instant) {
+    /// The revision up to which all events have arrived, and whether the watch is known to be synced.
+    pub fn standing(&self) -> (u64, bool) {
+        let standing = &self.state().standing;
+        (standing.complete(), standing.is_synced())
+    }
+
+    /// See `Standing::on_review`.
+    pub fn on_review(&self) -> u32 {
+        self.state().standing.on_review()
+    }
+
+    pub fn on_unconfirmed(&self, at: Moment, is_stuck: bool) {
         let state = self.state();
-        if self.reports == Reports::Currency && state.queue.len() < MAX_UPDATES / 2 {
-            self.push(state, SlotUpdate::Committed(revision, at));
+        if state.queue.len() < MAX_UPDATES / 2 {
+            self.push(state, SlotUpdate::Unconfirmed { at, is_stuck });
         }
     }
 
@@ -290,6 +317,8 @@ pub fn shortest_idle_timeout<'a>(watchers: impl Iterator<Item = &'a Arc<WatchSlo
 
 #[cfg(test)]
 mod tests {
+    use std::time::Instant;
+
     use super::*;
     use crate::rt::park::wait_until;
     use crate::v3::messages::{Event, KeyValue};
@@ -311,7 +340,7 @@ mod tests {
     fn a_watcher_that_takes_nothing_hears_behind_all_that_waits_that_it_was_too_slow() {
         for (bytes, limit) in [(0, MAX_UPDATES), (MAX_WEIGHT / 2, 1), (2 * MAX_WEIGHT, 1)] {
             let slot = slot();
-            let taken = std::iter::from_fn(|| slot.push_events(events(bytes)).ok()).count();
+            let taken = std::iter::from_fn(|| slot.push_events(events(bytes), false).ok()).count();
             assert_eq!(taken, limit, "of {bytes} bytes");
             let mut events = 0;
             let ending = loop {

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use tokio::sync::Notify;
 
+use super::keeper::Setbacks;
 use super::slot::{WatchSlot, shortest_idle_timeout};
 
 #[derive(Default)]
@@ -18,6 +19,8 @@ struct SlotsState {
     changes: Changes,
     /// Whether a keeper task is running.
     has_keeper: bool,
+    /// What the last keeper has left for the next one.
+    setbacks: Option<Setbacks>,
 }
 
 /// The changes since the last `WatchSlots::take`.
@@ -68,6 +71,11 @@ impl WatchSlots {
         let mut state = self.state();
         state.has_keeper = !state.changes.added.is_empty();
         !state.has_keeper
+    }
+
+    /// Returns what was there before.
+    pub fn replace_setbacks(&self, setbacks: Option<Setbacks>) -> Option<Setbacks> {
+        std::mem::replace(&mut self.state().setbacks, setbacks)
     }
 
     /// Records that the keeper ended early. Returns the changes that it did not take.

@@ -8,9 +8,12 @@ use bytes::Bytes;
 use prost::Message;
 
 use super::assembler::revision_limit;
-use super::connect::{OpenStream, is_ambiguous, parse_refusal};
+use super::commits::{Commits, Moment};
+use super::connect::OpenStream;
 use super::events::Envelope;
+use super::history::MAX_COMPARED_REVISIONS;
 use super::progress::Rounds;
+use super::refusals::{is_ambiguous, parse_refusal, refused_ending, refuses_chosen_id};
 use super::requests;
 use super::requests::MIN_RESPONSE_LIMIT;
 use super::slot::{SlotEnd, TooSlow, WatchSlot};
@@ -18,6 +21,7 @@ use super::slots::Changes;
 use super::unanswered::Unanswered;
 use crate::cluster::config::Config;
 use crate::cluster::endpoint::Endpoint;
+use crate::cluster::watch::check_timeout::MIN_CHECK_TIMEOUT;
 use crate::common::error::Error;
 use crate::common::memory::over_limit_message;
 use crate::common::simulation::{Branch, reach};
@@ -26,9 +30,10 @@ use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::status::Refusal;
 use crate::net::grpc::streaming::Next;
 use crate::rt::clock;
+use crate::types::kv::watch::Reports;
+use crate::v3::decode;
 use crate::v3::decode::{DecodeError, index};
 use crate::v3::messages::WatchResponse;
-use crate::v3::{decode, refusal};
 
 /// The watch id of a response that applies to all watches on the stream.
 const ALL_WATCHES: i64 = -1;
@@ -36,14 +41,18 @@ const ALL_WATCHES: i64 = -1;
 pub struct Stream {
     pub open: OpenStream,
     pub endpoint: Arc<Endpoint>,
+    pub commits: Arc<Commits>,
+    pub opened_at: Instant,
     /// The created watches, by watch id.
     registered: BTreeMap<i64, Arc<WatchSlot>>,
-    /// None stands for a probe.
-    unanswered: Unanswered<Option<Arc<WatchSlot>>>,
-    /// When a probe was sent, until any create request gets a response.
-    pub probed_at: Option<Instant>,
-    /// Set while the probe of a round has no response: with the time of the quorum read before it, if there was one.
-    round_probe: Option<Option<Instant>>,
+    unanswered: Unanswered<Create>,
+    /// Since when a create request has been waiting while none got a response.
+    waiting_since: Option<Instant>,
+    last_message_at: Instant,
+    /// What `has_message_grown` saw last: the length of the incomplete message, and when the one before had arrived.
+    last_partial: (usize, Instant),
+    /// The highest revision in any header.
+    store_revision: u64,
     rounds: Rounds,
     last_round_at: Instant,
     /// A refused watch for which an outdated login may be the only cause.
@@ -51,6 +60,15 @@ pub struct Stream {
     may_log_in_again: bool,
     /// The native watch whose message is being skipped, and its error.
     skipping: Option<(i64, Error)>,
+}
+
+/// What a create request is for.
+enum Create {
+    Probe,
+    Watch(Arc<WatchSlot>),
+    /// A watch from now on, in place of one that starts after the store's revision. etcd reports no progress to any
+    /// watch of the stream while it has such a one.
+    Restart(Arc<WatchSlot>),
 }
 
 /// What a response shows about the member.
@@ -67,15 +85,20 @@ pub enum Evidence {
 impl Stream {
     pub fn new(open: OpenStream, endpoint: Arc<Endpoint>, may_log_in_again: bool) -> Stream {
         let (registered, unanswered) = (BTreeMap::new(), Unanswered::new(open.uses_requested_ids));
+        let now = clock::read();
         Stream {
             open,
             endpoint,
+            commits: Arc::default(),
+            opened_at: now,
             registered,
             unanswered,
-            probed_at: None,
-            round_probe: None,
+            waiting_since: None,
+            last_message_at: now,
+            last_partial: (0, now),
+            store_revision: 0,
             rounds: Rounds::default(),
-            last_round_at: clock::read(),
+            last_round_at: now,
             ambiguous: None,
             skipping: None,
             may_log_in_again,
@@ -83,18 +106,22 @@ impl Stream {
     }
 
     pub fn has_watchers(&self) -> bool {
-        !self.registered.is_empty() || self.unanswered.iter().any(Option::is_some)
+        !self.registered.is_empty() || self.unanswered_watchers().next().is_some()
     }
 
     pub fn watchers(&self) -> impl Iterator<Item = &Arc<WatchSlot>> {
-        self.registered.values().chain(self.unanswered.iter().flatten())
+        self.registered.values().chain(self.unanswered_watchers())
+    }
+
+    pub fn unanswered_watchers(&self) -> impl Iterator<Item = &Arc<WatchSlot>> {
+        self.unanswered.iter().filter_map(|create| if let Create::Watch(slot) = create { Some(slot) } else { None })
     }
 
     /// Creates watches for the added slots and cancels those of the removed ones.
     pub fn apply_changes(&mut self, changes: Changes) -> Result<(), ConnectionError> {
         // Add them all before sending, so that they are notified even if the stream has broken.
         for slot in changes.added.into_iter().filter(|slot| !slot.is_released()) {
-            self.unanswered.add(Some(slot));
+            self.unanswered.add(Create::Watch(slot));
         }
         let mut sent = self.send_pending();
         for slot in changes.removed {
@@ -114,71 +141,123 @@ impl Stream {
 
     /// Sends the create requests that may be sent now.
     fn send_pending(&mut self) -> Result<(), ConnectionError> {
-        while let Some((id, pending)) = self.unanswered.next_to_send() {
-            let request = match pending {
-                Some(watch) => requests::create(id, watch),
-                None => requests::probe(id, self.open.key.clone()),
+        let is_etcd = self.unanswered.uses_requested_ids();
+        while let Some((id, create)) = self.unanswered.next_to_send() {
+            let request = match create {
+                Create::Watch(slot) => requests::create(id, slot, slot.start_revision),
+                Create::Restart(slot) => requests::create(id, slot, 0),
+                Create::Probe if is_etcd => requests::empty_probe(id, self.open.key.clone()),
+                Create::Probe => requests::probe(id, self.open.key.clone()),
             };
+            self.waiting_since.get_or_insert_with(clock::read);
             self.open.send(&request)?;
         }
         Ok(())
     }
 
-    /// The response to any create request shows that the stream is alive.
+    /// The response to any create request shows that the stream works in both directions.
     pub fn send_probe(&mut self) -> Result<(), ConnectionError> {
-        self.probed_at.get_or_insert_with(clock::read);
         if self.unanswered.is_empty() {
-            self.unanswered.add(None);
+            self.unanswered.add(Create::Probe);
         }
         self.send_pending()
     }
 
-    /// Begins a round. Does nothing at a grpc-proxy, which does not support the request.
+    pub fn waiting_since(&self) -> Option<Instant> {
+        self.waiting_since
+    }
+
+    pub fn restart_wait(&mut self) {
+        self.waiting_since = self.waiting_since.map(|_| clock::read());
+    }
+
+    pub fn last_message_at(&self) -> Instant {
+        self.last_message_at
+    }
+
+    /// Whether a message is incomplete, and more of it has arrived since the last call.
+    pub fn has_message_grown(&mut self) -> bool {
+        let partial = (self.open.grpc.incoming.buffered().len(), self.last_message_at);
+        std::mem::replace(&mut self.last_partial, partial) != partial && partial.0 > 0
+    }
+
+    /// When bytes last arrived, if a transfer is under way behind which a response may wait.
+    pub fn busy_at(&mut self) -> Option<Instant> {
+        let heard_at = self.open.grpc.heard_at();
+        // The bytes of an incomplete frame, or of a message that is skipped, show nowhere else.
+        let is_receiving = heard_at > self.last_message_at && clock::since(heard_at) < MIN_CHECK_TIMEOUT;
+        if self.has_message_grown() || is_receiving {
+            return Some(heard_at);
+        }
+        self.unanswered_watchers().next().map(|_| self.last_message_at)
+    }
+
+    /// A grpc-proxy does not support the request.
+    pub fn may_request_progress(&self) -> bool {
+        self.unanswered.uses_requested_ids() && self.rounds.may_begin()
+    }
+
+    /// Whether a report could move a watch to a revision that the store is known to have.
+    pub fn can_advance(&self) -> bool {
+        let mut standings = self.registered.values().map(|slot| slot.standing());
+        standings.any(|(complete, is_synced)| complete < self.store_revision && (is_synced || self.rounds.is_ordered()))
+    }
+
     pub fn request_progress(&mut self) -> Result<(), ConnectionError> {
-        self.last_round_at = clock::read();
-        if !self.unanswered.uses_requested_ids() {
+        if !self.may_request_progress() {
             return Ok(());
         }
-        self.rounds.begin();
+        self.last_round_at = clock::read();
+        if self.rounds.is_unanswered() && self.can_advance() {
+            let ahead = self.registered.values().filter(|slot| slot.begin_restart(self.store_revision));
+            ahead.for_each(|slot| self.unanswered.add(Create::Restart(slot.clone())));
+            self.send_pending()?;
+        }
+        self.rounds.begin(self.unanswered.next_id(), !self.registered.is_empty() || !self.unanswered.is_empty());
         self.open.send(&requests::progress())
     }
 
-    /// Begins a round with a probe, unless an earlier probe has no response yet. The member has all that the cluster
-    /// had committed at `current_at`.
-    pub fn probe_and_request_progress(&mut self, current_at: Option<Instant>) -> Result<(), ConnectionError> {
-        if self.round_probe.is_some() {
-            self.last_round_at = clock::read();
-            return Ok(());
-        }
-        self.round_probe = Some(current_at);
-        self.unanswered.add(None);
-        self.send_probe()?;
-        self.request_progress()
-    }
-
-    /// When a round last began or ended.
+    /// When progress was last requested or reported.
     pub fn last_round_at(&self) -> Instant {
         self.last_round_at
     }
 
-    fn on_probe_response(&mut self, revision: i64) {
-        // The probe of a round is the last one sent.
-        let is_last = self.unanswered.iter().all(Option::is_some);
-        let Some(current_at) = self.round_probe.take_if(|_| is_last) else { return };
-        if let Some(at) = current_at.filter(|_| revision > 0 && self.unanswered.uses_requested_ids()) {
-            self.registered.values().for_each(|slot| slot.on_committed(revision, at));
-        }
-        // Newer servers ignore a progress request while any watch starts after the store's revision.
-        if self.registered.values().any(|slot| slot.start_revision > index(revision)) {
-            reach(Branch::WatchRoundEndsByProbe);
-            self.end_round(index(revision));
+    fn end_round(&mut self, store_revision: u64) {
+        self.last_round_at = self.last_message_at;
+        if let Some(report) = self.rounds.end(store_revision) {
+            self.registered.values().for_each(|slot| slot.on_report(report));
         }
     }
 
-    fn end_round(&mut self, store_revision: u64) {
-        self.last_round_at = clock::read();
-        if let Some(revision) = self.rounds.end(store_revision) {
-            self.registered.values().for_each(|slot| slot.on_round(revision));
+    pub fn store_revision(&self) -> u64 {
+        self.store_revision
+    }
+
+    pub fn is_own_cluster(&self, cluster_id: u64) -> bool {
+        cluster_id == 0 || [0, cluster_id].contains(&self.open.cluster_id)
+    }
+
+    /// Records a linearizable read that was sent at this time.
+    pub fn on_commit(&mut self, revision: i64, sent_at: Moment) {
+        self.store_revision = self.store_revision.max(index(revision));
+        self.commits.record(revision, sent_at);
+    }
+
+    /// Tells the mirrors and watchers that the round which began at this time has not helped.
+    pub fn review(&self, at: Moment) {
+        for slot in self.registered.values().filter(|slot| slot.reports != Reports::Changes) {
+            let complete = slot.standing().0;
+            let stuck_reviews = if self.unanswered.uses_requested_ids() { slot.on_review() } else { 0 };
+            let is_due = match slot.reports {
+                Reports::Currency => self.commits.current_at(complete.cast_signed()) < Some(at),
+                _ => {
+                    let gap = self.store_revision.saturating_sub(complete).cast_signed();
+                    stuck_reviews == 1 && !self.rounds.is_ordered() && (1..=MAX_COMPARED_REVISIONS).contains(&gap)
+                }
+            };
+            if is_due {
+                slot.on_unconfirmed(at, stuck_reviews > 0);
+            }
         }
     }
 
@@ -228,13 +307,15 @@ impl Stream {
 
     /// Decodes a response and routes it to its slot.
     pub fn dispatch(&mut self, message: Bytes, config: &Config) -> Result<Evidence, ConnectionError> {
+        self.last_message_at = clock::read();
         if let Some(envelope) = Envelope::of_events(&message) {
+            self.store_revision = self.store_revision.max(index(envelope.revision));
             self.rounds.on_events(index(envelope.revision));
             let id = envelope.watch_id;
             // The watcher may have left while the response was in flight.
             let Some(slot) = self.registered.get(&id) else { return Ok(Evidence::Events) };
             if slot.is_native {
-                match slot.push_message(message, &envelope, config) {
+                match slot.push_message(message, &envelope, config, self.rounds.is_congested()) {
                     Ok(Ok(())) => {}
                     Ok(Err(TooSlow)) => self.cancel(id)?,
                     Err(why) => self.on_decode_error(id, why, revision_limit(config))?,
@@ -260,10 +341,11 @@ impl Stream {
     }
 
     fn on_response(&mut self, response: WatchResponse) -> Result<Evidence, ConnectionError> {
+        let revision = response.header.as_ref().map_or(0, |header| index(header.revision));
+        self.store_revision = self.store_revision.max(revision);
         if response.created {
             return self.on_created(response);
         }
-        let revision = response.header.as_ref().map_or(0, |header| index(header.revision));
         if response.watch_id == ALL_WATCHES {
             self.end_round(revision);
             return Ok(Evidence::Alive);
@@ -279,14 +361,14 @@ impl Stream {
             return Ok(Evidence::Alive);
         }
         if response.events.is_empty() {
-            slot.on_watch_progress(revision);
+            slot.on_notification(revision);
             return Ok(Evidence::Alive);
         }
         let id = response.watch_id;
         if slot.is_native {
             return Err(ConnectionError::Malformed("events in an encoding that etcd does not use".to_owned()));
         }
-        if slot.push_events(response).is_err() {
+        if slot.push_events(response, self.rounds.is_congested()).is_err() {
             self.cancel(id)?;
         }
         Ok(Evidence::Events)
@@ -294,27 +376,40 @@ impl Stream {
 
     /// Handles the response to a create request.
     fn on_created(&mut self, response: WatchResponse) -> Result<Evidence, ConnectionError> {
-        self.probed_at = None;
         let id = response.watch_id;
-        let pending = self.unanswered.resolve(id);
-        let pending =
-            pending.ok_or_else(|| ConnectionError::Malformed("a watch that nobody has asked for".to_owned()))?;
-        self.send_pending()?;
-        let header = response.header.unwrap_or_default();
-        if pending.is_none() {
-            self.on_probe_response(header.revision);
-        }
-        if response.canceled {
-            return Ok(pending.map_or(Evidence::Alive, |slot| self.on_refused(slot, id, &response.cancel_reason)));
-        }
-        match pending.filter(|slot| !slot.is_released()) {
-            Some(slot) => {
-                slot.on_created(id, header, &self.endpoint, self.registered.len() + self.unanswered.len());
+        let resolved = self.unanswered.resolve(id);
+        let (requested_id, create) =
+            resolved.ok_or_else(|| ConnectionError::Malformed("a watch that nobody has asked for".to_owned()))?;
+        self.rounds.on_created(requested_id);
+        self.waiting_since = (!self.unanswered.is_empty()).then_some(self.last_message_at);
+        let (header, mut evidence) = (response.header.unwrap_or_default(), Evidence::Alive);
+        match (create, response.canceled) {
+            (create, true) if refuses_chosen_id(&response.cancel_reason) && self.unanswered.stop_requesting_ids() => {
+                self.unanswered.add(create);
+            }
+            (Create::Watch(slot), true) => evidence = self.on_refused(slot, id, &response.cancel_reason),
+            (Create::Probe | Create::Restart(_), true) => {}
+            (Create::Watch(slot), false) if !slot.is_released() => {
+                slot.on_created(id, header, self.endpoint.clone(), self.commits.clone(), self.rounds.owed());
                 self.registered.insert(id, slot);
             }
-            None => self.open.send(&requests::cancel(id))?,
+            (Create::Restart(slot), false) => self.on_restarted(slot, id, index(header.revision))?,
+            (Create::Probe | Create::Watch(_), false) => self.open.send(&requests::cancel(id))?,
         }
-        Ok(Evidence::Alive)
+        self.send_pending().map(|()| evidence)
+    }
+
+    /// The new watch takes over only if it has missed nothing. Otherwise the store has reached the old one anyway.
+    fn on_restarted(&mut self, slot: Arc<WatchSlot>, id: i64, revision: u64) -> Result<(), ConnectionError> {
+        let is_needed = slot.id().is_some_and(|old| self.is_registered(old, &slot)) && revision < slot.start_revision;
+        if !is_needed {
+            return self.open.send(&requests::cancel(id));
+        }
+        reach(Branch::WatchIsRestartedFromNow);
+        let old = slot.replace_id(id);
+        self.registered.insert(id, slot);
+        old.map_or(Ok(()), |old| self.cancel(old))?;
+        if self.unanswered.is_empty() { self.request_progress() } else { Ok(()) }
     }
 
     fn on_refused(&mut self, slot: Arc<WatchSlot>, id: i64, reason: &str) -> Evidence {
@@ -329,24 +424,19 @@ impl Stream {
                 return Evidence::Alive;
             }
         }
-        slot.end(self.refused_ending(refusal));
+        slot.end(refused_ending(refusal, &self.endpoint));
         Evidence::Alive
     }
 
-    fn refused_ending(&self, refusal: Refusal) -> SlotEnd {
-        let error = refusal::refused(refusal.clone(), &self.endpoint, Status::Api);
-        SlotEnd::Refused(Arc::new((refusal, error)))
+    /// The refused watch that the caller must explain before it dispatches another response.
+    pub fn ambiguous(&self) -> Option<&WatchSlot> {
+        self.ambiguous.as_ref().map(|(slot, _)| &**slot)
     }
 
-    /// Whether the caller must check if the login is outdated before it dispatches another response.
-    pub fn needs_login_check(&self) -> bool {
-        self.ambiguous.is_some()
-    }
-
-    /// Reports the ambiguous refusal to its watcher, once the login is found not to be the cause.
-    pub fn confirm_refusal(&mut self) {
+    /// Ends that watch, by default with its refusal.
+    pub fn end_ambiguous(&mut self, ending: Option<SlotEnd>) {
         if let Some((slot, refusal)) = self.ambiguous.take() {
-            slot.end(self.refused_ending(refusal));
+            slot.end(ending.unwrap_or_else(|| refused_ending(refusal, &self.endpoint)));
         }
     }
 
@@ -354,7 +444,8 @@ impl Stream {
     pub fn end(&mut self, ending: &SlotEnd) {
         let registered = std::mem::take(&mut self.registered).into_values();
         let ambiguous = self.ambiguous.take().map(|(slot, _)| slot);
-        let others = self.unanswered.drain().flatten().chain(ambiguous);
+        let watch = |create| if let Create::Watch(slot) = create { Some(slot) } else { None };
+        let others = self.unanswered.drain().filter_map(watch).chain(ambiguous);
         registered.chain(others).for_each(|slot| slot.end(ending.clone()));
     }
 }

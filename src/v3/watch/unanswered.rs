@@ -18,12 +18,24 @@ pub struct Unanswered<T> {
     next_id: i64,
     /// Whether the server has given a watch the requested id.
     uses_requested_ids: bool,
+    /// Whether it refuses a request that names one.
+    refuses_ids: bool,
 }
 
 impl<T> Unanswered<T> {
     /// The request that opened the stream has already used `FIRST_ID`.
     pub fn new(uses_requested_ids: bool) -> Unanswered<T> {
-        Unanswered { sent: BTreeMap::new(), waiting: VecDeque::new(), next_id: FIRST_ID + 1, uses_requested_ids }
+        let (sent, waiting) = (BTreeMap::new(), VecDeque::new());
+        Unanswered { sent, waiting, next_id: FIRST_ID + 1, uses_requested_ids, refuses_ids: false }
+    }
+
+    /// Leaves the ids to the server from now on. Returns false if that cannot be what it wants.
+    pub fn stop_requesting_ids(&mut self) -> bool {
+        !self.uses_requested_ids && !std::mem::replace(&mut self.refuses_ids, true)
+    }
+
+    pub fn next_id(&self) -> i64 {
+        self.next_id
     }
 
     pub fn uses_requested_ids(&self) -> bool {
@@ -32,10 +44,6 @@ impl<T> Unanswered<T> {
 
     pub fn iter(&self) -> impl Iterator<Item = &T> {
         self.sent.values().chain(&self.waiting)
-    }
-
-    pub fn len(&self) -> usize {
-        self.sent.len() + self.waiting.len()
     }
 
     pub fn is_empty(&self) -> bool {
@@ -54,17 +62,17 @@ impl<T> Unanswered<T> {
         let request = self.waiting.pop_front()?;
         let id = self.next_id;
         self.next_id += 1;
-        Some((id, self.sent.entry(id).or_insert(request)))
+        Some((if self.refuses_ids { 0 } else { id }, self.sent.entry(id).or_insert(request)))
     }
 
-    /// Removes and returns the request that a response with this id belongs to, if any.
-    pub fn resolve(&mut self, id: i64) -> Option<T> {
-        if let Some(request) = self.sent.remove(&id) {
+    /// Removes the request that a response with this id belongs to, if any. Returns it with the id that it asked for.
+    pub fn resolve(&mut self, id: i64) -> Option<(i64, T)> {
+        if let Some(request) = self.sent.remove_entry(&id) {
             self.uses_requested_ids = true;
             return Some(request);
         }
         let is_next = id == NO_WATCH_ID || !self.uses_requested_ids;
-        self.sent.pop_first().filter(|_| is_next).map(|(_, request)| request)
+        self.sent.pop_first().filter(|_| is_next)
     }
 
     pub fn drain(&mut self) -> impl Iterator<Item = T> {
@@ -91,9 +99,9 @@ mod tests {
         let mut unanswered = pending(true, &["a", "b", "c"]);
         let ids = sent(&mut unanswered);
         assert_eq!(ids, [1, 2, 3].map(|number| FIRST_ID + number));
-        assert_eq!(unanswered.resolve(ids[0]), Some("a"));
-        assert_eq!(unanswered.resolve(NO_WATCH_ID), Some("b"), "a refusal comes in its turn");
-        assert_eq!(unanswered.resolve(ids[2]), Some("c"));
+        assert_eq!(unanswered.resolve(ids[0]), Some((ids[0], "a")));
+        assert_eq!(unanswered.resolve(NO_WATCH_ID), Some((ids[1], "b")), "a refusal comes in its turn");
+        assert_eq!(unanswered.resolve(ids[2]), Some((ids[2], "c")));
         assert!(unanswered.is_empty() && unanswered.resolve(NO_WATCH_ID).is_none());
     }
 
@@ -109,7 +117,7 @@ mod tests {
         let mut unanswered = pending(false, &["a", "b", "c"]);
         for (id, request) in [(7, "a"), (NO_WATCH_ID, "b"), (0, "c")] {
             assert_eq!(sent(&mut unanswered).len(), 1, "before the answer to {request}");
-            assert_eq!(unanswered.resolve(id), Some(request));
+            assert_eq!(unanswered.resolve(id).map(|(_, request)| request), Some(request));
         }
     }
 
@@ -117,7 +125,7 @@ mod tests {
     fn what_the_server_does_is_known_from_the_first_watch_that_it_gives() {
         let mut unanswered = pending(false, &["a", "b", "c"]);
         let ids = sent(&mut unanswered);
-        assert_eq!(unanswered.resolve(ids[0]), Some("a"));
+        assert_eq!(unanswered.resolve(ids[0]), Some((ids[0], "a")));
         assert_eq!(sent(&mut unanswered).len(), 2);
     }
 }

@@ -15,6 +15,7 @@ static void test_null_arguments(etcd_client *client, etcd_mirror *mirror)
     REFUSED("mirror", etcd_mirror_get(NULL, "a", 1, NULL, NULL, &error));
     REFUSED("key", etcd_mirror_get(mirror, NULL, 0, NULL, NULL, &error));
     HARMLESS(etcd_mirror_revision(NULL) == 0);
+    HARMLESS(etcd_mirror_replacements(NULL) == 0);
     HARMLESS(etcd_mirror_age_ms(NULL) == -1);
     etcd_mirror_free(NULL);
 

@@ -11,7 +11,7 @@ use etcd_test_harness::{Client, Config, Context, KvWatch, KvWatcher};
 use etcd_test_support::{GrpcReply, ScriptedGrpc, wait_until};
 use prost::Message;
 
-use super::server::{REVISION, answer, count, method, requests};
+use super::server::{REVISION, answer, method, requests};
 
 /// Without checks of the member, which a stalled machine could fail.
 fn unchecked() -> KvWatch<'static> {
@@ -123,7 +123,6 @@ fn progress_counts_only_after_the_batches_before_it_and_moves_the_resume_point()
     watcher.ready().expect("a watch");
     wait_until("the watch resumes", || start_revisions(&server) == [11, 26]);
     assert_eq!((watcher.revision(), watcher.batch().revision, watcher.revision()), (10, 11, 25));
-    assert_eq!(count(&server, "Range"), 0);
     assert!(!watches(&server)[0].fragment, "etcd is slow at splitting many small events");
 }
 
@@ -216,6 +215,28 @@ fn a_refused_watcher_pauses_and_continues() {
     }
     assert_eq!(revisions(&watcher), [11]);
     assert!(started.elapsed() >= Duration::from_millis(150));
+}
+
+#[test]
+fn a_server_that_refuses_chosen_ids_as_kine_does_may_choose_them() {
+    let mut ids = 1..;
+    let server = ScriptedGrpc::by(move |call| {
+        let request = WatchRequest::decode(call.message()).ok().filter(|_| method(call) == "Watch");
+        let Some(request) = request else { return answer(call) };
+        let Some(RequestUnion::CreateRequest(create)) = request.request_union else { return GrpcReply::silence() };
+        let head = if call.earlier == 0 { GrpcReply::head() } else { GrpcReply::default() };
+        if create.watch_id != 0 {
+            let cancel_reason = "etcdserver: unsupported options in watch request".into();
+            let refusal = WatchResponse { watch_id: -1, canceled: true, cancel_reason, ..created(0) };
+            return head.data(&refusal.encode_to_vec());
+        }
+        let watch_id = ids.next().expect("an id");
+        let encode = |response| WatchResponse { watch_id, ..response }.encode_to_vec();
+        head.data(&encode(created(0))).data(&encode(puts(&[REVISION + 1])))
+    });
+    let client = Config::new(&[server.endpoint()]).patient().build();
+    let watchers = [(); 2].map(|()| client.kv().watch("k", &unchecked()).expect("a watcher"));
+    assert_eq!(watchers.each_ref().map(revisions), [[REVISION + 1]; 2]);
 }
 
 #[test]

@@ -93,6 +93,8 @@ public:
 
     /// The revision up to which the mirror has all changes; 0 before the first state.
     std::int64_t revision() const noexcept { return etcd_mirror_revision(get()); }
+    /// Counts the states of a restored or replaced cluster, whose revisions cannot be compared with earlier ones.
+    std::int64_t replacements() const noexcept { return etcd_mirror_replacements(get()); }
     /// The time since the mirror was last known to be current. Empty before the first state.
     std::optional<std::chrono::milliseconds> age() const noexcept
     {

@@ -63,6 +63,7 @@ static void mirrors_read_like_maps(const etcd::client& client)
     const auto mirror = client.mirror("m/").value();
     const auto known = mirror.changed(0).value();
     CHECK(mirror.size() == 0 && !mirror.snapshot().value().contains("m/a") && mirror.age(), "an empty mirror");
+    CHECK(mirror.replacements() == 0, "the cluster is the same");
     client.kv().commit(etcd::txn().put("m/a", "1").put("m/c", "").put("m/\xff", "3")).value();
     CHECK(mirror.changed(known).value() > known, "a change is reported");
     CHECK(mirror["m/a"] == "1" && !mirror["m/b"] && mirror.contains("m/c") && mirror.size() == 3, "lookups");

@@ -85,6 +85,7 @@ class Watches(V3Test):
             self.assertEqual({b"m/a": b"1", b"m/b": b""}, next(changes))
             self.assertEqual((2, [b"m/a", b"m/b"], b"", None), (len(mirror), list(mirror), mirror["m/b"], mirror.get(b"m/c")))
             self.assertLess(mirror.age, WAIT)
+            self.assertEqual(0, mirror.replacements)
         self.assertEqual([], list(changes))
 
     def test_the_snapshots_of_a_mirror_take_str_and_bytes_keys(self) -> None:

@@ -433,6 +433,7 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_mirror_get: [%i[pointer bytes size_t pointer pointer pointer], :int32],
     etcd_mirror_revision: [[:pointer], :int64],
     etcd_mirror_changed: [%i[pointer pointer int64 pointer pointer], :int32],
+    etcd_mirror_replacements: [[:pointer], :int64],
     etcd_mirror_age_ms: [[:pointer], :int64],
     etcd_mirror_free: [[:pointer], :void]
   }.freeze

@@ -55,6 +55,11 @@ module EtcdClient
       while_open { Native.etcd_mirror_revision(@pointer) }
     end
 
+    # Counts the states of a restored or replaced cluster, whose revisions cannot be compared with earlier ones.
+    def replacements
+      while_open { Native.etcd_mirror_replacements(@pointer) }
+    end
+
     # The seconds since it was last known to be current; nil before the first state.
     def age
       milliseconds = while_open { Native.etcd_mirror_age_ms(@pointer) }

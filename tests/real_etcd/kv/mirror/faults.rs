@@ -109,6 +109,8 @@ fn a_refusal_ends_waits_until_the_user_may_read_the_prefix() {
     root.kv().put("/m/a", "1").and_then(|_| root.kv().put("/other", "")).expect("puts");
     reach(&mirror, -1);
     assert_eq!(mirror.get("/m/a").expect("a get").value(), "1");
+    // Nobody waits, and this user may not read the key that the library otherwise asks for.
+    wait_until_the_age_restarts(&mirror);
 }
 
 #[test]

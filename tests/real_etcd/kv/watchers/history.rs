@@ -3,7 +3,7 @@
 use std::sync::mpsc;
 
 use etcd_test_harness::capi::refusal_codes::*;
-use etcd_test_harness::{Client, Config, KvWatch};
+use etcd_test_harness::{Client, Config, Context, KvWatch};
 use etcd_test_support::{EtcdServer, Relay, refused_endpoint, wait_until};
 
 use super::{assert_state, ready, text};
@@ -100,6 +100,34 @@ fn a_delete_at_the_revision_of_a_compaction_is_not_missed_in_silence() {
             Err(failure) => assert_eq!(failure.api_code, ETCD_API_COMPACTED),
         }
     }
+}
+
+#[test]
+fn a_watcher_that_starts_at_a_compacted_delete_gets_it_or_learns_where_to_go_on() {
+    let store = Store::with(&["jobs/a"]);
+    let deleted = store.kv().delete("jobs/a").expect("a delete").revision;
+    store.kv().compact(deleted, true).expect("a compaction");
+    store.oracle.put("jobs/b", "new");
+    let watch = |revision| store.kv().watch("jobs/", &KvWatch::prefix().after(revision)).expect("a watcher");
+    match watch(deleted - 1).result() {
+        Ok(batch) => assert!(batch.events[0].is_delete, "{batch:?}"),
+        Err(failure) => assert_eq!((failure.api_code, failure.api_index), (ETCD_API_COMPACTED, deleted as u64)),
+    }
+    assert_eq!(text(&watch(deleted).batch().events), "jobs/b=new");
+}
+
+#[test]
+fn a_mirror_of_an_empty_prefix_finds_the_keys_of_a_recreated_cluster_below_its_revision() {
+    let etcd = Proxied::start();
+    _ = ["1", "2"].map(|value| etcd.put("other", value));
+    let mirror = etcd.client.kv().mirror("m/").expect("a mirror");
+    mirror.wait(Some(&Context::with_timeout_ms(60_000)), -1).expect("a state");
+    etcd.while_disconnected(|| {
+        etcd.server.start_anew();
+        _ = ["m/a", "other", "other"].map(|key| etcd.put(key, "new"));
+    });
+    wait_until("the mirror has the key", || !mirror.get("m/a").expect("a get").kvs.is_empty());
+    assert_eq!(mirror.replacements(), 1);
 }
 
 #[test]

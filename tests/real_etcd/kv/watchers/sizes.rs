@@ -1,5 +1,6 @@
 //! Many keys, many watchers, large values and slow readers.
 
+use etcd_test_harness::capi::refusal_codes::ETCD_API_REQUEST_TOO_LARGE;
 use etcd_test_harness::{KvWatch, Txn};
 
 use super::{ready, text};
@@ -45,4 +46,16 @@ fn waiting_futures_do_not_keep_other_calls_from_running() {
     store.kv().put_async("k", "1", &Default::default()).finish_kv().expect("a put");
     drop(futures);
     assert!(watchers.iter().all(|watcher| text(&watcher.batch().events) == "k=1"));
+}
+
+#[test]
+fn a_watcher_whose_key_is_too_large_fails_alone() {
+    let store = Store::empty();
+    let small = ready(&store.client, "k", KvWatch::default());
+    let large = store.kv().watch("k".repeat(3 << 20), &KvWatch::default()).expect("a watcher");
+    for _ in 0..3 {
+        assert_eq!(large.result().expect_err("a refusal").api_code, ETCD_API_REQUEST_TOO_LARGE);
+        let revision = store.oracle.put("k", "v");
+        assert_eq!(small.batch().revision, revision);
+    }
 }

@@ -15,7 +15,11 @@ mod scans;
 mod servers;
 mod sessions;
 mod silence;
+mod watch_costs;
+mod watch_positions;
+mod watch_restores;
 mod watch_retries;
+mod watch_sharing;
 mod writes;
 
 use etcd_test_simulation::front::Front;

@@ -138,9 +138,7 @@ fn a_failure_of_long_ago_is_forgotten_when_a_member_was_found_alive() {
     });
 }
 
-// A known fault: the client forgets a member's failure if its stream has lasted for a second.
 #[test]
-#[should_panic(expected = "left: (60.001s, 101)")]
 fn the_reader_is_told_when_every_member_has_failed_its_check() {
     on_cluster(|world| {
         treat_at(world, &[1, 2], QuorumCheck, Ignore);

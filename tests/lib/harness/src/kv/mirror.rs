@@ -61,6 +61,11 @@ impl Mirror {
         unsafe { etcd_mirror_revision(self.0) }
     }
 
+    pub fn replacements(&self) -> i64 {
+        // SAFETY: the mirror is alive.
+        unsafe { etcd_mirror_replacements(self.0) }
+    }
+
     pub fn age_ms(&self) -> i64 {
         // SAFETY: the mirror is alive.
         unsafe { etcd_mirror_age_ms(self.0) }

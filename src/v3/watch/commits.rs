@@ -1,0 +1,52 @@
+//! What the quorum reads of a stream have shown. All mirrors on the stream share it, so an idle one costs no work.
+
+use std::collections::VecDeque;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use crate::rt::clock;
+
+/// A mirror that is further behind than this many reads is confirmed by reads of its own.
+const MAX_COMMITS: usize = 16;
+
+/// A time whose age includes suspends of the machine. Moments are ordered by `instant`, which is the finer clock.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Moment {
+    pub instant: Instant,
+    uptime: Duration,
+}
+
+impl Moment {
+    pub fn now() -> Moment {
+        Moment { instant: clock::read(), uptime: clock::uptime() }
+    }
+
+    pub fn age(self) -> Duration {
+        clock::since(self.instant).max(clock::uptime().saturating_sub(self.uptime))
+    }
+}
+
+/// Revisions, each with the last time at which the cluster had committed nothing later. Oldest first.
+#[derive(Default)]
+pub struct Commits(Mutex<VecDeque<(i64, Moment)>>);
+
+impl Commits {
+    /// `revision` is that of a linearizable read which was sent at this time.
+    pub fn record(&self, revision: i64, sent_at: Moment) {
+        let mut commits = self.lock();
+        commits.retain(|(earlier, _)| *earlier < revision);
+        if commits.len() == MAX_COMMITS {
+            commits.pop_front();
+        }
+        commits.push_back((revision, sent_at));
+    }
+
+    /// The last time at which the changes up to `revision` were all that the cluster had committed.
+    pub fn current_at(&self, revision: i64) -> Option<Moment> {
+        self.lock().iter().rfind(|(committed, _)| *committed <= revision).map(|(_, at)| *at)
+    }
+
+    fn lock(&self) -> MutexGuard<'_, VecDeque<(i64, Moment)>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}

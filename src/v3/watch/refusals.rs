@@ -1,0 +1,102 @@
+//! Finds out why a server has refused a watch, where it does not say so plainly.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::side_read::SideRead;
+use super::slot::{SlotEnd, WatchSlot};
+use super::stream::Stream;
+use super::unanswered::NO_WATCH_ID;
+use crate::cluster::endpoint::Endpoint;
+use crate::cluster::unavailable::cluster_unavailable;
+use crate::common::error::{Error, Result};
+use crate::common::status::Status;
+use crate::net::grpc::status::{Code, Refusal};
+use crate::rt::clock;
+use crate::v3::login::Login;
+use crate::v3::messages::RangeRequest;
+use crate::v3::refusal::RefusalKind;
+use crate::v3::{Api, refusal};
+
+/// Derives the gRPC code from the text, which is all that etcd sends when it refuses a watch.
+pub fn parse_refusal(reason: &str) -> Refusal {
+    let codes = [
+        ("permission denied", Code::PERMISSION_DENIED),
+        ("user name is empty", Code::INVALID_ARGUMENT),
+        ("revision of auth store is old", Code::INVALID_ARGUMENT),
+        ("invalid auth token", Code::UNAUTHENTICATED),
+    ];
+    let code = codes.iter().find(|(text, _)| reason.contains(text)).map_or(Code::UNKNOWN, |(_, code)| *code);
+    Refusal::new(code, reason)
+}
+
+pub fn refused_ending(refusal: Refusal, endpoint: &Endpoint) -> SlotEnd {
+    let error = refusal::refused(refusal.clone(), endpoint, Status::Api);
+    SlotEnd::Refused(Arc::new((refusal, error)))
+}
+
+/// kine refuses a watch in these words if the client has chosen its id.
+pub fn refuses_chosen_id(reason: &str) -> bool {
+    reason.contains("unsupported options in watch request")
+}
+
+/// Whether a refusal could mean either an outdated login or a missing permission. That holds up to etcd 3.4.21 and
+/// 3.5.5, whose refusals carry the requested watch id.
+pub fn is_ambiguous(watch_id: i64, login: &Login) -> bool {
+    watch_id != NO_WATCH_ID && login.token().is_some()
+}
+
+pub enum Cause {
+    Login,
+    Permission,
+}
+
+/// Explains an ambiguous refusal by a read of the same keys. Members agree on permissions but each forgets tokens by
+/// itself, so the result holds even if a proxy sends the read elsewhere.
+pub async fn find_cause(api: &Api, stream: &Stream, slot: &WatchSlot, timeout: Duration) -> Result<Cause> {
+    let (grpc, url) = (&stream.open.grpc, stream.endpoint.url());
+    let Some(login) = grpc.login.as_deref() else { return Ok(Cause::Permission) };
+    let (key, range_end) = (slot.keys.start.clone(), slot.keys.end.clone());
+    // etcd checks the permission, and then refuses the revision without looking at any key.
+    let request = RangeRequest { key, range_end, revision: i64::MAX, serializable: true, ..RangeRequest::default() };
+    let mut read = SideRead::start(grpc, &request, Some(login))?;
+    let error = match clock::timeout(timeout, std::future::poll_fn(|context| read.poll(context, grpc))).await {
+        Ok(Ok(Err(refused))) if refusal::is_auth_failure(&refused) && !login.is_outdated(&refused) => {
+            return Ok(Cause::Permission);
+        }
+        Ok(Ok(Err(refused))) if refusal::classify(&refused) != RefusalKind::Refused && !login.is_outdated(&refused) => {
+            refusal::failure(refused, &stream.endpoint)
+        }
+        Ok(Ok(_)) => return Ok(Cause::Login),
+        Ok(Err(error)) => grpc.explain(api, error),
+        Err(_) => Error::new(Status::Timeout, format!("{url} did not answer within {} ms", timeout.as_millis())),
+    };
+    Err(cluster_unavailable(vec![error.at(url)]))
+}
+
+/// A request that is too large ends the whole stream. So watchers with such keys are kept off the next one.
+pub struct Oversized {
+    keys_len: usize,
+    ending: SlotEnd,
+}
+
+impl Oversized {
+    /// Returns None unless the keys of a watcher explain the refusal that has ended the stream.
+    pub fn of(refused: &Refusal, stream: &Stream) -> Option<Oversized> {
+        /// What a request has besides its keys. A proxy refuses a response in the same words.
+        const OTHER_FIELDS_LEN: usize = 64;
+        let (size, _) = refusal::size_and_limit(&refused.message)?;
+        let mut lengths = stream.unanswered_watchers().map(|slot| keys_len(slot));
+        let keys_len = lengths.find(|len| size.checked_sub(*len).is_some_and(|rest| rest <= OTHER_FIELDS_LEN))?;
+        Some(Oversized { keys_len, ending: refused_ending(refused.clone(), &stream.endpoint) })
+    }
+
+    /// Ends and removes the slots that would be refused.
+    pub fn turn_away(&self, slots: &mut Vec<Arc<WatchSlot>>) {
+        slots.extract_if(.., |slot| keys_len(slot) >= self.keys_len).for_each(|slot| slot.end(self.ending.clone()));
+    }
+}
+
+fn keys_len(slot: &WatchSlot) -> usize {
+    slot.keys.start.len().saturating_add(slot.keys.end.len())
+}

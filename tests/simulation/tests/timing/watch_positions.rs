@@ -1,0 +1,117 @@
+//! When the position of a watcher or a mirror moves without an event, and when it must not.
+
+use etcd_test_harness::capi::refusal_codes::*;
+use etcd_test_harness::{Client, KvWatch, KvWatcher};
+use etcd_test_simulation::etcd::Version;
+use etcd_test_simulation::network::{self, Host};
+use etcd_test_simulation::world::{Setup, World, simulate, sleep};
+
+use crate::fixture::*;
+
+fn on_each_version(test: impl Fn(&World) + Copy + 'static) {
+    for version in Version::ALL {
+        simulate(Setup { version, ..Setup::default() }, test);
+    }
+}
+
+fn put(world: &World, key: &'static str) -> i64 {
+    as_other_client(world, move |client| client.kv().put(key, "v").expect("a put").revision)
+}
+
+fn ready(client: &Client, options: KvWatch<'_>) -> KvWatcher {
+    let watcher = client.kv().watch("k", &options).expect("a watcher");
+    watcher.ready().expect("a watch");
+    watcher
+}
+
+#[test]
+fn a_position_waits_for_history_however_long_the_member_takes() {
+    on_each_version(|world| {
+        let [saved, missed] = ["other", "k"].map(|key| put(world, key));
+        // No read of the first or last revision shows that the key was there.
+        let last = as_other_client(world, |client| client.kv().delete("k").expect("a delete").revision);
+        // Each load makes a watch wait for its turn, which comes by chance.
+        world.etcd.load_history(true);
+        let client = client_of(world, &[1]);
+        let _ahead = ready(&client, KvWatch::default().after(last));
+        let watchers: Vec<_> = (0..20).map(|_| ready(&client, KvWatch::default().after(saved))).collect();
+        sleep(ms(15_000));
+        let has_event = |watcher: &KvWatcher| {
+            let revision = watcher.revision();
+            assert_eq!(revision, saved, "it has passed an event that nobody has taken");
+            watcher.next_within(1).inspect(|batch| assert_eq!(batch.events[0].kv.mod_revision, missed)).is_ok()
+        };
+        assert!(watchers.iter().filter(|watcher| has_event(watcher)).count() < 20, "some still wait");
+    });
+}
+
+// Newer servers report no progress while a watch of the stream starts after the store's revision.
+#[test]
+fn a_quiet_watcher_follows_an_idle_store_beside_one_that_starts_after_it() {
+    on_each_version(|world| {
+        let client = client_of(world, &[1]);
+        let quiet = ready(&client, KvWatch::default());
+        let revision = put(world, "other");
+        let ahead = ready(&client, KvWatch::default().after(revision));
+        sleep(ms(9000));
+        assert_eq!(quiet.revision(), revision);
+        let next = put(world, "k");
+        assert_eq!([&quiet, &ahead].map(|watcher| watcher.batch().revision), [next; 2]);
+        assert!(ahead.next_within(1000).is_err(), "no event comes twice");
+    });
+}
+
+// An old server never says that a watch has read a history without events.
+#[test]
+fn a_watcher_that_resumes_before_a_short_history_without_events_follows_the_store() {
+    on_each_version(|world| {
+        let [saved, ..] = ["k", "other", "other"].map(|key| put(world, key));
+        let watcher = ready(&client_of(world, &[1]), KvWatch::default().after(saved));
+        for _ in 0..2 {
+            let revision = put(world, "other");
+            sleep(ms(6000));
+            assert_eq!(watcher.revision(), revision);
+        }
+        assert_eq!(put(world, "k"), watcher.batch().revision);
+    });
+}
+
+#[test]
+fn a_quiet_mirror_on_a_busy_store_stays_current_without_reading_again_and_again() {
+    on_each_version(|world| {
+        let mirror = client_of(world, &[1]).kv().mirror("m/").expect("a mirror");
+        sleep(ms(2000));
+        put(world, "other");
+        network::reset_connections(Host::Member(1));
+        for _ in 0..80 {
+            put(world, "other");
+            sleep(ms(500));
+            assert!(mirror.age_ms() < 5000);
+        }
+        assert_eq!(times_of(world, Asked::Read).into_iter().find(|at| *at > ms(15_000)), None);
+        let revision = put(world, "m/a");
+        assert_eq!(mirror.changed(None, revision - 1).expect("a change"), revision);
+    });
+}
+
+#[test]
+fn a_delete_that_an_old_server_erases_is_reported_whenever_the_compaction_comes() {
+    for compacts_first in [true, false] {
+        simulate(Setup { version: Version::V3_4_23, ..Setup::default() }, move |world| {
+            let saved = put(world, "k");
+            let erased = as_other_client(world, |client| client.kv().delete("k").expect("a delete").revision);
+            let next = put(world, "k");
+            let compact = || as_other_client(world, move |client| client.kv().compact(erased, true).map(drop));
+            let client = client_of(world, &[1]);
+            let watcher = client.kv().watch("k", &KvWatch::default().after(saved)).expect("a watcher");
+            if !compacts_first {
+                // The member reads the history up to 100 ms after it has accepted the watch.
+                watcher.ready().expect("a watch");
+            }
+            compact().expect("a compaction");
+            let failure = watcher.result().expect_err("a lost history");
+            assert_eq!((failure.api_code, failure.api_index), (ETCD_API_COMPACTED, erased.unsigned_abs()));
+            assert_eq!(ready(&client, KvWatch::default().after(erased)).batch().revision, next);
+        });
+    }
+}

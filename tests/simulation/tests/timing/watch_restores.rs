@@ -1,0 +1,120 @@
+//! Mirrors and watchers whose cluster is restored from a copy, and passes their revision before they return.
+
+use std::time::Duration;
+
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Client, Context, KvGet, KvWatch, Mirror};
+use etcd_test_simulation::machine::{Process, now};
+use etcd_test_simulation::network::{self, Condition, Host};
+use etcd_test_simulation::world::{World, sleep};
+
+use crate::fixture::*;
+
+/// Another client puts these keys, and deletes those with a minus sign.
+fn change(world: &World, keys: &'static [&'static str]) {
+    let apply = |client: &Client, key: &str| match key.strip_prefix('-') {
+        Some(key) => client.kv().delete(key).map(drop),
+        None => client.kv().put(key, format!("{:?}", now())).map(drop),
+    };
+    as_other_client(world, move |client| keys.iter().try_for_each(|key| apply(client, key))).expect("writes");
+    sleep(ms(100));
+}
+
+/// The client returns only after `changes`.
+fn restore(world: &World, copied_at: Duration, changes: &'static [&'static str]) {
+    let away = Condition::Partition(vec![CLIENT]).impose();
+    (0..3).for_each(|member| world.etcd.kill(member));
+    world.etcd.restore(copied_at, std::iter::empty());
+    Process::WORLD.enter(|| (0..3).for_each(|member| world.etcd.start_again(member)));
+    sleep(ms(5000));
+    change(world, changes);
+    away.lift();
+    network::reset_connections(Host::Client(0));
+}
+
+fn has_keys_of_the_store(client: &Client, mirror: &Mirror) -> bool {
+    let stored = client.kv().get_with("m/", &KvGet::prefix()).expect("a get");
+    mirror.get_with("m/", &KvGet::prefix()).expect("a get").kvs == stored.kvs
+}
+
+#[test]
+fn a_state_is_compared_in_both_directions() {
+    let cases: [[&[&str]; 3]; 6] = [
+        // Before the copy, lost by the restore, and written after it.
+        [&["m/a", "m/b"], &["-m/a"], &["x", "x"]],
+        [&[], &["x", "x"], &["m/a", "x", "x"]],
+        [&["m/a", "m/b"], &["x", "x"], &["m/a", "x", "x"]],
+        [&["m/a", "m/b", "m/c"], &["-m/a"], &["-m/b", "x"]],
+        [&["m/a", "m/b"], &["m/a"], &["x", "x"]],
+        [&["m/a", "m/b"], &["x", "x"], &["-m/a", "x", "x"]],
+    ];
+    for case @ [kept, lost, written] in cases {
+        on_cluster(move |world| {
+            change(world, kept);
+            let (client, copied_at) = (client_of(world, &[1]), now() - ms(50));
+            let mirror = client.kv().mirror("m/").expect("a mirror");
+            let watcher = client.kv().watch("m/", &KvWatch::prefix().with_state()).expect("a watcher");
+            assert!(watcher.batch().is_state);
+            change(world, lost);
+            sleep(ms(10_000));
+            while watcher.next_within(1).is_ok() {}
+            restore(world, copied_at, written);
+            sleep(ms(15_000));
+            assert!(has_keys_of_the_store(&client, &mirror), "{case:?}");
+            assert_eq!(mirror.replacements(), 1, "{case:?}");
+            assert!(watcher.next_within(1).is_ok_and(|batch| batch.is_state), "{case:?}");
+        });
+    }
+}
+
+#[test]
+fn a_watcher_that_began_without_its_state_notices_a_restore_too() {
+    on_cluster(|world| {
+        change(world, &["m/a"]);
+        let copied_at = now() - ms(50);
+        change(world, &["m/a"]);
+        let options = KvWatch::prefix().with_state().after(world.etcd.store().revision);
+        let watcher = client_of(world, &[1]).kv().watch("m/", &options).expect("a watcher");
+        watcher.ready().expect("a watch");
+        restore(world, copied_at, &["x", "x"]);
+        sleep(ms(15_000));
+        assert!(watcher.batch().is_state);
+    });
+}
+
+#[test]
+fn a_reconnect_to_the_same_history_brings_no_state() {
+    on_cluster(|world| {
+        change(world, &["m/a", "m/b", "m/c"]);
+        let watcher = client_of(world, &[1]).kv().watch("m/", &KvWatch::prefix().with_state()).expect("a watcher");
+        assert!(watcher.batch().is_state);
+        for changes in [&["-m/a"][..], &["m/a", "m/a", "x"], &["m/d", "-m/d", "-m/b"]] {
+            change(world, changes);
+            while watcher.next_within(1).is_ok() {}
+            restore(world, now(), &["x"]);
+            sleep(ms(15_000));
+            assert_eq!(watcher.next_within(1).expect_err("nothing").status, ETCD_ERR_DEADLINE_EXCEEDED);
+        }
+    });
+}
+
+#[test]
+fn every_caller_learns_that_the_cluster_was_replaced() {
+    on_cluster(|world| {
+        let copied_at = now();
+        sleep(ms(100));
+        change(world, &["m/a", "m/b", "m/c"]);
+        let mirror = std::rc::Rc::new(client_of(world, &[1]).kv().mirror("m/").expect("a mirror"));
+        let old = mirror.changed(None, 0).expect("a state");
+        let changed = |mirror: &Mirror, known| mirror.changed(Some(&Context::with_timeout_ms(60_000)), known);
+        let waiting = [(); 2].map(|()| {
+            let mirror = mirror.clone();
+            Process::current().spawn_thread(move || changed(&mirror, old))
+        });
+        restore(world, copied_at, &[]);
+        let new = FIRST.cast_signed();
+        assert_eq!(waiting.map(|thread| thread.join().ok()), [Some(new); 2]);
+        assert_eq!(timed(|| changed(&mirror, old).ok()), (Some(new), Duration::ZERO), "a later call");
+        assert_eq!(changed(&mirror, new).expect_err("no change").status, ETCD_ERR_DEADLINE_EXCEEDED);
+    });
+}
