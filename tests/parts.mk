@@ -12,7 +12,7 @@ QUICK := $(call IN_ONE_STEP,build-for-test test-tools) staged-debug lint-rust te
 MORE := $(call IN_ONE_STEP,staged build-for-more) \
 	$(call IN_ONE_STEP,valgrind lint-scripts check-cpp check-docs check-released-short test-packages-short check-installed \
 		sanitize-short site scenarios-optimised test-examples check-binary test-scarce-memory) \
-	check-etcdc check-counts test-other-suites test-real-etcd test-faults test-proxies-short test-differential \
+	check-etcdc check-counts test-other-suites test-old-etcd test-real-etcd test-faults test-proxies-short test-differential \
 	test-differential-newest test-tls-short test-async-short
 
 # For the scripts, which print how to repeat a failed test: scripts/one-test.sh.
@@ -164,7 +164,13 @@ test-other-suites: test-tools ## test-more: The Rust suites that no other part n
 
 .PHONY: test-real-etcd
 test-real-etcd: test-tools ## test-more: Every call on etcd 3.4 with its v2 API, also while members die
-	$(RUST_TESTS) real_etcd
+	$(RUST_TESTS) real_etcd -- --skip old_versions::
+
+.PHONY: test-old-etcd
+test-old-etcd: test-tools ## test-more: etcd 2.3 and 3.1 to 3.3: the keys API works, and a call that needs more is refused
+	@# Status 3 says that a version cannot be had here. Its tests are then reported as skipped.
+	@for version in 2.3 3.1 3.2 3.3 3.5.5; do scripts/etcd-version $$version >/dev/null || [ $$? -eq 3 ] || exit; done
+	$(RUST_TESTS) real_etcd -- old_versions::
 
 .PHONY: test-faults
 test-faults: test-tools ## test-more: The short form of `make faults`

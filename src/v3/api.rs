@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
+use super::features::Releases;
 use super::lease::Leases;
 use super::login::Logins;
 use super::procedure::{GrpcAttempt, Procedure};
@@ -21,6 +22,7 @@ use crate::types::value::Value;
 #[derive(Default)]
 pub struct State {
     pub logins: Logins,
+    pub releases: Releases,
     /// The leases that share the client's keep-alive stream.
     pub leases: Leases,
     /// The watchers that share the client's watch stream.

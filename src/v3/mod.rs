@@ -9,6 +9,7 @@
 //! `known_refusals.rs` decide whether a refused request may have been applied, and `elections.rs` whether a read is
 //! sent again. `decode.rs` limits the memory of a decoded response. `stream.rs` opens the streams of watches, leases and
 //! snapshots. `watch/mod.rs` explains how watches survive a reconnect.
+//! `features.rs` refuses a request that its server is too old for.
 //!
 //! A new native operation goes here, not in compat. Write it as a `Procedure` in a file named after its etcd service:
 //! kv for a put, lease for a grant; `maintenance/leader.rs` is an example.
@@ -22,6 +23,7 @@ pub mod cluster_id;
 pub mod decode;
 mod elections;
 pub mod endpoint_session;
+pub mod features;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
 pub mod known_refusals;

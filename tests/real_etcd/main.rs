@@ -24,6 +24,7 @@ mod members;
 mod mirror;
 mod names;
 mod not_served;
+mod old_versions;
 mod one_stream;
 mod protocol;
 mod reading;

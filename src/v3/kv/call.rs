@@ -6,6 +6,7 @@ use bytes::Bytes;
 
 use super::decode::{Decoder, malformed};
 use super::early::EarlyCall;
+use super::fenced::Layout;
 use super::leases;
 use super::request::{KvRequest, Rewrite};
 use crate::cluster::config::Config;
@@ -18,7 +19,7 @@ use crate::types::value::Value;
 use crate::v3::decode::{DecodeError, index};
 use crate::v3::endpoint_session::{EndpointSession, QueuedRequest, decode_error};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
-use crate::v3::{Api, method};
+use crate::v3::{Api, endpoint_session, method};
 
 /// Runs a key-value call at the client's endpoints.
 pub async fn run(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
@@ -76,9 +77,22 @@ impl KvRequest {
         queued: Option<QueuedRequest>,
     ) -> ProcedureFuture<'a> {
         Box::pin(async move {
+            if let Some(feature) = self.needs.filter(|_| queued.is_none()) {
+                boxed_cold(|| session.require(feature)).await?;
+            }
             let message = session.send_unless_queued(self.method(), self.message.clone(), self.effect, queued).await?;
             Ok(Value::Kv(Box::new(self.result(message, session.api.config(), session.endpoint.url())?)))
         })
+    }
+
+    /// Sends a read whose response may have at most `max_response` bytes.
+    pub async fn send_limited(
+        &self,
+        session: EndpointSession<'_>,
+        max_response: usize,
+    ) -> endpoint_session::Result<KvResponse> {
+        let message = session.send_limited(self.method(), self.message.clone(), max_response).await?;
+        Ok(self.result(message, session.api.config(), session.endpoint.url())?)
     }
 
     pub(super) fn method(&self) -> &'static str {
@@ -97,14 +111,20 @@ impl KvRequest {
         match self.rewrite {
             Rewrite::None => {}
             Rewrite::AddedRead => response.root.parts.clear(),
-            Rewrite::Fenced if !response.root.succeeded => return Err(fence_failed(endpoint)),
+            Rewrite::FencedTxn(Layout::Flat | Layout::ElseNested { .. }) if response.root.succeeded => {}
+            Rewrite::FencedTxn(Layout::ElseNested { .. }) => {
+                let otherwise = response.root.parts.pop().filter(|nested| nested.succeeded);
+                let otherwise = otherwise.ok_or_else(|| fence_failed(endpoint))?;
+                response.root = Part { revision: response.root.revision, succeeded: false, ..otherwise };
+            }
+            Rewrite::Fenced | Rewrite::FencedTxn(_) if !response.root.succeeded => return Err(fence_failed(endpoint)),
             Rewrite::CompareAndSwap { .. } if response.root.parts.iter().any(|part| !part.succeeded) => {
                 return Err(fence_failed(endpoint));
             }
             Rewrite::CompareAndSwap { expected } if !response.root.succeeded => {
                 return Err(condition_failed(response, expected, endpoint));
             }
-            Rewrite::CompareAndSwap { .. } | Rewrite::Fenced => {
+            Rewrite::CompareAndSwap { .. } | Rewrite::Fenced | Rewrite::FencedTxn(_) => {
                 if let Some(write) = response.root.parts.pop() {
                     response.root = Part { revision: response.root.revision, ..write };
                 }

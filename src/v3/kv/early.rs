@@ -1,4 +1,4 @@
-//! Sends a key-value request in an `EarlyAttempt`, where that needs no connecting, login or check of the member.
+//! Sends a key-value request in an `EarlyAttempt`, where that needs no connecting, login or question to the member.
 
 use std::pin::Pin;
 use std::sync::{Mutex, PoisonError};
@@ -32,6 +32,9 @@ impl EarlyCall {
         let attempt = EarlyAttempt::begin(&api.caller)?;
         faults::here(Site::Call, request.subject());
         let endpoint = attempt.endpoint()?;
+        if request.needs.is_some_and(|feature| !api.state.releases.has(endpoint.origin(), feature)) {
+            return None;
+        }
         let login = match config.credentials_at(endpoint) {
             Some(credentials) => Some(api.state.logins.last(credentials).filter(|login| !login.silence.has_begun())?),
             None => None,

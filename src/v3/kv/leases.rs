@@ -52,7 +52,8 @@ pub async fn run_with_leases(api: &Api, request: &KvRequest) -> Result<Box<KvRes
     let result = grant_and_send(&api, request, &mut granted).await;
     let mut unused = match &result {
         Ok(response) if response.root.kind == PartKind::Txn => {
-            request.outline.unused_leases(&response.root, matches!(request.rewrite, Rewrite::Fenced))
+            let added_step = if let Rewrite::FencedTxn(layout) = request.rewrite { layout.added_step() } else { None };
+            request.outline.unused_leases(&response.root, added_step)
         }
         Err(error) if error.outcome() == Outcome::NotApplied => granted,
         // Revoking the lease of a put that was applied would delete its key.

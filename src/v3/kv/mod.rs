@@ -6,11 +6,13 @@
 //! the protobuf fields of `writer.rs` and `reader.rs`. They replace prost here, which would copy each argument and
 //! count a reference for each key and value. `outline.rs` matches the response of a transaction with its operations.
 //! `leases.rs` grants and revokes the leases of puts with a TTL. `early.rs` is the short path that most calls take.
+//! `fenced.rs` adds the check of a lock to a transaction.
 
 mod call;
 pub mod decode;
 mod early;
 mod encode;
+mod fenced;
 mod leases;
 mod outline;
 pub mod reader;

@@ -1,8 +1,6 @@
 //! The structure of a transaction without its keys and values. It shows whether a response fits the request, and which
 //! puts did not run.
 
-use std::slice;
-
 use crate::common::error::Result;
 use crate::common::memory;
 use crate::types::kv::response::{Part, PartKind};
@@ -31,18 +29,19 @@ impl Outline {
         walk(&mut self.0.iter(), Some(response), &mut |_| {}).is_some()
     }
 
-    /// The new leases of the branches that did not run. With `is_fenced`, `response` is that of the nested transaction.
-    pub fn unused_leases(&self, response: &Part, is_fenced: bool) -> Vec<i64> {
+    /// The new leases of the branches that did not run. `response` is the caller's, so it lacks the transaction that a
+    /// fence has added at `added_step`.
+    pub fn unused_leases(&self, response: &Part, added_step: Option<usize>) -> Vec<i64> {
         let mut unused = Vec::new();
-        let steps = self.0.get(usize::from(is_fenced)..).unwrap_or_default();
-        walk(&mut steps.iter(), Some(response), &mut |lease| unused.push(lease));
+        let steps = self.0.iter().enumerate().filter(|(position, _)| Some(*position) != added_step);
+        walk(&mut steps.map(|(_, step)| step), Some(response), &mut |lease| unused.push(lease));
         unused
     }
 }
 
 /// Consumes the steps of one transaction, whose response is None if it did not run. Returns None at a mismatch.
 fn walk(
-    steps: &mut slice::Iter<'_, Step<Expected>>,
+    steps: &mut dyn Iterator<Item = &Step<Expected>>,
     response: Option<&Part>,
     unused: &mut dyn FnMut(i64),
 ) -> Option<()> {

@@ -4,6 +4,7 @@ use bytes::Bytes;
 
 use super::encode;
 use super::encode::Steps;
+use super::fenced::Layout;
 use super::leases::NewLease;
 use super::outline::{Expected, Outline};
 use crate::common::error::{Effect, Error, Result};
@@ -14,10 +15,9 @@ use crate::types::kv::fence::Fence;
 use crate::types::kv::operation::{Action, Operand, Operation, Relation};
 use crate::types::kv::options::{PutOptions, Query};
 use crate::types::kv::range::{KeyRange, Namespace};
-use crate::types::kv::response::{KvResponse, PartKind};
+use crate::types::kv::response::PartKind;
 use crate::types::kv::txn::{Step, Txn, Visitor};
-use crate::v3::endpoint_session;
-use crate::v3::endpoint_session::EndpointSession;
+use crate::v3::features::Feature;
 
 /// How the request differs from what the caller asked for. The response is converted back.
 #[derive(Clone, Copy)]
@@ -30,8 +30,9 @@ pub(super) enum Rewrite {
     },
     /// A transaction of only comparisons gained a read.
     AddedRead,
-    /// The write, or the caller's whole transaction, became the only operation of one that checks a lock.
+    /// The write became the only operation of a transaction that checks a lock.
     Fenced,
+    FencedTxn(Layout),
 }
 
 /// Owns all that a call needs, so that it can move to another thread.
@@ -45,6 +46,8 @@ pub struct KvRequest {
     pub(super) kind: PartKind,
     pub(super) rewrite: Rewrite,
     pub(super) nesting: usize,
+    /// The newest feature that the server must have.
+    pub(super) needs: Option<Feature>,
     pub(super) outline: Outline,
     /// The leases that the message names, and that must be granted before it is sent.
     pub(super) leases: Vec<NewLease>,
@@ -59,6 +62,7 @@ impl KvRequest {
             kind: PartKind::Txn,
             rewrite: Rewrite::None,
             nesting: 0,
+            needs: None,
             outline: Outline::default(),
             leases: Vec::new(),
         };
@@ -68,7 +72,7 @@ impl KvRequest {
                 Some(expected) => request.encode_compare_and_swap(operation, expected, None, namespace),
             },
             KvCall::Fenced(write, fence) => match write.action.prev_revision() {
-                None => request.encode_fenced(&|visitor| visitor(Step::Operation(write)), fence, namespace),
+                None => request.encode_fenced(write, fence, namespace),
                 Some(expected) => request.encode_compare_and_swap(write, expected, Some(fence), namespace),
             },
             KvCall::Commit(txn) => request.encode_commit(txn, namespace),
@@ -81,18 +85,8 @@ impl KvRequest {
         Ok(request)
     }
 
-    /// Sends a read whose response may have at most `max_response` bytes.
-    pub async fn send_limited(
-        &self,
-        session: EndpointSession<'_>,
-        max_response: usize,
-    ) -> endpoint_session::Result<KvResponse> {
-        let message = session.send_limited(self.method(), self.message.clone(), max_response).await?;
-        Ok(self.result(message, session.api.config(), session.endpoint.url())?)
-    }
-
     fn encode_single(&mut self, operation: &Operation<'_>, namespace: &Namespace) -> Result<Bytes> {
-        let expected = self.register(&operation.action)?;
+        let expected = self.register(operation)?;
         self.kind = expected.ok_or_else(|| Error::new(Status::Internal, "a comparison is outside a transaction"))?.kind;
         encode::single(operation, namespace, &self.leases)
     }
@@ -118,12 +112,12 @@ impl KvRequest {
         self.encode_steps(&|visitor| steps.iter().copied().try_for_each(visitor), namespace)
     }
 
-    fn encode_fenced(&mut self, operation: Steps<'_>, fence: &Fence, namespace: &Namespace) -> Result<Bytes> {
+    fn encode_fenced(&mut self, write: &Operation<'_>, fence: &Fence, namespace: &Namespace) -> Result<Bytes> {
         self.rewrite = Rewrite::Fenced;
         let is_held = fence.comparisons();
         let steps = |visitor: Visitor<'_>| {
             is_held.iter().try_for_each(|comparison| visitor(Step::Operation(comparison)))?;
-            operation(visitor)
+            visitor(Step::Operation(write))
         };
         self.encode_steps(&steps, namespace)
     }
@@ -131,13 +125,11 @@ impl KvRequest {
     fn encode_commit(&mut self, txn: &Txn, namespace: &Namespace) -> Result<Bytes> {
         self.nesting = txn.nesting();
         if let Some(fence) = &txn.fence {
-            self.nesting += 1;
-            let nested = |visitor: Visitor<'_>| {
-                visitor(Step::Begin)?;
-                txn.visit(visitor)?;
-                visitor(Step::End)
-            };
-            return self.encode_fenced(&nested, fence, namespace);
+            let is_held = fence.comparisons();
+            let layout = Layout::choose(txn, &is_held)?;
+            self.rewrite = Rewrite::FencedTxn(layout);
+            self.nesting += usize::from(layout != Layout::Flat);
+            return self.encode_steps(&|visitor| layout.visit(txn, &is_held, visitor), namespace);
         }
         let Some(key) = txn.key_if_only_comparisons() else {
             return self.encode_steps(&|visitor| txn.visit(visitor), namespace);
@@ -154,9 +146,12 @@ impl KvRequest {
         self.is_serializable &= self.nesting == 0;
         steps(&mut |step| {
             let step = match step {
-                Step::Operation(operation) => self.register(&operation.action)?.map(Step::Operation),
+                Step::Operation(operation) => self.register(operation)?.map(Step::Operation),
                 Step::Else => Some(Step::Else),
-                Step::Begin => Some(Step::Begin),
+                Step::Begin => {
+                    self.needs = Some(Feature::NestedTransaction);
+                    Some(Step::Begin)
+                }
                 Step::End => Some(Step::End),
             };
             step.map_or(Ok(()), |step| self.outline.push(step))
@@ -164,8 +159,14 @@ impl KvRequest {
         encode::txn(steps, namespace, &self.leases)
     }
 
-    /// Records the effect and the lease of an action. Returns None for a comparison, which has no response.
-    fn register(&mut self, action: &Action) -> Result<Option<Expected>> {
+    /// Records the effect, the needs and the lease of an operation. Returns None for a comparison, which has no response.
+    fn register(&mut self, Operation { action, range, .. }: &Operation<'_>) -> Result<Option<Expected>> {
+        self.needs = self.needs.max(match action {
+            Action::Compare(..) if !range.is_single() => Some(Feature::RangeComparison),
+            Action::Compare(_, Operand::Lease(_)) => Some(Feature::LeaseComparison),
+            Action::Put(options) if options.ignore_value || options.ignore_lease => Some(Feature::IgnoreValueOrLease),
+            _ => None,
+        });
         let kind = match action {
             Action::Compare(..) => return Ok(None),
             Action::Get(_) => PartKind::Get,

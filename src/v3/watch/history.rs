@@ -17,7 +17,7 @@ use crate::types::kv::options::{Query, Revisions};
 use crate::types::kv::range::KeyRange;
 use crate::types::kv::response::KvResponse;
 use crate::types::kv::txn::Txn;
-use crate::types::version::ServerVersion;
+use crate::types::version::{Release, ServerVersion};
 use crate::v3::kv::KvRequest;
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::scan::Cursor;
@@ -161,9 +161,5 @@ fn unless_compacted(result: Result<Box<KvResponse>>) -> Result<Option<Box<KvResp
 
 /// etcd's issues 18089 and 19179.
 fn erases_deletes(version: &str) -> bool {
-    let mut numbers = version.split('.').map(|number| number.parse::<u32>().ok());
-    matches!(
-        [(); 3].map(|()| numbers.next().flatten()),
-        [Some(3), Some(..=4), Some(..36)] | [Some(3), Some(5), Some(..18)]
-    )
+    matches!(Release::parse(version), Some(Release([3, ..=4, ..36] | [3, 5, ..18])))
 }

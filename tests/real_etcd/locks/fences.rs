@@ -1,9 +1,11 @@
 //! Writes that happen only while a lock is held.
 
+use etcd_test_harness::capi::auth_roles::ETCD_READ_WRITE;
 use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::refusal_codes::ETCD_API_PERMISSION_DENIED;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{KvDelete, KvPut, Txn};
-use etcd_test_support::wait_until;
+use etcd_test_harness::{Config, KvDelete, KvPut, Txn};
+use etcd_test_support::{EtcdServer, wait_until};
 
 use super::fixture::*;
 
@@ -83,4 +85,43 @@ fn only_the_leases_of_puts_that_ran_remain() {
     fails(kv.commit(&txn), ETCD_ERR_LEASE_LOST);
     wait_until("two keys and the session have a lease", || etcd.oracle.leases().len() == 3);
     assert_eq!(etcd.values(), ["else", "put"]);
+}
+
+// Before 3.4.42, 3.5.28 and 3.6.9, etcd checks no permissions inside a nested transaction.
+#[test]
+fn a_fence_does_not_hide_a_transaction_from_the_check_of_permissions() {
+    let server = EtcdServer::builder().plain().enable_v2(false).auth("root", "toor").start();
+    let user = |name, password| Config::new(&[server.endpoint()]).patient().credentials(name, password).build();
+    let root = user("root", "toor");
+    root.auth().role_add("locker").expect("a role");
+    root.auth().role_grant("locker", &["/locks/*"], ETCD_READ_WRITE).expect("rights");
+    root.auth().user_add("bob", "secret").expect("a user");
+    root.auth().user_grant("bob", &["locker"]).expect("granted");
+    let bob = user("bob", "secret");
+    let lock = bob.lock(None, "/locks/a", "", TTL_MS).expect("a lock");
+    let if_missing = |key| Txn::new().if_field(key, ETCD_KV_VERSION, ETCD_EQUAL, 0);
+    for txn in [
+        Txn::new().put("secret", "t"),
+        Txn::new().get("secret"),
+        if_missing("/locks/b").put("secret", "t").otherwise().get("/locks/b"),
+        if_missing("secret").put("/locks/b", "t"),
+    ] {
+        assert_eq!(fails(bob.kv().commit(&txn.set_lock(&lock)), ETCD_ERR_API).api_code, ETCD_API_PERMISSION_DENIED);
+    }
+    assert_eq!(root.kv().get("secret").expect("a get").count, 0);
+}
+
+#[test]
+fn a_fence_counts_as_one_operation_whatever_the_sizes_of_the_branches() {
+    let etcd = Etcd::empty();
+    let (lock, kv) = (etcd.hold("holder"), etcd.client.kv());
+    let gets = |txn: Txn, count: usize| (0..count).fold(txn, |txn, _| txn.get("a"));
+    for (comparisons, then, otherwise) in
+        [(127, 1, 0), (1, 127, 0), (1, 127, 127), (1, 64, 64), (1, 64, 65), (0, 127, 127)]
+    {
+        let txn = (0..comparisons).fold(Txn::new(), |txn, _| txn.if_value("a", ETCD_EQUAL, ""));
+        let txn = gets(gets(txn, then).otherwise(), otherwise);
+        let plain = kv.commit(&txn).expect("committed");
+        assert_eq!(kv.commit(&txn.set_lock(&lock)), Ok(plain));
+    }
 }

@@ -227,7 +227,10 @@ impl EtcdServerBuilder {
         if self.program.knows_enable_v2() {
             arguments.push(format!("{ENABLE_V2}={has_v2}"));
         } else {
-            assert!(!has_v2, "this etcd has no {ENABLE_V2}: it is 3.6 or newer; ETCD_TEST_SERVER=3.7 tests those");
+            assert!(
+                !has_v2 || self.program.always_serves_v2(),
+                "this etcd has no {ENABLE_V2}: it is 3.6 or newer; ETCD_TEST_SERVER=3.7 tests those"
+            );
         }
         if !has_v2 {
             // Otherwise each login takes a tenth of a second.

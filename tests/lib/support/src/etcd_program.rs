@@ -57,6 +57,11 @@ impl EtcdProgram {
         Self { path, version: Some(version.into()) }
     }
 
+    /// Whether it is older than the flag that switches v2 off.
+    pub(crate) fn always_serves_v2(&self) -> bool {
+        matches!(self.version.as_deref(), Some("2.3" | "3.1"))
+    }
+
     /// A command that runs it without the `ETCD_*` variables, which etcd would take for flags.
     pub(crate) fn command(&self) -> Command {
         let mut command = Command::new(&self.path);
@@ -68,14 +73,14 @@ impl EtcdProgram {
 
     /// Whether it serves v2 unless a test overrides that: 3.5 has v2 as an option, which upgrades from 3.4 enable.
     pub(crate) fn usual_api(&self) -> Api {
-        if self.version.is_none() { Api::V2 } else { Api::V3 }
+        if matches!(self.version.as_deref(), None | Some("2.3" | "3.1" | "3.2" | "3.3")) { Api::V2 } else { Api::V3 }
     }
 
-    /// Whether it still has the flag; etcd 3.6 dropped it together with the v2 API.
+    /// Whether it has the flag, which came with etcd 3.2. etcd 3.6 dropped it together with the v2 API.
     pub(crate) fn knows_enable_v2(&self) -> bool {
         match self.version.as_deref() {
-            Some("3.4" | "3.5.5" | "3.5") => true,
-            Some("3.6" | "3.7") => false,
+            Some("3.2" | "3.3" | "3.4" | "3.5.5" | "3.5") => true,
+            Some("2.3" | "3.1" | "3.6" | "3.7") => false,
             _ => {
                 static ANSWER: OnceLock<bool> = OnceLock::new();
                 *ANSWER.get_or_init(|| {

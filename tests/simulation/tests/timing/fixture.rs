@@ -119,6 +119,8 @@ pub enum Asked {
     Revoke,
     Login,
     Defragment,
+    /// The status of the member, which has its version.
+    Status,
     /// Any request of the v2 API.
     OverV2,
     Other,
@@ -150,6 +152,7 @@ impl Asked {
             "LeaseRevoke" => Asked::Revoke,
             "Authenticate" => Asked::Login,
             "Defragment" => Asked::Defragment,
+            "Status" => Asked::Status,
             path if path.starts_with('/') => Asked::OverV2,
             _ => Asked::Other,
         }

@@ -1,0 +1,93 @@
+//! Refuses a request that its server is too old for. Such a server skips the fields that it does not know, and then
+//! does something else than it was asked, or crashes. Only a request that needs a feature asks for the version.
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use super::endpoint_session::{EndpointSession, Interrupted, Result};
+use super::messages::{StatusRequest, StatusResponse};
+use super::method;
+use crate::cluster::attempt::Failed;
+use crate::common::error::Error;
+use crate::common::status::Status;
+use crate::net::grpc::status::Code;
+use crate::net::url::Origin;
+use crate::types::version::Release;
+
+/// What came after etcd 3.1, in the order of its arrival.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Feature {
+    IgnoreValueOrLease,
+    LeaseComparison,
+    RangeComparison,
+    NestedTransaction,
+}
+
+impl Feature {
+    fn since(self) -> Release {
+        Release([3, if self == Feature::IgnoreValueOrLease { 2 } else { 3 }, 0])
+    }
+
+    fn describe(self) -> &'static str {
+        match self {
+            Feature::IgnoreValueOrLease => "a put that keeps the value or the lease",
+            Feature::LeaseComparison => "a comparison of a lease",
+            Feature::RangeComparison => "a comparison of a range, as in a try for a lock or in a fence,",
+            Feature::NestedTransaction => "a nested transaction, as in a fenced write with a condition,",
+        }
+    }
+}
+
+/// The release that each server has reported last. None if it does not tell.
+#[derive(Debug, Default)]
+pub struct Releases(Mutex<Vec<(Arc<Origin>, Option<Release>)>>);
+
+impl Releases {
+    /// Whether the server is known to have the feature. Every etcd that lacks one tells its version to any user.
+    pub fn has(&self, origin: &Arc<Origin>, feature: Feature) -> bool {
+        let is_enough = |release: Release| release >= feature.since();
+        self.list().iter().any(|(server, release)| server == origin && release.is_none_or(is_enough))
+    }
+
+    fn record(&self, origin: &Arc<Origin>, release: Option<Release>) {
+        /// Only a client whose endpoints keep changing gets this far.
+        const MAX_SERVERS: usize = 64;
+        let mut list = self.list();
+        list.retain(|(server, _)| server != origin);
+        list.truncate(MAX_SERVERS - 1);
+        list.insert(0, (origin.clone(), release));
+    }
+
+    fn list(&self) -> MutexGuard<'_, Vec<(Arc<Origin>, Option<Release>)>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl EndpointSession<'_> {
+    /// Fails if the server lacks the feature. One that was too old is asked again, because it may have been upgraded.
+    pub async fn require(&self, feature: Feature) -> Result<()> {
+        if self.api.state.releases.has(self.endpoint.origin(), feature) {
+            return Ok(());
+        }
+        let Some(release) = self.ask_for_release().await?.filter(|release| *release < feature.since()) else {
+            return Ok(());
+        };
+        let (what, Release([major, minor, _]), url) = (feature.describe(), feature.since(), self.endpoint.url());
+        let text = format!(
+            "{what} needs etcd {major}.{minor} or newer, and {url} is etcd {release}; nothing was changed; upgrade etcd"
+        );
+        Err(Error::new(Status::Unsupported, text).at(url).into())
+    }
+
+    /// Asks the server for its release, and remembers it. None if it does not tell: newer servers may want the role
+    /// root for that, and other implementations may lack the method.
+    pub async fn ask_for_release(&self) -> Result<Option<Release>> {
+        let release = match self.send_auxiliary::<StatusResponse>(method::STATUS, &StatusRequest {}).await {
+            Ok(status) => Release::parse(&status.version),
+            Err(Interrupted::Refused(refusal)) if refusal.message.contains("permission denied") => None,
+            Err(Interrupted::Failed(Failed::NotSent(error))) if Code(error.grpc_code()) == Code::UNIMPLEMENTED => None,
+            Err(interrupted) => return Err(interrupted),
+        };
+        self.api.state.releases.record(self.endpoint.origin(), release);
+        Ok(release)
+    }
+}
