@@ -1483,6 +1483,15 @@ ETCD_API etcd_status etcd_config_set_header_timeout_ms(struct etcd_config *confi
 ETCD_API etcd_status etcd_config_set_connect_timeout_ms(struct etcd_config *config, int64_t ms);
 
 /**
+ * Sets the age, in milliseconds, below which a connected mirror stays: see etcd_mirror_age_ms. A higher one costs etcd
+ * fewer requests, and changes arrive as fast as before. But a mirror may take that long to leave a member that has
+ * stopped, and the revisions of the client's quiet watchers may lag as much. Default: 5000.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is not from 5000 to 3600000.
+ */
+ETCD_API etcd_status etcd_config_set_max_mirror_age_ms(struct etcd_config *config, int64_t ms);
+
+/**
  * Sets how the pinned endpoint is chosen. ETCD_SELECT_LEADER takes effect at a sync, as in the Go client. Default:
  * ETCD_SELECT_RANDOM.
  *
@@ -5869,10 +5878,12 @@ ETCD_API int64_t etcd_mirror_replacements(const struct etcd_mirror *mirror);
 
 /**
  * Returns the milliseconds since the mirror was last known to have all that the cluster had committed, including any
- * time for which the machine was suspended. While it is connected, that stays below 5000, even if nothing changes.
- * Returns -1 before the first state, for NULL, and in a forked child.
+ * time for which the machine was suspended. While it is connected, that stays below 5000, or what
+ * etcd_config_set_max_mirror_age_ms says, even if nothing changes. Returns -1 before the first state, for NULL, and in a
+ * forked child.
  */
-ETCD_API int64_t etcd_mirror_age_ms(const struct etcd_mirror *mirror);
+ETCD_API
+int64_t etcd_mirror_age_ms(const struct etcd_mirror *mirror);
 
 /**
  * Frees a mirror and ends its watch. Calls that wait in etcd_mirror_wait or etcd_mirror_changed return

@@ -194,6 +194,16 @@ pub unsafe extern "C" fn etcd_config_set_connect_timeout_ms(config: *mut etcd_co
     change(config, |config| config::timeout_from_ms("ms", ms).map(|timeout| config.connect_timeout = timeout))
 }
 
+/// Sets the age, in milliseconds, below which a connected mirror stays: see etcd_mirror_age_ms. A higher one costs etcd
+/// fewer requests, and changes arrive as fast as before. But a mirror may take that long to leave a member that has
+/// stopped, and the revisions of the client's quiet watchers may lag as much. Default: 5000.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is not from 5000 to 3600000.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_max_mirror_age_ms(config: *mut etcd_config, ms: i64) -> etcd_status {
+    change(config, |config| config.set_max_mirror_age(ms))
+}
+
 /// Sets how the pinned endpoint is chosen. ETCD_SELECT_LEADER takes effect at a sync, as in the Go client. Default:
 /// ETCD_SELECT_RANDOM.
 ///

@@ -69,6 +69,7 @@ pub struct Config {
     pub request_timeout: Option<Duration>,
     pub header_timeout: Option<Duration>,
     pub connect_timeout: Option<Duration>,
+    pub max_mirror_age: Duration,
     pub selection_mode: SelectionMode,
     pub max_redirects: u32,
     pub keys: KeysSettings,
@@ -93,6 +94,7 @@ impl Default for Config {
             header_timeout: None,
             // The same as in Go's DefaultTransport.
             connect_timeout: Some(Duration::from_secs(30)),
+            max_mirror_age: Duration::from_secs(5),
             selection_mode: SelectionMode::Random,
             max_redirects: 10,
             keys: KeysSettings::default(),
@@ -187,6 +189,14 @@ impl Config {
         let rejected =
             || Error::invalid_argument("bytes", format_args!("{bytes} is not a size that an answer can have"));
         self.max_body = positive.ok_or_else(rejected)?;
+        Ok(())
+    }
+
+    pub fn set_max_mirror_age(&mut self, ms: i64) -> Result<()> {
+        if !(5000..=3_600_000).contains(&ms) {
+            return Err(Error::invalid_argument("ms", format_args!("is {ms}, but must be from 5000 to 3600000")));
+        }
+        self.max_mirror_age = Duration::from_millis(ms.unsigned_abs());
         Ok(())
     }
 

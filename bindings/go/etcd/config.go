@@ -15,6 +15,7 @@ type Config struct {
 	Password       string        //
 	ConnectTimeout time.Duration // for one connection
 	HeaderTimeout  time.Duration // for one attempt, until the answer begins
+	MaxMirrorAge   time.Duration // default 5 s; more costs etcd fewer requests
 	KeysPrefix     string        // default /v2/keys
 	V3Root         string        // what the keys of etcd v3 begin with, such as /team/app: etcd_config_set_v3_root
 	QuorumReads    bool          // every Get is a quorum read
@@ -69,6 +70,9 @@ func (config Config) fill(c *C.etcd_config) error {
 	}
 	if config.ConnectTimeout != 0 {
 		set.by("connect timeout", C.etcd_config_set_connect_timeout_ms(c, milliseconds(config.ConnectTimeout)))
+	}
+	if config.MaxMirrorAge != 0 {
+		set.by("max mirror age", C.etcd_config_set_max_mirror_age_ms(c, milliseconds(config.MaxMirrorAge)))
 	}
 	if config.HeaderTimeout != 0 {
 		set.by("header timeout", C.etcd_config_set_header_timeout_ms(c, milliseconds(config.HeaderTimeout)))

@@ -30,6 +30,7 @@ class Settings(TypedDict, total=False):
     request_timeout: Optional[float]
     connect_timeout: Optional[float]
     header_timeout: Optional[float]
+    max_mirror_age: Optional[float]  #: default 5 s; more costs etcd fewer requests
     ca_file: Optional[str]
     ca_pem: Optional[Value]
     system_roots: Optional[bool]
@@ -57,6 +58,7 @@ _SETTERS: Setters = {
     "request_timeout": (lib.etcd_config_set_request_timeout_ms, as_milliseconds),
     "connect_timeout": (lib.etcd_config_set_connect_timeout_ms, as_milliseconds),
     "header_timeout": (lib.etcd_config_set_header_timeout_ms, as_milliseconds),
+    "max_mirror_age": (lib.etcd_config_set_max_mirror_age_ms, as_milliseconds),
     "ca_file": (lib.etcd_config_add_ca_file, as_text),
     "ca_pem": (lib.etcd_config_add_ca_pem, sized),
     "system_roots": (lib.etcd_config_set_system_roots, as_flag),

@@ -27,6 +27,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_config_set_request_timeout_ms": (c_int32, c_void_p, c_int64),
     "etcd_config_set_header_timeout_ms": (c_int32, c_void_p, c_int64),
     "etcd_config_set_connect_timeout_ms": (c_int32, c_void_p, c_int64),
+    "etcd_config_set_max_mirror_age_ms": (c_int32, c_void_p, c_int64),
     "etcd_config_set_selection_mode": (c_int32, c_void_p, c_int32),
     "etcd_config_set_max_redirects": (c_int32, c_void_p, c_int32),
     "etcd_config_set_max_response_bytes": (c_int32, c_void_p, c_int64),

@@ -6,7 +6,7 @@ class ConfigTest < ClusterTest
            username: "root", password: "secret", request_timeout: 1.5, connect_timeout: 0.5, quorum_reads: true,
            server_name: "etcd.example.com", v3_root: "/team", namespace: "a\0", header_timeout: 1, keys_prefix: "/keys",
            proxy: "http://127.0.0.1:3", system_roots: true, insecure_skip_verify: false, refuse_isolated: true, resend_sets: false,
-           max_response_bytes: 1 << 20, max_redirects: 0, protocol: 3, selection_mode: :leader
+           max_response_bytes: 1 << 20, max_redirects: 0, protocol: 3, selection_mode: :leader, max_mirror_age: 60
   end
 
   def test_a_setting_that_is_wrong_is_named

@@ -14,6 +14,7 @@ use crate::common::status::Status;
 use crate::rt::clock;
 use crate::types::kv::events::Events;
 use crate::types::kv::watch::{Reports, WatchSettings};
+use crate::types::watch::DEFAULT_IDLE_TIMEOUT;
 use crate::v3::Api;
 use crate::v3::watch::commits::Moment;
 use crate::v3::watch::follower::{Follower, Update};
@@ -25,7 +26,8 @@ const EVENTS_PER_TURN: usize = 2048;
 
 pub async fn run(replica: &Replica, api: &Api) {
     let snapshots = &replica.snapshots;
-    let settings = WatchSettings { state: true, reports: Reports::Currency, ..WatchSettings::default() };
+    let idle_timeout = Some(api.config().max_mirror_age.max(DEFAULT_IDLE_TIMEOUT));
+    let settings = WatchSettings { state: true, idle_timeout, reports: Reports::Currency, ..WatchSettings::default() };
     loop {
         match Follower::new(api, &replica.range(), settings) {
             Ok(mut follower) => {

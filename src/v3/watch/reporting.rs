@@ -23,9 +23,10 @@ use crate::v3::messages::{RangeResponse, ResponseHeader};
 
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(4);
 
-/// Together they leave a mirror a second for its own reads before its age reaches 5 s.
-const CURRENCY_INTERVAL: Duration = Duration::from_millis(2750);
 const REVIEW_AFTER: Duration = Duration::from_millis(1250);
+
+/// What remains after a review until a mirror would be too old.
+const TIME_FOR_OWN_READS: Duration = Duration::from_secs(1);
 
 /// Several of etcd's passes through its history, after which a new watch has usually caught up.
 const FOLLOW_UP_AFTER: Duration = Duration::from_millis(400);
@@ -33,6 +34,7 @@ const FOLLOW_UP_AFTER: Duration = Duration::from_millis(400);
 pub struct Reporting {
     /// The most that any watcher of the stream wants.
     pub reports: Reports,
+    currency_interval: Duration,
     opened_at: Instant,
     /// When the last round began.
     began_at: Option<Moment>,
@@ -54,9 +56,10 @@ pub enum Finding {
 }
 
 impl Reporting {
-    pub fn new() -> Reporting {
+    pub fn new(max_mirror_age: Duration) -> Reporting {
         Reporting {
             reports: Reports::Changes,
+            currency_interval: max_mirror_age.saturating_sub(REVIEW_AFTER + TIME_FOR_OWN_READS),
             opened_at: clock::read(),
             began_at: None,
             quorum_read: None,
@@ -79,7 +82,7 @@ impl Reporting {
             Reports::Progress => PROGRESS_INTERVAL,
             // After a reconnect the mirrors are already old.
             Reports::Currency if self.began_at.is_none() => FOLLOW_UP_AFTER,
-            Reports::Currency => CURRENCY_INTERVAL,
+            Reports::Currency => self.currency_interval,
         }
     }
 

@@ -80,7 +80,7 @@ impl<'a> StreamLoop<'a> {
             stream,
             oversized,
             checks: Checks::new(silent_streams),
-            reporting: Reporting::new(),
+            reporting: Reporting::new(api.config().max_mirror_age),
             unneeded_since: None,
             bytes_since_yield: 0,
             has_delivered: false,

@@ -43,6 +43,7 @@ static void test_config(void)
     INVALID(etcd_config_set_request_timeout_ms(NULL, 1000));
     INVALID(etcd_config_set_header_timeout_ms(NULL, 1000));
     INVALID(etcd_config_set_connect_timeout_ms(NULL, 1000));
+    INVALID(etcd_config_set_max_mirror_age_ms(NULL, 5000));
     INVALID(etcd_config_set_quorum_reads(NULL, 1));
     INVALID(etcd_config_set_refuse_isolated(NULL, 1));
     INVALID(etcd_config_set_resend_sets(NULL, 0));

@@ -48,6 +48,13 @@ public:
     }
     config&& connect_timeout(duration time) && { return std::move(connect_timeout(time)); }
 
+    /// The age below which a connected mirror stays; more costs etcd fewer requests. Default: 5 seconds.
+    config& max_mirror_age(duration time) &
+    {
+        return noted("etcd_config_set_max_mirror_age_ms", etcd_config_set_max_mirror_age_ms(get(), time.milliseconds()));
+    }
+    config&& max_mirror_age(duration time) && { return std::move(max_mirror_age(time)); }
+
     /// How the pinned endpoint is chosen.
     config& selection_mode(etcd::selection_mode mode) &
     {

@@ -16,6 +16,7 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_config_set_request_timeout_ms: [%i[pointer int64], :int32],
     etcd_config_set_header_timeout_ms: [%i[pointer int64], :int32],
     etcd_config_set_connect_timeout_ms: [%i[pointer int64], :int32],
+    etcd_config_set_max_mirror_age_ms: [%i[pointer int64], :int32],
     etcd_config_set_selection_mode: [%i[pointer int32], :int32],
     etcd_config_set_max_redirects: [%i[pointer int32], :int32],
     etcd_config_set_max_response_bytes: [%i[pointer int64], :int32],

@@ -136,6 +136,11 @@ impl Config {
         self.change(|config| unsafe { etcd_config_set_connect_timeout_ms(config, ms) })
     }
 
+    pub fn max_mirror_age_ms(self, ms: i64) -> Config {
+        // SAFETY: the configuration is alive.
+        self.change(|config| unsafe { etcd_config_set_max_mirror_age_ms(config, ms) })
+    }
+
     pub fn max_redirects(self, max: i32) -> Config {
         // SAFETY: the configuration is alive.
         self.change(|config| unsafe { etcd_config_set_max_redirects(config, max) })

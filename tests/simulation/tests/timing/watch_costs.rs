@@ -42,6 +42,26 @@ fn idle_watchers_and_mirrors_send_at_most_34_messages_a_minute() {
 }
 
 #[test]
+fn a_mirror_that_may_be_a_minute_old_sends_a_few_messages_a_minute_and_recovers_within_one() {
+    on_cluster(|world| {
+        let client = client_with(world, &[1, 2], |config| config.max_mirror_age_ms(60_000));
+        let mirror = client.kv().mirror("/k").expect("a mirror");
+        sleep_until(ms(120_000));
+        while now() < ms(720_000) {
+            assert!((0..60_000).contains(&mirror.age_ms()));
+            sleep(ms(1000));
+        }
+        let asked = asked_since(world, ms(120_000));
+        // A read for its age, a check of the member, and two probes of the stream every 57.75 s.
+        assert!(asked.len() <= 4 * 11, "{asked:?} in ten minutes");
+        Outage::Frozen.strike(world, 1);
+        let revision = write(world, "next").cast_signed();
+        let (changed, waited) = timed(|| mirror.changed(None, revision - 1).expect("a change"));
+        assert!(changed == revision && waited <= ms(60_000), "{changed} after {waited:?}");
+    });
+}
+
+#[test]
 fn the_pauses_between_streams_grow_in_a_long_outage() {
     on_cluster(|world| {
         let watcher = ready(&client_of(world, &[1]), "k");
