@@ -44,6 +44,16 @@ fn one_process_at_a_time_holds_the_lock() {
 }
 
 #[test]
+fn a_holder_that_reaches_only_a_deposed_leader_learns_of_the_loss_in_time() {
+    let program = stage::compile_c(CONTENDER, &[]);
+    let record = contest::run(&[program.as_ref(); 4], TTL_SECONDS, Seed::choose("locks"), once(DeposeLeaderOfHolder));
+    // Without a network of its own, the step was skipped.
+    if record.faults > 0 {
+        record.score(0..4).assert_correct();
+    }
+}
+
+#[test]
 #[ignore = "long: make lock-contest"]
 fn twenty_processes_compete_alone_and_beside_go() {
     let program = stage::compile_c(CONTENDER, &[]);

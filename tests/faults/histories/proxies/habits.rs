@@ -1,13 +1,109 @@
 //! What a proxy does and a member does not: it refuses streams, spreads the requests of one connection, and serves only gRPC.
 
+use std::thread;
+use std::time::{Duration, Instant};
+
 use etcd_test_harness::capi::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V3};
-use etcd_test_harness::{Client, Config};
+use etcd_test_harness::capi::status::*;
+use etcd_test_harness::{Client, Config, Context, KvPut};
 use etcd_test_support::ProxyKind::*;
 use etcd_test_support::etcd_program::skips_without;
-use etcd_test_support::{EtcdServer, EtcdServerBuilder, ReverseProxy, TlsFiles};
+use etcd_test_support::relay::Fault;
+use etcd_test_support::{
+    EtcdCluster, EtcdServer, EtcdServerBuilder, Laboratory, Relay, ReverseProxy, TlsFiles, wait_until,
+};
 
 fn builder() -> EtcdServerBuilder {
     EtcdServer::builder().enable_v2(false).plain()
+}
+
+// HAProxy sends REFUSED_STREAM when its connection to the member closes, although the member has got the request.
+#[test]
+fn a_write_whose_answer_haproxy_has_lost_is_undecided_and_applied_once() {
+    let server = builder().start();
+    let (store, relay) = (server.oracle().v3(), Relay::to(server.endpoint()));
+    let proxy = ReverseProxy::builder(HaproxyHttp2, &[relay.endpoint()]).start();
+    let if_absent = KvPut { prev_revision: Some(0), ..KvPut::default() };
+    for (key, is_connected, options) in
+        [("plain", true, KvPut::default()), ("first", false, KvPut::default()), ("conditional", true, if_absent)]
+    {
+        let client = Config::new(&[proxy.endpoint()]).patient().build();
+        if is_connected {
+            client.kv().get("other").expect("a get");
+        }
+        let version = || store.all().iter().find(|stored| stored.key == key.as_bytes()).map(|stored| stored.version);
+        relay.break_next("unanswered", Fault::LoseResponses);
+        let result = thread::scope(|scope| {
+            let put = scope.spawn(|| client.kv().put_with(key, "unanswered", &options));
+            wait_until("the put is stored", || version().is_some());
+            relay.cut();
+            put.join().expect("no panic")
+        });
+        let outcome = result.as_ref().err().map(|failure| failure.outcome);
+        assert_eq!((outcome, version()), (Some(ETCD_MAYBE_APPLIED), Some(1)), "{key}: {result:?}");
+    }
+}
+
+// With a small buffer, nginx refuses a request with a body until its SETTINGS are acknowledged.
+#[test]
+fn the_first_writes_of_a_connection_pass_an_nginx_with_a_small_buffer() {
+    const THREADS: usize = 8;
+    const CLIENTS: usize = 10;
+    let server = builder().start();
+    let proxy = ReverseProxy::builder(Nginx, &[server.endpoint()]).directives("http2_body_preread_size 16k;").start();
+    let before = server.oracle().v3().revision();
+    for _ in 0..CLIENTS {
+        let client = Client::of(&proxy.endpoint());
+        thread::scope(|scope| {
+            for _ in 0..THREADS {
+                scope.spawn(|| client.kv().put("key", "value").expect("a put"));
+            }
+        });
+    }
+    assert_eq!(server.oracle().v3().revision() - before, (CLIENTS * THREADS) as i64);
+}
+
+#[test]
+fn reads_succeed_while_nginx_sends_every_third_request_to_a_dead_member() {
+    let cluster = EtcdCluster::start_with(3, builder());
+    let proxy = ReverseProxy::builder(Nginx, &cluster.endpoints()).directives("grpc_next_upstream off;").start();
+    cluster[cluster.followers()[0]].kill();
+    let client = Client::of(&proxy.endpoint());
+    (0..12).for_each(|_| drop(client.kv().get("key").expect("a get")));
+}
+
+#[test]
+fn a_mirror_grows_old_while_nginx_sends_its_watch_to_a_member_that_lags_and_its_reads_to_another() {
+    const LAG: Duration = Duration::from_secs(6);
+    let laboratory = &Laboratory::start_with(3, builder());
+    let (leader, lagging) = (laboratory.cluster().leader(), laboratory.cluster().followers()[0]);
+    // When it is cut off, it takes a minute to miss its leader.
+    laboratory.member(lagging).start_again_with(&["--election-timeout=50000"]);
+    laboratory.cluster().wait_healthy();
+    let watched = laboratory.member(lagging).endpoint().replace("http:", "grpc:");
+    let proxy = ReverseProxy::builder(Nginx, &[laboratory.member(leader).endpoint()])
+        .directives(&format!("location /etcdserverpb.Watch/ {{ grpc_pass {watched}; }}"))
+        .start_in(laboratory);
+    laboratory.in_client_namespace(|| {
+        let (client, store) = (Client::of(&proxy.endpoint()), laboratory.member(leader).oracle().v3());
+        let mirror = client.kv().mirror("config/").expect("a mirror");
+        mirror.wait(None, -1).expect("the first state");
+        mirror.wait(None, store.put("config/key", "old")).expect("an event");
+
+        let Ok(cut) = laboratory.cut_off_from_peers(lagging) else { return };
+        let (revision, written) = (store.put("config/key", "new"), Instant::now());
+        wait_until("the member has lagged for long", || {
+            let (missed_for, age_ms) = (written.elapsed(), mirror.age_ms());
+            let is_honest = mirror.revision() >= revision || age_ms >= missed_for.as_millis() as i64;
+            assert!(is_honest, "the mirror has missed a write for {missed_for:?}, and gives its age as {age_ms} ms");
+            missed_for > LAG
+        });
+        let is_current = mirror.wait(Some(&Context::with_timeout_ms(1000)), -1).is_ok();
+        assert!(!is_current || mirror.revision() >= revision, "the mirror calls itself current");
+
+        cut.end();
+        mirror.wait(Some(&Context::with_timeout_ms(30_000)), revision).expect("the mirror catches up");
+    });
 }
 
 /// These calls have the same answer over both protocols.
