@@ -102,7 +102,20 @@ fn resolved(fault: Fault, cluster: &Laboratory, client: &Client) -> Fault {
 
 /// Does one fault after another to a cluster under a running load, for as long as the settings say.
 pub(crate) fn drive(cluster: &Laboratory, client: &Client, steps: impl Iterator<Item = Step>, progress: &Progress) {
-    let (started, length) = (Instant::now(), length());
+    drive_all(cluster, client, in_time(steps, 1), progress);
+}
+
+/// The items that are asked for while a load runs, and the first `least` in any case.
+pub(crate) fn in_time<T>(items: impl Iterator<Item = T>, least: usize) -> impl Iterator<Item = T> {
+    let started = Instant::now();
+    items
+        .enumerate()
+        .take_while(move |(number, _)| *number < least || started.elapsed() <= length())
+        .map(|(_, item)| item)
+}
+
+/// Like [`drive`], however long the steps take.
+pub(crate) fn drive_all(cluster: &Laboratory, client: &Client, steps: impl Iterator<Item = Step>, progress: &Progress) {
     let _telling = TellTheDead(cluster);
     progress.wait(BETWEEN, "before the faults");
     for step in steps {
@@ -113,9 +126,6 @@ pub(crate) fn drive(cluster: &Laboratory, client: &Client, steps: impl Iterator<
             drop(broken);
             cluster.heal();
             progress.wait(BETWEEN, &format!("after {step:?}"));
-        }
-        if started.elapsed() > length {
-            break;
         }
     }
 }

@@ -12,7 +12,7 @@ use etcd_test_harness::{Client, Config};
 use etcd_test_support::Laboratory;
 
 use crate::client_log::logging;
-use crate::faults::{Progress, StopWhenDropped, drive};
+use crate::faults::{Progress, StopWhenDropped, drive, drive_all};
 use crate::laboratory::laboratory;
 use crate::queue::{create, entries};
 use crate::schedule::{ALL, Fault, Kind, Lasts, Step, Victim, schedule};
@@ -75,7 +75,7 @@ pub(crate) fn check_at(cluster: &Laboratory, endpoints: &[String], steps: impl I
     let run = cluster.in_client_namespace(|| {
         let config = Config::new(endpoints).request_timeout_ms(REQUEST_TIMEOUT_MS).protocol(ETCD_PROTOCOL_V3);
         let client = logging(config).resend_sets(false).build();
-        during(&client, &workload, "/keys", |progress| drive(cluster, &client, steps, progress))
+        during(&client, &workload, "/keys", |progress| drive_all(cluster, &client, steps, progress))
     });
     assert_linearizable(&run.history);
     assert_in_order("/keys", &run);

@@ -9,7 +9,7 @@ use etcd_test_checker::transactions::{History, Outcome, check};
 use etcd_test_harness::{Client, Config};
 use etcd_test_support::{Authority, EtcdServer, Laboratory, TlsFiles};
 
-use crate::faults::{Progress, drive};
+use crate::faults::{Progress, drive, drive_all};
 use crate::laboratory::laboratory;
 use crate::linearizable::without_answers;
 use crate::schedule::{ALL, Fault, Kind, Lasts, Step, Victim, schedule};
@@ -26,7 +26,7 @@ fn assert_linearizable(history: &History) {
 
 /// Checks the load of a client of these endpoints while `steps` happen to the cluster.
 pub(crate) fn check_at(laboratory: &Laboratory, endpoints: &[String], steps: impl Iterator<Item = Step> + Send) {
-    let faults = |client: &Client, progress: &Progress| drive(laboratory, client, steps, progress);
+    let faults = |client: &Client, progress: &Progress| drive_all(laboratory, client, steps, progress);
     assert_linearizable(&Load::new("transactions").run_at(laboratory, endpoints, identity, faults));
 }
 

@@ -1,16 +1,17 @@
 //! The histories of calls, watches and locks, from clients that know only the proxy's address.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use etcd_test_support::ProxyKind::{self, *};
 use etcd_test_support::relay::Mode;
 use etcd_test_support::{EtcdServer, Laboratory, Relay, ReverseProxy};
 
+use crate::faults::in_time;
 use crate::kv_watch::Scenario::{Election, Follower, Leader};
 use crate::locks::Step::{CutOffHolder, KillHolder, StopHolder};
 use crate::schedule::Kind::{self, *};
 use crate::schedule::{Fault, Lasts, Step, Victim, schedule};
-use crate::settings::{Seed, length};
+use crate::settings::Seed;
 use crate::{kv, kv_watch, linearizable, locks};
 
 /// The faults that a proxy turns into something else than a client would see by itself.
@@ -35,11 +36,12 @@ fn through(kind: ProxyKind, link: Link, check: impl FnOnce(&Laboratory, &[String
     check(&laboratory, &[relay.as_ref().map_or(proxy.endpoint(), Relay::endpoint)]);
 }
 
-/// A proxy without health checks keeps sending requests to a broken member, so that many writes would take too long.
-fn random_steps(name: &str) -> impl Iterator<Item = Step> + Send {
-    schedule(Seed::choose(name), KINDS).map(|Step { fault, lasts }| {
+/// Each kind at least once. A proxy without health checks keeps sending requests to a broken member, so that a number of
+/// writes would take too long.
+fn random_steps() -> impl Iterator<Item = Step> + Send {
+    in_time(schedule(Seed::choose("faults"), KINDS), KINDS.len()).map(|Step { fault, lasts }| {
         let victim = if fault.victim == Victim::Pinned { Victim::Leader } else { fault.victim };
-        let lasts = if let Lasts::Writes(_) = lasts { Lasts::Writes(20) } else { lasts };
+        let lasts = if let Lasts::Writes(_) = lasts { Lasts::RunningCalls } else { lasts };
         Step { fault: Fault { victim, ..fault }, lasts }
     })
 }
@@ -71,17 +73,16 @@ fn the_promises_hold_behind_haproxy_for_tcp_over_a_slow_link() {
 
 /// Repeats `items` for as long as a load runs, and at least once.
 fn repeated<T: Clone>(items: Vec<T>) -> impl Iterator<Item = T> {
-    let (count, started) = (items.len(), Instant::now());
-    let in_time = move |(number, _): &(usize, T)| *number < count || started.elapsed() < length();
-    items.into_iter().cycle().enumerate().take_while(in_time).map(|(_, item)| item)
+    let count = items.len();
+    in_time(items.into_iter().cycle(), count)
 }
 
 fn transactions(laboratory: &Laboratory, endpoints: &[String]) {
-    kv::check_at(laboratory, endpoints, random_steps("faults"));
+    kv::check_at(laboratory, endpoints, random_steps());
 }
 
 fn keys(laboratory: &Laboratory, endpoints: &[String]) {
-    linearizable::check_at(laboratory, endpoints, random_steps("faults"));
+    linearizable::check_at(laboratory, endpoints, random_steps());
 }
 
 fn watches(laboratory: &Laboratory, endpoints: &[String]) {
