@@ -10,7 +10,7 @@ use std::{fs, ptr, thread};
 use etcd_test_support::waiting::CEILING;
 
 static MUST_STAY: AtomicBool = AtomicBool::new(false);
-static STAYS_ONLY_IN_A_WAIT: AtomicBool = AtomicBool::new(false);
+static STAYS_IN_A_WAIT: AtomicBool = AtomicBool::new(false);
 static IS_IN_HANDLER: AtomicBool = AtomicBool::new(false);
 static HANDLED: AtomicUsize = AtomicUsize::new(0);
 
@@ -26,7 +26,8 @@ pub(super) fn holds_within(limit: Duration, condition: impl Fn() -> bool) -> boo
 /// When a thread is stopped.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Moment {
-    Any,
+    /// At any other moment. A thread mostly waits, so that few signals would find it there by chance.
+    AtWork,
     /// While it sleeps until a socket is ready or it is woken.
     InAWait,
 }
@@ -45,9 +46,12 @@ impl Thread {
         static EXCLUSIVE: Mutex<()> = Mutex::new(());
         let _exclusive = EXCLUSIVE.lock().unwrap_or_else(PoisonError::into_inner);
         install_handler();
-        STAYS_ONLY_IN_A_WAIT.store(moment == Moment::InAWait, SeqCst);
+        STAYS_IN_A_WAIT.store(moment == Moment::InAWait, SeqCst);
         MUST_STAY.store(true, SeqCst);
-        assert!(holds_within(CEILING, || IS_IN_HANDLER.load(SeqCst) || self.try_to_stop()), "the thread never waits");
+        assert!(
+            holds_within(CEILING, || IS_IN_HANDLER.load(SeqCst) || self.try_to_stop()),
+            "no signal came at such a moment"
+        );
         let result = work();
         MUST_STAY.store(false, SeqCst);
         assert!(holds_within(CEILING, || !IS_IN_HANDLER.load(SeqCst)), "the thread continues");
@@ -90,7 +94,7 @@ extern "C" fn stay(_: i32, _: *mut libc::siginfo_t, context: *mut c_void) {
     #[cfg(target_arch = "aarch64")]
     let result = registers.regs[0].cast_signed();
     // A wait with a timeout ends with EINTR, and one for a lock is restarted.
-    let stays = !STAYS_ONLY_IN_A_WAIT.load(SeqCst) || result == -i64::from(libc::EINTR);
+    let stays = STAYS_IN_A_WAIT.load(SeqCst) == (result == -i64::from(libc::EINTR));
     IS_IN_HANDLER.store(stays, SeqCst);
     HANDLED.fetch_add(1, SeqCst);
     holds_within(Duration::from_secs(10), || !stays || !MUST_STAY.load(SeqCst));

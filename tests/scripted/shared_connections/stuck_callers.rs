@@ -51,7 +51,7 @@ fn a_signal_handler_at_any_moment_delays_other_calls_only_by_a_lock() {
 }
 
 fn stop_one_of_four_busy_threads() {
-    const STOPS: usize = 60;
+    const STOPS: usize = 150;
     let server = ScriptedGrpc::by(answer);
     let (client, is_over) = (connected(&server), AtomicBool::new(false));
     let (threads, finished) = (<[Thread; 4]>::default(), [const { AtomicUsize::new(0) }; 4]);
@@ -71,10 +71,10 @@ fn stop_one_of_four_busy_threads() {
     let others_continue = || advance(1, 2 * TAKEOVER) || threads[1..].iter().any(Thread::waits_for_a_lock);
     on_threads(threads.len(), load, || {
         let _ends_load = OnDrop(|| is_over.store(true, SeqCst));
-        for _ in 0..STOPS {
+        for moment in [Moment::InAWait, Moment::AtWork, Moment::AtWork].into_iter().cycle().take(STOPS) {
             holds_unless_stalled("the other calls continue", 2 * HARMFUL_STALL, || {
                 assert!(advance(0, Duration::from_secs(30)), "the load runs");
-                threads[0].while_stopped(Moment::Any, others_continue)
+                threads[0].while_stopped(moment, others_continue)
             });
         }
     });

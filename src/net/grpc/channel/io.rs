@@ -108,8 +108,8 @@ impl Channel {
         let now = clock::now();
         self.prepare_output(&mut state, &mut socket, now);
         let has_dependents = state.connection.counts().waiting > 1;
-        drop(state);
         self.block_signals(has_dependents, signals);
+        drop(state);
 
         let has_input = if is_checking { socket.has_input() } else { Ok(false) };
         let is_checked = is_checking && matches!(has_input, Ok(false));
@@ -151,6 +151,7 @@ impl Channel {
     }
 
     /// A signal handler can take any time, so none may run on a thread that holds the responses of other threads.
+    /// Call it before the lock is released: that can be a system call, after which a handler would run.
     fn block_signals(&self, has_dependents: bool, signals: &mut Option<Blocked>) {
         if has_dependents && self.sharing == Sharing::Threads && signals.is_none() {
             *signals = Blocked::asynchronous();
@@ -174,8 +175,8 @@ impl Channel {
             && let Some(mut socket) = state.socket.take_if(|socket| socket.outgoing.is_empty())
         {
             self.prepare_output(&mut state, &mut socket, clock::now());
-            drop(state);
             self.block_signals(counts.waiting > 0, &mut signals);
+            drop(state);
             socket.send(&mut Context::from_waker(Waker::noop()));
             state = self.lock();
             state.socket = Some(socket);
