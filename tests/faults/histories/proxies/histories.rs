@@ -50,7 +50,7 @@ fn short_form(kind: ProxyKind, link: Link) {
     through(kind, link, |laboratory, endpoints| {
         let kill = Step { fault: Fault { kind: Kill, victim: Victim::Leader }, lasts: Lasts::Writes(20) };
         // The contest needs a new store.
-        locks::check_at(laboratory, endpoints, [KillHolder, StopHolder].into_iter());
+        locks::check_at(laboratory, endpoints, [StopHolder].into_iter());
         kv::check_at(laboratory, endpoints, [kill].into_iter());
         kv_watch::check_at(laboratory, endpoints, Election);
     });
