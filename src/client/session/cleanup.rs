@@ -22,7 +22,7 @@ use crate::rt::wait_group::WaitGroup;
 use crate::types::lease::LeaseCall;
 use crate::v3::lease::{Lease, is_not_found};
 
-const PAUSES: Backoff = Backoff::between(Duration::from_millis(20), Duration::from_millis(500));
+const PAUSES: Backoff = Backoff::between(Duration::from_millis(20), Duration::from_secs(2));
 
 const STEP_TIMEOUT: Duration = Duration::from_secs(3);
 

@@ -23,12 +23,19 @@ const LATE_GRANT: Duration = Duration::from_secs(8);
 pub async fn grant(client: &Arc<Client>, dispatcher: &Dispatcher, ttl_ms: i64) -> Result<Term> {
     let ttl_seconds = session_ttl_seconds(ttl_ms)?;
     let id = NewLease::new(ttl_seconds)?.id;
-    let revoke = || revoke_unused(client, id, Duration::from_secs(ttl_seconds.unsigned_abs()));
     let (granted, was_sent) = run_traced(dispatcher.v3(), LeaseCall::GrantOwn { id, ttl_seconds }).await;
-    if was_sent && granted.as_ref().is_err_and(|error| error.status() != Status::Api) {
-        revoke();
+    let may_exist = was_sent && !granted.as_ref().is_err_and(|error| error.status() == Status::Api);
+    let term = async { renew_if_late(dispatcher, granted?.into_object()?).await }.await;
+    if let Some(error) = term.as_ref().err().filter(|_| may_exist) {
+        // After a failure of the endpoints, a revocation would now fail too.
+        if error.status().is_interruption() {
+            cleanup::revoke(client, &Lease::new(Term { id, ttl: UNUSED_LEASE_TIMEOUT, sent_at: clock::uptime() }));
+        }
+        if Duration::from_secs(ttl_seconds.unsigned_abs()) > LATE_GRANT {
+            revoke_later(client, id);
+        }
     }
-    renew_if_late(dispatcher, granted?.into_object()?).await.inspect_err(|_| revoke())
+    term
 }
 
 pub async fn resume(dispatcher: &Dispatcher, id: i64) -> Result<Term> {
@@ -43,12 +50,8 @@ async fn renew_if_late(dispatcher: &Dispatcher, term: Term) -> Result<Term> {
     dispatcher.lease(LeaseCall::KeepAlive(term.id)).await?.into_object()
 }
 
-fn revoke_unused(client: &Arc<Client>, id: i64, ttl: Duration) {
-    cleanup::revoke(client, &Lease::new(Term { id, ttl: UNUSED_LEASE_TIMEOUT, sent_at: clock::uptime() }));
-    if ttl <= LATE_GRANT {
-        return;
-    }
-    // If this fails too, the lease expires.
+fn revoke_later(client: &Client, id: i64) {
+    // If this fails, the lease expires.
     _ = client.spawn(|pool| {
         let dispatcher = client.background_dispatcher(pool);
         async move {
