@@ -9,6 +9,7 @@ use tokio_util::io::poll_read_buf;
 
 use super::connection::MAX_OUTPUT;
 use super::error::ConnectionError;
+use crate::common::memory;
 use crate::net::socket::{IdleState, Socket};
 
 /// The size of the input buffer. It holds several frames of the largest size.
@@ -97,8 +98,11 @@ impl BufferedSocket {
     pub fn consume(&mut self, length: usize) {
         let was_filled = self.incoming.len() == INPUT_SIZE;
         self.incoming.drain(..length);
-        if was_filled {
-            // Without memory, the small buffer will do.
+        // Without memory, the small buffer will do.
+        if was_filled
+            && self.incoming.capacity() < LARGE_INPUT_SIZE
+            && memory::check_available(LARGE_INPUT_SIZE, "input").is_ok()
+        {
             let _ = self.incoming.try_reserve_exact(LARGE_INPUT_SIZE - self.incoming.len());
         }
     }

@@ -6,6 +6,7 @@ use super::page_size::PageSize;
 use super::window::Window;
 use crate::common::error::{Error, Result};
 use crate::common::key_value::Entry;
+use crate::common::memory;
 use crate::common::memory::SmallAllocations;
 use crate::common::simulation::{Branch, reach};
 use crate::types::kv::operation::{Action, Operation};
@@ -91,7 +92,9 @@ impl Cursor {
 
     /// Moves past the response to `request`. Returns its page, unless that would be empty.
     pub(super) fn accept(&mut self, mut response: KvResponse) -> Result<Option<KvResponse>> {
-        self.allocations.add(response.buffer.len() + size_of_val(response.root.entries.as_slice()), "a page")?;
+        // A large allocation has been checked already.
+        let sizes = [response.buffer.len(), size_of_val(response.root.entries.as_slice())];
+        self.allocations.add(sizes.into_iter().filter(|size| *size <= memory::LARGE).sum(), "a page")?;
         let window_end = self.window_end();
         self.learn_from(&response);
         let KvResponse { buffer, root: page } = &mut response;
