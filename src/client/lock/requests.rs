@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use tokio::sync::SemaphorePermit;
+
 use crate::client::dispatcher::Dispatcher;
 use crate::client::session::request::{is_outage, with_timeout};
 use crate::cluster::call::unless_interrupted;
@@ -33,10 +35,15 @@ pub fn send<'a>(dispatcher: &'a Dispatcher, call: &'a KvCall<'_>) -> Reply<'a> {
 #[inline(never)]
 pub fn send_limited<'a>(dispatcher: &'a Dispatcher, call: &'a KvCall<'_>) -> Reply<'a> {
     Box::pin(async move {
-        let mut permit = None;
-        wait(dispatcher, Box::pin(async { permit = dispatcher.state.locks.requests.acquire().await.ok() })).await?;
+        let _permit = permit(dispatcher).await?;
         send(dispatcher, call).await
     })
+}
+
+pub async fn permit(dispatcher: &Dispatcher) -> Result<Option<SemaphorePermit<'_>>> {
+    let mut permit = None;
+    wait(dispatcher, Box::pin(async { permit = dispatcher.state.locks.requests.acquire().await.ok() })).await?;
+    Ok(permit)
 }
 
 /// So that a waiter keeps its place during an outage.

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use super::changes::Changes;
 use super::entry::Remover;
-use super::requests::{until_answered, wait};
+use super::requests::{permit, until_answered, wait};
 use crate::client::dispatcher::Dispatcher;
 use crate::client::session::{Session, request};
 use crate::common::error::Result;
@@ -83,19 +83,24 @@ struct Search {
 impl Search {
     /// Only the starts of the watch matter, so any key serves that the user may read.
     async fn run(&self, watched: &[u8]) -> Result<()> {
-        let (dispatcher, get) = (&self.dispatcher, LeaseCall::Get { id: self.lease, with_keys: true });
+        let dispatcher = &self.dispatcher;
         let settings = WatchSettings { skip_puts: true, skip_deletes: true, ..WatchSettings::default() };
         wait(dispatcher, Box::pin(clock::sleep(START_DELAY))).await?;
         let mut starts = Changes::new(dispatcher, KeyRange::single(watched)?, settings)?;
         loop {
             wait(dispatcher, Box::pin(async { _ = starts.after(0).await })).await?;
-            let ask = || Box::pin(request::with_timeout(dispatcher, move |dispatcher| dispatcher.lease(get))) as _;
-            if let Ok(info) = until_answered::<Value>(dispatcher, &ask).await {
+            if let Ok(info) = until_answered(dispatcher, &|| Box::pin(self.read_lease())).await {
                 let LeaseInfo { keys, .. } = info.into_object()?;
                 let keys = keys.iter().filter_map(|key| key.strip_suffix(b"\0")).filter(|key| self.keys.contains(key));
                 keys.filter_map(|key| EntryKey::parse(key, self.lease)).for_each(|key| self.remove(key));
             }
         }
+    }
+
+    async fn read_lease(&self) -> Result<Value> {
+        let _permit = permit(&self.dispatcher).await?;
+        let get = LeaseCall::Get { id: self.lease, with_keys: true };
+        request::with_timeout(&self.dispatcher, |dispatcher| dispatcher.lease(get)).await
     }
 
     /// In a task of its own, because the session may hold that lock again.
