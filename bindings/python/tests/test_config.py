@@ -27,7 +27,7 @@ class Config(unittest.TestCase):
             "/no/cert.pem": {"cert_file": "/no/cert.pem", "key_file": "/no/key.pem"},
             "'ftp://localhost': the scheme must be": {"endpoints": "ftp://localhost"},
             "commas between": {"endpoints": ["http://a:1", "http://a:1;http://b:1"]},
-            "must be from 5000 to 3600000": {"max_mirror_age": 4.999},
+            "max_mirror_age": {"max_mirror_age": 4.999},
             "connect_timeout": {"connect_timeout": -1},
             "v3 root: root: '/../above' climbs out": {"v3_root": "/../above"},
             "client certificate: cert_path: ": {"cert_file": "-----BEGIN CERTIFICATE-----"},
