@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use etcd_test_harness::capi::config::ETCD_SELECT_LEADER;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config};
-use etcd_test_support::{EtcdCluster, EtcdServer, transport, wait_until};
+use etcd_test_support::{EtcdCluster, EtcdServer, Relay, transport, wait_until};
 
 use crate::faults::cluster;
 use crate::without_v2;
@@ -112,6 +112,22 @@ fn an_advertised_address_where_another_cluster_listens_is_left_alone() {
     }
     let failure = Client::of(&stranger.endpoint()).get("/k").expect_err("nobody has written there");
     assert_eq!(failure.status, ETCD_ERR_API, "{failure:?}");
+}
+
+#[test]
+fn a_configured_endpoint_of_another_cluster_gets_calls_only_when_no_other_answers() {
+    let (own, stranger) = (EtcdServer::start(), EtcdServer::start());
+    let relay = Relay::to(own.endpoint());
+    let endpoints = [relay.endpoint(), own.endpoint()];
+    let mut shuffled = std::iter::repeat_with(|| Config::new(&endpoints).build());
+    let client = shuffled.find(|client| client.endpoints() == endpoints).expect("that order");
+    client.kv().put("native", "own").expect("a put");
+    client.set("/k", "own").expect("a set");
+    relay.route_to(stranger.endpoint());
+    relay.cut();
+    assert_eq!(client.kv().get("native").expect("a get").value(), "own");
+    own.kill();
+    assert!(client.kv().get("native").expect("the cluster is taken as replaced").keys().is_empty());
 }
 
 #[test]

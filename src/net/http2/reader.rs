@@ -4,6 +4,7 @@ use super::Violation;
 use super::frame::{HEAD_LEN, MAX_HEADER_BYTES, MAX_PAYLOAD, MAX_STREAM_ID, MAX_WINDOW, Reason, flag, kind, setting};
 use super::header_decoder::{HeaderDecoder, TOO_LARGE};
 
+pub const WINDOW_TOO_LARGE: Violation = Violation("a window of 2 GiB or more");
 const WRONG_LENGTH: Violation = Violation("an HTTP/2 frame of the wrong length");
 
 #[derive(Debug, PartialEq, Eq)]
@@ -135,7 +136,8 @@ impl FrameReader {
 
 fn control_frame(kind: u8, flags: u8, stream: u32, payload: &[u8]) -> Result<Frame<'_>, Violation> {
     Ok(match (kind, stream) {
-        (kind::SETTINGS | kind::PING, 0) if flags & flag::ACK != 0 => Frame::Other,
+        (kind::SETTINGS, 0) if flags & flag::ACK != 0 => payload.is_empty().then_some(Frame::Other).ok_or(WRONG_LENGTH)?,
+        (kind::PING, 0) if flags & flag::ACK != 0 => (payload.len() == 8).then_some(Frame::Other).ok_or(WRONG_LENGTH)?,
         (kind::SETTINGS, 0) => Frame::Settings(settings(payload)?),
         (kind::PING, 0) => Frame::Ping(payload.try_into().map_err(|_| WRONG_LENGTH)?),
         (kind::RST_STREAM, 1..) => Frame::Reset { stream, reason: Reason(number(payload)?) },
@@ -144,7 +146,10 @@ fn control_frame(kind: u8, flags: u8, stream: u32, payload: &[u8]) -> Result<Fra
             let (last_stream, details) = (number(last_stream)? & MAX_STREAM_ID, payload.get(8..).unwrap_or_default());
             Frame::GoAway { last_stream, reason: Reason(number(reason)?), details }
         }
-        (kind::WINDOW_UPDATE, _) => Frame::WindowUpdate { stream, increment: number(payload)? & MAX_WINDOW },
+        (kind::WINDOW_UPDATE, _) => match number(payload)? & MAX_WINDOW {
+            0 => return Err(Violation("a window that grows by nothing")),
+            increment => Frame::WindowUpdate { stream, increment },
+        },
         (kind::PUSH_PROMISE, _) => return Err(Violation("a pushed response, which this client has disabled")),
         (kind::DATA | kind::HEADERS | kind::RST_STREAM..=kind::CONTINUATION, _) => {
             return Err(Violation("an HTTP/2 frame on the wrong stream"));
@@ -163,7 +168,7 @@ fn settings(mut payload: &[u8]) -> Result<Settings, Violation> {
                 settings.header_table_size = Some(value.min(settings.header_table_size.unwrap_or(value)));
             }
             setting::MAX_CONCURRENT_STREAMS => settings.max_streams = Some(value),
-            setting::INITIAL_WINDOW_SIZE if value > MAX_WINDOW => return Err(Violation("a window of 2 GiB or more")),
+            setting::INITIAL_WINDOW_SIZE if value > MAX_WINDOW => return Err(WINDOW_TOO_LARGE),
             setting::INITIAL_WINDOW_SIZE => settings.stream_window = Some(value),
             _ => {}
         }

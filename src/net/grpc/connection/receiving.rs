@@ -8,7 +8,7 @@ use crate::common::error::one_line;
 use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::stream::{EXCLUSIVE_WINDOW, SHARED_WINDOW, Stream};
 use crate::net::http2::frame::{MAX_WINDOW, Reason, flag, kind};
-use crate::net::http2::reader::{Fields, Frame, Settings};
+use crate::net::http2::reader::{Fields, Frame, Settings, WINDOW_TOO_LARGE};
 use crate::net::http2::{Violation, frame};
 
 /// The limit for input before a response head, where only a few control frames are expected.
@@ -35,14 +35,15 @@ impl Connection {
         while let Some(frame) = self.reader.next(input)? {
             self.bytes_without_response += std::mem::replace(&mut unread, input.len()) - input.len();
             match frame {
+                Frame::Settings(settings) => self.on_settings(&settings),
+                _ if !self.has_settings => return Err(Violation("another frame before the settings of HTTP/2")),
                 Frame::Headers { stream, fields, is_last } => self.on_headers(stream, fields, is_last)?,
                 Frame::Data { stream, bytes, padded_len, is_last } => self.on_data(stream, bytes, padded_len, is_last),
-                Frame::WindowUpdate { stream, increment } => self.on_window_update(stream, increment),
+                Frame::WindowUpdate { stream, increment } => self.on_window_update(stream, increment)?,
                 Frame::Ping(BANDWIDTH_PING) if self.sending.is_empty() || self.may_send => {
                     self.bandwidth_ping_at = Some(now);
                 }
                 Frame::Ping(payload) => self.acknowledge(kind::PING, &payload),
-                Frame::Settings(settings) => self.on_settings(&settings),
                 Frame::Reset { stream, reason } => self.on_reset(stream, reason),
                 Frame::GoAway { last_stream, reason, details } => self.on_go_away(last_stream, reason, details),
                 Frame::Other => {}
@@ -118,15 +119,19 @@ impl Connection {
         if self.counts.waiting <= self.counts.large.max(1) { EXCLUSIVE_WINDOW } else { SHARED_WINDOW }
     }
 
-    fn on_window_update(&mut self, id: u32, increment: u32) {
+    fn on_window_update(&mut self, id: u32, increment: u32) -> Result<(), Violation> {
         let window = match id {
             0 => Some(&mut self.send_window),
             _ => self.streams.get(id).map(|stream| &mut stream.send_window),
         };
         if let Some(window) = window {
-            *window = (*window + i64::from(increment)).min(MAX_WINDOW.into());
+            *window += i64::from(increment);
+            if *window > MAX_WINDOW.into() {
+                return Err(WINDOW_TOO_LARGE);
+            }
             self.may_send = !self.sending.is_empty();
         }
+        Ok(())
     }
 
     #[cold]

@@ -73,7 +73,11 @@ fn an_invalid_frame_fails_the_connection() {
         (kind::HEADERS, LAST, 3, HEAD),
         (kind::CONTINUATION, flag::END_HEADERS, 1, HEAD),
         (kind::SETTINGS, 0, 0, &[0, 4, 128, 0, 0, 0]),
+        (kind::SETTINGS, flag::ACK, 0, &[0; 6]),
         (kind::PING, 0, 0, &[0; 7]),
+        (kind::PING, flag::ACK, 0, &[0; 7]),
+        (kind::WINDOW_UPDATE, 0, 0, &[0; 4]),
+        (kind::WINDOW_UPDATE, 0, 1, &MAX_WINDOW.to_be_bytes()),
         (kind::PUSH_PROMISE, 0, 1, &[0, 0, 0, 2]),
     ] {
         let mut client = Client::new();
@@ -81,6 +85,13 @@ fn an_invalid_frame_fails_the_connection() {
         client.receive(kind, flags, id, payload);
         assert!(client.connection.failure().is_some(), "kind {kind} on stream {id}");
     }
+}
+
+#[test]
+fn the_first_frame_must_be_the_settings() {
+    let mut client = Client { connection: Connection::for_test(), now: Instant::now() };
+    client.receive(kind::PING, 0, 0, &[0; 8]);
+    assert!(client.connection.failure().is_some());
 }
 
 #[test]
