@@ -1,5 +1,6 @@
 //! Keeps a key of the keys API alive, by refreshing its TTL on the background thread.
 
+use std::pin::Pin;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -14,6 +15,7 @@ use crate::common::log::Level;
 use crate::common::memory;
 use crate::common::status::Status;
 use crate::rt::context::{Context, within};
+use crate::rt::future::{First, first};
 use crate::rt::hold::{CHECK_INTERVAL, Hold};
 use crate::rt::{callback, clock};
 use crate::types::keys::{Operation, PREV_VALUE_LABEL, PrevExist, SetOptions, Ttl};
@@ -57,8 +59,7 @@ impl KeepAlive {
         let interval = self.ttl / 3;
         // The last tenth is a margin for clocks that run at different rates.
         let lifetime = self.ttl / 10 * 9;
-        // A silent endpoint must leave time for the next one.
-        let timeout = cluster.config.request_timeout.map_or(interval, |timeout| timeout.min(interval));
+        let timeout = cluster.config.request_timeout.unwrap_or(Duration::MAX);
         let mut retries = Backoff::between(FIRST_RETRY, LONGEST_RETRY.min(interval / 2));
         // By `uptime`, because the TTL runs on during a suspend.
         let (mut confirmed_at, mut due_at) = (clock::uptime(), Duration::ZERO);
@@ -73,8 +74,8 @@ impl KeepAlive {
             // It ends before the timeout only after a suspend.
             let key = Hold::until(lost_at + CHECK_INTERVAL);
             let limited = within(Some(&key.context(context)), Some(timeout.min(lost_at - sent_at)));
-            match self.refresh(dispatcher.with_context(limited))?.await {
-                Ok(_) => {
+            match self.refresh_hedged(dispatcher.with_context(limited), interval).await {
+                Ok(sent_at) => {
                     (confirmed_at, outcome, last_failure) = (sent_at, Outcome::Applied, None);
                     retries.reset();
                     due_at = sent_at + interval;
@@ -92,10 +93,23 @@ impl KeepAlive {
         }
     }
 
+    /// Starts a second refresh if the first takes longer than `patience`. A silent connection needs the second, and a
+    /// long link the first. Returns when the one that has succeeded was sent.
+    async fn refresh_hedged(&self, dispatcher: Dispatcher, patience: Duration) -> Result<Duration> {
+        let mut earlier = self.refresh(dispatcher.clone());
+        if let Ok(result) = clock::timeout(patience, earlier.as_mut()).await {
+            return result;
+        }
+        let (First::Left(result) | First::Right(result)) = first(earlier.as_mut(), self.refresh(dispatcher).as_mut()).await;
+        result.map_err(|error| error.with_outcome(Outcome::MaybeApplied))
+    }
+
     /// Boxed, so that the task is small while it waits.
-    fn refresh(&self, dispatcher: Dispatcher) -> Result<Boxed<Value>> {
-        let operation = Operation::Set { key: &self.key, value: b"", options: &self.options };
-        Ok(Box::pin(dispatcher.keys(operation.try_to_owned()?)))
+    fn refresh(&self, dispatcher: Dispatcher) -> Pin<Box<impl Future<Output = Result<Duration>>>> {
+        Box::pin(async move {
+            let (operation, sent_at) = (Operation::Set { key: &self.key, value: b"", options: &self.options }, clock::uptime());
+            dispatcher.keys(operation.try_to_owned()?).await.map(|_| sent_at)
+        })
     }
 }
 
