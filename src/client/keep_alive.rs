@@ -100,14 +100,16 @@ impl KeepAlive {
         if let Ok(result) = clock::timeout(patience, earlier.as_mut()).await {
             return result;
         }
-        let (First::Left(result) | First::Right(result)) = first(earlier.as_mut(), self.refresh(dispatcher).as_mut()).await;
+        let (First::Left(result) | First::Right(result)) =
+            first(earlier.as_mut(), self.refresh(dispatcher).as_mut()).await;
         result.map_err(|error| error.with_outcome(Outcome::MaybeApplied))
     }
 
     /// Boxed, so that the task is small while it waits.
     fn refresh(&self, dispatcher: Dispatcher) -> Pin<Box<impl Future<Output = Result<Duration>>>> {
         Box::pin(async move {
-            let (operation, sent_at) = (Operation::Set { key: &self.key, value: b"", options: &self.options }, clock::uptime());
+            let (operation, sent_at) =
+                (Operation::Set { key: &self.key, value: b"", options: &self.options }, clock::uptime());
             dispatcher.keys(operation.try_to_owned()?).await.map(|_| sent_at)
         })
     }

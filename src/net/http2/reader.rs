@@ -136,8 +136,12 @@ impl FrameReader {
 
 fn control_frame(kind: u8, flags: u8, stream: u32, payload: &[u8]) -> Result<Frame<'_>, Violation> {
     Ok(match (kind, stream) {
-        (kind::SETTINGS, 0) if flags & flag::ACK != 0 => payload.is_empty().then_some(Frame::Other).ok_or(WRONG_LENGTH)?,
-        (kind::PING, 0) if flags & flag::ACK != 0 => (payload.len() == 8).then_some(Frame::Other).ok_or(WRONG_LENGTH)?,
+        (kind::SETTINGS, 0) if flags & flag::ACK != 0 => {
+            payload.is_empty().then_some(Frame::Other).ok_or(WRONG_LENGTH)?
+        }
+        (kind::PING, 0) if flags & flag::ACK != 0 => {
+            (payload.len() == 8).then_some(Frame::Other).ok_or(WRONG_LENGTH)?
+        }
         (kind::SETTINGS, 0) => Frame::Settings(settings(payload)?),
         (kind::PING, 0) => Frame::Ping(payload.try_into().map_err(|_| WRONG_LENGTH)?),
         (kind::RST_STREAM, 1..) => Frame::Reset { stream, reason: Reason(number(payload)?) },

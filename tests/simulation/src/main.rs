@@ -17,7 +17,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 const USAGE: &str = "\
 simulate FIRST..LAST   searches these seeds, the last one included
 simulate 90s, 10m, 2h  searches new seeds for so long
-simulate SEED          runs one seed, and shrinks each violation, also that of a known fault
+simulate SEED          runs one seed, and shrinks each violation
 simulate FILE.ron      does the same with a schedule that is written out
 With the variable TRACE, a single run prints all that happens, and is not shrunk.";
 
@@ -66,8 +66,7 @@ fn run_one(schedule: &Schedule) -> bool {
     println!("{schedule}");
     let report = schedule.run(if is_traced { Lines::Print } else { Lines::Skip });
     for violation in &report.verdict.violations {
-        let known = search::explain(schedule, violation).map(|known| format!(" (known as {})", known.name));
-        println!("\nAt {:.3} s{}:", violation.at.as_secs_f64(), known.unwrap_or_default());
+        println!("\nAt {:.3} s:", violation.at.as_secs_f64());
         match is_traced {
             true => println!("{}\n{}", violation.check, violation.detail),
             false => println!("{}", search::describe(schedule, violation.check)),

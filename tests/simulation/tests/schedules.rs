@@ -3,33 +3,23 @@
 use std::collections::BTreeSet;
 use std::fs;
 
-use etcd_test_simulation::properties::Violation;
 use etcd_test_simulation::schedule::Schedule;
-use etcd_test_simulation::search::{self, KNOWN_FAULTS};
 use etcd_test_simulation::trace::Lines;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/schedules");
 
-/// Only a violation by the known fault of this name panics with the name of its check.
 fn assert_no_violation(name: &str) {
     let schedule: Schedule = fs::read_to_string(format!("{FOLDER}/{name}.ron")).unwrap().parse().unwrap();
-    let violations = schedule.run(Lines::Skip).verdict.violations;
-    let is_named =
-        |violation: &&Violation| search::explain(&schedule, violation).is_some_and(|known| known.name == name);
-    let checks: Vec<_> = violations.iter().filter(is_named).map(|violation| violation.check).collect();
-    assert!(checks.is_empty(), "violates {checks:?}");
-    if let Some(violation) = violations.first() {
+    if let Some(violation) = schedule.run(Lines::Skip).verdict.violations.first() {
         panic!("{}: {}", violation.check, violation.detail);
     }
 }
 
-/// A name is followed by the check that it is expected to violate. Remove that with the mend, and keep the name.
 macro_rules! schedules {
-    ($($name:ident $(: $check:literal)?,)*) => {
+    ($($name:ident,)*) => {
         const NAMES: &[&str] = &[$(stringify!($name)),*];
         $(
             #[test]
-            $(#[should_panic(expected = $check)])?
             fn $name() {
                 assert_no_violation(stringify!($name));
             }
@@ -57,7 +47,7 @@ schedules! {
     a_call_waits_for_a_frozen_member_behind_a_balancer,
     a_write_that_was_slow_to_connect_waits_for_a_frozen_member,
     a_watch_never_starts_on_a_stream_that_only_receives,
-    a_short_deadline_never_lets_a_write_connect: "NeedlessLoss",
+    a_short_deadline_never_lets_a_write_connect,
     a_scan_on_a_slow_link_asks_for_the_same_page,
     a_state_on_a_slow_link_never_arrives,
     a_watcher_on_a_slow_link_downloads_one_batch_for_ever,
@@ -70,11 +60,8 @@ schedules! {
 }
 
 #[test]
-fn each_file_and_each_known_fault_has_a_test() {
+fn each_file_has_a_test() {
     let stem = |entry: fs::DirEntry| entry.path().file_stem().unwrap().to_str().unwrap().to_owned();
     let files: BTreeSet<String> = fs::read_dir(FOLDER).unwrap().map(|entry| stem(entry.unwrap())).collect();
     assert_eq!(files, NAMES.iter().map(|name| name.to_string()).collect());
-    for known in KNOWN_FAULTS {
-        assert!(NAMES.contains(&known.name), "{}", known.name);
-    }
 }

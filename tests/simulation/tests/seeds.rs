@@ -47,7 +47,7 @@ fn simulate(argument: &str) -> Output {
 }
 
 #[test]
-fn the_first_seeds_violate_nothing_but_by_known_faults() {
+fn the_first_seeds_violate_nothing() {
     let summary = search::search(1..=SEEDS, |_| {});
     assert_eq!(summary.schedules, SEEDS);
     assert!(summary.failures.is_empty(), "{:?}; repeat one: make simulate SEED=N", summary.failures);

@@ -270,10 +270,6 @@ impl Schedule {
         self.faults.iter().any(|fault| is_wanted(fault.kind))
     }
 
-    pub fn has_load(&self, work: Work) -> bool {
-        self.loads.iter().any(|load| load.work == work)
-    }
-
     /// The clients that have a load, in their order.
     pub fn clients(&self) -> Vec<usize> {
         let mut clients: Vec<_> = self.loads.iter().map(|load| load.client).collect();

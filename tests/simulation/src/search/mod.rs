@@ -1,9 +1,7 @@
 //! Runs many seeds, and explains those that fail.
 //!
-//! Start reading at `search`. `summary.rs` adds up what the runs have reached, `known.rs` sets aside the faults that
-//! are not yet mended, and `shrink.rs` makes a failure small.
+//! Start reading at `search`. `summary.rs` adds up what the runs have reached, and `shrink.rs` makes a failure small.
 
-mod known;
 mod shrink;
 mod summary;
 
@@ -14,7 +12,6 @@ use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::{Duration, Instant};
 
-pub use self::known::{KNOWN_FAULTS, KnownFault, explain};
 pub use self::shrink::shrink;
 pub use self::summary::Summary;
 use crate::properties::Check;

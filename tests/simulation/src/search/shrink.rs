@@ -1,21 +1,18 @@
 //! Reduces a schedule that fails to the loads and faults that matter.
 
-use super::known::explain;
 use crate::etcd::Version;
 use crate::front::Front;
 use crate::properties::Check;
 use crate::schedule::{Events, Limits, Reader, Schedule, Work};
 use crate::trace::Lines;
 
-/// Returns a schedule that violates the same check for the same known reason or none, and no longer does after any
-/// single step of `simpler`.
+/// Returns a schedule that violates the same check, and no longer does after any single step of `simpler`.
 pub fn shrink(schedule: &Schedule, check: Check) -> Schedule {
-    let reason = |schedule: &Schedule| {
-        let violation = schedule.run(Lines::Skip).verdict.violations.into_iter().find(|found| found.check == check)?;
-        Some(explain(schedule, &violation).map(|known| known.name))
-    };
-    let Some(first_reason) = reason(schedule) else { return schedule.clone() };
-    let fails = |schedule: &Schedule| reason(schedule) == Some(first_reason);
+    let fails =
+        |schedule: &Schedule| schedule.run(Lines::Skip).verdict.violations.iter().any(|found| found.check == check);
+    if !fails(schedule) {
+        return schedule.clone();
+    }
     let (mut smallest, mut step, mut has_shrunk) = (schedule.clone(), 0, false);
     loop {
         match simpler(&smallest).into_iter().nth(step) {

@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use etcd_client::testing::simulation::Branch;
 
-use super::known;
 use crate::properties::{Check, Exception};
 use crate::run::Report;
 use crate::schedule::{Fault, Schedule};
@@ -24,9 +23,7 @@ pub struct Summary {
     /// Two faults that were there at the same time, with their names in order.
     pairs: BTreeMap<(String, String), u64>,
     branches: BTreeMap<Branch, u64>,
-    /// The seeds that have met each known fault.
-    pub known: BTreeMap<&'static str, BTreeSet<u64>>,
-    /// The seeds that have violated each check, for no known reason.
+    /// The seeds that have violated each check.
     pub failures: BTreeMap<Check, BTreeSet<u64>>,
 }
 
@@ -62,11 +59,7 @@ impl Summary {
         add_once(&mut self.pairs, pairs.filter(|(one, other)| one < other));
         add_once(&mut self.branches, report.branches.keys().copied());
         for violation in &verdict.violations {
-            let seeds = match known::explain(schedule, violation) {
-                Some(known) => self.known.entry(known.name).or_default(),
-                None => self.failures.entry(violation.check).or_default(),
-            };
-            seeds.insert(schedule.seed);
+            self.failures.entry(violation.check).or_default().insert(schedule.seed);
         }
     }
 
@@ -127,10 +120,6 @@ impl Display for Summary {
         let title = format!("... with two faults at once: {reached} of {} pairs were reached; the rarest", pairs.len());
         list(out, &title, pairs.into_iter().take(10))?;
         let branches = Branch::ALL.iter().map(|branch| named((branch, count(self.branches.get(branch)))));
-        list(out, "... with each rare branch of the client (0 is a gap)", branches)?;
-        let known = self.known.iter().map(|(name, seeds)| {
-            (format!("{name} (first in seed {})", seeds.first().unwrap_or(&0)), seeds.len() as u64)
-        });
-        list(out, "... with each known fault of the client", known)
+        list(out, "... with each rare branch of the client (0 is a gap)", branches)
     }
 }

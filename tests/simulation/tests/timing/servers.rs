@@ -65,6 +65,27 @@ fn a_write_that_one_address_refuses_goes_to_each_of_the_others_once() {
 }
 
 #[test]
+fn a_session_and_a_watcher_leave_an_address_that_fails_them() {
+    for is_frozen in [true, false] {
+        on_cluster(move |world| {
+            let client = client_of_name(world);
+            let lock = client.lock(None, "job", "", 9000).expect("a lock");
+            let watcher = client.kv().watch("key", &Default::default()).expect("a watcher");
+            watcher.ready().expect("ready");
+            sleep(ms(4000));
+            match is_frozen {
+                true => Outage::Frozen.strike(world, 1),
+                false => treat(world, |member, asked| if member == 1 && asked != WatchProbe { Ignore } else { Serve }),
+            }
+            sleep(ms(30_000));
+            assert_eq!(lock.status(), ETCD_OK);
+            as_other_client(world, |other| drop(other.kv().put("key", "v").expect("a put")));
+            assert_eq!(timed(|| watcher.events(1)).1, Duration::ZERO);
+        });
+    }
+}
+
+#[test]
 fn a_read_is_repeated_at_a_proxy_that_says_unavailable_and_a_write_is_not() {
     on_cluster(|world| {
         let (client, mut turns) = (client_of(world, &[0]), (0..3).cycle());
