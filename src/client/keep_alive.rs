@@ -64,6 +64,7 @@ impl KeepAlive {
         // By `uptime`, because the TTL runs on during a suspend.
         let (mut confirmed_at, mut due_at) = (clock::uptime(), Duration::ZERO);
         let (mut outcome, mut last_failure) = (Outcome::NotApplied, None);
+        let mut patience = interval;
         loop {
             let pause = dispatcher.state.uptime_timers.sleep_until(due_at);
             unless_interrupted(context, &cluster.closed, pause).await.map_err(|error| error.with_outcome(outcome))?;
@@ -74,11 +75,12 @@ impl KeepAlive {
             // It ends before the timeout only after a suspend.
             let key = Hold::until(lost_at + CHECK_INTERVAL);
             let limited = within(Some(&key.context(context)), Some(timeout.min(lost_at - sent_at)));
-            match self.refresh_hedged(dispatcher.with_context(limited), interval).await {
+            match self.refresh_hedged(dispatcher.with_context(limited), patience).await {
                 Ok(sent_at) => {
                     (confirmed_at, outcome, last_failure) = (sent_at, Outcome::Applied, None);
                     retries.reset();
                     due_at = sent_at + interval;
+                    patience = interval.max(clock::uptime().saturating_sub(sent_at) * 5 / 4);
                 }
                 Err(error) if is_transient(error.status()) => {
                     cluster.config.log.write(Level::Warn, &format!("a keep-alive could not refresh its key: {error}"));

@@ -163,6 +163,11 @@ impl<'a> CallLog<'a> {
         self.visits.get(number.0).is_some_and(|visit| visit.running.iter().all(|progress| !progress.is_sent()))
     }
 
+    /// See `Progress::take_prepared_at`.
+    pub fn take_prepared_at(&self, number: VisitNumber) -> Option<Instant> {
+        self.visits.get(number.0)?.running.last()?.take_prepared_at()
+    }
+
     /// How many bytes of the response have arrived.
     pub fn received(&self, number: VisitNumber) -> u64 {
         let received = |visit: &Visit<'_>| visit.running.iter().map(|progress| progress.received()).sum();

@@ -85,6 +85,7 @@ pub struct Failover<'a, 'r, A> {
     received: u64,
     /// When the current share expires.
     share: Option<Instant>,
+    share_length: Duration,
     /// The liveness check of `newest`, scheduled to finish by the end of its share.
     alive_check: Option<ScheduledCheck>,
     /// The endpoint that has passed the last check, the bytes received from it, and since when these are unchanged.
@@ -106,8 +107,8 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         call_log: &'a mut CallLog<'r>,
         log: &'a Log,
     ) -> Failover<'a, 'r, A> {
-        let (newest, share, alive_check, quiet) = Default::default();
-        Failover { attempt, round, limits, call_log, log, newest, received: 0, share, alive_check, quiet }
+        let (newest, share, share_length, alive_check, quiet) = Default::default();
+        Failover { attempt, round, limits, call_log, log, newest, received: 0, share, share_length, alive_check, quiet }
     }
 
     /// When `on_timeout` is next due.
@@ -159,7 +160,12 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
 
     fn start_share(&mut self, number: VisitNumber, start: Instant, left: usize, spare: bool) {
         self.newest = Some(number);
-        self.share = self.share_end(start, left, spare);
+        self.set_share(start, self.share_end(start, left, spare));
+    }
+
+    fn set_share(&mut self, start: Instant, end: Option<Instant>) {
+        self.share = end;
+        self.share_length = end.map_or(Duration::ZERO, |end| end.saturating_duration_since(start));
         // If the share lasts until the deadline, the deadline ends the wait and no check is needed.
         let ends_first = |share: &Instant| self.limits.deadline.is_none_or(|deadline| *share < deadline);
         let check_by = self.share.filter(|share| !self.call_log.effect().may_resend() && ends_first(share));
@@ -270,6 +276,13 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
 
     fn on_share_expired(&mut self) -> OnTimeout<'r> {
         if let Some(newest) = self.newest {
+            // A write may take several requests, and each of them gets a share.
+            if !self.call_log.effect().may_resend()
+                && let Some(prepared_at) = self.call_log.take_prepared_at(newest)
+            {
+                self.set_share(prepared_at, prepared_at.checked_add(self.share_length));
+                return OnTimeout::Wait;
+            }
             let received = self.call_log.received(newest);
             if received >= self.received.saturating_add(MIN_PROGRESS_BYTES) {
                 self.received = received;

@@ -1,6 +1,7 @@
 //! The progress of an attempt. Failover reads it while the attempt runs, or after it was interrupted.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Instant;
 
 use super::socket::ByteCounts;
 
@@ -15,6 +16,8 @@ struct AttemptState {
     /// because the response to a later copy does not show the outcome of the first.
     sent_before: bool,
     was_applied: bool,
+    /// When a request that prepares the main one was last answered.
+    prepared_at: Option<Instant>,
 }
 
 /// Where the current request is.
@@ -111,6 +114,16 @@ impl Progress {
     /// fetch details of the result.
     pub fn mark_applied(&self) {
         self.state().was_applied = true;
+    }
+
+    /// Records the response to a request that prepares the main one.
+    pub fn mark_prepared(&self, now: Instant) {
+        self.state().prepared_at = Some(now);
+    }
+
+    /// When the last such response has arrived, if one has since the last call of this.
+    pub fn take_prepared_at(&self) -> Option<Instant> {
+        self.state().prepared_at.take()
     }
 
     /// Records that the response head has arrived.

@@ -29,6 +29,7 @@ use crate::net::grpc::request::GrpcRequest;
 use crate::net::grpc::status::Refusal;
 use crate::net::message::Target;
 use crate::net::progress::Progress;
+use crate::rt::clock;
 use crate::rt::future::{First, first};
 
 /// How often a request is resent with the same token after it raced with a change of users or roles. Such races are
@@ -128,8 +129,9 @@ impl EndpointSession<'_> {
         // Here, so that the progress of the call shows the login.
         self.login(None).await?;
         let auxiliary = EndpointSession { progress: &Progress::default(), ..*self };
-        let response = auxiliary.send_encoded(method, encode(request)?, Effect::Read).await;
-        self.decode(method, response.map_err(as_not_sent)?, Effect::Read)
+        let response = auxiliary.send_encoded(method, encode(request)?, Effect::Read).await.map_err(as_not_sent)?;
+        self.progress.mark_prepared(clock::now());
+        self.decode(method, response, Effect::Read)
     }
 
     /// Like `send_auxiliary`, but with the given token or none. Never logs in.

@@ -93,6 +93,7 @@ fn a_read_is_repeated_after_the_http_statuses_that_mean_unavailable() {
             _ => answer(call),
         });
         V3.client(&[server.endpoint()]).get("/k").expect("the fourth time");
+        assert_eq!(server.connections(), 1);
     }
 }
 

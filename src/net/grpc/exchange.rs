@@ -121,6 +121,10 @@ impl Session<'_> {
                 }
                 Err(cause) => cause,
             };
+            if matches!(cause, ConnectionError::HttpStatus(_)) {
+                // A new connection may reach another proxy.
+                tracked.call.channel().retire();
+            }
             if tracked.has_head {
                 return Err(Failure::Unknown(self.explain_grpc_error(cause, target, "in the middle of the answer")));
             }

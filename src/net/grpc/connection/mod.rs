@@ -192,8 +192,9 @@ impl Connection {
     fn end(&mut self, id: u32, ending: Ending) {
         let Some(stream) = self.streams.get_waiting(id) else { return };
         self.counts.stop_waiting(stream);
-        // The fault may lie with this connection, so the next call gets a new one.
-        self.is_retired |= ending.is_err() && stream.started_at_byte.is_some();
+        // The fault may lie with this connection, so the next call gets a new one. A proxy that answers may be asked again.
+        let is_broken = ending.as_ref().is_err_and(|error| !matches!(error, ConnectionError::HttpStatus(_)));
+        self.is_retired |= is_broken && stream.started_at_byte.is_some();
         self.has_answered |= ending.is_ok();
         stream.ending = Some(ending);
         if let Some(waker) = stream.waker.take() {
