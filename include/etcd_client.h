@@ -1474,9 +1474,9 @@ ETCD_API etcd_status etcd_config_set_request_timeout_ms(struct etcd_config *conf
 ETCD_API etcd_status etcd_config_set_header_timeout_ms(struct etcd_config *config, int64_t ms);
 
 /**
- * Sets the timeout for establishing a connection, in milliseconds, including name resolution, proxy and TLS. Time
- * during which this process was stopped does not count. 0 means no timeout. Default: 30000, as in Go's
- * DefaultTransport.
+ * Sets the timeout for establishing a connection, in milliseconds, including name resolution, proxy, TLS and the
+ * server's first bytes of HTTP/2. Time during which this process was stopped does not count. 0 means no timeout.
+ * Default: 30000, as in Go's DefaultTransport.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is negative.
  */

@@ -184,9 +184,9 @@ pub unsafe extern "C" fn etcd_config_set_header_timeout_ms(config: *mut etcd_con
     change(config, |config| config::timeout_from_ms("ms", ms).map(|timeout| config.header_timeout = timeout))
 }
 
-/// Sets the timeout for establishing a connection, in milliseconds, including name resolution, proxy and TLS. Time
-/// during which this process was stopped does not count. 0 means no timeout. Default: 30000, as in Go's
-/// DefaultTransport.
+/// Sets the timeout for establishing a connection, in milliseconds, including name resolution, proxy, TLS and the
+/// server's first bytes of HTTP/2. Time during which this process was stopped does not count. 0 means no timeout.
+/// Default: 30000, as in Go's DefaultTransport.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is negative.
 #[unsafe(no_mangle)]

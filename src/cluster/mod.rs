@@ -41,7 +41,7 @@ use crate::common::error::Result;
 use crate::common::log::Log;
 use crate::common::metrics::Metrics;
 use crate::common::secrets::Secrets;
-use crate::net::cluster_check::OwnCluster;
+use crate::net::cluster_check::{OwnCluster, Surveys};
 use crate::net::cluster_id::SharedClusterId;
 use crate::net::cluster_id_query::ClusterIdQuery;
 use crate::net::connector::Connector;
@@ -61,6 +61,7 @@ pub struct Cluster {
     pub supports_refresh: AtomicBool,
     pub ring: Ring,
     id: SharedClusterId,
+    surveys: Surveys,
     pub connector: Connector,
     pub metrics: Arc<Metrics>,
     /// The passwords and tokens to remove from errors and from the log.
@@ -96,6 +97,7 @@ impl Cluster {
             supports_refresh: AtomicBool::new(false),
             ring,
             id: SharedClusterId::default(),
+            surveys: Surveys::default(),
             connector: Connector::new(proxies, tls, metrics.clone(), cluster_id_query),
             metrics,
             secrets,
@@ -110,6 +112,10 @@ impl Cluster {
 impl OwnCluster for Cluster {
     fn id(&self) -> &SharedClusterId {
         &self.id
+    }
+
+    fn surveys(&self) -> &Surveys {
+        &self.surveys
     }
 
     fn endpoint_count(&self) -> usize {

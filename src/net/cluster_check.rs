@@ -6,6 +6,7 @@
 //! endpoints answers with the old one.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use super::addresses::Route;
@@ -34,12 +35,22 @@ pub trait OwnCluster: Sync {
     /// Unknown until a server has reported it.
     fn id(&self) -> &SharedClusterId;
 
+    fn surveys(&self) -> &Surveys;
+
     fn endpoint_count(&self) -> usize;
 
     /// One for each endpoint.
     fn targets(&self) -> Vec<Target>;
 
     fn log(&self) -> &Log;
+}
+
+/// Lets the calls that meet another cluster together ask the endpoints once.
+#[derive(Default)]
+pub struct Surveys {
+    turn: tokio::sync::Mutex<()>,
+    /// How many have found the client's own cluster.
+    confirmations: AtomicU64,
 }
 
 /// How servers are asked for their id.
@@ -94,9 +105,19 @@ impl Session<'_> {
         }
         let other = reported.filter(|reported| !self.learn_cluster_id(target, *reported));
         let Some((own, other)) = self.expected_cluster(target).zip(other) else { return Ok(()) };
-        if !self.is_answering(own, asking).await {
-            self.follow_cluster(target, own, other);
+        let Surveys { turn, confirmations } = self.own_cluster.surveys();
+        let confirmed_before = confirmations.load(Ordering::Relaxed);
+        // The task that has the turn may stand still on a lane.
+        let _turn = clock::timeout(2 * SURVEY_TIMEOUT, turn.lock()).await;
+        if self.own_cluster.id().get() == Some(other) {
             return Ok(());
+        }
+        if confirmations.load(Ordering::Relaxed) == confirmed_before {
+            if !self.is_answering(own, asking).await {
+                self.follow_cluster(target, own, other);
+                return Ok(());
+            }
+            confirmations.fetch_add(1, Ordering::Relaxed);
         }
         reach(Branch::OtherClusterIsLeftAlone);
         let origin = target.origin.to_string();

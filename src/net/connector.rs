@@ -3,6 +3,7 @@
 use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use tokio::net::TcpStream;
@@ -50,6 +51,8 @@ pub struct Connector {
     probe: TlsProbe,
     metrics: Arc<Metrics>,
     pub cluster_id_query: &'static dyn ClusterIdQuery,
+    /// Whether a proxy has found no member for a read and all its repeats, and nothing was answered since.
+    pub(super) is_proxy_without_members: AtomicBool,
 }
 
 impl Connector {
@@ -59,7 +62,8 @@ impl Connector {
         metrics: Arc<Metrics>,
         cluster_id_query: &'static dyn ClusterIdQuery,
     ) -> Connector {
-        Connector { resolver: Resolver::default(), proxies, tls, probe: TlsProbe::default(), metrics, cluster_id_query }
+        let (resolver, probe, is_proxy_without_members) = Default::default();
+        Connector { resolver, proxies, tls, probe, metrics, cluster_id_query, is_proxy_without_members }
     }
 
     /// Returns the proxy that forwards requests for `origin`, if any. A tunnel does not count: it sees no requests.

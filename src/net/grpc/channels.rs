@@ -15,9 +15,9 @@ use crate::rt::clock;
 use crate::rt::future::{BoxFuture, First, first};
 
 /// How long calls wait for a connection that another call is opening, whose thread may be stuck. Then one more tries,
-/// and the others wait twice as long for either.
+/// and the others wait four times as long for either.
 const FIRST_CONNECT_WAIT: Duration = Duration::from_millis(100);
-const MAX_DOUBLINGS: usize = 8;
+const MAX_GROWTH_STEPS: usize = 4;
 
 #[derive(Default)]
 pub struct Channels {
@@ -153,8 +153,8 @@ impl State {
     }
 
     fn begin_connect(&mut self, origin: &Arc<Origin>) -> Arc<Connecting> {
-        let overdue_at =
-            clock::now() + FIRST_CONNECT_WAIT * (1 << self.connecting_to(origin).count().min(MAX_DOUBLINGS));
+        let steps = self.connecting_to(origin).count().min(MAX_GROWTH_STEPS);
+        let overdue_at = clock::now() + FIRST_CONNECT_WAIT * (1 << (2 * steps));
         self.connects_begun += 1;
         let (origin, number) = (origin.clone(), self.connects_begun);
         let connecting = Arc::new(Connecting { origin, number, overdue_at, error: OnceLock::new() });

@@ -1,6 +1,7 @@
 //! One gRPC request and its response. As in HTTP/1.1, the point of failure decides whether it may be sent again.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
@@ -53,6 +54,19 @@ impl Session<'_> {
             .then(|| Call::start_at(channel, request, self.max_body, now))
     }
 
+    /// Takes the result of every request, to learn whether repeats help. In an outage they would only multiply the load.
+    fn is_worth_repeating(&self, result: &CallResult, may_repeat: bool, repeats: u32) -> bool {
+        let (is_unavailable, is_outage) = (is_unavailable_at_proxy(result), &self.connector.is_proxy_without_members);
+        if is_outage.load(Ordering::Relaxed) {
+            is_outage.store(is_unavailable || result.is_err(), Ordering::Relaxed);
+            return is_unavailable && may_repeat && repeats == 0;
+        }
+        if is_unavailable && repeats == MAX_PROXY_REPEATS {
+            is_outage.store(true, Ordering::Relaxed);
+        }
+        is_unavailable && may_repeat && repeats < MAX_PROXY_REPEATS
+    }
+
     /// Sends a request and reads its single response message. With `queued`, the first copy is already on its way.
     pub async fn send_grpc(
         &self,
@@ -99,11 +113,8 @@ impl Session<'_> {
                 return Err(failed(timeout(target, limit, started, "waiting for the answer")));
             }
             let result = tracked.response(request.is_streaming, self.max_body).await;
-            if is_unavailable_at_proxy(&result)
-                && request.effect == Effect::Read
-                && !budget.has_next_endpoint
-                && proxy_repeats < MAX_PROXY_REPEATS
-            {
+            let may_repeat = request.effect == Effect::Read && !budget.has_next_endpoint;
+            if self.is_worth_repeating(&result, may_repeat, proxy_repeats) {
                 reach(Branch::ReadIsResentToProxy);
                 drop(tracked);
                 boxed_cold(|| clock::sleep(PROXY_PAUSE_STEP * proxy_repeats)).await;

@@ -34,6 +34,9 @@ const MAX_SILENCE: Duration = Duration::from_millis(200);
 /// A call that gives up after a round trip and this much silence retires the connection.
 const MAX_SILENCE_AT_CANCEL: Duration = Duration::from_millis(20);
 
+/// One slow response raises the estimate of the round trip by this much, beyond doubling it.
+const ROUND_TRIP_STEP: Duration = Duration::from_millis(10);
+
 /// The socket never blocks, so a thread that holds it for this long has been stopped.
 const MAX_SOCKET_USE: Duration = Duration::from_millis(50);
 
@@ -89,7 +92,7 @@ struct State {
     has_unsent_cancel: bool,
     /// A moving average of the time from a request to its response.
     response_time: Duration,
-    /// The shortest time in which the server has responded to anything.
+    /// Follows a quicker response at once, and slower ones step by step.
     round_trip: Duration,
     watchdog: Watchdog,
 }
@@ -226,7 +229,7 @@ impl Channel {
             // The last use of the socket saves a reading of the clock.
             let response_time = state.used_at.saturating_duration_since(started_at);
             state.response_time = (state.response_time + response_time) / 2;
-            state.round_trip = state.round_trip.min(response_time);
+            state.round_trip = response_time.min(2 * state.round_trip + ROUND_TRIP_STEP);
         }
         state.reader.take_if(|reader| *reader == id);
         state.has_unsent_cancel |= is_cancelled;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Context};
+use etcd_test_harness::{Client, Context, KvPut};
 use etcd_test_simulation::etcd::Refusal;
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::machine::now;
@@ -95,6 +95,9 @@ fn a_read_is_repeated_at_a_proxy_that_says_unavailable_and_a_write_is_not() {
         treat(world, |_, _| Refuse(UNAVAILABLE));
         let (read, took) = timed(|| client.kv().get("k"));
         assert_eq!((read.expect_err("all are down").status, took), (ETCD_ERR_CLUSTER, ms(132)));
+        let before = asked_for(world, Read).len();
+        client.kv().get("k").expect_err("all are still down");
+        assert_eq!(asked_for(world, Read).len(), before + 2);
         assert_eq!(client.kv().put("k", "v").expect_err("unavailable").outcome, ETCD_MAYBE_APPLIED);
         assert_eq!(asked_for(world, Write).len(), 1);
     });
@@ -112,6 +115,21 @@ fn a_member_that_comes_back_as_a_cluster_of_its_own_gets_no_calls() {
             assert_eq!((asked_for(world, Write), now()), (vec![(ms(2000), 2)], ms(2000)));
         });
     }
+}
+
+#[test]
+fn calls_that_meet_a_new_cluster_together_ask_the_endpoints_once() {
+    on_cluster(|world| {
+        let client = client_of(world, &[1, 2]);
+        client.get_async("/k").finish().expect("a get");
+        make_stray(world, 1);
+        Outage::Unreachable.strike(world, 2);
+        let (before, patient) = (network::traffic(CLIENT).connects, Context::with_timeout_ms(30_000));
+        let put = |_| client.kv_with(Some(&patient)).put_async("k", vec![b'v'; 70_000], &KvPut::default());
+        (0..10).map(put).collect::<Vec<_>>().iter().for_each(|call| drop(call.finish_kv().expect("a put")));
+        // Each large request has a connection of its own.
+        assert_eq!(network::traffic(CLIENT).connects - before, 10 + 2);
+    });
 }
 
 #[test]
