@@ -5247,6 +5247,7 @@ etcd_status etcd_kv_watcher_ready(struct etcd_kv_watcher *watcher,
  *
  * ETCD_ERR_API: etcd refused the watch or the login, or the history is lost and the watcher has no _set_state. After
  * ETCD_API_COMPACTED, etcd_error_api_index is the last revision that is lost, after which a new watch can start.
+ * On a server that erases the deletes of the revision at which it compacts, that watch may report one more as lost.
  * ETCD_API_FUTURE_REVISION means that the cluster has not reached the watcher's revision, or is another cluster.
  * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. No batch is lost.
  * ETCD_ERR_CLOSED: the watcher was stopped or the client closed, or the watcher was freed during the wait.
@@ -5316,14 +5317,14 @@ ETCD_API etcd_status etcd_kv_watcher_stop(struct etcd_kv_watcher *watcher, int64
  * Returns the revision up to which all changes were delivered. Save it to resume later with _set_after_revision. While
  * the watched keys do not change, it follows the store's revision within a few seconds, unless etcd is busy with the
  * history of this client's watches. Before 3.4.25 and 3.5.8, a watch that has resumed in the past or had a burst of
- * events may follow only after its next event or etcd's periodic notification. It falls only with the state of a replaced
- * cluster. The batch of a running callback counts inside that callback, and for other threads after it.
+ * events may follow only after its next event or etcd's periodic notification. Up to 3.4.30 and 3.5.12, so may all
+ * watches of the client after one has resumed in the past. It falls only with the state of a replaced cluster.
+ * The batch of a running callback counts inside that callback, and for other threads after it.
  *
  * Returns 0 if watcher is NULL or was inherited through fork, and while the watch has no position yet. May be called
  * from any thread, also after the watcher has ended.
  */
-ETCD_API
-int64_t etcd_kv_watcher_revision(const struct etcd_kv_watcher *watcher);
+ETCD_API int64_t etcd_kv_watcher_revision(const struct etcd_kv_watcher *watcher);
 
 /**
  * Stops the watch and frees the watcher. NULL is ignored. Never blocks: a call that waits on another thread or in a
@@ -5500,9 +5501,10 @@ etcd_status etcd_future_take_kv_events(struct etcd_future *future,
  * the lock "n" also waits for the holders of "n/b". After etcd_session_resume, the call takes over the entry that the
  * lease already has, with its place and revision, and sets its value.
  *
- * Each request also has the client's request timeout. If etcd has not confirmed the entry by then, the call fails with
- * ETCD_ERR_CLUSTER. After that, a waiter keeps its place while endpoints fail. A call that fails removes its entry. It
- * waits up to 250 ms for that, even past its deadline, and then leaves it to the background thread.
+ * The locks of a client send up to 32 requests at a time, each with the client's request timeout. If etcd has not
+ * confirmed the entry by then, the call fails with ETCD_ERR_CLUSTER. After that, a waiter keeps its place while
+ * endpoints fail. A call that fails removes its entry. It waits up to 250 ms for that, even past its deadline, and then
+ * leaves it to the background thread.
  *
  * ETCD_ERR_INVALID_ARGUMENT: session or lock is NULL, or name is empty, ends in a slash or is longer than 64 KiB.
  * ETCD_ERR_LEASE_LOST: the session has ended, or somebody deleted the waiter's entry.
@@ -5776,15 +5778,13 @@ etcd_status etcd_kv_delete_options_set_lock(struct etcd_kv_delete_options *optio
 /**
  * Fences the whole transaction: neither branch runs unless `lock` is still held in the store. Otherwise like
  * etcd_kv_put_options_set_lock. May be called at any point while the transaction is built. The fence counts as one
- * operation against etcd's limit, and as two if the lock was waited for or resumed. A fenced transaction cannot be nested.
+ * operation against etcd's limit. A fenced transaction cannot be nested.
  *
  * ETCD_ERR_INVALID_ARGUMENT: txn or lock is NULL.
  * ETCD_ERR_CLOSED: the lock's session is detached.
  * ETCD_ERR_NO_MEMORY: out of memory for the copy.
  */
-ETCD_API
-etcd_status etcd_kv_txn_set_lock(struct etcd_kv_txn *txn,
-                                 const struct etcd_lock *lock);
+ETCD_API etcd_status etcd_kv_txn_set_lock(struct etcd_kv_txn *txn, const struct etcd_lock *lock);
 
 /**
  * Creates a mirror of all keys that begin with `prefix`, which is copied. An empty prefix means all keys. The caller

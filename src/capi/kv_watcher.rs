@@ -117,6 +117,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_ready(
 ///
 /// ETCD_ERR_API: etcd refused the watch or the login, or the history is lost and the watcher has no _set_state. After
 /// ETCD_API_COMPACTED, etcd_error_api_index is the last revision that is lost, after which a new watch can start.
+/// On a server that erases the deletes of the revision at which it compacts, that watch may report one more as lost.
 /// ETCD_API_FUTURE_REVISION means that the cluster has not reached the watcher's revision, or is another cluster.
 /// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. No batch is lost.
 /// ETCD_ERR_CLOSED: the watcher was stopped or the client closed, or the watcher was freed during the wait.
@@ -233,8 +234,9 @@ pub unsafe extern "C" fn etcd_kv_watcher_stop(watcher: *mut etcd_kv_watcher, tim
 /// Returns the revision up to which all changes were delivered. Save it to resume later with _set_after_revision. While
 /// the watched keys do not change, it follows the store's revision within a few seconds, unless etcd is busy with the
 /// history of this client's watches. Before 3.4.25 and 3.5.8, a watch that has resumed in the past or had a burst of
-/// events may follow only after its next event or etcd's periodic notification. It falls only with the state of a replaced
-/// cluster. The batch of a running callback counts inside that callback, and for other threads after it.
+/// events may follow only after its next event or etcd's periodic notification. Up to 3.4.30 and 3.5.12, so may all
+/// watches of the client after one has resumed in the past. It falls only with the state of a replaced cluster.
+/// The batch of a running callback counts inside that callback, and for other threads after it.
 ///
 /// Returns 0 if watcher is NULL or was inherited through fork, and while the watch has no position yet. May be called
 /// from any thread, also after the watcher has ended.

@@ -96,9 +96,10 @@ unsafe fn give(client: &Arc<ClientHandle>, value: Value, lock: *mut *mut etcd_lo
 /// the lock "n" also waits for the holders of "n/b". After etcd_session_resume, the call takes over the entry that the
 /// lease already has, with its place and revision, and sets its value.
 ///
-/// Each request also has the client's request timeout. If etcd has not confirmed the entry by then, the call fails with
-/// ETCD_ERR_CLUSTER. After that, a waiter keeps its place while endpoints fail. A call that fails removes its entry. It
-/// waits up to 250 ms for that, even past its deadline, and then leaves it to the background thread.
+/// The locks of a client send up to 32 requests at a time, each with the client's request timeout. If etcd has not
+/// confirmed the entry by then, the call fails with ETCD_ERR_CLUSTER. After that, a waiter keeps its place while
+/// endpoints fail. A call that fails removes its entry. It waits up to 250 ms for that, even past its deadline, and then
+/// leaves it to the background thread.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: session or lock is NULL, or name is empty, ends in a slash or is longer than 64 KiB.
 /// ETCD_ERR_LEASE_LOST: the session has ended, or somebody deleted the waiter's entry.

@@ -45,7 +45,7 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_lock(
 
 /// Fences the whole transaction: neither branch runs unless `lock` is still held in the store. Otherwise like
 /// etcd_kv_put_options_set_lock. May be called at any point while the transaction is built. The fence counts as one
-/// operation against etcd's limit, and as two if the lock was waited for or resumed. A fenced transaction cannot be nested.
+/// operation against etcd's limit. A fenced transaction cannot be nested.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: txn or lock is NULL.
 /// ETCD_ERR_CLOSED: the lock's session is detached.

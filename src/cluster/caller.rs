@@ -65,7 +65,7 @@ impl Caller {
         Session {
             connector: &self.cluster.connector,
             pool: &self.pool,
-            own_cluster: &*self.cluster,
+            own_cluster: &self.cluster,
             max_body: self.config().max_body,
             long_lived_body: false,
         }

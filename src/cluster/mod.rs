@@ -41,14 +41,16 @@ use crate::common::error::Result;
 use crate::common::log::Log;
 use crate::common::metrics::Metrics;
 use crate::common::secrets::Secrets;
-use crate::net::cluster_check::{OwnCluster, Surveys};
+use crate::net::cluster_check::OwnCluster;
 use crate::net::cluster_id::SharedClusterId;
 use crate::net::cluster_id_query::ClusterIdQuery;
+use crate::net::cluster_survey::{Survey, Surveys};
 use crate::net::connector::Connector;
 use crate::net::message::Target;
 use crate::net::proxy::Proxies;
 use crate::net::tls::Tls;
 use crate::net::url::Url;
+use crate::rt;
 use crate::rt::clock;
 use crate::rt::closing::Closing;
 use crate::rt::poison::Poison;
@@ -109,13 +111,18 @@ impl Cluster {
     }
 }
 
-impl OwnCluster for Cluster {
+impl OwnCluster for Arc<Cluster> {
     fn id(&self) -> &SharedClusterId {
         &self.id
     }
 
     fn surveys(&self) -> &Surveys {
         &self.surveys
+    }
+
+    fn start_survey(&self, survey: Survey) {
+        let cluster = self.clone();
+        rt::spawn(self.poison.guard(async move { survey.run(&cluster.connector, &cluster).await }));
     }
 
     fn endpoint_count(&self) -> usize {

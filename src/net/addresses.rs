@@ -19,6 +19,8 @@ pub struct Addresses {
     order: Mutex<Vec<SocketAddr>>,
     /// How often the address in use was left.
     moves: AtomicU64,
+    /// Takes the place of a lookup.
+    pub fixed: Option<SocketAddr>,
 }
 
 /// The address that was in use when a connection or an attempt began.
@@ -29,6 +31,11 @@ pub struct Route {
 }
 
 impl Addresses {
+    /// For a request that is meant for this one address of a name.
+    pub fn only(address: SocketAddr) -> Arc<Addresses> {
+        Arc::new(Addresses { fixed: Some(address), ..Addresses::default() })
+    }
+
     /// How many the last lookup has found.
     pub fn count(&self) -> usize {
         self.order().len()

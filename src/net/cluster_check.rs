@@ -3,14 +3,13 @@
 //! An address that came from a member or a redirect may lead elsewhere from this host, so it must have the id of the
 //! cluster that named it. An endpoint of the application must have the id that the client saw first, because a member
 //! that has lost its data can come back as a cluster of its own. The client follows a new id only when none of its
-//! endpoints answers with the old one.
+//! endpoints answers with the old one, which `cluster_survey.rs` finds out.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-use super::addresses::Route;
 use super::cluster_id::{ClusterId, SharedClusterId};
+use super::cluster_survey::{Survey, Surveys, follow};
 use super::deadline::Budget;
 use super::exchange::{Session, within};
 use super::grpc::channel::{Channel, Sharing};
@@ -18,17 +17,14 @@ use super::http_errors::timeout;
 use super::message::{Failure, Target};
 use super::progress::Progress;
 use crate::common::error::{Error, Result};
-use crate::common::log::{Level, Log};
+use crate::common::log::Log;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::rt::clock;
-use crate::rt::future::{BoxFuture, join_bounded};
+use crate::rt::future::BoxFuture;
 
 /// How long a server that has responded over HTTP may take to respond over gRPC too.
 const GRPC_QUERY_TIMEOUT: Duration = Duration::from_secs(1);
-
-/// How long the endpoints have to answer with the old id. It fits into one check of a member.
-const SURVEY_TIMEOUT: Duration = Duration::from_millis(1500);
 
 /// The cluster that a client is for.
 pub trait OwnCluster: Sync {
@@ -37,20 +33,15 @@ pub trait OwnCluster: Sync {
 
     fn surveys(&self) -> &Surveys;
 
+    /// Runs it as a task beside the current call.
+    fn start_survey(&self, survey: Survey);
+
     fn endpoint_count(&self) -> usize;
 
     /// One for each endpoint.
     fn targets(&self) -> Vec<Target>;
 
     fn log(&self) -> &Log;
-}
-
-/// Lets the calls that meet another cluster together ask the endpoints once.
-#[derive(Default)]
-pub struct Surveys {
-    turn: tokio::sync::Mutex<()>,
-    /// How many have found the client's own cluster.
-    confirmations: AtomicU64,
 }
 
 /// How servers are asked for their id.
@@ -83,7 +74,7 @@ impl Session<'_> {
         let own = self.own_cluster.id().get_or_set(reported);
         let is_replaced = own != reported && !self.has_other_servers(target);
         if is_replaced {
-            self.follow_cluster(target, own, reported);
+            follow(self.own_cluster, &target.origin, own, reported);
         }
         own == reported || is_replaced
     }
@@ -104,67 +95,15 @@ impl Session<'_> {
             return cluster.verify(reported, &target.origin);
         }
         let other = reported.filter(|reported| !self.learn_cluster_id(target, *reported));
-        let Some((own, other)) = self.expected_cluster(target).zip(other) else { return Ok(()) };
-        let Surveys { turn, confirmations } = self.own_cluster.surveys();
-        let confirmed_before = confirmations.load(Ordering::Relaxed);
-        // The task that has the turn may stand still on a lane.
-        let _turn = clock::timeout(2 * SURVEY_TIMEOUT, turn.lock()).await;
-        if self.own_cluster.id().get() == Some(other) {
-            return Ok(());
-        }
-        if confirmations.load(Ordering::Relaxed) == confirmed_before {
-            if !self.is_answering(own, asking).await {
-                self.follow_cluster(target, own, other);
-                return Ok(());
-            }
-            confirmations.fetch_add(1, Ordering::Relaxed);
-        }
+        let Some(other) = other.filter(|_| target.is_for_own_cluster) else { return Ok(()) };
+        let Some(own) = Box::pin(self.survey(&target.origin, other, asking)).await else { return Ok(()) };
         reach(Branch::OtherClusterIsLeftAlone);
         let origin = target.origin.to_string();
         let text = format!(
-            "{origin} belongs to another cluster ({other}, not {own}) and gets no calls while an endpoint answers with \
+            "{origin} belongs to another cluster ({other}, not {own}) and is left alone while an endpoint answers with \
              the id {own}; a member that has lost its data must be added to its cluster again"
         );
         Err(Error::new(Status::InvalidResponse, text).at(&origin))
-    }
-
-    fn follow_cluster(&self, target: &Target, old: ClusterId, new: ClusterId) {
-        if self.own_cluster.id().replace(old, new) {
-            reach(Branch::OtherClusterIsFollowed);
-            let origin = &target.origin;
-            let text = format!(
-                "the cluster was replaced: {origin} has the id {new}, and no endpoint answers with the former id {old}"
-            );
-            self.own_cluster.log().write(Level::Warn, &text);
-        }
-    }
-
-    /// Whether any address of any endpoint answers with this id.
-    fn is_answering(&self, cluster: ClusterId, asking: Asking) -> BoxFuture<'_, bool> {
-        let ask = move |target: Target| async move {
-            let (target, budget) = (anonymous(&target), Budget::for_one_member(SURVEY_TIMEOUT));
-            for asked in 1.. {
-                let route = target.route();
-                let reported = match asking {
-                    Asking::OverHttp => self.fetch_cluster_id(&target, &budget).await.ok().flatten(),
-                    Asking::OverGrpc => self.fetch_cluster_id_by_grpc(&target).await,
-                };
-                if reported == Some(cluster) {
-                    // An error is what ends the join at once.
-                    return Err(());
-                }
-                if asked >= target.address_count() {
-                    break;
-                }
-                route.iter().for_each(Route::leave);
-            }
-            Ok(())
-        };
-        Box::pin(async move {
-            let surveys: Vec<_> = self.own_cluster.targets().into_iter().map(ask).collect();
-            let survey = join_bounded(surveys.into_iter(), usize::MAX, Vec::new());
-            matches!(clock::timeout(SURVEY_TIMEOUT, survey).await, Ok(Err(())))
-        })
     }
 
     /// Fetches the cluster id over HTTP/1.1, and fails if it is another cluster's.
@@ -180,7 +119,7 @@ impl Session<'_> {
         })
     }
 
-    fn fetch_cluster_id<'a>(
+    pub(super) fn fetch_cluster_id<'a>(
         &'a self,
         target: &'a Target,
         budget: &'a Budget,
@@ -196,8 +135,8 @@ impl Session<'_> {
         })
     }
 
-    /// Uses a new connection, because the silence of an old one says nothing about the server.
-    async fn fetch_cluster_id_by_grpc(&self, target: &Target) -> Option<ClusterId> {
+    /// Uses a new connection.
+    pub(super) async fn fetch_cluster_id_by_grpc(&self, target: &Target) -> Option<ClusterId> {
         let channel = self.connect_grpc(target, Sharing::OneTask).await.ok()?;
         self.connector.cluster_id_query.send_grpc(channel).await.ok()?
     }
@@ -221,6 +160,6 @@ impl Session<'_> {
 }
 
 /// Whichever cluster is there may answer, and must not see the credentials.
-fn anonymous(target: &Target) -> Target {
+pub(super) fn anonymous(target: &Target) -> Target {
     Target { credentials: None, cluster: None, ..target.for_any_cluster() }
 }

@@ -83,6 +83,14 @@ impl Connector {
         Ok(Box::new(Connection::new(stream)))
     }
 
+    /// Returns None if the lookup fails, or a connection to `origin` needs none.
+    pub(super) async fn addresses_of(&self, origin: &Origin) -> Option<Vec<SocketAddr>> {
+        match (&origin.address, self.proxies.via(origin)) {
+            (Address::Tcp { host, port }, Ok(None)) => self.resolver.resolve(host, *port).await.ok(),
+            _ => None,
+        }
+    }
+
     /// Sets up TLS, if the origin has it.
     pub(super) async fn secure(&self, origin: &Origin, transport: Transport, alpn: Alpn) -> Result<Stream> {
         match origin.scheme.is_encrypted() {
@@ -171,7 +179,10 @@ impl Connector {
                 return handshake(transport).await;
             }
         };
-        let resolved = self.resolver.resolve(host, port).await;
+        let resolved = match addresses.and_then(|addresses| addresses.fixed) {
+            Some(fixed) => Ok(vec![fixed]),
+            None => self.resolver.resolve(host, port).await,
+        };
         let mut resolved = resolved
             .map_err(|error| connect_error(Status::Dns, origin, format_args!("cannot resolve '{host}': {error}")))?;
         if let Some(addresses) = addresses {

@@ -58,7 +58,7 @@ impl Session<'_> {
         let started = clock::now();
         let via = self.connector.via(&target.origin).map_err(Failure::NotSent)?;
         let peer = via.as_ref().map_or(&target.origin, |via| &via.origin);
-        let mut is_cluster_checked = false;
+        let (mut is_cluster_checked, mut may_check_again) = (false, true);
         loop {
             let connected = self.connection(peer, target, budget, started).await;
             let mut connection = connected.map_err(|error| failure(error, progress))?;
@@ -112,6 +112,8 @@ impl Session<'_> {
             // been written, that is safe only for a request that may be sent twice.
             if stale && (!sent || (request.effect.may_resend() && !progress.was_sent_before())) {
                 progress.start_resend();
+                // The next connection may lead to another server. One that closes them all would be checked for ever.
+                is_cluster_checked = is_cluster_checked && !std::mem::take(&mut may_check_again);
                 continue;
             }
             return Err(failure(error, progress));

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use super::addresses::{Addresses, Route};
+use super::addresses::Addresses;
 use super::cluster_id::ClusterId;
 use super::http1::headers::Headers;
 use super::url::Origin;
@@ -96,11 +96,6 @@ impl Target {
     /// How many addresses the origin's name had at the last lookup.
     pub fn address_count(&self) -> usize {
         self.addresses.as_ref().map_or(1, |addresses| addresses.count())
-    }
-
-    /// The address of the origin's name that is in use now.
-    pub fn route(&self) -> Option<Route> {
-        self.addresses.as_ref().map(Addresses::route)
     }
 
     pub fn url(&self) -> String {

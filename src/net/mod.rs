@@ -17,6 +17,7 @@ pub mod body;
 pub mod cluster_check;
 pub mod cluster_id;
 pub mod cluster_id_query;
+pub mod cluster_survey;
 pub mod connector;
 pub mod deadline;
 pub mod exchange;

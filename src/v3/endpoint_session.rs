@@ -26,7 +26,7 @@ use crate::net::exchange::Session;
 use crate::net::grpc::call::Call;
 use crate::net::grpc::message::{PREFIX_LEN, encode};
 use crate::net::grpc::request::GrpcRequest;
-use crate::net::grpc::status::Refusal;
+use crate::net::grpc::status::{Code, Refusal};
 use crate::net::message::Target;
 use crate::net::progress::Progress;
 use crate::rt::clock;
@@ -53,6 +53,17 @@ pub enum Interrupted {
 }
 
 impl Interrupted {
+    /// Whether the server lacks the method, or a proxy does not let it through.
+    pub fn is_method_barred(&self) -> bool {
+        match self {
+            Interrupted::Refused(refusal) => refusal.code == Code::PERMISSION_DENIED,
+            Interrupted::Failed(Failed::NotSent(error) | Failed::Unknown(error)) => {
+                error.status() == Status::ApiNotServed || error.http_status() == 403
+            }
+            _ => false,
+        }
+    }
+
     /// Whether the write is certainly not in the store, and never will be.
     pub fn is_not_applied(&self) -> bool {
         match self {

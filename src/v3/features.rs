@@ -6,10 +6,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use super::endpoint_session::{EndpointSession, Interrupted, Result};
 use super::messages::{StatusRequest, StatusResponse};
 use super::method;
-use crate::cluster::attempt::Failed;
 use crate::common::error::Error;
 use crate::common::status::Status;
-use crate::net::grpc::status::Code;
 use crate::net::url::Origin;
 use crate::types::version::Release;
 
@@ -79,12 +77,12 @@ impl EndpointSession<'_> {
     }
 
     /// Asks the server for its release, and remembers it. None if it does not tell: newer servers may want the role
-    /// root for that, and other implementations may lack the method.
+    /// root for that, and the method may be missing or barred.
     pub async fn ask_for_release(&self) -> Result<Option<Release>> {
         let release = match self.send_auxiliary::<StatusResponse>(method::STATUS, &StatusRequest {}).await {
             Ok(status) => Release::parse(&status.version),
             Err(Interrupted::Refused(refusal)) if refusal.message.contains("permission denied") => None,
-            Err(Interrupted::Failed(Failed::NotSent(error))) if Code(error.grpc_code()) == Code::UNIMPLEMENTED => None,
+            Err(interrupted) if interrupted.is_method_barred() => None,
             Err(interrupted) => return Err(interrupted),
         };
         self.api.state.releases.record(self.endpoint.origin(), release);

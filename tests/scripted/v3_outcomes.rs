@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use etcd_client::testing::messages::{
     AuthNamesResponse, AuthRoleGetResponse, AuthStatusResponse, Permission, permission,
 };
+use etcd_test_harness::KvPut;
 use etcd_test_harness::capi::status::*;
 use etcd_test_support::scripted_grpc::frame::Frame;
 use etcd_test_support::{GrpcCall, GrpcReply, ScriptedGrpc};
@@ -177,4 +178,19 @@ fn a_change_of_members_or_users_that_breaks_off_is_not_sent_again() {
         assert_eq!((failure.outcome, changes(&broken)), (ETCD_MAYBE_APPLIED, 1), "{}: {failure:?}", call.name);
     }
     assert_eq!(changes(&next), 0);
+}
+
+#[test]
+fn a_proxy_that_bars_the_status_does_not_stop_a_call_that_asks_for_the_version() {
+    const PERMISSION_DENIED: u32 = 7;
+    for reply in
+        [GrpcReply::http_status(403), GrpcReply::http_status(404), GrpcReply::refusal(PERMISSION_DENIED, "RBAC")]
+    {
+        let server = ScriptedGrpc::by(move |call| {
+            if call.method.ends_with("/Status") { reply.clone() } else { GrpcReply::message(b"\x0a\x02\x18\x07") }
+        });
+        let keeping = KvPut { ignore_lease: true, ..KvPut::default() };
+        assert_eq!(V3.client(&[server.endpoint()]).kv().put_with("k", "v", &keeping).expect("a put").revision, 7);
+        assert!(server.calls()[0].method.ends_with("/Status"));
+    }
 }

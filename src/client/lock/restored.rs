@@ -11,8 +11,10 @@ use super::changes::Changes;
 use super::entry::Remover;
 use super::requests::{permit, until_answered, wait};
 use crate::client::dispatcher::Dispatcher;
+use crate::client::session::request::is_refusal;
 use crate::client::session::{Session, request};
 use crate::common::error::Result;
+use crate::common::log::Level;
 use crate::rt::clock;
 use crate::rt::hold::Hold;
 use crate::types::kv::range::KeyRange;
@@ -20,6 +22,7 @@ use crate::types::kv::watch::WatchSettings;
 use crate::types::lease::{LeaseCall, LeaseInfo};
 use crate::types::value::Value;
 use crate::v3::lock_queue::EntryKey;
+use crate::v3::refusal_code::RefusalCode;
 
 /// A session that ends with its lock needs no watch. Nothing is missed, because the first start counts as a reconnect.
 const START_DELAY: Duration = Duration::from_secs(1);
@@ -89,10 +92,19 @@ impl Search {
         let mut starts = Changes::new(dispatcher, KeyRange::single(watched)?, settings)?;
         loop {
             wait(dispatcher, Box::pin(async { _ = starts.after(0).await })).await?;
-            if let Ok(info) = until_answered(dispatcher, &|| Box::pin(self.read_lease())).await {
-                let LeaseInfo { keys, .. } = info.into_object()?;
-                let keys = keys.iter().filter_map(|key| key.strip_suffix(b"\0")).filter(|key| self.keys.contains(key));
-                keys.filter_map(|key| EntryKey::parse(key, self.lease)).for_each(|key| self.remove(key));
+            match until_answered(dispatcher, &|| Box::pin(self.read_lease())).await {
+                Ok(info) => {
+                    let LeaseInfo { keys, .. } = info.into_object()?;
+                    let keys =
+                        keys.iter().filter_map(|key| key.strip_suffix(b"\0")).filter(|key| self.keys.contains(key));
+                    keys.filter_map(|key| EntryKey::parse(key, self.lease)).for_each(|key| self.remove(key));
+                }
+                Err(error) if is_refusal(&error, RefusalCode::PermissionDenied) => {
+                    let text =
+                        format!("a session cannot look for lock entries that a restore has brought back: {error}");
+                    dispatcher.cluster().config.log.write(Level::Warn, &text);
+                }
+                Err(_) => {}
             }
         }
     }

@@ -34,6 +34,13 @@ pub enum ConnectionError {
     Failed(Error),
 }
 
+impl ConnectionError {
+    /// Whether an HTTP server has answered in place of gRPC.
+    pub fn is_http_response(&self) -> bool {
+        matches!(self, ConnectionError::HttpOnly | ConnectionError::HttpStatus(_))
+    }
+}
+
 impl From<Malformed> for ConnectionError {
     fn from(malformed: Malformed) -> ConnectionError {
         let what = match malformed {

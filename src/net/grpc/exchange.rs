@@ -86,7 +86,7 @@ impl Session<'_> {
         if self.pool.is_bounded() {
             _slot = self.slot(&target.origin, target, budget, started).await.map_err(failed)?;
         }
-        let (mut tries, mut stale_connections, mut proxy_repeats) = (0, 0, 0);
+        let (mut tries, mut stale_connections, mut proxy_repeats, mut overtakings) = (0, 0, 0, 0);
         let mut unchecked: Option<Box<Target>> = None;
         loop {
             let call = match queued.take() {
@@ -132,7 +132,7 @@ impl Session<'_> {
                 }
                 Err(cause) => cause,
             };
-            if matches!(cause, ConnectionError::HttpStatus(_)) {
+            if cause.is_http_response() {
                 // A new connection may reach another proxy.
                 tracked.call.channel().retire();
             }
@@ -142,8 +142,9 @@ impl Session<'_> {
             let availability = tracked.call.channel().availability(is_large, clock::now());
             // A server may close each connection after a few requests. It works, and other calls were quicker.
             let was_overtaken = tracked.call.was_overtaken(&cause);
-            if was_overtaken && tries > 0 && unchecked.is_none() {
-                // It may take only one, which the check of its cluster would be every time.
+            overtakings += u32::from(was_overtaken);
+            if was_overtaken && overtakings == 2 && target.address_count() == 1 {
+                // It may take only one, which would always be the check of its cluster. It has just passed that.
                 unchecked = Some(Box::new(target.for_any_cluster()));
             }
             stale_connections += usize::from(availability == Availability::Retired && !was_overtaken);

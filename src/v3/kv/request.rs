@@ -125,7 +125,11 @@ impl KvRequest {
     fn encode_commit(&mut self, txn: &Txn, namespace: &Namespace) -> Result<Bytes> {
         self.nesting = txn.nesting();
         if let Some(fence) = &txn.fence {
-            let is_held = fence.comparisons();
+            let mut is_held = fence.comparisons();
+            if Layout::choose(txn, &is_held)? == Layout::Nested {
+                // A fence counts as one operation, so the comparison of the queue may have no room.
+                is_held.truncate(1);
+            }
             let layout = Layout::choose(txn, &is_held)?;
             self.rewrite = Rewrite::FencedTxn(layout);
             self.nesting += usize::from(layout != Layout::Flat);

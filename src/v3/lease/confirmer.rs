@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use super::proof::{MAX_RESPONSE, Reply, TermQuery};
 use crate::net::grpc::call::{Call, CallResult};
+use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::request::GrpcRequest;
 use crate::rt::clock;
 use crate::rt::clock::Sleep;
@@ -96,6 +97,10 @@ impl Confirmer {
 }
 
 fn reply(api: &Api, stream: &Stream, query: TermQuery, result: CallResult) -> Result<Reply> {
+    // A proxy may let only some of etcd's services through.
+    if let (Err(ConnectionError::HttpOnly | ConnectionError::HttpStatus(403)), Some(next)) = (&result, query.next()) {
+        return Ok(Reply::Ask(next));
+    }
     match result.map_err(|error| stream.explain(api, error))?.map_err(refusal::restore_code) {
         Ok(response) => query.on_response(&stream.target.url(), response),
         Err(refused) if stream.login.as_ref().is_some_and(|login| login.is_outdated(&refused)) => {

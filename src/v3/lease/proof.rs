@@ -75,10 +75,15 @@ impl TermQuery {
 
     pub fn on_refusal(self, refusal: Refusal) -> Result<Reply> {
         let is_forbidden = refusal::classify(&refusal) == RefusalKind::Refused || refusal.code == Code::UNIMPLEMENTED;
+        self.next().filter(|_| is_forbidden).map(Reply::Ask).ok_or(Interrupted::Refused(refusal))
+    }
+
+    /// The query for a user who may not send this one.
+    pub fn next(self) -> Option<TermQuery> {
         match self {
-            TermQuery::Read if is_forbidden => Ok(Reply::Ask(TermQuery::Version)),
-            TermQuery::Version | TermQuery::Members if is_forbidden => Ok(Reply::Ask(TermQuery::Transaction)),
-            _ => Err(Interrupted::Refused(refusal)),
+            TermQuery::Read => Some(TermQuery::Version),
+            TermQuery::Version | TermQuery::Members => Some(TermQuery::Transaction),
+            TermQuery::Transaction => None,
         }
     }
 }
@@ -91,6 +96,7 @@ pub async fn current_term(session: &EndpointSession<'_>) -> Result<ResponseHeade
         let reply = match session.send_encoded(method, request, Effect::Read).await {
             Ok(response) => query.on_response(session.endpoint.url(), response)?,
             Err(Interrupted::Refused(refusal)) => query.on_refusal(refusal)?,
+            Err(interrupted) if interrupted.is_method_barred() => query.next().map(Reply::Ask).ok_or(interrupted)?,
             Err(interrupted) => return Err(interrupted),
         };
         match reply {

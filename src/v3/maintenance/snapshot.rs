@@ -44,12 +44,17 @@ impl Procedure for Snapshot<'_> {
             let mut outdated = None;
             loop {
                 let mut stream = Stream::open(&session, purpose, outdated.as_ref()).await?;
-                match self.receive(&session, &mut stream, max_response).await {
+                let mut has_begun = false;
+                match self.receive(&session, &mut stream, max_response, &mut has_begun).await {
                     Err(Interrupted::Refused(refusal))
                         if outdated.is_none()
                             && stream.login.as_ref().is_some_and(|login| login.is_outdated(&refusal)) =>
                     {
                         outdated = stream.login;
+                    }
+                    // Another address would send its database from the start.
+                    Err(Interrupted::Failed(failed)) if has_begun => {
+                        return Err(Interrupted::Failed(Failed::Final(failed.into_error())));
                     }
                     result => return result.map(|()| Value::Nothing),
                 }
@@ -64,6 +69,7 @@ impl Snapshot<'_> {
         session: &EndpointSession<'_>,
         stream: &mut Stream,
         limit: usize,
+        has_begun: &mut bool,
     ) -> endpoint_session::Result<()> {
         let broken = |stream: &Stream, error| Interrupted::Failed(Failed::Unknown(stream.explain(session.api, error)));
         stream.send(&SnapshotRequest {}).map_err(|error| broken(stream, error))?;
@@ -78,6 +84,7 @@ impl Snapshot<'_> {
             let weight = message.len();
             let chunk: SnapshotResponse =
                 decode(session.endpoint.url(), method::SNAPSHOT, message, Effect::Read, limit)?;
+            *has_begun = true;
             self.0.add(Received::Chunk { bytes: chunk.blob, remaining: chunk.remaining_bytes }, weight).await;
         }
     }

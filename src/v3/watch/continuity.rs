@@ -37,6 +37,8 @@ pub struct Creation {
 pub struct Continuity {
     /// When it began to read that state, or was given its position.
     pub began_at: Moment,
+    /// When it had all of that state.
+    read_at: Moment,
     /// The last watch that passed the checks.
     pub accepted: Option<Creation>,
     /// 0 while it is unknown.
@@ -52,6 +54,7 @@ impl Continuity {
         let began_at = Moment::now();
         Continuity {
             began_at,
+            read_at: began_at,
             accepted: None,
             cluster_id: 0,
             was_interrupted: false,
@@ -62,6 +65,9 @@ impl Continuity {
 
     pub fn on_events(&mut self, events: &Events, settings: &WatchSettings) {
         self.may_miss_deletes = false;
+        if self.accepted.is_none() {
+            self.read_at = Moment::now();
+        }
         if settings.state && !rereads(settings) {
             self.summary.get_or_insert_default().record(events, settings.skip_puts || settings.skip_deletes);
         }
@@ -79,7 +85,7 @@ impl Continuity {
     fn may_have_changed(&self, creation: &Creation) -> bool {
         match self.accepted {
             Some(_) => !self.is_same_stream(creation),
-            None => self.was_interrupted || self.began_at.age() >= MIN_RESTORE_TIME,
+            None => self.was_interrupted || self.read_at.age() >= MIN_RESTORE_TIME,
         }
     }
 
@@ -133,7 +139,10 @@ impl Continuity {
                 }
                 Ok(Comparison::Impossible) => return Ok(compacted),
                 Err(error) if error.status() == Status::Cluster && summary.count() > Some(MANY_KEYS) => {
-                    return Ok(compacted);
+                    // A state that no watch has followed yet would only lead to the same comparison again.
+                    if self.accepted.is_some() {
+                        return Ok(compacted);
+                    }
                 }
                 Err(error) => return Err(error),
             }

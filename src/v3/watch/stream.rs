@@ -342,10 +342,10 @@ impl Stream {
 
     fn on_response(&mut self, response: WatchResponse) -> Result<Evidence, ConnectionError> {
         let revision = response.header.as_ref().map_or(0, |header| index(header.revision));
-        self.store_revision = self.store_revision.max(revision);
         if response.created {
             return self.on_created(response);
         }
+        self.store_revision = self.store_revision.max(revision);
         if response.watch_id == ALL_WATCHES {
             self.end_round(revision);
             return Ok(Evidence::Alive);
@@ -383,6 +383,11 @@ impl Stream {
         self.rounds.on_created(requested_id);
         self.waiting_since = (!self.unanswered.is_empty()).then_some(self.last_message_at);
         let (header, mut evidence) = (response.header.unwrap_or_default(), Evidence::Alive);
+        // A grpc-proxy that merges a watch with another one names no cluster, and repeats the requested revision.
+        let is_echo = |slot: &WatchSlot| header.cluster_id == 0 && index(header.revision) == slot.start_revision;
+        if !matches!(&create, Create::Watch(slot) if is_echo(slot)) {
+            self.store_revision = self.store_revision.max(index(header.revision));
+        }
         match (create, response.canceled) {
             (create, true) if refuses_chosen_id(&response.cancel_reason) && self.unanswered.stop_requesting_ids() => {
                 self.unanswered.add(create);
@@ -401,7 +406,9 @@ impl Stream {
 
     /// The new watch takes over only if it has missed nothing. Otherwise the store has reached the old one anyway.
     fn on_restarted(&mut self, slot: Arc<WatchSlot>, id: i64, revision: u64) -> Result<(), ConnectionError> {
-        let is_needed = slot.id().is_some_and(|old| self.is_registered(old, &slot)) && revision < slot.start_revision;
+        // The old watch can get its first event after this response was made, and both would bring it.
+        let is_ahead = revision.max(slot.standing().0) < slot.start_revision;
+        let is_needed = is_ahead && slot.id().is_some_and(|old| self.is_registered(old, &slot));
         if !is_needed {
             return self.open.send(&requests::cancel(id));
         }

@@ -140,12 +140,15 @@ fn a_user_without_permissions_renews_leases_with_and_without_a_grpc_proxy() {
     let server = v3_only().plain().without_auth().start();
     // The proxy does not report itself healthy once users are enabled.
     let (proxy, admin) = (GrpcProxy::of(&server), config(&server).anonymous().build());
+    // The proxy renews without a token, which later releases refuse.
+    let (version, _) = admin.version().expect("a version");
+    let proxied = ["3.4.23", "3.5.5"].contains(&version.as_str()).then(|| proxy.endpoint());
     for user in ["root", "nobody"] {
         admin.auth().user_add(user, "secret").expect("a user");
     }
     admin.auth().user_grant("root", &["root"]).expect("a role");
     admin.auth().enable().expect("users");
-    for endpoint in [server.endpoint(), proxy.endpoint()] {
+    for endpoint in [server.endpoint()].into_iter().chain(proxied) {
         let client = Config::new(&[endpoint]).credentials("nobody", "secret").patient().build();
         let lease = client.lease_grant(None, 60_000, 0).expect("a lease");
         assert_eq!(client.lease_keep_alive(None, lease.id), Ok(60_000));

@@ -114,7 +114,11 @@ fn a_fence_does_not_hide_a_transaction_from_the_check_of_permissions() {
 #[test]
 fn a_fence_counts_as_one_operation_whatever_the_sizes_of_the_branches() {
     let etcd = Etcd::empty();
-    let (lock, kv) = (etcd.hold("holder"), etcd.client.kv());
+    // The fence of a lock that was waited for is the larger one.
+    let (first, session, kv) = (etcd.hold("holder"), etcd.session(), etcd.client.kv());
+    let waiter = etcd.enqueue(&session, "waiter");
+    first.release(None).expect("released");
+    let lock = won(&waiter);
     let gets = |txn: Txn, count: usize| (0..count).fold(txn, |txn, _| txn.get("a"));
     for (comparisons, then, otherwise) in
         [(127, 1, 0), (1, 127, 0), (1, 127, 127), (1, 64, 64), (1, 64, 65), (0, 127, 127)]

@@ -193,7 +193,7 @@ impl Connection {
         let Some(stream) = self.streams.get_waiting(id) else { return };
         self.counts.stop_waiting(stream);
         // The fault may lie with this connection, so the next call gets a new one. A proxy that answers may be asked again.
-        let is_broken = ending.as_ref().is_err_and(|error| !matches!(error, ConnectionError::HttpStatus(_)));
+        let is_broken = ending.as_ref().is_err_and(|error| !error.is_http_response());
         self.is_retired |= is_broken && stream.started_at_byte.is_some();
         self.has_answered |= ending.is_ok();
         stream.ending = Some(ending);

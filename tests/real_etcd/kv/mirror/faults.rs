@@ -123,3 +123,17 @@ fn it_stays_current_behind_a_proxy_that_reports_no_progress() {
     wait_until_the_age_restarts(&mirror);
     assert_eq!(mirror.revision(), last);
 }
+
+#[test]
+fn two_mirrors_whose_watches_a_proxy_has_merged_stay_current() {
+    let server = v3_only().plain().without_auth().start();
+    let proxy = GrpcProxy::of(&server);
+    let client = Config::new(&[proxy.endpoint()]).patient().build();
+    let first = loaded(&client, "m/");
+    wait_until_the_age_restarts(&first);
+    let second = loaded(&client, "m/");
+    wait_until_the_age_restarts(&second);
+    wait_until_the_age_restarts(&second);
+    let metrics = client.metrics(None).expect("metrics");
+    assert!(metrics.lines().any(|line| line.ends_with("watch_reconnects_total 0")), "{metrics}");
+}

@@ -7,7 +7,7 @@ use etcd_test_harness::{Client, Context, KvPut};
 use etcd_test_simulation::etcd::Refusal;
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::machine::now;
-use etcd_test_simulation::network::{self, Host};
+use etcd_test_simulation::network::{self, Condition, Host};
 use etcd_test_simulation::world::{World, sleep};
 
 use crate::fixture::Asked::*;
@@ -129,6 +129,30 @@ fn calls_that_meet_a_new_cluster_together_ask_the_endpoints_once() {
         (0..10).map(put).collect::<Vec<_>>().iter().for_each(|call| drop(call.finish_kv().expect("a put")));
         // Each large request has a connection of its own.
         assert_eq!(network::traffic(CLIENT).connects - before, 10 + 2);
+    });
+}
+
+#[test]
+fn calls_that_are_shorter_than_the_search_for_the_old_cluster_still_reach_the_new_one() {
+    on_cluster(|world| {
+        let client = client_of(world, &[1, 2]);
+        get(&client, 3000).expect("a get");
+        make_stray(world, 1);
+        Outage::Unreachable.strike(world, 2);
+        let put = || client.kv_with(Some(&Context::with_timeout_ms(400))).put("k", "v");
+        assert!((0..10).any(|_| put().is_ok()));
+        assert!(now() <= ms(2000 + 1500 + 400), "{:?}", now());
+    });
+}
+
+#[test]
+fn a_stray_member_is_not_followed_because_the_others_of_its_name_are_slower() {
+    on_cluster(|world| {
+        let client = client_of_name(world);
+        get(&client, 3000).expect("a get");
+        make_stray(world, 1);
+        let _far = [0, 2].map(|member| Condition::Delay { host: Host::Member(member), each_way: ms(100) }.impose());
+        assert_eq!(get(&client, 10_000).expect("a member of the cluster").value(), "v");
     });
 }
 
