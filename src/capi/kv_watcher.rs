@@ -117,7 +117,6 @@ pub unsafe extern "C" fn etcd_kv_watcher_ready(
 ///
 /// ETCD_ERR_API: etcd refused the watch or the login, or the history is lost and the watcher has no _set_state. After
 /// ETCD_API_COMPACTED, etcd_error_api_index is the last revision that is lost, after which a new watch can start.
-/// On a server that erases the deletes of the revision at which it compacts, that watch may report one more as lost.
 /// ETCD_API_FUTURE_REVISION means that the cluster has not reached the watcher's revision, or is another cluster.
 /// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. No batch is lost.
 /// ETCD_ERR_CLOSED: the watcher was stopped or the client closed, or the watcher was freed during the wait.

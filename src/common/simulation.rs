@@ -1,5 +1,6 @@
 //! The seams through which `tests/simulation` replaces the clock, the threads, the network and chance. Without the
 //! feature `test-simulation`, `current` is always None, and the compiler removes every seam.
+#![cfg_attr(not(feature = "test-simulation"), allow(dead_code))]
 
 use std::fmt::Debug;
 use std::io;

@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 use crate::cluster::Cluster;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::health::Symptom;
+use crate::cluster::ring::Endpoints;
 use crate::cluster::unavailable::cluster_unavailable;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
@@ -23,6 +24,8 @@ const SECOND_CHANCE_LASTS: Duration = Duration::from_secs(60);
 pub struct Failures {
     list: Vec<(Error, Instant)>,
     second_chance_at: Option<Instant>,
+    /// How often the watch has gone on only because a name has more addresses.
+    other_addresses_tried: usize,
 }
 
 impl Failures {
@@ -45,10 +48,20 @@ impl Failures {
         }
         endpoints.pin_after(endpoint);
         self.record(error.at(endpoint.url()));
-        if self.list.len() < endpoints.list().len() || self.gives_second_chance() {
+        if self.list.len() < endpoints.list().len()
+            || self.tries_other_address(&endpoints)
+            || self.gives_second_chance()
+        {
             return Ok(());
         }
         Err(cluster_unavailable(std::mem::take(self).list.into_iter().map(|(error, _)| error).collect()))
+    }
+
+    fn tries_other_address(&mut self, endpoints: &Endpoints) -> bool {
+        let others = endpoints.list().iter().map(|endpoint| endpoint.address_count().saturating_sub(1)).sum();
+        let has_one = self.other_addresses_tried < others;
+        self.other_addresses_tried += usize::from(has_one);
+        has_one
     }
 
     /// Whether the watch must try again before it says that no endpoint answers.

@@ -194,6 +194,15 @@ impl Continuity {
     }
 }
 
+/// What a watch has lost whose history begins at `first`. A new watch must be able to start where the error says.
+pub async fn loss_by_compaction(history: &History, settings: &WatchSettings, first: i64) -> Lost {
+    let needs_deletes = !settings.skip_deletes && !rereads(settings);
+    match needs_deletes && matches!(history.may_have_erased_deletes(first, true).await, Ok(true)) {
+        true => Lost::ErasedDeletes { revision: first },
+        false => Lost::Compacted { first },
+    }
+}
+
 /// Locks and registrations read their keys again whenever their watch is created anew, so they need no history.
 fn rereads(settings: &WatchSettings) -> bool {
     settings.reports == Reports::Changes

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::commits::{Commits, Moment};
-use super::continuity::{Continuity, Creation};
+use super::continuity::{Continuity, Creation, loss_by_compaction};
 use super::history::{History, has_code};
 use super::keeper::register;
 use super::lost::Lost;
@@ -193,6 +193,7 @@ impl Follower {
             SlotUpdate::Progress(_) | SlotUpdate::Unconfirmed { .. } => {
                 self.continuity.needs_check(None, &self.settings)
             }
+            SlotUpdate::Ended(SlotEnd::Compacted(_)) => !self.settings.state,
             SlotUpdate::Events(_) | SlotUpdate::Ended(_) => false,
         };
         if !needs_check {
@@ -206,6 +207,11 @@ impl Follower {
         if let Some(SlotUpdate::Created(header, _, commits)) = &self.unchecked {
             let (cluster_id, revision, commits) = (header.cluster_id, header.revision, commits.clone());
             return self.on_created(Creation { cluster_id, revision, commits }).await;
+        }
+        if let Some(SlotUpdate::Ended(SlotEnd::Compacted(first))) = self.unchecked {
+            reach(Branch::WatchHistoryIsCompacted);
+            let lost = loss_by_compaction(&self.history, &self.settings, first.cast_signed()).await;
+            return Ok(self.on_lost(lost));
         }
         if let Some(lost) = self.continuity.check_deletes(&self.history, &self.settings).await? {
             return Ok(self.on_lost(lost));

@@ -157,6 +157,8 @@ impl Keeper {
         if matches!(ended, StreamEnd::Distrusted(_)) {
             // A NAT that has forgotten this connection has probably also forgotten the one for logins and reads.
             self.api.caller.pool.channels().forget(&stream.open.grpc.target.origin);
+        }
+        if matches!(ended, StreamEnd::Distrusted(_)) || (matches!(ended, StreamEnd::Broken(_)) && !progressed) {
             stream.open.grpc.leave_address();
         }
         let endpoint = stream.endpoint.clone();

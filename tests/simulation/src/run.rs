@@ -74,7 +74,7 @@ fn conduct(shared: &Rc<Shared>) {
         check_queue_empties(shared);
     }
     shared.open_calls.check_none_is_left(judge);
-    cost::check(etcd, judge, &schedule.clients(), *shared.effort.borrow(), &shared.trouble);
+    cost::check(etcd, judge, schedule, *shared.effort.borrow(), &shared.trouble);
 
     // This ends the calls that are stuck, whose outcomes belong to the history too.
     shared.is_over.set(true);

@@ -96,7 +96,9 @@ impl<'a> Writers<'a> {
         let compacted = write_unwatched(&oracle.clone().v3());
         let mut changes = self.history().changes;
         changes.retain(|change| change.mod_revision <= compacted);
-        *self.saved.lock().expect("no panic") = History { changes, compacted };
+        let version = oracle.get("/version").json();
+        let erases_deletes = matches!(version["etcdserver"].as_str(), Some("3.4.23" | "3.5.5"));
+        *self.saved.lock().expect("no panic") = History { changes, compacted, erases_deletes };
         oracle.forget_before(compacted as u64);
     }
 

@@ -30,6 +30,8 @@ pub struct History {
     pub changes: Vec<Entry>,
     /// The revision of the last compaction.
     pub compacted: i64,
+    /// Whether the server erases the deletes of that revision, so that a client must count it as lost too.
+    pub erases_deletes: bool,
 }
 
 /// What a watcher asked for.
@@ -183,7 +185,8 @@ impl Check<'_> {
                 self.state(entries, revision);
             }
             Seen::Compacted(_) => {
-                self.require(revision < self.history.compacted, Guarantee::TrueCompaction, revision);
+                let first_kept = self.history.compacted + i64::from(self.history.erases_deletes);
+                self.require(revision < first_kept, Guarantee::TrueCompaction, revision);
                 self.skip_to(revision);
             }
         }

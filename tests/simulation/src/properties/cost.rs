@@ -3,8 +3,10 @@
 use super::trouble::Trouble;
 use super::{Check, Judge};
 use crate::etcd::Etcd;
+use crate::front::Front;
 use crate::machine;
 use crate::network::{self, Host};
+use crate::schedule::Schedule;
 
 /// What the programs of all clients have asked for and got.
 #[derive(Debug, Clone, Copy, Default)]
@@ -17,7 +19,8 @@ pub struct Effort {
     pub long_lived: u64,
 }
 
-pub fn check(etcd: &Etcd, judge: &Judge, clients: &[usize], effort: Effort, trouble: &Trouble) {
+pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, trouble: &Trouble) {
+    let clients = schedule.clients();
     let traffic: Vec<_> = clients.iter().map(|client| network::traffic(Host::Client(*client))).collect();
     let (requests, clients) = (etcd.requests(), clients.len() as u64);
     let (seconds, faults) = (machine::now().as_secs(), trouble.faults());
@@ -26,9 +29,11 @@ pub fn check(etcd: &Etcd, judge: &Judge, clients: &[usize], effort: Effort, trou
     let logins = requests.iter().filter(|request| &*request.method == "Authenticate").count() as u64;
     let bytes = traffic.iter().map(|traffic| traffic.bytes_sent + traffic.bytes_received).sum();
     let stored = etcd.clusters().iter().map(|cluster| cluster.state.store.history_bytes()).max().unwrap_or(0);
+    // Up to four connections for calls, four for renewals and one for watches are opened at once, each at every address.
+    let racing = if schedule.setup.front == Front::Name { 9 * (schedule.setup.members as u64 - 1) } else { 0 };
     let costs = [
         // docs/guide/limits.md: a few to each endpoint, and one for watches and up to four for renewals.
-        (Check::OpenConnections, traffic.iter().map(|traffic| traffic.most_sockets).max().unwrap_or(0), 24),
+        (Check::OpenConnections, traffic.iter().map(|traffic| traffic.most_sockets).max().unwrap_or(0), 24 + racing),
         (
             Check::Connects,
             traffic.iter().map(|traffic| traffic.connects).sum(),

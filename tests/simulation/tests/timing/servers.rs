@@ -86,6 +86,18 @@ fn a_session_and_a_watcher_leave_an_address_that_fails_them() {
 }
 
 #[test]
+fn a_new_watcher_reports_no_error_while_another_address_answers() {
+    on_cluster(|world| {
+        let client = client_of_name(world);
+        let watcher = client.kv().watch("key", &Default::default()).expect("a watcher");
+        watcher.ready().expect("ready");
+        Outage::Frozen.strike(world, 1);
+        as_other_client(world, |other| drop(other.kv().put("key", "v").expect("a put")));
+        watcher.next_within(5000).expect("the event");
+    });
+}
+
+#[test]
 fn a_read_is_repeated_at_a_proxy_that_says_unavailable_and_a_write_is_not() {
     on_cluster(|world| {
         let (client, mut turns) = (client_of(world, &[0]), (0..3).cycle());

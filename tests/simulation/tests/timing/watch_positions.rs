@@ -95,6 +95,21 @@ fn a_quiet_mirror_on_a_busy_store_stays_current_without_reading_again_and_again(
 }
 
 #[test]
+fn a_watch_can_start_where_the_error_of_a_compaction_says() {
+    for (version, lost_before_compaction) in [(Version::V3_4_23, 0), (Version::V3_7_4, 1)] {
+        simulate(Setup { version, ..Setup::default() }, move |world| {
+            let [saved, _, compacted, next] = ["k", "other", "other", "k"].map(|key| put(world, key));
+            as_other_client(world, move |client| client.kv().compact(compacted, true).expect("a compaction"));
+            let client = client_of(world, &[1]);
+            let watcher = client.kv().watch("k", &KvWatch::default().after(saved)).expect("a watcher");
+            let last_lost = watcher.result().expect_err("a lost history").api_index.cast_signed();
+            assert_eq!(last_lost, compacted - lost_before_compaction);
+            assert_eq!(ready(&client, KvWatch::default().after(last_lost)).batch().revision, next);
+        });
+    }
+}
+
+#[test]
 fn a_delete_that_an_old_server_erases_is_reported_whenever_the_compaction_comes() {
     for compacts_first in [true, false] {
         simulate(Setup { version: Version::V3_4_23, ..Setup::default() }, move |world| {

@@ -41,7 +41,10 @@ fn all_keys() -> Request {
 }
 
 fn broken_with(request: &Request, compacted: i64, seen: &[Seen]) -> Vec<Guarantee> {
-    check(&History { changes: changes(), compacted }, request, seen).iter().map(|violation| violation.of).collect()
+    check(&History { changes: changes(), compacted, erases_deletes: false }, request, seen)
+        .iter()
+        .map(|violation| violation.of)
+        .collect()
 }
 
 fn broken(seen: &[Seen]) -> Vec<Guarantee> {
