@@ -79,6 +79,9 @@ pub enum Exception {
     CallOfReplacedCluster,
     /// etcd has no previous value after a compaction.
     PreviousValueWasCompacted,
+    /// An old etcd erases the deletes of the revision at which it compacts. A watcher without a state starts there all
+    /// the same if that revision also put a watched key.
+    DeleteBesidePutWasErased,
     /// A plain set of the keys API may be sent again.
     SetWasResent,
 }

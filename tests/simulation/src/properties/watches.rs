@@ -92,6 +92,25 @@ impl<'a> WatcherCheck<'a> {
             .filter(move |change| self.range.contains(&change.key) && is_wanted(change))
     }
 
+    /// Whether `holds` for the changes that are due, or else for those that etcd has not erased.
+    fn holds_for_due(&self, store: &Store, through: i64, holds: impl Fn(&[&messages::KeyValue]) -> bool) -> bool {
+        let (mut due, next): (Vec<_>, _) = (self.due(store, through).collect(), self.position + 1);
+        if holds(&due) {
+            return true;
+        }
+        let is_watched_put = |change: &messages::KeyValue| change.version != 0 && self.range.contains(&change.key);
+        due.retain(|change| change.version != 0 || change.mod_revision != next);
+        let is_excepted = self.etcd.version.erases_deletes()
+            && self.watching.start != Start::State
+            && next <= store.compacted
+            && store.changes(self.position, next).iter().any(is_watched_put)
+            && holds(&due);
+        if is_excepted {
+            self.judge.except(Exception::DeleteBesidePutWasErased);
+        }
+        is_excepted
+    }
+
     pub fn on_batch(&mut self, batch: KvEvents) {
         self.judge.count("events", batch.events.len());
         let (revision, told) = (batch.revision, || batch.events.iter().map(|event| &event.kv));
@@ -120,14 +139,15 @@ impl<'a> WatcherCheck<'a> {
     }
 
     fn are_next_events(&self, store: &Store, batch: &KvEvents) -> bool {
-        let mut due = self.due(store, batch.revision);
-        let is_next = |event: &KvEvent| {
-            let Some(change) = due.next() else { return false };
+        let is_change = |(event, change): (&KvEvent, &&messages::KeyValue)| {
             event.is_delete == (change.version == 0)
                 && is_same(&event.kv, change, false)
                 && self.is_previous(store, event)
         };
-        batch.revision <= store.revision && batch.events.iter().all(is_next) && due.next().is_none()
+        let are_due = |due: &[&messages::KeyValue]| {
+            due.len() == batch.events.len() && batch.events.iter().zip(due).all(is_change)
+        };
+        batch.revision <= store.revision && self.holds_for_due(store, batch.revision, are_due)
     }
 
     fn is_previous(&self, store: &Store, KvEvent { kv, prev_kv, .. }: &KvEvent) -> bool {
@@ -144,7 +164,8 @@ impl<'a> WatcherCheck<'a> {
 
     /// The watcher says that all changes up to this revision were delivered.
     pub fn on_progress(&mut self, revision: i64) {
-        let is_true = |store: &Store| revision <= store.revision && self.due(store, revision).next().is_none();
+        let is_true =
+            |store: &Store| revision <= store.revision && self.holds_for_due(store, revision, |due| due.is_empty());
         if self.position != 0
             && revision != self.position
             && (revision < self.position || !fits_any_history(self.etcd, is_true))
