@@ -317,8 +317,8 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     /// A write that must not be sent twice is offered to another endpoint only while it is unsent. The slow attempt
     /// goes on, because on a long link every endpoint needs more than a share.
     fn on_one_shot_share_expired(&mut self, slow: VisitNumber) -> OnTimeout<'r> {
-        if !self.call_log.is_unsent(slow) {
-            // It was sent in the second half of the share.
+        // It was sent in the second half of the share, or a request that prepares it hangs.
+        if !self.call_log.is_unsent(slow) || self.call_log.waited(slow) >= MAX_WAIT {
             return self.check_alive(slow, ALIVE_CHECK_TIMEOUT);
         }
         if let Some(next) = self.next_attempt() {
@@ -384,7 +384,11 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         let received = self.call_log.received(number);
         self.quiet.take_if(|(checked, before, _)| (*checked, *before) != (number, received));
         let (.., since) = *self.quiet.get_or_insert((number, received, clock::now()));
-        if self.attempt.may_take_long() || clock::now().saturating_duration_since(clock::wait_start(since)) < MAX_WAIT {
+        let silence = match self.call_log.is_unsent(number) && !self.call_log.effect().may_resend() {
+            true => self.call_log.waited(number),
+            false => clock::now().saturating_duration_since(clock::wait_start(since)),
+        };
+        if self.attempt.may_take_long() || silence < MAX_WAIT {
             return Ok(());
         }
         let text = format!("it answers checks, but has sent nothing for this call in {} s", MAX_WAIT.as_secs());

@@ -56,6 +56,7 @@ schedules! {
     a_registration_keeps_a_restored_value,
     a_restored_entry_blocks_the_lock,
     a_fence_holds_behind_a_restored_entry,
+    an_unsent_write_waits_for_its_preparation_without_end,
     every_waiting_call_opens_a_connection,
 }
 
