@@ -5,6 +5,7 @@ use tokio::runtime::{Builder, Handle};
 use super::{callback, thread};
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
+use crate::ffi::panics;
 
 /// The stack size of the thread that is used when the calling thread cannot run a runtime.
 const STACK_SIZE: usize = 512 << 10;
@@ -21,7 +22,8 @@ pub fn block_on<T: Send + 'static>(future: impl Future<Output = T> + Send + 'sta
 /// False inside another runtime, and after thread-local storage is destroyed, as in an exit handler or the destructor
 /// of a C++ global.
 pub fn can_start_runtime() -> bool {
-    Handle::try_current().is_err_and(|error| error.is_missing_context())
+    // tokio's own storage looks intact if the thread has never used it, and a runtime also needs the standard library's.
+    Handle::try_current().is_err_and(|error| error.is_missing_context()) && panics::catch(std::thread::current).is_ok()
 }
 
 fn drive<T>(future: impl Future<Output = T>) -> Result<T> {

@@ -231,6 +231,32 @@ static void *thread_that_ends(void *argument)
     return NULL;
 }
 
+static void discover_at_end_of_thread(void *argument)
+{
+    char *rounds_left = argument;
+    etcd_strings *found = NULL;
+    etcd_context *ended;
+    if (*rounds_left > '1') {
+        --*rounds_left;
+        pthread_setspecific(thread_key, rounds_left);
+        return;
+    }
+    ended = etcd_context_with_timeout_ms(NULL, 10000);
+    etcd_context_cancel(ended);
+    must(ETCD_ERR_CANCELED, etcd_discover_srv(ended, "example.invalid", NULL, &found, NULL), NULL, "a first discovery");
+    etcd_context_free(ended);
+}
+
+/* Its only call leaves memory of Rust's in the thread, and none of tokio's. */
+static void *thread_that_never_waits(void *argument)
+{
+    static char rounds_left[] = "3";
+    (void)argument;
+    pthread_setspecific(thread_key, rounds_left);
+    if (etcd_client_start_auto_sync(client, 60000, NULL) != ETCD_OK) _exit(8);
+    return NULL;
+}
+
 static int run(const char *way)
 {
     if (strcmp(way, "linked, nothing called") == 0) return 7;
@@ -278,6 +304,13 @@ static int run(const char *way)
         pthread_join(in_flight[0], NULL);
         return 7;
     }
+    if (strcmp(way, "a first discovery at the end of a thread") == 0) {
+        client = test_client();
+        pthread_key_create(&thread_key, discover_at_end_of_thread);
+        pthread_create(&in_flight[0], NULL, thread_that_never_waits, NULL);
+        pthread_join(in_flight[0], NULL);
+        return 7;
+    }
     be_busy();
     if (strcmp(way, "_exit, everything in flight") == 0) _exit(7);
     if (strcmp(way, "exit in another thread, everything in flight") == 0) {
@@ -301,6 +334,7 @@ static const char *const ways[] = {
     "calls in an exit handler",
     "calls in an exit handler that is older than the library's first call, while others run",
     "calls at the end of a thread",
+    "a first discovery at the end of a thread",
 };
 
 int main(int count, char **arguments)
