@@ -12,17 +12,13 @@ static etcd_kv_watcher *new_watcher(etcd_client *client)
 {
     etcd_kv_watcher_options *options = etcd_kv_watcher_options_new();
     etcd_kv_watcher *watcher = NULL;
-    etcd_status status;
-    int tries = 0;
     FINE(etcd_kv_watcher_options_set_range_end(options, NULL, ETCD_PREFIX));
     FINE(etcd_kv_watcher_options_set_state(options, 1));
     FINE(etcd_kv_watcher_options_set_prev_kv(options, 1));
     FINE(etcd_kv_watcher_options_set_idle_timeout_ms(options, 0));
     FINE(etcd_kv_watcher_new(client, test_key(""), ETCD_STRLEN, options, &watcher, &error));
     etcd_kv_watcher_options_free(options);
-    do status = etcd_kv_watcher_ready(watcher, NULL, NULL);
-    while (status == ETCD_ERR_CLUSTER && ++tries < 10);
-    if (status != ETCD_OK) bail_out("no watch");
+    if (etcd_kv_watcher_ready(watcher, NULL, NULL) != ETCD_OK) bail_out("no watch");
     return watcher;
 }
 
