@@ -25,8 +25,8 @@ use crate::rt::clock;
 use crate::rt::future::{First, first, join_bounded};
 use crate::rt::resources::Resources;
 
-/// The endpoints have so many ticks to answer. A late tick does not count, because a task on a lane stands still between
-/// calls.
+/// The endpoints have so many ticks to answer. A task on a lane stands still between calls, and such a pause counts as
+/// one tick, however long it is.
 const TICKS: u32 = 15;
 const TICK: Duration = Duration::from_millis(100);
 
@@ -119,11 +119,19 @@ impl Survey {
     async fn ask(&self, connector: &Connector, own_cluster: &dyn OwnCluster, target: Target) -> Result<(), Found> {
         let pool = &Pool::for_lane(Arc::default());
         let session = Session { connector, pool, own_cluster, max_body: MAX_RESPONSE, long_lived_body: false };
-        let reported = match self.asking {
-            Asking::OverHttp => session.fetch_cluster_id(&target, &Budget::default()).await.ok().flatten(),
-            Asking::OverGrpc => session.fetch_cluster_id_by_grpc(&target).await,
-        };
-        if reported == Some(self.own) { Err(Found) } else { Ok(()) }
+        loop {
+            let began = clock::read();
+            let reported = match self.asking {
+                Asking::OverHttp => session.fetch_cluster_id(&target, &Budget::default()).await.ok().flatten(),
+                Asking::OverGrpc => session.fetch_cluster_id_by_grpc(&target).await,
+            };
+            match reported {
+                Some(id) if id == self.own => return Err(Found),
+                // The server may have closed the connection only because this task stood still.
+                None if clock::since(began) >= MAX_STANDSTILL => {}
+                _ => return Ok(()),
+            }
+        }
     }
 }
 
@@ -131,12 +139,10 @@ impl Survey {
 struct Found;
 
 async fn run_out_ticks(surveys: &Surveys) {
-    let mut ticks = 0;
-    while ticks < TICKS {
+    for _ in 0..TICKS {
         let began = clock::read();
         *surveys.ticked_at() = Some(began);
-        clock::sleep(TICK).await;
-        ticks += u32::from(clock::since(began) < 2 * TICK);
+        clock::sleep_until(began + TICK).await;
     }
 }
 
