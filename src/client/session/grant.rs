@@ -20,7 +20,8 @@ const UNUSED_LEASE_TIMEOUT: Duration = Duration::from_millis(500);
 /// A revocation can overtake its grant, which a member keeps proposing for up to 7 seconds.
 const LATE_GRANT: Duration = Duration::from_secs(8);
 
-pub async fn grant(client: &Arc<Client>, dispatcher: &Dispatcher, ttl_ms: i64) -> Result<Term> {
+/// Also returns whether a copy of the request is unanswered: see `revoke_late_copy`.
+pub async fn grant(client: &Arc<Client>, dispatcher: &Dispatcher, ttl_ms: i64) -> Result<(Term, bool)> {
     let ttl_seconds = session_ttl_seconds(ttl_ms)?;
     let id = NewLease::new(ttl_seconds)?.id;
     let (granted, was_sent) = run_traced(dispatcher.v3(), LeaseCall::GrantOwn { id, ttl_seconds }).await;
@@ -32,10 +33,15 @@ pub async fn grant(client: &Arc<Client>, dispatcher: &Dispatcher, ttl_ms: i64) -
             cleanup::revoke(client, &Lease::new(Term { id, ttl: UNUSED_LEASE_TIMEOUT, sent_at: clock::uptime() }));
         }
         if Duration::from_secs(ttl_seconds.unsigned_abs()) > LATE_GRANT {
-            revoke_later(client, id);
+            revoke_later(client, id, || true);
         }
     }
-    term
+    Ok((term?, was_sent))
+}
+
+/// An unanswered copy of a grant would bring back the lease of a session that ends before the copy is applied.
+pub fn revoke_late_copy(client: &Client, lease: Arc<Lease>) {
+    revoke_later(client, lease.id, move || lease.is_gone());
 }
 
 pub async fn resume(dispatcher: &Dispatcher, id: i64) -> Result<Term> {
@@ -50,12 +56,14 @@ async fn renew_if_late(dispatcher: &Dispatcher, term: Term) -> Result<Term> {
     dispatcher.lease(LeaseCall::KeepAlive(term.id)).await?.into_object()
 }
 
-fn revoke_later(client: &Client, id: i64) {
+fn revoke_later(client: &Client, id: i64, is_unused: impl FnOnce() -> bool + Send + 'static) {
     // If this fails, the lease expires.
     _ = client.spawn(|pool| {
         let dispatcher = client.background_dispatcher(pool);
         async move {
-            if unless_interrupted(None, &dispatcher.cluster().closed, clock::sleep(LATE_GRANT)).await.is_ok() {
+            if unless_interrupted(None, &dispatcher.cluster().closed, clock::sleep(LATE_GRANT)).await.is_ok()
+                && is_unused()
+            {
                 drop(dispatcher.lease(LeaseCall::Discard(id)).await);
             }
         }

@@ -65,14 +65,18 @@ impl Session {
             let ask = |dispatcher: Dispatcher| async move {
                 match source {
                     Source::Grant { ttl_ms } => grant::grant(owner, &dispatcher, ttl_ms).await,
-                    Source::Resume(id) => grant::resume(&dispatcher, id).await,
+                    Source::Resume(id) => Ok((grant::resume(&dispatcher, id).await?, false)),
                 }
             };
-            let term = match dispatcher.caller.context.as_ref().and_then(Context::deadline) {
+            let (term, has_late_copy) = match dispatcher.caller.context.as_ref().and_then(Context::deadline) {
                 Some(_) => ask(dispatcher).await?,
                 None => request::with_timeout(&dispatcher, ask).await?,
             };
-            Session::start(client, term, matches!(source, Source::Resume(_)))
+            let session = Session::start(client, term, matches!(source, Source::Resume(_)))?;
+            if has_late_copy {
+                grant::revoke_late_copy(&session.client, session.lease.clone());
+            }
+            Ok(session)
         })
     }
 

@@ -43,7 +43,7 @@ pub fn run(api: Api, call: LeaseCall) -> Boxed<Value> {
     Box::pin(async move { api.run(&call).await })
 }
 
-/// Like `run`, and also returns whether a request may have reached a member.
+/// Like `run`, and also returns whether a request without a response may have reached a member.
 pub async fn run_traced(api: Api, call: LeaseCall) -> (std::result::Result<Value, Error>, bool) {
     kv::record_native_call(&api);
     let traced = Traced { call, was_sent: AtomicBool::new(false) };

@@ -81,6 +81,37 @@ fn a_grant_that_is_applied_after_its_revocation_is_revoked_again() {
 }
 
 #[test]
+fn a_copy_of_a_grant_that_is_applied_late_is_revoked_only_if_its_session_has_ended() {
+    for has_ended in [true, false] {
+        on_cluster(move |world| {
+            let held_up = network::Condition::OneWay { from: network::Host::Member(1), to: network::Host::Member(0) };
+            let held_up = held_up.impose();
+            let client = client_of(world, &[1, 2]);
+            let session = client.session(None, HOUR_MS).expect("a session");
+            if has_ended {
+                session.close(None).expect("a revocation");
+            }
+            sleep(ms(100));
+            held_up.lift();
+            sleep(ms(100));
+            assert_eq!((times_of(world, Grant).len(), world.etcd.cluster().state.leases.len()), (2, 1));
+            sleep(seconds(10));
+            assert_eq!(world.etcd.cluster().state.leases.len(), usize::from(!has_ended));
+        });
+    }
+}
+
+#[test]
+fn a_lease_that_was_granted_once_is_revoked_once() {
+    on_cluster(|world| {
+        let client = client_of(world, &[1, 2]);
+        client.session(None, HOUR_MS).expect("a session").close(None).expect("a revocation");
+        sleep(seconds(10));
+        assert_eq!(times_of(world, Revoke).len(), 1);
+    });
+}
+
+#[test]
 fn a_grant_whose_connection_breaks_is_revoked() {
     on_cluster(|world| {
         let client = client_of(world, &[1]);
