@@ -37,7 +37,7 @@ use crate::rt::future::{First, first};
 const MAX_RACES: u32 = 5;
 
 /// How often a request is resent with a new token.
-const MAX_RENEWALS: u32 = 2;
+pub const MAX_RENEWALS: u32 = 2;
 
 /// Why an attempt ends early.
 #[derive(Debug, Clone)]

@@ -159,7 +159,8 @@ impl V3Follower {
             }
         }
         // Either the member lags or the cluster was recreated with the same name. A quorum read distinguishes the two.
-        if self.position.is_ahead_of_quorum(revision) {
+        // A watch that a grpc-proxy has merged has no revision.
+        if revision == 0 || self.position.is_ahead_of_quorum(revision) {
             let revision = cluster_revision(&self.api).await?;
             if self.position.is_ahead_of_quorum(revision) {
                 let text = format!("a store at index {revision}, which is less than it had");

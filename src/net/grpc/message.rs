@@ -9,6 +9,9 @@ use crate::common::memory::MAX_PREALLOCATION;
 
 pub const PREFIX_LEN: usize = 5;
 
+/// So many bytes of a message tell whom it concerns: they hold etcd's header and a watch id.
+pub const HEAD_LEN: usize = 256;
+
 /// Encodes a request with its prefix.
 pub fn encode(message: &impl Message) -> Result<Bytes> {
     let length = message.encoded_len();
@@ -82,9 +85,9 @@ impl MessageBuffer {
         if self.joined.is_empty() { &self.single } else { &self.joined }
     }
 
-    /// The received part of a message that is too large.
-    pub fn partial_message(&self) -> &[u8] {
-        self.buffered().get(PREFIX_LEN..).unwrap_or_default()
+    /// The first `HEAD_LEN` bytes of the next message, or all of a shorter one. None until they have arrived.
+    pub fn head(&self) -> Option<&[u8]> {
+        self.buffered().get(PREFIX_LEN..)?.get(..length(self.buffered())?.min(HEAD_LEN))
     }
 
     /// Skips the next message, including the part that has yet to arrive. Used only for messages that are too large.
@@ -100,10 +103,15 @@ impl MessageBuffer {
         (self.single, self.joined, self.to_skip) = (rest, Vec::new(), to_skip);
     }
 
-    /// Returns the next message without its prefix, or None if it is incomplete.
+    /// Returns the next message without its prefix, or None if it is incomplete. One that is too large has its `head`.
     pub fn take(&mut self, max_size: usize) -> std::result::Result<Option<Bytes>, Malformed> {
         let buffered = self.buffered();
-        let Some(end) = framed_length(buffered, max_size)? else { return Ok(None) };
+        let end = match framed_length(buffered, max_size) {
+            Ok(Some(end)) => end,
+            Ok(None) => return Ok(None),
+            Err(Malformed::TooLarge) if self.head().is_none() => return Ok(None),
+            Err(malformed) => return Err(malformed),
+        };
         if buffered.len() < end {
             return Ok(None);
         }
@@ -160,7 +168,7 @@ mod tests {
 
     #[test]
     fn a_message_that_is_too_large_is_left_out_wherever_the_pieces_end() {
-        let sent = ["one", "a message that is too large", "three"].map(message);
+        let sent = ["one", &"too large".repeat(HEAD_LEN), "three"].map(message);
         let wire: Vec<u8> = sent.iter().flat_map(|message| encode(message).expect("memory")).collect();
         for size in 1..=wire.len() {
             let (mut incoming, mut found, mut skipped) = (MessageBuffer::default(), Vec::new(), 0);
@@ -171,6 +179,7 @@ mod tests {
                         Ok(Some(message)) => found.push(String::decode(message).expect("of this kind")),
                         Ok(None) => break,
                         Err(Malformed::TooLarge) => {
+                            assert_eq!(incoming.head().map(<[u8]>::len), Some(HEAD_LEN), "pieces of {size} bytes");
                             incoming.skip();
                             skipped += 1;
                         }

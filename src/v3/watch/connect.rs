@@ -24,7 +24,7 @@ use crate::net::grpc::status::Refusal;
 use crate::net::grpc::streaming::Next;
 use crate::net::progress::Progress;
 use crate::rt::clock;
-use crate::v3::endpoint_session::{EndpointSession, Interrupted};
+use crate::v3::endpoint_session::{EndpointSession, Interrupted, MAX_RENEWALS};
 use crate::v3::login::{Login, held_refusal};
 use crate::v3::messages::{WatchRequest, WatchResponse};
 use crate::v3::stream::{Purpose, Stream};
@@ -36,7 +36,7 @@ const MAX_UNDELIVERED: u32 = 4;
 enum Start {
     Open(Box<OpenStream>),
     /// The member no longer accepts the login.
-    OutdatedLogin,
+    OutdatedLogin(Refusal),
     /// A proxy could not pass the stream on.
     Undelivered(Failed),
 }
@@ -79,7 +79,7 @@ impl Attempt for StreamAttempt<'_> {
         let max_response = self.api.config().max_body.max(MIN_RESPONSE_LIMIT);
         let purpose =
             Purpose { method: method::WATCH, needs_leader: true, max_response, phase: "in the middle of a watch" };
-        let (mut outdated, mut undelivered) = (self.outdated.cloned(), 0);
+        let (mut outdated, mut renewals, mut undelivered) = (self.outdated.cloned(), 0, 0);
         loop {
             let opened = Stream::open(&session, purpose, outdated.as_ref()).await;
             let stream = opened.map_err(|interrupted| self.not_opened(interrupted, endpoint))?;
@@ -92,7 +92,8 @@ impl Attempt for StreamAttempt<'_> {
             });
             match opened.await? {
                 Start::Open(open) => return Ok(*open),
-                Start::OutdatedLogin => outdated = login,
+                Start::OutdatedLogin(_) if renewals < MAX_RENEWALS => (outdated, renewals) = (login, renewals + 1),
+                Start::OutdatedLogin(refused) => return Err(Failed::NotSent(refusal::failure(refused, endpoint))),
                 Start::Undelivered(_) if undelivered < MAX_UNDELIVERED && !budget.has_next_endpoint => undelivered += 1,
                 Start::Undelivered(failed) => return Err(failed),
             }
@@ -148,17 +149,18 @@ impl StreamAttempt<'_> {
         let fail = |failed| if is_undelivered { Ok(Start::Undelivered(failed)) } else { Err(failed) };
         let message = match response {
             Ok(Ok(message)) => message,
-            Ok(Err(refused)) if refused == held_refusal() => return Ok(Start::OutdatedLogin),
+            Ok(Err(refused)) if refused == held_refusal() => return Ok(Start::OutdatedLogin(refused)),
             Ok(Err(refused)) => return fail(Failed::NotSent(refusal::failure(refused, endpoint))),
             Err(error) => return fail(broken(&stream, error)),
         };
         let created =
             decode::read::<WatchResponse>(message, MIN_RESPONSE_LIMIT).ok().filter(|response| response.created);
         let created = created.ok_or_else(|| malformed(&stream, "a watch that was not created"))?;
+        let refused = parse_refusal(&created.cancel_reason);
         if !created.canceled {
             stream.send(&requests::cancel(created.watch_id)).map_err(|error| broken(&stream, error))?;
-        } else if stream.login.as_ref().is_some_and(|login| login.is_outdated(&parse_refusal(&created.cancel_reason))) {
-            return Ok(Start::OutdatedLogin);
+        } else if stream.login.as_ref().is_some_and(|login| login.is_outdated(&refused)) {
+            return Ok(Start::OutdatedLogin(refused));
         }
         let (key, cluster_id) = (self.key.clone(), created.header.map_or(0, |header| header.cluster_id));
         let uses_requested_ids = created.watch_id == FIRST_ID;

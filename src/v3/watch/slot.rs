@@ -172,7 +172,14 @@ impl WatchSlot {
         state.id = Some(id);
         state.standing = Standing::new(after, now, self.skip_puts || self.skip_deletes, earlier_reports);
         state.assembler = Assembler::after(after.cast_signed());
-        self.push(state, SlotUpdate::Created(header, endpoint, commits));
+        let revision = if self.is_echoed_by(&header) { 0 } else { header.revision };
+        self.push(state, SlotUpdate::Created(ResponseHeader { revision, ..header }, endpoint, commits));
+    }
+
+    /// A grpc-proxy that merges a watch with another one names no cluster, and repeats the requested revision. That
+    /// says nothing about the store.
+    pub fn is_echoed_by(&self, header: &ResponseHeader) -> bool {
+        header.cluster_id == 0 && index(header.revision) == self.start_revision
     }
 
     /// Returns true, once, if the watch starts after this revision.

@@ -27,6 +27,7 @@ use crate::common::memory::over_limit_message;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::grpc::error::ConnectionError;
+use crate::net::grpc::message::HEAD_LEN;
 use crate::net::grpc::status::Refusal;
 use crate::net::grpc::streaming::Next;
 use crate::rt::clock;
@@ -274,8 +275,11 @@ impl Stream {
                 Err(ConnectionError::Failed(error)) if error.status() == Status::NoMemory => error,
                 next => return next,
             };
+            // Without the id, any watch may have lost events, so all of them must start again.
+            let Some(id) = self.open.grpc.incoming.head().map(peek_watch_id) else {
+                return Err(ConnectionError::Failed(error));
+            };
             reach(Branch::WatchMessageIsSkipped);
-            let id = peek_watch_id(self.open.grpc.incoming.partial_message());
             self.open.grpc.incoming.skip();
             if self.registered.get(&id).is_some_and(|slot| slot.is_native) {
                 // etcd does not split the first response of a watch that is created while it is busy sending. So the
@@ -383,9 +387,7 @@ impl Stream {
         self.rounds.on_created(requested_id);
         self.waiting_since = (!self.unanswered.is_empty()).then_some(self.last_message_at);
         let (header, mut evidence) = (response.header.unwrap_or_default(), Evidence::Alive);
-        // A grpc-proxy that merges a watch with another one names no cluster, and repeats the requested revision.
-        let is_echo = |slot: &WatchSlot| header.cluster_id == 0 && index(header.revision) == slot.start_revision;
-        if !matches!(&create, Create::Watch(slot) if is_echo(slot)) {
+        if !matches!(&create, Create::Watch(slot) if slot.is_echoed_by(&header)) {
             self.store_revision = self.store_revision.max(index(header.revision));
         }
         match (create, response.canceled) {
@@ -459,9 +461,8 @@ impl Stream {
 
 /// Reads the watch id from the start of a response, which may be truncated.
 fn peek_watch_id(response: &[u8]) -> i64 {
-    const PREFIX_LENGTH: usize = 256;
     let mut partial = WatchResponse::default();
-    drop(partial.merge(response.get(..PREFIX_LENGTH).unwrap_or(response)));
+    drop(partial.merge(response.get(..HEAD_LEN).unwrap_or(response)));
     partial.watch_id
 }
 

@@ -7,7 +7,7 @@ use etcd_test_harness::capi::auth_roles::ETCD_READ;
 use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Config, Context, Mirror};
-use etcd_test_support::{GrpcProxy, wait_until};
+use etcd_test_support::{GrpcProxy, Relay, wait_until};
 
 use super::{blocked, keys, loaded, patient, reach};
 use crate::kv::store::{config, not_applied, refused, v3_only};
@@ -136,4 +136,22 @@ fn two_mirrors_whose_watches_a_proxy_has_merged_stay_current() {
     wait_until_the_age_restarts(&second);
     let metrics = client.metrics(None).expect("metrics");
     assert!(metrics.lines().any(|line| line.ends_with("watch_reconnects_total 0")), "{metrics}");
+}
+
+#[test]
+fn two_mirrors_whose_watches_a_proxy_has_merged_both_notice_a_younger_cluster() {
+    let server = v3_only().plain().without_auth().start();
+    (0..10).for_each(|_| _ = server.oracle().v3().put("m/old", ""));
+    let proxy = GrpcProxy::of(&server);
+    let relay = Relay::to(proxy.endpoint());
+    let client = Config::new(&[relay.endpoint()]).patient().build();
+    let mirrors = [(); 2].map(|()| loaded(&client, "m/"));
+    mirrors.iter().for_each(wait_until_the_age_restarts);
+
+    drop(proxy);
+    server.start_anew();
+    server.oracle().v3().put("m/new", "");
+    let restarted = GrpcProxy::of(&server);
+    relay.route_to(restarted.endpoint());
+    wait_until("both have the new key", || mirrors.iter().all(|mirror| keys(mirror) == ["m/new"]));
 }

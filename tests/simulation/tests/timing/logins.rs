@@ -190,3 +190,21 @@ fn background_work_shares_one_pause_after_a_wrong_password_and_calls_try_at_once
         registrations.iter().for_each(|registration| registration.wait(None).expect("registered again"));
     });
 }
+
+#[test]
+fn a_watcher_whose_new_tokens_are_all_refused_reports_that() {
+    with_users(|world| {
+        let etcd = world.etcd.clone();
+        treat(world, move |_, asked| {
+            // The limit ends the test of a client that never gives up.
+            if asked == WatchProbe && now() < ms(10_000) {
+                etcd.expire_tokens();
+            }
+            Serve
+        });
+        let watcher = client_of(world, &[0]).kv().watch("k", &KvWatch::default()).expect("a watcher");
+        let failure = watcher.ready().expect_err("no watch");
+        assert!(failure.message.contains("invalid auth token"), "{failure:?}");
+        assert_eq!(times_of(world, Login).len(), 3);
+    });
+}
