@@ -172,7 +172,7 @@ impl Continuity {
     pub fn needs_check(&self, batch: Option<&Events>, settings: &WatchSettings) -> bool {
         let first = batch.and_then(|batch| batch.iter().next());
         let has_next_revision = first.is_some_and(|first| {
-            first.entry.mod_revision - 1 == settings.after_revision && (first.is_delete || trusts_puts(settings))
+            first.entry.mod_revision - 1 == settings.after_revision && (first.is_delete || self.trusts_puts(settings))
         });
         self.may_miss_deletes && !has_next_revision
     }
@@ -184,8 +184,13 @@ impl Continuity {
     async fn find_erased_deletes(&self, history: &History, settings: &WatchSettings) -> Result<Option<Lost>> {
         let revision = settings.after_revision.saturating_add(1);
         let is_erased =
-            self.may_miss_deletes && history.may_have_erased_deletes(revision, trusts_puts(settings)).await?;
+            self.may_miss_deletes && history.may_have_erased_deletes(revision, self.trusts_puts(settings)).await?;
         Ok(is_erased.then_some(Lost::ErasedDeletes { revision }))
+    }
+
+    /// A program may start at the first revision that etcd still has. Later, a state is safer and costs no error.
+    fn trusts_puts(&self, settings: &WatchSettings) -> bool {
+        !settings.state || self.summary.is_none()
     }
 }
 
@@ -196,11 +201,6 @@ pub async fn loss_by_compaction(history: &History, settings: &WatchSettings, fir
         true => Lost::ErasedDeletes { revision: first },
         false => Lost::Compacted { first },
     }
-}
-
-/// A program may start at the first revision that etcd still has. A state is safer, and costs no error.
-fn trusts_puts(settings: &WatchSettings) -> bool {
-    !settings.state
 }
 
 /// Locks and registrations read their keys again whenever their watch is created anew, so they need no history.

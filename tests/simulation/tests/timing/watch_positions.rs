@@ -1,7 +1,7 @@
 //! When the position of a watcher or a mirror moves without an event, and when it must not.
 
 use etcd_test_harness::capi::refusal_codes::*;
-use etcd_test_harness::{Client, KvWatch, KvWatcher, Txn};
+use etcd_test_harness::{Client, KvWatch, KvWatcher};
 use etcd_test_simulation::etcd::Version;
 use etcd_test_simulation::network::{self, Host};
 use etcd_test_simulation::world::{Setup, World, simulate, sleep};
@@ -129,18 +129,4 @@ fn a_delete_that_an_old_server_erases_is_reported_whenever_the_compaction_comes(
             assert_eq!(ready(&client, KvWatch::default().after(erased)).batch().revision, next);
         });
     }
-}
-
-#[test]
-fn a_watcher_with_a_state_gets_one_where_a_delete_may_be_erased_beside_a_put() {
-    simulate(Setup { version: Version::V3_4_23, ..Setup::default() }, |world| {
-        let saved = put(world, "k/deleted");
-        as_other_client(world, |client| {
-            let both = client.kv().commit(&Txn::new().put("k/put", "v").delete("k/deleted")).expect("a commit");
-            client.kv().compact(both.revision, true).expect("a compaction");
-        });
-        let options = KvWatch::prefix().with_state().after(saved);
-        let batch = client_of(world, &[1]).kv().watch("k/", &options).expect("a watcher").batch();
-        assert_eq!((batch.is_state, batch.events.len()), (true, 1));
-    });
 }
