@@ -60,10 +60,12 @@ impl Channels {
     }
 
     /// Returns a channel after `find` had none: that of another call which is connecting, or the result of `connect`.
+    /// `can_inherit` says whether the failure of another call would be this one's too.
     pub async fn open(
         &self,
         origin: &Arc<Origin>,
         is_large_request: bool,
+        can_inherit: impl Fn(&Error) -> bool,
         connect: BoxFuture<'_, Result<Arc<Channel>>>,
     ) -> Result<Arc<Channel>> {
         let begun_before = self.state().connects_begun;
@@ -81,20 +83,22 @@ impl Channels {
             };
             first(connect_ended, pin!(clock::sleep_until(awaited.overdue_at))).await;
             // If calls took turns at a server that fails, their waits would add up. An older failure may be outdated.
-            if let Some(error) = awaited.error.get().filter(|_| awaited.number > begun_before) {
+            if let Some(error) = awaited.error.get().filter(|error| awaited.number > begun_before && can_inherit(error))
+            {
                 return Err(error.clone());
             }
         };
-        let opened_by_other = async {
+        let found_meanwhile = async {
             loop {
                 let connect_ended = self.connect_ended.notified();
                 if !is_large_request && let Some(channel) = self.state().find_any(origin, false) {
                     return channel;
                 }
-                connect_ended.await;
+                // A channel that was silent may have got its answer.
+                first(pin!(connect_ended), pin!(clock::sleep(FIRST_CONNECT_WAIT))).await;
             }
         };
-        let channel = match first(pin!(opened_by_other), pin!(connect)).await {
+        let channel = match first(pin!(found_meanwhile), pin!(connect)).await {
             First::Left(channel) => return Ok(channel),
             First::Right(connected) => connected.inspect_err(|error| _ = guard.1.error.set(error.clone()))?,
         };

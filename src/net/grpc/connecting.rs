@@ -116,7 +116,10 @@ impl Session<'_> {
         let limit = budget.connect_limit(clock::now(), started);
         let sharing = if lane::shares_sockets() { Sharing::Threads } else { Sharing::Tasks };
         let connect = Box::pin(self.connect_verified(target, budget, started, sharing));
-        let opened = within(limit, self.pool.channels().open(&target.origin, is_large_request, connect)).await;
+        // A server of another cluster may still serve a call that names it.
+        let can_inherit = |error: &Error| error.status() != Status::InvalidResponse || target.is_for_own_cluster;
+        let opening = self.pool.channels().open(&target.origin, is_large_request, can_inherit, connect);
+        let opened = within(limit, opening).await;
         self.pool.start_reaper();
         opened.unwrap_or_else(|limit| Err(timeout(target, limit, started, "connecting")))
     }

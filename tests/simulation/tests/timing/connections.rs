@@ -101,3 +101,16 @@ fn many_calls_share_the_failure_of_a_connect() {
         assert_eq!((network::traffic(CLIENT).connects, now()), (2, ms(160)));
     });
 }
+
+#[test]
+fn a_call_that_is_connecting_takes_the_old_connection_when_that_answers() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        client.kv().get("k").expect("a connection");
+        let _far = Condition::Delay { host: CLIENT, each_way: ms(200) }.impose();
+        let _slow = client.kv().get_async("k", &KvGet::default());
+        sleep_until(ms(350));
+        client.kv().get("k").expect("a get");
+        assert_eq!((network::traffic(CLIENT).connects, now()), (2, ms(850)));
+    });
+}

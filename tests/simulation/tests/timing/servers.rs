@@ -130,6 +130,20 @@ fn a_member_that_comes_back_as_a_cluster_of_its_own_gets_no_calls() {
 }
 
 #[test]
+fn a_call_that_names_a_stray_member_does_not_share_the_failure_of_one_that_avoids_it() {
+    on_cluster(|world| {
+        let client = client_of(world, &[1, 2]);
+        get(&client, 3000).expect("a get");
+        make_stray(world, 1);
+        let _far = Condition::Delay { host: CLIENT, each_way: ms(20) }.impose();
+        let gets = [0, 0].map(|_| client.kv().get_async("k", &Default::default()));
+        let statuses: Vec<_> = (0..10).map(|_| client.maintenance().status(Some(&world.endpoints[1]))).collect();
+        statuses.into_iter().for_each(|status| drop(status.expect("a status")));
+        gets.iter().for_each(|get| drop(get.finish_kv().expect("a get")));
+    });
+}
+
+#[test]
 fn calls_that_meet_a_new_cluster_together_ask_the_endpoints_once() {
     on_cluster(|world| {
         let client = client_of(world, &[1, 2]);
