@@ -16,6 +16,7 @@ use super::progress::Rounds;
 use super::refusals::{is_ambiguous, parse_refusal, refused_ending, refuses_chosen_id};
 use super::requests;
 use super::requests::MIN_RESPONSE_LIMIT;
+use super::serving::STABLE_AFTER;
 use super::slot::{SlotEnd, TooSlow, WatchSlot};
 use super::slots::Changes;
 use super::unanswered::Unanswered;
@@ -423,7 +424,9 @@ impl Stream {
 
     fn on_refused(&mut self, slot: Arc<WatchSlot>, id: i64, reason: &str) -> Evidence {
         let refusal = parse_refusal(reason);
-        if let Some(login) = self.open.grpc.login.as_ref().filter(|_| self.may_log_in_again) {
+        // The limit prevents only a quick loop. A stream that has lasted must not keep an outdated login for good.
+        let may_log_in_again = self.may_log_in_again || clock::since(self.opened_at) >= STABLE_AFTER;
+        if let Some(login) = self.open.grpc.login.as_ref().filter(|_| may_log_in_again) {
             if login.is_outdated(&refusal) {
                 slot.end(SlotEnd::Interrupted);
                 return Evidence::OutdatedLogin;
