@@ -152,7 +152,8 @@ impl EndpointSession<'_> {
         request: &impl Message,
         token: Option<HeaderValue>,
     ) -> Result<A> {
-        let request = GrpcRequest::read(method, encode(request)?, token);
+        let is_costly = method == method::AUTHENTICATE;
+        let request = GrpcRequest { is_costly, ..GrpcRequest::read(method, encode(request)?, token) };
         let auxiliary = EndpointSession { progress: &Progress::default(), ..*self };
         let response = auxiliary.send_request(&request, None, self.api.config().max_body).await.map_err(as_not_sent)?;
         self.decode(method, response, Effect::Read)
@@ -185,8 +186,7 @@ impl EndpointSession<'_> {
         loop {
             let token = login.as_ref().and_then(|login| login.token()).cloned();
             let is_streaming = method == method::LEASE_KEEP_ALIVE;
-            let request =
-                GrpcRequest { method, message: message.clone(), effect, token, is_streaming, needs_leader: false };
+            let request = GrpcRequest { effect, is_streaming, ..GrpcRequest::read(method, message.clone(), token) };
             let ended = {
                 let response = pin!(self.send_request(&request, call.take(), max_response));
                 first(response, pin!(self.until_held(login.as_ref()))).await

@@ -22,6 +22,8 @@ pub struct GrpcRequest {
     pub is_streaming: bool,
     /// Makes a member refuse or end the call when it has no leader.
     pub needs_leader: bool,
+    /// Whether many such requests, from all clients, can keep a server too busy to answer a PING.
+    pub is_costly: bool,
 }
 
 /// The server, as the headers of a request name it.
@@ -33,7 +35,15 @@ pub struct Authority {
 impl GrpcRequest {
     /// A read with one message each way.
     pub fn read(method: &'static str, message: Bytes, token: Option<HeaderValue>) -> GrpcRequest {
-        GrpcRequest { method, message, effect: Effect::Read, token, is_streaming: false, needs_leader: false }
+        GrpcRequest {
+            method,
+            message,
+            effect: Effect::Read,
+            token,
+            is_streaming: false,
+            needs_leader: false,
+            is_costly: false,
+        }
     }
 
     pub fn encode_headers(&self, authority: &Authority, encoder: &mut HeaderEncoder) {

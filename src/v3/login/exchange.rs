@@ -16,7 +16,7 @@ use crate::common::log::Level;
 use crate::common::silence::Silence;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
-use crate::net::deadline::Budget;
+use crate::net::deadline::{Budget, MAX_WAIT};
 use crate::net::grpc::status::Refusal;
 use crate::net::progress::Progress;
 use crate::net::url::Origin;
@@ -30,10 +30,11 @@ use crate::v3::method;
 /// After its time limit an exchange is overdue, and the next one gets twice as much. Every concurrent login of any
 /// client adds a tenth of a second.
 const FIRST_LIMIT: Duration = Duration::from_secs(5);
-const MAX_LIMIT: Duration = Duration::from_secs(20);
+const MAX_LIMIT: Duration = Duration::from_secs(40);
 
-/// How long an overdue exchange goes on. At a busy member it is still ahead of the next one.
-const OVERTIME: Duration = Duration::from_secs(30);
+/// How long an overdue exchange goes on. At a busy member it is still ahead of the next one, and if all clients gave up
+/// their oldest, none would ever get a token.
+const OVERTIME: Duration = MAX_WAIT;
 
 /// A task on a lane stands still between calls. An exchange shows that it runs at these intervals, and is replaced
 /// after callers have waited for `MAX_STANDSTILL` without such a sign.

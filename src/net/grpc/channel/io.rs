@@ -192,7 +192,7 @@ impl Channel {
 impl State {
     /// Returns whether it has changed the connection.
     fn act_on_silence(&mut self, context: &mut Context<'_>) -> bool {
-        match self.watchdog.poll(|| self.connection.unanswered_upload(), context) {
+        match self.watchdog.poll(&self.connection, context) {
             Poll::Pending => return false,
             Poll::Ready(Verdict::Ping) => self.connection.ping(),
             Poll::Ready(Verdict::GiveUp) => {

@@ -4,6 +4,8 @@ use std::pin::Pin;
 use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
+use crate::net::deadline::MAX_WAIT;
+use crate::net::grpc::connection::Connection;
 use crate::rt::clock;
 use crate::rt::clock::Sleep;
 
@@ -19,6 +21,9 @@ pub const SILENCE_LIMIT: Duration = TICK.saturating_mul(TICKS_IN_ALL as u32);
 
 /// A PING waits behind what was written before it, so each such amount earns another tick.
 const UPLOAD_PER_TICK: u64 = 64 << 10;
+
+/// A server goes on with a costly request whose connection is gone, so a repeat would only add to its overload.
+const TICKS_FOR_COSTLY: u64 = (MAX_WAIT.as_millis() / TICK.as_millis()) as u64;
 
 pub enum Verdict {
     Ping,
@@ -38,9 +43,8 @@ impl Watchdog {
         self.ticks = 0;
     }
 
-    /// Call this while a response is owed, after a read has found nothing. `upload` counts the bytes of the requests
-    /// that may still be on their way.
-    pub fn poll(&mut self, upload: impl Fn() -> u64, context: &mut Context<'_>) -> Poll<Verdict> {
+    /// Call this while a response is owed, after a read has found nothing.
+    pub fn poll(&mut self, connection: &Connection, context: &mut Context<'_>) -> Poll<Verdict> {
         loop {
             let now = clock::now();
             let timer = self.timer.get_or_insert_with(|| clock::sleep_until(now + TICK));
@@ -53,9 +57,15 @@ impl Watchdog {
             if whole_ticks == TICKS_BEFORE_PING {
                 return Poll::Ready(Verdict::Ping);
             }
-            if whole_ticks > TICKS_BEFORE_PING && whole_ticks >= TICKS_IN_ALL + upload() / UPLOAD_PER_TICK {
+            if whole_ticks > TICKS_BEFORE_PING && whole_ticks >= ticks_allowed(connection) {
                 return Poll::Ready(Verdict::GiveUp);
             }
         }
     }
+}
+
+fn ticks_allowed(connection: &Connection) -> u64 {
+    let upload: u64 = connection.unanswered().map(|stream| stream.sent_bytes).sum();
+    let is_costly = connection.unanswered().any(|stream| stream.request.is_costly);
+    upload / UPLOAD_PER_TICK + if is_costly { TICKS_FOR_COSTLY } else { TICKS_IN_ALL }
 }

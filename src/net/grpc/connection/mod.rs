@@ -227,10 +227,10 @@ impl Connection {
         self.counts
     }
 
-    /// How many bytes were sent of the requests whose response has not begun.
-    pub fn unanswered_upload(&self) -> u64 {
-        let unanswered = self.streams.0.iter().filter(|(_, stream)| stream.ending.is_none() && !stream.has_head);
-        unanswered.map(|(_, stream)| stream.sent_bytes).sum()
+    /// The requests whose response has not begun.
+    pub fn unanswered(&self) -> impl Iterator<Item = &Stream> {
+        let streams = self.streams.0.iter().map(|(_, stream)| &**stream);
+        streams.filter(|stream| stream.ending.is_none() && !stream.has_head)
     }
 
     /// The number of streams, ended or not.

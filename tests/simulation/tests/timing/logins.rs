@@ -84,6 +84,29 @@ fn a_busy_member_gets_ever_more_time_and_its_late_token_counts() {
 }
 
 #[test]
+fn a_login_that_takes_over_a_minute_is_not_given_up() {
+    with_users(|world| {
+        treat_at(world, &[0], Login, ServeAfter(ms(80_000)));
+        client_of(world, &[0]).kv_with(Some(&Context::with_timeout_ms(100_000))).get("k").expect("a get");
+        assert_eq!(times_of(world, Login), [0, 5000, 15_000, 35_000, 75_000].map(ms));
+    });
+}
+
+#[test]
+fn a_member_that_is_too_busy_for_a_ping_keeps_the_login_that_it_works_on() {
+    with_users(|world| {
+        let client = client_of(world, &[0]);
+        let get = client.kv_with(Some(&Context::with_timeout_ms(60_000))).get_async("k", &Default::default());
+        sleep(ms(PASSWORD_CHECK_MS / 2));
+        Outage::Frozen.strike(world, 0);
+        sleep_until(ms(14_000));
+        world.etcd.process(0).resume();
+        get.finish_kv().expect("a get");
+        assert_eq!(now(), ms(14_000), "no further check of the password");
+    });
+}
+
+#[test]
 fn a_login_without_an_answer_holds_up_no_later_stream() {
     with_users(|world| {
         let client = client_of(world, &[0]);
