@@ -3903,6 +3903,7 @@ struct etcd_future *etcd_keys_delete_async(struct etcd_client *client,
  * and then after every third of that time, with a refresh (etcd_set_options_set_refresh). Unless `prev_value` is empty
  * (NULL, 0), only a key with that value is refreshed, so that the call ends when another program has taken the key.
  * Failures of endpoints are logged as warnings and retried. Any number of threads may call it at once.
+ * Over v3 a refresh takes three round trips, and may need a new connection, so the TTL should last at least 15.
  *
  * It blocks, and returns only with an error; a NULL context sets no limit. It never creates or deletes the key, which
  * expires `ttl_ms` after the last refresh. The outcome is ETCD_APPLIED if any refresh succeeded. Time counts while the
@@ -5879,11 +5880,10 @@ ETCD_API int64_t etcd_mirror_replacements(const struct etcd_mirror *mirror);
 /**
  * Returns the milliseconds since the mirror was last known to have all that the cluster had committed, including any
  * time for which the machine was suspended. While it is connected, that stays below 5000, or what
- * etcd_config_set_max_mirror_age_ms says, even if nothing changes. Returns -1 before the first state, for NULL, and in a
- * forked child.
+ * etcd_config_set_max_mirror_age_ms says, even if nothing changes. The time that a state or a burst of changes takes to
+ * arrive comes on top. Returns -1 before the first state, for NULL, and in a forked child.
  */
-ETCD_API
-int64_t etcd_mirror_age_ms(const struct etcd_mirror *mirror);
+ETCD_API int64_t etcd_mirror_age_ms(const struct etcd_mirror *mirror);
 
 /**
  * Frees a mirror and ends its watch. Calls that wait in etcd_mirror_wait or etcd_mirror_changed return

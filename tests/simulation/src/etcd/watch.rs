@@ -217,15 +217,18 @@ impl Stream<'_> {
                 let events = watch.events(revisions.by_ref().take(MAX_BATCH_REVISIONS).flatten().copied());
                 self.events.extend((!events.is_empty()).then(|| WatchResponse { events, ..response(view.revision) }));
             }
-            while let Some(changes) = revisions.next_if(|_| !is_served && self.events.len() < MAX_QUEUED) {
+            // A response that does not fit makes its watch a victim, and follows as soon as there is room: `moveVictims`.
+            let mut is_victim = false;
+            while let Some(changes) = revisions.next_if(|_| !is_served && !is_victim) {
                 let events = watch.events(changes.iter().copied());
+                is_victim = !events.is_empty() && self.events.len() >= MAX_QUEUED;
                 self.events.extend(
                     (!events.is_empty()).then(|| WatchResponse { events, ..response(changes[0].mod_revision) }),
                 );
             }
             (watch.position, watch.state) = match revisions.peek() {
                 Some(left) => (left[0].mod_revision - 1, State::Unsynced),
-                None => (view.revision, State::Synced),
+                None => (view.revision, if is_victim { State::Unsynced } else { State::Synced }),
             };
         }
         !self.events.is_empty()

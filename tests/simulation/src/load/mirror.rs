@@ -28,9 +28,12 @@ pub(super) fn run(program: &Program, keys: Keys, renews_ms: Option<u64>) {
     while let Ok(mirror) = program.client.kv().mirror(keys.prefix()) {
         let mirrored = Mirrored { program, keys, range: KeyRange::prefix(keys.prefix()), mirror };
         let renews_at = renews_ms.map(|ms| machine::now() + Duration::from_millis(program.below(2 * ms)));
+        // A first state is as old as its download has taken.
+        let mut has_caught_up = false;
         while program.pause(pause_ms) && renews_at.is_none_or(|at| machine::now() < at) {
             mirrored.check_age();
-            if program.trouble().calm().is_some() && mirrored.mirror.age_ms() >= MAX_AGE_MS {
+            has_caught_up |= (0..MAX_AGE_MS / 2).contains(&mirrored.mirror.age_ms());
+            if has_caught_up && program.trouble().calm().is_some() && mirrored.mirror.age_ms() >= MAX_AGE_MS {
                 program.report_late(Check::MirrorBehind, "its age has reached 5 s while nothing was wrong");
             }
             mirrored.wait_now_and_then();

@@ -13,7 +13,7 @@ use super::shared::Shared;
 use crate::etcd::Etcd;
 use crate::network::Host;
 use crate::properties::trouble::Trouble;
-use crate::properties::{Check, Judge};
+use crate::properties::{Check, Exception, Judge};
 use crate::schedule::{HEALED_AT, Kind, LOAD_ENDS_AT, Limits, Load};
 use crate::trace::{self, Level};
 use crate::{machine, world};
@@ -171,7 +171,12 @@ impl Program {
 
     pub(super) fn check_failure(&self, name: &str, failure: &Failure) {
         let has_wrong_password = || self.shared.schedule.has_fault(|kind| kind == Kind::NewPassword);
+        let expiries = self.shared.schedule.faults.iter().filter(|fault| fault.kind == Kind::ExpireTokens).count();
         let is_explained = match (failure.status, failure.api_code) {
+            (_, ETCD_API_INVALID_AUTH_TOKEN) if expiries > 2 && self.trouble().calm().is_none() => {
+                self.judge().except(Exception::TokenHasExpiredThrice);
+                true
+            }
             (_, ETCD_API_AUTH_FAILED | ETCD_API_INVALID_AUTH_TOKEN | ETCD_API_UNAUTHORIZED) => has_wrong_password(),
             (ETCD_ERR_CANCELED..=ETCD_ERR_MEMBERS | ETCD_ERR_CONDITION..=ETCD_ERR_LEASE_LOST, _) => true,
             _ => self.shared.is_over.get(),

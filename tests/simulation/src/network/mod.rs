@@ -136,6 +136,8 @@ pub async fn connect(from: Host, to: Host) -> io::Result<Socket> {
         traffic.most_sockets = traffic.most_sockets.max(traffic.connecting + traffic.open);
         (Connecting(from), network.delay(from, to) + network.delay(to, from))
     });
+    let Traffic { connecting, open, .. } = traffic(from);
+    trace::write(Level::Detail, format_args!("{from} connects to {to}; {connecting} are connecting and {open} open"));
     let is_passable = || (is_open(from, to) && is_open(to, from)).then_some(());
     poll_fn(|context| LIFTED.with(|lifted| lifted.poll(context, is_passable()))).await;
     machine::sleep(round_trip).await;

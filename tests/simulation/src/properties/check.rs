@@ -84,4 +84,8 @@ pub enum Exception {
     DeleteBesidePutWasErased,
     /// A plain set of the keys API may be sent again.
     SetWasResent,
+    /// One request gets two new tokens at most.
+    TokenHasExpiredThrice,
+    /// A key is kept alive only if its TTL leaves time for a refresh on a new connection.
+    TtlIsTooShortForLink,
 }

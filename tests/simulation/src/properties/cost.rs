@@ -8,6 +8,10 @@ use crate::machine;
 use crate::network::{self, Host};
 use crate::schedule::Schedule;
 
+/// docs/guide/limits.md: to each of three endpoints, four silent connections, four that are being opened, and one that
+/// looks for the client's cluster; one for watches, and four for renewals.
+const MAX_SOCKETS: u64 = 3 * (4 + 4 + 1) + 1 + 4;
+
 /// What the programs of all clients have asked for and got.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Effort {
@@ -31,9 +35,9 @@ pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, tr
     let stored = etcd.clusters().iter().map(|cluster| cluster.state.store.history_bytes()).max().unwrap_or(0);
     // Up to four connections for calls, four for renewals and one for watches are opened at once, each at every address.
     let racing = if schedule.setup.front == Front::Name { 9 * (schedule.setup.members as u64 - 1) } else { 0 };
+    let most_sockets = traffic.iter().map(|traffic| traffic.most_sockets).max().unwrap_or(0);
     let costs = [
-        // docs/guide/limits.md: a few to each endpoint, and one for watches and up to four for renewals.
-        (Check::OpenConnections, traffic.iter().map(|traffic| traffic.most_sockets).max().unwrap_or(0), 24 + racing),
+        (Check::OpenConnections, most_sockets, MAX_SOCKETS + racing),
         (
             Check::Connects,
             traffic.iter().map(|traffic| traffic.connects).sum(),

@@ -4,6 +4,7 @@ use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Context, KvPut, Txn};
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::machine::now;
+use etcd_test_simulation::network::Condition;
 
 use crate::fixture::Asked::*;
 use crate::fixture::*;
@@ -18,6 +19,17 @@ fn a_keep_alive_outlasts_the_request_timeout_and_ends_when_the_key_may_expire() 
         let blocking = timed(|| client.keep_key_alive(None, "/k", "", 10_000).status);
         let asynchronous = timed(|| client.keep_key_alive_async(None, "/k", "", 10_000).failure().status);
         assert_eq!([blocking, asynchronous], [(ETCD_ERR_LEASE_LOST, ms(9000)); 2]);
+    });
+}
+
+#[test]
+fn a_keep_alive_whose_refreshes_outlast_their_interval_holds_on_an_open_connection() {
+    on_cluster(|world| {
+        let client = client_of(world, &[0]);
+        client.keep_key_alive(Some(&Context::with_timeout_ms(100)), "/k", "", 3000);
+        let _far = Condition::Delay { host: CLIENT, each_way: ms(200) }.impose();
+        let ending = client.keep_key_alive(Some(&Context::with_timeout_ms(60_000)), "/k", "", 3000);
+        assert_eq!(ending.status, ETCD_ERR_DEADLINE_EXCEEDED, "{ending:?}");
     });
 }
 
