@@ -115,6 +115,12 @@ impl Attempt for GrpcAttempt<'_> {
         }
         let credentials = self.api.config().credentials_at(endpoint).filter(|_| self.with_credentials);
         let session = EndpointSession { api: self.api, endpoint, credentials, budget, progress };
+        if budget.deadline.is_none()
+            && self.procedure.is_lengthy()
+            && let Err(interrupted) = Box::pin(session.require_token_is_served()).await
+        {
+            return self.explain(interrupted, endpoint).map(Err);
+        }
         match self.procedure.run(session).await {
             Ok(value) => Ok(Ok(value)),
             Err(interrupted) => self.explain(interrupted, endpoint).map(Err),

@@ -10,14 +10,23 @@ use std::time::{Duration, Instant};
 
 use super::Login;
 use super::users::Next;
+use crate::cluster::attempt::Failed;
+use crate::common::error::Error;
 use crate::common::simulation::{Branch, reach};
+use crate::common::status::Status;
 use crate::net::grpc::status::{Code, Refusal};
 use crate::rt::clock;
 use crate::rt::future::first;
-use crate::v3::endpoint_session::EndpointSession;
+use crate::v3::endpoint_session::{EndpointSession, Interrupted, Result};
+use crate::v3::maintenance::ABSENT_KEY;
+use crate::v3::messages::{RangeRequest, RangeResponse};
+use crate::v3::method;
 
 /// How long a token may go without any response. It is also the least time between two logins for that reason.
 const MAX_SILENCE: Duration = Duration::from_secs(2);
+
+/// How long a member gets to catch up with a token, before a request without a time limit.
+const MAX_LAG: Duration = Duration::from_secs(30);
 
 /// What etcd would answer if it got as far as the token.
 pub fn held_refusal() -> Refusal {
@@ -38,6 +47,23 @@ impl EndpointSession<'_> {
             std::future::pending::<()>().await;
         }
         reach(Branch::TokenIsOfFormerCluster);
+    }
+
+    /// Precedes a request that has no time limit. A member that is cut off may never get as far as the token either, and
+    /// would look like one that is working.
+    pub async fn require_token_is_served(&self) -> Result<()> {
+        if self.login(None).await?.is_none_or(|login| login.log_index.is_none()) {
+            return Ok(());
+        }
+        let request =
+            RangeRequest { key: ABSENT_KEY.into(), serializable: true, keys_only: true, ..Default::default() };
+        if clock::timeout(MAX_LAG, self.send_auxiliary::<RangeResponse>(method::RANGE, &request)).await.is_ok() {
+            // The request itself reports a refusal or a failure.
+            return Ok(());
+        }
+        let (url, seconds) = (self.endpoint.url(), MAX_LAG.as_secs());
+        let text = format!("{url} has not answered a read in {seconds} s; it may be cut off from its cluster");
+        Err(Interrupted::Failed(Failed::NotSent(Error::new(Status::Timeout, text).at(url))))
     }
 
     async fn proves_held(&self, login: &Arc<Login>, sent_at: Instant) -> bool {
