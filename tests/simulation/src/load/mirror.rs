@@ -70,7 +70,8 @@ impl Mirrored<'_> {
     fn wait_now_and_then(&self) {
         let (program, asked_at, limit) = (self.program, machine::now(), Limit::Deadline(2000));
         let wanted = program.etcd().store().revision;
-        let result = match program.below(16) {
+        let choice = program.below(16);
+        let result = match choice {
             0 => program.call("wait(-1)", limit, |context| self.mirror.wait(context, -1)),
             1 if !was_replaced(program.etcd()) => {
                 program.call("wait", limit, |context| self.mirror.wait(context, wanted))
@@ -80,6 +81,8 @@ impl Mirrored<'_> {
         };
         if let Some(sample) = result.ok().and_then(|()| self.sample())
             && !sample.was_current_at(program.etcd(), asked_at)
+            // More can be written in the same instant in which a revision is chosen.
+            && (choice == 0 || sample.response.revision < wanted)
         {
             self.report(Check::MirrorWait, &sample, "a wait", asked_at);
         }
@@ -93,7 +96,12 @@ impl Mirrored<'_> {
             cluster.state.store.changes(known, cluster.revision_at(machine::now().saturating_sub(NOTICE_TIME)));
         // A key that came and went may be skipped, so only one that is still there counts.
         let is_kept = |key: &[u8]| self.range.contains(key) && cluster.state.store.get(key, i64::MAX).is_some();
-        if result.is_err() && program.trouble().has_stayed(calm) && earlier.iter().any(|change| is_kept(&change.key)) {
+        // The first state can take longer than the wait.
+        if result.is_err()
+            && known > 0
+            && program.trouble().has_stayed(calm)
+            && earlier.iter().any(|change| is_kept(&change.key))
+        {
             program.report(Check::MissedChange, format_args!("a mirror, after revision {known}"));
         }
     }
