@@ -50,6 +50,8 @@ pub struct Connection {
     used_window: u32,
     /// The bytes received since the last frame of a response.
     bytes_without_response: usize,
+    /// The bytes for calls that had left, since the last complete response.
+    unwanted_bytes: usize,
     has_answered: bool,
     /// Whether it takes no new calls. Those that it has continue.
     is_retired: bool,
@@ -121,6 +123,7 @@ impl Connection {
             max_streams: usize::MAX,
             used_window: 0,
             bytes_without_response: 0,
+            unwanted_bytes: 0,
             has_answered: false,
             is_retired: false,
             is_going_away: false,
@@ -195,7 +198,9 @@ impl Connection {
         // The fault may lie with this connection, so the next call gets a new one. A proxy that answers may be asked again.
         let is_broken = ending.as_ref().is_err_and(|error| !error.is_http_response());
         self.is_retired |= is_broken && stream.started_at_byte.is_some();
-        self.has_answered |= ending.is_ok();
+        if ending.is_ok() {
+            (self.has_answered, self.unwanted_bytes) = (true, 0);
+        }
         stream.ending = Some(ending);
         if let Some(waker) = stream.waker.take() {
             stream.is_returning = true;

@@ -86,7 +86,7 @@ impl Connection {
             frame::write_window_update(&mut self.control, 0, std::mem::take(&mut self.used_window));
         }
         let window = self.response_window();
-        let Some(stream) = self.streams.get_waiting(id) else { return };
+        let Some(stream) = self.streams.get_waiting(id) else { return self.on_unwanted_data(bytes.len()) };
         let was_large = stream.is_large;
         let result = stream.on_data(bytes, padded_len, is_last);
         self.counts.large += usize::from(stream.is_large && !was_large);
@@ -101,6 +101,15 @@ impl Connection {
         }
         if stream.request.is_streaming {
             self.to_wake.extend(stream.waker.take());
+        }
+    }
+
+    /// On a slow link, new calls would wait behind such bytes until they too time out and add theirs.
+    #[cold]
+    fn on_unwanted_data(&mut self, length: usize) {
+        self.unwanted_bytes = self.unwanted_bytes.saturating_add(length);
+        if self.unwanted_bytes > SHARED_WINDOW as usize {
+            self.retire();
         }
     }
 
