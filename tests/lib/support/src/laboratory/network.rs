@@ -59,6 +59,9 @@ impl Network {
         let mut plugged = self.plugged.lock().unwrap_or_else(PoisonError::into_inner);
         assert!(*plugged < MOST_MEMBERS, "a laboratory has addresses for {MOST_MEMBERS} members");
         let namespace = Namespace::new().map_err(|error| format!("no network namespace can be made: {error}"))?;
+        // After a cut of half a minute, members would wait as long again for their next retransmission. Linux has this
+        // setting since 6.15.
+        _ = namespace.run("tee", &["/proc/sys/net/ipv4/tcp_rto_max_ms"], "5000");
         let disk = Disk::new().map_err(|error| format!("no disk in memory can be made: {error}"))?;
         let host = Host { namespace, address: member_address(*plugged), port: format!("m{plugged}"), disk };
         self.plug(&host.namespace, &host.port, host.address)?;
