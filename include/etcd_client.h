@@ -2431,6 +2431,7 @@ etcd_status etcd_keys_get(struct etcd_client *client,
  * attempt may have been applied. etcd v3 can also report "database space exceeded" after applying the write, so that
  * error has ETCD_MAYBE_APPLIED.
  * ETCD_ERR_INVALID_ARGUMENT: over v2, also if the key has more than 4095 levels, because no listing could show it.
+ * ETCD_ERR_UNSUPPORTED: over v3, etcd is older than 3.3 and lacks something that the write needs.
  */
 ETCD_API
 etcd_status etcd_keys_set(struct etcd_client *client,

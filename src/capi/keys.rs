@@ -95,6 +95,7 @@ pub unsafe extern "C" fn etcd_keys_get(
 /// attempt may have been applied. etcd v3 can also report "database space exceeded" after applying the write, so that
 /// error has ETCD_MAYBE_APPLIED.
 /// ETCD_ERR_INVALID_ARGUMENT: over v2, also if the key has more than 4095 levels, because no listing could show it.
+/// ETCD_ERR_UNSUPPORTED: over v3, etcd is older than 3.3 and lacks something that the write needs.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_keys_set(
     client: *mut etcd_client,

@@ -18,6 +18,7 @@ pub enum Feature {
     LeaseComparison,
     RangeComparison,
     NestedTransaction,
+    KeysOverV3,
 }
 
 impl Feature {
@@ -31,6 +32,7 @@ impl Feature {
             Feature::LeaseComparison => "a comparison of a lease",
             Feature::RangeComparison => "a comparison of a range, as in a try for a lock or in a fence,",
             Feature::NestedTransaction => "a nested transaction, as in a fenced write with a condition,",
+            Feature::KeysOverV3 => "this write of the keys API, over v3,",
         }
     }
 }

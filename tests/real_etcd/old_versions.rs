@@ -2,7 +2,7 @@
 
 use std::fmt::Debug;
 
-use etcd_test_harness::capi::config::ETCD_PROTOCOL_V2;
+use etcd_test_harness::capi::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::kv_constants::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure, KvPut, KvWatch, Set, Txn, Watch};
@@ -106,6 +106,19 @@ fn watchers_of_the_v3_api_get_their_events() {
         watcher.ready().expect("ready");
         let revision = client.kv().put("w/a", "1").expect("a put").revision;
         assert_eq!(watcher.batch().revision, revision);
+    });
+}
+
+#[test]
+fn the_keys_api_over_v3_writes_or_is_refused() {
+    on_old_versions(|minor, client| {
+        let keys = Config::new(&client.endpoints()).patient().protocol(ETCD_PROTOCOL_V3).build();
+        keys.create("/top", "1").expect("nothing is nested");
+        let refresh = Set { refresh: true, ttl_ms: Some(TTL_MS), ..Set::default() };
+        since(3, minor, client, || keys.set_with(None, "/top", "", &refresh));
+        since(3, minor, client, || keys.set("/d/a", "1"));
+        since(3, minor, client, || keys.create_in_order("/d/e", "2", None));
+        assert_eq!(keys.get("/top").expect("a get").value(), "1");
     });
 }
 

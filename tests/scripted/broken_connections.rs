@@ -24,7 +24,8 @@ struct Call {
 /// One of each effect, and one of another API.
 const CALLS: [Call; 4] = [
     Call { name: "get", effect: Read, run: |client| client.get("/k").map(drop) },
-    Call { name: "set", effect: PlainSet, run: |client| client.set("/k", "v").map(drop) },
+    // Over v3, a set of up to 1 KiB nests a transaction, and so would first ask for the version.
+    Call { name: "set", effect: PlainSet, run: |client| client.set("/k", &"v".repeat(1025)).map(drop) },
     Call { name: "create", effect: OneShot, run: |client| client.create("/k", "v").map(drop) },
     Call { name: "add a member", effect: OneShot, run: |client| client.members_add(None, "http://a:1").map(drop) },
 ];

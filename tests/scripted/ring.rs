@@ -186,9 +186,9 @@ fn a_set_that_may_have_been_applied_goes_on_and_says_so_unless_it_must_not(proto
     let (broken, good) = (protocol.member(HangsUp), protocol.member(Answers));
     let answer = protocol.client_of([&broken, &good]).set("/k", "v").expect("the second one carries it out");
     assert!(answer.was_resent);
-    let never = Set { resend: Some(false), ..Set::default() };
+    let (broken, never) = (protocol.member(HangsUp), Set { resend: Some(false), ..Set::default() });
     let failure = protocol.client_of([&broken, &good]).set_with(None, "/k", "v", &never).expect_err("only once");
-    assert_eq!((failure.outcome, counts([&broken, &good])), (ETCD_MAYBE_APPLIED, [2, 1]), "{failure:?}");
+    assert_eq!((failure.outcome, counts([&broken, &good])), (ETCD_MAYBE_APPLIED, [1, 1]), "{failure:?}");
 }
 
 // A write that the cluster has not decided in time can be applied later; reads may try another endpoint.

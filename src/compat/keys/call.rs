@@ -15,7 +15,9 @@ use crate::types::response::Builder;
 use crate::types::value::Value;
 use crate::v3::decode::index;
 use crate::v3::endpoint_session::{EndpointSession, Interrupted, Result};
-use crate::v3::messages::{KeyValue, RangeRequest, RangeResponse, ResponseHeader, TxnRequest, TxnResponse};
+use crate::v3::features::Feature;
+use crate::v3::messages::request_op::Request;
+use crate::v3::messages::{KeyValue, RangeRequest, RangeResponse, RequestOp, ResponseHeader, TxnRequest, TxnResponse};
 use crate::v3::method;
 
 /// How long an applied write may wait for the TTL of the previous node.
@@ -43,6 +45,9 @@ pub struct Change {
 impl KeysCall<'_> {
     /// Sends the call's main transaction.
     pub async fn send_txn(&self, request: &TxnRequest) -> Result<(ResponseHeader, TxnResponse)> {
+        if request.success.iter().chain(&request.failure).any(is_too_new_for_old_servers) {
+            Box::pin(self.session.require(Feature::KeysOverV3)).await?;
+        }
         let mut response: TxnResponse = self.session.send(method::TXN, request, self.effect).await?;
         Ok((response.header.take().unwrap_or_default(), response))
     }
@@ -112,5 +117,15 @@ impl KeysCall<'_> {
         let timeout = left.map_or(PREVIOUS_TTL_TIMEOUT, |left| left.min(PREVIOUS_TTL_TIMEOUT));
         let fetching = Lifetimes::fetch_and_release(self.session, &self.state.spare_leases, previous, was_removed);
         clock::timeout(timeout, fetching).await.ok().and_then(Result::ok).unwrap_or_default()
+    }
+}
+
+/// An old server also ignores the range of a comparison. It then still finds the marker of a directory, which is enough
+/// for a key at the top.
+fn is_too_new_for_old_servers(operation: &RequestOp) -> bool {
+    match &operation.request {
+        Some(Request::RequestTxn(_)) => true,
+        Some(Request::RequestPut(put)) => put.ignore_value || put.ignore_lease,
+        _ => false,
     }
 }

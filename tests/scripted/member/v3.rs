@@ -25,6 +25,9 @@ const MEMBER_LIST: &str = "/etcdserverpb.Cluster/MemberList";
 const STATUS: &str = "/etcdserverpb.Maintenance/Status";
 const LEASE_GRANT: &str = "/etcdserverpb.Lease/LeaseGrant";
 
+/// The status always names this one, so the list of members alone decides who leads.
+const LEADER_ID: u64 = 1;
+
 const PERMISSION_DENIED: u32 = 7;
 const UNAVAILABLE: u32 = 14;
 
@@ -38,7 +41,7 @@ pub(crate) fn script(mut does: impl FnMut(Asked) -> Does) -> impl FnMut(&GrpcCal
     }
 }
 
-/// None for what a call only asks on its way: for a lease, or what there is.
+/// None for what a call only asks on its way: for a lease, the version, or what there is.
 pub(crate) fn asked(call: &GrpcCall) -> Option<Asked> {
     match call.method.as_str() {
         RANGE => {
@@ -57,7 +60,7 @@ pub(crate) fn asked(call: &GrpcCall) -> Option<Asked> {
             (!request.success.iter().all(is_read)).then_some(Asked::Write)
         }
         MEMBER_ADD => Some(Asked::Write),
-        MEMBER_LIST | STATUS => Some(Asked::Members),
+        MEMBER_LIST => Some(Asked::Members),
         watches::METHOD => watches::asked(call),
         _ => None,
     }
@@ -83,8 +86,7 @@ pub(crate) fn writes(server: &ScriptedGrpc) -> usize {
 fn reply(does: Does, call: &GrpcCall) -> GrpcReply {
     match does {
         Does::Answers => answer(call),
-        Does::Lists(_, leader) if call.method == STATUS => status(leader),
-        Does::Lists(urls, _) => GrpcReply::message(&members(urls).encode_to_vec()),
+        Does::Lists(urls, leader) => GrpcReply::message(&members(urls, leader).encode_to_vec()),
         Does::Refuses => GrpcReply::refusal(PERMISSION_DENIED, "etcdserver: permission denied"),
         Does::HasNoLeader => GrpcReply::refusal(UNAVAILABLE, "etcdserver: no leader"),
         Does::IsUndecided => GrpcReply::refusal(UNAVAILABLE, "etcdserver: request timed out"),
@@ -155,24 +157,17 @@ pub(crate) fn answer(call: &GrpcCall) -> GrpcReply {
         MEMBER_ADD => {
             MemberAddResponse { member: Some(Member::default()), ..MemberAddResponse::default() }.encode_to_vec()
         }
-        MEMBER_LIST => members(vec![vec![NOWHERE.to_owned()]]).encode_to_vec(),
-        STATUS => return status(0),
+        MEMBER_LIST => members(vec![vec![NOWHERE.to_owned()]], 0).encode_to_vec(),
+        STATUS => {
+            let version = "3.5.0".to_owned();
+            StatusResponse { header: header(), leader: LEADER_ID, version, ..StatusResponse::default() }.encode_to_vec()
+        }
         _ => Vec::new(),
     })
 }
 
-fn status(leader: usize) -> GrpcReply {
-    let (leader, version) = (id(leader), "3.5.0".to_owned());
-    GrpcReply::message(
-        &StatusResponse { header: header(), leader, version, ..StatusResponse::default() }.encode_to_vec(),
-    )
-}
-
-fn id(number: usize) -> u64 {
-    u64::try_from(number).expect("few members") + 1
-}
-
-fn members(urls: Vec<Vec<String>>) -> MemberListResponse {
+fn members(urls: Vec<Vec<String>>, leader: usize) -> MemberListResponse {
+    let id = |number: usize| if number == leader { LEADER_ID } else { LEADER_ID + 1 + number as u64 };
     let member = |(number, client_urls)| Member { id: id(number), client_urls, ..Member::default() };
     MemberListResponse { header: header(), members: urls.into_iter().enumerate().map(member).collect() }
 }
