@@ -24,6 +24,7 @@ use crate::net::grpc::status::Refusal;
 use crate::net::grpc::streaming::Next;
 use crate::net::progress::Progress;
 use crate::rt::clock;
+use crate::rt::future::{First, first};
 use crate::v3::endpoint_session::{EndpointSession, Interrupted, MAX_RENEWALS};
 use crate::v3::login::{Login, held_refusal};
 use crate::v3::messages::{WatchRequest, WatchResponse};
@@ -32,6 +33,10 @@ use crate::v3::{Api, decode, method, refusal};
 
 /// How often a stream is opened again at a proxy that has chosen a dead member. Each time costs a connection.
 const MAX_UNDELIVERED: u32 = 4;
+
+/// After this time, a client with one endpoint opens a second stream. A proxy that takes its members in turn could
+/// otherwise give each new stream to the same silent one.
+const HEDGE_AFTER: Duration = Duration::from_secs(2);
 
 enum Start {
     Open(Box<OpenStream>),
@@ -74,6 +79,23 @@ impl Attempt for StreamAttempt<'_> {
     type Response = OpenStream;
 
     async fn run(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<OpenStream, Failed> {
+        let hedge = async {
+            if self.api.cluster().ring.current().list().len() == 1 {
+                clock::sleep(HEDGE_AFTER).await;
+                if let Ok(open) = Box::pin(self.open(endpoint, budget, &Progress::default())).await {
+                    return Ok(open);
+                }
+            }
+            std::future::pending().await
+        };
+        let (First::Left(opened) | First::Right(opened)) =
+            first(pin!(self.open(endpoint, budget, progress)), pin!(hedge)).await;
+        opened
+    }
+}
+
+impl StreamAttempt<'_> {
+    async fn open(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<OpenStream, Failed> {
         let credentials = self.api.config().credentials_at(endpoint);
         let session = EndpointSession { api: self.api, endpoint, credentials, budget, progress };
         let max_response = self.api.config().max_body.max(MIN_RESPONSE_LIMIT);
@@ -99,9 +121,7 @@ impl Attempt for StreamAttempt<'_> {
             }
         }
     }
-}
 
-impl StreamAttempt<'_> {
     /// Completes when a reachable member should have responded, and returns the time allowed. That is as long as on v2,
     /// where a watch checks its member after a short delay. A watcher added meanwhile may shorten it.
     async fn response_timer(&self) -> Duration {
