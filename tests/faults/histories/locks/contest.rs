@@ -22,6 +22,9 @@ const LOOK_EVERY: Duration = Duration::from_millis(100);
 const LOOKS_UNTIL_ORPHANED: u32 = 100;
 const MOST_LOOKS: u32 = 600;
 
+/// etcd revokes 16 leases at a time. If these requests are lost while it steps down, the others follow after their timeout.
+const LATEST_REVOCATION: Duration = Duration::from_secs(9);
+
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) enum Step {
     KillHolder,
@@ -195,17 +198,26 @@ impl Contest<'_> {
 
     /// Ends the last fault of a member. A former leader can then revoke leases that its successor has renewed
     /// (etcd-io/etcd#15247). The proof is that it expired leases, and logged that it had been replaced.
-    fn bring_back<Faults>(&mut self, number: usize, expired_before: u64, faults: Faults) {
+    fn bring_back<Faults>(&mut self, number: usize, mut expired: u64, faults: Faults) {
         let member = self.laboratory.member(number);
         let (logged, woke_at) = (member.log().len(), now());
+        let mut looked_at = woke_at;
         drop(faults);
-        sleep(REVOCATION_WINDOW);
-        let expired = expired_leases(member) - expired_before;
-        if let Some(line) = member.log()[logged..].lines().find(|line| line.contains("became follower"))
-            && expired > 0
-        {
-            println!("{woke_at:.3?}: {} woke up, expired {expired} leases, and logged: {line}", member.name());
-            self.record.revocations.push(woke_at);
+        let has_stepped_down = || member.log()[logged..].contains("became follower");
+        while now() < woke_at + if has_stepped_down() { LATEST_REVOCATION } else { REVOCATION_WINDOW } {
+            sleep(LOOK_EVERY);
+            let (at, count) = (now(), expired_leases(member));
+            if count > expired && has_stepped_down() {
+                println!(
+                    "{at:.3?}: {} woke up at {woke_at:.3?}, and has expired {} leases",
+                    member.name(),
+                    count - expired
+                );
+                // The count rises when the revocation has been applied, by which time others may have acted on it.
+                self.record.revocations.push(woke_at.max(looked_at - LOOK_EVERY));
+                expired = count;
+            }
+            looked_at = at;
         }
     }
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use etcd_test_checker::locks::{Change, Overlap, Tenure, overlaps, stale_writes};
 
-/// A loss is blamed on a former leader only if the holder learns of it within this time after that leader woke up.
+/// A loss is blamed on a former leader only if the holder learns of it within this time after that leader revoked leases.
 pub(super) const REVOCATION_WINDOW: Duration = Duration::from_secs(3);
 
 #[derive(Default)]
@@ -21,7 +21,7 @@ pub(super) struct Record {
     pub(super) gave_up: Vec<usize>,
     /// The process of each orphan.
     pub(super) orphans: Vec<usize>,
-    /// When a former leader woke up and revoked leases.
+    /// When a former leader revoked leases.
     pub(super) revocations: Vec<Duration>,
 }
 
@@ -71,7 +71,7 @@ impl Record {
     }
 
     fn follows_revocation(&self, time: Duration) -> bool {
-        self.revocations.iter().any(|&woke_at| (woke_at..woke_at + REVOCATION_WINDOW).contains(&time))
+        self.revocations.iter().any(|&revoked_at| (revoked_at..revoked_at + REVOCATION_WINDOW).contains(&time))
     }
 }
 

@@ -19,7 +19,7 @@ Go's processes use `concurrency.Mutex`, and `IsOwner` as the fence. Both clients
 - **orphaned**: an acquire or release has failed, its session lives, and its entry is still in the queue after 10 s with healthy members.
 - **revoked by a former leader**: an etcd leader that wakes up after a pause can revoke leases that were renewed in time
   (etcd-io/etcd#15247). No client can foresee that; only fenced writes are safe. A loss counts here, and not above, if it comes
-  within 3 s of the wake-up, that member has expired leases, and its log says that it had been replaced.
+  within 3 s after that member has expired leases, and its log says that it had been replaced.
 ";
 
 pub(super) fn table(scores: &[Score; 3]) -> String {
