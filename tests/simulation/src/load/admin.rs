@@ -5,7 +5,7 @@ use std::{env, fs, process, thread};
 use etcd_test_harness::capi::auth_roles::ETCD_READ;
 use etcd_test_harness::{Context, Failure, KvPut};
 
-use super::program::{Limit, Program};
+use super::program::{LONG_DEADLINE_MS, Limit, Program};
 use crate::etcd::member_id;
 use crate::front::Front;
 use crate::schedule::Limits;
@@ -105,7 +105,12 @@ fn maintenance(program: &Program) {
         1 => snapshot(program, endpoint, lengthy),
         2 => {
             let id = format!("{:x}", member_id(program.below(world.setup.members as u64) as usize));
-            _ = any(program, "move leader", &|context| client.maintenance_with(context).move_leader(&id));
+            // It may have to connect to all three members in turn, which takes 15 round trips.
+            let limit = match program.limit(Limits::Mixed) {
+                Limit::Default if program.lasting_round_trip_ms() > 300 => Limit::Deadline(LONG_DEADLINE_MS),
+                limit => limit,
+            };
+            _ = program.call("move leader", limit, |context| client.maintenance_with(context).move_leader(&id));
         }
         3 => {
             let revision = (program.etcd().store().revision - 50).max(1);

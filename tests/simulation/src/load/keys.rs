@@ -11,7 +11,7 @@ use super::program::{Limit, Program};
 use crate::etcd::messages::KeyValue;
 use crate::properties::watches::stored_summary;
 use crate::properties::{Check, Exception, calls};
-use crate::schedule::{Kind, LOAD_ENDS_AT, Limits};
+use crate::schedule::{LOAD_ENDS_AT, Limits};
 use crate::world;
 
 /// The directory of the keys whose history is checked, and which the watchers follow.
@@ -76,22 +76,13 @@ pub(super) fn keep_alive(program: &Program, ttl_s: i64) {
                 .call("keys keep_alive", Limit::until_load_ends(), keep)
                 .expect_err("it only ends with an error");
             if ending.status != ETCD_ERR_CANCELED && program.trouble().has_stayed(calm) {
-                match 1000 * ttl_s.unsigned_abs() < MIN_ROUND_TRIPS_IN_TTL * lasting_round_trip_ms(program) {
+                match 1000 * ttl_s.unsigned_abs() < MIN_ROUND_TRIPS_IN_TTL * program.lasting_round_trip_ms() {
                     true => program.judge().except(Exception::TtlIsTooShortForLink),
                     false => program.report(Check::NeedlessLoss, format_args!("{key}: {}", ending.message)),
                 }
             }
         }
     }
-}
-
-fn lasting_round_trip_ms(program: &Program) -> u64 {
-    let lasting = program.shared.schedule.faults.iter().filter(|fault| fault.for_ms.is_none());
-    let delays = lasting.filter_map(|fault| match fault.kind {
-        Kind::Latency { client, round_trip_ms } if client == program.load.client => Some(round_trip_ms),
-        _ => None,
-    });
-    delays.sum()
 }
 
 /// The changes of the watched keys after a revision, up to the end of the load.

@@ -21,7 +21,7 @@ use crate::{machine, world};
 /// While all is calm, a change reaches a call that waits for it within this time, on any link of a schedule.
 pub(super) const NOTICE_TIME: Duration = Duration::from_millis(1900);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
-const LONG_DEADLINE_MS: u64 = 20_000;
+pub(super) const LONG_DEADLINE_MS: u64 = 20_000;
 
 /// The context of one call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -167,6 +167,16 @@ impl Program {
                 self.report(Check::ReadTimesOut, format_args!("{name}: {}", failure.message));
             }
         })
+    }
+
+    /// What the faults that never heal add to each round trip of this client.
+    pub(super) fn lasting_round_trip_ms(&self) -> u64 {
+        let lasting = self.shared.schedule.faults.iter().filter(|fault| fault.for_ms.is_none());
+        let delays = lasting.filter_map(|fault| match fault.kind {
+            Kind::Latency { client, round_trip_ms } if client == self.load.client => Some(round_trip_ms),
+            _ => None,
+        });
+        delays.sum()
     }
 
     pub(super) fn check_failure(&self, name: &str, failure: &Failure) {

@@ -104,6 +104,7 @@ struct Open {
 impl Open {
     fn new(program: &Program, watching: Watching, check: &mut WatcherCheck<'_>) -> Option<Open> {
         check.start_over_if_replaced();
+        check.opened_at = check.position;
         let options = KvWatch {
             after_revision: (check.position > 0).then_some(check.position),
             state: watching.start == Start::State,

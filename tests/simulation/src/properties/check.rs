@@ -79,8 +79,8 @@ pub enum Exception {
     CallOfReplacedCluster,
     /// etcd has no previous value after a compaction.
     PreviousValueWasCompacted,
-    /// An old etcd erases the deletes of the revision at which it compacts. A watcher without a state starts there all
-    /// the same if that revision also put a watched key.
+    /// An old etcd erases the deletes of the revision at which it compacts. A watcher starts there all the same, and
+    /// one without a state also resumes there, if that revision also put a watched key.
     DeleteBesidePutWasErased,
     /// A plain set of the keys API may be sent again.
     SetWasResent,

@@ -53,6 +53,8 @@ pub struct WatcherCheck<'a> {
     range: KeyRange,
     /// It has all changes up to this revision. 0 before it knows where it starts.
     pub position: i64,
+    /// The position that its current watcher was given.
+    pub opened_at: i64,
     /// The cluster that was current when it last started over.
     cluster: usize,
     /// The keys, for a watcher with a state.
@@ -63,7 +65,7 @@ impl<'a> WatcherCheck<'a> {
     pub fn new(etcd: &'a Etcd, judge: &'a Judge, watching: Watching) -> WatcherCheck<'a> {
         let (range, content) = (KeyRange::prefix(watching.keys.prefix()), BTreeMap::new());
         let position = (watching.start == Start::FirstRevision).into();
-        WatcherCheck { etcd, judge, watching, range, position, cluster: 0, content }
+        WatcherCheck { etcd, judge, watching, range, position, opened_at: position, cluster: 0, content }
     }
 
     pub fn is_of_former_cluster(&self) -> bool {
@@ -101,7 +103,7 @@ impl<'a> WatcherCheck<'a> {
         let is_watched_put = |change: &messages::KeyValue| change.version != 0 && self.range.contains(&change.key);
         due.retain(|change| change.version != 0 || change.mod_revision != next);
         let is_excepted = self.etcd.version.erases_deletes()
-            && self.watching.start != Start::State
+            && (self.watching.start != Start::State || self.position == self.opened_at)
             && next <= store.compacted
             && store.changes(self.position, next).iter().any(is_watched_put)
             && holds(&due);
