@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::message::{Malformed, MessageBuffer, PREFIX_LEN};
+use super::message::{HEAD_LEN, Malformed, MessageBuffer, PREFIX_LEN};
 use super::request::GrpcRequest;
 use super::stream::Stream;
 use crate::common::fuzz::{FuzzTarget, same_however_split, texts};
@@ -35,7 +35,7 @@ fn check_messages(input: &[u8]) -> bool {
                     Err(_) => return messages,
                 }
             }
-            assert!(buffer.buffered().len() < PREFIX_LEN + MAX_MESSAGE);
+            assert!(buffer.buffered().len() < PREFIX_LEN + MAX_MESSAGE.max(HEAD_LEN));
         }
         messages
     });
