@@ -57,9 +57,11 @@ impl EndpointSession<'_> {
         }
         let request =
             RangeRequest { key: ABSENT_KEY.into(), serializable: true, keys_only: true, ..Default::default() };
-        if clock::timeout(MAX_LAG, self.send_auxiliary::<RangeResponse>(method::RANGE, &request)).await.is_ok() {
-            // The request itself reports a refusal or a failure.
-            return Ok(());
+        match clock::timeout(MAX_LAG, self.send_auxiliary::<RangeResponse>(method::RANGE, &request)).await {
+            Ok(Err(failed @ Interrupted::Failed(_))) if !failed.is_method_barred() => return Err(failed),
+            // A refusal also shows that the member has got as far as the token.
+            Ok(_) => return Ok(()),
+            Err(_) => {}
         }
         let (url, seconds) = (self.endpoint.url(), MAX_LAG.as_secs());
         let text = format!("{url} has not answered a read in {seconds} s; it may be cut off from its cluster");

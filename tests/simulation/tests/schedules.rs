@@ -58,6 +58,7 @@ schedules! {
     a_fence_holds_behind_a_restored_entry,
     an_unsent_write_waits_for_its_preparation_without_end,
     every_waiting_call_opens_a_connection,
+    a_defragmentation_follows_a_check_that_has_failed,
     calls_wait_behind_responses_that_nobody_wants,
     a_defragmentation_waits_for_a_member_that_lacks_its_token,
     a_watch_stream_keeps_an_outdated_login_for_good,
