@@ -21,7 +21,7 @@ unsafe fn arguments(key: *const c_char, prev_value: *const c_char, len: usize, t
 /// and then after every third of that time, with a refresh (etcd_set_options_set_refresh). Unless `prev_value` is empty
 /// (NULL, 0), only a key with that value is refreshed, so that the call ends when another program has taken the key.
 /// Failures of endpoints are logged as warnings and retried. Any number of threads may call it at once.
-/// Over v3 a refresh takes three round trips, and may need a new connection, so the TTL should last at least 15.
+/// Over v3 a refresh is three requests, and each may need a new connection, so the TTL should last 30 round trips.
 ///
 /// It blocks, and returns only with an error; a NULL context sets no limit. It never creates or deletes the key, which
 /// expires `ttl_ms` after the last refresh. The outcome is ETCD_APPLIED if any refresh succeeded. Time counts while the

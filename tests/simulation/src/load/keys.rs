@@ -18,7 +18,7 @@ use crate::world;
 pub const DIRECTORY: &str = "/keys";
 
 /// What the header asks for at `etcd_keys_keep_alive`.
-const MIN_ROUND_TRIPS_IN_TTL: u64 = 15;
+const MIN_ROUND_TRIPS_IN_TTL: u64 = 30;
 
 pub(super) fn run(program: &Program, pause_ms: u64, limits: Limits) {
     let mut random = Seeded::new(program.below(u64::MAX));

@@ -86,6 +86,6 @@ pub enum Exception {
     SetWasResent,
     /// One request gets two new tokens at most.
     TokenHasExpiredThrice,
-    /// A key is kept alive only if its TTL leaves time for a refresh on a new connection.
+    /// A key is kept alive only if its TTL leaves time for refreshes on new connections.
     TtlIsTooShortForLink,
 }
