@@ -46,6 +46,8 @@ struct Contest<'a> {
     store: V3Store,
     contenders: Contenders<'a>,
     ttl: Duration,
+    /// Whether some of the processes are Go's.
+    is_mixed: bool,
     random: Seeded,
     /// Up to the current one.
     steps: Vec<Step>,
@@ -74,6 +76,7 @@ pub(super) fn run_at(
         store: laboratory.member(0).oracle().v3(),
         contenders: Contenders::start(laboratory, endpoints, programs, ttl_seconds, seed.sequence(0)),
         ttl: Duration::from_secs(ttl_seconds),
+        is_mixed: programs.iter().any(|program| *program != programs[0]),
         random: seed.sequence(1),
         steps: Vec::new(),
         suspects: BTreeMap::new(),
@@ -176,8 +179,13 @@ impl Contest<'_> {
         let cut = laboratory.cut_off_from_peers(leader)?;
         sleep(self.within_leases());
         frozen.end();
-        self.successor(&holder);
-        self.wait_for_loss(&holder);
+        if self.is_mixed {
+            // A Go waiter that watches at the former leader never learns of its turn, and holds up the queue.
+            sleep(self.ttl * 2);
+        } else {
+            self.successor(&holder);
+            self.wait_for_loss(&holder);
+        }
         self.bring_back(leader, expired_before, cut);
         Ok(())
     }
