@@ -3339,7 +3339,8 @@ etcd_status etcd_maintenance_status(struct etcd_client *client,
  * Rewrites one member's database, which returns the space that compaction has freed to the file system. The member
  * serves nothing meanwhile, so defragment one at a time. A NULL context means no deadline, and the header timeout
  * does not apply. The call fails when the server has not answered a ping within 5 s; a proxy for HTTP/2 answers in its
- * place. etcd carries on if the call ends. Requires the role root while authentication is enabled.
+ * place. etcd carries on if the call ends. Requires the role root while authentication is enabled. A call with a token
+ * and no deadline first sends a read, and fails if that has no answer within 30 s: the member may be cut off.
  *
  * Statuses and `endpoint` as for etcd_maintenance_status.
  * ETCD_ERR_INVALID_ARGUMENT: also if endpoint is NULL.
@@ -3389,7 +3390,7 @@ etcd_status etcd_maintenance_move_leader(struct etcd_client *client,
  * Saves one member's database in the file `path`, for `etcdutl snapshot restore`. The namespace does not apply. Memory
  * use does not grow with the database. A NULL context means no deadline, and the header timeout does not apply. The call
  * fails when the server has not answered a ping within 5 s, or has sent no data for 2 minutes. `progress` may be NULL.
- * Requires the role root while authentication is enabled.
+ * Requires the role root while authentication is enabled. The token is checked as by etcd_maintenance_defragment.
  *
  * The snapshot is written beside `path` with mode 0600, checked against etcd's digest, flushed to the disk, and then
  * renamed to `path`. After a failure `path` is as it was. Only a process that dies meanwhile leaves the temporary
@@ -3918,7 +3919,7 @@ struct etcd_future *etcd_keys_delete_async(struct etcd_client *client,
  * sent, or since the call began.
  * ETCD_ERR_INVALID_ARGUMENT: client, key or prev_value is invalid as for etcd_keys_set, or ttl_ms is not between 1 ms
  * and 200 years.
- * ETCD_ERR_UNSUPPORTED: etcd is older than 2.3, or the key is a directory on v3.
+ * ETCD_ERR_UNSUPPORTED: etcd is older than 2.3, or over v3 as for etcd_keys_set; or the key is a directory on v3.
  * ETCD_ERR_API_NOT_SERVED, ETCD_ERR_TOO_LARGE, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK,
  * ETCD_ERR_NO_MEMORY, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
  */

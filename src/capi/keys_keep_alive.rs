@@ -35,7 +35,7 @@ unsafe fn arguments(key: *const c_char, prev_value: *const c_char, len: usize, t
 /// sent, or since the call began.
 /// ETCD_ERR_INVALID_ARGUMENT: client, key or prev_value is invalid as for etcd_keys_set, or ttl_ms is not between 1 ms
 /// and 200 years.
-/// ETCD_ERR_UNSUPPORTED: etcd is older than 2.3, or the key is a directory on v3.
+/// ETCD_ERR_UNSUPPORTED: etcd is older than 2.3, or over v3 as for etcd_keys_set; or the key is a directory on v3.
 /// ETCD_ERR_API_NOT_SERVED, ETCD_ERR_TOO_LARGE, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK,
 /// ETCD_ERR_NO_MEMORY, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
 #[unsafe(no_mangle)]

@@ -55,7 +55,8 @@ pub unsafe extern "C" fn etcd_maintenance_status(
 /// Rewrites one member's database, which returns the space that compaction has freed to the file system. The member
 /// serves nothing meanwhile, so defragment one at a time. A NULL context means no deadline, and the header timeout
 /// does not apply. The call fails when the server has not answered a ping within 5 s; a proxy for HTTP/2 answers in its
-/// place. etcd carries on if the call ends. Requires the role root while authentication is enabled.
+/// place. etcd carries on if the call ends. Requires the role root while authentication is enabled. A call with a token
+/// and no deadline first sends a read, and fails if that has no answer within 30 s: the member may be cut off.
 ///
 /// Statuses and `endpoint` as for etcd_maintenance_status.
 /// ETCD_ERR_INVALID_ARGUMENT: also if endpoint is NULL.
@@ -126,7 +127,7 @@ pub unsafe extern "C" fn etcd_maintenance_move_leader(
 /// Saves one member's database in the file `path`, for `etcdutl snapshot restore`. The namespace does not apply. Memory
 /// use does not grow with the database. A NULL context means no deadline, and the header timeout does not apply. The call
 /// fails when the server has not answered a ping within 5 s, or has sent no data for 2 minutes. `progress` may be NULL.
-/// Requires the role root while authentication is enabled.
+/// Requires the role root while authentication is enabled. The token is checked as by etcd_maintenance_defragment.
 ///
 /// The snapshot is written beside `path` with mode 0600, checked against etcd's digest, flushed to the disk, and then
 /// renamed to `path`. After a failure `path` is as it was. Only a process that dies meanwhile leaves the temporary

@@ -7,8 +7,8 @@ use std::time::Duration;
 use super::elections::Elections;
 use super::endpoint_session::{decode, grpc_target};
 use super::login::Login;
-use super::maintenance::ABSENT_KEY;
-use super::messages::{RangeRequest, RangeResponse};
+use super::maintenance::probe_read;
+use super::messages::RangeResponse;
 use super::refusal::RefusalKind;
 use super::{Api, method, refusal};
 use crate::cluster::endpoint::Endpoint;
@@ -42,9 +42,8 @@ pub async fn is_alive(api: &Api, endpoint: &Endpoint, timeout: Duration) -> Resu
 
 /// A read of an absent key. It needs the quorum unless it is `serializable`.
 pub fn probe_request(serializable: bool, login: Option<&Login>) -> Result<GrpcRequest> {
-    let request = RangeRequest { key: ABSENT_KEY.into(), serializable, keys_only: true, ..Default::default() };
     let token = login.and_then(|login| login.token().cloned());
-    Ok(GrpcRequest::read(method::RANGE, encode(&request)?, token))
+    Ok(GrpcRequest::read(method::RANGE, encode(&probe_read(serializable))?, token))
 }
 
 fn last_login(api: &Api, endpoint: &Endpoint) -> Option<Arc<Login>> {

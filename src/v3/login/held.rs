@@ -18,8 +18,8 @@ use crate::net::grpc::status::{Code, Refusal};
 use crate::rt::clock;
 use crate::rt::future::first;
 use crate::v3::endpoint_session::{EndpointSession, Interrupted, Result};
-use crate::v3::maintenance::ABSENT_KEY;
-use crate::v3::messages::{RangeRequest, RangeResponse};
+use crate::v3::maintenance::probe_read;
+use crate::v3::messages::RangeResponse;
 use crate::v3::method;
 
 /// How long a token may go without any response. It is also the least time between two logins for that reason.
@@ -55,9 +55,7 @@ impl EndpointSession<'_> {
         if self.login(None).await?.is_none_or(|login| login.log_index.is_none()) {
             return Ok(());
         }
-        let request =
-            RangeRequest { key: ABSENT_KEY.into(), serializable: true, keys_only: true, ..Default::default() };
-        match clock::timeout(MAX_LAG, self.send_auxiliary::<RangeResponse>(method::RANGE, &request)).await {
+        match clock::timeout(MAX_LAG, self.send_auxiliary::<RangeResponse>(method::RANGE, &probe_read(true))).await {
             Ok(Err(failed @ Interrupted::Failed(_))) if !failed.is_method_barred() => return Err(failed),
             // A refusal also shows that the member has got as far as the token.
             Ok(_) => return Ok(()),

@@ -14,5 +14,5 @@ mod request;
 pub mod snapshot;
 
 pub use self::leader::MoveLeader;
-pub use self::probes::{ABSENT_KEY, Health, Revision, ServesV3, Version};
+pub use self::probes::{ABSENT_KEY, Health, Revision, ServesV3, Version, probe_read};
 pub use self::request::Recipient;

@@ -45,7 +45,7 @@ impl Procedure for Health {
                 Ok(_) | Err(Interrupted::Refused(_)) => {}
                 Err(interrupted) => return Err(interrupted),
             }
-            let request = RangeRequest { key: ABSENT_KEY.into(), keys_only: true, ..Default::default() };
+            let request = probe_read(false);
             match session.send_with_token::<RangeResponse>(method::RANGE, &request, session.last_token()).await {
                 Ok(_) | Err(Interrupted::Refused(_)) => Ok(Value::Flag(true)),
                 Err(Interrupted::Failed(Failed::NotSent(error)))
@@ -73,7 +73,7 @@ impl Procedure for Revision {
 
     fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
-            let request = RangeRequest { key: ABSENT_KEY.into(), keys_only: true, ..Default::default() };
+            let request = probe_read(false);
             let revision = match session.send::<RangeResponse>(method::RANGE, &request, Effect::Read).await {
                 Ok(response) => decode::index(response.header.unwrap_or_default().revision),
                 Err(Interrupted::Refused(_)) => 0,
@@ -93,8 +93,7 @@ impl Procedure for ServesV3 {
 
     fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
-            let request =
-                RangeRequest { key: ABSENT_KEY.into(), serializable: true, keys_only: true, ..Default::default() };
+            let request = probe_read(true);
             let mut result = session.send_auxiliary::<RangeResponse>(method::RANGE, &request).await;
             // kine lacks serializable reads. etcd gets one first, because it needs no quorum.
             if let Err(Interrupted::Failed(Failed::NotSent(error))) = &result
@@ -114,3 +113,8 @@ impl Procedure for ServesV3 {
 
 /// A key for probes. No key that the library writes begins like this.
 pub const ABSENT_KEY: &str = "\0etcd_client";
+
+/// The cheapest read. Unless it is `serializable`, it needs the quorum.
+pub fn probe_read(serializable: bool) -> RangeRequest {
+    RangeRequest { key: ABSENT_KEY.into(), serializable, keys_only: true, ..Default::default() }
+}

@@ -40,7 +40,7 @@ const MAX_PROBE_KEY_LEN: usize = 64 << 10;
 
 /// The limit of new logins in a row without progress on a stream. One is enough unless users or roles are being
 /// changed.
-const MAX_RENEWALS: u32 = 3;
+const MAX_LOGINS_IN_A_ROW: u32 = 3;
 
 pub struct Keeper {
     api: Api,
@@ -134,7 +134,7 @@ impl Keeper {
         let (open, endpoint) = Box::pin(self.open()).await?;
         // Opening consumed the notification for the slots added meanwhile, so take them now.
         self.waiting.extend(self.api.state.watches.take().added);
-        let mut stream = Stream::new(open, endpoint, self.setbacks.renewals < MAX_RENEWALS);
+        let mut stream = Stream::new(open, endpoint, self.setbacks.renewals < MAX_LOGINS_IN_A_ROW);
         let (ended, progressed, was_trusted) = {
             let Setbacks { silent_streams, oversized, .. } = &mut self.setbacks;
             let mut stream_loop = StreamLoop::new(&self.api, &mut stream, *silent_streams, oversized.as_ref());
