@@ -110,7 +110,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_ready(
 /// Two losses can go unnoticed without _set_state. Before 3.4.36 and 3.5.18, etcd erases the deletes of the revision at
 /// which it compacts: a watch that resumes exactly there has lost its history, but continues if that revision also put
 /// a watched key. And a new cluster looks like the old one if it has the same id and has passed the watcher's revision.
-/// With _set_state, the first is still possible at the revision of _set_after_revision.
+/// With _set_state, the first is still possible in the revision that follows that of _set_after_revision.
 ///
 /// ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION, ETCD_ERR_CLOSED, ETCD_ERR_FORKED and ETCD_ERR_PANIC are final: every
 /// later call returns the same error. After any other error, call again. The watcher continues at the same position,

@@ -47,6 +47,8 @@ pub struct Continuity {
     summary: Option<Box<Summary>>,
     /// Set until the watch has left its position: a compaction can erase deletes while etcd gets to its history.
     may_miss_deletes: bool,
+    /// Whether progress has taken the watch past the position that it was given.
+    has_progressed: bool,
 }
 
 impl Continuity {
@@ -60,6 +62,7 @@ impl Continuity {
             was_interrupted: false,
             summary: None,
             may_miss_deletes: false,
+            has_progressed: false,
         }
     }
 
@@ -75,6 +78,7 @@ impl Continuity {
 
     pub fn on_progress(&mut self) {
         self.may_miss_deletes = false;
+        self.has_progressed = true;
     }
 
     pub fn is_same_stream(&self, creation: &Creation) -> bool {
@@ -190,7 +194,7 @@ impl Continuity {
 
     /// A program may start at the first revision that etcd still has. Later, a state is safer and costs no error.
     fn trusts_puts(&self, settings: &WatchSettings) -> bool {
-        !settings.state || self.summary.is_none()
+        !settings.state || (self.summary.is_none() && !self.has_progressed)
     }
 }
 

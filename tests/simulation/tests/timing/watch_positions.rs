@@ -1,9 +1,9 @@
 //! When the position of a watcher or a mirror moves without an event, and when it must not.
 
 use etcd_test_harness::capi::refusal_codes::*;
-use etcd_test_harness::{Client, KvWatch, KvWatcher};
+use etcd_test_harness::{Client, KvWatch, KvWatcher, Txn};
 use etcd_test_simulation::etcd::Version;
-use etcd_test_simulation::network::{self, Host};
+use etcd_test_simulation::network::{self, Condition, Host};
 use etcd_test_simulation::world::{Setup, World, simulate, sleep};
 
 use crate::fixture::*;
@@ -129,4 +129,26 @@ fn a_delete_that_an_old_server_erases_is_reported_whenever_the_compaction_comes(
             assert_eq!(ready(&client, KvWatch::default().after(erased)).batch().revision, next);
         });
     }
+}
+
+#[test]
+fn a_watcher_with_a_state_that_has_moved_by_progress_alone_loses_no_delete_beside_a_put() {
+    simulate(Setup { version: Version::V3_4_23, ..Setup::default() }, |world| {
+        let saved = put(world, "k/gone");
+        let client = client_of(world, &[1]);
+        let watcher = ready(&client, KvWatch { skip_puts: true, ..KvWatch::prefix().with_state().after(saved) });
+        let passed = put(world, "other");
+        sleep(ms(9000));
+        assert_eq!(watcher.revision(), passed);
+
+        let partition = Condition::Partition(vec![CLIENT]).impose();
+        network::reset_connections(CLIENT);
+        as_other_client(world, |client| {
+            let erased = client.kv().commit(&Txn::new().put("k/new", "v").delete("k/gone")).expect("a commit").revision;
+            client.kv().compact(erased, true).expect("a compaction");
+        });
+        put(world, "other");
+        partition.lift();
+        assert!(watcher.next_within(20_000).expect("a state").is_state);
+    });
 }
