@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::time::Duration;
 
-use etcd_test_harness::capi::refusal_codes::ETCD_API_AUTH_FAILED;
+use etcd_test_harness::capi::refusal_codes::{ETCD_API_AUTH_FAILED, ETCD_API_INVALID_AUTH_TOKEN};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Context, KvWatch};
 use etcd_test_simulation::etcd::Treatment::*;
@@ -227,7 +227,7 @@ fn a_watcher_whose_new_tokens_are_all_refused_reports_that() {
         });
         let watcher = client_of(world, &[0]).kv().watch("k", &KvWatch::default()).expect("a watcher");
         let failure = watcher.ready().expect_err("no watch");
-        assert!(failure.message.contains("invalid auth token"), "{failure:?}");
+        assert_eq!((failure.status, failure.api_code), (ETCD_ERR_API, ETCD_API_INVALID_AUTH_TOKEN), "{failure:?}");
         assert_eq!(times_of(world, Login).len(), 3);
     });
 }

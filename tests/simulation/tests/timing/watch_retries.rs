@@ -169,13 +169,16 @@ fn a_state_arrives_in_smaller_pages_if_large_ones_time_out() {
 
 #[test]
 fn a_stream_that_the_only_endpoint_has_given_to_a_silent_member_is_overtaken_by_another() {
-    on_cluster(|world| {
-        let mut probes = 0;
-        treat(world, move |_, asked| {
-            probes += u32::from(asked == WatchProbe);
-            if asked == WatchProbe && probes == 1 { Ignore } else { Serve }
+    for (idle_timeout_ms, overtaken_at) in [(None, 2000), (Some(1000), 750)] {
+        on_cluster(move |world| {
+            let mut probes = 0;
+            treat(world, move |_, asked| {
+                probes += u32::from(asked == WatchProbe);
+                if asked == WatchProbe && probes == 1 { Ignore } else { Serve }
+            });
+            let options = KvWatch { idle_timeout_ms, ..KvWatch::default() };
+            let watcher = client_of(world, &[1]).kv().watch("k", &options).expect("a watcher");
+            assert_eq!(timed(|| watcher.ready()), (Ok(()), ms(overtaken_at)));
         });
-        let watcher = client_of(world, &[1]).kv().watch("k", &KvWatch::default()).expect("a watcher");
-        assert_eq!(timed(|| watcher.ready()), (Ok(()), ms(2000)));
-    });
+    }
 }
