@@ -119,8 +119,8 @@ impl V3Follower {
         loop {
             match guard.slot.next().await {
                 SlotUpdate::Created(header, endpoint, _) => {
-                    Box::pin(self.on_created(&header, &endpoint)).await?;
-                    guard.created = Some((endpoint, index(header.revision)));
+                    let revision = Box::pin(self.on_created(&header, &endpoint)).await?;
+                    guard.created = Some((endpoint, revision));
                 }
                 SlotUpdate::Events(response) => self.on_events(*response, &mut guard).await?,
                 SlotUpdate::Progress(revision) => self.position.skip_to(index(revision).saturating_add(1)),
@@ -148,8 +148,9 @@ impl V3Follower {
         }
     }
 
-    async fn on_created(&mut self, header: &ResponseHeader, endpoint: &Endpoint) -> std::result::Result<(), Stopped> {
-        let (id, revision) = (header.cluster_id, index(header.revision));
+    /// Returns the store's revision.
+    async fn on_created(&mut self, header: &ResponseHeader, endpoint: &Endpoint) -> std::result::Result<u64, Stopped> {
+        let (id, mut revision) = (header.cluster_id, index(header.revision));
         // A grpc-proxy does not always report the cluster id.
         if id != 0 {
             let began_on = *self.cluster_id.get_or_insert(id);
@@ -161,14 +162,17 @@ impl V3Follower {
         // Either the member lags or the cluster was recreated with the same name. A quorum read distinguishes the two.
         // A watch that a grpc-proxy has merged has no revision.
         if revision == 0 || self.position.is_ahead_of_quorum(revision) {
-            let revision = cluster_revision(&self.api).await?;
-            if self.position.is_ahead_of_quorum(revision) {
-                let text = format!("a store at index {revision}, which is less than it had");
+            let current = cluster_revision(&self.api).await?;
+            if self.position.is_ahead_of_quorum(current) {
+                let text = format!("a store at index {current}, which is less than it had");
                 return Err(Stopped::Lost(malformed(endpoint, &text)));
+            }
+            if revision == 0 {
+                revision = current;
             }
         }
         self.position.on_registered(revision);
-        Ok(())
+        Ok(revision)
     }
 
     async fn on_events(&mut self, response: WatchResponse, guard: &mut SlotGuard) -> Result<()> {
