@@ -184,6 +184,9 @@ impl Contest<'_> {
             sleep(self.ttl * 2);
         } else {
             self.successor(&holder);
+        }
+        let is_go = self.is_mixed && holder.process >= self.contenders.count() / 2;
+        if !is_go {
             self.wait_for_loss(&holder);
         }
         self.bring_back(leader, expired_before, cut);

@@ -21,7 +21,7 @@ mod users;
 mod version;
 mod watch;
 
-use std::cell::{Ref, RefCell};
+use std::cell::{Cell, Ref, RefCell};
 use std::rc::Rc;
 use std::time::Duration;
 
@@ -59,6 +59,8 @@ pub struct Etcd {
     draining: Signal,
     requests: RefCell<Vec<Request>>,
     interceptor: RefCell<Option<Interceptor>>,
+    /// How often all tokens have expired so far.
+    pub token_expiries: Cell<usize>,
 }
 
 type Interceptor = Box<dyn FnMut(&Request) -> Treatment>;
@@ -91,8 +93,9 @@ impl Etcd {
     /// Starts a cluster that has a leader. With `has_users`, every call needs the login of `USER`.
     pub fn start(version: Version, members: usize, has_users: bool, latency: Duration) -> Rc<Etcd> {
         let consensus = RefCell::new(Consensus::new(version, Cluster::new(1, members, has_users), members));
-        let (changed, draining, requests, interceptor) = Default::default();
-        let etcd = Rc::new(Etcd { version, latency, consensus, changed, draining, requests, interceptor });
+        let (changed, draining, requests, interceptor, token_expiries) = Default::default();
+        let etcd =
+            Rc::new(Etcd { version, latency, consensus, changed, draining, requests, interceptor, token_expiries });
         (0..members).for_each(|member| etcd.listen(member));
         let ticking = etcd.clone();
         Process::WORLD.spawn(async move {

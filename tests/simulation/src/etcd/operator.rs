@@ -78,6 +78,7 @@ impl Etcd {
 
     /// As after five minutes without use: `simpleTokenTTLKeeper` in `auth/simple_token.go`.
     pub fn expire_tokens(&self) {
+        self.token_expiries.set(self.token_expiries.get() + 1);
         self.change(|consensus| {
             for member in &mut consensus.members {
                 member.forgotten_tokens = consensus.clusters[member.cluster].log.len();

@@ -128,7 +128,7 @@ pub(super) fn watch(program: &Program) {
                 world::sleep(Duration::from_millis(100));
             }
             Err(failure) if failure.status == ETCD_ERR_DEADLINE_EXCEEDED => {}
-            Err(failure) => program.check_failure("a watcher of the keys API", &failure),
+            Err(failure) => program.check_failure("a watcher of the keys API", &failure, 0),
         }
     }
 }

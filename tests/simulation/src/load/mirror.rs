@@ -15,6 +15,9 @@ use crate::schedule::{Keys, LOAD_ENDS_AT};
 /// The header promises an age below this while a mirror is connected.
 const MAX_AGE_MS: i64 = 5000;
 
+/// How long a mirror may stay old after its first state, while nothing is wrong.
+const MAX_CATCHING_UP: Duration = Duration::from_secs(20);
+
 struct Mirrored<'a> {
     program: &'a Program,
     keys: Keys,
@@ -29,10 +32,14 @@ pub(super) fn run(program: &Program, keys: Keys, renews_ms: Option<u64>) {
         let mirrored = Mirrored { program, keys, range: KeyRange::prefix(keys.prefix()), mirror };
         let renews_at = renews_ms.map(|ms| machine::now() + Duration::from_millis(program.below(2 * ms)));
         // A first state is as old as its download has taken.
-        let mut has_caught_up = false;
+        let (mut has_caught_up, mut catching_up) = (false, (machine::now(), None));
         while program.pause(pause_ms) && renews_at.is_none_or(|at| machine::now() < at) {
             mirrored.check_age();
-            has_caught_up |= (0..MAX_AGE_MS / 2).contains(&mirrored.mirror.age_ms());
+            if mirrored.mirror.age_ms() < 0 || !program.trouble().has_stayed(catching_up.1) {
+                catching_up = (machine::now(), program.trouble().calm());
+            }
+            has_caught_up |= (0..MAX_AGE_MS / 2).contains(&mirrored.mirror.age_ms())
+                || machine::now() > catching_up.0 + MAX_CATCHING_UP;
             if has_caught_up && program.trouble().calm().is_some() && mirrored.mirror.age_ms() >= MAX_AGE_MS {
                 program.report_late(Check::MirrorBehind, "its age has reached 5 s while nothing was wrong");
             }

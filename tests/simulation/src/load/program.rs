@@ -132,6 +132,7 @@ impl Program {
             Limit::CancelAfter(ms) => (Some(cancelled_after(ms)), Some(Duration::from_millis(ms))),
         };
         let (shared, began, calm) = (&self.shared, machine::now(), self.trouble().calm());
+        let earlier_expiries = self.etcd().token_expiries.get();
         let result = shared.open_calls.watch(self.judge(), &self.load, name, time, || call(context.as_deref()));
         let (host, ms) = (self.host(), (machine::now() - began).as_millis());
         self.judge().count("calls", 1);
@@ -151,7 +152,7 @@ impl Program {
                 trace::write(level, format_args!("{host}: {name} ({limit:?}) fails after {ms} ms{outcome}: {message}"));
             }
         }
-        result.inspect_err(|failure| self.check_failure(name, failure))
+        result.inspect_err(|failure| self.check_failure(name, failure, earlier_expiries))
     }
 
     /// Like `call`, for one that waits for nothing but its response.
@@ -179,11 +180,14 @@ impl Program {
         delays.sum()
     }
 
-    pub(super) fn check_failure(&self, name: &str, failure: &Failure) {
+    /// `earlier_expiries` counts the expiries of tokens before the call began.
+    pub(super) fn check_failure(&self, name: &str, failure: &Failure, earlier_expiries: usize) {
         let has_wrong_password = || self.shared.schedule.has_fault(|kind| kind == Kind::NewPassword);
-        let expiries = self.shared.schedule.faults.iter().filter(|fault| fault.kind == Kind::ExpireTokens).count();
+        let expiries = self.etcd().token_expiries.get();
         let is_explained = match (failure.status, failure.api_code) {
-            (_, ETCD_API_INVALID_AUTH_TOKEN) if expiries > 2 && self.trouble().calm().is_none() => {
+            (_, ETCD_API_INVALID_AUTH_TOKEN)
+                if expiries > earlier_expiries.max(2) && self.trouble().calm().is_none() =>
+            {
                 self.judge().except(Exception::TokenHasExpiredThrice);
                 true
             }

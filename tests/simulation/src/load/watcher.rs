@@ -48,7 +48,7 @@ pub(super) fn run(program: &Program, watching: Watching) {
                         Level::Notice,
                         format_args!("{}: a watcher reports: {}", program.host(), failure.message),
                     );
-                    program.check_failure("a watcher", &failure);
+                    program.check_failure("a watcher", &failure, 0);
                     last_failure = failure.message.clone();
                     if has_lost_history(&mut check, &failure) {
                         break;
