@@ -1981,37 +1981,6 @@ etcd_status etcd_client_set_endpoints(struct etcd_client *client,
 ETCD_API etcd_protocol etcd_client_protocol(const struct etcd_client *client);
 
 /**
- * Gets the versions of the responding server and its cluster. The caller frees the result with
- * etcd_server_version_free. This call blocks.
- *
- * ETCD_ERR_INVALID_ARGUMENT: client or version is NULL.
- * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_CLUSTER, ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_EMPTY_BODY,
- * ETCD_ERR_API, ETCD_ERR_TOO_LARGE, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC,
- * ETCD_ERR_NO_MEMORY, ETCD_ERR_INTERNAL.
- */
-ETCD_API
-etcd_status etcd_client_version(struct etcd_client *client,
-                                const struct etcd_context *context,
-                                struct etcd_server_version **version,
-                                struct etcd_error **error);
-
-/**
- * Returns the server version, such as "3.4.23", or NULL if v is NULL. The string is borrowed.
- */
-ETCD_API const char *etcd_server_version_server(const struct etcd_server_version *v);
-
-/**
- * Returns the cluster version, such as "3.4.0", or "not_decided" while the cluster starts. The string is borrowed. It
- * is empty for an etcd before 3.6 whose client port serves only gRPC. Returns NULL if v is NULL.
- */
-ETCD_API const char *etcd_server_version_cluster(const struct etcd_server_version *v);
-
-/**
- * Frees a version. NULL is ignored. May be called from any thread.
- */
-ETCD_API void etcd_server_version_free(struct etcd_server_version *v);
-
-/**
  * Replaces the endpoints with the client URLs that the members advertise. Configured endpoints (or those of the last
  * etcd_client_set_endpoints) that are not advertised are kept after them as a last resort, in case the advertised URLs
  * are unreachable. URLs that this client cannot or must not use are skipped with a logged warning; a client with only
@@ -2037,6 +2006,11 @@ ETCD_API
 etcd_status etcd_client_sync(struct etcd_client *client,
                              const struct etcd_context *context,
                              struct etcd_error **error);
+
+/**
+ * Starts etcd_client_sync asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+ */
+ETCD_API struct etcd_future *etcd_client_sync_async(struct etcd_client *client, const struct etcd_context *context);
 
 /**
  * Syncs immediately and then every `interval_ms` milliseconds on the calling thread, like the Go client's AutoSync. It
@@ -2081,6 +2055,54 @@ etcd_status etcd_client_start_auto_sync(struct etcd_client *client,
 ETCD_API etcd_status etcd_client_stop_auto_sync(struct etcd_client *client);
 
 /**
+ * Gets the versions of the responding server and its cluster. The caller frees the result with
+ * etcd_server_version_free. This call blocks.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client or version is NULL.
+ * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_CLUSTER, ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_EMPTY_BODY,
+ * ETCD_ERR_API, ETCD_ERR_TOO_LARGE, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC,
+ * ETCD_ERR_NO_MEMORY, ETCD_ERR_INTERNAL.
+ */
+ETCD_API
+etcd_status etcd_client_version(struct etcd_client *client,
+                                const struct etcd_context *context,
+                                struct etcd_server_version **version,
+                                struct etcd_error **error);
+
+/**
+ * Starts etcd_client_version asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_version.
+ */
+ETCD_API struct etcd_future *etcd_client_version_async(struct etcd_client *client, const struct etcd_context *context);
+
+/**
+ * Like etcd_future_take_response, for etcd_client_version_async. `version` may be NULL. The caller frees it with
+ * etcd_server_version_free.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+ * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_future_take_version(struct etcd_future *future,
+                                     struct etcd_server_version **version,
+                                     struct etcd_error **error);
+
+/**
+ * Returns the server version, such as "3.4.23", or NULL if v is NULL. The string is borrowed.
+ */
+ETCD_API const char *etcd_server_version_server(const struct etcd_server_version *v);
+
+/**
+ * Returns the cluster version, such as "3.4.0", or "not_decided" while the cluster starts. The string is borrowed. It
+ * is empty for an etcd before 3.6 whose client port serves only gRPC. Returns NULL if v is NULL.
+ */
+ETCD_API const char *etcd_server_version_cluster(const struct etcd_server_version *v);
+
+/**
+ * Frees a version. NULL is ignored. May be called from any thread.
+ */
+ETCD_API void etcd_server_version_free(struct etcd_server_version *v);
+
+/**
  * Reports whether a member has a leader and can commit, according to its /health. `endpoint` is the URL of the member
  * to check, or NULL for the first endpoint that responds. The URL need not be one of the client's endpoints, but only
  * those receive the client's user name and password. This call blocks.
@@ -2104,6 +2126,23 @@ etcd_status etcd_client_health(struct etcd_client *client,
                                struct etcd_error **error);
 
 /**
+ * Starts etcd_client_health asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_bool.
+ */
+ETCD_API
+struct etcd_future *etcd_client_health_async(struct etcd_client *client,
+                                             const struct etcd_context *context,
+                                             const char *endpoint);
+
+/**
+ * Like etcd_future_take_response, for etcd_auth_status_async and etcd_client_health_async. `value` may be NULL, and is
+ * set to false on failure.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+ * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ */
+ETCD_API etcd_status etcd_future_take_bool(struct etcd_future *future, bool *value, struct etcd_error **error);
+
+/**
  * Gets the statistics of /v2/stats as the server's unmodified JSON. `kind` is "self" (the responding member), "store"
  * (its operations) or "leader" (the progress of the followers). For "leader", the call locates the leader among the
  * endpoints. The caller frees the text with etcd_string_free. If `len` is not NULL, it receives the length without the
@@ -2123,6 +2162,27 @@ etcd_status etcd_client_stats(struct etcd_client *client,
                               char **json,
                               size_t *len,
                               struct etcd_error **error);
+
+/**
+ * Starts etcd_client_stats asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_string.
+ */
+ETCD_API
+struct etcd_future *etcd_client_stats_async(struct etcd_client *client,
+                                            const struct etcd_context *context,
+                                            const char *kind);
+
+/**
+ * Like etcd_future_take_response, for etcd_client_stats_async. The caller frees `text` with etcd_string_free. `len`
+ * receives its length without the NUL. Either output may be NULL.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+ * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_future_take_string(struct etcd_future *future,
+                                    char **text,
+                                    size_t *len,
+                                    struct etcd_error **error);
 
 /**
  * Gets the client's counters in the text format of Prometheus, to append to a service's own page: calls and their
@@ -2412,6 +2472,25 @@ etcd_status etcd_keys_get(struct etcd_client *client,
                           struct etcd_error **error);
 
 /**
+ * Starts etcd_keys_get asynchronously and returns a future immediately. Take the result with
+ * etcd_future_take_response. The caller frees the future with etcd_future_free. All arguments are copied, and the
+ * client may be freed while the call runs. May be called from any thread and inside library callbacks.
+ *
+ * Any number of calls may be in flight. They share the background thread and at most 64 connections per endpoint;
+ * further calls are queued. Time in the queue counts against the deadline, and a call that expires there has sent
+ * nothing. A NULL context means the client's request timeout, measured from now, so pass your own context for a burst
+ * that may take longer.
+ *
+ * Returns NULL only when out of memory. Invalid arguments, ETCD_ERR_CLOSED and ETCD_ERR_FORKED are reported through
+ * the future.
+ */
+ETCD_API
+struct etcd_future *etcd_keys_get_async(struct etcd_client *client,
+                                        const struct etcd_context *context,
+                                        const char *key,
+                                        const struct etcd_get_options *options);
+
+/**
  * Sets a key to a value, or creates a directory, under the conditions in `options`. `value_len` is the length in
  * bytes, or ETCD_STRLEN for a NUL-terminated value. `options` and `response` may be NULL. Over v3 the value may
  * contain any bytes. Over v2 it must be UTF-8, because etcd would silently replace invalid bytes; otherwise the call
@@ -2444,6 +2523,18 @@ etcd_status etcd_keys_set(struct etcd_client *client,
                           struct etcd_error **error);
 
 /**
+ * Starts etcd_keys_set asynchronously; see etcd_keys_get_async. Calls in flight may be applied in any order. If the
+ * order matters, wait for each call before starting the next.
+ */
+ETCD_API
+struct etcd_future *etcd_keys_set_async(struct etcd_client *client,
+                                        const struct etcd_context *context,
+                                        const char *key,
+                                        const char *value,
+                                        size_t value_len,
+                                        const struct etcd_set_options *options);
+
+/**
  * Creates a key, or fails with ETCD_API_NODE_EXIST if it exists. Equivalent to etcd_keys_set with ETCD_PREV_NO_EXIST.
  * The request is retried on another endpoint only if the first endpoint cannot have applied it.
  *
@@ -2457,6 +2548,16 @@ etcd_status etcd_keys_create(struct etcd_client *client,
                              size_t value_len,
                              struct etcd_response **response,
                              struct etcd_error **error);
+
+/**
+ * Starts etcd_keys_create asynchronously; see etcd_keys_get_async.
+ */
+ETCD_API
+struct etcd_future *etcd_keys_create_async(struct etcd_client *client,
+                                           const struct etcd_context *context,
+                                           const char *key,
+                                           const char *value,
+                                           size_t value_len);
 
 /**
  * Updates a key, or fails with ETCD_API_KEY_NOT_FOUND if it does not exist. Removes the key's TTL. Equivalent to
@@ -2473,6 +2574,16 @@ etcd_status etcd_keys_update(struct etcd_client *client,
                              size_t value_len,
                              struct etcd_response **response,
                              struct etcd_error **error);
+
+/**
+ * Starts etcd_keys_update asynchronously; see etcd_keys_get_async.
+ */
+ETCD_API
+struct etcd_future *etcd_keys_update_async(struct etcd_client *client,
+                                           const struct etcd_context *context,
+                                           const char *key,
+                                           const char *value,
+                                           size_t value_len);
 
 /**
  * Creates a key below `dir`, named after the server's index so that names sort in creation order. The response's node
@@ -2492,6 +2603,17 @@ etcd_status etcd_keys_create_in_order(struct etcd_client *client,
                                       struct etcd_error **error);
 
 /**
+ * Starts etcd_keys_create_in_order asynchronously; see etcd_keys_get_async.
+ */
+ETCD_API
+struct etcd_future *etcd_keys_create_in_order_async(struct etcd_client *client,
+                                                    const struct etcd_context *context,
+                                                    const char *dir,
+                                                    const char *value,
+                                                    size_t value_len,
+                                                    const struct etcd_create_in_order_options *options);
+
+/**
  * Deletes a key, or a directory if `options` allow it. `options` may be NULL. The request is retried on another
  * endpoint only if the first endpoint cannot have applied it.
  *
@@ -2508,6 +2630,33 @@ etcd_status etcd_keys_delete(struct etcd_client *client,
                              const struct etcd_delete_options *options,
                              struct etcd_response **response,
                              struct etcd_error **error);
+
+/**
+ * Starts etcd_keys_delete asynchronously; see etcd_keys_get_async.
+ */
+ETCD_API
+struct etcd_future *etcd_keys_delete_async(struct etcd_client *client,
+                                           const struct etcd_context *context,
+                                           const char *key,
+                                           const struct etcd_delete_options *options);
+
+/**
+ * Takes the result of an asynchronous keys call. `response` may be NULL; otherwise the caller frees it with
+ * etcd_response_free. A result, whether response or error, can be taken only once. The response is parsed on the
+ * calling thread. Never blocks. May be called from any thread and inside callbacks.
+ *
+ * Returns the status that the blocking version of the call would return, or one of those below. If the result of a
+ * write cannot be taken, etcd_error_outcome reports that the write may have been applied.
+ *
+ * ETCD_ERR_NOT_READY: the call is still running.
+ * ETCD_ERR_ALREADY_TAKEN: the result was already taken.
+ * ETCD_ERR_INVALID_ARGUMENT: future is NULL or does not belong to a keys call; the result is not consumed.
+ * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_future_take_response(struct etcd_future *future,
+                                      struct etcd_response **response,
+                                      struct etcd_error **error);
 
 /**
  * Returns etcd's name for the action, such as "get", "set" or "compareAndSwap", or NULL if response is NULL.
@@ -2803,6 +2952,11 @@ etcd_status etcd_members_list(struct etcd_client *client,
                               struct etcd_error **error);
 
 /**
+ * Starts etcd_members_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
+ */
+ETCD_API struct etcd_future *etcd_members_list_async(struct etcd_client *client, const struct etcd_context *context);
+
+/**
  * Adds a member with the given peer URL, such as "http://10.0.0.4:2380". If `added` is not NULL, it receives a list
  * that holds only the new member, with its assigned id; the caller frees it with etcd_members_free. The member counts
  * towards the quorum immediately, so start it promptly, with this URL and --initial-cluster-state existing. While
@@ -2826,6 +2980,14 @@ etcd_status etcd_members_add(struct etcd_client *client,
                              const char *peer_url,
                              struct etcd_members **added,
                              struct etcd_error **error);
+
+/**
+ * Starts etcd_members_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
+ */
+ETCD_API
+struct etcd_future *etcd_members_add_async(struct etcd_client *client,
+                                           const struct etcd_context *context,
+                                           const char *peer_url);
 
 /**
  * Like etcd_members_add, but adds a learner: it receives the data, and does not count towards the quorum until
@@ -2873,6 +3035,14 @@ etcd_status etcd_members_remove(struct etcd_client *client,
                                 struct etcd_error **error);
 
 /**
+ * Starts etcd_members_remove asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+ */
+ETCD_API
+struct etcd_future *etcd_members_remove_async(struct etcd_client *client,
+                                              const struct etcd_context *context,
+                                              const char *member_id);
+
+/**
  * Replaces the peer URLs of a member. The URLs are copied, trimmed and sorted.
  *
  * Statuses as for etcd_members_add.
@@ -2889,6 +3059,15 @@ etcd_status etcd_members_update(struct etcd_client *client,
                                 struct etcd_error **error);
 
 /**
+ * Starts etcd_members_update asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+ */
+ETCD_API
+struct etcd_future *etcd_members_update_async(struct etcd_client *client,
+                                              const struct etcd_context *context,
+                                              const char *member_id,
+                                              const struct etcd_strings *peer_urls);
+
+/**
  * Gets the cluster's leader, as a list with one member. The caller frees it with etcd_members_free.
  *
  * Statuses as for etcd_members_list.
@@ -2902,6 +3081,23 @@ etcd_status etcd_members_leader(struct etcd_client *client,
                                 const struct etcd_context *context,
                                 struct etcd_members **leader,
                                 struct etcd_error **error);
+
+/**
+ * Starts etcd_members_leader asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
+ */
+ETCD_API struct etcd_future *etcd_members_leader_async(struct etcd_client *client, const struct etcd_context *context);
+
+/**
+ * Like etcd_future_take_response, for etcd_members_list_async, etcd_members_add_async and etcd_members_leader_async.
+ * `members` may be NULL. The caller frees the list with etcd_members_free.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+ * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_future_take_members(struct etcd_future *future,
+                                     struct etcd_members **members,
+                                     struct etcd_error **error);
 
 /**
  * Returns the number of members, or 0 if members is NULL.
@@ -2967,6 +3163,11 @@ etcd_status etcd_auth_enable(struct etcd_client *client,
                              struct etcd_error **error);
 
 /**
+ * Starts etcd_auth_enable asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+ */
+ETCD_API struct etcd_future *etcd_auth_enable_async(struct etcd_client *client, const struct etcd_context *context);
+
+/**
  * Disables authentication, so that all requests are permitted. Users and roles are kept. While authentication is
  * enabled, every call of the auth API except etcd_auth_status requires a user with the role root.
  *
@@ -2977,6 +3178,11 @@ ETCD_API
 etcd_status etcd_auth_disable(struct etcd_client *client,
                               const struct etcd_context *context,
                               struct etcd_error **error);
+
+/**
+ * Starts etcd_auth_disable asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+ */
+ETCD_API struct etcd_future *etcd_auth_disable_async(struct etcd_client *client, const struct etcd_context *context);
 
 /**
  * Reports whether authentication is enabled. Requires no user. `enabled` is set to false on failure. This is a read,
@@ -2996,6 +3202,11 @@ etcd_status etcd_auth_status(struct etcd_client *client,
                              const struct etcd_context *context,
                              bool *enabled,
                              struct etcd_error **error);
+
+/**
+ * Starts etcd_auth_status asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_bool.
+ */
+ETCD_API struct etcd_future *etcd_auth_status_async(struct etcd_client *client, const struct etcd_context *context);
 
 /**
  * Gets the revision of the users and roles of v3, which rises with each change to them. `revision` may be NULL, and is
@@ -3034,6 +3245,15 @@ etcd_status etcd_auth_user_add(struct etcd_client *client,
                                struct etcd_error **error);
 
 /**
+ * Starts etcd_auth_user_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+ */
+ETCD_API
+struct etcd_future *etcd_auth_user_add_async(struct etcd_client *client,
+                                             const struct etcd_context *context,
+                                             const char *user,
+                                             const char *password);
+
+/**
  * Adds a user who has no password. A client acts as this user if it has no credentials, the common name of its
  * certificate is the user's name, and etcd runs with --client-cert-auth. This call always speaks v3: grant the user's
  * roles with a client that has ETCD_PROTOCOL_V3.
@@ -3063,6 +3283,16 @@ etcd_status etcd_auth_user_change_password(struct etcd_client *client,
                                            struct etcd_error **error);
 
 /**
+ * Starts etcd_auth_user_change_password asynchronously; see etcd_keys_get_async. Take the result with
+ * etcd_future_take.
+ */
+ETCD_API
+struct etcd_future *etcd_auth_user_change_password_async(struct etcd_client *client,
+                                                         const struct etcd_context *context,
+                                                         const char *user,
+                                                         const char *password);
+
+/**
  * Removes a user.
  *
  * Statuses as for etcd_auth_user_change_password.
@@ -3073,6 +3303,14 @@ etcd_status etcd_auth_user_remove(struct etcd_client *client,
                                   const struct etcd_context *context,
                                   const char *user,
                                   struct etcd_error **error);
+
+/**
+ * Starts etcd_auth_user_remove asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+ */
+ETCD_API
+struct etcd_future *etcd_auth_user_remove_async(struct etcd_client *client,
+                                                const struct etcd_context *context,
+                                                const char *user);
 
 /**
  * Lists the names of a user's roles, as known to the responding member. The caller frees the list with
@@ -3091,6 +3329,14 @@ etcd_status etcd_auth_user_get(struct etcd_client *client,
                                struct etcd_error **error);
 
 /**
+ * Starts etcd_auth_user_get asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_strings.
+ */
+ETCD_API
+struct etcd_future *etcd_auth_user_get_async(struct etcd_client *client,
+                                             const struct etcd_context *context,
+                                             const char *user);
+
+/**
  * Lists the names of all users. The caller frees the list with etcd_strings_free.
  *
  * Statuses as for etcd_auth_status.
@@ -3102,6 +3348,11 @@ etcd_status etcd_auth_user_list(struct etcd_client *client,
                                 const struct etcd_context *context,
                                 struct etcd_strings **users,
                                 struct etcd_error **error);
+
+/**
+ * Starts etcd_auth_user_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_strings.
+ */
+ETCD_API struct etcd_future *etcd_auth_user_list_async(struct etcd_client *client, const struct etcd_context *context);
 
 /**
  * Grants roles to a user. Over v2, etcd grants all of them or, on failure, none. It also accepts roles that do not
@@ -3120,6 +3371,15 @@ etcd_status etcd_auth_user_grant(struct etcd_client *client,
                                  struct etcd_error **error);
 
 /**
+ * Starts etcd_auth_user_grant asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+ */
+ETCD_API
+struct etcd_future *etcd_auth_user_grant_async(struct etcd_client *client,
+                                               const struct etcd_context *context,
+                                               const char *user,
+                                               const struct etcd_strings *roles);
+
+/**
  * Revokes roles from a user: all of them or, on failure, none. Over v3 the call can be interrupted between two roles,
  * like etcd_auth_user_grant.
  *
@@ -3133,6 +3393,27 @@ etcd_status etcd_auth_user_revoke(struct etcd_client *client,
                                   const char *user,
                                   const struct etcd_strings *roles,
                                   struct etcd_error **error);
+
+/**
+ * Starts etcd_auth_user_revoke asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+ */
+ETCD_API
+struct etcd_future *etcd_auth_user_revoke_async(struct etcd_client *client,
+                                                const struct etcd_context *context,
+                                                const char *user,
+                                                const struct etcd_strings *roles);
+
+/**
+ * Like etcd_future_take_response, for etcd_auth_user_get_async, etcd_auth_user_list_async and
+ * etcd_auth_role_list_async. `strings` may be NULL. The caller frees the list with etcd_strings_free.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+ * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_future_take_strings(struct etcd_future *future,
+                                     struct etcd_strings **strings,
+                                     struct etcd_error **error);
 
 /**
  * Adds a role without permissions. Role names follow the same rules as user names.
@@ -3149,6 +3430,14 @@ etcd_status etcd_auth_role_add(struct etcd_client *client,
                                struct etcd_error **error);
 
 /**
+ * Starts etcd_auth_role_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+ */
+ETCD_API
+struct etcd_future *etcd_auth_role_add_async(struct etcd_client *client,
+                                             const struct etcd_context *context,
+                                             const char *role);
+
+/**
  * Removes a role. Over v2, users who have the role keep its name, and etcd_auth_user_get fails for them until it is
  * revoked. Over v3 they lose the role.
  *
@@ -3161,6 +3450,14 @@ etcd_status etcd_auth_role_remove(struct etcd_client *client,
                                   const struct etcd_context *context,
                                   const char *role,
                                   struct etcd_error **error);
+
+/**
+ * Starts etcd_auth_role_remove asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+ */
+ETCD_API
+struct etcd_future *etcd_auth_role_remove_async(struct etcd_client *client,
+                                                const struct etcd_context *context,
+                                                const char *role);
 
 /**
  * Lists the keys that a role may read and write. Each entry is a key, or a prefix that ends in "*". A v3 range that is
@@ -3181,6 +3478,14 @@ etcd_status etcd_auth_role_get(struct etcd_client *client,
                                struct etcd_error **error);
 
 /**
+ * Starts etcd_auth_role_get asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_prefixes.
+ */
+ETCD_API
+struct etcd_future *etcd_auth_role_get_async(struct etcd_client *client,
+                                             const struct etcd_context *context,
+                                             const char *role);
+
+/**
  * Lists the names of all roles, including the built-in role root. The caller frees the list with etcd_strings_free.
  *
  * Statuses as for etcd_auth_status.
@@ -3192,6 +3497,11 @@ etcd_status etcd_auth_role_list(struct etcd_client *client,
                                 const struct etcd_context *context,
                                 struct etcd_strings **roles,
                                 struct etcd_error **error);
+
+/**
+ * Starts etcd_auth_role_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_strings.
+ */
+ETCD_API struct etcd_future *etcd_auth_role_list_async(struct etcd_client *client, const struct etcd_context *context);
 
 /**
  * Grants a role permission to read or write keys. "/a" matches that key only, "/a*" matches every key with that
@@ -3215,6 +3525,16 @@ etcd_status etcd_auth_role_grant_kv(struct etcd_client *client,
                                     struct etcd_error **error);
 
 /**
+ * Starts etcd_auth_role_grant_kv asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+ */
+ETCD_API
+struct etcd_future *etcd_auth_role_grant_kv_async(struct etcd_client *client,
+                                                  const struct etcd_context *context,
+                                                  const char *role,
+                                                  const struct etcd_strings *prefixes,
+                                                  etcd_permission permission);
+
+/**
  * Revokes permissions from a role. Permissions that the role does not have are ignored, provided that it has at least
  * one of those listed.
  *
@@ -3229,6 +3549,29 @@ etcd_status etcd_auth_role_revoke_kv(struct etcd_client *client,
                                      const struct etcd_strings *prefixes,
                                      etcd_permission permission,
                                      struct etcd_error **error);
+
+/**
+ * Starts etcd_auth_role_revoke_kv asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+ */
+ETCD_API
+struct etcd_future *etcd_auth_role_revoke_kv_async(struct etcd_client *client,
+                                                   const struct etcd_context *context,
+                                                   const char *role,
+                                                   const struct etcd_strings *prefixes,
+                                                   etcd_permission permission);
+
+/**
+ * Like etcd_future_take_response, for etcd_auth_role_get_async. Either output may be NULL. The caller frees both lists
+ * with etcd_strings_free.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+ * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_future_take_prefixes(struct etcd_future *future,
+                                      struct etcd_strings **read_prefixes,
+                                      struct etcd_strings **write_prefixes,
+                                      struct etcd_error **error);
 
 /**
  * Grants a role a permission on the keys from `key` up to but excluding `range_end`. NULL and 0 mean only `key`; NULL
@@ -3627,31 +3970,6 @@ etcd_status etcd_future_on_ready(struct etcd_future *future,
                                  etcd_drop_fn drop);
 
 /**
- * Frees a future, and its result if that was not taken. NULL is ignored. May be called from any thread, inside
- * callbacks, and while the call is in flight. The call continues and its callback still runs; cancel it first if you
- * do not need the result. In a forked child, an inherited future is left untouched.
- */
-ETCD_API void etcd_future_free(struct etcd_future *future);
-
-/**
- * Takes the result of an asynchronous keys call. `response` may be NULL; otherwise the caller frees it with
- * etcd_response_free. A result, whether response or error, can be taken only once. The response is parsed on the
- * calling thread. Never blocks. May be called from any thread and inside callbacks.
- *
- * Returns the status that the blocking version of the call would return, or one of those below. If the result of a
- * write cannot be taken, etcd_error_outcome reports that the write may have been applied.
- *
- * ETCD_ERR_NOT_READY: the call is still running.
- * ETCD_ERR_ALREADY_TAKEN: the result was already taken.
- * ETCD_ERR_INVALID_ARGUMENT: future is NULL or does not belong to a keys call; the result is not consumed.
- * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
- */
-ETCD_API
-etcd_status etcd_future_take_response(struct etcd_future *future,
-                                      struct etcd_response **response,
-                                      struct etcd_error **error);
-
-/**
  * Takes the status of any asynchronous call and discards its value. Intended for calls that have no value. Otherwise
  * like etcd_future_take_response.
  *
@@ -3661,75 +3979,11 @@ etcd_status etcd_future_take_response(struct etcd_future *future,
 ETCD_API etcd_status etcd_future_take(struct etcd_future *future, struct etcd_error **error);
 
 /**
- * Like etcd_future_take_response, for etcd_members_list_async, etcd_members_add_async and etcd_members_leader_async.
- * `members` may be NULL. The caller frees the list with etcd_members_free.
- *
- * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
- * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ * Frees a future, and its result if that was not taken. NULL is ignored. May be called from any thread, inside
+ * callbacks, and while the call is in flight. The call continues and its callback still runs; cancel it first if you
+ * do not need the result. In a forked child, an inherited future is left untouched.
  */
-ETCD_API
-etcd_status etcd_future_take_members(struct etcd_future *future,
-                                     struct etcd_members **members,
-                                     struct etcd_error **error);
-
-/**
- * Like etcd_future_take_response, for etcd_auth_user_get_async, etcd_auth_user_list_async and
- * etcd_auth_role_list_async. `strings` may be NULL. The caller frees the list with etcd_strings_free.
- *
- * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
- * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
- */
-ETCD_API
-etcd_status etcd_future_take_strings(struct etcd_future *future,
-                                     struct etcd_strings **strings,
-                                     struct etcd_error **error);
-
-/**
- * Like etcd_future_take_response, for etcd_auth_role_get_async. Either output may be NULL. The caller frees both lists
- * with etcd_strings_free.
- *
- * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
- * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
- */
-ETCD_API
-etcd_status etcd_future_take_prefixes(struct etcd_future *future,
-                                      struct etcd_strings **read_prefixes,
-                                      struct etcd_strings **write_prefixes,
-                                      struct etcd_error **error);
-
-/**
- * Like etcd_future_take_response, for etcd_auth_status_async and etcd_client_health_async. `value` may be NULL, and is
- * set to false on failure.
- *
- * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
- * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
- */
-ETCD_API etcd_status etcd_future_take_bool(struct etcd_future *future, bool *value, struct etcd_error **error);
-
-/**
- * Like etcd_future_take_response, for etcd_client_stats_async. The caller frees `text` with etcd_string_free. `len`
- * receives its length without the NUL. Either output may be NULL.
- *
- * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
- * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
- */
-ETCD_API
-etcd_status etcd_future_take_string(struct etcd_future *future,
-                                    char **text,
-                                    size_t *len,
-                                    struct etcd_error **error);
-
-/**
- * Like etcd_future_take_response, for etcd_client_version_async. `version` may be NULL. The caller frees it with
- * etcd_server_version_free.
- *
- * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
- * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
- */
-ETCD_API
-etcd_status etcd_future_take_version(struct etcd_future *future,
-                                     struct etcd_server_version **version,
-                                     struct etcd_error **error);
+ETCD_API void etcd_future_free(struct etcd_future *future);
 
 /**
  * Creates a queue. Starts no thread and opens no descriptor. The caller frees it with etcd_queue_free. Returns NULL
@@ -3830,77 +4084,6 @@ etcd_status etcd_watcher_start(struct etcd_watcher *watcher,
                                struct etcd_error **error);
 
 /**
- * Starts etcd_keys_get asynchronously and returns a future immediately. Take the result with
- * etcd_future_take_response. The caller frees the future with etcd_future_free. All arguments are copied, and the
- * client may be freed while the call runs. May be called from any thread and inside library callbacks.
- *
- * Any number of calls may be in flight. They share the background thread and at most 64 connections per endpoint;
- * further calls are queued. Time in the queue counts against the deadline, and a call that expires there has sent
- * nothing. A NULL context means the client's request timeout, measured from now, so pass your own context for a burst
- * that may take longer.
- *
- * Returns NULL only when out of memory. Invalid arguments, ETCD_ERR_CLOSED and ETCD_ERR_FORKED are reported through
- * the future.
- */
-ETCD_API
-struct etcd_future *etcd_keys_get_async(struct etcd_client *client,
-                                        const struct etcd_context *context,
-                                        const char *key,
-                                        const struct etcd_get_options *options);
-
-/**
- * Starts etcd_keys_set asynchronously; see etcd_keys_get_async. Calls in flight may be applied in any order. If the
- * order matters, wait for each call before starting the next.
- */
-ETCD_API
-struct etcd_future *etcd_keys_set_async(struct etcd_client *client,
-                                        const struct etcd_context *context,
-                                        const char *key,
-                                        const char *value,
-                                        size_t value_len,
-                                        const struct etcd_set_options *options);
-
-/**
- * Starts etcd_keys_create asynchronously; see etcd_keys_get_async.
- */
-ETCD_API
-struct etcd_future *etcd_keys_create_async(struct etcd_client *client,
-                                           const struct etcd_context *context,
-                                           const char *key,
-                                           const char *value,
-                                           size_t value_len);
-
-/**
- * Starts etcd_keys_update asynchronously; see etcd_keys_get_async.
- */
-ETCD_API
-struct etcd_future *etcd_keys_update_async(struct etcd_client *client,
-                                           const struct etcd_context *context,
-                                           const char *key,
-                                           const char *value,
-                                           size_t value_len);
-
-/**
- * Starts etcd_keys_create_in_order asynchronously; see etcd_keys_get_async.
- */
-ETCD_API
-struct etcd_future *etcd_keys_create_in_order_async(struct etcd_client *client,
-                                                    const struct etcd_context *context,
-                                                    const char *dir,
-                                                    const char *value,
-                                                    size_t value_len,
-                                                    const struct etcd_create_in_order_options *options);
-
-/**
- * Starts etcd_keys_delete asynchronously; see etcd_keys_get_async.
- */
-ETCD_API
-struct etcd_future *etcd_keys_delete_async(struct etcd_client *client,
-                                           const struct etcd_context *context,
-                                           const char *key,
-                                           const struct etcd_delete_options *options);
-
-/**
  * Keeps an existing key alive, over v2 and v3: sets its TTL to `ttl_ms` milliseconds, rounded up to seconds, at once
  * and then after every third of that time, with a refresh (etcd_set_options_set_refresh). Unless `prev_value` is empty
  * (NULL, 0), only a key with that value is refreshed, so that the call ends when another program has taken the key.
@@ -3944,189 +4127,6 @@ struct etcd_future *etcd_keys_keep_alive_async(struct etcd_client *client,
                                                const char *prev_value,
                                                size_t prev_value_len,
                                                int64_t ttl_ms);
-
-/**
- * Starts etcd_members_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
- */
-ETCD_API struct etcd_future *etcd_members_list_async(struct etcd_client *client, const struct etcd_context *context);
-
-/**
- * Starts etcd_members_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
- */
-ETCD_API
-struct etcd_future *etcd_members_add_async(struct etcd_client *client,
-                                           const struct etcd_context *context,
-                                           const char *peer_url);
-
-/**
- * Starts etcd_members_remove asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
- */
-ETCD_API
-struct etcd_future *etcd_members_remove_async(struct etcd_client *client,
-                                              const struct etcd_context *context,
-                                              const char *member_id);
-
-/**
- * Starts etcd_members_update asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
- */
-ETCD_API
-struct etcd_future *etcd_members_update_async(struct etcd_client *client,
-                                              const struct etcd_context *context,
-                                              const char *member_id,
-                                              const struct etcd_strings *peer_urls);
-
-/**
- * Starts etcd_members_leader asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
- */
-ETCD_API struct etcd_future *etcd_members_leader_async(struct etcd_client *client, const struct etcd_context *context);
-
-/**
- * Starts etcd_auth_enable asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
- */
-ETCD_API struct etcd_future *etcd_auth_enable_async(struct etcd_client *client, const struct etcd_context *context);
-
-/**
- * Starts etcd_auth_disable asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
- */
-ETCD_API struct etcd_future *etcd_auth_disable_async(struct etcd_client *client, const struct etcd_context *context);
-
-/**
- * Starts etcd_auth_status asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_bool.
- */
-ETCD_API struct etcd_future *etcd_auth_status_async(struct etcd_client *client, const struct etcd_context *context);
-
-/**
- * Starts etcd_auth_user_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
- */
-ETCD_API
-struct etcd_future *etcd_auth_user_add_async(struct etcd_client *client,
-                                             const struct etcd_context *context,
-                                             const char *user,
-                                             const char *password);
-
-/**
- * Starts etcd_auth_user_change_password asynchronously; see etcd_keys_get_async. Take the result with
- * etcd_future_take.
- */
-ETCD_API
-struct etcd_future *etcd_auth_user_change_password_async(struct etcd_client *client,
-                                                         const struct etcd_context *context,
-                                                         const char *user,
-                                                         const char *password);
-
-/**
- * Starts etcd_auth_user_remove asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
- */
-ETCD_API
-struct etcd_future *etcd_auth_user_remove_async(struct etcd_client *client,
-                                                const struct etcd_context *context,
-                                                const char *user);
-
-/**
- * Starts etcd_auth_user_get asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_strings.
- */
-ETCD_API
-struct etcd_future *etcd_auth_user_get_async(struct etcd_client *client,
-                                             const struct etcd_context *context,
-                                             const char *user);
-
-/**
- * Starts etcd_auth_user_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_strings.
- */
-ETCD_API struct etcd_future *etcd_auth_user_list_async(struct etcd_client *client, const struct etcd_context *context);
-
-/**
- * Starts etcd_auth_user_grant asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
- */
-ETCD_API
-struct etcd_future *etcd_auth_user_grant_async(struct etcd_client *client,
-                                               const struct etcd_context *context,
-                                               const char *user,
-                                               const struct etcd_strings *roles);
-
-/**
- * Starts etcd_auth_user_revoke asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
- */
-ETCD_API
-struct etcd_future *etcd_auth_user_revoke_async(struct etcd_client *client,
-                                                const struct etcd_context *context,
-                                                const char *user,
-                                                const struct etcd_strings *roles);
-
-/**
- * Starts etcd_auth_role_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
- */
-ETCD_API
-struct etcd_future *etcd_auth_role_add_async(struct etcd_client *client,
-                                             const struct etcd_context *context,
-                                             const char *role);
-
-/**
- * Starts etcd_auth_role_remove asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
- */
-ETCD_API
-struct etcd_future *etcd_auth_role_remove_async(struct etcd_client *client,
-                                                const struct etcd_context *context,
-                                                const char *role);
-
-/**
- * Starts etcd_auth_role_get asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_prefixes.
- */
-ETCD_API
-struct etcd_future *etcd_auth_role_get_async(struct etcd_client *client,
-                                             const struct etcd_context *context,
-                                             const char *role);
-
-/**
- * Starts etcd_auth_role_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_strings.
- */
-ETCD_API struct etcd_future *etcd_auth_role_list_async(struct etcd_client *client, const struct etcd_context *context);
-
-/**
- * Starts etcd_auth_role_grant_kv asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
- */
-ETCD_API
-struct etcd_future *etcd_auth_role_grant_kv_async(struct etcd_client *client,
-                                                  const struct etcd_context *context,
-                                                  const char *role,
-                                                  const struct etcd_strings *prefixes,
-                                                  etcd_permission permission);
-
-/**
- * Starts etcd_auth_role_revoke_kv asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
- */
-ETCD_API
-struct etcd_future *etcd_auth_role_revoke_kv_async(struct etcd_client *client,
-                                                   const struct etcd_context *context,
-                                                   const char *role,
-                                                   const struct etcd_strings *prefixes,
-                                                   etcd_permission permission);
-
-/**
- * Starts etcd_client_sync asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
- */
-ETCD_API struct etcd_future *etcd_client_sync_async(struct etcd_client *client, const struct etcd_context *context);
-
-/**
- * Starts etcd_client_version asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_version.
- */
-ETCD_API struct etcd_future *etcd_client_version_async(struct etcd_client *client, const struct etcd_context *context);
-
-/**
- * Starts etcd_client_health asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_bool.
- */
-ETCD_API
-struct etcd_future *etcd_client_health_async(struct etcd_client *client,
-                                             const struct etcd_context *context,
-                                             const char *endpoint);
-
-/**
- * Starts etcd_client_stats asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_string.
- */
-ETCD_API
-struct etcd_future *etcd_client_stats_async(struct etcd_client *client,
-                                            const struct etcd_context *context,
-                                            const char *kind);
 
 /**
  * Creates options with default values. The caller frees them with etcd_kv_get_options_free. Never returns NULL:
@@ -4515,6 +4515,24 @@ etcd_status etcd_kv_get(struct etcd_client *client,
                         struct etcd_error **error);
 
 /**
+ * Starts etcd_kv_get asynchronously and returns a future immediately. Take the result with
+ * etcd_future_take_kv_response. The caller frees the future with etcd_future_free. All arguments are copied, and the
+ * client may be freed while the call runs. May be called from any thread and inside library callbacks.
+ *
+ * Any number of calls may be in flight. Those that cannot be sent yet are queued, and that time counts against the
+ * deadline. A NULL context means the client's request timeout, measured from now.
+ *
+ * Returns NULL only when out of memory. Invalid arguments, ETCD_ERR_CLOSED and ETCD_ERR_FORKED are reported through
+ * the future.
+ */
+ETCD_API
+struct etcd_future *etcd_kv_get_async(struct etcd_client *client,
+                                      const struct etcd_context *context,
+                                      const char *key,
+                                      size_t key_len,
+                                      const struct etcd_kv_get_options *options);
+
+/**
  * Sets the value of a key. Both may contain any byte. Without _set_lease, _set_ttl_ms or _set_ignore_lease the key
  * becomes permanent, whatever lease it had. The revision of the response is the key's new mod revision. Context,
  * options, response and threads are as for etcd_kv_get.
@@ -4542,6 +4560,19 @@ etcd_status etcd_kv_put(struct etcd_client *client,
                         struct etcd_error **error);
 
 /**
+ * Starts etcd_kv_put asynchronously; see etcd_kv_get_async. Calls in flight may be applied in any order. If the order
+ * matters, use a transaction or wait for each call before starting the next.
+ */
+ETCD_API
+struct etcd_future *etcd_kv_put_async(struct etcd_client *client,
+                                      const struct etcd_context *context,
+                                      const char *key,
+                                      size_t key_len,
+                                      const char *value,
+                                      size_t value_len,
+                                      const struct etcd_kv_put_options *options);
+
+/**
  * Deletes a key, or with options a range of keys. A missing key is not an error; etcd_kv_response_count returns the
  * number of deleted keys. Otherwise like etcd_kv_put.
  *
@@ -4556,6 +4587,16 @@ etcd_status etcd_kv_delete(struct etcd_client *client,
                            const struct etcd_kv_delete_options *options,
                            struct etcd_kv_response **response,
                            struct etcd_error **error);
+
+/**
+ * Starts etcd_kv_delete asynchronously; see etcd_kv_get_async.
+ */
+ETCD_API
+struct etcd_future *etcd_kv_delete_async(struct etcd_client *client,
+                                         const struct etcd_context *context,
+                                         const char *key,
+                                         size_t key_len,
+                                         const struct etcd_kv_delete_options *options);
 
 /**
  * Runs a transaction atomically; all its writes get one revision. A comparison that does not hold is not an error:
@@ -4578,6 +4619,15 @@ etcd_status etcd_kv_commit(struct etcd_client *client,
                            struct etcd_error **error);
 
 /**
+ * Starts etcd_kv_commit asynchronously; see etcd_kv_get_async. The transaction may be changed or freed as soon as this
+ * function returns.
+ */
+ETCD_API
+struct etcd_future *etcd_kv_commit_async(struct etcd_client *client,
+                                         const struct etcd_context *context,
+                                         const struct etcd_kv_txn *txn);
+
+/**
  * Discards the history before `revision`, in the whole store and not only in the client's namespace. If `physical` is
  * nonzero, waits until the member has removed it from its database. Context and threads are as for etcd_kv_get.
  *
@@ -4591,6 +4641,18 @@ etcd_status etcd_kv_compact(struct etcd_client *client,
                             int64_t revision,
                             int physical,
                             struct etcd_error **error);
+
+/**
+ * Like etcd_future_take_response, for etcd_kv_get_async and the other key-value calls. `response` may be NULL. The
+ * caller frees it with etcd_kv_response_free.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+ * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_future_take_kv_response(struct etcd_future *future,
+                                         struct etcd_kv_response **response,
+                                         struct etcd_error **error);
 
 /**
  * Returns the store's revision at the time of the response, also for a read of an older revision. After a write, it is
@@ -4692,68 +4754,6 @@ ETCD_API int64_t etcd_kv_mod_revision(const struct etcd_kv *kv);
 ETCD_API int64_t etcd_kv_lease(const struct etcd_kv *kv);
 
 /**
- * Starts etcd_kv_get asynchronously and returns a future immediately. Take the result with
- * etcd_future_take_kv_response. The caller frees the future with etcd_future_free. All arguments are copied, and the
- * client may be freed while the call runs. May be called from any thread and inside library callbacks.
- *
- * Any number of calls may be in flight. Those that cannot be sent yet are queued, and that time counts against the
- * deadline. A NULL context means the client's request timeout, measured from now.
- *
- * Returns NULL only when out of memory. Invalid arguments, ETCD_ERR_CLOSED and ETCD_ERR_FORKED are reported through
- * the future.
- */
-ETCD_API
-struct etcd_future *etcd_kv_get_async(struct etcd_client *client,
-                                      const struct etcd_context *context,
-                                      const char *key,
-                                      size_t key_len,
-                                      const struct etcd_kv_get_options *options);
-
-/**
- * Starts etcd_kv_put asynchronously; see etcd_kv_get_async. Calls in flight may be applied in any order. If the order
- * matters, use a transaction or wait for each call before starting the next.
- */
-ETCD_API
-struct etcd_future *etcd_kv_put_async(struct etcd_client *client,
-                                      const struct etcd_context *context,
-                                      const char *key,
-                                      size_t key_len,
-                                      const char *value,
-                                      size_t value_len,
-                                      const struct etcd_kv_put_options *options);
-
-/**
- * Starts etcd_kv_delete asynchronously; see etcd_kv_get_async.
- */
-ETCD_API
-struct etcd_future *etcd_kv_delete_async(struct etcd_client *client,
-                                         const struct etcd_context *context,
-                                         const char *key,
-                                         size_t key_len,
-                                         const struct etcd_kv_delete_options *options);
-
-/**
- * Starts etcd_kv_commit asynchronously; see etcd_kv_get_async. The transaction may be changed or freed as soon as this
- * function returns.
- */
-ETCD_API
-struct etcd_future *etcd_kv_commit_async(struct etcd_client *client,
-                                         const struct etcd_context *context,
-                                         const struct etcd_kv_txn *txn);
-
-/**
- * Like etcd_future_take_response, for etcd_kv_get_async and the other key-value calls. `response` may be NULL. The
- * caller frees it with etcd_kv_response_free.
- *
- * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
- * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
- */
-ETCD_API
-etcd_status etcd_future_take_kv_response(struct etcd_future *future,
-                                         struct etcd_kv_response **response,
-                                         struct etcd_error **error);
-
-/**
  * Creates a scan of the keys that etcd_kv_get would return for `key` and `options`, which are copied. Sends nothing.
  * The caller frees the scan with etcd_kv_scan_free. May be called from any thread and inside callbacks.
  *
@@ -4844,6 +4844,16 @@ etcd_status etcd_lease_grant(struct etcd_client *client,
                              struct etcd_error **error);
 
 /**
+ * Starts etcd_lease_grant asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_lease. The
+ * caller frees the future with etcd_future_free. A lease that nobody takes stays until it expires.
+ */
+ETCD_API
+struct etcd_future *etcd_lease_grant_async(struct etcd_client *client,
+                                           const struct etcd_context *context,
+                                           int64_t ttl_ms,
+                                           int64_t id_or_0);
+
+/**
  * Ends a lease and deletes its keys. The context, threads and other statuses are as for etcd_lease_grant.
  *
  * ETCD_ERR_API with ETCD_API_LEASE_NOT_FOUND: the lease does not exist.
@@ -4853,6 +4863,15 @@ etcd_status etcd_lease_revoke(struct etcd_client *client,
                               const struct etcd_context *context,
                               int64_t lease,
                               struct etcd_error **error);
+
+/**
+ * Starts etcd_lease_revoke asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take. The caller
+ * frees the future with etcd_future_free.
+ */
+ETCD_API
+struct etcd_future *etcd_lease_revoke_async(struct etcd_client *client,
+                                            const struct etcd_context *context,
+                                            int64_t lease);
 
 /**
  * Renews a lease once. `*ttl_ms` receives its TTL in milliseconds, or 0 after a failure; `ttl_ms` may be NULL. Count
@@ -4868,6 +4887,15 @@ etcd_status etcd_lease_keep_alive(struct etcd_client *client,
                                   int64_t lease,
                                   int64_t *ttl_ms,
                                   struct etcd_error **error);
+
+/**
+ * Starts etcd_lease_keep_alive asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_lease. The
+ * caller frees the future with etcd_future_free.
+ */
+ETCD_API
+struct etcd_future *etcd_lease_keep_alive_async(struct etcd_client *client,
+                                                const struct etcd_context *context,
+                                                int64_t lease);
 
 /**
  * Reads how long a lease lasts. If `keys` is not 0, also lists those of its keys that are in the client's namespace.
@@ -4897,34 +4925,6 @@ etcd_status etcd_lease_list(struct etcd_client *client,
                             const struct etcd_context *context,
                             struct etcd_leases **leases,
                             struct etcd_error **error);
-
-/**
- * Starts etcd_lease_grant asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_lease. The
- * caller frees the future with etcd_future_free. A lease that nobody takes stays until it expires.
- */
-ETCD_API
-struct etcd_future *etcd_lease_grant_async(struct etcd_client *client,
-                                           const struct etcd_context *context,
-                                           int64_t ttl_ms,
-                                           int64_t id_or_0);
-
-/**
- * Starts etcd_lease_revoke asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take. The caller
- * frees the future with etcd_future_free.
- */
-ETCD_API
-struct etcd_future *etcd_lease_revoke_async(struct etcd_client *client,
-                                            const struct etcd_context *context,
-                                            int64_t lease);
-
-/**
- * Starts etcd_lease_keep_alive asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_lease. The
- * caller frees the future with etcd_future_free.
- */
-ETCD_API
-struct etcd_future *etcd_lease_keep_alive_async(struct etcd_client *client,
-                                                const struct etcd_context *context,
-                                                int64_t lease);
 
 /**
  * Like etcd_future_take_response, for etcd_lease_grant_async and etcd_lease_keep_alive_async. Gives the id of the lease
@@ -4999,6 +4999,15 @@ etcd_status etcd_session_new(struct etcd_client *client,
                              struct etcd_error **error);
 
 /**
+ * Starts etcd_session_new asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_session. The
+ * caller frees the future with etcd_future_free, which revokes the lease of a session that was not taken.
+ */
+ETCD_API
+struct etcd_future *etcd_session_new_async(struct etcd_client *client,
+                                           const struct etcd_context *context,
+                                           int64_t ttl_ms);
+
+/**
  * Like etcd_session_new, for a lease that exists, such as one from before a restart. Renews it at once, and keeps its
  * TTL. The caller frees the session with etcd_session_free.
  *
@@ -5013,15 +5022,6 @@ etcd_status etcd_session_resume(struct etcd_client *client,
                                 int64_t lease,
                                 struct etcd_session **session,
                                 struct etcd_error **error);
-
-/**
- * Starts etcd_session_new asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_session. The
- * caller frees the future with etcd_future_free, which revokes the lease of a session that was not taken.
- */
-ETCD_API
-struct etcd_future *etcd_session_new_async(struct etcd_client *client,
-                                           const struct etcd_context *context,
-                                           int64_t ttl_ms);
 
 /**
  * Starts etcd_session_resume asynchronously; see etcd_session_new_async. The caller frees the future with
@@ -5526,6 +5526,19 @@ etcd_status etcd_lock_acquire(struct etcd_session *session,
                               struct etcd_error **error);
 
 /**
+ * Starts etcd_lock_acquire asynchronously; see etcd_kv_get_async. A NULL context means no time limit. Take the result
+ * with etcd_future_take_lock. The caller frees the future with etcd_future_free, which releases a lock that was not
+ * taken. Waiters do not delay other asynchronous calls.
+ */
+ETCD_API
+struct etcd_future *etcd_lock_acquire_async(struct etcd_session *session,
+                                            const struct etcd_context *context,
+                                            const char *name,
+                                            size_t name_len,
+                                            const char *value,
+                                            size_t value_len);
+
+/**
  * Like etcd_lock_acquire, but does not wait for a holder. A NULL context means the client's request timeout. If a
  * resumed session has an entry that is not the first, the call removes it. The caller frees the lock with
  * etcd_lock_free.
@@ -5543,6 +5556,17 @@ etcd_status etcd_lock_try(struct etcd_session *session,
                           size_t value_len,
                           struct etcd_lock **lock,
                           struct etcd_error **error);
+
+/**
+ * Starts etcd_lock_try asynchronously; see etcd_lock_acquire_async. A NULL context means the client's request timeout.
+ */
+ETCD_API
+struct etcd_future *etcd_lock_try_async(struct etcd_session *session,
+                                        const struct etcd_context *context,
+                                        const char *name,
+                                        size_t name_len,
+                                        const char *value,
+                                        size_t value_len);
 
 /**
  * Like etcd_lock_acquire, with a new session that ends with the lock. `ttl_ms` is its TTL in milliseconds, as for
@@ -5577,30 +5601,6 @@ etcd_status etcd_client_try_lock(struct etcd_client *client,
                                  int64_t ttl_ms,
                                  struct etcd_lock **lock,
                                  struct etcd_error **error);
-
-/**
- * Starts etcd_lock_acquire asynchronously; see etcd_kv_get_async. A NULL context means no time limit. Take the result
- * with etcd_future_take_lock. The caller frees the future with etcd_future_free, which releases a lock that was not
- * taken. Waiters do not delay other asynchronous calls.
- */
-ETCD_API
-struct etcd_future *etcd_lock_acquire_async(struct etcd_session *session,
-                                            const struct etcd_context *context,
-                                            const char *name,
-                                            size_t name_len,
-                                            const char *value,
-                                            size_t value_len);
-
-/**
- * Starts etcd_lock_try asynchronously; see etcd_lock_acquire_async. A NULL context means the client's request timeout.
- */
-ETCD_API
-struct etcd_future *etcd_lock_try_async(struct etcd_session *session,
-                                        const struct etcd_context *context,
-                                        const char *name,
-                                        size_t name_len,
-                                        const char *value,
-                                        size_t value_len);
 
 /**
  * Like etcd_future_take_response, for etcd_lock_acquire_async and etcd_lock_try_async. The caller frees the lock with

@@ -9,7 +9,8 @@ use super::error::etcd_error;
 use super::kv_constants::{ETCD_ALARM_CORRUPT, ETCD_ALARM_NONE, ETCD_ALARM_NOSPACE, etcd_alarm_type};
 use super::member_status::id_text;
 use super::status::etcd_status;
-use super::{client, guard};
+use super::{call, guard};
+use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
 use crate::common::error::{Error, Result};
 use crate::common::memory;
@@ -57,13 +58,13 @@ pub unsafe extern "C" fn etcd_maintenance_alarms(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(alarms, ptr::null_mut());
-    client::call(client, context, error, |client, context| {
-        let raised = client.run(context, Dispatcher::alarms)?;
-        if !alarms.is_null() {
-            out::put(alarms, give(&raised)?);
-        }
-        Ok(())
-    })
+    call::run(
+        client,
+        context,
+        error,
+        |_| Ok(Call::read(Dispatcher::alarms)),
+        |raised, _| out::put_with(alarms, || give(&raised)),
+    )
 }
 
 /// Disarms alarms. A NULL member_id means every member, and ETCD_ALARM_NONE every type. It is no error if none matches.
@@ -80,15 +81,16 @@ pub unsafe extern "C" fn etcd_maintenance_disarm(
     alarm: etcd_alarm_type,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| {
+    let prepare = |_| {
         let member_id = strings::optional_text("member_id", member_id)?.map(str::to_owned);
         let kind = match alarm {
             ETCD_ALARM_NONE => None,
             ETCD_ALARM_NOSPACE | ETCD_ALARM_CORRUPT => Some(alarm),
             _ => return Err(Error::invalid_argument("alarm", format_args!("{alarm} is not one of the constants"))),
         };
-        client.run(context, |dispatcher| dispatcher.disarm(member_id, kind))
-    })
+        Ok(Call::write(move |dispatcher| dispatcher.disarm(member_id, kind)))
+    };
+    call::run(client, context, error, prepare, call::no_value)
 }
 
 /// Returns the number of alarms, or 0 if alarms is NULL.

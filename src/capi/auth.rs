@@ -3,8 +3,10 @@
 use super::client::etcd_client;
 use super::context::etcd_context;
 use super::error::etcd_error;
+use super::future::etcd_future;
 use super::status::etcd_status;
-use super::{client, guard};
+use super::{call, guard};
+use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
 use crate::ffi::out;
 
@@ -27,7 +29,16 @@ pub unsafe extern "C" fn etcd_auth_enable(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| client.run(context, Dispatcher::auth_enable))
+    call::run(client, context, error, |_| Ok(Call::write(Dispatcher::auth_enable)), call::no_value)
+}
+
+/// Starts etcd_auth_enable asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_auth_enable_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+) -> *mut etcd_future {
+    call::start(client, context, |_| Ok(Call::write(Dispatcher::auth_enable)))
 }
 
 /// Disables authentication, so that all requests are permitted. Users and roles are kept. While authentication is
@@ -41,7 +52,16 @@ pub unsafe extern "C" fn etcd_auth_disable(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| client.run(context, Dispatcher::auth_disable))
+    call::run(client, context, error, |_| Ok(Call::write(Dispatcher::auth_disable)), call::no_value)
+}
+
+/// Starts etcd_auth_disable asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_auth_disable_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+) -> *mut etcd_future {
+    call::start(client, context, |_| Ok(Call::write(Dispatcher::auth_disable)))
 }
 
 /// Reports whether authentication is enabled. Requires no user. `enabled` is set to false on failure. This is a read,
@@ -63,11 +83,17 @@ pub unsafe extern "C" fn etcd_auth_status(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(enabled, false);
-    client::call(client, context, error, |client, context| {
-        guard::present("enabled", enabled)?;
-        out::put(enabled, client.run(context, Dispatcher::auth_status)?);
-        Ok(())
-    })
+    let prepare = |_| guard::present("enabled", enabled).map(|()| Call::read(Dispatcher::auth_status));
+    call::run(client, context, error, prepare, |flag, _| out::put_with(enabled, || Ok(flag)))
+}
+
+/// Starts etcd_auth_status asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_bool.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_auth_status_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+) -> *mut etcd_future {
+    call::start(client, context, |_| Ok(Call::read(Dispatcher::auth_status)))
 }
 
 /// Gets the revision of the users and roles of v3, which rises with each change to them. `revision` may be NULL, and is
@@ -83,8 +109,11 @@ pub unsafe extern "C" fn etcd_auth_revision(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(revision, 0);
-    client::call(client, context, error, |client, context| {
-        out::put(revision, client.run(context, Dispatcher::auth_revision)?);
-        Ok(())
-    })
+    call::run(
+        client,
+        context,
+        error,
+        |_| Ok(Call::read(Dispatcher::auth_revision)),
+        |number, _| out::put_with(revision, || Ok(number)),
+    )
 }

@@ -11,7 +11,8 @@ use super::client::etcd_client;
 use super::context::etcd_context;
 use super::error::etcd_error;
 use super::status::etcd_status;
-use super::{auth_roles, client, guard, kv_arguments};
+use super::{auth_roles, call, guard, kv_arguments};
+use crate::client::call::Call;
 use crate::common::error::Result;
 use crate::common::memory;
 use crate::ffi::handle::Handle;
@@ -109,12 +110,13 @@ pub unsafe extern "C" fn etcd_auth_role_grant_range(
     permission: etcd_permission,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| {
+    let prepare = |_| {
         let role = strings::owned_text("role", role)?;
         let (key, range_end) = owned_range(key, key_len, range_end, range_end_len)?;
         let granted = RangePermission { key, range_end, permission: auth_roles::permission(permission)? };
-        client.run(context, |dispatcher| dispatcher.auth_role_grant_range(role, granted))
-    })
+        Ok(Call::write(|dispatcher| dispatcher.auth_role_grant_range(role, granted)))
+    };
+    call::run(client, context, error, prepare, call::no_value)
 }
 
 /// Revokes a role's permission on exactly this range.
@@ -132,11 +134,12 @@ pub unsafe extern "C" fn etcd_auth_role_revoke_range(
     range_end_len: usize,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| {
+    let prepare = |_| {
         let role = strings::owned_text("role", role)?;
         let (key, range_end) = owned_range(key, key_len, range_end, range_end_len)?;
-        client.run(context, |dispatcher| dispatcher.auth_role_revoke_range(role, key, range_end))
-    })
+        Ok(Call::write(|dispatcher| dispatcher.auth_role_revoke_range(role, key, range_end)))
+    };
+    call::run(client, context, error, prepare, call::no_value)
 }
 
 /// Lists the ranges of a role, ordered by key. If `ranges` is not NULL, the caller frees the list with etcd_ranges_free.
@@ -154,14 +157,11 @@ pub unsafe extern "C" fn etcd_auth_role_ranges(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(ranges, ptr::null_mut());
-    client::call(client, context, error, |client, context| {
+    let prepare = |_| {
         let role = strings::owned_text("role", role)?;
-        let granted = client.run(context, |dispatcher| dispatcher.auth_role_ranges(role))?;
-        if !ranges.is_null() {
-            out::put(ranges, give(&granted)?);
-        }
-        Ok(())
-    })
+        Ok(Call::read(|dispatcher| dispatcher.auth_role_ranges(role)))
+    };
+    call::run(client, context, error, prepare, |granted, _| out::put_with(ranges, || give(&granted)))
 }
 
 /// Returns the number of ranges.

@@ -6,13 +6,16 @@ use std::ptr;
 use super::client::etcd_client;
 use super::context::etcd_context;
 use super::error::etcd_error;
+use super::future::etcd_future;
 use super::status::etcd_status;
 use super::strings::etcd_strings;
-use super::{client, guard, strings as string_list};
+use super::{call, future, guard, strings as string_list};
+use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
 use crate::common::error::{Error, Result};
 use crate::ffi::{handle, out, strings};
-use crate::types::role::Permission;
+use crate::types::role::{Permission, RolePrefixes};
+use crate::types::value::Kind;
 
 /// The permission to grant or revoke: ETCD_READ, ETCD_WRITE or ETCD_READ_WRITE.
 pub type etcd_permission = i32;
@@ -33,6 +36,11 @@ pub(super) fn permission(number: etcd_permission) -> Result<Permission> {
     }
 }
 
+unsafe fn add(role: *const c_char) -> Result<Call<()>> {
+    let role = strings::owned_text("role", role)?;
+    Ok(Call::write(|dispatcher| dispatcher.auth_role_add(role)))
+}
+
 /// Adds a role without permissions. Role names follow the same rules as user names.
 ///
 /// Statuses as for etcd_auth_enable.
@@ -46,10 +54,22 @@ pub unsafe extern "C" fn etcd_auth_role_add(
     role: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| {
-        let role = strings::owned_text("role", role)?;
-        client.run(context, |dispatcher| dispatcher.auth_role_add(role))
-    })
+    call::run(client, context, error, |_| add(role), call::no_value)
+}
+
+/// Starts etcd_auth_role_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_auth_role_add_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    role: *const c_char,
+) -> *mut etcd_future {
+    call::start(client, context, |_| add(role))
+}
+
+unsafe fn remove(role: *const c_char) -> Result<Call<()>> {
+    let role = strings::owned_text("role", role)?;
+    Ok(Call::write(|dispatcher| dispatcher.auth_role_remove(role)))
 }
 
 /// Removes a role. Over v2, users who have the role keep its name, and etcd_auth_user_get fails for them until it is
@@ -65,10 +85,28 @@ pub unsafe extern "C" fn etcd_auth_role_remove(
     role: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| {
-        let role = strings::owned_text("role", role)?;
-        client.run(context, |dispatcher| dispatcher.auth_role_remove(role))
-    })
+    call::run(client, context, error, |_| remove(role), call::no_value)
+}
+
+/// Starts etcd_auth_role_remove asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_auth_role_remove_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    role: *const c_char,
+) -> *mut etcd_future {
+    call::start(client, context, |_| remove(role))
+}
+
+unsafe fn put_prefixes(prefixes: &RolePrefixes, outputs: [*mut *mut etcd_strings; 2]) -> Result<()> {
+    // Both first, so that a failure hands over neither.
+    let lists = [string_list::c_strings(&prefixes.read)?, string_list::c_strings(&prefixes.write)?];
+    outputs.into_iter().zip(lists).try_for_each(|(output, list)| out::put_with(output, || Ok(handle::give(list))))
+}
+
+unsafe fn get(role: *const c_char) -> Result<Call<RolePrefixes>> {
+    let role = strings::owned_text("role", role)?;
+    Ok(Call::read(|dispatcher| dispatcher.auth_role_get(role)))
 }
 
 /// Lists the keys that a role may read and write. Each entry is a key, or a prefix that ends in "*". A v3 range that is
@@ -90,17 +128,23 @@ pub unsafe extern "C" fn etcd_auth_role_get(
 ) -> etcd_status {
     out::put(read_prefixes, ptr::null_mut());
     out::put(write_prefixes, ptr::null_mut());
-    client::call(client, context, error, |client, context| {
-        let role = strings::owned_text("role", role)?;
-        let prefixes = client.run(context, |dispatcher| dispatcher.auth_role_get(role))?;
-        let lists = [string_list::c_strings(&prefixes.read)?, string_list::c_strings(&prefixes.write)?];
-        for (list, output) in lists.into_iter().zip([read_prefixes, write_prefixes]) {
-            if !output.is_null() {
-                out::put(output, handle::give(list));
-            }
-        }
-        Ok(())
-    })
+    call::run(
+        client,
+        context,
+        error,
+        |_| get(role),
+        |prefixes, _| put_prefixes(&prefixes, [read_prefixes, write_prefixes]),
+    )
+}
+
+/// Starts etcd_auth_role_get asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_prefixes.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_auth_role_get_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    role: *const c_char,
+) -> *mut etcd_future {
+    call::start(client, context, |_| get(role))
 }
 
 /// Lists the names of all roles, including the built-in role root. The caller frees the list with etcd_strings_free.
@@ -116,11 +160,24 @@ pub unsafe extern "C" fn etcd_auth_role_list(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(roles, ptr::null_mut());
-    client::call(client, context, error, |client, context| {
-        guard::present("roles", roles)?;
-        out::put(roles, string_list::give(&client.run(context, Dispatcher::auth_role_list)?)?);
-        Ok(())
-    })
+    let prepare = |_| guard::present("roles", roles).map(|()| Call::read(Dispatcher::auth_role_list));
+    call::run(client, context, error, prepare, |names, _| string_list::put(roles, &names))
+}
+
+/// Starts etcd_auth_role_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_strings.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_auth_role_list_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+) -> *mut etcd_future {
+    call::start(client, context, |_| Ok(Call::read(Dispatcher::auth_role_list)))
+}
+
+unsafe fn grant(role: *const c_char, prefixes: *const etcd_strings, permission: etcd_permission) -> Result<Call<()>> {
+    let role = strings::owned_text("role", role)?;
+    let prefixes = string_list::owned("prefixes", prefixes)?;
+    let permission = self::permission(permission)?;
+    Ok(Call::write(move |dispatcher| dispatcher.auth_role_grant(role, prefixes, permission)))
 }
 
 /// Grants a role permission to read or write keys. "/a" matches that key only, "/a*" matches every key with that
@@ -143,12 +200,26 @@ pub unsafe extern "C" fn etcd_auth_role_grant_kv(
     permission: etcd_permission,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| {
-        let prefixes = string_list::owned("prefixes", prefixes)?;
-        let permission = self::permission(permission)?;
-        let role = strings::owned_text("role", role)?;
-        client.run(context, |dispatcher| dispatcher.auth_role_grant(role, prefixes, permission))
-    })
+    call::run(client, context, error, |_| grant(role, prefixes, permission), call::no_value)
+}
+
+/// Starts etcd_auth_role_grant_kv asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_auth_role_grant_kv_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    role: *const c_char,
+    prefixes: *const etcd_strings,
+    permission: etcd_permission,
+) -> *mut etcd_future {
+    call::start(client, context, |_| grant(role, prefixes, permission))
+}
+
+unsafe fn revoke(role: *const c_char, prefixes: *const etcd_strings, permission: etcd_permission) -> Result<Call<()>> {
+    let role = strings::owned_text("role", role)?;
+    let prefixes = string_list::owned("prefixes", prefixes)?;
+    let permission = self::permission(permission)?;
+    Ok(Call::write(move |dispatcher| dispatcher.auth_role_revoke(role, prefixes, permission)))
 }
 
 /// Revokes permissions from a role. Permissions that the role does not have are ignored, provided that it has at least
@@ -166,10 +237,36 @@ pub unsafe extern "C" fn etcd_auth_role_revoke_kv(
     permission: etcd_permission,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| {
-        let prefixes = string_list::owned("prefixes", prefixes)?;
-        let permission = self::permission(permission)?;
-        let role = strings::owned_text("role", role)?;
-        client.run(context, |dispatcher| dispatcher.auth_role_revoke(role, prefixes, permission))
+    call::run(client, context, error, |_| revoke(role, prefixes, permission), call::no_value)
+}
+
+/// Starts etcd_auth_role_revoke_kv asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_auth_role_revoke_kv_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    role: *const c_char,
+    prefixes: *const etcd_strings,
+    permission: etcd_permission,
+) -> *mut etcd_future {
+    call::start(client, context, |_| revoke(role, prefixes, permission))
+}
+
+/// Like etcd_future_take_response, for etcd_auth_role_get_async. Either output may be NULL. The caller frees both lists
+/// with etcd_strings_free.
+///
+/// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+/// ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_future_take_prefixes(
+    future: *mut etcd_future,
+    read_prefixes: *mut *mut etcd_strings,
+    write_prefixes: *mut *mut etcd_strings,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(read_prefixes, ptr::null_mut());
+    out::put(write_prefixes, ptr::null_mut());
+    future::take(future, Some(Kind::Prefixes), error, |value, _| {
+        put_prefixes(&value.try_into()?, [read_prefixes, write_prefixes])
     })
 }

@@ -6,11 +6,21 @@ use std::ptr;
 use super::client::etcd_client;
 use super::context::etcd_context;
 use super::error::etcd_error;
+use super::future::etcd_future;
 use super::status::etcd_status;
 use super::strings::etcd_strings;
-use super::{client, guard, strings as string_list};
+use super::{call, future, guard, strings as string_list};
+use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
+use crate::common::error::Result;
 use crate::ffi::{out, strings};
+use crate::types::value::Kind;
+
+unsafe fn add(user: *const c_char, password: *const c_char) -> Result<Call<()>> {
+    let user = strings::owned_text("user", user)?;
+    let password = strings::owned_text("password", password)?;
+    Ok(Call::write(|dispatcher| dispatcher.auth_user_add(user, password)))
+}
 
 /// Adds a user with a password. The user root gets the role root automatically.
 ///
@@ -34,11 +44,18 @@ pub unsafe extern "C" fn etcd_auth_user_add(
     password: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| {
-        let user = strings::owned_text("user", user)?;
-        let password = strings::owned_text("password", password)?;
-        client.run(context, |dispatcher| dispatcher.auth_user_add(user, password))
-    })
+    call::run(client, context, error, |_| add(user, password), call::no_value)
+}
+
+/// Starts etcd_auth_user_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_auth_user_add_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    user: *const c_char,
+    password: *const c_char,
+) -> *mut etcd_future {
+    call::start(client, context, |_| add(user, password))
 }
 
 /// Adds a user who has no password. A client acts as this user if it has no credentials, the common name of its
@@ -54,10 +71,17 @@ pub unsafe extern "C" fn etcd_auth_user_add_without_password(
     user: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| {
+    let prepare = |_| {
         let user = strings::owned_text("user", user)?;
-        client.run(context, |dispatcher| dispatcher.auth_user_add_without_password(user))
-    })
+        Ok(Call::write(|dispatcher| dispatcher.auth_user_add_without_password(user)))
+    };
+    call::run(client, context, error, prepare, call::no_value)
+}
+
+unsafe fn change_password(user: *const c_char, password: *const c_char) -> Result<Call<()>> {
+    let user = strings::owned_text("user", user)?;
+    let password = strings::owned_text("password", password)?;
+    Ok(Call::write(|dispatcher| dispatcher.auth_user_change_password(user, password)))
 }
 
 /// Changes the password of an existing user. It never creates a user. From then on etcd refuses clients that use the
@@ -74,11 +98,24 @@ pub unsafe extern "C" fn etcd_auth_user_change_password(
     password: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| {
-        let user = strings::owned_text("user", user)?;
-        let password = strings::owned_text("password", password)?;
-        client.run(context, |dispatcher| dispatcher.auth_user_change_password(user, password))
-    })
+    call::run(client, context, error, |_| change_password(user, password), call::no_value)
+}
+
+/// Starts etcd_auth_user_change_password asynchronously; see etcd_keys_get_async. Take the result with
+/// etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_auth_user_change_password_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    user: *const c_char,
+    password: *const c_char,
+) -> *mut etcd_future {
+    call::start(client, context, |_| change_password(user, password))
+}
+
+unsafe fn remove(user: *const c_char) -> Result<Call<()>> {
+    let user = strings::owned_text("user", user)?;
+    Ok(Call::write(|dispatcher| dispatcher.auth_user_remove(user)))
 }
 
 /// Removes a user.
@@ -92,10 +129,22 @@ pub unsafe extern "C" fn etcd_auth_user_remove(
     user: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| {
-        let user = strings::owned_text("user", user)?;
-        client.run(context, |dispatcher| dispatcher.auth_user_remove(user))
-    })
+    call::run(client, context, error, |_| remove(user), call::no_value)
+}
+
+/// Starts etcd_auth_user_remove asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_auth_user_remove_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    user: *const c_char,
+) -> *mut etcd_future {
+    call::start(client, context, |_| remove(user))
+}
+
+unsafe fn get(user: *const c_char) -> Result<Call<Vec<String>>> {
+    let user = strings::owned_text("user", user)?;
+    Ok(Call::read(|dispatcher| dispatcher.auth_user_get(user)))
 }
 
 /// Lists the names of a user's roles, as known to the responding member. The caller frees the list with
@@ -114,13 +163,18 @@ pub unsafe extern "C" fn etcd_auth_user_get(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(roles, ptr::null_mut());
-    client::call(client, context, error, |client, context| {
-        guard::present("roles", roles)?;
-        let user = strings::owned_text("user", user)?;
-        let list = client.run(context, |dispatcher| dispatcher.auth_user_get(user))?;
-        out::put(roles, string_list::give(&list)?);
-        Ok(())
-    })
+    let prepare = |_| guard::present("roles", roles).and_then(|()| get(user));
+    call::run(client, context, error, prepare, |names, _| string_list::put(roles, &names))
+}
+
+/// Starts etcd_auth_user_get asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_strings.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_auth_user_get_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    user: *const c_char,
+) -> *mut etcd_future {
+    call::start(client, context, |_| get(user))
 }
 
 /// Lists the names of all users. The caller frees the list with etcd_strings_free.
@@ -136,11 +190,23 @@ pub unsafe extern "C" fn etcd_auth_user_list(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(users, ptr::null_mut());
-    client::call(client, context, error, |client, context| {
-        guard::present("users", users)?;
-        out::put(users, string_list::give(&client.run(context, Dispatcher::auth_user_list)?)?);
-        Ok(())
-    })
+    let prepare = |_| guard::present("users", users).map(|()| Call::read(Dispatcher::auth_user_list));
+    call::run(client, context, error, prepare, |names, _| string_list::put(users, &names))
+}
+
+/// Starts etcd_auth_user_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_strings.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_auth_user_list_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+) -> *mut etcd_future {
+    call::start(client, context, |_| Ok(Call::read(Dispatcher::auth_user_list)))
+}
+
+unsafe fn grant(user: *const c_char, roles: *const etcd_strings) -> Result<Call<()>> {
+    let user = strings::owned_text("user", user)?;
+    let roles = string_list::owned("roles", roles)?;
+    Ok(Call::write(|dispatcher| dispatcher.auth_user_grant(user, roles)))
 }
 
 /// Grants roles to a user. Over v2, etcd grants all of them or, on failure, none. It also accepts roles that do not
@@ -158,11 +224,24 @@ pub unsafe extern "C" fn etcd_auth_user_grant(
     roles: *const etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| {
-        let roles = string_list::owned("roles", roles)?;
-        let user = strings::owned_text("user", user)?;
-        client.run(context, |dispatcher| dispatcher.auth_user_grant(user, roles))
-    })
+    call::run(client, context, error, |_| grant(user, roles), call::no_value)
+}
+
+/// Starts etcd_auth_user_grant asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_auth_user_grant_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    user: *const c_char,
+    roles: *const etcd_strings,
+) -> *mut etcd_future {
+    call::start(client, context, |_| grant(user, roles))
+}
+
+unsafe fn revoke(user: *const c_char, roles: *const etcd_strings) -> Result<Call<()>> {
+    let user = strings::owned_text("user", user)?;
+    let roles = string_list::owned("roles", roles)?;
+    Ok(Call::write(|dispatcher| dispatcher.auth_user_revoke(user, roles)))
 }
 
 /// Revokes roles from a user: all of them or, on failure, none. Over v3 the call can be interrupted between two roles,
@@ -179,9 +258,33 @@ pub unsafe extern "C" fn etcd_auth_user_revoke(
     roles: *const etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| {
-        let roles = string_list::owned("roles", roles)?;
-        let user = strings::owned_text("user", user)?;
-        client.run(context, |dispatcher| dispatcher.auth_user_revoke(user, roles))
+    call::run(client, context, error, |_| revoke(user, roles), call::no_value)
+}
+
+/// Starts etcd_auth_user_revoke asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_auth_user_revoke_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    user: *const c_char,
+    roles: *const etcd_strings,
+) -> *mut etcd_future {
+    call::start(client, context, |_| revoke(user, roles))
+}
+
+/// Like etcd_future_take_response, for etcd_auth_user_get_async, etcd_auth_user_list_async and
+/// etcd_auth_role_list_async. `strings` may be NULL. The caller frees the list with etcd_strings_free.
+///
+/// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+/// ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_future_take_strings(
+    future: *mut etcd_future,
+    strings: *mut *mut etcd_strings,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(strings, ptr::null_mut());
+    future::take(future, Some(Kind::Strings), error, |value, _| {
+        string_list::put(strings, &Vec::<String>::try_from(value)?)
     })
 }

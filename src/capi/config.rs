@@ -9,7 +9,6 @@ use super::user_data::UserData;
 use crate::cluster::config;
 use crate::cluster::config::{Config, SelectionMode, Setting};
 use crate::cluster::protocol::Protocol;
-use crate::common::call_once::CallOnce;
 use crate::common::credentials::Credentials;
 use crate::common::error::{Error, Result};
 use crate::common::faults;
@@ -72,8 +71,7 @@ pub type etcd_log_fn =
     Option<unsafe extern "C" fn(user_data: *mut c_void, level: etcd_log_level, message: *const c_char)>;
 
 pub(super) unsafe fn change(config: *mut etcd_config, body: impl FnOnce(&mut Config) -> Result<()>) -> etcd_status {
-    let mut body = CallOnce::new(body);
-    change_dyn(config, &mut |config| body.take()?(config))
+    guard::status(|| body(guard::required_mut("config", config)?))
 }
 
 /// Like `change`, for a setting that determines the client's destination or identity. A rejected value is recorded so
@@ -89,12 +87,6 @@ pub(super) unsafe fn change_critical(
         if is_given { config.apply(setting, body) } else { body(config) }
     };
     change(config, apply)
-}
-
-/// Not generic, so that all exported functions share one copy.
-#[inline(never)]
-unsafe fn change_dyn(config: *mut etcd_config, body: &mut dyn FnMut(&mut Config) -> Result<()>) -> etcd_status {
-    guard::status(|| body(guard::required_mut("config", config)?))
 }
 
 /// Creates a configuration with default values. The caller frees it with etcd_config_free. Returns NULL only when out

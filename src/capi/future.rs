@@ -1,21 +1,17 @@
-//! Futures: starting, awaiting and cancelling asynchronous calls.
+//! Futures: awaiting and cancelling asynchronous calls, and taking their results.
 
 use std::ffi::c_void;
-use std::ptr;
 use std::sync::Arc;
 
-use super::client::{ClientHandle, etcd_client};
+use super::client_handle::{ClientHandle, Finished};
 use super::config::etcd_drop_fn;
-use super::context::etcd_context;
+use super::error::etcd_error;
 use super::queue::etcd_queue;
 use super::status::etcd_status;
 use super::user_data::UserData;
 use super::{guard, queue};
-use crate::client::Client;
-use crate::client::dispatcher::Dispatcher;
-use crate::client::futures::PendingResult;
-use crate::common::call_once::CallOnce;
-use crate::common::error::{Error, Outcome, Result};
+use crate::client::call::PendingCall;
+use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::ffi::counted::Counted;
 use crate::ffi::handle::Handle;
@@ -27,7 +23,7 @@ use crate::rt::callback::task::Executor;
 use crate::rt::callback::thread::CallbackThread;
 use crate::rt::completion::{AlreadyRegistered, Taken};
 use crate::rt::context::Context;
-use crate::types::value::{Kind, Output, Value};
+use crate::types::value::{Kind, Value};
 
 /// An asynchronous call and its result. Keeps its client alive. May be used from many threads at once.
 pub struct etcd_future {
@@ -64,13 +60,10 @@ fn take_function(kind: Kind) -> &'static str {
 
 pub struct FutureHandle {
     kind: Kind,
-    completed: Arc<PendingResult>,
-    cancel: Context,
-    /// `Zero` if the call failed to start.
-    client: Option<Arc<ClientHandle>>,
+    call: PendingCall,
+    /// None if the call failed to start.
+    owner: Option<Arc<ClientHandle>>,
     callbacks: Arc<CallbackThread>,
-    /// The outcome to report when the result cannot be taken.
-    outcome: Outcome,
     process: u32,
 }
 
@@ -81,22 +74,16 @@ impl Handle for etcd_future {
 }
 
 impl FutureHandle {
+    pub fn new(kind: Kind, call: PendingCall, owner: Arc<ClientHandle>) -> FutureHandle {
+        let callbacks = owner.client.callbacks().clone();
+        FutureHandle { kind, call, owner: Some(owner), callbacks, process: process::id() }
+    }
+
     /// A completed future for a call that failed to start.
-    fn failed(kind: Kind, error: Error) -> FutureHandle {
-        let completed = Arc::<PendingResult>::default();
-        completed.complete(Err(error));
-        let (cancel, callbacks) = (Context::new(None), CallbackThread::transient());
-        let outcome = Outcome::NotApplied;
-        FutureHandle { kind, completed, cancel, client: None, callbacks, outcome, process: process::id() }
-    }
-
-    /// The client of a call that has started.
-    pub(super) fn client(&self) -> Result<&Arc<ClientHandle>> {
-        self.client.as_ref().ok_or_else(|| Error::new(Status::Internal, "the call has not begun"))
-    }
-
-    pub(super) fn is_write(&self) -> bool {
-        self.outcome == Outcome::MaybeApplied
+    pub fn failed(kind: Kind, error: Error) -> FutureHandle {
+        let call = PendingCall::new(Context::new(None), false);
+        call.result.complete(Err(error));
+        FutureHandle { kind, call, owner: None, callbacks: CallbackThread::transient(), process: process::id() }
     }
 
     fn is_inherited(&self) -> bool {
@@ -113,39 +100,29 @@ impl FutureHandle {
     fn wait(&self, poll_timeout: PollTimeout) -> Result<()> {
         self.reject_if_inherited()?;
         let is_ready = match poll_timeout {
-            _ if self.completed.is_ready() => true,
+            _ if self.call.result.is_ready() => true,
             PollTimeout::Zero => false,
             PollTimeout::Until(_) | PollTimeout::Infinite => {
                 callback::check_may_block()?;
-                self.completed.wait(if let PollTimeout::Until(until) = poll_timeout { Some(until) } else { None })
+                self.call.result.wait(if let PollTimeout::Until(until) = poll_timeout { Some(until) } else { None })
             }
         };
         if is_ready { Ok(()) } else { Err(not_ready()) }
     }
 
-    /// A panic in `body` poisons the client, as in a blocking call.
-    pub(super) fn poison_on_panic(&self, body: impl FnOnce() -> Result<()>) -> Result<()> {
-        match &self.client {
-            Some(client) if !self.is_inherited() => client.poison_on_panic(body),
-            _ => body(),
-        }
-    }
-
-    /// Takes the result; `Zero` accepts any kind. A failure to take it says whether the write may have been applied, so
-    /// that the application does not repeat it by mistake.
-    pub(super) fn take(&self, wanted: Option<Kind>) -> Result<Value> {
-        let with_outcome = |error: Error| error.with_outcome(self.outcome);
+    /// A failure to take the result says whether the write may have been applied, so that the application does not
+    /// repeat it by mistake.
+    fn take_value(&self, wanted: Option<Kind>) -> Result<Value> {
+        let with_outcome = |error: Error| error.with_outcome(self.call.outcome_if_lost());
         self.reject_if_inherited().map_err(with_outcome)?;
         if wanted.is_some_and(|wanted| wanted != self.kind) {
-            let why = format_args!("what this call brings is taken with {}", take_function(self.kind));
+            let why = format_args!("take the result of this call with {}", take_function(self.kind));
             return Err(with_outcome(Error::invalid_argument("future", why)));
         }
-        match self.completed.take() {
+        match self.call.result.take() {
             Taken::Result(result) => result,
             Taken::NotReady => Err(with_outcome(not_ready())),
-            Taken::Already => {
-                Err(with_outcome(Error::new(Status::AlreadyTaken, "what this call brought was taken before")))
-            }
+            Taken::Already => Err(with_outcome(Error::new(Status::AlreadyTaken, "the result was already taken"))),
         }
     }
 }
@@ -154,103 +131,25 @@ fn not_ready() -> Error {
     Error::new(Status::NotReady, "the call goes on")
 }
 
-/// Starts a read. `prepare` copies the C arguments and returns the call, whose result type sets the future's kind.
-pub(super) unsafe fn read<
-    T: Output,
-    F: Future<Output = Result<T>> + Send + 'static,
-    C: FnOnce(Dispatcher) -> F + Send + 'static,
->(
-    client: *mut etcd_client,
-    context: *const etcd_context,
-    prepare: impl FnOnce() -> Result<C>,
-) -> *mut etcd_future {
-    start(T::KIND, client, context, |client, cancel, completed| {
-        client.start(cancel, Outcome::NotApplied, completed, prepare()?)
+/// Takes the result of a future, which must be of the kind `wanted` if that is given. `put` hands it to C.
+pub unsafe fn take(
+    future: *mut etcd_future,
+    wanted: Option<Kind>,
+    error: *mut *mut etcd_error,
+    put: impl FnOnce(Value, Finished<'_>) -> Result<()>,
+) -> etcd_status {
+    guard::fallible(error, || {
+        let future = guard::required("future", future.cast_const())?;
+        // Without a usable client, the result is always an error.
+        let Some(owner) = future.owner.as_ref().filter(|_| !future.is_inherited()) else {
+            return future.take_value(wanted).map(drop);
+        };
+        let finished = Finished { owner, is_write: future.call.is_write };
+        owner.poison_on_panic(|| {
+            let value = future.take_value(wanted)?;
+            finished.catch(|| put(value, finished))
+        })
     })
-}
-
-/// Like `read`, for a call that changes the cluster.
-pub(super) unsafe fn write<
-    T: Output,
-    F: Future<Output = Result<T>> + Send + 'static,
-    C: FnOnce(Dispatcher) -> F + Send + 'static,
->(
-    client: *mut etcd_client,
-    context: *const etcd_context,
-    prepare: impl FnOnce() -> Result<C>,
-) -> *mut etcd_future {
-    start(T::KIND, client, context, |client, cancel, completed| {
-        client.start(cancel, Outcome::MaybeApplied, completed, prepare()?)
-    })
-}
-
-/// Starts an asynchronous call. Invalid arguments are also reported through the future.
-pub(super) unsafe fn start(
-    kind: Kind,
-    client: *mut etcd_client,
-    context: *const etcd_context,
-    body: impl FnOnce(&Arc<Client>, &Context, &Arc<PendingResult>) -> Result<Outcome>,
-) -> *mut etcd_future {
-    let mut body = CallOnce::new(body);
-    start_dyn(kind, client, context, &mut |client, cancel, completed| body.take()?(client, cancel, completed))
-}
-
-/// The type-erased body of an `_async` function.
-type Body<'a> = &'a mut dyn FnMut(&Arc<Client>, &Context, &Arc<PendingResult>) -> Result<Outcome>;
-
-/// Not generic, so that all exported functions share one copy.
-#[inline(never)]
-unsafe fn start_dyn(
-    kind: Kind,
-    client: *mut etcd_client,
-    context: *const etcd_context,
-    body: Body<'_>,
-) -> *mut etcd_future {
-    start_on(kind, guard::required("client", client.cast_const()), context, body)
-}
-
-/// Like `start`, for a client that has been looked up, such as that of a scan.
-pub(super) unsafe fn start_on(
-    kind: Kind,
-    client: Result<&Arc<ClientHandle>>,
-    context: *const etcd_context,
-    body: Body<'_>,
-) -> *mut etcd_future {
-    let start = || {
-        let handle = Arc::clone(client?);
-        let context = guard::optional("context", context)?;
-        let mut started = None;
-        handle.call(|client| {
-            let (cancel, completed) = (client.call_context(context), Arc::<PendingResult>::default());
-            let outcome = body(client, &cancel, &completed)?;
-            started = Some((cancel, completed, outcome, client.callbacks().clone()));
-            Ok(())
-        })?;
-        let (cancel, completed, outcome, callbacks) =
-            started.ok_or_else(|| Error::new(Status::Internal, "the call has not begun"))?;
-        let client = Some(handle);
-        Ok(FutureHandle { kind, completed, cancel, client, callbacks, outcome, process: process::id() })
-    };
-    guard::infallible(ptr::null_mut(), || {
-        let future = start().unwrap_or_else(|error| FutureHandle::failed(kind, mark_after_panic(error)));
-        Counted::<etcd_future>::new(future).give()
-    })
-}
-
-/// Like `start_on`, for a call that may take any length of time: a NULL context means no limit.
-pub(super) unsafe fn start_waiting(
-    kind: Kind,
-    client: Result<&Arc<ClientHandle>>,
-    context: *const etcd_context,
-    body: Body<'_>,
-) -> *mut etcd_future {
-    let unlimited = context.is_null().then(|| handle::Object::borrowed::<etcd_context>(Context::new(None)));
-    start_on(kind, client, unlimited.as_ref().map_or(context, handle::inside), body)
-}
-
-/// A panic may have happened after the call had started.
-fn mark_after_panic(error: Error) -> Error {
-    if error.status() == Status::Panic { error.with_outcome(Outcome::MaybeApplied) } else { error }
 }
 
 /// Waits up to `timeout_ms` milliseconds for the call to complete. 0 does not wait, and a negative value waits
@@ -275,7 +174,7 @@ pub unsafe extern "C" fn etcd_future_wait(future: *mut etcd_future, timeout_ms: 
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_future_is_ready(future: *const etcd_future) -> bool {
     let future = handle::borrow(future);
-    guard::infallible(false, || future.is_some_and(|future| !future.is_inherited() && future.completed.is_ready()))
+    guard::infallible(false, || future.is_some_and(|future| !future.is_inherited() && future.call.result.is_ready()))
 }
 
 /// Cancels the call if it is still running. It completes with ETCD_ERR_CANCELED shortly, but may still be running when
@@ -286,7 +185,7 @@ pub unsafe extern "C" fn etcd_future_is_ready(future: *const etcd_future) -> boo
 pub unsafe extern "C" fn etcd_future_cancel(future: *mut etcd_future) {
     let future = handle::borrow(future.cast_const());
     guard::infallible((), || {
-        future.filter(|future| !future.is_inherited()).into_iter().for_each(|future| future.cancel.cancel());
+        future.filter(|future| !future.is_inherited()).into_iter().for_each(|future| future.call.context.cancel());
     });
 }
 
@@ -322,11 +221,27 @@ pub unsafe extern "C" fn etcd_future_on_ready(
             // SAFETY: the application registered the function with this user data, and the job keeps the future alive.
             callback::call(|| unsafe { function(user_data.pointer(), argument.handle()) });
         });
-        let registered = future.completed.on_ready(Box::new(move || {
+        let registered = future.call.result.on_ready(Box::new(move || {
             place.push(job);
             std::mem::drop(reserved);
         }));
         registered.map_err(|AlreadyRegistered| Error::new(Status::Busy, "the future has a callback"))
+    })
+}
+
+/// Takes the status of any asynchronous call and discards its value. Intended for calls that have no value. Otherwise
+/// like etcd_future_take_response.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: future is NULL (futures of every kind are accepted).
+/// ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_future_take(future: *mut etcd_future, error: *mut *mut etcd_error) -> etcd_status {
+    take(future, None, error, |value, _| match value {
+        // A malformed response is an error even if the caller discards it.
+        Value::Unparsed(parse) => parse().map(drop),
+        Value::Events(claim) => claim.take(&mut |_| Ok(())),
+        Value::Page(claim) => claim.take(&|_| Ok(())),
+        _ => Ok(()),
     })
 }
 

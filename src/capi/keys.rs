@@ -1,53 +1,41 @@
-//! The six blocking keys calls. Each returns when the response arrives, the context ends or the client closes.
-//!
-//! From here to the socket, a call goes through `Client::keys` in `client/mod.rs`, which takes a lane, and then:
-//!
-//! - over v2: `v2/call.rs`, `cluster/call.rs`, `v2/attempt.rs`, `net/exchange.rs`, `net/http1/connection.rs`;
-//! - over v3: `client/keys.rs`, `compat/keys/mod.rs`, `v3/api.rs`, `cluster/call.rs`, `v3/endpoint_session.rs`,
-//!   `net/grpc/exchange.rs`, `net/grpc/connection.rs`.
+//! The calls of the keys API. CONTRIBUTING.md follows a get from here to the socket.
 
-use std::cell::Cell;
 use std::ffi::c_char;
+use std::ptr;
 
 use super::client::etcd_client;
+use super::client_handle::Finished;
 use super::context::etcd_context;
 use super::error::etcd_error;
+use super::future::etcd_future;
 use super::options::{etcd_create_in_order_options, etcd_delete_options, etcd_get_options, etcd_set_options};
 use super::response::etcd_response;
 use super::status::etcd_status;
-use super::{client, operations, response};
+use super::{call, future, guard, response};
 use crate::client::Client;
-use crate::common::error::{Outcome, Result};
-use crate::ffi::{out, panics};
-use crate::rt::context::Context;
-use crate::types::keys::Operation;
+use crate::client::call::Call;
+use crate::client::keys::KeysResult;
+use crate::common::error::Result;
+use crate::ffi::{out, strings};
+use crate::types::keys::{CreateInOrderOptions, DeleteOptions, GetOptions, Operation, PrevExist, SetOptions};
+use crate::types::value::Kind;
 
-unsafe fn call(
+unsafe fn run(
     client: *mut etcd_client,
     context: *const etcd_context,
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
-    body: impl FnOnce(&dyn Fn(&Operation<'_>) -> Result<()>) -> Result<()>,
+    prepare: impl FnOnce(&Client) -> Result<Call<KeysResult>>,
 ) -> etcd_status {
-    out::put(response, std::ptr::null_mut());
-    let run = |client: &Client, context: Option<&Context>| {
-        let is_write = Cell::new(false);
-        let run = || {
-            body(&|operation| {
-                is_write.set(operation.is_write());
-                let answer = client.keys(operation, context)?;
-                if !response.is_null() {
-                    // The response reported success, so a write has been applied.
-                    let outcome = if is_write.get() { Outcome::Applied } else { Outcome::NotApplied };
-                    let given = response::give(answer).map_err(|error| error.with_outcome(outcome))?;
-                    out::put(response, given);
-                }
-                Ok(())
-            })
-        };
-        client::mark_write_after_panic(|| is_write.get(), panics::catch(run))
-    };
-    client::call(client, context, error, run)
+    out::put(response, ptr::null_mut());
+    let put = |result: KeysResult, finished: Finished<'_>| response::put(response, result.into_response()?, finished);
+    call::run(client, context, error, |owner| prepare(&owner.client), put)
+}
+
+unsafe fn get(client: &Client, key: *const c_char, options: *const etcd_get_options) -> Result<Call<KeysResult>> {
+    let defaults = GetOptions::default();
+    let options = guard::optional("options", options)?.unwrap_or(&defaults);
+    client.keys_call(&Operation::Get { key: strings::text("key", key)?, options })
 }
 
 /// Reads a key or lists a directory. `options` and `response` may be NULL. The caller frees the response with
@@ -73,7 +61,51 @@ pub unsafe extern "C" fn etcd_keys_get(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call(client, context, response, error, |run| operations::get(key, options, run))
+    run(client, context, response, error, |client| get(client, key, options))
+}
+
+/// Starts etcd_keys_get asynchronously and returns a future immediately. Take the result with
+/// etcd_future_take_response. The caller frees the future with etcd_future_free. All arguments are copied, and the
+/// client may be freed while the call runs. May be called from any thread and inside library callbacks.
+///
+/// Any number of calls may be in flight. They share the background thread and at most 64 connections per endpoint;
+/// further calls are queued. Time in the queue counts against the deadline, and a call that expires there has sent
+/// nothing. A NULL context means the client's request timeout, measured from now, so pass your own context for a burst
+/// that may take longer.
+///
+/// Returns NULL only when out of memory. Invalid arguments, ETCD_ERR_CLOSED and ETCD_ERR_FORKED are reported through
+/// the future.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_keys_get_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    options: *const etcd_get_options,
+) -> *mut etcd_future {
+    call::start(client, context, |owner| get(&owner.client, key, options))
+}
+
+unsafe fn set_with(
+    client: &Client,
+    key: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+    options: &SetOptions,
+) -> Result<Call<KeysResult>> {
+    let (key, value) = (strings::text("key", key)?, strings::bytes("value", value, value_len)?);
+    client.keys_call(&Operation::Set { key, value, options })
+}
+
+unsafe fn set(
+    client: &Client,
+    key: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+    options: *const etcd_set_options,
+) -> Result<Call<KeysResult>> {
+    let defaults = SetOptions::default();
+    let options = guard::optional("options", options)?.unwrap_or(&defaults);
+    set_with(client, key, value, value_len, options)
 }
 
 /// Sets a key to a value, or creates a directory, under the conditions in `options`. `value_len` is the length in
@@ -107,7 +139,31 @@ pub unsafe extern "C" fn etcd_keys_set(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call(client, context, response, error, |run| operations::set(key, value, value_len, options, run))
+    run(client, context, response, error, |client| set(client, key, value, value_len, options))
+}
+
+/// Starts etcd_keys_set asynchronously; see etcd_keys_get_async. Calls in flight may be applied in any order. If the
+/// order matters, wait for each call before starting the next.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_keys_set_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+    options: *const etcd_set_options,
+) -> *mut etcd_future {
+    call::start(client, context, |owner| set(&owner.client, key, value, value_len, options))
+}
+
+unsafe fn create(
+    client: &Client,
+    key: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+) -> Result<Call<KeysResult>> {
+    let options = SetOptions { prev_exist: PrevExist::NoExist, ..SetOptions::default() };
+    set_with(client, key, value, value_len, &options)
 }
 
 /// Creates a key, or fails with ETCD_API_NODE_EXIST if it exists. Equivalent to etcd_keys_set with ETCD_PREV_NO_EXIST.
@@ -124,7 +180,29 @@ pub unsafe extern "C" fn etcd_keys_create(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call(client, context, response, error, |run| operations::create(key, value, value_len, run))
+    run(client, context, response, error, |client| create(client, key, value, value_len))
+}
+
+/// Starts etcd_keys_create asynchronously; see etcd_keys_get_async.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_keys_create_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+) -> *mut etcd_future {
+    call::start(client, context, |owner| create(&owner.client, key, value, value_len))
+}
+
+unsafe fn update(
+    client: &Client,
+    key: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+) -> Result<Call<KeysResult>> {
+    let options = SetOptions { prev_exist: PrevExist::Exist, ..SetOptions::default() };
+    set_with(client, key, value, value_len, &options)
 }
 
 /// Updates a key, or fails with ETCD_API_KEY_NOT_FOUND if it does not exist. Removes the key's TTL. Equivalent to
@@ -142,7 +220,32 @@ pub unsafe extern "C" fn etcd_keys_update(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call(client, context, response, error, |run| operations::update(key, value, value_len, run))
+    run(client, context, response, error, |client| update(client, key, value, value_len))
+}
+
+/// Starts etcd_keys_update asynchronously; see etcd_keys_get_async.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_keys_update_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+) -> *mut etcd_future {
+    call::start(client, context, |owner| update(&owner.client, key, value, value_len))
+}
+
+unsafe fn create_in_order(
+    client: &Client,
+    dir: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+    options: *const etcd_create_in_order_options,
+) -> Result<Call<KeysResult>> {
+    let defaults = CreateInOrderOptions::default();
+    let options = guard::optional("options", options)?.unwrap_or(&defaults);
+    let (dir, value) = (strings::text("dir", dir)?, strings::bytes("value", value, value_len)?);
+    client.keys_call(&Operation::CreateInOrder { dir, value, options })
 }
 
 /// Creates a key below `dir`, named after the server's index so that names sort in creation order. The response's node
@@ -161,7 +264,26 @@ pub unsafe extern "C" fn etcd_keys_create_in_order(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call(client, context, response, error, |run| operations::create_in_order(dir, value, value_len, options, run))
+    run(client, context, response, error, |client| create_in_order(client, dir, value, value_len, options))
+}
+
+/// Starts etcd_keys_create_in_order asynchronously; see etcd_keys_get_async.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_keys_create_in_order_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    dir: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+    options: *const etcd_create_in_order_options,
+) -> *mut etcd_future {
+    call::start(client, context, |owner| create_in_order(&owner.client, dir, value, value_len, options))
+}
+
+unsafe fn delete(client: &Client, key: *const c_char, options: *const etcd_delete_options) -> Result<Call<KeysResult>> {
+    let defaults = DeleteOptions::default();
+    let options = guard::optional("options", options)?.unwrap_or(&defaults);
+    client.keys_call(&Operation::Delete { key: strings::text("key", key)?, options })
 }
 
 /// Deletes a key, or a directory if `options` allow it. `options` may be NULL. The request is retried on another
@@ -181,5 +303,39 @@ pub unsafe extern "C" fn etcd_keys_delete(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call(client, context, response, error, |run| operations::delete(key, options, run))
+    run(client, context, response, error, |client| delete(client, key, options))
+}
+
+/// Starts etcd_keys_delete asynchronously; see etcd_keys_get_async.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_keys_delete_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    options: *const etcd_delete_options,
+) -> *mut etcd_future {
+    call::start(client, context, |owner| delete(&owner.client, key, options))
+}
+
+/// Takes the result of an asynchronous keys call. `response` may be NULL; otherwise the caller frees it with
+/// etcd_response_free. A result, whether response or error, can be taken only once. The response is parsed on the
+/// calling thread. Never blocks. May be called from any thread and inside callbacks.
+///
+/// Returns the status that the blocking version of the call would return, or one of those below. If the result of a
+/// write cannot be taken, etcd_error_outcome reports that the write may have been applied.
+///
+/// ETCD_ERR_NOT_READY: the call is still running.
+/// ETCD_ERR_ALREADY_TAKEN: the result was already taken.
+/// ETCD_ERR_INVALID_ARGUMENT: future is NULL or does not belong to a keys call; the result is not consumed.
+/// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_future_take_response(
+    future: *mut etcd_future,
+    response: *mut *mut etcd_response,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(response, ptr::null_mut());
+    future::take(future, Some(Kind::Response), error, |value, finished| {
+        response::put(response, value.into_response()?, finished)
+    })
 }

@@ -2,19 +2,20 @@
 
 use std::ffi::c_char;
 
+use super::call;
 use super::client::etcd_client;
 use super::context::etcd_context;
 use super::error::etcd_error;
 use super::future::etcd_future;
 use super::status::etcd_status;
-use super::{client, future, guard};
+use crate::client::call::Call;
 use crate::client::keep_alive::KeepAlive;
 use crate::common::error::Result;
 use crate::ffi::strings;
-use crate::types::value::Kind;
 
-unsafe fn arguments(key: *const c_char, prev_value: *const c_char, len: usize, ttl_ms: i64) -> Result<KeepAlive> {
+unsafe fn keep_alive(key: *const c_char, prev_value: *const c_char, len: usize, ttl_ms: i64) -> Result<Call<()>> {
     KeepAlive::new(strings::text("key", key)?, strings::bytes("prev_value", prev_value, len)?, ttl_ms)
+        .map(KeepAlive::into_call)
 }
 
 /// Keeps an existing key alive, over v2 and v3: sets its TTL to `ttl_ms` milliseconds, rounded up to seconds, at once
@@ -48,9 +49,7 @@ pub unsafe extern "C" fn etcd_keys_keep_alive(
     ttl_ms: i64,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::call(client, context, error, |client, context| {
-        client.keep_alive(arguments(key, prev_value, prev_value_len, ttl_ms)?, context)
-    })
+    call::run(client, context, error, |_| keep_alive(key, prev_value, prev_value_len, ttl_ms), call::no_value)
 }
 
 /// Starts etcd_keys_keep_alive in the background. The future becomes ready when the key is no longer kept alive, and
@@ -65,8 +64,5 @@ pub unsafe extern "C" fn etcd_keys_keep_alive_async(
     prev_value_len: usize,
     ttl_ms: i64,
 ) -> *mut etcd_future {
-    let client = guard::required("client", client.cast_const());
-    future::start_waiting(Kind::Nothing, client, context, &mut |client, cancel, completed| {
-        client.start_keep_alive(arguments(key, prev_value, prev_value_len, ttl_ms)?, cancel, completed)
-    })
+    call::start(client, context, |_| keep_alive(key, prev_value, prev_value_len, ttl_ms))
 }

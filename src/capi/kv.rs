@@ -1,42 +1,44 @@
-//! The blocking key-value calls of the native v3 API.
-//!
-//! From here to the connection, a call goes through `client/kv.rs`, `v3/kv/request.rs`, `v3/kv/call.rs` and
-//! `v3/kv/early.rs`. If it has to connect, is slow or fails, `v3/api.rs`, `cluster/call.rs` and `v3/endpoint_session.rs`
-//! follow.
+//! The key-value calls of the native v3 API. CONTRIBUTING.md follows a get from here to the socket.
 
 use std::ffi::{c_char, c_int};
 use std::ptr;
 
 use super::client::etcd_client;
+use super::client_handle::Finished;
 use super::context::etcd_context;
 use super::error::etcd_error;
+use super::future::etcd_future;
 use super::kv_get_options::etcd_kv_get_options;
 use super::kv_response::etcd_kv_response;
 use super::kv_txn::etcd_kv_txn;
 use super::kv_write_options::{etcd_kv_delete_options, etcd_kv_put_options};
 use super::status::etcd_status;
-use super::{builder, client, kv_arguments, kv_response};
+use super::{builder, call, future, kv_arguments, kv_response};
 use crate::common::error::Result;
-use crate::ffi::{out, panics};
+use crate::ffi::out;
 use crate::types::kv::KvCall;
 use crate::types::kv::options::non_negative;
+use crate::types::kv::response::KvResponse;
+use crate::types::value::{Kind, Value};
 
-/// Not generic, so that all exported functions share one copy.
-#[inline(never)]
-unsafe fn call<'a>(
+unsafe fn run<'a>(
     client: *mut etcd_client,
     context: *const etcd_context,
     response: *mut *mut etcd_kv_response,
     error: *mut *mut etcd_error,
-    arguments: &dyn Fn() -> Result<KvCall<'a>>,
+    arguments: impl FnOnce() -> Result<KvCall<'a>>,
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
-    client::call(client, context, error, |client, context| {
-        let request = client.kv_request(&arguments()?)?;
-        let is_write = request.effect.is_write();
-        let run = || kv_response::put(response, *client.kv(request, context)?, is_write);
-        client::mark_write_after_panic(|| is_write, panics::catch(run))
-    })
+    let put = |result: Box<KvResponse>, finished: Finished<'_>| kv_response::put(response, *result, finished.is_write);
+    call::run(client, context, error, |owner| owner.client.kv_call(&arguments()?), put)
+}
+
+unsafe fn start<'a>(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    arguments: impl FnOnce() -> Result<KvCall<'a>>,
+) -> *mut etcd_future {
+    call::start(client, context, |owner| owner.client.kv_call(&arguments()?))
 }
 
 /// Reads a key, or with options a range of keys. A key may contain any byte. A missing key is not an error: the
@@ -66,7 +68,27 @@ pub unsafe extern "C" fn etcd_kv_get(
     response: *mut *mut etcd_kv_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call(client, context, response, error, &|| kv_arguments::get(key, key_len, options).map(KvCall::Single))
+    run(client, context, response, error, || kv_arguments::get(key, key_len, options).map(KvCall::Single))
+}
+
+/// Starts etcd_kv_get asynchronously and returns a future immediately. Take the result with
+/// etcd_future_take_kv_response. The caller frees the future with etcd_future_free. All arguments are copied, and the
+/// client may be freed while the call runs. May be called from any thread and inside library callbacks.
+///
+/// Any number of calls may be in flight. Those that cannot be sent yet are queued, and that time counts against the
+/// deadline. A NULL context means the client's request timeout, measured from now.
+///
+/// Returns NULL only when out of memory. Invalid arguments, ETCD_ERR_CLOSED and ETCD_ERR_FORKED are reported through
+/// the future.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_get_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    key_len: usize,
+    options: *const etcd_kv_get_options,
+) -> *mut etcd_future {
+    start(client, context, || kv_arguments::get(key, key_len, options).map(KvCall::Single))
 }
 
 /// Sets the value of a key. Both may contain any byte. Without _set_lease, _set_ttl_ms or _set_ignore_lease the key
@@ -95,7 +117,22 @@ pub unsafe extern "C" fn etcd_kv_put(
     response: *mut *mut etcd_kv_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call(client, context, response, error, &|| kv_arguments::put(key, key_len, value, value_len, options))
+    run(client, context, response, error, || kv_arguments::put(key, key_len, value, value_len, options))
+}
+
+/// Starts etcd_kv_put asynchronously; see etcd_kv_get_async. Calls in flight may be applied in any order. If the order
+/// matters, use a transaction or wait for each call before starting the next.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_put_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    key_len: usize,
+    value: *const c_char,
+    value_len: usize,
+    options: *const etcd_kv_put_options,
+) -> *mut etcd_future {
+    start(client, context, || kv_arguments::put(key, key_len, value, value_len, options))
 }
 
 /// Deletes a key, or with options a range of keys. A missing key is not an error; etcd_kv_response_count returns the
@@ -113,7 +150,19 @@ pub unsafe extern "C" fn etcd_kv_delete(
     response: *mut *mut etcd_kv_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call(client, context, response, error, &|| kv_arguments::delete(key, key_len, options))
+    run(client, context, response, error, || kv_arguments::delete(key, key_len, options))
+}
+
+/// Starts etcd_kv_delete asynchronously; see etcd_kv_get_async.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_delete_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    key_len: usize,
+    options: *const etcd_kv_delete_options,
+) -> *mut etcd_future {
+    start(client, context, || kv_arguments::delete(key, key_len, options))
 }
 
 /// Runs a transaction atomically; all its writes get one revision. A comparison that does not hold is not an error:
@@ -135,7 +184,18 @@ pub unsafe extern "C" fn etcd_kv_commit(
     response: *mut *mut etcd_kv_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call(client, context, response, error, &|| builder::required("txn", txn).map(KvCall::Commit))
+    run(client, context, response, error, || builder::required("txn", txn).map(KvCall::Commit))
+}
+
+/// Starts etcd_kv_commit asynchronously; see etcd_kv_get_async. The transaction may be changed or freed as soon as this
+/// function returns.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_commit_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    txn: *const etcd_kv_txn,
+) -> *mut etcd_future {
+    start(client, context, || builder::required("txn", txn).map(KvCall::Commit))
 }
 
 /// Discards the history before `revision`, in the whole store and not only in the client's namespace. If `physical` is
@@ -153,5 +213,23 @@ pub unsafe extern "C" fn etcd_kv_compact(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let arguments = || Ok(KvCall::Compact { revision: non_negative("revision", revision)?, physical: physical != 0 });
-    call(client, context, ptr::null_mut(), error, &arguments)
+    run(client, context, ptr::null_mut(), error, arguments)
+}
+
+/// Like etcd_future_take_response, for etcd_kv_get_async and the other key-value calls. `response` may be NULL. The
+/// caller frees it with etcd_kv_response_free.
+///
+/// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+/// ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_future_take_kv_response(
+    future: *mut etcd_future,
+    response: *mut *mut etcd_kv_response,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(response, ptr::null_mut());
+    future::take(future, Some(Kind::KvResponse), error, |value, finished| match value {
+        Value::Page(claim) => kv_response::put_page(response, claim),
+        value => kv_response::put(response, *Box::<KvResponse>::try_from(value)?, finished.is_write),
+    })
 }

@@ -11,14 +11,14 @@ use super::future::etcd_future;
 use super::kv_constants::{ETCD_EVENT_DELETE, ETCD_EVENT_PUT, etcd_event_type};
 use super::kv_entry::{EntryView, etcd_kv};
 use super::status::etcd_status;
-use super::{future_take, guard, kv_entry};
+use super::{future, guard, kv_entry};
 use crate::common::error::Result;
 use crate::common::memory;
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::{handle, out};
 use crate::types::kv::events::{EVENTS, Events, EventsClaim};
 use crate::types::kv::packed::Packed;
-use crate::types::value::{Kind, Value};
+use crate::types::value::Kind;
 
 /// A batch of an etcd_kv_watcher: the whole state, or all changes of one or more revisions, in order. Its key-values
 /// are borrowed from it. Immutable: any number of threads may read it. Every accessor accepts NULL and then returns
@@ -172,7 +172,8 @@ pub unsafe extern "C" fn etcd_future_take_kv_events(
     events: *mut *mut etcd_kv_events,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let body = |value: Value, _| Box::<dyn EventsClaim>::try_from(value)?.take(&mut |batch| put(events, batch));
     out::put(events, ptr::null_mut());
-    future_take::take_dyn(future, Some(Kind::KvEvents), error, &body)
+    future::take(future, Some(Kind::KvEvents), error, |value, _| {
+        Box::<dyn EventsClaim>::try_from(value)?.take(&mut |batch| put(events, batch))
+    })
 }

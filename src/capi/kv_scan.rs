@@ -4,18 +4,19 @@ use std::ffi::c_char;
 use std::ptr;
 use std::sync::Arc;
 
-use super::client::{ClientHandle, etcd_client};
+use super::call::Subject;
+use super::client::etcd_client;
+use super::client_handle::ClientHandle;
 use super::context::etcd_context;
 use super::error::etcd_error;
 use super::future::etcd_future;
 use super::kv_get_options::etcd_kv_get_options;
 use super::kv_response::etcd_kv_response;
 use super::status::etcd_status;
-use super::{future, guard, kv_arguments, kv_response};
+use super::{call, guard, kv_arguments, kv_response};
 use crate::client::scan::Scan;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out};
-use crate::types::value::Kind;
 
 /// Reads a range of any size page by page, at one revision. Keeps its client alive, and holds nothing on the server.
 /// Use it from one thread at a time.
@@ -23,7 +24,6 @@ pub struct etcd_kv_scan {
     _opaque: [u8; 0],
 }
 
-#[derive(Clone)]
 pub struct ScanHandle {
     client: Arc<ClientHandle>,
     scan: Arc<Scan>,
@@ -36,6 +36,15 @@ impl Handle for etcd_kv_scan {
 
     fn is_inherited(scan: &ScanHandle) -> bool {
         scan.client.is_inherited()
+    }
+}
+
+impl Subject for etcd_kv_scan {
+    const ARGUMENT: &str = "scan";
+    type Object = Arc<Scan>;
+
+    fn share(handle: &ScanHandle) -> (Arc<ClientHandle>, Arc<Scan>) {
+        (handle.client.clone(), handle.scan.clone())
     }
 }
 
@@ -66,14 +75,11 @@ pub unsafe extern "C" fn etcd_kv_scan_new(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(scan, ptr::null_mut());
-    guard::fallible(error, || {
-        let owner = guard::required("client", client.cast_const())?;
+    call::with(client, ptr::null(), error, |owner, _| {
         guard::present("scan", scan)?;
-        owner.call(|client| {
-            let new = Scan::new(client, &kv_arguments::get(key, key_len, options)?, page_len)?;
-            out::put(scan, handle::give(ScanHandle { client: owner.clone(), scan: Arc::new(new) }));
-            Ok(())
-        })
+        let new = Scan::new(&owner.client, &kv_arguments::get(key, key_len, options)?, page_len)?;
+        out::put(scan, handle::give(ScanHandle { client: owner, scan: Arc::new(new) }));
+        Ok(())
     })
 }
 
@@ -100,14 +106,7 @@ pub unsafe extern "C" fn etcd_kv_scan_next(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(page, ptr::null_mut());
-    guard::fallible(error, || {
-        let ScanHandle { client, scan } = guard::required("scan", scan.cast_const())?.clone();
-        let context = guard::optional("context", context)?.cloned();
-        client.call(|client| {
-            let claim = client.run(context.as_ref(), |dispatcher| scan.next(dispatcher))?;
-            kv_response::put_page(page, claim)
-        })
-    })
+    call::run(scan, context, error, |scan| Ok(scan.next()), |claim, _| kv_response::put_page(page, claim))
 }
 
 /// Starts etcd_kv_scan_next asynchronously; see etcd_kv_get_async. etcd_future_take_kv_response gives the page, or
@@ -120,11 +119,7 @@ pub unsafe extern "C" fn etcd_kv_scan_next_async(
     scan: *mut etcd_kv_scan,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    let handle = guard::required("scan", scan.cast_const());
-    let client = handle.clone().map(|handle| &handle.client);
-    future::start_on(Kind::KvResponse, client, context, &mut |client, cancel, completed| {
-        handle.clone()?.scan.clone().start_next(client, cancel, completed)
-    })
+    call::start(scan, context, |scan| Ok(scan.next()))
 }
 
 /// Frees a scan, also before its end. A call that runs in a future continues, and its page can still be taken. NULL is

@@ -4,7 +4,9 @@ use std::ffi::{c_char, c_void};
 use std::ptr;
 use std::sync::Arc;
 
-use super::client::{ClientHandle, etcd_client};
+use super::call::Subject;
+use super::client::etcd_client;
+use super::client_handle::ClientHandle;
 use super::config::etcd_drop_fn;
 use super::context::etcd_context;
 use super::error::etcd_error;
@@ -14,7 +16,7 @@ use super::kv_watcher_options::etcd_kv_watcher_options;
 use super::queue::etcd_queue;
 use super::status::etcd_status;
 use super::user_data::UserData;
-use super::{builder, future, guard, kv_events, queue, watcher_push};
+use super::{builder, call, guard, kv_events, queue, watcher_push};
 use crate::client::kv_watcher::KvWatcher;
 use crate::cluster::config::timeout_from_ms;
 use crate::common::error::{Error, Result};
@@ -48,6 +50,15 @@ impl Handle for etcd_kv_watcher {
     }
 }
 
+impl Subject for etcd_kv_watcher {
+    const ARGUMENT: &str = "watcher";
+    type Object = Arc<KvWatcher>;
+
+    fn share(handle: &KvWatcherHandle) -> (Arc<ClientHandle>, Arc<KvWatcher>) {
+        (handle.client.clone(), handle.watcher.clone())
+    }
+}
+
 /// Receives a batch or an error, as etcd_kv_watcher_next would return it. Exactly one of the two is not NULL. Both are
 /// valid only during the callback; use etcd_kv_events_clone to keep a batch. The rules of etcd_watch_fn apply.
 pub type etcd_kv_watch_fn =
@@ -70,15 +81,12 @@ pub unsafe extern "C" fn etcd_kv_watcher_new(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(watcher, ptr::null_mut());
-    guard::fallible(error, || {
-        let owner = guard::required("client", client.cast_const())?;
+    call::with(client, ptr::null(), error, |owner, _| {
         guard::present("watcher", watcher)?;
-        owner.call(|client| {
-            let (key, options) = (strings::bytes("key", key, key_len)?, builder::optional("options", options)?);
-            let new = KvWatcher::new(client.clone(), key, options.unwrap_or(&WatcherOptions::default()))?;
-            out::put(watcher, handle::give(KvWatcherHandle { client: owner.clone(), watcher: Arc::new(new) }));
-            Ok(())
-        })
+        let (key, options) = (strings::bytes("key", key, key_len)?, builder::optional("options", options)?);
+        let new = KvWatcher::new(owner.client.clone(), key, options.unwrap_or(&WatcherOptions::default()))?;
+        out::put(watcher, handle::give(KvWatcherHandle { client: owner, watcher: Arc::new(new) }));
+        Ok(())
     })
 }
 
@@ -94,11 +102,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_ready(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    guard::fallible(error, || {
-        let KvWatcherHandle { client, watcher } = guard::required("watcher", watcher.cast_const())?.clone();
-        let context = guard::optional("context", context)?.cloned();
-        client.call(|_| watcher.ready(context.as_ref()))
-    })
+    call::with(watcher, context, error, |watcher, context| watcher.ready(context))
 }
 
 /// Waits for the next batch. If `events` is NULL, the batch is skipped. The caller frees it with etcd_kv_events_free. A
@@ -136,10 +140,8 @@ pub unsafe extern "C" fn etcd_kv_watcher_next(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(events, ptr::null_mut());
-    guard::fallible(error, || {
-        let KvWatcherHandle { client, watcher } = guard::required("watcher", watcher.cast_const())?.clone();
-        let context = guard::optional("context", context)?.cloned();
-        client.call(|_| watcher.next(context.as_ref(), &mut |batch| kv_events::put(events, batch)))
+    call::with(watcher, context, error, |watcher, context| {
+        watcher.next(context, &mut |batch| kv_events::put(events, batch))
     })
 }
 
@@ -154,11 +156,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_next_async(
     watcher: *mut etcd_kv_watcher,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    let handle = guard::required("watcher", watcher.cast_const());
-    let client = handle.clone().map(|handle| &handle.client);
-    future::start_waiting(Kind::KvEvents, client, context, &mut |_, cancel, completed| {
-        handle.clone()?.watcher.clone().start_next(cancel, completed)
-    })
+    call::new_future(Kind::KvEvents, watcher, context, |_, watcher, context| watcher.start_next(context))
 }
 
 /// Starts the watch and calls `fn` with user_data for each batch and error, in order and never concurrently. It runs

@@ -1,4 +1,4 @@
-//! Leases: the single calls and their asynchronous forms.
+//! Leases: the single calls.
 
 use std::ffi::c_int;
 use std::ptr;
@@ -9,29 +9,22 @@ use super::error::etcd_error;
 use super::future::etcd_future;
 use super::lease_info::{etcd_lease_info, etcd_leases};
 use super::status::etcd_status;
-use super::{client, future, future_take};
-use crate::client::Client;
+use super::{call, future};
+use crate::client::call::Call;
+use crate::client::kv::lease_call;
 use crate::common::error::Result;
 use crate::ffi::{handle, out};
-use crate::rt::context::Context;
 use crate::types::lease::{LeaseCall, Term, to_ms, ttl_seconds};
 use crate::types::value::{Kind, Value};
 
-/// Not inlined, so that all exported functions share one copy.
-#[inline(never)]
-fn run(client: &Client, context: Option<&Context>, call: LeaseCall) -> Result<Value> {
-    client.run(context, |dispatcher| dispatcher.lease(call))
-}
-
-fn grant(ttl_ms: i64, id: i64) -> Result<LeaseCall> {
-    Ok(LeaseCall::Grant { id, ttl_seconds: ttl_seconds(ttl_ms)? })
-}
-
-unsafe fn put_term(value: Value, lease: *mut i64, ttl_ms: *mut i64) -> Result<()> {
-    let term: Term = value.into_object()?;
+unsafe fn put_term(term: Term, lease: *mut i64, ttl_ms: *mut i64) -> Result<()> {
     out::put(lease, term.id);
     out::put(ttl_ms, to_ms(term.ttl));
     Ok(())
+}
+
+fn grant(ttl_ms: i64, id: i64) -> Result<Call<Term>> {
+    Ok(lease_call(LeaseCall::Grant { id, ttl_seconds: ttl_seconds(ttl_ms)? }, Value::into_object))
 }
 
 /// Grants a lease, which expires after `ttl_ms` milliseconds unless it is renewed. Keys that are put with the lease
@@ -60,9 +53,23 @@ pub unsafe extern "C" fn etcd_lease_grant(
 ) -> etcd_status {
     out::put(lease, 0);
     out::put(granted_ttl_ms, 0);
-    client::write(client, context, error, |client, context| {
-        put_term(run(client, context, grant(ttl_ms, id_or_0)?)?, lease, granted_ttl_ms)
-    })
+    call::run(client, context, error, |_| grant(ttl_ms, id_or_0), |term, _| put_term(term, lease, granted_ttl_ms))
+}
+
+/// Starts etcd_lease_grant asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_lease. The
+/// caller frees the future with etcd_future_free. A lease that nobody takes stays until it expires.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lease_grant_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    ttl_ms: i64,
+    id_or_0: i64,
+) -> *mut etcd_future {
+    call::start(client, context, |_| grant(ttl_ms, id_or_0))
+}
+
+fn revoke(lease: i64) -> Call<()> {
+    lease_call(LeaseCall::Revoke(lease), |_| Ok(()))
 }
 
 /// Ends a lease and deletes its keys. The context, threads and other statuses are as for etcd_lease_grant.
@@ -75,7 +82,22 @@ pub unsafe extern "C" fn etcd_lease_revoke(
     lease: i64,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| run(client, context, LeaseCall::Revoke(lease)).map(drop))
+    call::run(client, context, error, |_| Ok(revoke(lease)), call::no_value)
+}
+
+/// Starts etcd_lease_revoke asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take. The caller
+/// frees the future with etcd_future_free.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lease_revoke_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    lease: i64,
+) -> *mut etcd_future {
+    call::start(client, context, |_| Ok(revoke(lease)))
+}
+
+fn keep_alive(lease: i64) -> Call<Term> {
+    lease_call(LeaseCall::KeepAlive(lease), Value::into_object)
 }
 
 /// Renews a lease once. `*ttl_ms` receives its TTL in milliseconds, or 0 after a failure; `ttl_ms` may be NULL. Count
@@ -93,9 +115,18 @@ pub unsafe extern "C" fn etcd_lease_keep_alive(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(ttl_ms, 0);
-    client::call(client, context, error, |client, context| {
-        put_term(run(client, context, LeaseCall::KeepAlive(lease))?, ptr::null_mut(), ttl_ms)
-    })
+    call::run(client, context, error, |_| Ok(keep_alive(lease)), |term, _| put_term(term, ptr::null_mut(), ttl_ms))
+}
+
+/// Starts etcd_lease_keep_alive asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_lease. The
+/// caller frees the future with etcd_future_free.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lease_keep_alive_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    lease: i64,
+) -> *mut etcd_future {
+    call::start(client, context, |_| Ok(keep_alive(lease)))
 }
 
 /// Reads how long a lease lasts. If `keys` is not 0, also lists those of its keys that are in the client's namespace.
@@ -114,13 +145,8 @@ pub unsafe extern "C" fn etcd_lease_get(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(info, ptr::null_mut());
-    client::call(client, context, error, |client, context| {
-        let found = run(client, context, LeaseCall::Get { id: lease, with_keys: keys != 0 })?;
-        if !info.is_null() {
-            out::put(info, handle::give(found.into_object()?));
-        }
-        Ok(())
-    })
+    let prepare = |_| Ok(lease_call(LeaseCall::Get { id: lease, with_keys: keys != 0 }, Ok));
+    call::run(client, context, error, prepare, |found, _| out::put_with(info, || found.into_object().map(handle::give)))
 }
 
 /// Lists the leases of the cluster as one member knows them, so the list can lag behind. `leases` may be NULL;
@@ -136,52 +162,9 @@ pub unsafe extern "C" fn etcd_lease_list(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(leases, ptr::null_mut());
-    client::call(client, context, error, |client, context| {
-        let listed = run(client, context, LeaseCall::List)?;
-        if !leases.is_null() {
-            out::put(leases, handle::give(listed.into_object()?));
-        }
-        Ok(())
-    })
-}
-
-/// Starts etcd_lease_grant asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_lease. The
-/// caller frees the future with etcd_future_free. A lease that nobody takes stays until it expires.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn etcd_lease_grant_async(
-    client: *mut etcd_client,
-    context: *const etcd_context,
-    ttl_ms: i64,
-    id_or_0: i64,
-) -> *mut etcd_future {
-    future::start(Kind::Lease, client, context, |client, cancel, completed| {
-        client.start_lease(grant(ttl_ms, id_or_0)?, cancel, completed)
-    })
-}
-
-/// Starts etcd_lease_revoke asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take. The caller
-/// frees the future with etcd_future_free.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn etcd_lease_revoke_async(
-    client: *mut etcd_client,
-    context: *const etcd_context,
-    lease: i64,
-) -> *mut etcd_future {
-    future::start(Kind::Nothing, client, context, |client, cancel, completed| {
-        client.start_lease(LeaseCall::Revoke(lease), cancel, completed)
-    })
-}
-
-/// Starts etcd_lease_keep_alive asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_lease. The
-/// caller frees the future with etcd_future_free.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn etcd_lease_keep_alive_async(
-    client: *mut etcd_client,
-    context: *const etcd_context,
-    lease: i64,
-) -> *mut etcd_future {
-    future::start(Kind::Lease, client, context, |client, cancel, completed| {
-        client.start_lease(LeaseCall::KeepAlive(lease), cancel, completed)
+    let prepare = |_| Ok(lease_call(LeaseCall::List, Ok));
+    call::run(client, context, error, prepare, |listed, _| {
+        out::put_with(leases, || listed.into_object().map(handle::give))
     })
 }
 
@@ -199,5 +182,5 @@ pub unsafe extern "C" fn etcd_future_take_lease(
 ) -> etcd_status {
     out::put(lease, 0);
     out::put(ttl_ms, 0);
-    future_take::take_dyn(future, Some(Kind::Lease), error, &|value, _| put_term(value, lease, ttl_ms))
+    future::take(future, Some(Kind::Lease), error, |value, _| put_term(value.into_object()?, lease, ttl_ms))
 }

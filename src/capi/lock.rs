@@ -4,14 +4,14 @@ use std::ffi::c_char;
 use std::ptr;
 use std::sync::Arc;
 
-use super::client::ClientHandle;
+use super::call::Subject;
+use super::client_handle::ClientHandle;
 use super::context::etcd_context;
 use super::error::etcd_error;
 use super::future::etcd_future;
 use super::status::etcd_status;
-use super::{guard, lock_call, session};
-use crate::client::lock::{Call, CallKind, Lock, OwnedLock};
-use crate::common::error::Result;
+use super::{call, guard, session};
+use crate::client::lock::{Lock, OwnedLock};
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, strings};
 
@@ -36,28 +36,13 @@ impl Handle for etcd_lock {
     }
 }
 
-type Prepare<'a> = &'a dyn Fn(Arc<Lock>) -> Result<Call>;
+impl Subject for etcd_lock {
+    const ARGUMENT: &str = "lock";
+    type Object = Arc<Lock>;
 
-#[inline(never)]
-unsafe fn write(
-    lock: *mut etcd_lock,
-    context: *const etcd_context,
-    error: *mut *mut etcd_error,
-    prepare: Prepare<'_>,
-) -> etcd_status {
-    guard::fallible(error, || {
-        let handle = guard::required("lock", lock.cast_const())?;
-        // The extra references make a concurrent free harmless.
-        let (client, lock) = (handle.client.clone(), handle.lock.0.clone());
-        lock_call::run(CallKind::Write, &client, context, &|_| prepare(lock.clone()), &|_| Ok(()))
-    })
-}
-
-#[inline(never)]
-unsafe fn start_write(lock: *mut etcd_lock, context: *const etcd_context, prepare: Prepare<'_>) -> *mut etcd_future {
-    let handle = guard::required("lock", lock.cast_const());
-    let client = handle.clone().map(|handle| &handle.client);
-    lock_call::start(CallKind::Write, client, context, &|_| prepare(handle.clone()?.lock.0.clone()))
+    fn share(handle: &LockHandle) -> (Arc<ClientHandle>, Arc<Lock>) {
+        (handle.client.clone(), handle.lock.0.clone())
+    }
 }
 
 /// Releases the lock. It is given up whatever the call returns: if etcd cannot be reached, the background thread
@@ -75,7 +60,7 @@ pub unsafe extern "C" fn etcd_lock_release(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    write(lock, context, error, &Lock::release)
+    call::run(lock, context, error, Lock::release, call::no_value)
 }
 
 /// Starts etcd_lock_release asynchronously; see etcd_kv_get_async. The lock is given up when this function returns.
@@ -86,7 +71,7 @@ pub unsafe extern "C" fn etcd_lock_release_async(
     lock: *mut etcd_lock,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    start_write(lock, context, &Lock::release)
+    call::start(lock, context, Lock::release)
 }
 
 /// Publishes another value, if the lock is still held in the store. The lock keeps its revision. A NULL context means
@@ -102,7 +87,7 @@ pub unsafe extern "C" fn etcd_lock_set_value(
     value_len: usize,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    write(lock, context, error, &|lock| lock.set_value(strings::bytes("value", value, value_len)?))
+    call::run(lock, context, error, |lock| lock.set_value(strings::bytes("value", value, value_len)?), call::no_value)
 }
 
 /// Starts etcd_lock_set_value asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take.
@@ -113,7 +98,7 @@ pub unsafe extern "C" fn etcd_lock_set_value_async(
     value: *const c_char,
     value_len: usize,
 ) -> *mut etcd_future {
-    start_write(lock, context, &|lock| lock.set_value(strings::bytes("value", value, value_len)?))
+    call::start(lock, context, |lock| lock.set_value(strings::bytes("value", value, value_len)?))
 }
 
 /// Returns ETCD_OK while the lock is held. Sends nothing. When the session's time runs out, it reports the loss before

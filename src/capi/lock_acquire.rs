@@ -2,21 +2,22 @@
 
 use std::ffi::c_char;
 use std::ptr;
-use std::sync::Arc;
 
-use super::client::{ClientHandle, etcd_client};
+use super::call::Subject;
+use super::client::etcd_client;
+use super::client_handle::Finished;
 use super::context::etcd_context;
 use super::error::etcd_error;
 use super::future::etcd_future;
 use super::lock::{LockHandle, etcd_lock};
 use super::session::etcd_session;
 use super::status::etcd_status;
-use super::{future_take, guard, lock_call};
-use crate::client::Client;
-use crate::client::lock::{Acquisition, Call, CallKind, Mode, Owner};
+use super::{call, future, guard};
+use crate::client::call::Call;
+use crate::client::lock::{Acquisition, Mode, OwnedLock, Owner};
 use crate::common::error::Result;
 use crate::ffi::{handle, out, strings};
-use crate::types::value::{Kind, Value};
+use crate::types::value::Kind;
 
 struct Request {
     mode: Mode,
@@ -27,63 +28,26 @@ struct Request {
 }
 
 impl Request {
-    fn kind(&self) -> CallKind {
-        if self.mode == Mode::Wait { CallKind::Acquire } else { CallKind::Try }
-    }
-
-    unsafe fn prepare(&self, owner: Owner) -> Result<Call> {
+    unsafe fn prepare(&self, owner: Owner) -> Result<Call<OwnedLock>> {
         let name = strings::bytes("name", self.name, self.name_len)?;
         Acquisition::prepare(owner, self.mode, name, strings::bytes("value", self.value, self.value_len)?)
     }
-
-    #[inline(never)]
-    unsafe fn run_in(
-        &self,
-        session: *mut etcd_session,
-        context: *const etcd_context,
-        lock: *mut *mut etcd_lock,
-        error: *mut *mut etcd_error,
-    ) -> etcd_status {
-        out::put(lock, ptr::null_mut());
-        guard::fallible(error, || {
-            let handle = guard::required("session", session.cast_const())?.clone();
-            guard::present("lock", lock)?;
-            let prepare = |_: &Arc<Client>| self.prepare(Owner::Shared(handle.session.clone()));
-            lock_call::run(self.kind(), &handle.client, context, &prepare, &|value| give(&handle.client, value, lock))
-        })
-    }
-
-    #[inline(never)]
-    unsafe fn run_with_own_session(
-        &self,
-        client: *mut etcd_client,
-        context: *const etcd_context,
-        ttl_ms: i64,
-        lock: *mut *mut etcd_lock,
-        error: *mut *mut etcd_error,
-    ) -> etcd_status {
-        out::put(lock, ptr::null_mut());
-        guard::fallible(error, || {
-            let client = guard::required("client", client.cast_const())?.clone();
-            guard::present("lock", lock)?;
-            let prepare = |client: &Arc<Client>| self.prepare(Owner::Private { client: client.clone(), ttl_ms });
-            lock_call::run(self.kind(), &client, context, &prepare, &|value| give(&client, value, lock))
-        })
-    }
-
-    #[inline(never)]
-    unsafe fn start(&self, session: *mut etcd_session, context: *const etcd_context) -> *mut etcd_future {
-        let handle = guard::required("session", session.cast_const());
-        let client = handle.clone().map(|handle| &handle.client);
-        lock_call::start(self.kind(), client, context, &|_| {
-            self.prepare(Owner::Shared(handle.clone()?.session.clone()))
-        })
-    }
 }
 
-unsafe fn give(client: &Arc<ClientHandle>, value: Value, lock: *mut *mut etcd_lock) -> Result<()> {
-    out::put(lock, handle::give(LockHandle { lock: value.into_object()?, client: client.clone() }));
-    Ok(())
+unsafe fn run<H: Subject>(
+    subject: *mut H,
+    context: *const etcd_context,
+    lock: *mut *mut etcd_lock,
+    error: *mut *mut etcd_error,
+    prepare: impl FnOnce(H::Object) -> Result<Call<OwnedLock>>,
+) -> etcd_status {
+    out::put(lock, ptr::null_mut());
+    let prepare = |object| guard::present("lock", lock).and_then(|()| prepare(object));
+    call::run(subject, context, error, prepare, |acquired, finished| put(lock, acquired, finished))
+}
+
+unsafe fn put(output: *mut *mut etcd_lock, lock: OwnedLock, finished: Finished<'_>) -> Result<()> {
+    out::put_with(output, || Ok(handle::give(LockHandle { lock, client: finished.owner.clone() })))
 }
 
 /// Waits until the session holds the lock `name`. Sessions get a lock in the order in which they asked, and threads
@@ -117,7 +81,24 @@ pub unsafe extern "C" fn etcd_lock_acquire(
     lock: *mut *mut etcd_lock,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    Request { mode: Mode::Wait, name, name_len, value, value_len }.run_in(session, context, lock, error)
+    let request = Request { mode: Mode::Wait, name, name_len, value, value_len };
+    run(session, context, lock, error, |session| request.prepare(Owner::Shared(session)))
+}
+
+/// Starts etcd_lock_acquire asynchronously; see etcd_kv_get_async. A NULL context means no time limit. Take the result
+/// with etcd_future_take_lock. The caller frees the future with etcd_future_free, which releases a lock that was not
+/// taken. Waiters do not delay other asynchronous calls.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lock_acquire_async(
+    session: *mut etcd_session,
+    context: *const etcd_context,
+    name: *const c_char,
+    name_len: usize,
+    value: *const c_char,
+    value_len: usize,
+) -> *mut etcd_future {
+    let request = Request { mode: Mode::Wait, name, name_len, value, value_len };
+    call::start(session, context, |session| request.prepare(Owner::Shared(session)))
 }
 
 /// Like etcd_lock_acquire, but does not wait for a holder. A NULL context means the client's request timeout. If a
@@ -138,7 +119,22 @@ pub unsafe extern "C" fn etcd_lock_try(
     lock: *mut *mut etcd_lock,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    Request { mode: Mode::Try, name, name_len, value, value_len }.run_in(session, context, lock, error)
+    let request = Request { mode: Mode::Try, name, name_len, value, value_len };
+    run(session, context, lock, error, |session| request.prepare(Owner::Shared(session)))
+}
+
+/// Starts etcd_lock_try asynchronously; see etcd_lock_acquire_async. A NULL context means the client's request timeout.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lock_try_async(
+    session: *mut etcd_session,
+    context: *const etcd_context,
+    name: *const c_char,
+    name_len: usize,
+    value: *const c_char,
+    value_len: usize,
+) -> *mut etcd_future {
+    let request = Request { mode: Mode::Try, name, name_len, value, value_len };
+    call::start(session, context, |session| request.prepare(Owner::Shared(session)))
 }
 
 /// Like etcd_lock_acquire, with a new session that ends with the lock. `ttl_ms` is its TTL in milliseconds, as for
@@ -158,8 +154,8 @@ pub unsafe extern "C" fn etcd_client_lock(
     lock: *mut *mut etcd_lock,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    Request { mode: Mode::Wait, name, name_len, value, value_len }
-        .run_with_own_session(client, context, ttl_ms, lock, error)
+    let request = Request { mode: Mode::Wait, name, name_len, value, value_len };
+    run(client, context, lock, error, |owner| request.prepare(Owner::Private { client: owner.client.clone(), ttl_ms }))
 }
 
 /// Like etcd_lock_try, with a new session as in etcd_client_lock. The caller frees the lock with etcd_lock_free.
@@ -177,36 +173,8 @@ pub unsafe extern "C" fn etcd_client_try_lock(
     lock: *mut *mut etcd_lock,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    Request { mode: Mode::Try, name, name_len, value, value_len }
-        .run_with_own_session(client, context, ttl_ms, lock, error)
-}
-
-/// Starts etcd_lock_acquire asynchronously; see etcd_kv_get_async. A NULL context means no time limit. Take the result
-/// with etcd_future_take_lock. The caller frees the future with etcd_future_free, which releases a lock that was not
-/// taken. Waiters do not delay other asynchronous calls.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn etcd_lock_acquire_async(
-    session: *mut etcd_session,
-    context: *const etcd_context,
-    name: *const c_char,
-    name_len: usize,
-    value: *const c_char,
-    value_len: usize,
-) -> *mut etcd_future {
-    Request { mode: Mode::Wait, name, name_len, value, value_len }.start(session, context)
-}
-
-/// Starts etcd_lock_try asynchronously; see etcd_lock_acquire_async. A NULL context means the client's request timeout.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn etcd_lock_try_async(
-    session: *mut etcd_session,
-    context: *const etcd_context,
-    name: *const c_char,
-    name_len: usize,
-    value: *const c_char,
-    value_len: usize,
-) -> *mut etcd_future {
-    Request { mode: Mode::Try, name, name_len, value, value_len }.start(session, context)
+    let request = Request { mode: Mode::Try, name, name_len, value, value_len };
+    run(client, context, lock, error, |owner| request.prepare(Owner::Private { client: owner.client.clone(), ttl_ms }))
 }
 
 /// Like etcd_future_take_response, for etcd_lock_acquire_async and etcd_lock_try_async. The caller frees the lock with
@@ -224,7 +192,5 @@ pub unsafe extern "C" fn etcd_future_take_lock(
         return guard::fallible(error, || guard::present("lock", lock));
     }
     out::put(lock, ptr::null_mut());
-    future_take::take_dyn(future, Some(Kind::Lock), error, &|value, _| {
-        give(guard::required("future", future.cast_const())?.client()?, value, lock)
-    })
+    future::take(future, Some(Kind::Lock), error, |value, finished| put(lock, value.into_object()?, finished))
 }

@@ -9,28 +9,9 @@ use super::error::etcd_error;
 use super::future::etcd_future;
 use super::kv_response::etcd_kv_response;
 use super::status::etcd_status;
-use super::{guard, kv_response, lock_call};
-use crate::client::lock::{Call, CallKind, holder};
-use crate::common::error::Result;
+use super::{call, kv_response};
+use crate::client::lock::holder;
 use crate::ffi::{out, strings};
-use crate::types::kv::response::KvResponse;
-
-#[inline(never)]
-unsafe fn read(
-    kind: CallKind,
-    client: *mut etcd_client,
-    context: *const etcd_context,
-    response: *mut *mut etcd_kv_response,
-    error: *mut *mut etcd_error,
-    prepare: &dyn Fn() -> Result<Call>,
-) -> etcd_status {
-    out::put(response, ptr::null_mut());
-    guard::fallible(error, || {
-        let client = guard::required("client", client.cast_const())?.clone();
-        let give = |value| kv_response::put(response, *Box::<KvResponse>::try_from(value)?, false);
-        lock_call::run(kind, &client, context, &|_| prepare(), &give)
-    })
-}
 
 /// Reads who holds the lock `name`. The response has the holder's key-value, or none if nobody holds the lock. Its
 /// count includes the waiters. `response` may be NULL. The caller frees it with etcd_kv_response_free. Context and
@@ -47,7 +28,9 @@ pub unsafe extern "C" fn etcd_lock_holder(
     response: *mut *mut etcd_kv_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    read(CallKind::Holder, client, context, response, error, &|| holder::get(strings::bytes("name", name, name_len)?))
+    out::put(response, ptr::null_mut());
+    let prepare = |_| holder::get(strings::bytes("name", name, name_len)?);
+    call::run(client, context, error, prepare, |found, _| kv_response::put(response, *found, false))
 }
 
 /// Starts etcd_lock_holder asynchronously; see etcd_kv_get_async.
@@ -58,8 +41,7 @@ pub unsafe extern "C" fn etcd_lock_holder_async(
     name: *const c_char,
     name_len: usize,
 ) -> *mut etcd_future {
-    let client = guard::required("client", client.cast_const());
-    lock_call::start(CallKind::Holder, client, context, &|_| holder::get(strings::bytes("name", name, name_len)?))
+    call::start(client, context, |_| holder::get(strings::bytes("name", name, name_len)?))
 }
 
 /// Like etcd_lock_holder, but waits until the holder or its value has changed. `known_revision` is the mod revision of
@@ -80,9 +62,9 @@ pub unsafe extern "C" fn etcd_lock_observe(
     response: *mut *mut etcd_kv_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    read(CallKind::Observe, client, context, response, error, &|| {
-        holder::observe(strings::bytes("name", name, name_len)?, known_revision)
-    })
+    out::put(response, ptr::null_mut());
+    let prepare = |_| holder::observe(strings::bytes("name", name, name_len)?, known_revision);
+    call::run(client, context, error, prepare, |found, _| kv_response::put(response, *found, false))
 }
 
 /// Starts etcd_lock_observe asynchronously; see etcd_kv_get_async. A NULL context means no time limit.
@@ -94,8 +76,5 @@ pub unsafe extern "C" fn etcd_lock_observe_async(
     name_len: usize,
     known_revision: i64,
 ) -> *mut etcd_future {
-    let client = guard::required("client", client.cast_const());
-    lock_call::start(CallKind::Observe, client, context, &|_| {
-        holder::observe(strings::bytes("name", name, name_len)?, known_revision)
-    })
+    call::start(client, context, |_| holder::observe(strings::bytes("name", name, name_len)?, known_revision))
 }

@@ -8,10 +8,10 @@ use super::context::etcd_context;
 use super::error::etcd_error;
 use super::member_status::etcd_member_status;
 use super::status::etcd_status;
-use super::{client, member_status};
+use super::{call, member_status};
+use crate::client::call::Call;
 use crate::ffi::{out, strings};
 use crate::rt::callback;
-use crate::types::maintenance::KvHash;
 
 /// Called after each chunk of a snapshot, on the thread that saves it. `received` and `remaining` are bytes, and add up
 /// to the size of the file. To stop, cancel the context. Blocking calls return ETCD_ERR_WOULD_DEADLOCK. The callback must
@@ -42,14 +42,11 @@ pub unsafe extern "C" fn etcd_maintenance_status(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(status, ptr::null_mut());
-    client::call(client, context, error, |client, context| {
+    let prepare = |_| {
         let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
-        let reported = client.run(context, |dispatcher| dispatcher.member_status(endpoint))?;
-        if !status.is_null() {
-            out::put(status, member_status::give(reported)?);
-        }
-        Ok(())
-    })
+        Ok(Call::read(|dispatcher| dispatcher.member_status(endpoint)))
+    };
+    call::run(client, context, error, prepare, |reported, _| out::put_with(status, || member_status::give(reported)))
 }
 
 /// Rewrites one member's database, which returns the space that compaction has freed to the file system. The member
@@ -67,10 +64,11 @@ pub unsafe extern "C" fn etcd_maintenance_defragment(
     endpoint: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| {
+    let prepare = |_| {
         let endpoint = strings::owned_text("endpoint", endpoint)?;
-        client.run(context, |dispatcher| dispatcher.defragment(endpoint))
-    })
+        Ok(Call::write(|dispatcher| dispatcher.defragment(endpoint)))
+    };
+    call::run(client, context, error, prepare, call::no_value)
 }
 
 /// Hashes one member's keys and their history up to `revision`; 0 means the newest. `hash_revision` receives the
@@ -92,16 +90,19 @@ pub unsafe extern "C" fn etcd_maintenance_hash_kv(
     compact_revision: *mut i64,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let mut hashed = KvHash::default();
-    let status = client::call(client, context, error, |client, context| {
+    out::put(hash, 0);
+    out::put(hash_revision, 0);
+    out::put(compact_revision, 0);
+    let prepare = |_| {
         let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
-        hashed = client.run(context, |dispatcher| dispatcher.hash_kv(endpoint, revision))?;
+        Ok(Call::read(move |dispatcher| dispatcher.hash_kv(endpoint, revision)))
+    };
+    call::run(client, context, error, prepare, |hashed, _| {
+        out::put(hash, hashed.hash);
+        out::put(hash_revision, hashed.revision);
+        out::put(compact_revision, hashed.compact_revision);
         Ok(())
-    });
-    out::put(hash, hashed.hash);
-    out::put(hash_revision, hashed.revision);
-    out::put(compact_revision, hashed.compact_revision);
-    status
+    })
 }
 
 /// Makes a member the leader, and returns when it leads. Only the current leader can do that: the call looks for it
@@ -118,10 +119,11 @@ pub unsafe extern "C" fn etcd_maintenance_move_leader(
     member_id: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| {
+    let prepare = |_| {
         let member_id = strings::owned_text("member_id", member_id)?;
-        client.run(context, |dispatcher| dispatcher.move_leader(member_id))
-    })
+        Ok(Call::write(|dispatcher| dispatcher.move_leader(member_id)))
+    };
+    call::run(client, context, error, prepare, call::no_value)
 }
 
 /// Saves one member's database in the file `path`, for `etcdutl snapshot restore`. The namespace does not apply. Memory
@@ -154,7 +156,8 @@ pub unsafe extern "C" fn etcd_maintenance_snapshot(
             callback::inside(|| unsafe { progress(user_data, received, remaining) });
         }
     };
-    client::call(client, context, error, |client, context| {
-        client.snapshot(context, strings::owned_text("endpoint", endpoint)?, strings::text("path", path)?, &on_progress)
+    call::with(client, context, error, |owner, context| {
+        let (endpoint, path) = (strings::owned_text("endpoint", endpoint)?, strings::text("path", path)?);
+        owner.client.snapshot(context, endpoint, path, &on_progress)
     })
 }

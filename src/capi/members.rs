@@ -4,17 +4,21 @@ use std::ffi::{CString, c_char};
 use std::ptr;
 
 use super::client::etcd_client;
+use super::client_handle::Finished;
 use super::context::etcd_context;
 use super::error::etcd_error;
+use super::future::etcd_future;
 use super::status::etcd_status;
 use super::strings::etcd_strings;
-use super::{client, guard, strings as string_list};
+use super::{call, future, guard, strings as string_list};
+use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
-use crate::common::error::{Outcome, Result};
+use crate::common::error::Result;
 use crate::common::memory;
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::{handle, out, strings};
 use crate::types::member::Member;
+use crate::types::value::{Kind, Value};
 
 /// A list of cluster members. Immutable: any number of threads may read it.
 pub struct etcd_members {
@@ -59,12 +63,15 @@ impl MemberText {
     }
 }
 
-pub(super) fn give(members: &[Member]) -> Result<*mut etcd_members> {
-    let mut texts = memory::vec_with_capacity(members.len(), "a list of members")?;
-    for member in members {
-        texts.push(Object::borrowed::<etcd_member>(MemberText::new(member)?));
-    }
-    Ok(handle::give(texts))
+unsafe fn put(output: *mut *mut etcd_members, members: &[Member], finished: Finished<'_>) -> Result<()> {
+    let give = || {
+        let mut texts = memory::vec_with_capacity(members.len(), "a list of members")?;
+        for member in members {
+            texts.push(Object::borrowed::<etcd_member>(MemberText::new(member)?));
+        }
+        Ok(handle::give(texts))
+    };
+    out::put_with(output, give).map_err(|error| finished.after_success(error))
 }
 
 /// Lists the members of the cluster. The caller frees the list with etcd_members_free. A NULL context means the client's
@@ -91,11 +98,22 @@ pub unsafe extern "C" fn etcd_members_list(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(members, ptr::null_mut());
-    client::call(client, context, error, |client, context| {
-        guard::present("members", members)?;
-        out::put(members, give(&client.run(context, Dispatcher::members_list)?)?);
-        Ok(())
-    })
+    let prepare = |_| guard::present("members", members).map(|()| Call::read(Dispatcher::members_list));
+    call::run(client, context, error, prepare, |list, finished| put(members, &list, finished))
+}
+
+/// Starts etcd_members_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_members_list_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+) -> *mut etcd_future {
+    call::start(client, context, |_| Ok(Call::read(Dispatcher::members_list)))
+}
+
+unsafe fn add(peer_url: *const c_char) -> Result<Call<Member>> {
+    let peer_url = strings::owned_text("peer_url", peer_url)?;
+    Ok(Call::write(|dispatcher| dispatcher.members_add(peer_url)))
 }
 
 /// Adds a member with the given peer URL, such as "http://10.0.0.4:2380". If `added` is not NULL, it receives a list
@@ -123,16 +141,17 @@ pub unsafe extern "C" fn etcd_members_add(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(added, ptr::null_mut());
-    client::write(client, context, error, |client, context| {
-        let member = {
-            let peer_url = strings::owned_text("peer_url", peer_url)?;
-            client.run(context, |dispatcher| dispatcher.members_add(peer_url))?
-        };
-        if !added.is_null() {
-            out::put(added, give(&[member]).map_err(|error| error.with_outcome(Outcome::Applied))?);
-        }
-        Ok(())
-    })
+    call::run(client, context, error, |_| add(peer_url), |member, finished| put(added, &[member], finished))
+}
+
+/// Starts etcd_members_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_members_add_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    peer_url: *const c_char,
+) -> *mut etcd_future {
+    call::start(client, context, |_| add(peer_url))
 }
 
 /// Like etcd_members_add, but adds a learner: it receives the data, and does not count towards the quorum until
@@ -151,14 +170,11 @@ pub unsafe extern "C" fn etcd_members_add_learner(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(added, ptr::null_mut());
-    client::write(client, context, error, |client, context| {
+    let prepare = |_| {
         let peer_url = strings::owned_text("peer_url", peer_url)?;
-        let member = client.run(context, |dispatcher| dispatcher.members_add_learner(peer_url))?;
-        if !added.is_null() {
-            out::put(added, give(&[member]).map_err(|error| error.with_outcome(Outcome::Applied))?);
-        }
-        Ok(())
-    })
+        Ok(Call::write(|dispatcher| dispatcher.members_add_learner(peer_url)))
+    };
+    call::run(client, context, error, prepare, |member, finished| put(added, &[member], finished))
 }
 
 /// Makes a learner a voting member. This call always speaks v3.
@@ -174,10 +190,16 @@ pub unsafe extern "C" fn etcd_members_promote(
     member_id: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| {
+    let prepare = |_| {
         let member_id = strings::owned_text("member_id", member_id)?;
-        client.run(context, |dispatcher| dispatcher.members_promote(member_id))
-    })
+        Ok(Call::write(|dispatcher| dispatcher.members_promote(member_id)))
+    };
+    call::run(client, context, error, prepare, call::no_value)
+}
+
+unsafe fn remove(member_id: *const c_char) -> Result<Call<()>> {
+    let member_id = strings::owned_text("member_id", member_id)?;
+    Ok(Call::write(|dispatcher| dispatcher.members_remove(member_id)))
 }
 
 /// Removes a member permanently: its process exits and its id is never reused. Over v2, removing an already removed
@@ -194,10 +216,23 @@ pub unsafe extern "C" fn etcd_members_remove(
     member_id: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| {
-        let member_id = strings::owned_text("member_id", member_id)?;
-        client.run(context, |dispatcher| dispatcher.members_remove(member_id))
-    })
+    call::run(client, context, error, |_| remove(member_id), call::no_value)
+}
+
+/// Starts etcd_members_remove asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_members_remove_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    member_id: *const c_char,
+) -> *mut etcd_future {
+    call::start(client, context, |_| remove(member_id))
+}
+
+unsafe fn update(member_id: *const c_char, peer_urls: *const etcd_strings) -> Result<Call<()>> {
+    let member_id = strings::owned_text("member_id", member_id)?;
+    let peer_urls = string_list::owned("peer_urls", peer_urls)?;
+    Ok(Call::write(|dispatcher| dispatcher.members_update(member_id, peer_urls)))
 }
 
 /// Replaces the peer URLs of a member. The URLs are copied, trimmed and sorted.
@@ -215,11 +250,18 @@ pub unsafe extern "C" fn etcd_members_update(
     peer_urls: *const etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    client::write(client, context, error, |client, context| {
-        let peer_urls = string_list::owned("peer_urls", peer_urls)?;
-        let member_id = strings::owned_text("member_id", member_id)?;
-        client.run(context, |dispatcher| dispatcher.members_update(member_id, peer_urls))
-    })
+    call::run(client, context, error, |_| update(member_id, peer_urls), call::no_value)
+}
+
+/// Starts etcd_members_update asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_members_update_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    member_id: *const c_char,
+    peer_urls: *const etcd_strings,
+) -> *mut etcd_future {
+    call::start(client, context, |_| update(member_id, peer_urls))
 }
 
 /// Gets the cluster's leader, as a list with one member. The caller frees it with etcd_members_free.
@@ -237,10 +279,34 @@ pub unsafe extern "C" fn etcd_members_leader(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(leader, ptr::null_mut());
-    client::call(client, context, error, |client, context| {
-        guard::present("leader", leader)?;
-        out::put(leader, give(&[client.run(context, Dispatcher::members_leader)?])?);
-        Ok(())
+    let prepare = |_| guard::present("leader", leader).map(|()| Call::read(Dispatcher::members_leader));
+    call::run(client, context, error, prepare, |member, finished| put(leader, &[member], finished))
+}
+
+/// Starts etcd_members_leader asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_members_leader_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+) -> *mut etcd_future {
+    call::start(client, context, |_| Ok(Call::read(Dispatcher::members_leader)))
+}
+
+/// Like etcd_future_take_response, for etcd_members_list_async, etcd_members_add_async and etcd_members_leader_async.
+/// `members` may be NULL. The caller frees the list with etcd_members_free.
+///
+/// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+/// ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_future_take_members(
+    future: *mut etcd_future,
+    members: *mut *mut etcd_members,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(members, ptr::null_mut());
+    future::take(future, Some(Kind::Members), error, |value, finished| match value {
+        Value::Member(member) => put(members, &[member], finished),
+        list => put(members, &Vec::<Member>::try_from(list)?, finished),
     })
 }
 

@@ -10,7 +10,7 @@ use super::error::{ErrorText, etcd_error};
 use super::queue::etcd_queue;
 use super::status::etcd_status;
 use super::user_data::UserData;
-use super::{client, queue};
+use super::{call, queue};
 use crate::common::error::Error;
 use crate::ffi::handle::Object;
 use crate::ffi::{handle, out, strings};
@@ -45,8 +45,9 @@ pub unsafe extern "C" fn etcd_client_metrics(
 ) -> etcd_status {
     out::put(text, ptr::null_mut());
     out::put(len, 0);
-    client::call(client, ptr::null(), error, |client, _| {
-        let page = client.metrics().to_text(strings::optional_text("prefix", prefix)?.unwrap_or("etcd_client"))?;
+    call::with(client, ptr::null(), error, |owner, _| {
+        let page =
+            owner.client.metrics().to_text(strings::optional_text("prefix", prefix)?.unwrap_or("etcd_client"))?;
         out::put(len, page.len());
         if !text.is_null() {
             out::put(text, strings::give(strings::c_string(&page)));
@@ -82,15 +83,15 @@ pub unsafe extern "C" fn etcd_client_on_reachability(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let user_data = UserData::new(user_data, drop);
-    client::call(client, context, error, |client, context| {
+    call::with(client, context, error, |owner, context| {
         let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
-        let target = CallbackTarget::new(queue::optional(queue)?, client.callbacks().clone());
+        let target = CallbackTarget::new(queue::optional(queue)?, owner.client.callbacks().clone());
         let on_change = Box::new(move |failure: Option<Error>| {
             let failure = failure.map(|error| Object::borrowed::<etcd_error>(ErrorText::new(error)));
             let reason = failure.as_ref().map_or(ptr::null(), handle::inside::<etcd_error>);
             // SAFETY: the application registered the function with this user data, and the reason outlives the call.
             callback::call(|| unsafe { function(user_data.pointer(), reason.is_null(), reason) });
         });
-        client.monitor_reachability(context, interval_ms, target, on_change)
+        owner.client.monitor_reachability(context, interval_ms, target, on_change)
     })
 }

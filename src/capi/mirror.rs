@@ -4,19 +4,20 @@ use std::ffi::c_char;
 use std::ptr;
 use std::sync::Arc;
 
-use super::client::{ClientHandle, etcd_client};
+use super::call::Subject;
+use super::client::etcd_client;
+use super::client_handle::ClientHandle;
 use super::context::etcd_context;
 use super::error::etcd_error;
 use super::kv_get_options::etcd_kv_get_options;
 use super::kv_response::etcd_kv_response;
 use super::status::etcd_status;
-use super::{builder, guard, kv_response};
+use super::{builder, call, guard, kv_response};
 use crate::client::mirror::Mirror;
-use crate::common::error::{Error, Result};
+use crate::common::error::Error;
 use crate::common::status::Status;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, strings};
-use crate::rt::context::Context;
 use crate::types::kv::response::LocalResponse;
 
 /// A copy in memory of all keys below a prefix, which follows etcd. Keeps its client alive. May be used from many
@@ -47,20 +48,13 @@ impl Handle for etcd_mirror {
     }
 }
 
-type Wait<'a> = &'a dyn Fn(&Mirror, Option<&Context>) -> Result<()>;
+impl Subject for etcd_mirror {
+    const ARGUMENT: &str = "mirror";
+    type Object = Arc<Mirror>;
 
-unsafe fn wait(
-    mirror: *mut etcd_mirror,
-    context: *const etcd_context,
-    error: *mut *mut etcd_error,
-    body: Wait<'_>,
-) -> etcd_status {
-    guard::fallible(error, || {
-        let handle = guard::required("mirror", mirror.cast_const())?;
-        let (client, mirror) = (handle.client.clone(), handle.mirror.clone());
-        let context = guard::optional("context", context)?.cloned();
-        client.call(|_| body(&mirror, context.as_ref()))
-    })
+    fn share(handle: &MirrorHandle) -> (Arc<ClientHandle>, Arc<Mirror>) {
+        (handle.client.clone(), handle.mirror.clone())
+    }
 }
 
 /// Returns `default` for a mirror that cannot be used.
@@ -86,14 +80,11 @@ pub unsafe extern "C" fn etcd_mirror_new(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(mirror, ptr::null_mut());
-    guard::fallible(error, || {
-        let owner = guard::required("client", client.cast_const())?;
+    call::with(client, ptr::null(), error, |owner, _| {
         guard::present("mirror", mirror)?;
-        owner.call(|client| {
-            let new = Mirror::start(client.clone(), strings::bytes("prefix", prefix, prefix_len)?)?;
-            out::put(mirror, handle::give(MirrorHandle { client: owner.clone(), mirror: Arc::new(new) }));
-            Ok(())
-        })
+        let new = Mirror::start(owner.client.clone(), strings::bytes("prefix", prefix, prefix_len)?)?;
+        out::put(mirror, handle::give(MirrorHandle { client: owner, mirror: Arc::new(new) }));
+        Ok(())
     })
 }
 
@@ -116,7 +107,7 @@ pub unsafe extern "C" fn etcd_mirror_wait(
     revision: i64,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    wait(mirror, context, error, &|mirror, context| mirror.wait(context, revision))
+    call::with(mirror, context, error, |mirror, context| mirror.wait(context, revision))
 }
 
 /// Like etcd_kv_get, but from memory. The key includes the prefix. The response shows all changes up to its revision
@@ -181,7 +172,7 @@ pub unsafe extern "C" fn etcd_mirror_changed(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(revision, 0);
-    wait(mirror, context, error, &|mirror, context| {
+    call::with(mirror, context, error, |mirror, context| {
         mirror.changed(context, known_revision).map(|changed| out::put(revision, changed))
     })
 }

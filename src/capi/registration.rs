@@ -4,23 +4,23 @@ use std::ffi::c_char;
 use std::ptr;
 use std::sync::Arc;
 
-use super::client::{ClientHandle, etcd_client};
+use super::call::Subject;
+use super::client::etcd_client;
+use super::client_handle::ClientHandle;
 use super::context::etcd_context;
 use super::error::etcd_error;
-use super::guard;
 use super::status::etcd_status;
+use super::{call, guard};
 use crate::client::registration::Registration;
-use crate::common::error::Result;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, strings};
-use crate::rt::context::Context;
+use crate::rt::callback;
 
 /// Keeps one key in etcd while the process lives. Keeps its client alive. May be used from many threads at once.
 pub struct etcd_registration {
     _opaque: [u8; 0],
 }
 
-#[derive(Clone)]
 pub struct RegistrationHandle {
     client: Arc<ClientHandle>,
     registration: Arc<Registration>,
@@ -36,21 +36,13 @@ impl Handle for etcd_registration {
     }
 }
 
-type Body<'a> = &'a dyn Fn(&Arc<Registration>, Option<&Context>) -> Result<()>;
+impl Subject for etcd_registration {
+    const ARGUMENT: &str = "registration";
+    type Object = Arc<Registration>;
 
-#[inline(never)]
-unsafe fn call(
-    registration: *mut etcd_registration,
-    context: *const etcd_context,
-    error: *mut *mut etcd_error,
-    body: Body<'_>,
-) -> etcd_status {
-    guard::fallible(error, || {
-        // Cloned because another thread may free them during the call.
-        let handle = guard::required("registration", registration.cast_const())?.clone();
-        let context = guard::optional("context", context)?.cloned();
-        handle.client.call(|_| body(&handle.registration, context.as_ref()))
-    })
+    fn share(handle: &RegistrationHandle) -> (Arc<ClientHandle>, Arc<Registration>) {
+        (handle.client.clone(), handle.registration.clone())
+    }
 }
 
 /// Starts to keep `key` in etcd, on the client's background thread, and returns at once. The registration writes the key
@@ -79,15 +71,12 @@ pub unsafe extern "C" fn etcd_registration_new(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(registration, ptr::null_mut());
-    guard::fallible(error, || {
-        let owner = guard::required("client", client.cast_const())?;
+    call::with(client, ptr::null(), error, |owner, _| {
         guard::present("registration", registration)?;
-        owner.call(|client| {
-            let (key, value) = (strings::bytes("key", key, key_len)?, strings::bytes("value", value, value_len)?);
-            let new = Registration::start(client, key, value, ttl_ms)?;
-            out::put(registration, handle::give(RegistrationHandle { client: owner.clone(), registration: new }));
-            Ok(())
-        })
+        let (key, value) = (strings::bytes("key", key, key_len)?, strings::bytes("value", value, value_len)?);
+        let new = Registration::start(&owner.client, key, value, ttl_ms)?;
+        out::put(registration, handle::give(RegistrationHandle { client: owner, registration: new }));
+        Ok(())
     })
 }
 
@@ -106,7 +95,7 @@ pub unsafe extern "C" fn etcd_registration_wait(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call(registration, context, error, &|registration, context| registration.wait(context))
+    call::with(registration, context, error, |registration, context| registration.wait(context))
 }
 
 /// Changes the value, which is copied and written in the background. Of values that follow each other quickly, only the
@@ -121,7 +110,7 @@ pub unsafe extern "C" fn etcd_registration_set_value(
     value: *const c_char,
     value_len: usize,
 ) -> etcd_status {
-    call(registration, ptr::null(), ptr::null_mut(), &|registration, _| {
+    call::with(registration, ptr::null(), ptr::null_mut(), |registration, _| {
         registration.set_value(strings::bytes("value", value, value_len)?)
     })
 }
@@ -139,7 +128,9 @@ pub unsafe extern "C" fn etcd_registration_close(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call(registration, context, error, &Registration::close)
+    // A call that may not block must leave the registration as it is.
+    let prepare = |registration| callback::check_may_block().and_then(|()| Registration::close(registration));
+    call::run(registration, context, error, prepare, call::no_value)
 }
 
 /// Frees a registration. Its key is deleted in the background, unless another program has overwritten it;

@@ -4,6 +4,7 @@ use std::ffi::{CString, c_char};
 use std::ptr;
 use std::sync::{Arc, OnceLock};
 
+use super::client_handle::Finished;
 use super::guard;
 use crate::common::error::{Error, Result};
 use crate::common::faults::Site;
@@ -126,12 +127,11 @@ fn view(object: *const ResponseObject) -> Object<NodeView> {
     Object::borrowed::<etcd_node>(NodeView { object })
 }
 
-pub fn give(response: Response) -> Result<*mut etcd_response> {
-    ResponseObject::new(response).map(give_object).map_err(|(error, _)| error)
-}
-
-pub(super) fn give_object(object: Arc<ResponseObject>) -> *mut etcd_response {
-    handle::give(object)
+pub(super) unsafe fn put(output: *mut *mut etcd_response, response: Response, finished: Finished<'_>) -> Result<()> {
+    out::put_with(output, || match ResponseObject::new(response) {
+        Ok(object) => Ok(handle::give(object)),
+        Err((error, _)) => Err(finished.after_success(error)),
+    })
 }
 
 unsafe fn read<T>(response: *const etcd_response, otherwise: T, body: impl FnOnce(&ResponseObject) -> Option<T>) -> T {

@@ -4,15 +4,19 @@ use std::ptr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::client::{ClientHandle, etcd_client};
+use super::call::Subject;
+use super::client::etcd_client;
+use super::client_handle::{ClientHandle, Finished};
 use super::context::etcd_context;
 use super::error::etcd_error;
 use super::future::etcd_future;
 use super::status::etcd_status;
-use super::{client, future, future_take, guard};
+use super::{call, future, guard};
 use crate::client::session::{Session, Source};
+use crate::common::error::Result;
 use crate::ffi::handle::Handle;
-use crate::ffi::{handle, out, panics};
+use crate::ffi::{handle, out};
+use crate::rt::callback;
 use crate::rt::context::Context;
 use crate::rt::hold::Hold;
 use crate::types::lease::to_ms;
@@ -39,9 +43,18 @@ impl Handle for etcd_session {
     }
 }
 
-fn give(client: &Arc<ClientHandle>, session: Arc<Session>) -> *mut etcd_session {
+impl Subject for etcd_session {
+    const ARGUMENT: &str = "session";
+    type Object = Arc<Session>;
+
+    fn share(handle: &SessionHandle) -> (Arc<ClientHandle>, Arc<Session>) {
+        (handle.client.clone(), handle.session.clone())
+    }
+}
+
+unsafe fn put(output: *mut *mut etcd_session, session: Arc<Session>, finished: Finished<'_>) -> Result<()> {
     session.keep_lease_on_drop();
-    handle::give(SessionHandle { client: client.clone(), session })
+    out::put_with(output, || Ok(handle::give(SessionHandle { client: finished.owner.clone(), session })))
 }
 
 /// The session of a handle, unless that is NULL or inherited.
@@ -49,7 +62,6 @@ unsafe fn usable(session: *const etcd_session) -> Option<Arc<Session>> {
     handle::borrow(session).filter(|handle| !handle.client.is_inherited()).map(|handle| handle.session.clone())
 }
 
-#[inline(never)]
 unsafe fn open(
     client: *mut etcd_client,
     context: *const etcd_context,
@@ -58,16 +70,10 @@ unsafe fn open(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(session, ptr::null_mut());
-    guard::fallible(error, || {
-        let owner = guard::required("client", client.cast_const())?.clone();
-        let context = guard::optional("context", context)?.cloned();
-        guard::present("session", session)?;
-        owner.call(|client| {
-            let new = client.run(context.as_ref(), |dispatcher| Session::open(client.clone(), dispatcher, source))?;
-            out::put(session, give(&owner, new));
-            Ok(())
-        })
-    })
+    let prepare = |owner: Arc<ClientHandle>| {
+        guard::present("session", session).map(|()| Session::open_call(owner.client.clone(), source))
+    };
+    call::run(client, context, error, prepare, |new, finished| put(session, new, finished))
 }
 
 /// Creates the context of a session or lock. `held` is None if that is NULL.
@@ -105,6 +111,17 @@ pub unsafe extern "C" fn etcd_session_new(
     open(client, context, Source::Grant { ttl_ms }, session, error)
 }
 
+/// Starts etcd_session_new asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_session. The
+/// caller frees the future with etcd_future_free, which revokes the lease of a session that was not taken.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_session_new_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    ttl_ms: i64,
+) -> *mut etcd_future {
+    call::start(client, context, |owner| Ok(Session::open_call(owner.client.clone(), Source::Grant { ttl_ms })))
+}
+
 /// Like etcd_session_new, for a lease that exists, such as one from before a restart. Renews it at once, and keeps its
 /// TTL. The caller frees the session with etcd_session_free.
 ///
@@ -123,19 +140,6 @@ pub unsafe extern "C" fn etcd_session_resume(
     open(client, context, Source::Resume(lease), session, error)
 }
 
-/// Starts etcd_session_new asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_session. The
-/// caller frees the future with etcd_future_free, which revokes the lease of a session that was not taken.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn etcd_session_new_async(
-    client: *mut etcd_client,
-    context: *const etcd_context,
-    ttl_ms: i64,
-) -> *mut etcd_future {
-    future::start(Kind::Session, client, context, |client, cancel, completed| {
-        Session::start_open(client, Source::Grant { ttl_ms }, cancel, completed)
-    })
-}
-
 /// Starts etcd_session_resume asynchronously; see etcd_session_new_async. The caller frees the future with
 /// etcd_future_free. If the session was not taken, that revokes the lease, with the keys and locks from before.
 #[unsafe(no_mangle)]
@@ -144,9 +148,7 @@ pub unsafe extern "C" fn etcd_session_resume_async(
     context: *const etcd_context,
     lease: i64,
 ) -> *mut etcd_future {
-    future::start(Kind::Session, client, context, |client, cancel, completed| {
-        Session::start_open(client, Source::Resume(lease), cancel, completed)
-    })
+    call::start(client, context, |owner| Ok(Session::open_call(owner.client.clone(), Source::Resume(lease))))
 }
 
 /// Like etcd_future_take_response, for etcd_session_new_async and etcd_session_resume_async. The caller frees the
@@ -164,10 +166,7 @@ pub unsafe extern "C" fn etcd_future_take_session(
         return guard::fallible(error, || guard::present("session", session));
     }
     out::put(session, ptr::null_mut());
-    future_take::take_dyn(future, Some(Kind::Session), error, &|value, _| {
-        out::put(session, give(guard::required("future", future.cast_const())?.client()?, value.into_object()?));
-        Ok(())
-    })
+    future::take(future, Some(Kind::Session), error, |value, finished| put(session, value.into_object()?, finished))
 }
 
 /// Returns the id of the session's lease, also after the session has ended. Returns 0 if session is NULL.
@@ -231,13 +230,9 @@ pub unsafe extern "C" fn etcd_session_close(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    guard::fallible(error, || {
-        let SessionHandle { client, session } = guard::required("session", session.cast_const())?.clone();
-        let context = guard::optional("context", context)?.cloned();
-        client.call(|_| {
-            client::mark_write_after_panic(|| true, panics::catch(|| session.close_and_wait(context.as_ref())))
-        })
-    })
+    // A call that may not block must leave the session as it is.
+    let prepare = |session| callback::check_may_block().and_then(|()| Session::close_call(session));
+    call::run(session, context, error, prepare, call::no_value)
 }
 
 /// Starts etcd_session_close asynchronously; see etcd_kv_get_async. The session has ended when this returns. If it is
@@ -248,11 +243,7 @@ pub unsafe extern "C" fn etcd_session_close_async(
     session: *mut etcd_session,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    let handle = guard::required("session", session.cast_const());
-    let client = handle.clone().map(|handle| &handle.client);
-    future::start_on(Kind::Nothing, client, context, &mut |_, cancel, completed| {
-        handle.clone()?.session.clone().start_close(cancel, completed)
-    })
+    call::start(session, context, Session::close_call)
 }
 
 /// Stops the renewal and leaves the lease, its keys and its locks in etcd, so that another process can call

@@ -8,7 +8,7 @@ use super::status::etcd_status;
 use crate::common::error::Result;
 use crate::common::memory;
 use crate::ffi::handle::Handle;
-use crate::ffi::{handle, strings};
+use crate::ffi::{handle, out, strings};
 
 /// A list of strings. Use it from one thread at a time while adding strings; afterwards any number of threads may read
 /// it.
@@ -22,9 +22,9 @@ impl Handle for etcd_strings {
     const TAG: u64 = 0x6573_7472_696e_6773;
 }
 
-/// Creates a list that the C caller owns.
-pub(super) fn give<T: AsRef<str>>(texts: &[T]) -> Result<*mut etcd_strings> {
-    c_strings(texts).map(handle::give)
+/// Hands a new list to C, unless `output` is NULL.
+pub(super) unsafe fn put<T: AsRef<str>>(output: *mut *mut etcd_strings, texts: &[T]) -> Result<()> {
+    out::put_with(output, || c_strings(texts).map(handle::give))
 }
 
 pub(super) fn c_strings<T: AsRef<str>>(texts: &[T]) -> Result<Vec<CString>> {

@@ -1,13 +1,15 @@
 //! Sync: replaces the endpoints with those that the cluster advertises.
 
-use super::client;
+use std::ptr;
+
+use super::call;
 use super::client::etcd_client;
 use super::context::etcd_context;
 use super::error::etcd_error;
+use super::future::etcd_future;
 use super::status::etcd_status;
-use crate::client::Client;
+use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
-use crate::rt::context::Context;
 
 /// Replaces the endpoints with the client URLs that the members advertise. Configured endpoints (or those of the last
 /// etcd_client_set_endpoints) that are not advertised are kept after them as a last resort, in case the advertised URLs
@@ -35,8 +37,16 @@ pub unsafe extern "C" fn etcd_client_sync(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let body = |client: &Client, context: Option<&Context>| client.run(context, Dispatcher::sync);
-    client::call(client, context, error, body)
+    call::run(client, context, error, |_| Ok(Call::read(Dispatcher::sync)), call::no_value)
+}
+
+/// Starts etcd_client_sync asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_sync_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+) -> *mut etcd_future {
+    call::start(client, context, |_| Ok(Call::read(Dispatcher::sync)))
 }
 
 /// Syncs immediately and then every `interval_ms` milliseconds on the calling thread, like the Go client's AutoSync. It
@@ -56,8 +66,7 @@ pub unsafe extern "C" fn etcd_client_auto_sync(
     interval_ms: i64,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let body = |client: &Client, context: Option<&Context>| client.auto_sync(context, interval_ms);
-    client::call(client, context, error, body)
+    call::with(client, context, error, |owner, context| owner.client.auto_sync(context, interval_ms))
 }
 
 /// Syncs immediately and then every `interval_ms` milliseconds on the background thread, until
@@ -74,8 +83,7 @@ pub unsafe extern "C" fn etcd_client_start_auto_sync(
     interval_ms: i64,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    let body = |client: &Client, _: Option<&Context>| client.start_auto_sync(interval_ms);
-    client::call(client, std::ptr::null(), error, body)
+    call::with(client, ptr::null(), error, |owner, _| owner.client.start_auto_sync(interval_ms))
 }
 
 /// Stops the background auto-sync, if one is running. A sync in progress is abandoned, and none starts after this call
@@ -85,9 +93,8 @@ pub unsafe extern "C" fn etcd_client_start_auto_sync(
 /// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_client_stop_auto_sync(client: *mut etcd_client) -> etcd_status {
-    let body = |client: &Client, _: Option<&Context>| {
-        client.stop_auto_sync();
+    call::with(client, ptr::null(), ptr::null_mut(), |owner, _| {
+        owner.client.stop_auto_sync();
         Ok(())
-    };
-    client::call(client, std::ptr::null(), std::ptr::null_mut(), body)
+    })
 }

@@ -4,12 +4,14 @@ use std::ffi::{c_char, c_int};
 use std::ptr;
 use std::sync::Arc;
 
-use super::client::{ClientHandle, etcd_client};
+use super::call::Subject;
+use super::client::etcd_client;
+use super::client_handle::ClientHandle;
 use super::context::etcd_context;
 use super::error::etcd_error;
 use super::response::{ResponseObject, etcd_response};
 use super::status::etcd_status;
-use super::{guard, response};
+use super::{call, guard};
 use crate::client::watcher::Watcher;
 use crate::cluster::config::timeout_from_ms;
 use crate::ffi::handle::Handle;
@@ -37,6 +39,15 @@ impl Handle for etcd_watcher {
     type Value = Arc<WatcherHandle>;
     type Storage = handle::Boxed;
     const TAG: u64 = 0x6577_6174_6368_6572;
+}
+
+impl Subject for etcd_watcher {
+    const ARGUMENT: &str = "watcher";
+    type Object = Arc<Watcher>;
+
+    fn share(handle: &Arc<WatcherHandle>) -> (Arc<ClientHandle>, Arc<Watcher>) {
+        (handle.client.clone(), handle.watcher.clone())
+    }
 }
 
 impl Handle for etcd_watcher_options {
@@ -226,23 +237,15 @@ pub unsafe extern "C" fn etcd_watcher_next(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
-    let next = || {
-        // Cloned so that a concurrent free only ends the wait.
-        let handle = Arc::clone(guard::required("watcher", watcher.cast_const())?);
-        let context = guard::optional("context", context)?.cloned();
-        handle.client.call(|_| {
-            let event = handle.watcher.next(context.as_ref())?;
-            if !response.is_null() {
-                let object = ResponseObject::new(event).map_err(|(error, event)| {
-                    handle.watcher.put_back(event);
-                    error
-                })?;
-                out::put(response, response::give_object(object));
-            }
-            Ok(())
+    call::with(watcher, context, error, |watcher, context| {
+        let event = watcher.next(context)?;
+        out::put_with(response, || {
+            ResponseObject::new(event).map(handle::give).map_err(|(error, event)| {
+                watcher.put_back(event);
+                error
+            })
         })
-    };
-    guard::fallible(error, next)
+    })
 }
 
 /// Stops the watch permanently. An etcd_watcher_next waiting on another thread returns ETCD_ERR_CLOSED immediately, as

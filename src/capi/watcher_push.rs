@@ -4,7 +4,7 @@ use std::ffi::c_void;
 use std::ptr;
 use std::sync::Arc;
 
-use super::client::ClientHandle;
+use super::client_handle::ClientHandle;
 use super::config::etcd_drop_fn;
 use super::error::{ErrorText, etcd_error};
 use super::queue::etcd_queue;

@@ -8,6 +8,7 @@ use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
 use super::Client;
+use super::call::Call;
 use super::dispatcher::Dispatcher;
 use crate::common::backoff::Backoff;
 use crate::common::error::{Error, Result};
@@ -47,7 +48,7 @@ impl Client {
         let _running = self.enter()?;
         loop {
             let limited = within(context, self.cluster().config.request_timeout);
-            self.run(limited.as_ref(), Dispatcher::sync)?;
+            self.run(Call::read(Dispatcher::sync), limited.as_ref())?;
             self.sleep(context, interval)?;
         }
     }

@@ -1,25 +1,21 @@
 //! Keeps a key of the keys API alive, by refreshing its TTL on the background thread.
 
 use std::pin::Pin;
-use std::sync::Arc;
 use std::time::Duration;
 
-use super::Client;
+use super::call::Call;
 use super::dispatcher::Dispatcher;
-use super::futures::PendingResult;
 use crate::cluster::call::unless_interrupted;
-use crate::cluster::caller::Boxed;
 use crate::common::backoff::Backoff;
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::log::Level;
 use crate::common::memory;
 use crate::common::status::Status;
-use crate::rt::context::{Context, within};
+use crate::rt::clock;
+use crate::rt::context::within;
 use crate::rt::future::{First, first};
 use crate::rt::hold::{CHECK_INTERVAL, Hold};
-use crate::rt::{callback, clock};
 use crate::types::keys::{Operation, PREV_VALUE_LABEL, PrevExist, SetOptions, Ttl};
-use crate::types::value::Value;
 
 const FIRST_RETRY: Duration = Duration::from_millis(50);
 const LONGEST_RETRY: Duration = Duration::from_secs(1);
@@ -47,14 +43,18 @@ impl KeepAlive {
         Ok(KeepAlive { key: memory::copy(key, "a key")?, options, ttl: Duration::from_secs(ttl.seconds()) })
     }
 
-    fn boxed(self, mut dispatcher: Dispatcher) -> Boxed<Value> {
-        // Over v2, refreshes that are due together would otherwise open a connection each.
-        dispatcher.caller.pool = dispatcher.caller.pool.bounded();
-        Box::pin(self.run(dispatcher))
+    /// It runs on the background thread, so that it does not occupy a lane between refreshes.
+    pub fn into_call(self) -> Call<()> {
+        let call = Call::write(|mut dispatcher| {
+            // Over v2, refreshes that are due together would otherwise open a connection each.
+            dispatcher.caller.pool = dispatcher.caller.pool.bounded();
+            self.run(dispatcher)
+        });
+        call.unlimited()
     }
 
     /// Ends only with an error.
-    async fn run(self, dispatcher: Dispatcher) -> Result<Value> {
+    async fn run(self, dispatcher: Dispatcher) -> Result<()> {
         let (context, cluster) = (dispatcher.caller.context.as_ref(), dispatcher.cluster());
         let interval = self.ttl / 3;
         // The last tenth is a margin for clocks that run at different rates.
@@ -131,22 +131,4 @@ fn unconfirmed(confirmed_at: Duration, last_failure: Option<Error>) -> Error {
     let why = last_failure.as_ref().map_or("this process did not run", Error::message);
     let text = format!("no refresh was confirmed for {ms} ms, so the key may expire and must be set again: {why}");
     Error::new(Status::LeaseLost, text).with_list(last_failure.map(|error| error.list().to_vec()).unwrap_or_default())
-}
-
-impl Client {
-    /// Runs on the background thread, so that it does not occupy a lane between refreshes.
-    pub fn keep_alive(&self, keep_alive: KeepAlive, context: Option<&Context>) -> Result<()> {
-        callback::check_may_block()?;
-        let _running = self.enter()?;
-        self.background.run(|pool| keep_alive.boxed(self.dispatcher(pool, context.cloned())))?.map(drop)
-    }
-
-    pub fn start_keep_alive(
-        self: &Arc<Client>,
-        keep_alive: KeepAlive,
-        cancel: &Context,
-        pending: &Arc<PendingResult>,
-    ) -> Result<Outcome> {
-        self.start_waiting(cancel, Outcome::MaybeApplied, pending, Box::new(|dispatcher| keep_alive.boxed(dispatcher)))
-    }
 }

@@ -1,17 +1,21 @@
-//! Runs a keys call over the API that the cluster serves.
-//!
-//! Once the client is known to speak v2, `Client::keys` and `Client::start_keys` go directly to `v2/call.rs`.
+//! The calls of the keys API, over the protocol that the cluster serves.
 
 use std::sync::Arc;
 
+use super::Client;
+use super::admission::Queue;
+use super::call::Call;
 use super::dispatcher::Dispatcher;
+use crate::cluster::call::Answered;
 use crate::cluster::caller::{Boxed, Caller};
 use crate::cluster::protocol::Protocol;
-use crate::common::error::{Outcome, Result};
+use crate::common::error::{Effect, Outcome, Result};
+use crate::rt::lane::admission::AnsweredBy;
 use crate::types::key_path;
 use crate::types::key_path::ABSENT_KEY;
-use crate::types::keys::{GetOptions, OwnedOperation};
-use crate::types::value::Value;
+use crate::types::keys::{GetOptions, KeysSettings, Operation, OwnedOperation};
+use crate::types::response::Response;
+use crate::types::value::{Kind, Output, Value};
 use crate::{compat, v2};
 
 /// The longest key in a call that detects the protocol. A plain etcd resets requests whose first line exceeds 4096
@@ -20,6 +24,63 @@ const MAX_DETECTION_KEY_LEN: usize = 1024;
 
 /// The most bytes to waste on a server that may not serve v2. The default request limit of etcd v3 is lower.
 const MAX_DETECTION_SIZE: usize = 8 << 20;
+
+/// The result of a keys call.
+pub enum KeysResult {
+    /// The application's thread parses it, when the call no longer occupies a lane or the background thread.
+    Unparsed(Answered, Effect),
+    Done(Value),
+}
+
+impl KeysResult {
+    pub fn into_response(self) -> Result<Response> {
+        match self {
+            KeysResult::Unparsed(answered, effect) => v2::keys::response::decode_call(answered, effect),
+            KeysResult::Done(value) => value.into_response(),
+        }
+    }
+}
+
+impl Output for KeysResult {
+    const KIND: Kind = Kind::Response;
+}
+
+impl From<KeysResult> for Value {
+    fn from(result: KeysResult) -> Value {
+        match result {
+            KeysResult::Unparsed(answered, effect) => {
+                let answered = Answered { response: answered.response.detached(), ..answered };
+                Value::Unparsed(Box::new(move || KeysResult::Unparsed(answered, effect).into_response()))
+            }
+            KeysResult::Done(value) => value,
+        }
+    }
+}
+
+impl Client {
+    /// A client that is known to speak v2 encodes the request at once, which saves a copy of the arguments.
+    pub fn keys_call(&self, operation: &Operation<'_>) -> Result<Call<KeysResult>> {
+        let is_write = operation.is_write();
+        let call = if self.protocol() == Protocol::V2 {
+            let request = v2::keys::request::for_cluster(&self.cluster, operation)?;
+            Call::new(is_write, |Dispatcher { caller, .. }| async move {
+                let (destination, effect) = (caller.all_endpoints(), request.effect);
+                Ok(KeysResult::Unparsed(v2::call::run_unboxed(&caller, destination, &request).await?, effect))
+            })
+        } else {
+            let operation = operation.try_to_owned()?;
+            Call::new(is_write, |dispatcher| async { dispatcher.keys(operation).await.map(KeysResult::Done) })
+        };
+        Ok(call.in_queue(Queue::General(answered_by(operation, &self.cluster.config.keys))))
+    }
+}
+
+fn answered_by(operation: &Operation<'_>, settings: &KeysSettings) -> AnsweredBy {
+    match operation {
+        Operation::Get { options, .. } if !options.quorum.unwrap_or(settings.quorum_reads) => AnsweredBy::Member,
+        _ => AnsweredBy::Cluster,
+    }
+}
 
 fn is_small(operation: &OwnedOperation) -> bool {
     operation.key().len() <= MAX_DETECTION_KEY_LEN && operation.length() <= MAX_DETECTION_SIZE

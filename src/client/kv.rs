@@ -1,18 +1,19 @@
-//! Runs the native key-value calls. They speak v3 whatever protocol the client uses for its other calls.
-
-use std::sync::Arc;
+//! The calls about key-values and leases. They speak v3 whatever protocol the client uses for its other calls.
 
 use super::Client;
 use super::admission::Queue;
-use super::futures::PendingResult;
-use crate::cluster::caller::Caller;
-use crate::common::error::{Outcome, Result};
-use crate::rt::context::Context;
+use super::call::Call;
+use super::dispatcher::Dispatcher;
+use crate::cluster::caller::Boxed;
+use crate::common::error::Result;
 use crate::rt::lane::admission::AnsweredBy;
 use crate::types::kv::KvCall;
 use crate::types::kv::response::KvResponse;
+use crate::types::lease::LeaseCall;
+use crate::types::value::Value;
 use crate::v3::kv::KvRequest;
-use crate::v3::{Api, kv};
+use crate::v3::procedure::Procedure;
+use crate::v3::{kv, lease};
 
 impl Client {
     /// Encodes a call. The request borrows nothing from the caller.
@@ -20,27 +21,26 @@ impl Client {
         KvRequest::new(call, &self.cluster.config.namespace)
     }
 
-    /// Runs a blocking call.
-    pub fn kv(&self, request: KvRequest, context: Option<&Context>) -> Result<Box<KvResponse>> {
-        self.block_on(None, context.and_then(Context::deadline), |pool| {
-            let caller = Caller::new(self.cluster.clone(), pool, context.cloned());
-            let api = Api { caller, state: self.state.v3.clone() };
-            // Owns the arguments, because a call may move to the background thread.
-            async move { kv::run(&api, &request).await }
-        })?
-    }
-
-    /// Starts an asynchronous call. Returns the outcome to report if its result is not available.
-    pub fn start_kv(
-        self: &Arc<Client>,
-        request: KvRequest,
-        cancel: &Context,
-        pending: &Arc<PendingResult>,
-    ) -> Result<Outcome> {
-        let outcome_if_lost = request.effect.outcome_if_unanswered();
+    pub fn kv_call(&self, call: &KvCall<'_>) -> Result<Call<Box<KvResponse>>> {
+        let request = self.kv_request(call)?;
         let answered_by = if request.is_serializable { AnsweredBy::Member } else { AnsweredBy::Cluster };
-        self.spawn_call(Queue::Native(answered_by), cancel, outcome_if_lost, pending, |dispatcher| async move {
-            kv::run(&dispatcher.into_v3(), &request).await
-        })
+        let call =
+            Call::new(
+                request.effect.is_write(),
+                |dispatcher| async move { kv::run(&dispatcher.into_v3(), &request).await },
+            );
+        Ok(call.in_queue(Queue::Native(answered_by)))
     }
+}
+
+impl Dispatcher {
+    pub fn lease(&self, call: LeaseCall) -> Boxed<Value> {
+        lease::run(self.v3(), call)
+    }
+}
+
+/// `convert` turns the call's value into its result.
+pub fn lease_call<T: 'static>(call: LeaseCall, convert: fn(Value) -> Result<T>) -> Call<T> {
+    Call::new(call.effect().is_write(), move |dispatcher| async move { convert(dispatcher.lease(call).await?) })
+        .native()
 }

@@ -13,14 +13,13 @@
 mod admission;
 mod auth;
 mod auto_sync;
+pub mod call;
 pub mod discovery;
 pub mod dispatcher;
-pub mod futures;
 pub mod keep_alive;
-mod keys;
-mod kv;
+pub mod keys;
+pub mod kv;
 pub mod kv_watcher;
-mod lease;
 pub mod lock;
 mod maintenance;
 mod member_list;
@@ -38,8 +37,8 @@ mod snapshot_file;
 mod sync;
 pub mod watcher;
 
-use std::sync::{Arc, Mutex, PoisonError};
-use std::time::{Duration, Instant};
+use std::sync::Arc;
+use std::time::Duration;
 
 use self::auto_sync::AutoSync;
 use self::dispatcher::{CallState, Dispatcher};
@@ -47,10 +46,9 @@ use self::probe::{ClusterIdProbe, MemberProbe};
 use self::session::cleanup;
 use self::session::cleanup::Cleanups;
 use crate::cluster::Cluster;
-use crate::cluster::caller::{Boxed, Caller};
+use crate::cluster::caller::Caller;
 use crate::cluster::config::Config;
 use crate::cluster::protocol::Protocol;
-use crate::common::call_once::CallOnce;
 use crate::common::error::{Error, Result};
 use crate::common::log::Level;
 use crate::common::metrics::Metrics;
@@ -59,16 +57,11 @@ use crate::common::status::Status;
 use crate::net::pool::Pool;
 use crate::rt::background::Background;
 use crate::rt::callback::thread::CallbackThread;
-use crate::rt::clock;
 use crate::rt::context::Context;
 use crate::rt::lane::Lanes;
-use crate::rt::lane::admission::AnsweredBy;
 use crate::rt::poison::Poison;
 use crate::rt::wait_group::{OwnedWaitGuard, WaitGroup, WaitGuard};
-use crate::rt::{callback, lane};
-use crate::types::keys::Operation;
-use crate::types::response::Response;
-use crate::v2;
+use crate::rt::{callback, clock, lane};
 
 pub struct Client {
     cluster: Arc<Cluster>,
@@ -179,90 +172,6 @@ impl Client {
             .log
             .write(Level::Info, &format!("endpoints are now {}", short_list::join(&self.endpoints(), ", ")));
         Ok(())
-    }
-
-    /// Runs a blocking keys call. A client that is known to speak v2 bypasses the dispatcher.
-    pub fn keys(&self, operation: &Operation<'_>, context: Option<&Context>) -> Result<Response> {
-        if self.cluster.protocol.get() != Protocol::V2 {
-            let operation = operation.try_to_owned()?;
-            return self.run(context, |dispatcher| dispatcher.keys(operation))?.into_response();
-        }
-        let request = v2::keys::request::for_cluster(&self.cluster, operation)?;
-        let effect = request.effect;
-        let (cluster, context) = (self.cluster.clone(), context.cloned());
-        let deadline = context.as_ref().and_then(Context::deadline);
-        let answered_by = if request.is_plain_read() { AnsweredBy::Member } else { AnsweredBy::Cluster };
-        let answered = self.block_on(Some(answered_by), deadline, |pool| {
-            let caller = Caller::new(cluster, pool, context);
-            let destination = caller.all_endpoints();
-            v2::call::run_unboxed(caller, destination, request)
-        })??;
-        v2::keys::response::decode_call(answered, effect)
-    }
-
-    /// Runs a blocking call through the dispatcher, on the calling thread if possible.
-    pub fn run<T: Send + 'static, F: Future<Output = Result<T>> + Send + 'static>(
-        &self,
-        context: Option<&Context>,
-        body: impl FnOnce(Dispatcher) -> F,
-    ) -> Result<T> {
-        let mut body = CallOnce::new(body);
-        self.run_boxed(context, &mut |dispatcher| Ok(Box::pin(body.take()?(dispatcher))))
-    }
-
-    /// Compiled once per result type instead of once per operation.
-    #[inline(never)]
-    fn run_boxed<T: Send + 'static>(
-        &self,
-        context: Option<&Context>,
-        body: &mut dyn FnMut(Dispatcher) -> Result<Boxed<T>>,
-    ) -> Result<T> {
-        let result = Arc::new(Mutex::new(None));
-        self.run_task(context, &mut |dispatcher| {
-            let (call, result) = (body(dispatcher)?, result.clone());
-            Ok(Box::pin(async move {
-                *result.lock().unwrap_or_else(PoisonError::into_inner) = Some(call.await?);
-                Ok(())
-            }))
-        })?;
-        let result = result.lock().unwrap_or_else(PoisonError::into_inner).take();
-        result.ok_or_else(|| Error::new(Status::Internal, "the call has no result"))
-    }
-
-    /// Not generic, so that it is compiled only once.
-    fn run_task(&self, context: Option<&Context>, body: &mut dyn FnMut(Dispatcher) -> Result<Boxed<()>>) -> Result<()> {
-        let deadline = context.and_then(Context::deadline);
-
-        let mut call = |pool| body(self.dispatcher(pool, context.cloned()));
-        let answered_by = (self.protocol() != Protocol::V3).then_some(AnsweredBy::Cluster);
-        self.block_on(answered_by, deadline, |pool| {
-            let call = call(pool);
-            async move { call?.await }
-        })?
-    }
-
-    /// Runs a call to completion. The calling thread drives the sockets itself, on a lane. If no lane is available or
-    /// this thread cannot drive one, the background thread runs the call.
-    fn block_on<T: Send + 'static, F: Future<Output = T> + Send + 'static>(
-        &self,
-        answered_by: Option<AnsweredBy>,
-        deadline: Option<Instant>,
-        call: impl FnOnce(Arc<Pool>) -> F,
-    ) -> Result<T> {
-        callback::check_may_block()?;
-        let _running = self.enter()?;
-        if !lane::can_run_here() {
-            return self.background.run(call);
-        }
-        // The request timeout starts only when the call runs, so the wait for a lane gets the same limit separately.
-        let deadline = || deadline.or_else(|| clock::read().checked_add(self.cluster.config.request_timeout?));
-        match self.lanes.run(answered_by, &deadline, call) {
-            Ok(result) => {
-                self.start_lane_cleanup();
-                Ok(result)
-            }
-            Err(call) => self.background.run(call),
-        }
     }
 
     /// Registers a blocking call. `close` waits until the guard is dropped.

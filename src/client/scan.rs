@@ -6,16 +6,14 @@ use tokio::sync::Mutex;
 
 use super::Client;
 use super::admission::Queue;
-use super::dispatcher::Dispatcher;
-use super::futures::PendingResult;
+use super::call::Call;
 use crate::cluster::call::unless_interrupted;
-use crate::common::error::{Outcome, Result};
-use crate::rt::context::Context;
+use crate::common::error::Result;
 use crate::rt::lane::admission::AnsweredBy;
 use crate::types::kv::operation::{Action, Operation};
 use crate::types::kv::pages::{PageClaim, Pages};
-use crate::v3::scan;
 use crate::v3::scan::Cursor;
+use crate::v3::{Api, scan};
 
 pub struct Scan {
     /// Calls wait for each other, because the application cannot know when that of a freed future ends.
@@ -36,19 +34,12 @@ impl Scan {
         Ok(Scan { cursor: Mutex::new(cursor), pages: Arc::default(), answered_by })
     }
 
-    /// Runs `next` on the background thread.
-    pub fn start_next(
-        self: Arc<Scan>,
-        client: &Arc<Client>,
-        cancel: &Context,
-        pending: &Arc<PendingResult>,
-    ) -> Result<Outcome> {
+    pub fn next(self: Arc<Scan>) -> Call<PageClaim> {
         let queue = Queue::Native(self.answered_by);
-        client.spawn_call(queue, cancel, Outcome::NotApplied, pending, |dispatcher| self.next(dispatcher))
+        Call::read(|dispatcher| self.claim_page(dispatcher.into_v3().with_shared_deadline())).in_queue(queue)
     }
 
-    pub async fn next(self: Arc<Scan>, dispatcher: Dispatcher) -> Result<PageClaim> {
-        let api = dispatcher.into_v3().with_shared_deadline();
+    async fn claim_page(self: Arc<Scan>, api: Api) -> Result<PageClaim> {
         let mut cursor =
             unless_interrupted(api.caller.context.as_ref(), &api.cluster().closed, self.cursor.lock()).await?;
         let new = if self.pages.has_unclaimed() { None } else { scan::next_page(&api, &mut cursor).await? };

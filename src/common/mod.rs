@@ -11,7 +11,6 @@
 #![forbid(unsafe_code)]
 
 pub mod backoff;
-pub mod call_once;
 pub mod credentials;
 pub mod error;
 pub mod faults;

@@ -7,6 +7,7 @@ use bytes::Bytes;
 use super::kv::events::EventsClaim;
 use super::kv::pages::PageClaim;
 use super::kv::response::KvResponse;
+use super::lease::Term;
 use super::member::Member;
 use super::response::Response;
 use super::role::RolePrefixes;
@@ -42,8 +43,8 @@ pub enum Value {
 impl Value {
     pub fn into_object<T: 'static>(self) -> Result<T> {
         match self {
-            Value::Object(object) => Ok(*object.downcast().map_err(|other| wrong_type(Value::Object(other)))?),
-            other => Err(wrong_type(other)),
+            Value::Object(object) => Ok(*object.downcast().map_err(|_| wrong_type())?),
+            _ => Err(wrong_type()),
         }
     }
 
@@ -51,7 +52,7 @@ impl Value {
         match self {
             Value::Unparsed(parse) => parse(),
             Value::Response(response) => Ok(*response),
-            other => Err(wrong_type(other)),
+            _ => Err(wrong_type()),
         }
     }
 }
@@ -98,7 +99,7 @@ macro_rules! outputs {
             fn try_from(value: Value) -> Result<$type> {
                 match value {
                     Value::$variant(output) => Ok(output),
-                    other => Err(wrong_type(other)),
+                    _ => Err(wrong_type()),
                 }
             }
         }
@@ -128,20 +129,28 @@ impl From<()> for Value {
     }
 }
 
+impl Output for Term {
+    const KIND: Kind = Kind::Lease;
+}
+
+impl From<Term> for Value {
+    fn from(term: Term) -> Value {
+        Value::Object(Box::new(term))
+    }
+}
+
 impl TryFrom<Value> for Bytes {
     type Error = Error;
 
     fn try_from(value: Value) -> Result<Bytes> {
         match value {
             Value::Message(message) => Ok(message),
-            other => Err(wrong_type(other)),
+            _ => Err(wrong_type()),
         }
     }
 }
 
-/// Only a bug in the library leads here. Consumes the value, so that the code to drop it is not repeated.
-#[cold]
-#[inline(never)]
-fn wrong_type(_: Value) -> Error {
+/// Only a bug in the library leads here.
+fn wrong_type() -> Error {
     Error::new(Status::Internal, "a call returned a result of the wrong type")
 }

@@ -15,16 +15,17 @@ pub fn run(caller: &Caller, request: Request) -> Boxed<Answered> {
 
 /// Runs the call at the given endpoints.
 pub fn run_at(caller: &Caller, destination: Destination, request: Request) -> Boxed<Answered> {
-    Box::pin(run_unboxed(caller.clone(), destination, request))
+    let caller = caller.clone();
+    Box::pin(async move { run_unboxed(&caller, destination, &request).await })
 }
 
-/// Like `run_at`, without the allocation: for blocking keys calls.
-pub async fn run_unboxed(caller: Caller, destination: Destination, request: Request) -> Result<Answered> {
+/// Like `run_at`, without the allocation: for keys calls.
+pub async fn run_unboxed(caller: &Caller, destination: Destination, request: &Request) -> Result<Answered> {
     let Destination { endpoints, with_credentials } = destination;
-    let attempt = HttpAttempt::new(&caller, &request, &endpoints);
+    let attempt = HttpAttempt::new(caller, request, &endpoints);
     let attempt = if with_credentials { attempt } else { attempt.without_credentials() };
     let info = CallInfo { effect: request.effect, is_lengthy: false, fault_text: request.path.as_bytes(), early: None };
-    call::run(&caller, &attempt, info, &endpoints).await
+    call::run(caller, &attempt, info, &endpoints).await
 }
 
 /// Like `run`, and decodes the response.

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::sync::Weak;
 use std::time::Instant;
 
-use crate::client::futures::PendingResult;
+use crate::client::call::PendingResult;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::rt::clock;

@@ -16,11 +16,11 @@ use std::time::Instant;
 use self::inbox::{Inbox, Reader};
 use self::shared::{Claim, SharedInbox};
 use super::Client;
-use super::futures::PendingResult;
+use super::call::{Call, PendingCall};
 use super::watcher::lifecycle::Lifecycle;
 use super::watcher::push;
 use super::watcher::push::{Callback, Source};
-use crate::common::error::{Error, Outcome, Result};
+use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::rt::callback::target::CallbackTarget;
 use crate::rt::context::{Context, within};
@@ -87,15 +87,18 @@ impl KvWatcher {
         self.take(receive)
     }
 
-    /// Like `next`, but completes `pending` with a claim to the batch.
-    pub fn start_next(self: Arc<Self>, cancel: &Context, pending: &Arc<PendingResult>) -> Result<Outcome> {
+    /// Like `next`, but the result is a claim to the batch.
+    pub fn start_next(self: Arc<Self>, context: Option<&Context>) -> Result<PendingCall> {
+        let pending = PendingCall::new(Context::for_call(context, None), false);
         // Until the task has its reference, another call would take a single one for a future that was freed.
-        let _starting = pending.clone();
-        let reader = self.enter(Reader::Future { cancel: cancel.clone(), pending: Arc::downgrade(pending) })?;
-        self.ensure_active(Some(cancel), clock::read())?;
+        let (_starting, context) = (pending.result.clone(), pending.context.clone());
+        let reader =
+            self.enter(Reader::Future { cancel: context.clone(), pending: Arc::downgrade(&pending.result) })?;
+        self.ensure_active(Some(&context), clock::read())?;
         self.start_task()?;
-        let (client, context) = (self.lifecycle.client.clone(), cancel.clone());
-        client.start_waiting(cancel, Outcome::NotApplied, pending, Box::new(|_| Box::pin(self.claim(reader, context))))
+        let client = self.lifecycle.client.clone();
+        client.start(Call::read(|_| self.claim(reader, context)).unlimited(), &pending)?;
+        Ok(pending)
     }
 
     async fn claim(self: Arc<Self>, reader: ReadGuard, context: Context) -> Result<Value> {

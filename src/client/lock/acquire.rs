@@ -10,12 +10,12 @@ use super::changes::{Change, Changes};
 use super::entry::{Entry, Stored};
 use super::requests::{Place, found, read_place, send_limited, wait};
 use super::slot::Slot;
-use super::{Call, Lock, OwnedLock, entry_deleted};
+use super::{Lock, OwnedLock, entry_deleted};
 use crate::client::Client;
+use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
-use crate::client::session::Session;
 use crate::client::session::request::{is_refusal, with_timeout};
-use crate::cluster::caller::Boxed;
+use crate::client::session::{Session, Source};
 use crate::common::error::{Error, Outcome, Result, ServerError};
 use crate::common::key_value::KeyValue;
 use crate::common::memory;
@@ -27,7 +27,6 @@ use crate::rt::future::{First, first};
 use crate::rt::hold::End;
 use crate::types::kv::KvCall;
 use crate::types::kv::response::KvResponse;
-use crate::types::value::Value;
 use crate::v3::decode::index;
 use crate::v3::lock_queue::{EntryKey, LockQueue, Mode};
 use crate::v3::refusal_code::RefusalCode;
@@ -56,51 +55,50 @@ pub struct Acquisition {
 }
 
 impl Acquisition {
-    /// The call must run on the background thread. Its value is an `OwnedLock`.
-    pub fn prepare(owner: Owner, mode: Mode, name: &[u8], value: &[u8]) -> Result<Call> {
+    pub fn prepare(owner: Owner, mode: Mode, name: &[u8], value: &[u8]) -> Result<Call<OwnedLock>> {
         let queue = LockQueue::new(name)?;
         if let Owner::Shared(session) = &owner {
             session.hold().check()?;
         }
         let acquisition = Acquisition { owner, mode, queue, value: memory::copy_bytes(value, "a value")? };
-        Ok(Box::new(|dispatcher| acquisition.run(dispatcher)))
+        let call = Call::write(|dispatcher| acquisition.run(dispatcher));
+        Ok(if mode == Mode::Wait { call.unlimited() } else { call.on_background_thread() })
     }
 
-    fn run(self, dispatcher: Dispatcher) -> Boxed<Value> {
-        Box::pin(async move {
-            let Acquisition { owner, mode, queue, value } = self;
-            let (session, owns_session) = match owner {
-                Owner::Shared(session) => (session, false),
-                Owner::Private { client, ttl_ms } => {
-                    (with_timeout(&dispatcher, |dispatcher| Session::grant(client, dispatcher, ttl_ms)).await?, true)
-                }
-            };
-            let context = session.handle_hold().kept_context(dispatcher.caller.context.as_ref());
-            let dispatcher = dispatcher.with_context(Some(context));
-            let slot = dispatcher.state.locks.slot(EntryKey::new(queue, session.lease()));
-            let turn = take_turn(&dispatcher, &slot, mode).await.map_err(|error| explain(&session, error))?;
-            let mut entry = Entry::new(session.clone(), owns_session, slot.clone(), turn);
-            let handle = session.hold().child();
-            let hold = handle.child();
-            slot.set_user(&hold);
-
-            let candidate = Candidate { dispatcher: &dispatcher, session: &session, slot: &slot, mode };
-            match candidate.win(&mut entry, &value).await {
-                Ok(Win { revision, has_waited, deletion }) => {
-                    let entry = Mutex::new(Some(entry));
-                    let lock =
-                        Arc::new(Lock { session, owns_session, slot, revision, has_waited, handle, hold, entry });
-                    lock.watch_entry(&dispatcher, deletion);
-                    Ok(Value::Object(Box::new(OwnedLock(lock))))
-                }
-                Err(error) => {
-                    handle.end(End::Released);
-                    let error = explain(&session, error);
-                    give_up(&dispatcher, entry, owns_session.then_some(&session)).await;
-                    Err(error)
-                }
+    async fn run(self, dispatcher: Dispatcher) -> Result<OwnedLock> {
+        let Acquisition { owner, mode, queue, value } = self;
+        let (session, owns_session) = match owner {
+            Owner::Shared(session) => (session, false),
+            Owner::Private { client, ttl_ms } => {
+                // Boxed, as is the clean-up, so that a waiter is small.
+                let open = |dispatcher| Box::pin(Session::open(client, dispatcher, Source::Grant { ttl_ms }));
+                (with_timeout(&dispatcher, open).await?, true)
             }
-        })
+        };
+        let context = session.handle_hold().kept_context(dispatcher.caller.context.as_ref());
+        let dispatcher = dispatcher.with_context(Some(context));
+        let slot = dispatcher.state.locks.slot(EntryKey::new(queue, session.lease()));
+        let turn = take_turn(&dispatcher, &slot, mode).await.map_err(|error| explain(&session, error))?;
+        let mut entry = Entry::new(session.clone(), owns_session, slot.clone(), turn);
+        let handle = session.hold().child();
+        let hold = handle.child();
+        slot.set_user(&hold);
+
+        let candidate = Candidate { dispatcher: &dispatcher, session: &session, slot: &slot, mode };
+        match candidate.win(&mut entry, &value).await {
+            Ok(Win { revision, has_waited, deletion }) => {
+                let entry = Mutex::new(Some(entry));
+                let lock = Arc::new(Lock { session, owns_session, slot, revision, has_waited, handle, hold, entry });
+                lock.watch_entry(&dispatcher, deletion);
+                Ok(OwnedLock(lock))
+            }
+            Err(error) => {
+                handle.end(End::Released);
+                let error = explain(&session, error);
+                Box::pin(give_up(&dispatcher, entry, owns_session.then_some(&session))).await;
+                Err(error)
+            }
+        }
     }
 }
 

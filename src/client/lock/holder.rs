@@ -1,8 +1,8 @@
 //! Reads who holds a lock, and waits for that to change.
 
-use super::Call;
 use super::changes::Changes;
 use super::requests::{read_until_answered, send, send_limited, wait};
+use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
 use crate::common::error::Result;
 use crate::types::kv::KvCall;
@@ -10,23 +10,19 @@ use crate::types::kv::options::non_negative;
 use crate::types::kv::range::KeyRange;
 use crate::types::kv::response::KvResponse;
 use crate::types::kv::watch::WatchSettings;
-use crate::types::value::Value;
 use crate::v3::lock_queue::LockQueue;
 
-pub fn get(name: &[u8]) -> Result<Call> {
+pub fn get(name: &[u8]) -> Result<Call<Box<KvResponse>>> {
     let queue = LockQueue::new(name)?;
-    Ok(Box::new(|dispatcher| {
-        Box::pin(async move { send(&dispatcher, &KvCall::Single(queue.get_holder()?)).await.map(Value::Kv) })
-    }))
+    Ok(Call::read(|dispatcher| async move { send(&dispatcher, &KvCall::Single(queue.get_holder()?)).await }).native())
 }
 
-/// The call must run on the background thread.
-pub fn observe(name: &[u8], known_revision: i64) -> Result<Call> {
+pub fn observe(name: &[u8], known_revision: i64) -> Result<Call<Box<KvResponse>>> {
     let (queue, known_revision) = (LockQueue::new(name)?, non_negative("known_revision", known_revision)?);
-    Ok(Box::new(move |dispatcher| Box::pin(wait_for_change(dispatcher, queue, known_revision))))
+    Ok(Call::read(move |dispatcher| wait_for_change(dispatcher, queue, known_revision)).unlimited())
 }
 
-async fn wait_for_change(dispatcher: Dispatcher, queue: LockQueue, known_revision: i64) -> Result<Value> {
+async fn wait_for_change(dispatcher: Dispatcher, queue: LockQueue, known_revision: i64) -> Result<Box<KvResponse>> {
     let is_known =
         |response: &KvResponse| response.root.entries.first().map_or(0, |holder| holder.mod_revision) == known_revision;
     let get = KvCall::Single(queue.get_holder()?);
@@ -43,5 +39,5 @@ async fn wait_for_change(dispatcher: Dispatcher, queue: LockQueue, known_revisio
             response = read_until_answered(&dispatcher, &get).await?;
         }
     }
-    Ok(Value::Kv(response))
+    Ok(response)
 }

@@ -4,11 +4,10 @@
 //! etcd, which is removed when it is dropped).
 //!
 //! Start reading at `acquire.rs`, then `entry.rs`. `slot.rs` orders the threads that share a session. `holder.rs` is for
-//! those who only look at a lock. `call.rs` chooses the thread, `requests.rs` sends, and `changes.rs` watches.
+//! those who only look at a lock. `requests.rs` sends, and `changes.rs` watches.
 //! `restored.rs` removes the entries that a restore of the cluster brings back.
 
 mod acquire;
-mod call;
 mod changes;
 mod entry;
 pub mod holder;
@@ -19,13 +18,13 @@ mod slot;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 pub use self::acquire::{Acquisition, Owner};
-pub use self::call::{Call, CallKind};
 use self::changes::{Change, Changes};
 use self::entry::{Entry, Stored};
 use self::requests::{read_place, read_until_answered, send, wait};
 pub use self::restored::FormerKeys;
 pub use self::slot::Locks;
 use self::slot::Slot;
+use super::call::Call;
 use super::dispatcher::Dispatcher;
 use super::session::Session;
 use super::session::request::with_timeout;
@@ -36,7 +35,7 @@ use crate::rt::future::BoxFuture;
 use crate::rt::hold::{End, Hold};
 use crate::types::kv::KvCall;
 use crate::types::kv::fence::Fence;
-use crate::types::value::Value;
+use crate::types::value::{Kind, Output, Value};
 pub use crate::v3::lock_queue::Mode;
 
 pub struct Lock {
@@ -62,6 +61,16 @@ enum Loss {
 
 /// The application's reference. Dropping it releases the lock in the background.
 pub struct OwnedLock(pub Arc<Lock>);
+
+impl Output for OwnedLock {
+    const KIND: Kind = Kind::Lock;
+}
+
+impl From<OwnedLock> for Value {
+    fn from(lock: OwnedLock) -> Value {
+        Value::Object(Box::new(lock))
+    }
+}
 
 impl Drop for OwnedLock {
     fn drop(&mut self) {
@@ -94,7 +103,7 @@ impl Lock {
     }
 
     /// Gives the lock up at once. The call removes the entry; if it fails or never runs, the background thread does.
-    pub fn release(self: Arc<Lock>) -> Result<Call> {
+    pub fn release(self: Arc<Lock>) -> Result<Call<()>> {
         let mut entry = self.entry();
         if let Some(end) = self.hold.end(End::Released) {
             drop(entry);
@@ -104,22 +113,21 @@ impl Lock {
             return Err(end.error());
         }
         let release = Release { lock: self.clone(), entry: entry.take() };
-        Ok(Box::new(|dispatcher| Box::pin(release.run(dispatcher.with_shared_deadline()))))
+        Ok(Call::write(|dispatcher| release.run(dispatcher.with_shared_deadline())).native())
     }
 
-    pub fn set_value(self: Arc<Lock>, value: &[u8]) -> Result<Call> {
+    pub fn set_value(self: Arc<Lock>, value: &[u8]) -> Result<Call<()>> {
         self.hold.check()?;
         let txn = self.slot.key.set_value(self.revision, value)?;
-        Ok(Box::new(|dispatcher| {
-            Box::pin(async move {
-                let result = send(&self.until_freed(&dispatcher.with_shared_deadline()), &KvCall::Commit(&txn)).await;
-                if result.map_err(|error| self.explain(error))?.root.succeeded {
-                    return Ok(Value::Nothing);
-                }
-                self.lose(Loss::Deleted);
-                Err(entry_deleted())
-            })
-        }))
+        let call = Call::write(|dispatcher| async move {
+            let result = send(&self.until_freed(&dispatcher.with_shared_deadline()), &KvCall::Commit(&txn)).await;
+            if result.map_err(|error| self.explain(error))?.root.succeeded {
+                return Ok(());
+            }
+            self.lose(Loss::Deleted);
+            Err(entry_deleted())
+        });
+        Ok(call.native())
     }
 
     fn until_freed(&self, dispatcher: &Dispatcher) -> Dispatcher {
@@ -225,7 +233,7 @@ struct Release {
 }
 
 impl Release {
-    async fn run(mut self, dispatcher: Dispatcher) -> Result<Value> {
+    async fn run(mut self, dispatcher: Dispatcher) -> Result<()> {
         let lock = &self.lock;
         let deleted =
             entry::delete(&lock.until_freed(&dispatcher), &lock.slot.key, lock.revision, lock.session.hold()).await;
@@ -237,7 +245,7 @@ impl Release {
             // The lock is free already, and a failed revocation continues in the background.
             _ = with_timeout(&dispatcher, |dispatcher| closing.revoke(dispatcher)).await;
         }
-        if was_held { Ok(Value::Nothing) } else { Err(entry_deleted()) }
+        if was_held { Ok(()) } else { Err(entry_deleted()) }
     }
 }
 

@@ -21,6 +21,7 @@ pub use self::pacing::Pacing;
 use self::task::Task;
 use self::writes::Writes;
 use super::Client;
+use super::call::Call;
 use super::dispatcher::Dispatcher;
 use super::session::{HandleLife, Session};
 use crate::cluster::caller::Boxed;
@@ -133,13 +134,11 @@ impl Registration {
         }
     }
 
-    /// Ends the registration and waits until its key is deleted.
-    pub fn close(self: &Arc<Registration>, context: Option<&Context>) -> Result<()> {
-        self.client.run_task(context, &mut |dispatcher| {
-            let (registration, sessions) = (self.clone(), self.end(closed())?);
-            let remove = move |dispatcher| -> Boxed<()> { Box::pin(registration.remove(dispatcher, sessions)) };
-            Ok(self.handle_life.limit(dispatcher, Box::new(remove)))
-        })
+    /// Ends the registration at once. The call waits until its key is deleted.
+    pub fn close(self: Arc<Registration>) -> Result<Call<()>> {
+        self.client.ensure_open()?;
+        let (sessions, handle_life) = (self.end(closed())?, self.handle_life.clone());
+        Ok(handle_life.limit(|dispatcher| self.remove(dispatcher, sessions)))
     }
 
     /// Revoking the leases deletes the key only if it is still attached, and stops a put that is still on its way.

@@ -12,7 +12,7 @@ use bytes::Bytes;
 use super::{Registration, closed, overwritten};
 use crate::client::dispatcher::Dispatcher;
 use crate::client::session::request::{is_outage, is_refusal};
-use crate::client::session::{Reconnects, Session};
+use crate::client::session::{Reconnects, Session, Source};
 use crate::cluster::call::unless_interrupted;
 use crate::common::backoff::Backoff;
 use crate::common::error::{Error, Outcome, Result};
@@ -180,7 +180,12 @@ impl Task {
             return Ok(session);
         }
         let dispatcher = self.dispatcher_for(&registration.active);
-        let session = Session::grant(registration.client.clone(), dispatcher, registration.ttl_ms).await?;
+        let session = Box::pin(Session::open(
+            registration.client.clone(),
+            dispatcher,
+            Source::Grant { ttl_ms: registration.ttl_ms },
+        ))
+        .await?;
         let mut state = registration.state();
         state.check_active()?;
         if state.sessions.len() == MAX_SESSIONS {

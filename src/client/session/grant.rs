@@ -20,8 +20,13 @@ const UNUSED_LEASE_TIMEOUT: Duration = Duration::from_millis(500);
 /// A revocation can overtake its grant, which a member keeps proposing for up to 7 seconds.
 const LATE_GRANT: Duration = Duration::from_secs(8);
 
-/// Also returns whether a copy of the request is unanswered: see `revoke_late_copy`.
-pub async fn grant(client: &Arc<Client>, dispatcher: &Dispatcher, ttl_ms: i64) -> Result<(Term, bool)> {
+pub struct Granted {
+    pub term: Term,
+    /// Whether a copy of the request is unanswered: see `revoke_late_copy`.
+    pub has_late_copy: bool,
+}
+
+pub async fn grant(client: &Arc<Client>, dispatcher: &Dispatcher, ttl_ms: i64) -> Result<Granted> {
     let ttl_seconds = session_ttl_seconds(ttl_ms)?;
     let id = NewLease::new(ttl_seconds)?.id;
     let (granted, was_sent) = run_traced(dispatcher.v3(), LeaseCall::GrantOwn { id, ttl_seconds }).await;
@@ -36,7 +41,7 @@ pub async fn grant(client: &Arc<Client>, dispatcher: &Dispatcher, ttl_ms: i64) -
             revoke_later(client, id, || true);
         }
     }
-    Ok((term?, was_sent))
+    Ok(Granted { term: term?, has_late_copy: was_sent })
 }
 
 /// An unanswered copy of a grant would bring back the lease of a session that ends before the copy is applied.
@@ -44,8 +49,11 @@ pub fn revoke_late_copy(client: &Client, lease: Arc<Lease>) {
     revoke_later(client, lease.id, move || lease.is_gone());
 }
 
-pub async fn resume(dispatcher: &Dispatcher, id: i64) -> Result<Term> {
-    renew_if_late(dispatcher, dispatcher.lease(LeaseCall::KeepAlive(id)).await?.into_object()?).await
+pub async fn resume(dispatcher: &Dispatcher, id: i64) -> Result<Granted> {
+    Ok(Granted {
+        term: renew_if_late(dispatcher, dispatcher.lease(LeaseCall::KeepAlive(id)).await?.into_object()?).await?,
+        has_late_copy: false,
+    })
 }
 
 /// After a very slow answer, the session would be lost from the start.

@@ -20,25 +20,23 @@ pub use self::cleanup::Step;
 pub use self::handle_life::HandleLife;
 pub use self::reconnects::Reconnects;
 use super::Client;
-use super::admission::Queue;
+use super::call::Call;
 use super::dispatcher::Dispatcher;
-use super::futures::PendingResult;
 use super::lock::FormerKeys;
-use crate::cluster::caller::Boxed;
-use crate::common::error::{Outcome, Result};
+use crate::common::error::Result;
 use crate::rt::context::Context;
 use crate::rt::hold::{End, Hold};
-use crate::rt::lane::admission::AnsweredBy;
 use crate::types::lease::{LeaseCall, Term};
-use crate::types::value::Value;
+use crate::types::value::{Kind, Output, Value};
 use crate::v3::lease::{Keeper, Lease, is_not_found};
-
-const QUEUE: Queue = Queue::Native(AnsweredBy::Cluster);
 
 /// Where the lease of a session comes from.
 #[derive(Clone, Copy)]
 pub enum Source {
-    Grant { ttl_ms: i64 },
+    /// A TTL of 0 selects the default.
+    Grant {
+        ttl_ms: i64,
+    },
     Resume(i64),
 }
 
@@ -53,44 +51,28 @@ pub struct Session {
 }
 
 impl Session {
-    /// Starts a session with a new lease. A TTL of 0 selects the default.
-    pub fn grant(client: Arc<Client>, dispatcher: Dispatcher, ttl_ms: i64) -> Boxed<Arc<Session>> {
-        Session::open(client, dispatcher, Source::Grant { ttl_ms })
+    /// It counts as a read, because a failure leaves no lease behind.
+    pub fn open_call(client: Arc<Client>, source: Source) -> Call<Arc<Session>> {
+        Call::read(move |dispatcher| Session::open(client, dispatcher, source)).native()
     }
 
-    pub fn open(client: Arc<Client>, dispatcher: Dispatcher, source: Source) -> Boxed<Arc<Session>> {
-        Box::pin(async move {
-            let dispatcher = dispatcher.with_shared_deadline();
-            let owner = &client;
-            let ask = |dispatcher: Dispatcher| async move {
-                match source {
-                    Source::Grant { ttl_ms } => grant::grant(owner, &dispatcher, ttl_ms).await,
-                    Source::Resume(id) => Ok((grant::resume(&dispatcher, id).await?, false)),
-                }
-            };
-            let (term, has_late_copy) = match dispatcher.caller.context.as_ref().and_then(Context::deadline) {
-                Some(_) => ask(dispatcher).await?,
-                None => request::with_timeout(&dispatcher, ask).await?,
-            };
-            let session = Session::start(client, term, matches!(source, Source::Resume(_)))?;
-            if has_late_copy {
-                grant::revoke_late_copy(&session.client, session.lease.clone());
+    pub async fn open(client: Arc<Client>, dispatcher: Dispatcher, source: Source) -> Result<Arc<Session>> {
+        let (dispatcher, owner) = (dispatcher.with_shared_deadline(), &client);
+        let ask = |dispatcher: Dispatcher| async move {
+            match source {
+                Source::Grant { ttl_ms } => grant::grant(owner, &dispatcher, ttl_ms).await,
+                Source::Resume(id) => grant::resume(&dispatcher, id).await,
             }
-            Ok(session)
-        })
-    }
-
-    /// Starts `open` asynchronously.
-    pub fn start_open(
-        client: &Arc<Client>,
-        source: Source,
-        cancel: &Context,
-        pending: &Arc<PendingResult>,
-    ) -> Result<Outcome> {
-        let owner = client.clone();
-        client.spawn_call(QUEUE, cancel, Outcome::NotApplied, pending, move |dispatcher| async move {
-            Ok(Value::Object(Box::new(Session::open(owner, dispatcher, source).await?)))
-        })
+        };
+        let granted = match dispatcher.caller.context.as_ref().and_then(Context::deadline) {
+            Some(_) => ask(dispatcher).await?,
+            None => request::with_timeout(&dispatcher, ask).await?,
+        };
+        let session = Session::start(client, granted.term, matches!(source, Source::Resume(_)))?;
+        if granted.has_late_copy {
+            grant::revoke_late_copy(&session.client, session.lease.clone());
+        }
+        Ok(session)
     }
 
     fn start(client: Arc<Client>, term: Term, is_resumed: bool) -> Result<Arc<Session>> {
@@ -180,18 +162,21 @@ impl Session {
         cleanup::discard(dispatcher, &self.lease).await
     }
 
-    /// Closes the session and waits for the revocation.
-    pub fn close_and_wait(self: &Arc<Session>, context: Option<&Context>) -> Result<()> {
-        self.client.run_task(context, &mut |dispatcher| Ok(self.close()?.revoke_until_freed(dispatcher)))
-    }
-
-    /// Closes the session and starts the revocation.
-    pub fn start_close(self: &Arc<Session>, cancel: &Context, pending: &Arc<PendingResult>) -> Result<Outcome> {
+    /// Like `close`. The call waits for the revocation.
+    pub fn close_call(self: Arc<Session>) -> Result<Call<()>> {
         self.client.ensure_open()?;
         let closing = self.close()?;
-        self.client.spawn_call(QUEUE, cancel, Outcome::MaybeApplied, pending, |dispatcher| {
-            closing.revoke_until_freed(dispatcher)
-        })
+        Ok(self.handle_life.clone().limit(|dispatcher| closing.revoke(dispatcher)))
+    }
+}
+
+impl Output for Arc<Session> {
+    const KIND: Kind = Kind::Session;
+}
+
+impl From<Arc<Session>> for Value {
+    fn from(session: Arc<Session>) -> Value {
+        Value::Object(Box::new(session))
     }
 }
 
@@ -207,21 +192,14 @@ impl Drop for Session {
 pub struct Closing(Arc<Session>);
 
 impl Closing {
-    fn revoke_until_freed(self, dispatcher: Dispatcher) -> Boxed<()> {
-        let session = self.0.clone();
-        session.handle_life.limit(dispatcher, Box::new(move |dispatcher| self.revoke(dispatcher)))
-    }
-
-    pub fn revoke(self, dispatcher: Dispatcher) -> Boxed<()> {
-        Box::pin(async move {
-            let result = match dispatcher.lease(LeaseCall::Revoke(self.0.lease())).await {
-                Ok(_) => Ok(()),
-                Err(error) if is_not_found(&error) => Err(End::Lost.error()),
-                Err(error) => return Err(error),
-            };
-            self.0.lease.set_gone();
-            result
-        })
+    pub async fn revoke(self, dispatcher: Dispatcher) -> Result<()> {
+        let result = match dispatcher.lease(LeaseCall::Revoke(self.0.lease())).await {
+            Ok(_) => Ok(()),
+            Err(error) if is_not_found(&error) => Err(End::Lost.error()),
+            Err(error) => return Err(error),
+        };
+        self.0.lease.set_gone();
+        result
     }
 }
 

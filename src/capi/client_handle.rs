@@ -1,0 +1,80 @@
+//! The client as C holds it: guarded against forks and panics.
+
+use std::sync::Arc;
+
+use crate::client::Client;
+use crate::common::error::{Error, Outcome, Result};
+use crate::common::status::Status;
+use crate::ffi::{panics, process};
+
+/// A client, guarded against use after a fork or a panic.
+pub struct ClientHandle {
+    pub client: Arc<Client>,
+    /// The process that created the client. A forked child must not use the parent's locks and sockets.
+    pub process: u32,
+}
+
+impl ClientHandle {
+    pub fn is_inherited(&self) -> bool {
+        self.process != process::id()
+    }
+
+    /// Runs a call, unless the client was inherited through fork or poisoned by a panic.
+    pub fn call<T>(&self, body: impl FnOnce(&Arc<Client>) -> Result<T>) -> Result<T> {
+        self.call_even_if_poisoned(|client| {
+            client.poison().check()?;
+            body(client)
+        })
+    }
+
+    /// Like `call`, for closing and stopping, which must also work after a panic.
+    pub fn call_even_if_poisoned<T>(&self, body: impl FnOnce(&Arc<Client>) -> Result<T>) -> Result<T> {
+        if self.is_inherited() {
+            return Err(Error::new(Status::Forked, "the client was made before fork(); make a new one in the child"));
+        }
+        self.poison_on_panic(|| body(&self.client))
+    }
+
+    /// Runs library code outside a C call. A panic poisons the client.
+    pub fn catch_panic<T>(&self, body: impl FnOnce() -> T) -> Result<T> {
+        panics::catch(body).inspect_err(|panic| self.client.poison().set(panic))
+    }
+
+    /// Runs `body`, and poisons the client if it panics or returns a panic error.
+    pub fn poison_on_panic<T>(&self, body: impl FnOnce() -> Result<T>) -> Result<T> {
+        let result = panics::catch(body).and_then(|result| result);
+        if let Err(error) = &result
+            && error.status() == Status::Panic
+        {
+            self.client.poison().set(error);
+        }
+        result.map_err(|error| self.redact(error))
+    }
+
+    /// Removes secrets from an error before the application sees it.
+    pub fn redact(&self, error: Error) -> Error {
+        self.client.redact(error)
+    }
+}
+
+/// What is known about a call when its result is handed to C.
+#[derive(Clone, Copy)]
+pub struct Finished<'a> {
+    pub owner: &'a Arc<ClientHandle>,
+    pub is_write: bool,
+}
+
+impl Finished<'_> {
+    /// For a result that cannot be handed over. The call has succeeded, so a write has been applied.
+    pub fn after_success(self, error: Error) -> Error {
+        if self.is_write { error.with_outcome(Outcome::Applied) } else { error }
+    }
+
+    /// Catches a panic, after which the outcome of a write is unknown.
+    pub fn catch(self, body: impl FnOnce() -> Result<()>) -> Result<()> {
+        panics::catch(body).and_then(|result| result).map_err(|error| match error.status() {
+            Status::Panic if self.is_write => error.with_outcome(Outcome::MaybeApplied),
+            _ => error,
+        })
+    }
+}

@@ -1,0 +1,221 @@
+//! `Call`: one operation of the application with its arguments, and the two ways to run it. `Client::run` blocks, and
+//! `Client::start` completes a future.
+
+use std::sync::Arc;
+
+use super::Client;
+use super::admission::{Admitted, AsyncAdmission, Queue};
+use super::dispatcher::Dispatcher;
+use crate::cluster::Cluster;
+use crate::cluster::call::unless_interrupted;
+use crate::cluster::caller::{Boxed, Caller};
+use crate::cluster::protocol::Protocol;
+use crate::common::error::{Error, Outcome, Result};
+use crate::common::status::Status;
+use crate::ffi::panics;
+use crate::rt::completion::Completion;
+use crate::rt::context::Context;
+use crate::rt::future::boxed_cold;
+use crate::rt::lane::admission::AnsweredBy;
+use crate::rt::{callback, clock, lane};
+use crate::types::value::Value;
+
+pub struct Call<T> {
+    /// Makes the future only when the call may run, because that is ten times as large as its arguments.
+    body: Box<dyn FnOnce(Dispatcher) -> Boxed<T> + Send>,
+    is_write: bool,
+    admission: Admission,
+}
+
+/// What a call waits for before it runs.
+#[derive(Clone, Copy)]
+enum Admission {
+    /// Its turn in this queue.
+    Queued(Queue),
+    /// Nothing. It needs the background thread, and spends its time waiting, so it takes no lane and no place from others.
+    Background,
+    /// Like `Background`, and a NULL context means no time limit.
+    Unlimited,
+}
+
+impl<T> Call<T> {
+    pub fn new<F: Future<Output = Result<T>> + Send + 'static>(
+        is_write: bool,
+        body: impl FnOnce(Dispatcher) -> F + Send + 'static,
+    ) -> Call<T> {
+        let admission = Admission::Queued(Queue::General(AnsweredBy::Cluster));
+        Call { body: Box::new(|dispatcher| Box::pin(body(dispatcher))), is_write, admission }
+    }
+
+    pub fn read<F: Future<Output = Result<T>> + Send + 'static>(
+        body: impl FnOnce(Dispatcher) -> F + Send + 'static,
+    ) -> Call<T> {
+        Call::new(false, body)
+    }
+
+    pub fn write<F: Future<Output = Result<T>> + Send + 'static>(
+        body: impl FnOnce(Dispatcher) -> F + Send + 'static,
+    ) -> Call<T> {
+        Call::new(true, body)
+    }
+
+    pub fn in_queue(self, queue: Queue) -> Call<T> {
+        Call { admission: Admission::Queued(queue), ..self }
+    }
+
+    /// For a call that speaks only v3, and needs the quorum.
+    pub fn native(self) -> Call<T> {
+        self.in_queue(Queue::Native(AnsweredBy::Cluster))
+    }
+
+    /// For a call that starts watches.
+    pub fn on_background_thread(self) -> Call<T> {
+        Call { admission: Admission::Background, ..self }
+    }
+
+    /// For a call that may wait for any length of time. It runs on the background thread.
+    pub fn unlimited(self) -> Call<T> {
+        Call { admission: Admission::Unlimited, ..self }
+    }
+
+    pub fn is_write(&self) -> bool {
+        self.is_write
+    }
+
+    /// The context under which the call runs on the background thread.
+    fn context(&self, client: &Client, parent: Option<&Context>) -> Context {
+        match self.admission {
+            Admission::Unlimited => Context::for_call(parent, None),
+            Admission::Queued(_) | Admission::Background => client.call_context(parent),
+        }
+    }
+
+    /// Makes what `Client::start` shares with the application's future.
+    pub fn pending(&self, client: &Client, parent: Option<&Context>) -> PendingCall {
+        PendingCall::new(self.context(client, parent), self.is_write)
+    }
+}
+
+pub type PendingResult = Completion<Result<Value>>;
+
+/// An asynchronous call, as its future sees it.
+pub struct PendingCall {
+    /// The call's own, so that cancelling it ends nothing else.
+    pub context: Context,
+    pub result: Arc<PendingResult>,
+    pub is_write: bool,
+}
+
+impl PendingCall {
+    pub fn new(context: Context, is_write: bool) -> PendingCall {
+        PendingCall { context, result: Arc::default(), is_write }
+    }
+
+    /// The outcome to report if the result is not available.
+    pub fn outcome_if_lost(&self) -> Outcome {
+        if self.is_write { Outcome::MaybeApplied } else { Outcome::NotApplied }
+    }
+}
+
+impl Client {
+    /// Runs a call to completion. The calling thread drives the sockets itself, on a lane. If no lane is available or
+    /// this thread cannot drive one, the background thread runs the call.
+    pub fn run<T: Send + 'static>(&self, call: Call<T>, context: Option<&Context>) -> Result<T> {
+        callback::check_may_block()?;
+        let _running = self.enter()?;
+        let Admission::Queued(queue) = call.admission else {
+            let context = call.context(self, context);
+            return self.background.run(|pool| (call.body)(self.dispatcher(pool.unbounded(), Some(context))))?;
+        };
+        let body = |pool| (call.body)(self.dispatcher(pool, context.cloned()));
+        if !lane::can_run_here() {
+            return self.background.run(body)?;
+        }
+        // Calls over gRPC share a connection, so any number of threads may make them at once.
+        let answered_by = match queue {
+            Queue::General(answered_by) if self.protocol() != Protocol::V3 => Some(answered_by),
+            Queue::General(_) | Queue::Native(_) => None,
+        };
+        // The request timeout starts only when the call runs, so the wait for a lane gets the same limit separately.
+        let after_timeout = || clock::read().checked_add(self.cluster.config.request_timeout?);
+        let deadline = || context.and_then(Context::deadline).or_else(after_timeout);
+        match self.lanes.run(answered_by, &deadline, body) {
+            Ok(result) => {
+                self.start_lane_cleanup();
+                result
+            }
+            Err(body) => self.background.run(body)?,
+        }
+    }
+
+    /// Starts a call on the background thread. Time spent waiting for admission counts toward its deadline.
+    pub fn start<T: Into<Value> + 'static>(self: &Arc<Client>, call: Call<T>, pending: &PendingCall) -> Result<()> {
+        let running = self.enter_async()?;
+        let (client, context, outcome_if_lost) = (self.clone(), pending.context.clone(), pending.outcome_if_lost());
+        let guard = CompleteOnDrop { pending: pending.result.clone(), outcome_if_lost };
+        self.spawn(|pool| {
+            let (cluster, state) = (self.cluster.clone(), self.state.clone());
+            let admitted_call = async move {
+                let _admitted = match call.admission {
+                    Admission::Queued(queue) => Some(admit(&cluster, &state.admission, &context, queue).await?),
+                    Admission::Background | Admission::Unlimited => None,
+                };
+                let needs_slot = matches!(call.admission, Admission::Queued(Queue::General(_)));
+                let caller = Caller::new(cluster, if needs_slot { pool } else { pool.unbounded() }, Some(context));
+                (call.body)(Dispatcher { caller, state: state.clone() }).await.map(Into::into)
+            };
+            panics::then(admitted_call, move |result| {
+                let result = result.unwrap_or_else(|panic| {
+                    client.poison().set(&panic);
+                    Err(panic.with_outcome(outcome_if_lost))
+                });
+                guard.pending.complete(result);
+                drop(guard);
+                // Dropped after the completion, so that `close` returns only when every result has been reported.
+                drop(running);
+                drop(client);
+            })
+        })
+    }
+
+    /// Creates a context that ends when it is cancelled or its parent ends. Without a parent it has the client's request
+    /// timeout.
+    pub fn call_context(&self, parent: Option<&Context>) -> Context {
+        let timeout = if parent.is_some() { None } else { self.cluster().config.request_timeout };
+        Context::for_call(parent, timeout)
+    }
+}
+
+/// Waits for a place, unless the context ends or the client is closed first.
+async fn admit<'a>(
+    cluster: &Cluster,
+    admission: &'a AsyncAdmission,
+    context: &Context,
+    queue: Queue,
+) -> Result<Admitted<'a>> {
+    if let Some(admitted) = admission.try_admit(queue) {
+        return Ok(admitted);
+    }
+    // Boxed, so that the calls that need not wait are smaller.
+    let waiting = boxed_cold(|| unless_interrupted(Some(context), &cluster.closed, admission.admit(queue)));
+    waiting.await.map_err(|error| {
+        let why = error.message();
+        error.with_message(format!("{why}, while the call waited for its turn behind others; nothing was sent"))
+    })
+}
+
+/// Completes the result with an error if the task is dropped early, so that every call completes.
+struct CompleteOnDrop {
+    pending: Arc<PendingResult>,
+    outcome_if_lost: Outcome,
+}
+
+impl Drop for CompleteOnDrop {
+    fn drop(&mut self) {
+        if !self.pending.is_ready() {
+            let error =
+                Error::new(Status::Internal, "the call ended without a result").with_outcome(self.outcome_if_lost);
+            self.pending.complete(Err(error));
+        }
+    }
+}
