@@ -34,10 +34,16 @@ pub(super) fn response(http_status: u16, body: &[u8]) -> HttpResponse {
     HttpResponse { http_status, headers, body: Bytes::copy_from_slice(body) }
 }
 
-/// The reader agrees with serde_json, which has lower limits for numbers and nesting.
+/// serde_json's `Value` misreads an object with the name by which serde_json marks a raw value.
+pub(super) fn has_raw_marker(input: &[u8]) -> bool {
+    String::from_utf8_lossy(input).contains("RawValue")
+}
+
+/// The reader agrees with serde_json's `Value`, which has lower limits for numbers and nesting.
 fn check_json(input: &[u8]) -> bool {
     let value = json_reader::parse(input);
     match serde_json::from_slice(input) {
+        Ok(_) if has_raw_marker(input) => {}
         Ok(expected) => compare(value.expect("valid JSON"), &expected),
         Err(_) => assert!(value.is_none() || serde_json::from_slice::<serde::de::IgnoredAny>(input).is_ok()),
     }

@@ -1,15 +1,18 @@
-//! An in-place JSON reader for all responses except those of keys calls. It allocates only the requested strings,
-//! through `memory`, and these never take more bytes than they do in the response.
+//! Reads JSON in place. serde_json checks a document and finds its values, which stay raw text until they are asked for.
+//! Only the unescaping of strings is ours, because serde_json's buffer for it aborts the process if it cannot grow.
 
 use std::iter;
 
-use crate::common::error::Error;
+use serde::{Deserialize, Deserializer};
+use serde_json::value::RawValue;
+
+use crate::common::error::{Error, Result};
 use crate::common::memory;
 use crate::common::memory::SmallAllocations;
 use crate::common::status::Status;
 
-/// Maximum nesting of objects and lists. etcd uses four levels.
-const MAX_DEPTH: u32 = 128;
+/// Maximum nesting of objects and lists. etcd uses four levels, and serde_json has no limit within a raw value.
+const MAX_DEPTH: usize = 128;
 
 /// Why a value could not be read.
 #[derive(Debug)]
@@ -20,7 +23,7 @@ pub enum ReadError {
     Failed(Error),
 }
 
-pub type ReadResult<T> = Result<T, ReadError>;
+pub type ReadResult<T> = std::result::Result<T, ReadError>;
 
 /// Memory limit of a decoded list: far more members, users and roles than any cluster has.
 const MAX_LIST_BYTES: usize = 64 << 20;
@@ -44,274 +47,170 @@ pub fn list<'a, T>(list: Option<Value<'a>>, read: impl Fn(Value<'a>) -> ReadResu
 
 const ALLOCATION_LABEL: &str = "what an answer says";
 
-/// The raw text of a value in a validated document.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Value<'a>(&'a [u8]);
+/// The raw text of a value that serde_json has checked.
+#[derive(Debug, Clone, Copy)]
+pub struct Value<'a>(&'a str);
+
+impl<'a> Deserialize<'a> for Value<'a> {
+    fn deserialize<D: Deserializer<'a>>(deserializer: D) -> std::result::Result<Value<'a>, D::Error> {
+        <&RawValue>::deserialize(deserializer).map(|raw| Value(raw.get()))
+    }
+}
 
 /// Returns None if the document is not valid JSON.
 pub fn parse(document: &[u8]) -> Option<Value<'_>> {
-    std::str::from_utf8(document).ok()?;
-    let mut cursor = Cursor(document);
-    let value = cursor.value()?;
-    cursor.skip_whitespace();
-    cursor.0.is_empty().then_some(value)
+    let mut nesting = Nesting::default();
+    if document.iter().filter_map(|byte| nesting.depth_after(*byte)).any(|depth| depth > MAX_DEPTH) {
+        return None;
+    }
+    let value: Value<'_> = serde_json::from_slice(document).ok()?;
+    // In a raw value, serde_json accepts half of a surrogate pair.
+    unescape(value.0, |_| Ok(())).is_ok().then_some(value)
 }
 
 impl<'a> Value<'a> {
     /// Returns the object's field with this name.
     pub fn get(self, name: &str) -> Option<Value<'a>> {
-        self.find(name, |one, other| one == other)
+        self.find(name, str::eq)
     }
 
     /// Like `get`, but ignores ASCII case.
     pub fn get_ignore_case(self, name: &str) -> Option<Value<'a>> {
-        self.find(name, <[u8]>::eq_ignore_ascii_case)
+        self.find(name, str::eq_ignore_ascii_case)
     }
 
     /// The last of duplicate fields wins, as in most parsers.
-    fn find(self, name: &str, is_same: fn(&[u8], &[u8]) -> bool) -> Option<Value<'a>> {
-        let mut inside = self.inside(b'{')?;
-        let members = iter::from_fn(|| {
-            let name = inside.entry()?;
-            inside.take(b':');
-            Some((name, inside.value()?))
-        });
-        members.filter(|(member, _)| member.equals_by(name, is_same)).last().map(|(_, value)| value)
+    fn find(self, name: &str, is_same: fn(&str, &str) -> bool) -> Option<Value<'a>> {
+        let mut inside = self.inside('{')?;
+        let fields = iter::from_fn(|| Some((inside.next()?, inside.next()?)));
+        fields.filter(|(field, _)| field.equals_by(name, is_same)).last().map(|(_, value)| value)
     }
 
     /// The entries of a list.
     pub fn entries(self) -> Option<impl Iterator<Item = Value<'a>>> {
-        let mut inside = self.inside(b'[')?;
-        Some(iter::from_fn(move || inside.entry()))
+        self.inside('[')
     }
 
-    fn inside(self, opening: u8) -> Option<Cursor<'a>> {
-        let (first, inside) = self.0.split_first()?;
-        (*first == opening).then_some(Cursor(inside))
+    /// The entries of a list, or the names and values of an object in turn.
+    fn inside(self, opening: char) -> Option<impl Iterator<Item = Value<'a>>> {
+        let mut rest = self.0.strip_prefix(opening)?;
+        Some(iter::from_fn(move || {
+            rest = rest.trim_ascii_start().trim_start_matches([',', ':']).trim_ascii_start();
+            // The closing bracket is no value, and so ends the iteration.
+            let value = Value::deserialize(&mut serde_json::Deserializer::from_str(rest)).ok()?;
+            rest = rest.get(value.0.len()..)?;
+            Some(value)
+        }))
     }
 
     pub fn is_object(self) -> bool {
-        self.0.starts_with(b"{")
+        self.0.starts_with('{')
     }
 
     pub fn is_string(self) -> bool {
-        self.0.starts_with(b"\"")
+        self.0.starts_with('"')
     }
 
-    fn is_null(self) -> bool {
-        self.0 == b"null"
+    pub fn is_null(self) -> bool {
+        self.0 == "null"
     }
 
     pub fn as_bool(self) -> Option<bool> {
-        match self.0 {
-            b"true" => Some(true),
-            b"false" => Some(false),
-            _ => None,
-        }
+        self.0.parse().ok()
     }
 
     /// None for a string, and for a number that is not an integer or does not fit.
     pub fn number<N: std::str::FromStr>(self) -> Option<N> {
-        std::str::from_utf8(self.0).ok()?.parse().ok()
+        self.0.parse().ok()
     }
 
-    /// The unescaped text of a string.
+    /// The text of a string.
     pub fn text(self) -> ReadResult<String> {
-        let mut raw = self.inside(b'"').ok_or(ReadError::Missing)?;
+        let escaped = self.escaped_text()?;
         // Unescaping never makes a string longer.
-        let mut text = memory::vec_with_capacity(raw.0.len(), ALLOCATION_LABEL).map_err(ReadError::Failed)?;
-        raw.string(&mut |piece| text.extend_from_slice(piece)).ok_or(ReadError::Missing)?;
-        String::from_utf8(text).map_err(|_| ReadError::Missing)
+        let mut text = memory::string_with_capacity(escaped.len(), ALLOCATION_LABEL).map_err(ReadError::Failed)?;
+        unescape(escaped, |piece| {
+            text.push_str(piece);
+            Ok(())
+        })?;
+        Ok(text)
+    }
+
+    /// Passes the text of a string to `append` in pieces, and allocates nothing.
+    pub fn text_in_pieces(self, append: impl FnMut(&str) -> Result<()>) -> ReadResult<()> {
+        unescape(self.escaped_text()?, append)
+    }
+
+    fn escaped_text(self) -> ReadResult<&'a str> {
+        self.0.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')).ok_or(ReadError::Missing)
     }
 
     /// True if the value is a string equal to `text`.
     pub fn is_text(self, text: &str) -> bool {
-        self.equals_by(text, |one, other| one == other)
+        self.equals_by(text, str::eq)
     }
 
-    fn equals_by(self, text: &str, is_same: fn(&[u8], &[u8]) -> bool) -> bool {
-        let Some(mut raw) = self.inside(b'"') else { return false };
-        let mut left = Some(text.as_bytes());
-        let read = raw.string(&mut |piece| {
+    fn equals_by(self, text: &str, is_same: fn(&str, &str) -> bool) -> bool {
+        let mut left = Some(text);
+        let read = self.text_in_pieces(|piece| {
             let split = left.and_then(|left| left.split_at_checked(piece.len()));
             left = split.filter(|(prefix, _)| is_same(prefix, piece)).map(|(_, rest)| rest);
+            Ok(())
         });
-        read.is_some() && left.is_some_and(<[u8]>::is_empty)
+        read.is_ok() && left == Some("")
     }
 }
 
-/// The unread part of a document.
-struct Cursor<'a>(&'a [u8]);
-
-impl<'a> Cursor<'a> {
-    fn skip_whitespace(&mut self) {
-        while let [b' ' | b'\t' | b'\n' | b'\r', rest @ ..] = self.0 {
-            self.0 = rest;
-        }
+fn unescape(mut rest: &str, mut append: impl FnMut(&str) -> Result<()>) -> ReadResult<()> {
+    while let Some((plain, escape)) = rest.split_once('\\') {
+        let (character, tail) = split_escape(escape).ok_or(ReadError::Missing)?;
+        append(plain).and_then(|()| append(character.encode_utf8(&mut [0; 4]))).map_err(ReadError::Failed)?;
+        rest = tail;
     }
-
-    fn next(&mut self) -> Option<u8> {
-        next(&mut self.0)
-    }
-
-    /// Skips whitespace, then consumes `byte` if it is next.
-    fn take(&mut self, byte: u8) -> bool {
-        self.skip_whitespace();
-        let is_there = self.0.first() == Some(&byte);
-        if is_there {
-            self.next();
-        }
-        is_there
-    }
-
-    /// Consumes the next list entry or field name, and the comma before it.
-    fn entry(&mut self) -> Option<Value<'a>> {
-        self.take(b',');
-        self.value()
-    }
-
-    /// Consumes one value, without recursion.
-    fn value(&mut self) -> Option<Value<'a>> {
-        self.skip_whitespace();
-        let start = self.0;
-        // `objects` is a stack with one bit per open container, set for an object. The lowest bit is the innermost.
-        let (mut depth, mut objects) = (0, 0_u128);
-        loop {
-            self.skip_whitespace();
-            match self.next()? {
-                opening @ (b'{' | b'[') => {
-                    let is_object = opening == b'{';
-                    (depth, objects) = (depth + 1, objects << 1 | u128::from(is_object));
-                    if depth > MAX_DEPTH {
-                        return None;
-                    }
-                    if !self.take(if is_object { b'}' } else { b']' }) {
-                        self.name(is_object)?;
-                        continue;
-                    }
-                    (depth, objects) = (depth - 1, objects >> 1);
-                }
-                b'"' => self.string(&mut |_| {})?,
-                b't' => self.literal(b"rue")?,
-                b'f' => self.literal(b"alse")?,
-                b'n' => self.literal(b"ull")?,
-                first => self.number(first)?,
-            }
-            loop {
-                if depth == 0 {
-                    return start.get(..start.len() - self.0.len()).map(Value);
-                }
-                self.skip_whitespace();
-                let is_object = objects & 1 == 1;
-                match self.next()? {
-                    b',' => {
-                        self.name(is_object)?;
-                        break;
-                    }
-                    b'}' if is_object => {}
-                    b']' if !is_object => {}
-                    _ => return None,
-                }
-                (depth, objects) = (depth - 1, objects >> 1);
-            }
-        }
-    }
-
-    /// In an object, consumes the field name and the colon.
-    fn name(&mut self, is_object: bool) -> Option<()> {
-        if !is_object {
-            return Some(());
-        }
-        self.take(b'"').then_some(())?;
-        self.string(&mut |_| {})?;
-        self.take(b':').then_some(())
-    }
-
-    fn literal(&mut self, rest: &[u8]) -> Option<()> {
-        self.0 = self.0.strip_prefix(rest)?;
-        Some(())
-    }
-
-    fn number(&mut self, first: u8) -> Option<()> {
-        let first = if first == b'-' { self.next()? } else { first };
-        match first {
-            b'0' => {}
-            b'1'..=b'9' => drop(self.digits()),
-            _ => return None,
-        }
-        if let [b'.', rest @ ..] = self.0 {
-            self.0 = rest;
-            self.digits()?;
-        }
-        if let [b'e' | b'E', rest @ ..] = self.0 {
-            self.0 = rest;
-            if let [b'+' | b'-', rest @ ..] = self.0 {
-                self.0 = rest;
-            }
-            self.digits()?;
-        }
-        Some(())
-    }
-
-    /// Consumes digits. Returns None if there are none.
-    fn digits(&mut self) -> Option<()> {
-        let count = self.0.iter().take_while(|byte| byte.is_ascii_digit()).count();
-        self.0 = self.0.get(count..)?;
-        (count > 0).then_some(())
-    }
-
-    /// Consumes a string after its opening quote, and passes the unescaped text to `piece` in parts.
-    fn string(&mut self, piece: &mut dyn FnMut(&[u8])) -> Option<()> {
-        loop {
-            let length = self.0.iter().position(|byte| matches!(byte, b'"' | b'\\' | ..b' '))?;
-            let (run, tail) = self.0.split_at_checked(length)?;
-            piece(run);
-            self.0 = tail;
-            match self.next()? {
-                b'"' => return Some(()),
-                b'\\' => piece(unescape(&mut self.0)?.encode_utf8(&mut [0; 4]).as_bytes()),
-                _ => return None,
-            }
-        }
-    }
+    append(rest).map_err(ReadError::Failed)
 }
 
-#[inline]
-fn next(rest: &mut &[u8]) -> Option<u8> {
-    let (first, tail) = rest.split_first()?;
-    *rest = tail;
-    Some(*first)
-}
-
-/// Decodes an escape sequence whose backslash has been consumed.
-#[inline]
-pub fn unescape(rest: &mut &[u8]) -> Option<char> {
-    Some(match next(rest)? {
-        b'"' => '"',
-        b'\\' => '\\',
-        b'/' => '/',
-        b'b' => '\u{8}',
-        b'f' => '\u{c}',
-        b'n' => '\n',
-        b'r' => '\r',
-        b't' => '\t',
-        b'u' => {
-            let first = hex(rest)?;
-            if !(0xd800..0xdc00).contains(&first) {
-                return char::from_u32(first);
-            }
-            *rest = rest.strip_prefix(b"\\u")?;
-            let second = hex(rest)?.checked_sub(0xdc00).filter(|low| *low < 0x400)?;
-            char::from_u32(0x10000 + ((first - 0xd800) << 10) + second)?
+/// Decodes what follows a backslash, and returns the rest too. None for half of a surrogate pair.
+fn split_escape(text: &str) -> Option<(char, &str)> {
+    let mut rest = text.chars();
+    let character = match rest.next()? {
+        'b' => '\u{8}',
+        'f' => '\u{c}',
+        'n' => '\n',
+        'r' => '\r',
+        't' => '\t',
+        'u' => {
+            let unit = |start: usize| u16::from_str_radix(text.get(start..start + 4)?, 16).ok();
+            let second = (text.get(5..7) == Some("\\u")).then(|| unit(7)).flatten();
+            let character = char::decode_utf16(iter::once(unit(1)?).chain(second)).next()?.ok()?;
+            return Some((character, text.get(6 * character.len_utf16() - 1..)?));
         }
-        _ => return None,
-    })
+        itself => itself,
+    };
+    Some((character, rest.as_str()))
 }
 
-fn hex(rest: &mut &[u8]) -> Option<u32> {
-    let (digits, tail) = rest.split_first_chunk::<4>()?;
-    *rest = tail;
-    digits.iter().try_fold(0, |number, digit| Some(number << 4 | char::from(*digit).to_digit(16)?))
+/// Counts the open brackets of JSON that may be incomplete or invalid.
+#[derive(Debug, Default)]
+pub struct Nesting {
+    depth: usize,
+    in_string: bool,
+    is_escaped: bool,
+}
+
+impl Nesting {
+    /// Takes the next byte. Returns None within a string.
+    pub fn depth_after(&mut self, byte: u8) -> Option<usize> {
+        match byte {
+            _ if self.is_escaped => self.is_escaped = false,
+            b'"' => self.in_string = !self.in_string,
+            _ if self.in_string => self.is_escaped = byte == b'\\',
+            b'{' | b'[' => self.depth += 1,
+            b'}' | b']' => self.depth = self.depth.saturating_sub(1),
+            _ => {}
+        }
+        (!self.in_string).then_some(self.depth)
+    }
 }
 
 #[cfg(test)]
@@ -323,10 +222,11 @@ mod tests {
 
     #[test]
     fn a_list_has_an_end_and_a_missing_one_is_empty() {
-        let endless = format!("[{}1]", "1,".repeat(MAX_LIST_BYTES / 8));
-        let read = |value: Value<'_>| value.number::<u64>().ok_or(ReadError::Missing);
-        let Err(ReadError::Failed(error)) = list(parse(endless.as_bytes()), read) else { panic!("no end") };
+        let endless = format!("[{}1]", "1,".repeat(MAX_LIST_BYTES / 256));
+        let large = |_| Ok([0_u8; 256]);
+        let Err(ReadError::Failed(error)) = list(parse(endless.as_bytes()), large) else { panic!("no end") };
         assert_eq!(error.status(), Status::TooLarge);
+        let read = |value: Value<'_>| value.number::<u64>().ok_or(ReadError::Missing);
         assert_eq!(list(parse(b"[1,2]"), read).expect("numbers"), [1, 2]);
         assert!(list(None, read).expect("empty").is_empty() && list(parse(b"null"), read).expect("empty").is_empty());
         assert!(matches!(list(parse(b"{}"), read), Err(ReadError::Missing)));
@@ -349,7 +249,19 @@ mod tests {
         assert_eq!(last.text().expect("a text"), "Bob");
     }
 
-    /// Both parsers agree on the validity of a document that is truncated or has one byte changed.
+    #[test]
+    fn any_two_escapes_mean_what_they_mean_to_serde_json() {
+        let pieces = r#"\" \\ \/ \b \f \n \r \t \u0000 \u00E9 \uffff \ud83d \ude00 \udbff \u+041 \u12 \x u0041 é"#;
+        for first in pieces.split(' ') {
+            for second in pieces.split(' ') {
+                let string = format!("\"{first}{second}\"");
+                let text = parse(string.as_bytes()).map(|value| value.text().expect("a text"));
+                assert_eq!(text, serde_json::from_str(&string).ok(), "{string}");
+            }
+        }
+    }
+
+    /// A document is truncated or has one byte changed. Its raw value is valid if serde_json can decode all of it.
     #[test]
     fn what_is_json_and_what_is_none_serde_json_says_too() {
         let is_same = |document: &[u8]| {

@@ -1,18 +1,18 @@
-//! Parses the body of a keys response straight into a `Builder`, without an allocation per string. `fast_parser`
-//! handles what etcd writes; serde_json handles everything else and describes what is malformed.
+//! Parses the body of a keys response straight into a `Builder`, in one pass and without an allocation per string.
 
 use std::fmt;
 
 use bytes::Bytes;
-use serde::de;
 use serde::de::{DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
+use serde::{Deserialize, de};
 
-use super::{expiration, fast_parser};
+use super::expiration;
 use crate::common::error::{Error, Result};
 use crate::common::faults::Site;
 use crate::common::{faults, memory};
 use crate::rt::thread;
 use crate::types::response::{Builder, Children, Expiration, Node, Span};
+use crate::v2::json_reader::{ReadError, Value};
 
 /// Maximum directory nesting. The client neither reads nor creates deeper trees.
 pub(super) const MAX_DEPTH: usize = 4096;
@@ -28,20 +28,12 @@ pub(super) enum ParseError {
     Failed(Error),
 }
 
-/// Fills `builder` and returns whether the document has an action.
-pub(super) fn parse(body: &Bytes, builder: &mut Builder) -> std::result::Result<bool, ParseError> {
-    match fast_parser::parse(body, builder).map_err(ParseError::Failed)? {
-        Some(has_action) => Ok(has_action),
-        None => parse_any(body, builder),
-    }
-}
-
-/// Parses any JSON with the fields of a response, in any order. Unknown fields are ignored.
-#[cold]
-pub(super) fn parse_any(body: &Bytes, builder: &mut Builder) -> std::result::Result<bool, ParseError> {
+/// Returns the content of the document and whether it has an action. Fields may come in any order, and unknown ones are
+/// ignored.
+pub(super) fn parse(body: &Bytes) -> std::result::Result<(Builder, bool), ParseError> {
     // Validates UTF-8 once for the whole body instead of per string.
     let text = std::str::from_utf8(body).map_err(|error| ParseError::Malformed(format!("it is not UTF-8: {error}")))?;
-    let (parsed, has_action) = match parse_text(text, false) {
+    match parse_text(text, false) {
         // serde_json stops at 128 levels, which fit on any stack. A deeper tree is parsed on a thread with a large
         // stack.
         Err(ParseError::Malformed(why)) if why.starts_with("recursion limit exceeded") => {
@@ -50,20 +42,18 @@ pub(super) fn parse_any(body: &Bytes, builder: &mut Builder) -> std::result::Res
                 faults::here(Site::DeepDecode, &body);
                 parse_text(std::str::from_utf8(&body).unwrap_or_default(), true)
             };
-            thread::run_with_stack("etcd-parse", DEEP_STACK, deep).map_err(ParseError::Failed)??
+            thread::run_with_stack("etcd-parse", DEEP_STACK, deep).map_err(ParseError::Failed)?
         }
-        parsed => parsed?,
-    };
-    *builder = parsed;
-    Ok(has_action)
+        parsed => parsed,
+    }
 }
 
 fn parse_text(text: &str, is_deep: bool) -> std::result::Result<(Builder, bool), ParseError> {
-    // serde_json unescapes into its own buffer, which grows to the longest string.
-    if text.len() > memory::LARGE && text.as_bytes().contains(&b'\\') {
+    let builder = Builder::for_document(text.len()).map_err(ParseError::Failed)?;
+    // serde_json unescapes any string but a key, value or action into its own buffer, which grows to the longest one.
+    if text.len() > memory::LARGE && text.contains('\\') {
         memory::check_available(text.len().saturating_mul(2), "an answer with escapes").map_err(ParseError::Failed)?;
     }
-    let builder = Builder::for_document(text.len()).map_err(ParseError::Failed)?;
     let mut state = ParseState { builder, failed: None };
     let mut json = serde_json::Deserializer::from_str(text);
     if is_deep {
@@ -92,6 +82,19 @@ impl ParseState {
             E::custom("there is no room for it")
         })
     }
+
+    /// Copies a string straight into the response. Null counts as empty.
+    fn add_text<E: de::Error>(&mut self, string: Value<'_>) -> std::result::Result<Span, E> {
+        let begin = self.builder.begin_text();
+        let added = match string.text_in_pieces(|piece| self.builder.append_text(piece.as_bytes())) {
+            Ok(()) => self.builder.end_text(begin),
+            Err(ReadError::Failed(error)) => Err(error),
+            Err(ReadError::Missing) if string.is_null() => Ok(Span::default()),
+            Err(ReadError::Missing) if string.is_string() => return Err(E::custom("half of a surrogate pair")),
+            Err(ReadError::Missing) => return Err(E::custom("invalid type, expected a string")),
+        };
+        self.or_record(added)
+    }
 }
 
 /// Parses the whole document and returns whether it has an action.
@@ -117,7 +120,7 @@ impl<'de> Visitor<'de> for DocumentSeed<'_> {
         while let Some(name) = map.next_key::<Field>()? {
             match name {
                 Field::Action => {
-                    let action = map.next_value_seed(TextSeed(self.0))?;
+                    let action = self.0.add_text(map.next_value()?)?;
                     has_action = action != Span::default();
                     self.0.builder.set_action(action);
                 }
@@ -165,9 +168,9 @@ impl<'de> Visitor<'de> for NodeSeed<'_> {
         let (mut ttl, mut expiration) = (0, None);
         while let Some(name) = map.next_key::<Field>()? {
             match name {
-                Field::Key => node.key = map.next_value_seed(TextSeed(self.0))?,
+                Field::Key => node.key = self.0.add_text(map.next_value()?)?,
                 Field::Value => {
-                    node.value = map.next_value_seed(TextSeed(self.0))?;
+                    node.value = self.0.add_text(map.next_value()?)?;
                     node.has_value = true;
                 }
                 Field::Dir => node.is_dir = map.next_value::<Option<bool>>()?.unwrap_or(false),
@@ -224,37 +227,6 @@ impl<'de> Visitor<'de> for NodesSeed<'_> {
     }
 }
 
-/// Copies a string straight into the response. Null counts as empty.
-struct TextSeed<'a>(&'a mut ParseState);
-
-impl<'de> DeserializeSeed<'de> for TextSeed<'_> {
-    type Value = Span;
-
-    fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> std::result::Result<Span, D::Error> {
-        deserializer.deserialize_any(self)
-    }
-}
-
-impl Visitor<'_> for TextSeed<'_> {
-    type Value = Span;
-
-    fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str("a string")
-    }
-
-    fn visit_unit<E: de::Error>(self) -> std::result::Result<Span, E> {
-        Ok(Span::default())
-    }
-
-    fn visit_str<E: de::Error>(self, text: &str) -> std::result::Result<Span, E> {
-        if text.is_empty() {
-            return Ok(Span::default());
-        }
-        let added = self.0.builder.add_text(text.as_bytes());
-        self.0.or_record(added)
-    }
-}
-
 /// RFC 3339, with `Z` from etcd 2 and 3 and with an offset in old data.
 struct ExpirationSeed;
 
@@ -285,6 +257,8 @@ impl Visitor<'_> for ExpirationSeed {
 }
 
 /// The fields of a response. Names are case-sensitive, as in Go's decoder for successful responses.
+#[derive(Deserialize)]
+#[serde(field_identifier, rename_all = "camelCase")]
 enum Field {
     Action,
     Node,
@@ -297,36 +271,6 @@ enum Field {
     ModifiedIndex,
     Ttl,
     Expiration,
+    #[serde(other)]
     Other,
-}
-
-impl<'de> de::Deserialize<'de> for Field {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> std::result::Result<Field, D::Error> {
-        struct FieldVisitor;
-        impl Visitor<'_> for FieldVisitor {
-            type Value = Field;
-
-            fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-                formatter.write_str("a name")
-            }
-
-            fn visit_str<E: de::Error>(self, name: &str) -> std::result::Result<Field, E> {
-                Ok(match name {
-                    "action" => Field::Action,
-                    "node" => Field::Node,
-                    "prevNode" => Field::PrevNode,
-                    "key" => Field::Key,
-                    "value" => Field::Value,
-                    "dir" => Field::Dir,
-                    "nodes" => Field::Nodes,
-                    "createdIndex" => Field::CreatedIndex,
-                    "modifiedIndex" => Field::ModifiedIndex,
-                    "ttl" => Field::Ttl,
-                    "expiration" => Field::Expiration,
-                    _ => Field::Other,
-                })
-            }
-        }
-        deserializer.deserialize_identifier(FieldVisitor)
-    }
 }

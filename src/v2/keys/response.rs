@@ -13,7 +13,7 @@ use crate::common::status::Status;
 use crate::net::http1::framing::parse_decimal;
 use crate::net::http1::headers::Name;
 use crate::net::message::HttpResponse;
-use crate::types::response::{Builder, Response};
+use crate::types::response::Response;
 use crate::v2::failure;
 
 /// 200 and 201 are success, everything else is a refusal; 5xx never gets here.
@@ -38,9 +38,8 @@ pub fn decode(response: &HttpResponse, endpoint: &str, effect: Effect) -> Result
         let encoding = String::from_utf8_lossy(encoding);
         return Err(invalid(&format_args!("it is encoded as {encoding:?}, which nobody asked for")));
     }
-    let mut builder = Builder::for_document(response.body.len()).map_err(failed)?;
-    let has_action = match general_parser::parse(&response.body, &mut builder) {
-        Ok(has_action) => has_action,
+    let (builder, has_action) = match general_parser::parse(&response.body) {
+        Ok(parsed) => parsed,
         Err(ParseError::Failed(error)) => return Err(failed(error)),
         Err(ParseError::Malformed(why)) => {
             let excerpt = failure::excerpt(&response.body);

@@ -1,5 +1,6 @@
 use super::*;
 use crate::types::response::{Action, Expiration, Node, Span};
+use crate::v2::keys::fuzz;
 
 fn http_response(http_status: u16, headers: &[(Name, &str)], body: &str) -> HttpResponse {
     HttpResponse {
@@ -76,10 +77,89 @@ fn what_makes_no_sense_is_an_invalid_response() {
         r#"{"action":"get","node":{"expiration":"soon"}}"#,
         r#"{"Action":"get"}"#,
         r#"{"action":"get","node":{"createdIndex":-1}}"#,
+        r#"{"action":"get",}"#,
+        r#"{"action":"get"},"#,
+        r#"{"action":null}"#,
+        r#"{"action":"get","node":{"value":["a"]}}"#,
+        r#"{"action":"get","node":{"value":"\ud83d"}}"#,
+        r#"{"action":"get","node":{"value":"\ud83d\u0041"}}"#,
+        r#"{"action":"get","node":{"value":"\ude00"}}"#,
+        r#"{"action":"get","node":{"value":"\u+041"}}"#,
+        r#"{"action":"get","node":{"value":"\x"}}"#,
+        r#"{"action":"get","node":{"ttl":-0}}"#,
+        r#"{"action":"get","node":{"ttl":01}}"#,
+        r#"{"action":"get","node":{"ttl":1.5}}"#,
+        r#"{"action":"get","node":{"ttl":1e3}}"#,
+        r#"{"action":"get","node":{"ttl":}}"#,
+        r#"{"action":"get","node":{"nodes":[{},]}}"#,
+        "{\"action\":\"g\net\"}",
+        "{\"action\":\"g\u{0}et\"}",
+        "{\"action\":\"get\"}\u{c}",
+        // The time parser accepts these, but they are invalid JSON.
+        "{\"action\":\"get\",\"node\":{\"expiration\":\"2014-09-10\n09:38:48Z\"}}",
+        "{\"action\":\"get\",\"node\":{\"expiration\":\"2014-09-10\\09:38:48Z\"}}",
     ];
     for body in cases {
         assert_eq!(decoded(body).expect_err(body).status(), Status::InvalidResponse, "{body}");
     }
+    for not_utf8 in [&b"\xff"[..], b"\xc3", b"\xed\xa0\x80", b"\xf0\x9f\x98", b"ascii first \xff"] {
+        let body = [&b"{\"action\":\""[..], not_utf8, b"\"}"].concat().into();
+        let error = decode(&HttpResponse { body, ..http_response(200, &[], "") }, "http://h", Effect::Read);
+        assert_eq!(error.expect_err("no text").status(), Status::InvalidResponse, "{not_utf8:?}");
+    }
+}
+
+const DOCUMENTS: [&str; 11] = [
+    r#"{"action":"get","node":{"key":"/a","value":"b","modifiedIndex":5,"createdIndex":4}}"#,
+    r#"{"action":"set","node":{"key":"/a","value":"","expiration":"2014-09-10T09:38:48.123Z","ttl":97,"modifiedIndex":5,"createdIndex":4},"prevNode":{"key":"/a","value":"{\"x\":[1,\"\u003c\u00e9\ud83d\ude00\"]}","modifiedIndex":123456789012345678,"createdIndex":0}}"#,
+    r#"{"action":"get","node":{"dir":true,"nodes":[{"key":"/a","dir":true,"nodes":[{"key":"/a/1","value":"x"},{"key":"/a/2","dir":true,"nodes":[{"key":"/a/2/x","ttl":-3}]}]},{"key":"/b","dir":false},{"key":"/c","dir":true,"nodes":[]}]}}"#,
+    r#"{"action":"expire","node":{"key":"/größe/日本","modifiedIndex":9,"createdIndex":2},"prevNode":{}}"#,
+    r#"{"action":"delete"}"#,
+    r#"{"prevNode":{"nodes":[{"value":"all escapes: \"\\\/\b\f\n\r\t\u0000"}]},"action":"resurrect"}"#,
+    r#"{"action":"get","action":"set","node":{"key":"/1","key":"/2","ttl":1,"ttl":0},"node":{"value":"again","value":"and again"}}"#,
+    r#"{"action":"get","node":{"nodes":[{"key":"/a"}],"nodes":[{"key":"/b"},{}]}}"#,
+    r#"{"action":"","node":{"key":"/a"}}"#,
+    r#"{"\u0061ction": "get", "node": {"new": 1, "nodes": [null], "createdIndex": 18446744073709551615}}"#,
+    r#"{"action":null,"node":null}"#,
+];
+
+#[test]
+fn a_document_means_what_it_means_to_serde_json() {
+    for document in DOCUMENTS {
+        for suffix in ["", "\n", " \t\r\n"] {
+            assert!(fuzz::check(format!("{document}{suffix}").as_bytes()), "{document}");
+        }
+    }
+}
+
+#[test]
+fn no_change_to_a_document_makes_it_mean_anything_else_than_to_serde_json() {
+    let pieces = b"\"|\\|{|}|[|]|,|:|0|-|.| |\n|\x1f|\x7f|\xc3|\xe9|null|\\ud83d|\"ttl\":7,";
+    let pieces: Vec<&[u8]> = pieces.split(|byte| *byte == b'|').collect();
+    let mut random = fastrand::Rng::with_seed(17);
+    let mut accepted = 0;
+    for document in DOCUMENTS {
+        for position in 0..document.len() {
+            for _ in 0..3 {
+                let mut body = document.as_bytes().to_vec();
+                let piece = pieces[random.usize(..pieces.len())];
+                let end = (position + random.usize(..4)).min(body.len());
+                body.splice(position..end, piece.iter().copied());
+                accepted += usize::from(fuzz::check(&body));
+            }
+        }
+    }
+    assert!(accepted > 100, "{accepted} changed documents were valid");
+}
+
+#[test]
+fn a_large_directory_has_all_its_children_in_order() {
+    let keys = || (0..1000).map(|number| format!("/dir/{number:04}"));
+    let children: Vec<_> = keys().map(|key| format!(r#"{{"key":"{key}","value":"v","createdIndex":7}}"#)).collect();
+    let body = format!(r#"{{"action":"get","node":{{"key":"/dir","dir":true,"nodes":[{}]}}}}"#, children.join(","));
+    let response = decoded(&body).expect("decoded");
+    assert_eq!(response.children(response.node().expect("a node")), 0..1000);
+    assert!(response.nodes().iter().map(|child| text(&response, child.key)).eq(keys()));
 }
 
 #[test]

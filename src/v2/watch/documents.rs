@@ -5,15 +5,14 @@ use bytes::{Bytes, BytesMut};
 
 use crate::common::error::Result;
 use crate::common::memory;
+use crate::v2::json_reader::Nesting;
 
 #[derive(Debug, Default)]
 pub struct DocumentSplitter {
     buffer: BytesMut,
     /// How many bytes of the buffer have been scanned.
     scanned: usize,
-    depth: usize,
-    in_string: bool,
-    is_escaped: bool,
+    nesting: Nesting,
 }
 
 impl DocumentSplitter {
@@ -23,33 +22,12 @@ impl DocumentSplitter {
 
     /// The next complete document, if there is one.
     pub fn take(&mut self) -> Option<Bytes> {
-        if self.depth == 0 && self.scanned == 0 {
+        if self.scanned == 0 {
             self.skip_whitespace();
         }
-        let mut end = None;
-        for (offset, byte) in self.buffer.iter().enumerate().skip(self.scanned) {
-            if self.in_string {
-                match byte {
-                    _ if self.is_escaped => self.is_escaped = false,
-                    b'\\' => self.is_escaped = true,
-                    b'"' => self.in_string = false,
-                    _ => {}
-                }
-                continue;
-            }
-            match byte {
-                b'"' => self.in_string = true,
-                b'{' | b'[' => self.depth += 1,
-                b'}' | b']' => self.depth = self.depth.saturating_sub(1),
-                // A value without brackets, such as a number, ends with its line.
-                b'\n' => {}
-                _ => continue,
-            }
-            if self.depth == 0 && !self.in_string && *byte != b'"' {
-                end = Some(offset + 1);
-                break;
-            }
-        }
+        // A value without brackets, such as a number, ends with its line.
+        let is_end = |byte: &u8| self.nesting.depth_after(*byte) == Some(0) && matches!(byte, b'}' | b']' | b'\n');
+        let end = self.buffer.iter().skip(self.scanned).position(is_end).map(|offset| self.scanned + offset + 1);
         self.scanned = self.buffer.len();
         let document = self.buffer.split_to(end?).freeze();
         self.scanned = 0;
