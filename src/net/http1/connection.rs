@@ -13,7 +13,6 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio_util::io::poll_read_buf;
 
 use super::head::Head;
-use super::last_head::LastHead;
 use super::{ConnectionError, head, request};
 use crate::common::error::Result;
 use crate::net::addresses::Route;
@@ -41,7 +40,6 @@ pub struct Connection {
     socket: Socket,
     /// Bytes received but not yet consumed.
     incoming: BytesMut,
-    last_head: LastHead,
     outgoing: Outgoing,
     idle_since: Instant,
     requests: u64,
@@ -69,7 +67,6 @@ impl Connection {
         Connection {
             socket: Socket::new(stream),
             incoming: BytesMut::new(),
-            last_head: LastHead::default(),
             outgoing: Outgoing::default(),
             idle_since: clock::read(),
             requests: 0,
@@ -167,7 +164,7 @@ impl Connection {
         read_before: u64,
     ) -> Poll<std::result::Result<Head, ConnectionError>> {
         loop {
-            match head::take(&mut self.incoming, &mut self.last_head) {
+            match head::take(&mut self.incoming) {
                 Ok(Some(head)) => return Poll::Ready(Ok(head)),
                 Ok(None) => {}
                 Err(error) => {
@@ -205,8 +202,8 @@ impl Connection {
     /// Like `read`, but reserves no buffer while it waits, for connections that may be silent for hours.
     pub async fn read_streaming(&mut self) -> io::Result<usize> {
         if self.incoming.is_empty() {
-            // Free the buffers before the wait.
-            (self.incoming, self.last_head) = (BytesMut::new(), LastHead::default());
+            // Free the buffer before the wait.
+            self.incoming = BytesMut::new();
         }
         std::future::poll_fn(|context| self.poll_read_via_stack(context)).await
     }

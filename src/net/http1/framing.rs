@@ -82,7 +82,6 @@ impl Framing {
 #[derive(Debug, Default, Clone, Copy)]
 pub struct FramingHeaders {
     length: Option<u64>,
-    length_lines: u32,
     has_bad_length: bool,
     has_transfer_encoding: bool,
     /// Whether the last, outermost coding is chunked.
@@ -92,7 +91,6 @@ pub struct FramingHeaders {
 impl FramingHeaders {
     /// Repeated lengths must be equal.
     pub fn content_length(&mut self, value: &[u8]) {
-        self.length_lines += 1;
         for text in value.split(|byte| *byte == b',') {
             match (parse_decimal(text.trim_ascii()), self.length) {
                 (Some(length), None) => self.length = Some(length),
@@ -119,10 +117,6 @@ impl FramingHeaders {
             FramingHeaders { length: Some(length), .. } => Some(Framing::Length(*length)),
             _ => Some(Framing::UntilClose),
         }
-    }
-
-    pub fn length_lines(&self) -> u32 {
-        self.length_lines
     }
 
     pub fn has_transfer_encoding(&self) -> bool {

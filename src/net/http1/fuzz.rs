@@ -5,7 +5,6 @@ use bytes::BytesMut;
 use super::chunks::{ChunkDecoder, Piece};
 use super::head;
 use super::headers::Name;
-use super::last_head::LastHead;
 use crate::common::fuzz::{FuzzTarget, same_however_split, texts};
 use crate::net::cluster_id::ClusterId;
 
@@ -21,11 +20,11 @@ const HEADS: &[&str] = &[
 ];
 const CHUNKS: &str = "3\r\none\r\n0A ;a=b\r\n0123456789\r\n0\r\nName: value\r\n\r\n";
 
-fn read_head<'a>(pieces: impl Iterator<Item = &'a [u8]>, last: &mut LastHead) -> Option<String> {
+fn read_head<'a>(pieces: impl Iterator<Item = &'a [u8]>) -> Option<String> {
     let mut buffer = BytesMut::new();
     for piece in pieces {
         buffer.extend_from_slice(piece);
-        if let Some(head) = head::take(&mut buffer, last).ok()? {
+        if let Some(head) = head::take(&mut buffer).ok()? {
             let values = [Name::ContentLength, Name::EtcdIndex, Name::Location].map(|name| head.headers.get(name));
             let cluster = ClusterId::from_headers(&head.headers);
             return Some(format!("{:?}", (head.http_status, &head.framing, head.may_be_reused, values, cluster)));
@@ -34,14 +33,8 @@ fn read_head<'a>(pieces: impl Iterator<Item = &'a [u8]>, last: &mut LastHead) ->
     None
 }
 
-/// A similar head in the cache does not change the result.
 fn check_heads(input: &[u8]) -> bool {
-    let head = same_however_split(input, |pieces| read_head(pieces, &mut LastHead::default()));
-    let similar: Vec<u8> = input.iter().map(|byte| if matches!(byte, b'3'..=b'9') { b'1' } else { *byte }).collect();
-    let mut last = LastHead::default();
-    read_head(std::iter::once(&similar[..]), &mut last);
-    assert_eq!(read_head(std::iter::once(input), &mut last), head);
-    head.is_some()
+    same_however_split(input, |pieces| read_head(pieces)).is_some()
 }
 
 fn check_chunks(input: &[u8]) -> bool {

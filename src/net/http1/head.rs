@@ -6,7 +6,6 @@ use bytes::BytesMut;
 
 use super::framing::{Framing, FramingHeaders};
 use super::headers::{Headers, ValueRanges};
-use super::last_head::LastHead;
 use super::{ConnectionError, MAX_HEAD_BYTES, MAX_HEADERS};
 
 #[derive(Debug)]
@@ -28,35 +27,27 @@ enum Parsed {
 }
 
 /// The information parsed from a head, without its bytes.
-#[derive(Debug, Clone, Copy)]
-pub struct HeadInfo {
-    pub http_status: u16,
-    pub ranges: ValueRanges,
-    pub framing_headers: FramingHeaders,
-    pub may_be_reused: bool,
+struct HeadInfo {
+    http_status: u16,
+    ranges: ValueRanges,
+    framing_headers: FramingHeaders,
+    may_be_reused: bool,
 }
 
-/// Takes the head from the front of `incoming`, or returns None if it is incomplete. `last` is the connection's cache.
-pub fn take(incoming: &mut BytesMut, last: &mut LastHead) -> Result<Option<Head>, ConnectionError> {
-    let (length, info) = loop {
+/// Takes the head from the front of `incoming`, or returns None if it is incomplete.
+pub fn take(incoming: &mut BytesMut) -> Result<Option<Head>, ConnectionError> {
+    let (length, HeadInfo { http_status, ranges, framing_headers, may_be_reused }) = loop {
         if incoming.is_empty() {
             return Ok(None);
-        }
-        if let Some(cached) = last.lookup(incoming) {
-            break cached;
         }
         match parse(incoming) {
             Err(ConnectionError::Malformed(_)) if unfold(incoming) => {}
             Err(error) => return Err(error),
             Ok(Parsed::Incomplete) => return Ok(None),
             Ok(Parsed::Interim(bytes)) => drop(incoming.split_to(bytes)),
-            Ok(Parsed::Head(length, info)) => {
-                last.remember(incoming.get(..length).unwrap_or_default(), info);
-                break (length, info);
-            }
+            Ok(Parsed::Head(length, info)) => break (length, info),
         }
     };
-    let HeadInfo { http_status, ranges, framing_headers, may_be_reused } = info;
     let framing = match http_status {
         // 101 is included because the client never requests an upgrade.
         101 | 204 | 304 => Framing::Length(0),
@@ -165,7 +156,7 @@ mod tests {
     use crate::net::http1::headers::Name;
 
     fn taken(bytes: &str) -> Result<Option<Head>, ConnectionError> {
-        take(&mut BytesMut::from(bytes), &mut LastHead::default())
+        take(&mut BytesMut::from(bytes))
     }
 
     fn head(lines: &str) -> Head {
@@ -176,7 +167,7 @@ mod tests {
     fn a_head_is_taken_and_what_is_behind_it_left() {
         let mut incoming =
             BytesMut::from("HTTP/1.1 100 Continue\r\n\r\n\r\nHTTP/1.1 201 Created\r\nX-Etcd-Index: 7\r\n\r\nbody");
-        let head = take(&mut incoming, &mut LastHead::default()).expect("sensible").expect("a head");
+        let head = take(&mut incoming).expect("sensible").expect("a head");
         assert_eq!((head.http_status, head.headers.get(Name::EtcdIndex)), (201, Some(&b"7"[..])));
         assert_eq!(&incoming[..], b"body");
     }
@@ -215,7 +206,7 @@ mod tests {
     fn a_line_that_goes_on_in_the_next_one_is_one_line() {
         let lines = "HTTP/1.1 200 OK\r\nX-Note: one\r\n two\r\n\tthree\nX-Etcd-Index:\r\n 7\r\nContent-Length: 3\n ";
         let mut incoming = BytesMut::from(format!("{lines}\r\n\r\na\n b").as_str());
-        let head = take(&mut incoming, &mut LastHead::default()).expect("sensible").expect("a head");
+        let head = take(&mut incoming).expect("sensible").expect("a head");
         assert_eq!(head.headers.get(Name::EtcdIndex), Some(&b"7"[..]));
         assert!(matches!(head.framing, Framing::Length(3)));
         assert_eq!(&incoming[..], b"a\n b", "a body is left as it is");
@@ -225,7 +216,7 @@ mod tests {
     #[test]
     fn a_server_that_speaks_http_2_alone_is_recognised() {
         let settings = [0, 0, 6, 4, 0, 0, 0, 0, 0, 0, 5, 0, 0, 0x40, 0];
-        let taken = take(&mut BytesMut::from(&settings[..]), &mut LastHead::default());
+        let taken = take(&mut BytesMut::from(&settings[..]));
         assert!(matches!(taken, Err(ConnectionError::Http2)));
     }
 

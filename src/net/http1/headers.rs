@@ -74,12 +74,6 @@ impl ValueRanges {
             *range = value_range(begin, value.len());
         }
     }
-
-    /// The value of the first header with this name.
-    pub fn value<'a>(&self, head: &'a [u8], name: Name) -> Option<&'a [u8]> {
-        let range = self.0.get(name as usize).filter(|range| **range != ABSENT)?;
-        head.get(range.0.into()..range.1.into()).map(<[u8]>::trim_ascii)
-    }
 }
 
 fn value_range(begin: usize, length: usize) -> ValueRange {
@@ -103,7 +97,8 @@ impl Headers {
 
     /// The value of the first header with this name.
     pub fn get(&self, name: Name) -> Option<&[u8]> {
-        self.ranges.value(&self.head, name)
+        let range = self.ranges.0.get(name as usize).filter(|range| **range != ABSENT)?;
+        self.head.get(range.0.into()..range.1.into()).map(<[u8]>::trim_ascii)
     }
 
     /// Like `get`, but only for printable ASCII, which covers every value that etcd sends.
