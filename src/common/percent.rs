@@ -2,86 +2,44 @@
 
 use std::borrow::Cow;
 
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, percent_encode};
+
 use super::error::{Error, Result};
 use super::{memory, sort};
 
-const UPPER_HEX: &[u8; 16] = b"0123456789ABCDEF";
+/// What `url.QueryEscape` escapes.
+const ESCAPED_IN_QUERY: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
 
-/// Whether `URL.EscapedPath` leaves `byte` unescaped. Branch-free, so that the compiler can vectorize it.
-#[inline(always)]
-const fn is_literal_in_path(byte: u8) -> bool {
-    let is_sign = (byte == b'$') | (byte == b'&') | (byte == b'+') | (byte == b',') | (byte == b'/');
-    let is_mark = (byte == b':') | (byte == b';') | (byte == b'=') | (byte == b'@');
-    is_literal_in_query(byte) | is_sign | is_mark
-}
-
-/// Whether `url.QueryEscape` leaves `byte` unescaped. Also branch-free.
-#[inline(always)]
-const fn is_literal_in_query(byte: u8) -> bool {
-    let is_letter = (byte | 0x20).wrapping_sub(b'a') < 26;
-    let is_digit = byte.wrapping_sub(b'0') < 10;
-    is_letter | is_digit | (byte == b'-') | (byte == b'_') | (byte == b'.') | (byte == b'~')
-}
-
-/// The same predicates as lookup tables, which are faster for single bytes.
-type Table = [bool; 256];
-
-static LITERAL_IN_PATH: Table = table(true);
-static LITERAL_IN_QUERY: Table = table(false);
-
-#[allow(clippy::indexing_slicing)] // Evaluated at compile time.
-const fn table(for_path: bool) -> Table {
-    let mut table = [false; 256];
-    let mut byte = 0;
-    while byte < 256 {
-        table[byte] = if for_path { is_literal_in_path(byte as u8) } else { is_literal_in_query(byte as u8) };
-        byte += 1;
-    }
-    table
-}
-
-fn append_percent(into: &mut Vec<u8>, byte: u8) {
-    let digit = |nibble: u8| *UPPER_HEX.get(usize::from(nibble)).unwrap_or(&b'0');
-    into.extend_from_slice(&[b'%', digit(byte >> 4), digit(byte & 15)]);
-}
-
-/// Most text needs little escaping, so it is checked and copied in blocks of this size.
-const BLOCK: usize = 16;
-
-#[inline(always)]
-fn append(into: &mut Vec<u8>, text: &[u8], is_literal: impl Fn(u8) -> bool, table: &Table, space: &[u8]) {
-    let mut rest = text;
-    while let Some((block, tail)) = rest.split_first_chunk::<BLOCK>() {
-        match block.iter().fold(true, |all, byte| all & is_literal(*byte)) {
-            true => into.extend_from_slice(block),
-            false => append_bytewise(into, block, table, space),
-        }
-        rest = tail;
-    }
-    match rest.iter().all(|byte| table.get(usize::from(*byte)) == Some(&true)) {
-        true => into.extend_from_slice(rest),
-        false => append_bytewise(into, rest, table, space),
-    }
-}
-
-fn append_bytewise(into: &mut Vec<u8>, bytes: &[u8], table: &Table, space: &[u8]) {
-    for byte in bytes {
-        match byte {
-            literal if table.get(usize::from(*literal)) == Some(&true) => into.push(*literal),
-            b' ' => into.extend_from_slice(space),
-            other => append_percent(into, *other),
-        }
-    }
-}
+/// What `URL.EscapedPath` escapes.
+const ESCAPED_IN_PATH: &AsciiSet = &ESCAPED_IN_QUERY
+    .remove(b'$')
+    .remove(b'&')
+    .remove(b'+')
+    .remove(b',')
+    .remove(b'/')
+    .remove(b':')
+    .remove(b';')
+    .remove(b'=')
+    .remove(b'@');
 
 /// Appends `text` as part of a URL path. The output is ASCII.
 pub fn append_path(into: &mut Vec<u8>, text: &[u8]) {
-    append(into, text, is_literal_in_path, &LITERAL_IN_PATH, b"%20");
+    percent_encode(text, ESCAPED_IN_PATH).for_each(|piece| into.extend_from_slice(piece.as_bytes()));
 }
 
-/// Appends `text` as a name or value of a query or form, where a space becomes `+`. The output is ASCII.
-pub fn append_query(into: &mut Vec<u8>, text: &[u8]) {
-    append(into, text, is_literal_in_query, &LITERAL_IN_QUERY, b"+");
+/// Appends `text` as a name or value of a query or form. The output is ASCII.
+fn append_query(into: &mut Vec<u8>, text: &[u8]) {
+    query_pieces(text).for_each(|piece| into.extend_from_slice(piece.as_bytes()));
+}
+
+/// The number of bytes that `append_query` writes for `text`.
+pub fn query_length(text: &str) -> usize {
+    query_pieces(text.as_bytes()).map(str::len).sum()
+}
+
+/// Each escaped byte is a piece of its own. A space becomes `+`.
+fn query_pieces(text: &[u8]) -> impl Iterator<Item = &str> {
+    percent_encode(text, ESCAPED_IN_QUERY).map(|piece| if piece == "%20" { "+" } else { piece })
 }
 
 /// Checks that `bytes` is UTF-8, as v2 requires. The error names `argument`.
@@ -103,9 +61,7 @@ pub fn ascii(bytes: Vec<u8>) -> String {
 
 /// Like `append_path`, for a `String`.
 pub fn push_path(into: &mut String, text: &str) {
-    let mut encoded = std::mem::take(into).into_bytes();
-    append_path(&mut encoded, text.as_bytes());
-    *into = ascii(encoded);
+    into.extend(percent_encode(text.as_bytes(), ESCAPED_IN_PATH));
 }
 
 /// Encodes the pairs that have a value as `name=value&name=value`, like Go's `url.Values.Encode`. The names must be
@@ -143,19 +99,6 @@ pub fn push_form<'a>(into: &mut String, mut pairs: Vec<(&'a str, Cow<'a, str>)>)
     *into = ascii(encoded);
 }
 
-/// The number of bytes that `append_query` writes for `text`.
-pub fn query_length(text: &str) -> usize {
-    let (mut rest, mut kept) = (text.as_bytes(), 0);
-    while let Some((block, tail)) = rest.split_first_chunk::<BLOCK>() {
-        let is_kept = |byte: u8| u8::from(is_literal_in_query(byte) | (byte == b' '));
-        kept += usize::from(block.iter().fold(0, |count, byte| count + is_kept(*byte)));
-        rest = tail;
-    }
-    kept +=
-        rest.iter().filter(|byte| **byte == b' ' || LITERAL_IN_QUERY.get(usize::from(**byte)) == Some(&true)).count();
-    kept + (text.len() - kept) * 3
-}
-
 /// Decodes `name=value&...`; text that is not valid percent-encoding stays as it is.
 pub fn parse_form(encoded: &str) -> Vec<(String, String)> {
     let pairs = encoded.split('&').filter(|pair| !pair.is_empty());
@@ -165,19 +108,7 @@ pub fn parse_form(encoded: &str) -> Vec<(String, String)> {
 
 /// Undoes percent-encoding; bytes that are not UTF-8 afterwards become U+FFFD.
 pub fn decode(text: &str) -> String {
-    let mut bytes = Vec::with_capacity(text.len());
-    let mut rest = text.as_bytes();
-    while let Some((&first, after)) = rest.split_first() {
-        let decoded = if first == b'%' { hex_pair(after) } else { None };
-        bytes.push(decoded.unwrap_or(first));
-        rest = if decoded.is_some() { after.get(2..).unwrap_or(&[]) } else { after };
-    }
-    String::from_utf8_lossy(&bytes).into_owned()
-}
-
-fn hex_pair(bytes: &[u8]) -> Option<u8> {
-    let text = std::str::from_utf8(bytes.get(..2)?).ok()?;
-    if text.starts_with('+') { None } else { u8::from_str_radix(text, 16).ok() }
+    percent_decode_str(text).decode_utf8_lossy().into_owned()
 }
 
 #[cfg(test)]
@@ -196,6 +127,7 @@ mod tests {
     fn forms_are_encoded_as_go_encodes_them() {
         let pairs = [("refresh", None), ("ttl", Some("5")), ("value", Some("bar+baz qux/é"))];
         assert_eq!(ascii(form(&pairs).expect("room")), "ttl=5&value=bar%2Bbaz+qux%2F%C3%A9");
+        assert_eq!(ascii(form(&[("value", Some("%20 "))]).expect("room")), "value=%2520+");
         assert!(form(&[("value", None)]).expect("room").is_empty());
     }
 
