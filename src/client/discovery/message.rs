@@ -1,5 +1,10 @@
 //! Encodes DNS queries for SRV records and parses the responses.
 
+use simple_dns::rdata::RData;
+use simple_dns::{CLASS, Name, Packet, PacketFlag, Question, ResourceRecord, TYPE, header_buffer};
+
+use crate::common::memory;
+
 /// An SRV record.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Record {
@@ -23,13 +28,13 @@ pub(super) enum Reply {
 }
 
 const HEADER_BYTES: usize = 12;
-const SRV: u16 = 33;
-const CLASS_IN: u16 = 1;
-/// Masks for the header's flags: QR, TC, RD and RCODE.
-const RESPONSE: u16 = 0x8000;
-const TRUNCATION: u16 = 0x0200;
-const RECURSION_DESIRED: u16 = 0x0100;
-const RCODE_MASK: u16 = 0x000f;
+/// The counts of the authority and additional sections in the header.
+const LATER_COUNTS: std::ops::Range<usize> = 8..HEADER_BYTES;
+const MIN_QUESTION_BYTES: usize = 5;
+const MIN_RECORD_BYTES: usize = 11;
+
+/// How many bytes of memory simple-dns can make of one: a pointer to a long name becomes a list of 127 labels.
+const MAX_EXPANSION: usize = 640;
 
 /// Encodes a query for the SRV records of `name`.
 pub(super) fn encode_query(id: u16, name: &str) -> Result<Vec<u8>, String> {
@@ -40,37 +45,38 @@ pub(super) fn encode_query(id: u16, name: &str) -> Result<Vec<u8>, String> {
     if name.contains('\\') {
         return Err("is no domain name: there is a backslash in it".into());
     }
-    let mut message: Vec<u8> = [id, RECURSION_DESIRED, 1, 0, 0, 0].into_iter().flat_map(u16::to_be_bytes).collect();
-    for label in name.split('.') {
-        message.extend(u8::try_from(label.len()));
-        message.extend(label.as_bytes());
-    }
-    message.push(0);
-    message.extend([SRV, CLASS_IN].into_iter().flat_map(u16::to_be_bytes));
-    Ok(message)
+    let mut query = Packet::new_query(id);
+    query.set_flags(PacketFlag::RECURSION_DESIRED);
+    query.questions.push(Question::new(Name::new_unchecked(name), TYPE::SRV.into(), CLASS::IN.into(), false));
+    query.build_bytes_vec().map_err(|error| format!("is no domain name: {error}"))
 }
 
 /// Returns None unless `bytes` is a response to this query. That is not an error, because any host could have sent it.
 pub(super) fn parse_reply(bytes: &[u8], id: u16, name: &str) -> Option<Reply> {
-    let mut cursor = MessageCursor { message: bytes, offset: 0 };
-    let (reply_id, flags) = (cursor.read_u16()?, cursor.read_u16()?);
-    if reply_id != id || flags & RESPONSE == 0 {
+    if header_buffer::id(bytes).ok()? != id || !header_buffer::has_flags(bytes, PacketFlag::RESPONSE).ok()? {
         return None;
     }
-    let is_truncated = flags & TRUNCATION != 0;
-    let Some(message) = parse_sections(cursor) else {
+    let is_truncated = header_buffer::has_flags(bytes, PacketFlag::TRUNCATION).ok()?;
+    if let Err(error) = memory::check_available(bytes.len() * MAX_EXPANSION, "a DNS answer") {
+        return Some(Reply::Failed(error.message().into()));
+    }
+    let message = cut_after_answers(bytes);
+    let packet = message.as_deref().and_then(|message| Packet::parse(message).ok());
+    let Some(packet) = packet.filter(|packet| !packet.questions.is_empty()) else {
         // A truncated response may end anywhere.
         return is_truncated.then_some(Reply::Truncated);
     };
-    if !message.question.eq_ignore_ascii_case(name.trim_end_matches('.')) {
+    if !packet.questions.first()?.qname.to_string().eq_ignore_ascii_case(name.trim_end_matches('.')) {
         return None;
     }
     if is_truncated {
         return Some(Reply::Truncated);
     }
-    Some(match flags & RCODE_MASK {
-        0 if message.records.is_empty() => Reply::NoSuchName,
-        0 => Reply::Records(message.records),
+    let records: Vec<Record> = packet.answers.iter().filter_map(srv_record).collect();
+    // simple-dns does not keep the number of a response code that it does not know.
+    Some(match bytes.get(3)? & 0x0f {
+        0 if records.is_empty() => Reply::NoSuchName,
+        0 => Reply::Records(records),
         1 => Reply::Failed("the server did not understand the question (FORMERR)".into()),
         2 => Reply::Failed("the server failed (SERVFAIL)".into()),
         3 => Reply::NoSuchName,
@@ -80,103 +86,29 @@ pub(super) fn parse_reply(bytes: &[u8], id: u16, name: &str) -> Option<Reply> {
     })
 }
 
-struct Message {
-    /// The name in the first question.
-    question: String,
-    records: Vec<Record>,
+/// Returns a copy that announces no sections after the answers, so that no fault in these spoils it. Returns None if
+/// the message is too short for its questions and answers, because simple-dns reserves memory for all that are announced.
+fn cut_after_answers(bytes: &[u8]) -> Option<Vec<u8>> {
+    let (questions, answers) = (header_buffer::questions(bytes).ok()?, header_buffer::answers(bytes).ok()?);
+    let needed = HEADER_BYTES + usize::from(questions) * MIN_QUESTION_BYTES + usize::from(answers) * MIN_RECORD_BYTES;
+    if needed > bytes.len() {
+        return None;
+    }
+    let mut message = bytes.to_vec();
+    message.get_mut(LATER_COUNTS)?.fill(0);
+    Some(message)
 }
 
-/// Parses the message after the id and flags. Ignores the authority and additional sections.
-fn parse_sections(mut cursor: MessageCursor<'_>) -> Option<Message> {
-    let (questions, answers) = (cursor.read_u16()?, cursor.read_u16()?);
-    cursor.offset = HEADER_BYTES;
-    let mut question = None;
-    for _ in 0..questions {
-        let name = cursor.name()?;
-        // Type and class.
-        cursor.skip(4)?;
-        question.get_or_insert(name);
-    }
-    let mut records = Vec::new();
-    for _ in 0..answers {
-        // The owner name is not checked, because an alias makes it differ from the queried name.
-        cursor.name()?;
-        let (kind, class) = (cursor.read_u16()?, cursor.read_u16()?);
-        // TTL.
-        cursor.skip(4)?;
-        let length = cursor.read_u16()?;
-        let end = cursor.offset + usize::from(length);
-        if (kind, class) == (SRV, CLASS_IN) {
-            let (priority, weight, port) = (cursor.read_u16()?, cursor.read_u16()?, cursor.read_u16()?);
-            records.push(Record { priority, weight, port, target: cursor.name()? });
-            if cursor.offset != end {
-                return None;
-            }
-        } else {
-            cursor.skip(usize::from(length))?;
-        }
-    }
-    Some(Message { question: question?, records })
-}
-
-struct MessageCursor<'a> {
-    message: &'a [u8],
-    offset: usize,
-}
-
-impl MessageCursor<'_> {
-    fn read_u16(&mut self) -> Option<u16> {
-        let bytes = self.message.get(self.offset..)?.first_chunk()?;
-        self.offset += 2;
-        Some(u16::from_be_bytes(*bytes))
-    }
-
-    fn skip(&mut self, length: usize) -> Option<()> {
-        self.offset += length;
-        (self.offset <= self.message.len()).then_some(())
-    }
-
-    /// Reads a name and joins its labels with dots. Dots and backslashes inside a label are escaped with a backslash.
-    fn name(&mut self) -> Option<String> {
-        let (mut name, mut length) = (String::new(), 1);
-        let (mut offset, mut end) = (self.offset, None);
-        loop {
-            let size = usize::from(*self.message.get(offset)?);
-            match size {
-                0 => break,
-                // A label. The limit on the name's length also ends pointer loops.
-                1..64 => {
-                    length += 1 + size;
-                    let label = self.message.get(offset + 1..=offset + size).filter(|_| length <= 255)?;
-                    if !name.is_empty() {
-                        name.push('.');
-                    }
-                    for letter in String::from_utf8_lossy(label).chars() {
-                        if matches!(letter, '.' | '\\') {
-                            name.push('\\');
-                        }
-                        name.push(letter);
-                    }
-                    offset += 1 + size;
-                }
-                // A compression pointer: the name continues at an earlier 14-bit offset.
-                0xc0.. => {
-                    let pointer = (size & 0x3f) << 8 | usize::from(*self.message.get(offset + 1)?);
-                    end = end.or(Some(offset + 2));
-                    offset = Some(pointer).filter(|pointer| *pointer < offset)?;
-                }
-                _ => return None,
-            }
-        }
-        self.offset = end.unwrap_or(offset + 1);
-        Some(name)
-    }
+/// The owner name is not checked, because an alias makes it differ from the queried name.
+fn srv_record(answer: &ResourceRecord<'_>) -> Option<Record> {
+    let (RData::SRV(srv), CLASS::IN) = (&answer.rdata, answer.class) else { return None };
+    Some(Record { priority: srv.priority, weight: srv.weight, port: srv.port, target: srv.target.to_string() })
 }
 
 #[cfg(test)]
 mod tests {
-    use simple_dns::rdata::{A, RData, SRV};
-    use simple_dns::{CLASS, Name, Packet, PacketFlag, QCLASS, QTYPE, Question, RCODE, ResourceRecord, TYPE};
+    use simple_dns::rdata::{A, SRV};
+    use simple_dns::{QCLASS, QTYPE, RCODE};
 
     use super::*;
 
@@ -225,17 +157,14 @@ mod tests {
     }
 
     #[test]
-    fn questions_are_those_of_another_library() {
-        for name in ["a.example", "_etcd-client._tcp.example.com.", "x"] {
-            let mut packet = Packet::new_query(515);
-            packet.set_flags(PacketFlag::RECURSION_DESIRED);
-            let query_name = Name::new(name).expect("a name");
-            packet.questions.push(Question::new(query_name, QTYPE::TYPE(TYPE::SRV), QCLASS::CLASS(CLASS::IN), false));
-            assert_eq!(
-                encode_query(515, name).expect("a query"),
-                packet.build_bytes_vec().expect("a message"),
-                "{name}"
-            );
+    fn questions_are_those_of_rfc_1035() {
+        for (name, labels) in [
+            ("a.example", &b"\x01a\x07example"[..]),
+            ("_etcd-client._tcp.example.com.", b"\x0c_etcd-client\x04_tcp\x07example\x03com"),
+            ("x", b"\x01x"),
+        ] {
+            let expected = [b"\x02\x03\x01\0\0\x01\0\0\0\0\0\0", labels, b"\0\0\x21\0\x01"].concat();
+            assert_eq!(encode_query(515, name).expect("a query"), expected, "{name}");
         }
         for wrong in ["", ".", "a..example", &"x".repeat(64), &"x.".repeat(128), r"a\.example"] {
             assert!(encode_query(7, wrong).is_err(), "{wrong}");
@@ -278,17 +207,47 @@ mod tests {
         assert_eq!(parse_reply(&packet.build_bytes_vec().expect("a message"), 7, "a.example"), Some(Reply::NoSuchName));
     }
 
+    /// A response for `y` with one SRV record, whose target starts at offset 37.
+    fn with_target(target: &[u8]) -> Vec<u8> {
+        let start = b"\0\x07\x81\x80\0\x01\0\x01\0\0\0\0\x01y\0\0\x21\0\x01\xc0\x0c\0\x21\0\x01\0\0\0\x3c\0";
+        [&start[..], &[6 + u8::try_from(target.len()).expect("short")], b"\0\x01\0\x02\0\x03", target].concat()
+    }
+
+    fn one_record(target: &str) -> Option<Reply> {
+        Some(Reply::Records(vec![Record { priority: 1, weight: 2, port: 3, target: target.into() }]))
+    }
+
     #[test]
     fn a_name_that_goes_in_a_circle_or_forward_is_no_name() {
-        let read = |bytes: &[u8]| MessageCursor { message: bytes, offset: 2 }.name();
-        assert_eq!(read(b"\x01x\xc0\x00\x00"), None, "a circle through what was before");
-        assert_eq!(read(b"\x00_\xc0\x00"), Some(String::new()), "the root");
-        assert_eq!(read(b"__\x01x\xc0\x02"), None, "a circle with a label");
-        assert_eq!(read(b"__\xc0\x02"), None, "itself");
-        assert_eq!(read(b"__\xc0\x04\x00"), None, "forward");
-        assert_eq!(read(b"__\x01x\xc0"), None, "half of a reference");
-        assert_eq!(read(b"__\x41x\x00"), None, "a kind of label that there is not");
-        assert_eq!(MessageCursor { message: b"\x01y\x00\x01x\xc0\x00", offset: 3 }.name().as_deref(), Some("x.y"));
+        let read = |target: &[u8]| parse_reply(&with_target(target), 7, "y");
+        assert_eq!(read(b"\x01x\xc0\x0c"), one_record("x.y"));
+        assert_eq!(read(b"\xc0\x0e"), one_record(""), "the root");
+        assert_eq!(read(b"\x01x\xc0\x25"), None, "a circle with a label");
+        assert_eq!(read(b"\xc0\x25"), None, "itself");
+        assert_eq!(read(b"\xc0\x27\x00"), None, "forward");
+        assert_eq!(read(b"\x01x\xc0"), None, "half of a reference");
+        assert_eq!(read(&[&b"\x41"[..], &[b'x'; 0x41], b"\0"].concat()), None, "a kind of label that there is not");
+        let mut circle = with_target(b"\xc0\x23");
+        circle[35..37].copy_from_slice(b"\x01x");
+        assert_eq!(parse_reply(&circle, 7, "y"), None, "a circle through what was before");
+    }
+
+    #[test]
+    fn no_memory_is_reserved_for_more_records_than_fit() {
+        for count in [4..6, 6..8] {
+            let mut bytes = with_target(b"\0");
+            assert!(cut_after_answers(&bytes).is_some());
+            bytes[count].fill(0xff);
+            assert_eq!(cut_after_answers(&bytes), None);
+        }
+    }
+
+    #[test]
+    fn the_sections_after_the_answers_are_ignored() {
+        let mut bytes = with_target(b"\x01x\0");
+        bytes[8..12].fill(0xff);
+        bytes.extend(b"no record");
+        assert_eq!(parse_reply(&bytes, 7, "y"), one_record("x"));
     }
 
     #[test]
