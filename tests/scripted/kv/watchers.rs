@@ -1,4 +1,4 @@
-//! Native watchers at servers that split, repeat, lag and refuse.
+//! Watchers at servers that split, repeat, lag and refuse.
 
 use std::sync::mpsc;
 use std::time::{Duration, Instant};
@@ -7,11 +7,13 @@ use etcd_client::testing::messages::watch_request::RequestUnion;
 use etcd_client::testing::messages::*;
 use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::{Client, Config, Context, KvWatch, KvWatcher};
+use etcd_test_harness::{Client, Config, Context, KvWatch, KvWatcher, Watch, Watcher};
 use etcd_test_support::{GrpcReply, ScriptedGrpc, wait_until};
 use prost::Message;
 
 use super::server::{REVISION, answer, method, requests};
+use crate::member::Protocol::V3;
+use crate::watching::{after, fails, next};
 
 /// Without checks of the member, which a stalled machine could fail.
 fn unchecked() -> KvWatch<'static> {
@@ -101,6 +103,45 @@ fn fragments_are_joined_and_an_unfinished_revision_is_asked_for_again() {
     let watcher = watch(&server, unchecked());
     assert_eq!([(); 3].map(|()| revisions(&watcher)), [vec![11], vec![12, 12, 12], vec![13, 13, 14]]);
     assert_eq!(start_revisions(&server), [0, 13]);
+}
+
+/// A watcher of the keys API, at a client whose namespace must not apply to it.
+fn watch_tree(server: &ScriptedGrpc) -> Watcher {
+    let client = V3.client_with(&[server.endpoint()], |config| config.namespace("other").max_response_bytes(1000));
+    client.watch("/", &Watch { recursive: true, idle_timeout_ms: 0, ..after(10) }).expect("a watcher")
+}
+
+fn in_tree(mut response: WatchResponse) -> WatchResponse {
+    response.events.iter_mut().for_each(|event| event.kv.as_mut().expect("a key").key = "/k".into());
+    response
+}
+
+#[test]
+fn the_keys_api_also_gets_each_revision_whole_and_once() {
+    // A grpc-proxy may name the cluster only with the events.
+    let merged = WatchResponse { created: true, ..WatchResponse::default() };
+    let script = [
+        vec![merged, fragment(&[11, 12]), fragment(&[12]), fragment(&[12, 13]), cancelled()],
+        vec![created(20), puts(&[12]), fragment(&[13]), puts(&[13, 14])],
+    ];
+    let server = serving(script.map(|responses| responses.into_iter().map(in_tree).collect()).into());
+    let watcher = watch_tree(&server);
+    let events = [(); 7].map(|()| next(&watcher));
+    assert_eq!(events.each_ref().map(|event| event.index), [11, 12, 12, 12, 13, 13, 14]);
+    assert_eq!(events.each_ref().map(|event| event.more_follow), [false, true, true, false, true, false, false]);
+    assert!(events.iter().all(|event| event.cluster_id == "1"));
+    assert_eq!(start_revisions(&server), [11, 13]);
+}
+
+#[test]
+fn the_keys_api_fails_at_a_response_of_too_many_bytes_or_events() {
+    let long = WatchResponse { events: vec![large(11).events.remove(0); 9], ..at(11) };
+    for oversized in [long, puts(&vec![11; 42_000])] {
+        let server = serving(vec![vec![created(10), in_tree(oversized), in_tree(puts(&[12]))]]);
+        let failure = fails(&watch_tree(&server));
+        assert_eq!(failure.status, ETCD_ERR_TOO_LARGE);
+        assert!(failure.message.contains(&(8 << 20).to_string()), "{failure:?}");
+    }
 }
 
 #[test]
