@@ -3,34 +3,34 @@
 
 use std::collections::BTreeSet;
 
+use bytes::Bytes;
+
 use crate::common::error::Result;
+use crate::common::key_value::{Entry, Span};
 use crate::common::memory;
 use crate::compat::keys::lease::is_refreshed;
 use crate::compat::keys::nodes;
 use crate::compat::keys::nodes::Nodes;
 use crate::compat::keys::tree_key::{NodeKey, TreeKey, node_key};
+use crate::types::kv::events::Event;
 use crate::types::response::{Builder, Node, Response};
 use crate::v3::decode::index;
-use crate::v3::messages::event::EventType;
-use crate::v3::messages::{Event, KeyValue};
+use crate::v3::messages::KeyValue;
 
 /// One change of a file or a directory.
-#[derive(Debug, Clone, Copy)]
+#[derive(Clone, Copy)]
 pub struct Change<'a> {
-    key: &'a str,
-    kv: &'a KeyValue,
-    previous: Option<&'a KeyValue>,
+    node_key: NodeKey<'a>,
+    kv: Stored<'a>,
+    previous: Option<Stored<'a>>,
     is_removal: bool,
 }
 
-/// A flat key that has changed.
+/// A key-value in the buffer of its message.
 #[derive(Clone, Copy)]
-struct FlatChange<'a> {
-    node_key: NodeKey<'a>,
-    flat: &'a [u8],
-    kv: &'a KeyValue,
-    previous: Option<&'a KeyValue>,
-    is_removal: bool,
+struct Stored<'a> {
+    entry: &'a Entry,
+    buffer: &'a Bytes,
 }
 
 /// The changes of one revision as v2 would report them. This omits:
@@ -38,26 +38,26 @@ struct FlatChange<'a> {
 /// - markers that are put because a key is created below them;
 /// - keys that are removed with their directory;
 /// - a file replaced by a directory or the reverse, which becomes the previous node.
-pub fn changes_in_revision<'a>(root: &str, events: &'a [Event]) -> Result<Vec<Change<'a>>> {
+pub fn changes_in_revision<'a>(root: &str, events: &[Event<'a>]) -> Result<Vec<Change<'a>>> {
     const CHANGES: &str = "the changes of one moment";
-    let changed = memory::collect(events.iter().filter_map(|event| FlatChange::new(root, event)), CHANGES)?;
-    if let [only] = changed.as_slice() {
-        return Ok(vec![only.to_change(None)]);
+    let changed = memory::collect(events.iter().filter_map(|event| Change::new(root, event)), CHANGES)?;
+    if changed.len() == 1 {
+        return Ok(changed);
     }
     let flat = |is_removal: bool| {
         let of_kind = changed.iter().filter(move |changed| changed.is_removal == is_removal);
-        of_kind.map(|changed| changed.flat).collect::<BTreeSet<_>>()
+        of_kind.map(Change::flat).collect::<BTreeSet<_>>()
     };
     let (put, removed) = (flat(false), flat(true));
     let reported = changed.iter().filter_map(|one| {
         let other = one.other_kind();
         if one.is_removal {
-            let is_ancestor_removed = directories_above(one.flat).any(|directory| removed.contains(directory));
-            return (!is_ancestor_removed && !put.contains(&*other)).then(|| one.to_change(None));
+            let is_ancestor_removed = directories_above(one.flat()).any(|directory| removed.contains(directory));
+            return (!is_ancestor_removed && !put.contains(&*other)).then_some(*one);
         }
-        let replaced = removed.contains(&*other).then(|| changed.iter().find(|changed| changed.flat == other));
-        let is_implicit = one.node_key.is_directory && has_another_below(&put, one.flat);
-        (!is_implicit).then(|| one.to_change(replaced.flatten()))
+        let replaced = removed.contains(&*other).then(|| changed.iter().find(|changed| changed.flat() == other));
+        let is_implicit = one.node_key.is_directory && has_another_below(&put, one.flat());
+        (!is_implicit).then(|| Change { previous: one.previous.or_else(|| replaced.flatten()?.previous), ..*one })
     });
     memory::collect(reported, CHANGES)
 }
@@ -74,51 +74,50 @@ fn has_another_below(flat: &BTreeSet<&[u8]>, directory: &[u8]) -> bool {
     after.next().is_some_and(|next| next.starts_with(directory))
 }
 
-impl<'a> FlatChange<'a> {
-    fn new(root: &str, event: &'a Event) -> Option<FlatChange<'a>> {
-        let kv = event.kv.as_ref()?;
-        let (previous, is_removal) = (event.prev_kv.as_ref(), event.r#type() == EventType::Delete);
-        if !is_removal && is_refreshed(kv.lease, previous.map(|kv| kv.lease)) {
+impl<'a> Change<'a> {
+    /// Returns None for a refresh, and for a key outside the tree.
+    fn new(root: &str, event: &Event<'a>) -> Option<Change<'a>> {
+        if !event.is_delete && is_refreshed(event.entry.lease, event.previous.map(|previous| previous.lease)) {
             return None;
         }
-        Some(FlatChange { node_key: node_key(root, &kv.key)?, flat: &kv.key, kv, previous, is_removal })
+        let stored = |entry| Stored { entry, buffer: event.buffer };
+        let (kv, previous) = (stored(event.entry), event.previous.map(stored));
+        Some(Change { node_key: node_key(root, event.key())?, kv, previous, is_removal: event.is_delete })
+    }
+
+    /// Its key in v3.
+    fn flat(&self) -> &'a [u8] {
+        self.kv.entry.key.of(self.kv.buffer)
     }
 
     /// For a file, the marker of a directory with the same name, and the reverse.
     fn other_kind(&self) -> Vec<u8> {
-        match self.flat.strip_suffix(b"/") {
+        match self.flat().strip_suffix(b"/") {
             Some(file) => file.to_vec(),
-            None => [self.flat, b"/"].concat(),
+            None => [self.flat(), b"/"].concat(),
         }
     }
 
-    fn to_change(self, replaced: Option<&FlatChange<'a>>) -> Change<'a> {
-        let previous = self.previous.or_else(|| replaced?.previous);
-        Change { key: self.node_key.key, kv: self.kv, previous, is_removal: self.is_removal }
-    }
-}
-
-impl Change<'_> {
     /// Whether a watch of `tree_key` sees this change: its own key, and if recursive all keys below that are not
     /// hidden.
     pub fn is_visible_to(&self, tree_key: &TreeKey, recursive: bool) -> bool {
-        let Some(below) = self.key.strip_prefix(tree_key.key().trim_end_matches('/')) else { return false };
+        let Some(below) = self.node_key.key.strip_prefix(tree_key.key().trim_end_matches('/')) else { return false };
         below.is_empty() || (recursive && below.starts_with('/') && !below.contains("/_"))
     }
 
     /// v3 events do not include a write's conditions, so a new key is a create and every other put is a set.
     fn action(&self, nodes: &Nodes<'_>) -> &'static str {
         match (self.is_removal, self.previous) {
-            (true, Some(previous)) if nodes.lifetimes.has_expired(previous.lease) => "expire",
+            (true, Some(previous)) if nodes.lifetimes.has_expired(previous.entry.lease) => "expire",
             (true, _) => "delete",
-            (false, None) if self.kv.version == 1 => "create",
+            (false, None) if self.kv.entry.version == 1 => "create",
             (false, _) => "set",
         }
     }
 
     /// The size of its keys and values in bytes.
     pub fn size(&self) -> usize {
-        let length = |kv: &KeyValue| kv.key.len().saturating_add(kv.value.len());
+        let length = |kv: Stored<'_>| kv.entry.key.len as usize + kv.entry.value.len as usize;
         length(self.kv).saturating_add(self.previous.map_or(0, length))
     }
 
@@ -130,46 +129,53 @@ impl Change<'_> {
             builder.set_node(node);
         }
         if let Some(previous) = self.previous
-            && let Some(node) = nodes.add(&mut builder, previous)?
+            && let Some(node) = nodes.add(&mut builder, &previous.to_message())?
         {
             builder.set_prev_node(node);
         }
-        builder.finish(index(self.kv.mod_revision), format!("{:x}", cluster_id).as_bytes())
+        builder.finish(index(self.kv.entry.mod_revision), format!("{:x}", cluster_id).as_bytes())
     }
 
     fn node(&self, builder: &mut Builder, nodes: &Nodes<'_>) -> Result<Option<Node>> {
-        let revision = self.kv.mod_revision;
+        let kv = self.kv.to_message();
+        let revision = kv.mod_revision;
         if !self.is_removal {
-            return Ok(nodes.add(builder, self.kv)?.map(|node| nodes::changed_at(node, revision)));
+            return Ok(nodes.add(builder, &kv)?.map(|node| nodes::changed_at(node, revision)));
         }
         // A delete event has only the key. The create revision comes from the previous node.
-        let removed = KeyValue { create_revision: self.previous.map_or(0, |kv| kv.create_revision), ..self.kv.clone() };
-        Ok(nodes.add(builder, &removed)?.map(|node| nodes::removed(node, revision)))
+        let create_revision = self.previous.map_or(0, |previous| previous.entry.create_revision);
+        Ok(nodes.add(builder, &KeyValue { create_revision, ..kv })?.map(|node| nodes::removed(node, revision)))
+    }
+}
+
+impl Stored<'_> {
+    /// The form that `Nodes` takes. It shares the buffer.
+    fn to_message(self) -> KeyValue {
+        let Entry { key, value, version, create_revision, mod_revision, lease } = *self.entry;
+        let share = |span: Span| self.buffer.slice_ref(span.of(self.buffer));
+        KeyValue { key: share(key), value: share(value), version, create_revision, mod_revision, lease }
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn kv(key: &str) -> KeyValue {
-        KeyValue { key: key.to_owned().into(), mod_revision: 7, version: 1, ..Default::default() }
-    }
+    use crate::compat::watch::fuzz::one_revision;
+    use crate::types::kv::events::Chunk;
+    use crate::v3::watch::fuzz::decode_chunk;
 
     /// `-/a` is a removal.
-    fn events(flat: &[&str]) -> Vec<Event> {
-        let event = |flat: &&str| match flat.strip_prefix('-') {
-            Some(key) => Event { r#type: EventType::Delete.into(), kv: Some(kv(key)), prev_kv: Some(kv(key)) },
-            None => Event { kv: Some(kv(flat)), ..Default::default() },
-        };
-        flat.iter().map(event).collect()
+    fn events(flat: &[&str]) -> Chunk {
+        decode_chunk(&one_revision(flat.iter().copied()), b"").expect("events").1
+    }
+
+    fn changes(events: &Chunk) -> Vec<Change<'_>> {
+        changes_in_revision("", &events.iter().collect::<Vec<_>>()).expect("room")
     }
 
     fn reported(flat: &[&str]) -> Vec<String> {
-        let events = events(flat);
-        let changes = changes_in_revision("", &events).expect("room");
-        let show = |change: &Change<'_>| format!("{}{}", if change.is_removal { "-" } else { "" }, change.key);
-        changes.iter().map(show).collect()
+        let show = |change: &Change<'_>| format!("{}{}", if change.is_removal { "-" } else { "" }, change.node_key.key);
+        changes(&events(flat)).iter().map(show).collect()
     }
 
     #[test]
@@ -199,17 +205,15 @@ mod tests {
 
     #[test]
     fn what_a_directory_has_replaced_is_what_was_there() {
-        let events = events(&["-/a", "/a/"]);
-        let changes = changes_in_revision("", &events).expect("room");
-        assert_eq!(changes[0].previous.map(|previous| &previous.key[..]), Some(&b"/a"[..]));
+        let replaced = changes(&events(&["-/a", "/a/"]))[0].previous.expect("a file").to_message();
+        assert_eq!(replaced.key, "/a");
     }
 
     #[test]
     fn a_watch_sees_its_key_and_a_recursive_one_what_is_below_and_not_hidden() {
         let sees = |watched: &str, recursive: bool, changed: &str| {
             let tree_key = TreeKey::new("key", &Default::default(), watched).expect("a place");
-            let events = events(&[changed]);
-            changes_in_revision("", &events).expect("room")[0].is_visible_to(&tree_key, recursive)
+            changes(&events(&[changed]))[0].is_visible_to(&tree_key, recursive)
         };
         assert!(
             sees("/a", false, "/a") && sees("/a", false, "/a/") && sees("/a", true, "/a/b/c") && sees("/", true, "/a")

@@ -22,18 +22,19 @@ use crate::compat::keys::nodes::Nodes;
 use crate::compat::keys::refused;
 use crate::compat::keys::refused::StoreError;
 use crate::compat::keys::tree_key::TreeKey;
+use crate::types::kv::events::{EVENTS, Event, Events as Batch};
 use crate::types::watch::WatchOptions;
 use crate::v3;
 use crate::v3::Api;
 use crate::v3::decode::index;
-use crate::v3::messages::{Event, ResponseHeader, WatchResponse};
+use crate::v3::messages::ResponseHeader;
 use crate::v3::refusal::is_auth_failure;
 use crate::v3::watch::keeper::register;
 use crate::v3::watch::reads::cluster_revision;
 use crate::v3::watch::slot::{SlotEnd, SlotUpdate, WatchSlot};
 
-/// Names the allocation in out-of-memory errors.
-const EVENTS: &str = "the events of a watch";
+/// A burst of batches is merged up to this many events, so that their leases are queried together.
+const MAX_MERGED_EVENTS: usize = 64;
 
 pub struct V3Follower {
     pub(super) api: Api,
@@ -57,8 +58,6 @@ struct SlotGuard {
     slot: Arc<WatchSlot>,
     /// The endpoint of the watch, and the store's revision when the watch was created there.
     created: Option<(Arc<Endpoint>, u64)>,
-    /// The events of a revision that the next fragment may continue.
-    unfinished: Vec<Event>,
 }
 
 impl Drop for SlotGuard {
@@ -122,19 +121,19 @@ impl V3Follower {
                     let revision = Box::pin(self.on_created(&header, &endpoint)).await?;
                     guard.created = Some((endpoint, revision));
                 }
-                SlotUpdate::Events(response) => self.on_events(*response, &mut guard).await?,
+                SlotUpdate::Batch { events, cluster_id } => self.on_batch(events, cluster_id, &guard).await?,
                 SlotUpdate::Progress(revision) => self.position.skip_to(index(revision).saturating_add(1)),
-                SlotUpdate::Batch(_) | SlotUpdate::Unconfirmed { .. } => {}
+                SlotUpdate::Unconfirmed { .. } => {}
                 SlotUpdate::Ended(ending) => return Box::pin(self.on_end(ending, &guard)).await,
             }
         }
     }
 
     fn register(&self) -> SlotGuard {
-        let slot = WatchSlot::new(self.keys(), self.position.wait_index(), self.options.idle_timeout);
+        let slot = WatchSlot::for_keys(self.keys(), self.position.wait_index(), self.options.idle_timeout);
         let slot = Arc::new(slot);
         register(&self.api, slot.clone());
-        SlotGuard { v3: self.api.state.clone(), slot, created: None, unfinished: Vec::new() }
+        SlotGuard { v3: self.api.state.clone(), slot, created: None }
     }
 
     /// The range to watch. If permitted, even a non-recursive watch includes the keys below a directory: their events
@@ -175,21 +174,19 @@ impl V3Follower {
         Ok(revision)
     }
 
-    async fn on_events(&mut self, response: WatchResponse, guard: &mut SlotGuard) -> Result<()> {
-        let mut events = std::mem::take(&mut guard.unfinished);
-        memory::reserve(&mut events, response.events.len(), EVENTS)?;
-        events.extend(response.events);
-        if response.fragment {
-            // The next response may continue the last revision.
-            let last = events.last().map_or(0, revision);
-            let begin = events.partition_point(|event| revision(event) < last);
-            guard.unfinished = memory::collect(events.drain(begin..), EVENTS)?;
+    async fn on_batch(&mut self, mut batch: Batch, cluster_id: u64, guard: &SlotGuard) -> Result<()> {
+        while batch.len() < MAX_MERGED_EVENTS
+            && let Some(next) = guard.slot.next_ready_batch()
+        {
+            memory::reserve(&mut batch.chunks, next.chunks.len(), EVENTS)?;
+            batch.chunks.extend(next.chunks);
         }
+        // One list, because a revision may span several chunks.
+        let events = memory::collect(batch.iter(), EVENTS)?;
         let lifetimes = lifetimes::fetch(&self.api, &events).await;
         let cluster = self.api.caller.cluster.clone();
         let nodes = Nodes { root: &cluster.config.keys.root, lifetimes: &lifetimes };
-        let cluster_id = response.header.map_or(0, |header| header.cluster_id);
-        for events in events.chunk_by(|left, right| revision(left) == revision(right)) {
+        for events in events.chunk_by(|left, right| left.entry.mod_revision == right.entry.mod_revision) {
             let delivered = self.deliver(events, &nodes, cluster_id).await;
             delivered.map_err(|error| match &guard.created {
                 Some((endpoint, _)) => error.at(endpoint.url()),
@@ -200,12 +197,7 @@ impl V3Follower {
     }
 
     /// Delivers the events of one revision. The position advances only after the last of them.
-    async fn deliver(&mut self, events: &[Event], nodes: &Nodes<'_>, cluster_id: u64) -> Result<()> {
-        let revision = events.first().map_or(0, revision);
-        // A watch that starts now excludes events between its create request and the response.
-        if self.position.is_past(revision) {
-            return Ok(());
-        }
+    async fn deliver(&mut self, events: &[Event<'_>], nodes: &Nodes<'_>, cluster_id: u64) -> Result<()> {
         let mut changes = changes_in_revision(nodes.root, events)?;
         changes.retain(|change| change.is_visible_to(&self.tree_key, self.options.recursive));
         let count = changes.len();
@@ -219,8 +211,8 @@ impl V3Follower {
             let weight = event.weight();
             self.events.add(Ok(event), weight).await;
         }
-        // The result is not needed: the revision is not past, and it does not matter whether it is history.
-        let _ = self.position.on_event(revision);
+        // The result is not needed: the slot repeats no revision, and it does not matter whether it is history.
+        let _ = self.position.on_event(events.first().map_or(0, |event| index(event.entry.mod_revision)));
         self.pauses.reset();
         Ok(())
     }
@@ -253,10 +245,6 @@ impl V3Follower {
             SlotEnd::Closed => Err(Stopped::Closed),
         }
     }
-}
-
-fn revision(event: &Event) -> u64 {
-    event.kv.as_ref().map_or(0, |kv| index(kv.mod_revision))
 }
 
 fn malformed(endpoint: &Endpoint, what: &str) -> Error {

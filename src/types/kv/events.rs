@@ -1,4 +1,4 @@
-//! A batch of a native watcher: the messages that the server sent, and tables of positions in them.
+//! A batch of a watcher on v3: the messages that the server sent, and tables of positions in them.
 
 use bytes::Bytes;
 
@@ -10,6 +10,7 @@ use crate::common::memory;
 pub const EVENTS: &str = "the events of a watch";
 
 /// A whole state, or all changes of one or more revisions.
+#[derive(Default)]
 pub struct Events {
     pub is_state: bool,
     pub revision: i64,
@@ -31,6 +32,7 @@ pub struct Chunk {
 pub struct Event<'a> {
     pub buffer: &'a Bytes,
     pub entry: &'a Entry,
+    pub previous: Option<&'a Entry>,
     pub is_delete: bool,
 }
 
@@ -48,10 +50,7 @@ impl Events {
     }
 
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = Event<'_>> {
-        self.chunks.iter().flat_map(|chunk| {
-            let event = |(index, entry)| Event { buffer: &chunk.buffer, entry, is_delete: chunk.is_delete(index) };
-            chunk.entries.iter().enumerate().map(event)
-        })
+        self.chunks.iter().flat_map(Chunk::iter)
     }
 
     /// Its size in memory.
@@ -61,6 +60,13 @@ impl Events {
 }
 
 impl Chunk {
+    pub fn iter(&self) -> impl DoubleEndedIterator<Item = Event<'_>> {
+        self.entries.iter().enumerate().map(|(index, entry)| {
+            let previous = self.previous.get(index).filter(|previous| previous.key.len > 0);
+            Event { buffer: &self.buffer, entry, previous, is_delete: self.is_delete(index) }
+        })
+    }
+
     pub fn is_delete(&self, index: usize) -> bool {
         self.deletes.get(index) == Some(&true)
     }

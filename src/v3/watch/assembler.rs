@@ -1,21 +1,9 @@
-//! Turns the messages of a native watch into batches of whole revisions, none of them twice.
+//! Turns the decoded messages of a watch into batches of whole revisions, none of them twice.
 
-use bytes::Bytes;
-
-use super::events::{Envelope, EventDecoder};
-use crate::cluster::config::Config;
-use crate::common::key_value::Entry;
+use crate::common::error::Result;
 use crate::common::memory;
 use crate::common::simulation::{Branch, reach};
 use crate::types::kv::events::{Chunk, EVENTS, Events};
-use crate::v3::decode::DecodeError;
-
-/// The lowest limit for the memory of one revision. A delete of a range can be far larger than any request.
-const MIN_REVISION_LIMIT: usize = 64 << 20;
-
-pub fn revision_limit(config: &Config) -> usize {
-    config.max_body.max(MIN_REVISION_LIMIT)
-}
 
 #[derive(Default)]
 pub struct Assembler {
@@ -32,21 +20,17 @@ impl Assembler {
         Assembler { complete: revision, ..Assembler::default() }
     }
 
-    /// Returns the revisions that this message completes.
-    pub fn add(
-        &mut self,
-        message: Bytes,
-        envelope: &Envelope,
-        prev_kv: bool,
-        config: &Config,
-    ) -> Result<Option<Events>, DecodeError> {
-        let tables = envelope.event_count.saturating_mul(size_of::<Entry>());
-        if tables.saturating_add(self.unfinished_weight) > revision_limit(config) {
-            return Err(DecodeError::TooLarge);
-        }
-        let decoder = EventDecoder { namespace: config.namespace.prefix(), prev_kv, after_revision: self.complete };
-        let mut chunk = decoder.decode(message, envelope.event_count)?;
-        if !envelope.is_fragment {
+    pub fn complete(&self) -> i64 {
+        self.complete
+    }
+
+    pub fn unfinished_weight(&self) -> usize {
+        self.unfinished_weight
+    }
+
+    /// Takes the events after `complete` of one message, and returns the revisions that they complete.
+    pub fn add(&mut self, mut chunk: Chunk, is_fragment: bool) -> Result<Option<Events>> {
+        if !is_fragment {
             self.push(chunk)?;
             return Ok(self.finish());
         }
@@ -55,7 +39,7 @@ impl Assembler {
         let mut batch = None;
         if self.unfinished_revision() != Some(last) {
             let start = chunk.entries.partition_point(|entry| entry.mod_revision < last);
-            let tail = chunk.split_off(start).map_err(DecodeError::Failed)?;
+            let tail = chunk.split_off(start)?;
             self.push(std::mem::replace(&mut chunk, tail))?;
             batch = self.finish();
             self.complete = last - 1;
@@ -74,37 +58,17 @@ impl Assembler {
         Some(self.unfinished.last()?.revisions()?.1)
     }
 
-    fn push(&mut self, chunk: Chunk) -> Result<(), DecodeError> {
+    fn push(&mut self, chunk: Chunk) -> Result<()> {
         if chunk.entries.is_empty() {
             return Ok(());
         }
         match self.unfinished.len() {
             // Most batches have one chunk.
             0 => self.unfinished.reserve_exact(1),
-            _ => memory::reserve(&mut self.unfinished, 1, EVENTS).map_err(DecodeError::Failed)?,
+            _ => memory::reserve(&mut self.unfinished, 1, EVENTS)?,
         }
         self.unfinished_weight = self.unfinished_weight.saturating_add(chunk.weight());
         self.unfinished.push(chunk);
         Ok(())
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use prost::Message;
-
-    use super::*;
-    use crate::v3::messages::{Event, KeyValue, WatchResponse};
-
-    #[test]
-    fn a_revision_that_never_ends_is_refused_at_the_limit() {
-        let kv = KeyValue { key: "k".into(), value: vec![0; 1 << 20].into(), mod_revision: 7, ..KeyValue::default() };
-        let events = vec![Event { kv: Some(kv), ..Event::default() }];
-        let message = Bytes::from(WatchResponse { events, fragment: true, ..WatchResponse::default() }.encode_to_vec());
-        let envelope = Envelope::of_events(&message).expect("events");
-        let (mut assembler, mut config) = (Assembler::default(), Config::default());
-        config.set_max_body(1).expect("a limit");
-        let accepted = (0..100).take_while(|_| assembler.add(message.clone(), &envelope, false, &config).is_ok());
-        assert_eq!(accepted.count(), MIN_REVISION_LIMIT >> 20);
     }
 }

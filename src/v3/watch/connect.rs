@@ -10,7 +10,7 @@ use bytes::Bytes;
 use super::checks::response_timeout;
 use super::refusals::parse_refusal;
 use super::requests;
-use super::requests::MIN_RESPONSE_LIMIT;
+use super::requests::{MIN_RESPONSE_LIMIT, response_limit};
 use super::serving::STABLE_AFTER;
 use super::side_read::is_undelivered;
 use super::unanswered::FIRST_ID;
@@ -100,7 +100,7 @@ impl StreamAttempt<'_> {
     async fn open(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<OpenStream, Failed> {
         let credentials = self.api.config().credentials_at(endpoint);
         let session = EndpointSession { api: self.api, endpoint, credentials, budget, progress };
-        let max_response = self.api.config().max_body.max(MIN_RESPONSE_LIMIT);
+        let max_response = response_limit(self.api.config());
         let purpose =
             Purpose { method: method::WATCH, needs_leader: true, max_response, phase: "in the middle of a watch" };
         let (mut outdated, mut renewals, mut undelivered) = (self.outdated.cloned(), 0, 0);

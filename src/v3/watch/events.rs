@@ -1,4 +1,4 @@
-//! Decodes the events of a native watch. As in `v3/kv/decode.rs`, keys and values stay in the received buffer.
+//! Decodes the events of a watch. As in `v3/kv/decode.rs`, keys and values stay in the received buffer.
 
 use bytes::Bytes;
 
@@ -6,7 +6,7 @@ use crate::common::key_value::Entry;
 use crate::common::memory;
 use crate::types::kv::events::{Chunk, EVENTS};
 use crate::v3::decode::DecodeError;
-use crate::v3::kv::decode::{into_mutable, invalid_field, malformed, read_entry, read_revision, terminate_entry};
+use crate::v3::kv::decode::{into_mutable, invalid_field, malformed, read_entry, terminate_entry};
 use crate::v3::kv::reader::Field::{Delimited, Number};
 use crate::v3::kv::reader::Reader;
 
@@ -16,6 +16,7 @@ type Result<T> = std::result::Result<T, DecodeError>;
 #[derive(Debug, Default, Clone, Copy)]
 pub struct Envelope {
     pub watch_id: i64,
+    pub cluster_id: u64,
     /// The store's revision when the member collected the events.
     pub revision: i64,
     /// Whether the next message of this watch continues the response.
@@ -29,7 +30,7 @@ impl Envelope {
         let (mut reader, mut envelope) = (Reader::new(message)?, Envelope::default());
         while !reader.is_empty() {
             match reader.field()? {
-                (1, Delimited(header)) => read_revision(header, &mut envelope.revision)?,
+                (1, Delimited(header)) => envelope.read_header(header)?,
                 (2, Number(id)) => envelope.watch_id = id,
                 (3 | 4, Number(0)) => {}
                 (7, Number(fragment)) => envelope.is_fragment = fragment != 0,
@@ -39,6 +40,17 @@ impl Envelope {
             }
         }
         (envelope.event_count > 0).then_some(envelope)
+    }
+
+    fn read_header(&mut self, mut header: Reader<'_>) -> Option<()> {
+        while !header.is_empty() {
+            match header.field()? {
+                (1, Number(id)) => self.cluster_id = id.cast_unsigned(),
+                (3, Number(revision)) => self.revision = revision,
+                _ => {}
+            }
+        }
+        Some(())
     }
 }
 

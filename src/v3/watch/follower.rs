@@ -120,7 +120,7 @@ impl Follower {
                 Ok(None) => {}
                 Ok(Some(update)) => return Ok(update),
                 // The batch is kept for the next check, since it may have taken long to download.
-                Err(error) if matches!(self.unchecked, Some(SlotUpdate::Batch(_))) => {
+                Err(error) if matches!(self.unchecked, Some(SlotUpdate::Batch { .. })) => {
                     clock::sleep(MAX_OUTAGE_PAUSE).await;
                     return Err(error);
                 }
@@ -180,7 +180,7 @@ impl Follower {
         let (key, end) = api.config().namespace.in_store(range)?;
         let after_revision = if self.skips_history { 0 } else { self.position() };
         let settings = WatchSettings { after_revision, ..self.settings };
-        let slot = Arc::new(WatchSlot::native(key.into()..end.into(), &settings, self.wants_fragments));
+        let slot = Arc::new(WatchSlot::for_kv(key.into()..end.into(), &settings, self.wants_fragments));
         register(api, self.slot.insert(slot).clone());
         Ok(None)
     }
@@ -189,12 +189,12 @@ impl Follower {
     fn screen(&mut self, update: SlotUpdate) -> Result<Option<Update>> {
         let needs_check = match &update {
             SlotUpdate::Created(..) => true,
-            SlotUpdate::Batch(events) => self.continuity.needs_check(Some(events), &self.settings),
+            SlotUpdate::Batch { events, .. } => self.continuity.needs_check(Some(events), &self.settings),
             SlotUpdate::Progress(_) | SlotUpdate::Unconfirmed { .. } => {
                 self.continuity.needs_check(None, &self.settings)
             }
             SlotUpdate::Ended(SlotEnd::Compacted(_)) => !self.settings.state,
-            SlotUpdate::Events(_) | SlotUpdate::Ended(_) => false,
+            SlotUpdate::Ended(_) => false,
         };
         if !needs_check {
             return self.on_update(update);
@@ -244,7 +244,7 @@ impl Follower {
 
     fn on_update(&mut self, update: SlotUpdate) -> Result<Option<Update>> {
         match update {
-            SlotUpdate::Batch(events) => {
+            SlotUpdate::Batch { events, .. } => {
                 self.pauses.reset();
                 Ok(Some(self.on_events(events)))
             }
@@ -261,7 +261,7 @@ impl Follower {
                 Ok(Some(Update::Unconfirmed(at)))
             }
             SlotUpdate::Ended(ending) => self.on_end(ending),
-            SlotUpdate::Created(..) | SlotUpdate::Progress(_) | SlotUpdate::Events(_) => Ok(None),
+            SlotUpdate::Created(..) | SlotUpdate::Progress(_) => Ok(None),
         }
     }
 

@@ -5,6 +5,7 @@ use prost::Message;
 use super::events::{Envelope, EventDecoder};
 use crate::common::fuzz::FuzzTarget;
 use crate::common::key_value::{Entry, Span};
+use crate::types::kv::events::Chunk;
 use crate::v3::messages::{Event, KeyValue, WatchResponse};
 
 pub const TARGETS: &[FuzzTarget] = &[FuzzTarget { name: "v3_events", seeds, check }];
@@ -26,15 +27,22 @@ fn check(input: &[u8]) -> bool {
         && let Some((envelope, events)) = decode(&expected.encode_to_vec())
     {
         assert_eq!((envelope.watch_id, envelope.is_fragment), (expected.watch_id, expected.fragment));
+        let header = expected.header.unwrap_or_default();
+        assert_eq!((envelope.cluster_id, envelope.revision), (header.cluster_id, header.revision));
         assert_eq!(events, expected.events);
     }
     decode(input).is_some()
 }
 
-fn decode(input: &[u8]) -> Option<(Envelope, Vec<Event>)> {
+/// Decodes a response as the stream does, with previous key-values.
+pub fn decode_chunk(input: &[u8], namespace: &[u8]) -> Option<(Envelope, Chunk)> {
     let envelope = Envelope::of_events(input)?;
-    let decoder = EventDecoder { namespace: b"/", prev_kv: true, after_revision: 0 };
-    let chunk = decoder.decode(input.to_vec().into(), envelope.event_count).ok()?;
+    let decoder = EventDecoder { namespace, prev_kv: true, after_revision: 0 };
+    Some((envelope, decoder.decode(input.to_vec().into(), envelope.event_count).ok()?))
+}
+
+fn decode(input: &[u8]) -> Option<(Envelope, Vec<Event>)> {
+    let (envelope, chunk) = decode_chunk(input, b"/")?;
     assert!(chunk.entries.is_sorted_by_key(|entry| entry.mod_revision));
     let text = |prefix: &[u8], span: Span| {
         assert_eq!(chunk.buffer[span.end()], 0, "C reads up to a NUL");
@@ -48,10 +56,10 @@ fn decode(input: &[u8]) -> Option<(Envelope, Vec<Event>)> {
         mod_revision,
         lease,
     };
-    let event = |(index, entry)| Event {
-        r#type: chunk.is_delete(index).into(),
-        kv: Some(convert(entry)),
-        prev_kv: chunk.previous.get(index).filter(|previous: &&Entry| previous.key.len > 0).map(convert),
-    };
-    Some((envelope, chunk.entries.iter().enumerate().map(event).collect()))
+    let events = chunk.iter().map(|event| Event {
+        r#type: event.is_delete.into(),
+        kv: Some(convert(event.entry)),
+        prev_kv: event.previous.map(convert),
+    });
+    Some((envelope, events.collect()))
 }

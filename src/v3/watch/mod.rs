@@ -10,7 +10,7 @@
 //! registers a new slot from its own position: see `follower.rs`, and `compat/watch/follower.rs` for the keys API.
 //! `continuity.rs` then checks that history has not gone back, with the reads of `summary.rs` and `history.rs`.
 //!
-//! For native watches, `events.rs` decodes a message and `assembler.rs` joins fragments. `reporting.rs` and
+//! `events.rs` decodes a message and `assembler.rs` joins fragments. `reporting.rs` and
 //! `progress.rs` advance the watches whose keys do not change, and `commits.rs` gives mirrors their age. `side_read.rs`
 //! sends the stream's own reads, `reads.rs` limits those of the watchers, and `refusals.rs` explains a refused watch.
 

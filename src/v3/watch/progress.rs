@@ -252,7 +252,8 @@ mod tests {
             (5000, false, 9, false, true),
             (1, false, 9, true, false),
         ] {
-            standing.on_events(&Envelope { watch_id: 1, revision: 9, is_fragment, event_count }, last, is_congested);
+            let envelope = Envelope { revision: 9, is_fragment, event_count, ..Envelope::default() };
+            standing.on_events(&envelope, last, is_congested);
             assert_eq!(standing.is_synced(), is_synced, "after {event_count} events");
         }
     }

@@ -3,6 +3,7 @@
 use bytes::Bytes;
 
 use super::slot::WatchSlot;
+use crate::cluster::config::Config;
 use crate::v3::messages::watch_create_request::FilterType;
 use crate::v3::messages::watch_request::RequestUnion;
 use crate::v3::messages::{WatchCancelRequest, WatchCreateRequest, WatchProgressRequest, WatchRequest};
@@ -53,3 +54,7 @@ fn request(union: RequestUnion) -> WatchRequest {
 
 /// The lowest size limit for a watch response. A batch of events can reach 1.5 MB or more, however small each event is.
 pub const MIN_RESPONSE_LIMIT: usize = 8 << 20;
+
+pub fn response_limit(config: &Config) -> usize {
+    config.max_body.max(MIN_RESPONSE_LIMIT)
+}

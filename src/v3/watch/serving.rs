@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use super::checks::{Checks, response_timeout};
 use super::refusals::{Cause, Oversized, find_cause};
 use super::reporting::{Finding, Reporting};
-use super::requests::MIN_RESPONSE_LIMIT;
+use super::requests::response_limit;
 use super::slot::{SlotEnd, WatchSlot, shortest_idle_timeout};
 use super::slots::Changes;
 use super::stream::{Evidence, Stream};
@@ -146,7 +146,7 @@ impl<'a> StreamLoop<'a> {
     }
 
     async fn next(&mut self) -> Event {
-        let limit = self.api.config().max_body.max(MIN_RESPONSE_LIMIT);
+        let limit = response_limit(self.api.config());
         let mut timer = pin!(clock::sleep_until(self.next_timer()));
         let mut changed = pin!(self.api.state.watches.changed());
         let (api, stream, checks, reporting) = (self.api, &mut *self.stream, &mut self.checks, &mut self.reporting);

@@ -10,25 +10,43 @@ use tokio::sync::Notify;
 
 use super::assembler::Assembler;
 use super::commits::{Commits, Moment};
-use super::events::Envelope;
+use super::events::{Envelope, EventDecoder};
 use super::progress::{Report, Standing};
+use super::requests::response_limit;
 use crate::cluster::config::Config;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::Error;
-use crate::common::memory;
+use crate::common::key_value::Entry;
 use crate::net::grpc::status::Refusal;
-use crate::types::kv::events::Events;
+use crate::types::kv::events::{Chunk, Events};
 use crate::types::kv::watch::{Reports, WatchSettings};
 use crate::v3::decode::{DecodeError, index};
-use crate::v3::messages::{ResponseHeader, WatchResponse};
+use crate::v3::messages::ResponseHeader;
 
 /// The limits of a slot's queue. A watcher that exceeds them loses its slot, so that it does not delay the others. They
-/// are generous because etcd then has to resend what was dropped. An empty queue accepts a response of any size.
-const MAX_UPDATES: usize = 1024;
-const MAX_WEIGHT: usize = 16 << 20;
-const MAX_NATIVE_WEIGHT: usize = 8 << 20;
+/// are generous because etcd then has to resend what was dropped. An empty queue accepts a batch of any size.
+const MAX_KEYS_UPDATES: usize = 1024;
+const MAX_KEYS_WEIGHT: usize = 16 << 20;
+const MAX_KV_WEIGHT: usize = 8 << 20;
 
-const MAX_MERGED_EVENTS: usize = 64;
+/// A watcher with this many unread updates is not told again that it is unconfirmed.
+const MAX_UPDATES_BEFORE_UNCONFIRMED: usize = 512;
+
+/// What the keys API counts for a key-value besides its key and value.
+const KEY_VALUE_WEIGHT: usize = 200;
+
+/// The lowest limit for the memory of one revision. A delete of a range can be far larger than any request.
+const MIN_REVISION_LIMIT: usize = 64 << 20;
+
+/// The API that a watcher serves. Both get the same batches, within different limits.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Front {
+    /// Has no namespace. It limits each message and not a revision, since the delete of a directory of any size is one
+    /// small event.
+    Keys,
+    /// Watchers of the v3 API, mirrors, locks and registrations.
+    Kv,
+}
 
 /// A slot lasts until the stream ends or drops the watch. The watcher then registers a new one from its position.
 pub struct WatchSlot {
@@ -43,15 +61,15 @@ pub struct WatchSlot {
     pub skip_deletes: bool,
     pub wants_fragments: bool,
     pub reports: Reports,
-    /// Whether changes are queued as `SlotUpdate::Batch`. The keys API gets `SlotUpdate::Events`.
-    pub is_native: bool,
+    pub front: Front,
     state: Mutex<SlotState>,
     notify: Notify,
 }
 
 #[derive(Default)]
 struct SlotState {
-    queue: VecDeque<SlotUpdate>,
+    /// Each update with its share of `weight`.
+    queue: VecDeque<(SlotUpdate, usize)>,
     weight: usize,
     /// The watch id on the stream.
     id: Option<i64>,
@@ -67,8 +85,12 @@ struct SlotState {
 pub enum SlotUpdate {
     /// A member has created the watch. Events after the header's revision will follow.
     Created(ResponseHeader, Arc<Endpoint>, Arc<Commits>),
-    Events(Box<WatchResponse>),
-    Batch(Events),
+    /// Whole revisions, none of them twice. The keys API also gets empty batches.
+    Batch {
+        events: Events,
+        /// 0 if the server does not tell.
+        cluster_id: u64,
+    },
     /// All events up to this revision have arrived.
     Progress(i64),
     /// The stream has not shown that the watch has all that was committed at this time. A mirror hears this after each
@@ -103,13 +125,12 @@ pub enum SlotEnd {
 pub struct TooSlow;
 
 impl WatchSlot {
-    /// A slot for the keys API.
-    pub fn new(keys: Range<Bytes>, start_revision: u64, idle_timeout: Option<Duration>) -> WatchSlot {
+    pub fn for_keys(keys: Range<Bytes>, start_revision: u64, idle_timeout: Option<Duration>) -> WatchSlot {
         let settings = WatchSettings { prev_kv: true, idle_timeout, ..WatchSettings::default() };
-        WatchSlot { start_revision, is_native: false, ..WatchSlot::native(keys, &settings, true) }
+        WatchSlot { start_revision, front: Front::Keys, ..WatchSlot::for_kv(keys, &settings, true) }
     }
 
-    pub fn native(keys: Range<Bytes>, settings: &WatchSettings, wants_fragments: bool) -> WatchSlot {
+    pub fn for_kv(keys: Range<Bytes>, settings: &WatchSettings, wants_fragments: bool) -> WatchSlot {
         let WatchSettings { after_revision, prev_kv, skip_puts, skip_deletes, idle_timeout, reports, .. } = *settings;
         let start_revision = if after_revision == 0 { 0 } else { index(after_revision) + 1 };
         WatchSlot {
@@ -121,7 +142,7 @@ impl WatchSlot {
             skip_deletes,
             wants_fragments,
             reports,
-            is_native: true,
+            front: Front::Kv,
             state: Mutex::default(),
             notify: Notify::new(),
         }
@@ -130,31 +151,20 @@ impl WatchSlot {
     /// Waits for the next update. Only the watcher calls this.
     pub async fn next(&self) -> SlotUpdate {
         loop {
-            if let Some(update) = self.pop() {
+            if let Some(update) = self.state().pop() {
                 return update;
             }
             self.notify.notified().await;
         }
     }
 
-    fn pop(&self) -> Option<SlotUpdate> {
+    /// Takes the next update if it is a batch that has already arrived.
+    pub fn next_ready_batch(&self) -> Option<Events> {
         let mut state = self.state();
-        let mut update = state.queue.pop_front()?;
-        // Merge a burst of responses, so that the watcher can query their leases together.
-        while let (SlotUpdate::Events(first), Some(SlotUpdate::Events(next))) = (&mut update, state.queue.front_mut())
-            && first.events.len() < MAX_MERGED_EVENTS
-            && memory::reserve(&mut first.events, next.events.len(), "events").is_ok()
-        {
-            first.events.append(&mut next.events);
-            first.fragment = next.fragment;
-            state.queue.pop_front();
-        }
-        state.weight = state.weight.saturating_sub(update.weight());
-        if state.queue.is_empty() {
-            // Otherwise the queue would keep the capacity of its largest burst.
-            state.queue = VecDeque::new();
-        }
-        Some(update)
+        let (SlotUpdate::Batch { events, .. }, _) = state.queue.front_mut()? else { return None };
+        let events = std::mem::take(events);
+        state.pop();
+        Some(events)
     }
 
     /// Records that the member has created the watch with this id. So many reports from before that may still come.
@@ -171,9 +181,9 @@ impl WatchSlot {
         let mut state = self.state();
         state.id = Some(id);
         state.standing = Standing::new(after, now, self.skip_puts || self.skip_deletes, earlier_reports);
-        state.assembler = Assembler::after(after.cast_signed());
+        state.assembler = Assembler::after(i64::try_from(after).unwrap_or(i64::MAX));
         let revision = if self.is_echoed_by(&header) { 0 } else { header.revision };
-        self.push(state, SlotUpdate::Created(ResponseHeader { revision, ..header }, endpoint, commits));
+        self.push(state, SlotUpdate::Created(ResponseHeader { revision, ..header }, endpoint, commits), 0);
     }
 
     /// A grpc-proxy that merges a watch with another one names no cluster, and repeats the requested revision. That
@@ -192,17 +202,8 @@ impl WatchSlot {
         self.state().id.replace(id)
     }
 
-    /// Queues events for the keys API. If the queue is full, ends the slot with `SlotEnd::TooSlow` instead.
-    pub fn push_events(&self, response: WatchResponse, is_congested: bool) -> Result<(), TooSlow> {
-        let WatchResponse { watch_id, fragment: is_fragment, .. } = response;
-        let (revision, event_count) = (response.header.unwrap_or_default().revision, response.events.len());
-        let last = response.events.last().and_then(|event| event.kv.as_ref()).map_or(0, |kv| kv.mod_revision);
-        let mut state = self.state();
-        state.standing.on_events(&Envelope { watch_id, revision, is_fragment, event_count }, last, is_congested);
-        self.push_if_room(state, SlotUpdate::Events(Box::new(response)))
-    }
-
-    /// Like `push_events`, for the message of a native watch.
+    /// Decodes a message with events, and queues the revisions that it completes. If the queue is full, ends the slot
+    /// with `SlotEnd::TooSlow` instead.
     pub fn push_message(
         &self,
         message: Bytes,
@@ -211,37 +212,65 @@ impl WatchSlot {
         is_congested: bool,
     ) -> Result<Result<(), TooSlow>, DecodeError> {
         let mut state = self.state();
-        let batch = state.assembler.add(message, envelope, self.prev_kv, config)?;
+        let chunk = self.decode(message, envelope.event_count, &state.assembler, config)?;
+        // The keys API counts each message as it arrives, or a slow reader would collect a revision of any size.
+        let message_weight = (self.front == Front::Keys).then(|| keys_weight(&chunk));
+        let batch = state.assembler.add(chunk, envelope.is_fragment).map_err(DecodeError::Failed)?;
         state.standing.on_events(envelope, batch.as_ref().map_or(0, |batch| batch.revision), is_congested);
-        Ok(batch.map_or(Ok(()), |batch| self.push_if_room(state, SlotUpdate::Batch(batch))))
+        let Some(weight) = message_weight.or_else(|| batch.as_ref().map(Events::weight)) else { return Ok(Ok(())) };
+        // Also reserves room for the reports and the end that may follow.
+        if !self.has_room(&state, weight) || state.queue.try_reserve(4).is_err() {
+            drop(state);
+            self.end(SlotEnd::TooSlow);
+            return Ok(Err(TooSlow));
+        }
+        let update = SlotUpdate::Batch { events: batch.unwrap_or_default(), cluster_id: envelope.cluster_id };
+        self.push(state, update, weight);
+        Ok(Ok(()))
     }
 
-    fn push_if_room(&self, mut state: MutexGuard<'_, SlotState>, update: SlotUpdate) -> Result<(), TooSlow> {
-        let weight = state.weight.saturating_add(update.weight());
-        let fits = match self.is_native {
-            true => weight <= MAX_NATIVE_WEIGHT,
-            false => weight <= MAX_WEIGHT && state.queue.len() < MAX_UPDATES,
+    fn decode(
+        &self,
+        message: Bytes,
+        count: usize,
+        assembler: &Assembler,
+        config: &Config,
+    ) -> Result<Chunk, DecodeError> {
+        let (namespace, event_weight, earlier_weight) = match self.front {
+            Front::Keys => (&[][..], KEY_VALUE_WEIGHT, 0),
+            Front::Kv => (config.namespace.prefix(), size_of::<Entry>(), assembler.unfinished_weight()),
         };
-        let is_first = state.weight == 0 && (self.is_native || state.queue.len() < MAX_UPDATES);
-        // Also reserves room for the reports and the end that may follow.
-        if (fits || is_first) && state.queue.try_reserve(4).is_ok() {
-            self.push(state, update);
-            return Ok(());
+        if count.saturating_mul(event_weight).saturating_add(earlier_weight) > self.size_limit(config) {
+            return Err(DecodeError::TooLarge);
         }
-        drop(state);
-        self.end(SlotEnd::TooSlow);
-        Err(TooSlow)
+        EventDecoder { namespace, prev_kv: self.prev_kv, after_revision: assembler.complete() }.decode(message, count)
+    }
+
+    /// The limit that `DecodeError::TooLarge` from `push_message` refers to.
+    pub fn size_limit(&self, config: &Config) -> usize {
+        match self.front {
+            Front::Keys => response_limit(config),
+            Front::Kv => config.max_body.max(MIN_REVISION_LIMIT),
+        }
+    }
+
+    fn has_room(&self, state: &SlotState, weight: usize) -> bool {
+        let (max_updates, max_weight) = match self.front {
+            Front::Keys => (MAX_KEYS_UPDATES, MAX_KEYS_WEIGHT),
+            Front::Kv => (usize::MAX, MAX_KV_WEIGHT),
+        };
+        state.queue.len() < max_updates && (state.weight == 0 || state.weight.saturating_add(weight) <= max_weight)
     }
 
     pub fn end(&self, ending: SlotEnd) {
         let mut state = self.state();
         state.assembler = Assembler::default();
-        self.push(state, SlotUpdate::Ended(ending));
+        self.push(state, SlotUpdate::Ended(ending), 0);
     }
 
-    fn push(&self, mut state: MutexGuard<'_, SlotState>, update: SlotUpdate) {
-        state.weight = state.weight.saturating_add(update.weight());
-        state.queue.push_back(update);
+    fn push(&self, mut state: MutexGuard<'_, SlotState>, update: SlotUpdate, weight: usize) {
+        state.weight = state.weight.saturating_add(weight);
+        state.queue.push_back((update, weight));
         drop(state);
         self.notify.notify_one();
     }
@@ -259,10 +288,10 @@ impl WatchSlot {
     fn advance(&self, new_position: impl FnOnce(&mut Standing) -> Option<u64>) {
         let mut state = self.state();
         if let Some(revision) = new_position(&mut state.standing) {
-            if matches!(state.queue.back(), Some(SlotUpdate::Progress(_))) {
+            if matches!(state.queue.back(), Some((SlotUpdate::Progress(_), _))) {
                 state.queue.pop_back();
             }
-            self.push(state, SlotUpdate::Progress(revision.cast_signed()));
+            self.push(state, SlotUpdate::Progress(revision.cast_signed()), 0);
         }
     }
 
@@ -279,8 +308,8 @@ impl WatchSlot {
 
     pub fn on_unconfirmed(&self, at: Moment, is_stuck: bool) {
         let state = self.state();
-        if state.queue.len() < MAX_UPDATES / 2 {
-            self.push(state, SlotUpdate::Unconfirmed { at, is_stuck });
+        if state.queue.len() < MAX_UPDATES_BEFORE_UNCONFIRMED {
+            self.push(state, SlotUpdate::Unconfirmed { at, is_stuck }, 0);
         }
     }
 
@@ -304,17 +333,21 @@ impl WatchSlot {
     }
 }
 
-impl SlotUpdate {
-    fn weight(&self) -> usize {
-        let response = match self {
-            SlotUpdate::Events(response) => response,
-            SlotUpdate::Batch(events) => return events.weight(),
-            _ => return 0,
-        };
-        let length = |bytes: &Bytes| bytes.len();
-        let kvs = response.events.iter().flat_map(|event| [&event.kv, &event.prev_kv]).flatten();
-        kvs.map(|kv| length(&kv.key).saturating_add(length(&kv.value)).saturating_add(200)).sum()
+impl SlotState {
+    fn pop(&mut self) -> Option<SlotUpdate> {
+        let (update, weight) = self.queue.pop_front()?;
+        self.weight = self.weight.saturating_sub(weight);
+        if self.queue.is_empty() {
+            // Otherwise the queue would keep the capacity of its largest burst.
+            self.queue = VecDeque::new();
+        }
+        Some(update)
     }
+}
+
+fn keys_weight(chunk: &Chunk) -> usize {
+    let entries = chunk.iter().flat_map(|event| [Some(event.entry), event.previous]).flatten();
+    entries.map(|entry| entry.key.len as usize + entry.value.len as usize + KEY_VALUE_WEIGHT).sum()
 }
 
 /// The shortest idle timeout of the slots that are not released.
@@ -326,17 +359,31 @@ pub fn shortest_idle_timeout<'a>(watchers: impl Iterator<Item = &'a Arc<WatchSlo
 mod tests {
     use std::time::Instant;
 
+    use prost::Message;
+
     use super::*;
     use crate::rt::park::wait_until;
-    use crate::v3::messages::{Event, KeyValue};
+    use crate::v3::messages::{Event, KeyValue, WatchResponse};
 
-    fn slot() -> WatchSlot {
-        WatchSlot::new(Bytes::new()..Bytes::new(), 0, None)
+    const MIB: usize = 1 << 20;
+
+    fn of(front: Front) -> WatchSlot {
+        WatchSlot { front, ..WatchSlot::for_keys(Bytes::new()..Bytes::new(), 0, None) }
     }
 
-    fn events(bytes: usize) -> WatchResponse {
-        let kv = KeyValue { value: vec![0; bytes].into(), ..Default::default() };
-        WatchResponse { events: vec![Event { kv: Some(kv), ..Default::default() }], ..Default::default() }
+    /// Passes it a message with one put of this many bytes.
+    fn put(
+        slot: &WatchSlot,
+        mod_revision: i64,
+        bytes: usize,
+        fragment: bool,
+    ) -> Result<Result<(), TooSlow>, DecodeError> {
+        let kv = KeyValue { key: "k".into(), value: vec![0; bytes].into(), mod_revision, ..KeyValue::default() };
+        let events = vec![Event { kv: Some(kv), ..Event::default() }];
+        let message = WatchResponse { events, fragment, ..WatchResponse::default() }.encode_to_vec();
+        let (envelope, mut config) = (Envelope::of_events(&message).expect("events"), Config::default());
+        config.set_max_body(1).expect("a limit");
+        slot.push_message(message.into(), &envelope, &config, false)
     }
 
     fn next(slot: &WatchSlot) -> Option<SlotUpdate> {
@@ -344,20 +391,42 @@ mod tests {
     }
 
     #[test]
-    fn a_watcher_that_takes_nothing_hears_behind_all_that_waits_that_it_was_too_slow() {
-        for (bytes, limit) in [(0, MAX_UPDATES), (MAX_WEIGHT / 2, 1), (2 * MAX_WEIGHT, 1)] {
-            let slot = slot();
-            let taken = std::iter::from_fn(|| slot.push_events(events(bytes), false).ok()).count();
+    fn a_watcher_that_reads_nothing_is_dropped_and_still_gets_what_was_queued() {
+        for (front, bytes, limit) in [
+            (Front::Keys, 0, 1024),
+            (Front::Keys, MIB, 15),
+            (Front::Keys, 8 * MIB, 1),
+            (Front::Keys, 32 * MIB, 1),
+            (Front::Kv, MIB, 7),
+            (Front::Kv, 32 * MIB, 1),
+        ] {
+            let slot = of(front);
+            let taken =
+                (1..).take_while(|revision| put(&slot, *revision, bytes, false).expect("valid").is_ok()).count();
             assert_eq!(taken, limit, "of {bytes} bytes");
-            let mut events = 0;
-            let ending = loop {
-                match next(&slot) {
-                    Some(SlotUpdate::Events(response)) => events += response.events.len(),
-                    ending => break ending,
-                }
-            };
-            assert!(events == taken && matches!(ending, Some(SlotUpdate::Ended(SlotEnd::TooSlow))));
-            assert!(next(&slot).is_none());
+            assert_eq!(std::iter::from_fn(|| slot.next_ready_batch()).map(|batch| batch.len()).sum::<usize>(), taken);
+            assert!(matches!(next(&slot), Some(SlotUpdate::Ended(SlotEnd::TooSlow))) && next(&slot).is_none());
         }
+    }
+
+    #[test]
+    fn a_revision_that_never_ends_is_refused_at_the_limit() {
+        let slot = of(Front::Kv);
+        let accepted = (0..100).take_while(|_| matches!(put(&slot, 7, MIB, true), Ok(Ok(()))));
+        assert_eq!(accepted.count(), MIN_REVISION_LIMIT / MIB);
+    }
+
+    #[test]
+    fn the_keys_api_takes_a_revision_of_any_size_but_only_while_its_watcher_reads() {
+        let idle = of(Front::Keys);
+        assert_eq!((0..100).take_while(|_| put(&idle, 7, MIB, true).expect("valid").is_ok()).count(), 15);
+
+        let reading = of(Front::Keys);
+        for _ in 0..70 {
+            assert_eq!(put(&reading, 7, MIB, true).expect("valid"), Ok(()));
+            assert_eq!(reading.next_ready_batch().expect("a batch").len(), 0);
+        }
+        assert_eq!([7, 8].map(|revision| put(&reading, revision, 0, false).expect("valid")), [Ok(()), Ok(())]);
+        assert_eq!([(); 2].map(|()| reading.next_ready_batch().expect("a batch").len()), [71, 1]);
     }
 }

@@ -95,14 +95,14 @@ mod tests {
     use super::*;
 
     fn slot() -> Arc<WatchSlot> {
-        Arc::new(WatchSlot::new(bytes::Bytes::new()..bytes::Bytes::new(), 0, None))
+        Arc::new(WatchSlot::for_keys(bytes::Bytes::new()..bytes::Bytes::new(), 0, None))
     }
 
     #[test]
     fn whoever_has_left_already_hurries_nobody() {
         let slots = WatchSlots::default();
         let with_timeout =
-            |idle_timeout| Arc::new(WatchSlot::new(bytes::Bytes::new()..bytes::Bytes::new(), 0, idle_timeout));
+            |idle_timeout| Arc::new(WatchSlot::for_keys(bytes::Bytes::new()..bytes::Bytes::new(), 0, idle_timeout));
         let [short, long] = [1, 2].map(|seconds| with_timeout(Some(Duration::from_secs(seconds))));
         assert!(slots.add(short.clone()) && !slots.add(long));
         assert_eq!(slots.shortest_idle_timeout(), Some(Duration::from_secs(1)));

@@ -7,7 +7,6 @@ use std::time::Instant;
 use bytes::Bytes;
 use prost::Message;
 
-use super::assembler::revision_limit;
 use super::commits::{Commits, Moment};
 use super::connect::OpenStream;
 use super::events::Envelope;
@@ -15,9 +14,9 @@ use super::history::MAX_COMPARED_REVISIONS;
 use super::progress::Rounds;
 use super::refusals::{is_ambiguous, parse_refusal, refused_ending, refuses_chosen_id};
 use super::requests;
-use super::requests::MIN_RESPONSE_LIMIT;
+use super::requests::response_limit;
 use super::serving::STABLE_AFTER;
-use super::slot::{SlotEnd, TooSlow, WatchSlot};
+use super::slot::{Front, SlotEnd, TooSlow, WatchSlot};
 use super::slots::Changes;
 use super::unanswered::Unanswered;
 use crate::cluster::config::Config;
@@ -282,7 +281,7 @@ impl Stream {
             };
             reach(Branch::WatchMessageIsSkipped);
             self.open.grpc.incoming.skip();
-            if self.registered.get(&id).is_some_and(|slot| slot.is_native) {
+            if self.registered.get(&id).is_some_and(|slot| slot.front == Front::Kv) {
                 // etcd does not split the first response of a watch that is created while it is busy sending. So the
                 // watcher may ask for fragments only after this message, which the response to a probe follows.
                 self.skipping = Some((id, error));
@@ -319,16 +318,14 @@ impl Stream {
             let id = envelope.watch_id;
             // The watcher may have left while the response was in flight.
             let Some(slot) = self.registered.get(&id) else { return Ok(Evidence::Events) };
-            if slot.is_native {
-                match slot.push_message(message, &envelope, config, self.rounds.is_congested()) {
-                    Ok(Ok(())) => {}
-                    Ok(Err(TooSlow)) => self.cancel(id)?,
-                    Err(why) => self.on_decode_error(id, why, revision_limit(config))?,
-                }
-                return Ok(Evidence::Events);
+            match slot.push_message(message, &envelope, config, self.rounds.is_congested()) {
+                Ok(Ok(())) => {}
+                Ok(Err(TooSlow)) => self.cancel(id)?,
+                Err(why) => self.on_decode_error(id, why, slot.size_limit(config))?,
             }
+            return Ok(Evidence::Events);
         }
-        let limit = config.max_body.max(MIN_RESPONSE_LIMIT);
+        let limit = response_limit(config);
         match decode::read(message.clone(), limit) {
             Ok(response) => self.on_response(response),
             Err(why) => self.on_decode_error(peek_watch_id(&message), why, limit).map(|()| Evidence::Events),
@@ -345,6 +342,7 @@ impl Stream {
         }
     }
 
+    /// Handles a response without events.
     fn on_response(&mut self, response: WatchResponse) -> Result<Evidence, ConnectionError> {
         let revision = response.header.as_ref().map_or(0, |header| index(header.revision));
         if response.created {
@@ -365,18 +363,11 @@ impl Stream {
             self.cancel(response.watch_id)?;
             return Ok(Evidence::Alive);
         }
-        if response.events.is_empty() {
-            slot.on_notification(revision);
-            return Ok(Evidence::Alive);
-        }
-        let id = response.watch_id;
-        if slot.is_native {
+        if !response.events.is_empty() {
             return Err(ConnectionError::Malformed("events in an encoding that etcd does not use".to_owned()));
         }
-        if slot.push_events(response, self.rounds.is_congested()).is_err() {
-            self.cancel(id)?;
-        }
-        Ok(Evidence::Events)
+        slot.on_notification(revision);
+        Ok(Evidence::Alive)
     }
 
     /// Handles the response to a create request.

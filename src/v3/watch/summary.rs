@@ -8,8 +8,9 @@ use std::collections::VecDeque;
 
 use super::history::{History, newer_than};
 use crate::common::error::Result;
+use crate::common::key_value::Entry;
 use crate::common::memory;
-use crate::types::kv::events::{Event, Events};
+use crate::types::kv::events::Events;
 use crate::types::kv::options::{Query, Sort, SortField};
 
 /// An earlier delete that is missing shows in the number of keys, unless another has made up for it.
@@ -51,7 +52,7 @@ impl Summary {
         let found = history.get_range(Query { revision, sort, limit: 1, ..Query::default() }).await?;
         Ok(found.and_then(|found| {
             let newest_put = match found.root.entries.first() {
-                Some(entry) => Some(KnownPut::of(Event { buffer: &found.buffer, entry, is_delete: false }, revision)?),
+                Some(entry) => Some(KnownPut::of(entry, &found.buffer, revision)?),
                 None => None,
             };
             Some(Summary { count: Some(found.root.count), newest_put, deleted: VecDeque::new() })
@@ -76,7 +77,7 @@ impl Summary {
         let puts = events.iter().filter(|event| !event.is_delete);
         if let Some(put) = puts.max_by_key(|put| put.entry.mod_revision) {
             let seen_at = if events.is_state { events.revision } else { put.entry.mod_revision };
-            self.newest_put = Some(KnownPut::of(put, seen_at)?);
+            self.newest_put = Some(KnownPut::of(put.entry, put.buffer, seen_at)?);
             self.deleted.clear();
         }
         let Some(count) = self.count.as_mut().filter(|_| !events.is_state) else { return Some(()) };
@@ -123,10 +124,10 @@ impl Summary {
 }
 
 impl KnownPut {
-    fn of(put: Event<'_>, seen_at: i64) -> Option<KnownPut> {
-        let (key, value) = (memory::copy_bytes(put.key(), "a key").ok()?, put.value());
+    fn of(put: &Entry, buffer: &[u8], seen_at: i64) -> Option<KnownPut> {
+        let (key, value) = (memory::copy_bytes(put.key.of(buffer), "a key").ok()?, put.value.of(buffer));
         let value_start = value.get(..COMPARED_VALUE_LEN).unwrap_or(value).to_vec();
-        Some(KnownPut { key, value_start, mod_revision: put.entry.mod_revision, seen_at, is_deleted: false })
+        Some(KnownPut { key, value_start, mod_revision: put.mod_revision, seen_at, is_deleted: false })
     }
 
     /// Returns false if the history is too short to tell.
