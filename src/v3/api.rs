@@ -8,7 +8,7 @@ use super::lease::Leases;
 use super::login::Logins;
 use super::procedure::{GrpcAttempt, Procedure};
 use super::watch::reads::ReadPermits;
-use super::watch::slots::WatchSlots;
+use super::watch::subscriptions::Subscriptions;
 use crate::cluster::call::{Answered, CallInfo};
 use crate::cluster::caller::{Caller, Destination};
 use crate::cluster::config::Config;
@@ -26,7 +26,7 @@ pub struct State {
     /// The leases that share the client's keep-alive stream.
     pub leases: Leases,
     /// The watchers that share the client's watch stream.
-    pub watches: WatchSlots,
+    pub watches: Subscriptions,
     pub watch_reads: ReadPermits,
     /// Whether the application has made a call that speaks v3 whatever the protocol of the client.
     pub has_native_calls: AtomicBool,

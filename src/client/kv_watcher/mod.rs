@@ -4,7 +4,7 @@
 //! Main types: `KvWatcher` (the handle that reads and stops a watch) and `Inbox` (its batches, errors and revision).
 //!
 //! Start reading at `mod.rs`, with `KvWatcher::next`. `inbox.rs` decides what a call returns, and `shared.rs` has the
-//! task and the waiting. Reconnects and states are in `v3/watch/follower.rs`.
+//! task and the waiting. Reconnects and states are in `v3/watch/kv_watch.rs`.
 
 mod inbox;
 mod shared;
@@ -30,7 +30,7 @@ use crate::types::kv::events::Receive;
 use crate::types::kv::range::{KeyRange, UNBOUNDED};
 use crate::types::kv::watch::{Reports, WatchSettings, WatcherOptions};
 use crate::types::value::Value;
-use crate::v3::watch::follower::Follower;
+use crate::v3::watch::kv_watch::KvWatch;
 
 type PollInbox<'a> = &'a (dyn Fn(&mut Inbox) -> Option<Result<()>> + Sync);
 
@@ -184,7 +184,7 @@ impl KvWatcher {
 
     fn start_task(&self) -> Result<()> {
         self.lifecycle.start_task(&|dispatcher| {
-            let follower = Follower::new(&dispatcher.into_v3(), &self.range, self.settings).map(Box::new);
+            let follower = KvWatch::new(&dispatcher.into_v3(), &self.range, self.settings).map(Box::new);
             let (shared, poison) = (self.shared.clone(), self.lifecycle.client.shared_poison());
             let on_end = move || shared.add(Err(poison.check().err().unwrap_or_else(stopped)), true);
             (Box::pin(self.shared.clone().follow(follower)), Box::new(on_end))

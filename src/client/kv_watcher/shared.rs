@@ -10,7 +10,7 @@ use crate::common::metrics::Metrics;
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::types::kv::events::{EventsClaim, Receive};
-use crate::v3::watch::follower::{Follower, Update};
+use crate::v3::watch::kv_watch::{KvWatch, Update};
 
 pub struct SharedInbox {
     inbox: Mutex<Inbox>,
@@ -29,7 +29,7 @@ impl SharedInbox {
     }
 
     /// Fills the inbox until the watch ends.
-    pub async fn follow(self: Arc<Self>, follower: Result<Box<Follower>>) {
+    pub async fn follow(self: Arc<Self>, follower: Result<Box<KvWatch>>) {
         let mut follower = match follower {
             Ok(follower) => follower,
             Err(error) => return self.add(Err(error), true),

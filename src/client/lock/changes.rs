@@ -11,7 +11,7 @@ use crate::rt::future::BoxFuture;
 use crate::types::kv::range::KeyRange;
 use crate::types::kv::watch::WatchSettings;
 use crate::v3::Api;
-use crate::v3::watch::follower::{Follower, Update};
+use crate::v3::watch::kv_watch::{KvWatch, Update};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Change {
@@ -27,7 +27,7 @@ pub struct Changes {
     api: Api,
     range: KeyRange<'static>,
     settings: WatchSettings,
-    follower: Follower,
+    follower: KvWatch,
     /// Whether the watch begins at a revision that etcd has not told yet.
     is_starting: bool,
     reconnects: Reconnects,
@@ -38,7 +38,7 @@ impl Changes {
     /// once: etcd serves a watch that begins in the past from a timer of 100 ms.
     pub fn new(dispatcher: &Dispatcher, range: KeyRange<'_>, settings: WatchSettings) -> Result<Box<Changes>> {
         let api = dispatcher.v3().with_context(None);
-        let follower = Follower::new(&api, &range, settings)?;
+        let follower = KvWatch::new(&api, &range, settings)?;
         let range = range.try_to_owned()?;
         let is_starting = settings.after_revision == 0;
         let reconnects = Reconnects::since(clock::uptime());
@@ -91,7 +91,7 @@ impl Changes {
     fn restart_if_ended(&mut self) {
         let from_now = WatchSettings { after_revision: 0, ..self.settings };
         if self.follower.has_ended()
-            && let Ok(follower) = Follower::new(&self.api, &self.range, from_now)
+            && let Ok(follower) = KvWatch::new(&self.api, &self.range, from_now)
         {
             (self.follower, self.is_starting) = (follower, true);
         }

@@ -31,7 +31,7 @@ use crate::types::kv::range::KeyRange;
 use crate::types::kv::watch::WatchSettings;
 use crate::v3::lease::is_not_found;
 use crate::v3::refusal_code::RefusalCode;
-use crate::v3::watch::follower::{Follower, Update};
+use crate::v3::watch::kv_watch::{KvWatch, Update};
 
 /// After refusals. The pauses of an outage are shared.
 const PAUSES: Backoff = Backoff::between(Duration::from_millis(20), Duration::from_secs(10));
@@ -48,7 +48,7 @@ pub struct Task {
     /// The key as it was last seen, or None if it was missing.
     stored: Option<Stored>,
     /// Watches the key from `stored` on.
-    follower: Option<Follower>,
+    follower: Option<KvWatch>,
     reconnects: Reconnects,
     _running: OwnedWaitGuard,
 }
@@ -235,7 +235,7 @@ impl Task {
                 Ok(_) => {}
                 Err(error) => {
                     self.log(&error);
-                    if self.follower.as_ref().is_none_or(Follower::has_ended) {
+                    if self.follower.as_ref().is_none_or(KvWatch::has_ended) {
                         self.follower = None;
                         return clock::sleep(FALLBACK_TIMEOUT).await;
                     }
@@ -257,7 +257,7 @@ impl Task {
         let settings = WatchSettings { after_revision: self.revision(), state: true, ..WatchSettings::default() };
         let follower = match self.follower.take() {
             Some(follower) => follower,
-            None => Follower::new(&self.dispatcher.v3(), &KeyRange::single(&self.registration.key)?, settings)?,
+            None => KvWatch::new(&self.dispatcher.v3(), &KeyRange::single(&self.registration.key)?, settings)?,
         };
         Box::pin(self.follower.insert(follower).next()).await
     }

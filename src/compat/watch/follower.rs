@@ -1,4 +1,4 @@
-//! The task of a watcher on v3. It turns the stream's responses into v2 events for the reader's queue. When its slot
+//! The task of a watcher on v3. It turns the stream's responses into v2 events for the reader's queue. When its subscription
 //! ends, as after a reconnect, it registers a new one from its position.
 
 use std::ops::Range;
@@ -31,12 +31,12 @@ use crate::v3::messages::ResponseHeader;
 use crate::v3::refusal::is_auth_failure;
 use crate::v3::watch::keeper::register;
 use crate::v3::watch::reads::cluster_revision;
-use crate::v3::watch::slot::{SlotEnd, SlotUpdate, WatchSlot};
+use crate::v3::watch::subscription::{Subscription, SubscriptionEnd, SubscriptionUpdate};
 
 /// A burst of batches is merged up to this many events, so that their leases are queried together.
 const MAX_MERGED_EVENTS: usize = 64;
 
-pub struct V3Follower {
+pub struct CompatWatch {
     pub(super) api: Api,
     pub(super) state: Arc<State>,
     /// The key as the application gave it.
@@ -52,17 +52,17 @@ pub struct V3Follower {
     pub(super) pauses: Backoff,
 }
 
-/// Holds a slot on the stream and releases it when dropped.
-struct SlotGuard {
+/// Holds a subscription on the stream and releases it when dropped.
+struct SubscriptionGuard {
     v3: Arc<v3::State>,
-    slot: Arc<WatchSlot>,
+    subscription: Arc<Subscription>,
     /// The endpoint of the watch, and the store's revision when the watch was created there.
     created: Option<(Arc<Endpoint>, u64)>,
 }
 
-impl Drop for SlotGuard {
+impl Drop for SubscriptionGuard {
     fn drop(&mut self) {
-        self.v3.watches.remove(self.slot.clone());
+        self.v3.watches.remove(self.subscription.clone());
     }
 }
 
@@ -81,18 +81,18 @@ impl From<Error> for Stopped {
     }
 }
 
-impl V3Follower {
+impl CompatWatch {
     pub fn new(
         api: Api,
         state: Arc<State>,
         key: String,
         options: WatchOptions,
         events: Arc<Events>,
-    ) -> Result<V3Follower> {
+    ) -> Result<CompatWatch> {
         let tree_key = TreeKey::new("key", &api.config().keys, &key)?;
         let position = Position::after(options.after_index);
         let (is_restricted, cluster_id, pauses) = (false, None, RETRY_BACKOFF);
-        Ok(V3Follower { api, state, key, tree_key, options, events, position, is_restricted, cluster_id, pauses })
+        Ok(CompatWatch { api, state, key, tree_key, options, events, position, is_restricted, cluster_id, pauses })
     }
 
     /// Runs until the keeper is gone. Rare paths are boxed to keep the future small, since a watch is mostly idle.
@@ -111,29 +111,29 @@ impl V3Follower {
         }
     }
 
-    /// Registers a slot at the current position and follows it until it ends.
+    /// Registers a subscription at the current position and follows it until it ends.
     async fn follow_once(&mut self) -> std::result::Result<(), Stopped> {
         faults::here(faults::Site::Follower, self.tree_key.key().as_bytes());
         let mut guard = self.register();
         loop {
-            match guard.slot.next().await {
-                SlotUpdate::Created(header, endpoint, _) => {
-                    let revision = Box::pin(self.on_created(&header, &endpoint)).await?;
-                    guard.created = Some((endpoint, revision));
+            match guard.subscription.next().await {
+                SubscriptionUpdate::Created(header, endpoint, _) => {
+                    Box::pin(self.on_created(&header, &endpoint)).await?;
+                    guard.created = Some((endpoint, index(header.revision)));
                 }
-                SlotUpdate::Batch { events, cluster_id } => self.on_batch(events, cluster_id, &guard).await?,
-                SlotUpdate::Progress(revision) => self.position.skip_to(index(revision).saturating_add(1)),
-                SlotUpdate::Unconfirmed { .. } => {}
-                SlotUpdate::Ended(ending) => return Box::pin(self.on_end(ending, &guard)).await,
+                SubscriptionUpdate::Batch { events, cluster_id } => self.on_batch(events, cluster_id, &guard).await?,
+                SubscriptionUpdate::Progress(revision) => self.position.skip_to(index(revision).saturating_add(1)),
+                SubscriptionUpdate::Unconfirmed { .. } => {}
+                SubscriptionUpdate::Ended(ending) => return Box::pin(self.on_end(ending, &guard)).await,
             }
         }
     }
 
-    fn register(&self) -> SlotGuard {
-        let slot = WatchSlot::for_keys(self.keys(), self.position.wait_index(), self.options.idle_timeout);
-        let slot = Arc::new(slot);
-        register(&self.api, slot.clone());
-        SlotGuard { v3: self.api.state.clone(), slot, created: None }
+    fn register(&self) -> SubscriptionGuard {
+        let subscription = Subscription::for_keys(self.keys(), self.position.wait_index(), self.options.idle_timeout);
+        let subscription = Arc::new(subscription);
+        register(&self.api, subscription.clone());
+        SubscriptionGuard { v3: self.api.state.clone(), subscription, created: None }
     }
 
     /// The range to watch. If permitted, even a non-recursive watch includes the keys below a directory: their events
@@ -174,9 +174,9 @@ impl V3Follower {
         Ok(revision)
     }
 
-    async fn on_batch(&mut self, mut batch: Batch, cluster_id: u64, guard: &SlotGuard) -> Result<()> {
+    async fn on_batch(&mut self, mut batch: Batch, cluster_id: u64, guard: &SubscriptionGuard) -> Result<()> {
         while batch.len() < MAX_MERGED_EVENTS
-            && let Some(next) = guard.slot.next_ready_batch()
+            && let Some(next) = guard.subscription.next_ready_batch()
         {
             memory::reserve(&mut batch.chunks, next.chunks.len(), EVENTS)?;
             batch.chunks.extend(next.chunks);
@@ -211,38 +211,38 @@ impl V3Follower {
             let weight = event.weight();
             self.events.add(Ok(event), weight).await;
         }
-        // The result is not needed: the slot repeats no revision, and it does not matter whether it is history.
+        // The result is not needed: the subscription repeats no revision, and it does not matter whether it is history.
         let _ = self.position.on_event(events.first().map_or(0, |event| index(event.entry.mod_revision)));
         self.pauses.reset();
         Ok(())
     }
 
-    async fn on_end(&mut self, ending: SlotEnd, guard: &SlotGuard) -> std::result::Result<(), Stopped> {
+    async fn on_end(&mut self, ending: SubscriptionEnd, guard: &SubscriptionGuard) -> std::result::Result<(), Stopped> {
         match ending {
-            SlotEnd::Interrupted => Ok(()),
-            SlotEnd::TooSlow => {
-                // Wait for the reader, or the new slot would overflow at once.
+            SubscriptionEnd::Interrupted => Ok(()),
+            SubscriptionEnd::TooSlow => {
+                // Wait for the reader, or the new subscription would overflow at once.
                 self.events.emptied().await;
                 Ok(())
             }
-            SlotEnd::Compacted(first) => {
+            SubscriptionEnd::Compacted(first) => {
                 let refused = StoreError::cleared(first, self.position.wait_index());
                 let Some((endpoint, revision)) = &guard.created else { return Ok(()) };
                 Err(Stopped::Lost(refused.at(endpoint, *revision)))
             }
-            SlotEnd::Refused(refused) if is_auth_failure(&refused.0) && !self.is_restricted => {
+            SubscriptionEnd::Refused(refused) if is_auth_failure(&refused.0) && !self.is_restricted => {
                 self.is_restricted = true;
                 Ok(())
             }
-            SlotEnd::Refused(refused) => {
+            SubscriptionEnd::Refused(refused) => {
                 self.is_restricted = false;
                 Err(Stopped::Failed(refused::watch_error(&refused.0, &refused.1)))
             }
-            SlotEnd::Failed(error) => {
+            SubscriptionEnd::Failed(error) => {
                 self.is_restricted = false;
                 Err(Stopped::Failed((*error).clone()))
             }
-            SlotEnd::Closed => Err(Stopped::Closed),
+            SubscriptionEnd::Closed => Err(Stopped::Closed),
         }
     }
 }

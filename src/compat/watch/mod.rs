@@ -1,7 +1,7 @@
-//! v2's watches on v3. Each watcher has a task that reads its slot on the shared stream (`v3/watch/mod.rs`), converts
+//! v2's watches on v3. Each watcher has a task that reads its subscription on the shared stream (`v3/watch/mod.rs`), converts
 //! the responses to v2 events and tracks its position in the history.
 //!
-//! Main types: `V3Follower` (the task) and `Change` (one change of a file or directory).
+//! Main types: `CompatWatch` (the task) and `Change` (one change of a file or directory).
 //!
 //! Start reading at `follower.rs`, which also resumes a watch after a reconnect. `changes.rs` decides which v3 events
 //! become v2 events, `lifetimes.rs` distinguishes an expiry from a delete, and `resync.rs` recovers from lost history.

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::follower::V3Follower;
+use super::follower::CompatWatch;
 use crate::common::error::{Error, Result};
 use crate::common::log::Level;
 use crate::compat::keys;
@@ -11,7 +11,7 @@ use crate::types::keys::{GetOptions, OwnedOperation};
 use crate::types::response::Response;
 use crate::v3::Api;
 
-impl V3Follower {
+impl CompatWatch {
     pub(super) async fn resync(&mut self, why: &Error) -> Result<()> {
         // Pause before the read, because the events after it must still be in the history when the watch resumes.
         clock::sleep(self.pauses.next_pause()).await;

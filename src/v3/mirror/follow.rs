@@ -17,7 +17,7 @@ use crate::types::kv::watch::{Reports, WatchSettings};
 use crate::types::watch::DEFAULT_IDLE_TIMEOUT;
 use crate::v3::Api;
 use crate::v3::watch::commits::Moment;
-use crate::v3::watch::follower::{Follower, Update};
+use crate::v3::watch::kv_watch::{KvWatch, Update};
 
 const PAUSE_WITHOUT_MEMORY: Duration = Duration::from_secs(1);
 
@@ -29,7 +29,7 @@ pub async fn run(replica: &Replica, api: &Api) {
     let idle_timeout = Some(api.config().max_mirror_age.max(DEFAULT_IDLE_TIMEOUT));
     let settings = WatchSettings { state: true, idle_timeout, reports: Reports::Currency, ..WatchSettings::default() };
     loop {
-        match Follower::new(api, &replica.range(), settings) {
+        match KvWatch::new(api, &replica.range(), settings) {
             Ok(mut follower) => {
                 if follow(replica, &mut follower).await.is_break() {
                     return;
@@ -44,7 +44,7 @@ pub async fn run(replica: &Replica, api: &Api) {
 }
 
 /// Returns `Continue` if a new follower has to read the state again.
-async fn follow(replica: &Replica, follower: &mut Follower) -> ControlFlow<()> {
+async fn follow(replica: &Replica, follower: &mut KvWatch) -> ControlFlow<()> {
     let (snapshots, mut is_replaced) = (&replica.snapshots, false);
     while !follower.has_ended() {
         match follower.next().await {

@@ -6,9 +6,9 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
-use super::serving::{STABLE_AFTER, StreamEnd};
 use super::side_read::{SideRead, proves_quorum};
 use super::stream::Stream;
+use super::stream_loop::{STABLE_AFTER, StreamEnd};
 use crate::cluster::member_check;
 use crate::cluster::watch::check_timeout::{MIN_CHECK_TIMEOUT, check_timeout};
 use crate::common::error::Error;

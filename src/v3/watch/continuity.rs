@@ -33,7 +33,7 @@ pub struct Creation {
     pub commits: Arc<Commits>,
 }
 
-/// What a follower knows of the history that it has followed since its start, or its last state.
+/// What a watch knows of the history that it has followed since its start, or its last state.
 pub struct Continuity {
     /// When it began to read that state, or was given its position.
     pub began_at: Moment,
@@ -85,7 +85,7 @@ impl Continuity {
         self.accepted.as_ref().is_some_and(|last| Arc::ptr_eq(&last.commits, &creation.commits))
     }
 
-    /// Whether the cluster has had the time to change since the follower last heard from it.
+    /// Whether the cluster has had the time to change since the watch last heard from it.
     fn may_have_changed(&self, creation: &Creation) -> bool {
         match self.accepted {
             Some(_) => !self.is_same_stream(creation),
@@ -98,7 +98,7 @@ impl Continuity {
         self.accepted = Some(creation);
     }
 
-    /// Checks that the member's history continues the one that the follower has seen. Cancel-safe.
+    /// Checks that the member's history continues the one that the watch has seen. Cancel-safe.
     pub async fn check(
         &mut self,
         history: &History,

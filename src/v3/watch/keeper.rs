@@ -2,16 +2,16 @@
 //! another endpoint if necessary.
 //!
 //! The keeper does not restore the watches. Each watcher registers again from its own position, in
-//! `follower.rs` or `compat/watch/follower.rs`.
+//! `kv_watch.rs` or `compat/watch/follower.rs`.
 
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use super::connect::{OpenStream, StreamAttempt};
 use super::refusals::Oversized;
-use super::serving::{StreamEnd, StreamLoop};
-use super::slot::{SlotEnd, WatchSlot, shortest_idle_timeout};
 use super::stream::Stream;
+use super::stream_loop::{StreamEnd, StreamLoop};
+use super::subscription::{Subscription, SubscriptionEnd, shortest_idle_timeout};
 use crate::cluster::attempt_loop::run_attempts;
 use crate::cluster::call_log::CallLog;
 use crate::cluster::endpoint::Endpoint;
@@ -44,8 +44,8 @@ const MAX_LOGINS_IN_A_ROW: u32 = 3;
 
 pub struct Keeper {
     api: Api,
-    /// The slots that are not on a stream yet.
-    waiting: Vec<Arc<WatchSlot>>,
+    /// The subscriptions that are not on a stream yet.
+    waiting: Vec<Arc<Subscription>>,
     setbacks: Setbacks,
     /// Set if the last stream could not be opened because etcd refused the login.
     login_refusal: OnceLock<Refusal>,
@@ -53,7 +53,7 @@ pub struct Keeper {
     has_ended: bool,
 }
 
-/// What went wrong with the last streams. It outlasts the keeper, which ends whenever all watchers are between slots.
+/// What went wrong with the last streams. It outlasts the keeper, which ends whenever all watchers are between subscriptions.
 pub struct Setbacks {
     failures: Failures,
     pauses: Backoff,
@@ -74,9 +74,9 @@ impl Default for Setbacks {
     }
 }
 
-/// Adds a slot to the stream, and starts a keeper if none is running.
-pub fn register(api: &Api, slot: Arc<WatchSlot>) {
-    if api.state.watches.add(slot) {
+/// Adds a subscription to the stream, and starts a keeper if none is running.
+pub fn register(api: &Api, subscription: Arc<Subscription>) {
+    if api.state.watches.add(subscription) {
         rt::spawn(api.cluster().poison.guard(Keeper::new(api.clone()).run()));
     }
 }
@@ -86,7 +86,7 @@ impl Drop for Keeper {
     fn drop(&mut self) {
         if !self.has_ended {
             self.waiting.extend(self.api.state.watches.abandon().added);
-            self.waiting.iter().for_each(|slot| slot.end(SlotEnd::Closed));
+            self.waiting.iter().for_each(|subscription| subscription.end(SubscriptionEnd::Closed));
         }
     }
 }
@@ -101,7 +101,7 @@ impl Keeper {
     async fn run(mut self) {
         loop {
             self.waiting.extend(self.api.state.watches.take().added);
-            self.waiting.retain(|slot| !slot.is_released());
+            self.waiting.retain(|subscription| !subscription.is_released());
             self.setbacks.oversized.iter().for_each(|oversized| oversized.turn_away(&mut self.waiting));
             if self.waiting.is_empty() {
                 self.has_ended = self.api.state.watches.try_stop_keeper();
@@ -112,15 +112,15 @@ impl Keeper {
                 }
                 continue;
             }
-            let slot_end = match self.stream_once().await {
+            let ending = match self.stream_once().await {
                 Ok(true) => continue,
                 Ok(false) => None,
                 Err(error) => Some(match self.login_refusal.take() {
-                    Some(refusal) => SlotEnd::Refused(Arc::new((refusal, error))),
-                    None => SlotEnd::Failed(Arc::new(error)),
+                    Some(refusal) => SubscriptionEnd::Refused(Arc::new((refusal, error))),
+                    None => SubscriptionEnd::Failed(Arc::new(error)),
                 }),
             };
-            if let Some(ending) = slot_end {
+            if let Some(ending) = ending {
                 self.setbacks.failures.clear();
                 self.waiting.drain(..).for_each(|waiting| waiting.end(ending.clone()));
             }
@@ -132,7 +132,7 @@ impl Keeper {
     /// every endpoint has failed.
     async fn stream_once(&mut self) -> Result<bool> {
         let (open, endpoint) = Box::pin(self.open()).await?;
-        // Opening consumed the notification for the slots added meanwhile, so take them now.
+        // Opening consumed the notification for the subscriptions added meanwhile, so take them now.
         self.waiting.extend(self.api.state.watches.take().added);
         let mut stream = Stream::new(open, endpoint, self.setbacks.renewals < MAX_LOGINS_IN_A_ROW);
         let (ended, progressed, was_trusted) = {
@@ -186,8 +186,8 @@ impl Keeper {
             StreamEnd::Broken(error) | StreamEnd::Distrusted(error) => self.fail_over(error, &endpoint),
         };
         stream.end(&match &failed {
-            Ok(()) => SlotEnd::Interrupted,
-            Err(error) => SlotEnd::Failed(Arc::new(error.clone())),
+            Ok(()) => SubscriptionEnd::Interrupted,
+            Err(error) => SubscriptionEnd::Failed(Arc::new(error.clone())),
         });
         failed.map(|()| progressed)
     }

@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::side_read::SideRead;
-use super::slot::{SlotEnd, WatchSlot};
 use super::stream::Stream;
+use super::subscription::{Subscription, SubscriptionEnd};
 use super::unanswered::NO_WATCH_ID;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::unavailable::cluster_unavailable;
@@ -30,9 +30,9 @@ pub fn parse_refusal(reason: &str) -> Refusal {
     Refusal::new(code, reason)
 }
 
-pub fn refused_ending(refusal: Refusal, endpoint: &Endpoint) -> SlotEnd {
+pub fn refused_ending(refusal: Refusal, endpoint: &Endpoint) -> SubscriptionEnd {
     let error = refusal::refused(refusal.clone(), endpoint, Status::Api);
-    SlotEnd::Refused(Arc::new((refusal, error)))
+    SubscriptionEnd::Refused(Arc::new((refusal, error)))
 }
 
 /// kine refuses a watch in these words if the client has chosen its id.
@@ -53,10 +53,10 @@ pub enum Cause {
 
 /// Explains an ambiguous refusal by a read of the same keys. Members agree on permissions but each forgets tokens by
 /// itself, so the result holds even if a proxy sends the read elsewhere.
-pub async fn find_cause(api: &Api, stream: &Stream, slot: &WatchSlot, timeout: Duration) -> Result<Cause> {
+pub async fn find_cause(api: &Api, stream: &Stream, subscription: &Subscription, timeout: Duration) -> Result<Cause> {
     let (grpc, url) = (&stream.open.grpc, stream.endpoint.url());
     let Some(login) = grpc.login.as_deref() else { return Ok(Cause::Permission) };
-    let (key, range_end) = (slot.keys.start.clone(), slot.keys.end.clone());
+    let (key, range_end) = (subscription.keys.start.clone(), subscription.keys.end.clone());
     // etcd checks the permission, and then refuses the revision without looking at any key.
     let request = RangeRequest { key, range_end, revision: i64::MAX, serializable: true, ..RangeRequest::default() };
     let mut read = SideRead::start(grpc, &request, Some(login))?;
@@ -77,7 +77,7 @@ pub async fn find_cause(api: &Api, stream: &Stream, slot: &WatchSlot, timeout: D
 /// A request that is too large ends the whole stream. So watchers with such keys are kept off the next one.
 pub struct Oversized {
     keys_len: usize,
-    ending: SlotEnd,
+    ending: SubscriptionEnd,
 }
 
 impl Oversized {
@@ -86,17 +86,19 @@ impl Oversized {
         /// What a request has besides its keys. A proxy refuses a response in the same words.
         const OTHER_FIELDS_LEN: usize = 64;
         let (size, _) = refusal::size_and_limit(&refused.message)?;
-        let mut lengths = stream.unanswered_watchers().map(|slot| keys_len(slot));
+        let mut lengths = stream.unanswered_watchers().map(|subscription| keys_len(subscription));
         let keys_len = lengths.find(|len| size.checked_sub(*len).is_some_and(|rest| rest <= OTHER_FIELDS_LEN))?;
         Some(Oversized { keys_len, ending: refused_ending(refused.clone(), &stream.endpoint) })
     }
 
-    /// Ends and removes the slots that would be refused.
-    pub fn turn_away(&self, slots: &mut Vec<Arc<WatchSlot>>) {
-        slots.extract_if(.., |slot| keys_len(slot) >= self.keys_len).for_each(|slot| slot.end(self.ending.clone()));
+    /// Ends and removes the subscriptions that would be refused.
+    pub fn turn_away(&self, subscriptions: &mut Vec<Arc<Subscription>>) {
+        subscriptions
+            .extract_if(.., |subscription| keys_len(subscription) >= self.keys_len)
+            .for_each(|subscription| subscription.end(self.ending.clone()));
     }
 }
 
-fn keys_len(slot: &WatchSlot) -> usize {
-    slot.keys.start.len().saturating_add(slot.keys.end.len())
+fn keys_len(subscription: &Subscription) -> usize {
+    subscription.keys.start.len().saturating_add(subscription.keys.end.len())
 }

@@ -125,8 +125,9 @@ impl Reporting {
     }
 
     fn start_read(&mut self, api: &Api, stream: &Stream) -> Result<(), ConnectionError> {
-        let mut mirrors = stream.watchers().filter(|slot| slot.reports == Reports::Currency);
-        let watched = mirrors.next().filter(|_| self.reads_watched_key).map(|slot| slot.keys.start.clone());
+        let mut mirrors = stream.watchers().filter(|subscription| subscription.reports == Reports::Currency);
+        let watched =
+            mirrors.next().filter(|_| self.reads_watched_key).map(|subscription| subscription.keys.start.clone());
         // The stream's own login may have expired, which its watches survive.
         let login = api.config().credentials_at(&stream.endpoint).and_then(|user| api.state.logins.last(user));
         let read = SideRead::with_quorum(&stream.open.grpc, watched.unwrap_or(ABSENT_KEY.into()), login.as_deref())?;

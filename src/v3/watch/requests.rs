@@ -2,24 +2,27 @@
 
 use bytes::Bytes;
 
-use super::slot::WatchSlot;
+use super::subscription::Subscription;
 use crate::cluster::config::Config;
 use crate::v3::messages::watch_create_request::FilterType;
 use crate::v3::messages::watch_request::RequestUnion;
 use crate::v3::messages::{WatchCancelRequest, WatchCreateRequest, WatchProgressRequest, WatchRequest};
 
-/// Creates the watch of a slot with the given id. A `start_revision` of 0 means from now on.
-pub fn create(watch_id: i64, slot: &WatchSlot, start_revision: u64) -> WatchRequest {
-    let filters = [slot.skip_puts.then_some(FilterType::Noput), slot.skip_deletes.then_some(FilterType::Nodelete)];
+/// Creates the watch of a subscription with the given id. A `start_revision` of 0 means from now on.
+pub fn create(watch_id: i64, subscription: &Subscription, start_revision: u64) -> WatchRequest {
+    let filters = [
+        subscription.skip_puts.then_some(FilterType::Noput),
+        subscription.skip_deletes.then_some(FilterType::Nodelete),
+    ];
     request(RequestUnion::CreateRequest(WatchCreateRequest {
-        key: slot.keys.start.clone(),
-        range_end: slot.keys.end.clone(),
+        key: subscription.keys.start.clone(),
+        range_end: subscription.keys.end.clone(),
         start_revision: i64::try_from(start_revision).unwrap_or(i64::MAX),
         progress_notify: true,
         filters: filters.into_iter().flatten().map(Into::into).collect(),
-        prev_kv: slot.prev_kv,
+        prev_kv: subscription.prev_kv,
         watch_id,
-        fragment: slot.wants_fragments,
+        fragment: subscription.wants_fragments,
     }))
 }
 

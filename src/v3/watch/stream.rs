@@ -1,4 +1,4 @@
-//! The watches on an open stream: sends their requests and routes each response to its slot.
+//! The watches on an open stream: sends their requests and routes each response to its subscription.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,9 +15,9 @@ use super::progress::Rounds;
 use super::refusals::{is_ambiguous, parse_refusal, refused_ending, refuses_chosen_id};
 use super::requests;
 use super::requests::response_limit;
-use super::serving::STABLE_AFTER;
-use super::slot::{Front, SlotEnd, TooSlow, WatchSlot};
-use super::slots::Changes;
+use super::stream_loop::STABLE_AFTER;
+use super::subscription::{Front, Subscription, SubscriptionEnd, TooSlow};
+use super::subscriptions::Changes;
 use super::unanswered::Unanswered;
 use crate::cluster::config::Config;
 use crate::cluster::endpoint::Endpoint;
@@ -45,7 +45,7 @@ pub struct Stream {
     pub commits: Arc<Commits>,
     pub opened_at: Instant,
     /// The created watches, by watch id.
-    registered: BTreeMap<i64, Arc<WatchSlot>>,
+    registered: BTreeMap<i64, Arc<Subscription>>,
     unanswered: Unanswered<Create>,
     /// Since when a create request has been waiting while none got a response.
     waiting_since: Option<Instant>,
@@ -57,7 +57,7 @@ pub struct Stream {
     rounds: Rounds,
     last_round_at: Instant,
     /// A refused watch for which an outdated login may be the only cause.
-    ambiguous: Option<(Arc<WatchSlot>, Refusal)>,
+    ambiguous: Option<(Arc<Subscription>, Refusal)>,
     may_log_in_again: bool,
     /// The native watch whose message is being skipped, and its error.
     skipping: Option<(i64, Error)>,
@@ -66,10 +66,10 @@ pub struct Stream {
 /// What a create request is for.
 enum Create {
     Probe,
-    Watch(Arc<WatchSlot>),
+    Watch(Arc<Subscription>),
     /// A watch from now on, in place of one that starts after the store's revision. etcd reports no progress to any
     /// watch of the stream while it has such a one.
-    Restart(Arc<WatchSlot>),
+    Restart(Arc<Subscription>),
 }
 
 /// What a response shows about the member.
@@ -110,24 +110,26 @@ impl Stream {
         !self.registered.is_empty() || self.unanswered_watchers().next().is_some()
     }
 
-    pub fn watchers(&self) -> impl Iterator<Item = &Arc<WatchSlot>> {
+    pub fn watchers(&self) -> impl Iterator<Item = &Arc<Subscription>> {
         self.registered.values().chain(self.unanswered_watchers())
     }
 
-    pub fn unanswered_watchers(&self) -> impl Iterator<Item = &Arc<WatchSlot>> {
-        self.unanswered.iter().filter_map(|create| if let Create::Watch(slot) = create { Some(slot) } else { None })
+    pub fn unanswered_watchers(&self) -> impl Iterator<Item = &Arc<Subscription>> {
+        self.unanswered
+            .iter()
+            .filter_map(|create| if let Create::Watch(subscription) = create { Some(subscription) } else { None })
     }
 
-    /// Creates watches for the added slots and cancels those of the removed ones.
+    /// Creates watches for the added subscriptions and cancels those of the removed ones.
     pub fn apply_changes(&mut self, changes: Changes) -> Result<(), ConnectionError> {
         // Add them all before sending, so that they are notified even if the stream has broken.
-        for slot in changes.added.into_iter().filter(|slot| !slot.is_released()) {
-            self.unanswered.add(Create::Watch(slot));
+        for subscription in changes.added.into_iter().filter(|subscription| !subscription.is_released()) {
+            self.unanswered.add(Create::Watch(subscription));
         }
         let mut sent = self.send_pending();
-        for slot in changes.removed {
+        for subscription in changes.removed {
             // A watch that is not created yet is cancelled when its id arrives.
-            if let Some(id) = slot.id().filter(|id| self.is_registered(*id, &slot)) {
+            if let Some(id) = subscription.id().filter(|id| self.is_registered(*id, &subscription)) {
                 self.registered.remove(&id);
                 sent = sent.and_then(|()| self.open.send(&requests::cancel(id)));
             }
@@ -135,9 +137,9 @@ impl Stream {
         sent
     }
 
-    /// Compares the slot too, because an id from an earlier stream may belong to another watch on this one.
-    fn is_registered(&self, id: i64, slot: &Arc<WatchSlot>) -> bool {
-        self.registered.get(&id).is_some_and(|registered| Arc::ptr_eq(registered, slot))
+    /// Compares the subscription too, because an id from an earlier stream may belong to another watch on this one.
+    fn is_registered(&self, id: i64, subscription: &Arc<Subscription>) -> bool {
+        self.registered.get(&id).is_some_and(|registered| Arc::ptr_eq(registered, subscription))
     }
 
     /// Sends the create requests that may be sent now.
@@ -145,8 +147,8 @@ impl Stream {
         let is_etcd = self.unanswered.uses_requested_ids();
         while let Some((id, create)) = self.unanswered.next_to_send() {
             let request = match create {
-                Create::Watch(slot) => requests::create(id, slot, slot.start_revision),
-                Create::Restart(slot) => requests::create(id, slot, 0),
+                Create::Watch(subscription) => requests::create(id, subscription, subscription.start_revision),
+                Create::Restart(subscription) => requests::create(id, subscription, 0),
                 Create::Probe if is_etcd => requests::empty_probe(id, self.open.key.clone()),
                 Create::Probe => requests::probe(id, self.open.key.clone()),
             };
@@ -200,7 +202,7 @@ impl Stream {
 
     /// Whether a report could move a watch to a revision that the store is known to have.
     pub fn can_advance(&self) -> bool {
-        let mut standings = self.registered.values().map(|slot| slot.standing());
+        let mut standings = self.registered.values().map(|subscription| subscription.standing());
         standings.any(|(complete, is_synced)| complete < self.store_revision && (is_synced || self.rounds.is_ordered()))
     }
 
@@ -210,8 +212,8 @@ impl Stream {
         }
         self.last_round_at = clock::read();
         if self.rounds.is_unanswered() && self.can_advance() {
-            let ahead = self.registered.values().filter(|slot| slot.begin_restart(self.store_revision));
-            ahead.for_each(|slot| self.unanswered.add(Create::Restart(slot.clone())));
+            let ahead = self.registered.values().filter(|subscription| subscription.begin_restart(self.store_revision));
+            ahead.for_each(|subscription| self.unanswered.add(Create::Restart(subscription.clone())));
             self.send_pending()?;
         }
         self.rounds.begin(self.unanswered.next_id(), !self.registered.is_empty() || !self.unanswered.is_empty());
@@ -226,7 +228,7 @@ impl Stream {
     fn end_round(&mut self, store_revision: u64) {
         self.last_round_at = self.last_message_at;
         if let Some(report) = self.rounds.end(store_revision) {
-            self.registered.values().for_each(|slot| slot.on_report(report));
+            self.registered.values().for_each(|subscription| subscription.on_report(report));
         }
     }
 
@@ -246,10 +248,10 @@ impl Stream {
 
     /// Tells the mirrors and watchers that the round which began at this time has not helped.
     pub fn review(&self, at: Moment) {
-        for slot in self.registered.values().filter(|slot| slot.reports != Reports::Changes) {
-            let complete = slot.standing().0;
-            let stuck_reviews = if self.unanswered.uses_requested_ids() { slot.on_review() } else { 0 };
-            let is_due = match slot.reports {
+        for subscription in self.registered.values().filter(|subscription| subscription.reports != Reports::Changes) {
+            let complete = subscription.standing().0;
+            let stuck_reviews = if self.unanswered.uses_requested_ids() { subscription.on_review() } else { 0 };
+            let is_due = match subscription.reports {
                 Reports::Currency => self.commits.current_at(complete.cast_signed()) < Some(at),
                 _ => {
                     let gap = self.store_revision.saturating_sub(complete).cast_signed();
@@ -257,7 +259,7 @@ impl Stream {
                 }
             };
             if is_due {
-                slot.on_unconfirmed(at, stuck_reviews > 0);
+                subscription.on_unconfirmed(at, stuck_reviews > 0);
             }
         }
     }
@@ -281,7 +283,7 @@ impl Stream {
             };
             reach(Branch::WatchMessageIsSkipped);
             self.open.grpc.incoming.skip();
-            if self.registered.get(&id).is_some_and(|slot| slot.front == Front::Kv) {
+            if self.registered.get(&id).is_some_and(|subscription| subscription.front == Front::Kv) {
                 // etcd does not split the first response of a watch that is created while it is busy sending. So the
                 // watcher may ask for fragments only after this message, which the response to a probe follows.
                 self.skipping = Some((id, error));
@@ -304,12 +306,12 @@ impl Stream {
 
     /// Ends one watch with an error.
     fn fail(&mut self, id: i64, error: Error) -> Result<(), ConnectionError> {
-        let Some(slot) = self.registered.remove(&id) else { return Ok(()) };
-        slot.end(SlotEnd::Failed(Arc::new(error.at(self.endpoint.url()))));
+        let Some(subscription) = self.registered.remove(&id) else { return Ok(()) };
+        subscription.end(SubscriptionEnd::Failed(Arc::new(error.at(self.endpoint.url()))));
         self.open.send(&requests::cancel(id))
     }
 
-    /// Decodes a response and routes it to its slot.
+    /// Decodes a response and routes it to its subscription.
     pub fn dispatch(&mut self, message: Bytes, config: &Config) -> Result<Evidence, ConnectionError> {
         self.last_message_at = clock::read();
         if let Some(envelope) = Envelope::of_events(&message) {
@@ -317,11 +319,11 @@ impl Stream {
             self.rounds.on_events(index(envelope.revision));
             let id = envelope.watch_id;
             // The watcher may have left while the response was in flight.
-            let Some(slot) = self.registered.get(&id) else { return Ok(Evidence::Events) };
-            match slot.push_message(message, &envelope, config, self.rounds.is_congested()) {
+            let Some(subscription) = self.registered.get(&id) else { return Ok(Evidence::Events) };
+            match subscription.push_message(message, &envelope, config, self.rounds.is_congested()) {
                 Ok(Ok(())) => {}
                 Ok(Err(TooSlow)) => self.cancel(id)?,
-                Err(why) => self.on_decode_error(id, why, slot.size_limit(config))?,
+                Err(why) => self.on_decode_error(id, why, subscription.size_limit(config))?,
             }
             return Ok(Evidence::Events);
         }
@@ -353,11 +355,11 @@ impl Stream {
             self.end_round(revision);
             return Ok(Evidence::Alive);
         }
-        let Some(slot) = self.registered.get(&response.watch_id) else { return Ok(Evidence::Alive) };
+        let Some(subscription) = self.registered.get(&response.watch_id) else { return Ok(Evidence::Alive) };
         if response.canceled {
-            slot.end(match response.compact_revision {
-                0 => SlotEnd::Interrupted,
-                first => SlotEnd::Compacted(index(first)),
+            subscription.end(match response.compact_revision {
+                0 => SubscriptionEnd::Interrupted,
+                first => SubscriptionEnd::Compacted(index(first)),
             });
             // etcd keeps a compacted watch until it is cancelled, and ignores progress requests meanwhile.
             self.cancel(response.watch_id)?;
@@ -366,7 +368,7 @@ impl Stream {
         if !response.events.is_empty() {
             return Err(ConnectionError::Malformed("events in an encoding that etcd does not use".to_owned()));
         }
-        slot.on_notification(revision);
+        subscription.on_notification(revision);
         Ok(Evidence::Alive)
     }
 
@@ -379,77 +381,79 @@ impl Stream {
         self.rounds.on_created(requested_id);
         self.waiting_since = (!self.unanswered.is_empty()).then_some(self.last_message_at);
         let (header, mut evidence) = (response.header.unwrap_or_default(), Evidence::Alive);
-        if !matches!(&create, Create::Watch(slot) if slot.is_echoed_by(&header)) {
+        if !matches!(&create, Create::Watch(subscription) if subscription.is_echoed_by(&header)) {
             self.store_revision = self.store_revision.max(index(header.revision));
         }
         match (create, response.canceled) {
             (create, true) if refuses_chosen_id(&response.cancel_reason) && self.unanswered.stop_requesting_ids() => {
                 self.unanswered.add(create);
             }
-            (Create::Watch(slot), true) => evidence = self.on_refused(slot, id, &response.cancel_reason),
-            (Create::Probe | Create::Restart(_), true) => {}
-            (Create::Watch(slot), false) if !slot.is_released() => {
-                slot.on_created(id, header, self.endpoint.clone(), self.commits.clone(), self.rounds.owed());
-                self.registered.insert(id, slot);
+            (Create::Watch(subscription), true) => {
+                evidence = self.on_refused(subscription, id, &response.cancel_reason)
             }
-            (Create::Restart(slot), false) => self.on_restarted(slot, id, index(header.revision))?,
+            (Create::Probe | Create::Restart(_), true) => {}
+            (Create::Watch(subscription), false) if !subscription.is_released() => {
+                subscription.on_created(id, header, self.endpoint.clone(), self.commits.clone(), self.rounds.owed());
+                self.registered.insert(id, subscription);
+            }
+            (Create::Restart(subscription), false) => self.on_restarted(subscription, id, index(header.revision))?,
             (Create::Probe | Create::Watch(_), false) => self.open.send(&requests::cancel(id))?,
         }
         self.send_pending().map(|()| evidence)
     }
 
     /// The new watch takes over only if it has missed nothing. Otherwise the store has reached the old one anyway.
-    fn on_restarted(&mut self, slot: Arc<WatchSlot>, id: i64, revision: u64) -> Result<(), ConnectionError> {
+    fn on_restarted(&mut self, subscription: Arc<Subscription>, id: i64, revision: u64) -> Result<(), ConnectionError> {
         // The old watch can get its first event after this response was made, and both would bring it.
-        let is_ahead = revision.max(slot.standing().0) < slot.start_revision;
-        let is_needed = is_ahead && slot.id().is_some_and(|old| self.is_registered(old, &slot));
+        let is_ahead = revision.max(subscription.standing().0) < subscription.start_revision;
+        let is_needed = is_ahead && subscription.id().is_some_and(|old| self.is_registered(old, &subscription));
         if !is_needed {
             return self.open.send(&requests::cancel(id));
         }
         reach(Branch::WatchIsRestartedFromNow);
-        let old = slot.replace_id(id);
-        self.registered.insert(id, slot);
+        let old = subscription.replace_id(id);
+        self.registered.insert(id, subscription);
         old.map_or(Ok(()), |old| self.cancel(old))?;
         if self.unanswered.is_empty() { self.request_progress() } else { Ok(()) }
     }
 
-    fn on_refused(&mut self, slot: Arc<WatchSlot>, id: i64, reason: &str) -> Evidence {
+    fn on_refused(&mut self, subscription: Arc<Subscription>, id: i64, reason: &str) -> Evidence {
         let refusal = parse_refusal(reason);
         // The limit prevents only a quick loop. A stream that has lasted must not keep an outdated login for good.
         let may_log_in_again = self.may_log_in_again || clock::since(self.opened_at) >= STABLE_AFTER;
         if let Some(login) = self.open.grpc.login.as_ref().filter(|_| may_log_in_again) {
             if login.is_outdated(&refusal) {
-                slot.end(SlotEnd::Interrupted);
+                subscription.end(SubscriptionEnd::Interrupted);
                 return Evidence::OutdatedLogin;
             }
             if is_ambiguous(id, login) {
-                self.ambiguous = Some((slot, refusal));
+                self.ambiguous = Some((subscription, refusal));
                 return Evidence::Alive;
             }
         }
-        slot.end(refused_ending(refusal, &self.endpoint));
+        subscription.end(refused_ending(refusal, &self.endpoint));
         Evidence::Alive
     }
 
     /// The refused watch that the caller must explain before it dispatches another response.
-    pub fn ambiguous(&self) -> Option<&WatchSlot> {
-        self.ambiguous.as_ref().map(|(slot, _)| &**slot)
+    pub fn ambiguous(&self) -> Option<&Subscription> {
+        self.ambiguous.as_ref().map(|(subscription, _)| &**subscription)
     }
 
     /// Ends that watch, by default with its refusal.
-    pub fn end_ambiguous(&mut self, ending: Option<SlotEnd>) {
-        if let Some((slot, refusal)) = self.ambiguous.take() {
-            slot.end(ending.unwrap_or_else(|| refused_ending(refusal, &self.endpoint)));
+    pub fn end_ambiguous(&mut self, ending: Option<SubscriptionEnd>) {
+        if let Some((subscription, refusal)) = self.ambiguous.take() {
+            subscription.end(ending.unwrap_or_else(|| refused_ending(refusal, &self.endpoint)));
         }
     }
 
-    /// Ends every slot on the stream.
-    pub fn end(&mut self, ending: &SlotEnd) {
+    /// Ends every subscription on the stream.
+    pub fn end(&mut self, ending: &SubscriptionEnd) {
         let registered = std::mem::take(&mut self.registered).into_values();
-        let ambiguous = self.ambiguous.take().map(|(slot, _)| slot);
-        let watch = |create| if let Create::Watch(slot) = create { Some(slot) } else { None };
+        let ambiguous = self.ambiguous.take().map(|(subscription, _)| subscription);
+        let watch = |create| if let Create::Watch(subscription) = create { Some(subscription) } else { None };
         let others = self.unanswered.drain().filter_map(watch).chain(ambiguous);
-        registered.chain(others).for_each(|slot| slot.end(ending.clone()));
+        registered.chain(others).for_each(|subscription| subscription.end(ending.clone()));
     }
 }
 
@@ -463,6 +467,6 @@ fn peek_watch_id(response: &[u8]) -> i64 {
 /// However the task ends, no watcher is left waiting for it.
 impl Drop for Stream {
     fn drop(&mut self) {
-        self.end(&SlotEnd::Closed);
+        self.end(&SubscriptionEnd::Closed);
     }
 }

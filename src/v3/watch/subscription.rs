@@ -1,4 +1,4 @@
-//! One watcher's slot on the watch stream: the keys it watches and the queue of its updates.
+//! One watcher's subscription on the watch stream: the keys it watches and the queue of its updates.
 
 use std::collections::VecDeque;
 use std::ops::Range;
@@ -23,7 +23,7 @@ use crate::types::kv::watch::{Reports, WatchSettings};
 use crate::v3::decode::{DecodeError, index};
 use crate::v3::messages::ResponseHeader;
 
-/// The limits of a slot's queue. A watcher that exceeds them loses its slot, so that it does not delay the others. They
+/// The limits of a subscription's queue. A watcher that exceeds them loses its subscription, so that it does not delay the others. They
 /// are generous because etcd then has to resend what was dropped. An empty queue accepts a batch of any size.
 const MAX_KEYS_UPDATES: usize = 1024;
 const MAX_KEYS_WEIGHT: usize = 16 << 20;
@@ -48,8 +48,8 @@ pub enum Front {
     Kv,
 }
 
-/// A slot lasts until the stream ends or drops the watch. The watcher then registers a new one from its position.
-pub struct WatchSlot {
+/// A subscription lasts until the stream ends or drops the watch. The watcher then registers a new one from its position.
+pub struct Subscription {
     /// The range of v3 keys to watch.
     pub keys: Range<Bytes>,
     /// 0 means from now on.
@@ -62,14 +62,14 @@ pub struct WatchSlot {
     pub wants_fragments: bool,
     pub reports: Reports,
     pub front: Front,
-    state: Mutex<SlotState>,
+    state: Mutex<State>,
     notify: Notify,
 }
 
 #[derive(Default)]
-struct SlotState {
+struct State {
     /// Each update with its share of `weight`.
-    queue: VecDeque<(SlotUpdate, usize)>,
+    queue: VecDeque<(SubscriptionUpdate, usize)>,
     weight: usize,
     /// The watch id on the stream.
     id: Option<i64>,
@@ -77,12 +77,12 @@ struct SlotState {
     /// Whether the watch was requested anew, from now on.
     is_restarted: bool,
     assembler: Assembler,
-    /// Set once the watcher has given the slot up.
+    /// Set once the watcher has given the subscription up.
     is_released: bool,
 }
 
 /// A message from the stream to a watcher.
-pub enum SlotUpdate {
+pub enum SubscriptionUpdate {
     /// A member has created the watch. Events after the header's revision will follow.
     Created(ResponseHeader, Arc<Endpoint>, Arc<Commits>),
     /// Whole revisions, none of them twice. The keys API also gets empty batches.
@@ -100,12 +100,12 @@ pub enum SlotUpdate {
         /// Whether reports of progress would count for a watch from now on, and do not for this one.
         is_stuck: bool,
     },
-    /// The last update of the slot.
-    Ended(SlotEnd),
+    /// The last update of the subscription.
+    Ended(SubscriptionEnd),
 }
 
 #[derive(Clone)]
-pub enum SlotEnd {
+pub enum SubscriptionEnd {
     /// The stream broke or lost its member.
     Interrupted,
     /// The queue overflowed.
@@ -124,16 +124,16 @@ pub enum SlotEnd {
 #[derive(Debug, PartialEq, Eq)]
 pub struct TooSlow;
 
-impl WatchSlot {
-    pub fn for_keys(keys: Range<Bytes>, start_revision: u64, idle_timeout: Option<Duration>) -> WatchSlot {
+impl Subscription {
+    pub fn for_keys(keys: Range<Bytes>, start_revision: u64, idle_timeout: Option<Duration>) -> Subscription {
         let settings = WatchSettings { prev_kv: true, idle_timeout, ..WatchSettings::default() };
-        WatchSlot { start_revision, front: Front::Keys, ..WatchSlot::for_kv(keys, &settings, true) }
+        Subscription { start_revision, front: Front::Keys, ..Subscription::for_kv(keys, &settings, true) }
     }
 
-    pub fn for_kv(keys: Range<Bytes>, settings: &WatchSettings, wants_fragments: bool) -> WatchSlot {
+    pub fn for_kv(keys: Range<Bytes>, settings: &WatchSettings, wants_fragments: bool) -> Subscription {
         let WatchSettings { after_revision, prev_kv, skip_puts, skip_deletes, idle_timeout, reports, .. } = *settings;
         let start_revision = if after_revision == 0 { 0 } else { index(after_revision) + 1 };
-        WatchSlot {
+        Subscription {
             keys,
             start_revision,
             idle_timeout,
@@ -149,7 +149,7 @@ impl WatchSlot {
     }
 
     /// Waits for the next update. Only the watcher calls this.
-    pub async fn next(&self) -> SlotUpdate {
+    pub async fn next(&self) -> SubscriptionUpdate {
         loop {
             if let Some(update) = self.state().pop() {
                 return update;
@@ -161,7 +161,7 @@ impl WatchSlot {
     /// Takes the next update if it is a batch that has already arrived.
     pub fn next_ready_batch(&self) -> Option<Events> {
         let mut state = self.state();
-        let (SlotUpdate::Batch { events, .. }, _) = state.queue.front_mut()? else { return None };
+        let (SubscriptionUpdate::Batch { events, .. }, _) = state.queue.front_mut()? else { return None };
         let events = std::mem::take(events);
         state.pop();
         Some(events)
@@ -183,7 +183,7 @@ impl WatchSlot {
         state.standing = Standing::new(after, now, self.skip_puts || self.skip_deletes, earlier_reports);
         state.assembler = Assembler::after(i64::try_from(after).unwrap_or(i64::MAX));
         let revision = if self.is_echoed_by(&header) { 0 } else { header.revision };
-        self.push(state, SlotUpdate::Created(ResponseHeader { revision, ..header }, endpoint, commits), 0);
+        self.push(state, SubscriptionUpdate::Created(ResponseHeader { revision, ..header }, endpoint, commits), 0);
     }
 
     /// A grpc-proxy that merges a watch with another one names no cluster, and repeats the requested revision. That
@@ -202,8 +202,8 @@ impl WatchSlot {
         self.state().id.replace(id)
     }
 
-    /// Decodes a message with events, and queues the revisions that it completes. If the queue is full, ends the slot
-    /// with `SlotEnd::TooSlow` instead.
+    /// Decodes a message with events, and queues the revisions that it completes. If the queue is full, ends the subscription
+    /// with `SubscriptionEnd::TooSlow` instead.
     pub fn push_message(
         &self,
         message: Bytes,
@@ -221,10 +221,10 @@ impl WatchSlot {
         // Also reserves room for the reports and the end that may follow.
         if !self.has_room(&state, weight) || state.queue.try_reserve(4).is_err() {
             drop(state);
-            self.end(SlotEnd::TooSlow);
+            self.end(SubscriptionEnd::TooSlow);
             return Ok(Err(TooSlow));
         }
-        let update = SlotUpdate::Batch { events: batch.unwrap_or_default(), cluster_id: envelope.cluster_id };
+        let update = SubscriptionUpdate::Batch { events: batch.unwrap_or_default(), cluster_id: envelope.cluster_id };
         self.push(state, update, weight);
         Ok(Ok(()))
     }
@@ -254,7 +254,7 @@ impl WatchSlot {
         }
     }
 
-    fn has_room(&self, state: &SlotState, weight: usize) -> bool {
+    fn has_room(&self, state: &State, weight: usize) -> bool {
         let (max_updates, max_weight) = match self.front {
             Front::Keys => (MAX_KEYS_UPDATES, MAX_KEYS_WEIGHT),
             Front::Kv => (usize::MAX, MAX_KV_WEIGHT),
@@ -262,13 +262,13 @@ impl WatchSlot {
         state.queue.len() < max_updates && (state.weight == 0 || state.weight.saturating_add(weight) <= max_weight)
     }
 
-    pub fn end(&self, ending: SlotEnd) {
+    pub fn end(&self, ending: SubscriptionEnd) {
         let mut state = self.state();
         state.assembler = Assembler::default();
-        self.push(state, SlotUpdate::Ended(ending), 0);
+        self.push(state, SubscriptionUpdate::Ended(ending), 0);
     }
 
-    fn push(&self, mut state: MutexGuard<'_, SlotState>, update: SlotUpdate, weight: usize) {
+    fn push(&self, mut state: MutexGuard<'_, State>, update: SubscriptionUpdate, weight: usize) {
         state.weight = state.weight.saturating_add(weight);
         state.queue.push_back((update, weight));
         drop(state);
@@ -288,10 +288,10 @@ impl WatchSlot {
     fn advance(&self, new_position: impl FnOnce(&mut Standing) -> Option<u64>) {
         let mut state = self.state();
         if let Some(revision) = new_position(&mut state.standing) {
-            if matches!(state.queue.back(), Some((SlotUpdate::Progress(_), _))) {
+            if matches!(state.queue.back(), Some((SubscriptionUpdate::Progress(_), _))) {
                 state.queue.pop_back();
             }
-            self.push(state, SlotUpdate::Progress(revision.cast_signed()), 0);
+            self.push(state, SubscriptionUpdate::Progress(revision.cast_signed()), 0);
         }
     }
 
@@ -309,11 +309,11 @@ impl WatchSlot {
     pub fn on_unconfirmed(&self, at: Moment, is_stuck: bool) {
         let state = self.state();
         if state.queue.len() < MAX_UPDATES_BEFORE_UNCONFIRMED {
-            self.push(state, SlotUpdate::Unconfirmed { at, is_stuck }, 0);
+            self.push(state, SubscriptionUpdate::Unconfirmed { at, is_stuck }, 0);
         }
     }
 
-    /// Gives the slot up and discards its queue.
+    /// Gives the subscription up and discards its queue.
     pub fn release(&self) {
         let mut state = self.state();
         state.is_released = true;
@@ -328,13 +328,13 @@ impl WatchSlot {
         self.state().id
     }
 
-    fn state(&self) -> MutexGuard<'_, SlotState> {
+    fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl SlotState {
-    fn pop(&mut self) -> Option<SlotUpdate> {
+impl State {
+    fn pop(&mut self) -> Option<SubscriptionUpdate> {
         let (update, weight) = self.queue.pop_front()?;
         self.weight = self.weight.saturating_sub(weight);
         if self.queue.is_empty() {
@@ -350,8 +350,8 @@ fn keys_weight(chunk: &Chunk) -> usize {
     entries.map(|entry| entry.key.len as usize + entry.value.len as usize + KEY_VALUE_WEIGHT).sum()
 }
 
-/// The shortest idle timeout of the slots that are not released.
-pub fn shortest_idle_timeout<'a>(watchers: impl Iterator<Item = &'a Arc<WatchSlot>>) -> Option<Duration> {
+/// The shortest idle timeout of the subscriptions that are not released.
+pub fn shortest_idle_timeout<'a>(watchers: impl Iterator<Item = &'a Arc<Subscription>>) -> Option<Duration> {
     watchers.filter(|watcher| !watcher.is_released()).filter_map(|watcher| watcher.idle_timeout).min()
 }
 
@@ -367,13 +367,13 @@ mod tests {
 
     const MIB: usize = 1 << 20;
 
-    fn of(front: Front) -> WatchSlot {
-        WatchSlot { front, ..WatchSlot::for_keys(Bytes::new()..Bytes::new(), 0, None) }
+    fn of(front: Front) -> Subscription {
+        Subscription { front, ..Subscription::for_keys(Bytes::new()..Bytes::new(), 0, None) }
     }
 
     /// Passes it a message with one put of this many bytes.
     fn put(
-        slot: &WatchSlot,
+        subscription: &Subscription,
         mod_revision: i64,
         bytes: usize,
         fragment: bool,
@@ -383,11 +383,11 @@ mod tests {
         let message = WatchResponse { events, fragment, ..WatchResponse::default() }.encode_to_vec();
         let (envelope, mut config) = (Envelope::of_events(&message).expect("events"), Config::default());
         config.set_max_body(1).expect("a limit");
-        slot.push_message(message.into(), &envelope, &config, false)
+        subscription.push_message(message.into(), &envelope, &config, false)
     }
 
-    fn next(slot: &WatchSlot) -> Option<SlotUpdate> {
-        wait_until(slot.next(), Some(Instant::now()))
+    fn next(subscription: &Subscription) -> Option<SubscriptionUpdate> {
+        wait_until(subscription.next(), Some(Instant::now()))
     }
 
     #[test]
@@ -400,19 +400,26 @@ mod tests {
             (Front::Kv, MIB, 7),
             (Front::Kv, 32 * MIB, 1),
         ] {
-            let slot = of(front);
-            let taken =
-                (1..).take_while(|revision| put(&slot, *revision, bytes, false).expect("valid").is_ok()).count();
+            let subscription = of(front);
+            let taken = (1..)
+                .take_while(|revision| put(&subscription, *revision, bytes, false).expect("valid").is_ok())
+                .count();
             assert_eq!(taken, limit, "of {bytes} bytes");
-            assert_eq!(std::iter::from_fn(|| slot.next_ready_batch()).map(|batch| batch.len()).sum::<usize>(), taken);
-            assert!(matches!(next(&slot), Some(SlotUpdate::Ended(SlotEnd::TooSlow))) && next(&slot).is_none());
+            assert_eq!(
+                std::iter::from_fn(|| subscription.next_ready_batch()).map(|batch| batch.len()).sum::<usize>(),
+                taken
+            );
+            assert!(
+                matches!(next(&subscription), Some(SubscriptionUpdate::Ended(SubscriptionEnd::TooSlow)))
+                    && next(&subscription).is_none()
+            );
         }
     }
 
     #[test]
     fn a_revision_that_never_ends_is_refused_at_the_limit() {
-        let slot = of(Front::Kv);
-        let accepted = (0..100).take_while(|_| matches!(put(&slot, 7, MIB, true), Ok(Ok(()))));
+        let subscription = of(Front::Kv);
+        let accepted = (0..100).take_while(|_| matches!(put(&subscription, 7, MIB, true), Ok(Ok(()))));
         assert_eq!(accepted.count(), MIN_REVISION_LIMIT / MIB);
     }
 

@@ -1,4 +1,4 @@
-//! Follows a range of keys for a native watcher, a mirror or a lock. When its slot ends, as after a reconnect, it
+//! Follows a range of keys for a native watcher, a mirror or a lock. When its subscription ends, as after a reconnect, it
 //! registers a new one from its position. When the history after that position is gone, it reads the state again or
 //! ends.
 
@@ -10,8 +10,8 @@ use super::continuity::{Continuity, Creation, loss_by_compaction};
 use super::history::{History, has_code};
 use super::keeper::register;
 use super::lost::Lost;
-use super::serving::STABLE_AFTER;
-use super::slot::{SlotEnd, SlotUpdate, WatchSlot};
+use super::stream_loop::STABLE_AFTER;
+use super::subscription::{Subscription, SubscriptionEnd, SubscriptionUpdate};
 use crate::cluster::watch::report::RETRY_BACKOFF;
 use crate::common::backoff::Backoff;
 use crate::common::error::{Error, Result};
@@ -51,38 +51,38 @@ pub enum Update {
 }
 
 /// Must run on the background thread. It ignores contexts, and is stopped by dropping it.
-pub struct Follower {
+pub struct KvWatch {
     history: History,
     /// `after_revision` is the position: all changes up to it were returned. It is 0 while it is unknown.
     settings: WatchSettings,
-    slot: Option<Arc<WatchSlot>>,
-    /// An update of the slot that waits for reads. It is kept here so that `next` can be cancelled.
-    unchecked: Option<SlotUpdate>,
+    subscription: Option<Arc<Subscription>>,
+    /// An update of the subscription that waits for reads. It is kept here so that `next` can be cancelled.
+    unchecked: Option<SubscriptionUpdate>,
     continuity: Continuity,
     /// What the last review has found, unless events have followed.
     is_stuck: bool,
     /// The position from which `skip_history` was last tried.
     skipped_from: i64,
-    /// Whether the slot watches from now on although there is a position: see `skip_history`.
+    /// Whether the subscription watches from now on although there is a position: see `skip_history`.
     skips_history: bool,
     wants_fragments: bool,
     /// The responses in a row that were too large.
     oversized: u8,
     pauses: Backoff,
-    /// When the next slot may be registered, or the current one was.
+    /// When the next subscription may be registered, or the current one was.
     register_at: Instant,
     final_error: Option<Error>,
 }
 
-impl Follower {
+impl KvWatch {
     /// Sends nothing.
-    pub fn new(api: &Api, range: &KeyRange<'_>, settings: WatchSettings) -> Result<Follower> {
+    pub fn new(api: &Api, range: &KeyRange<'_>, settings: WatchSettings) -> Result<KvWatch> {
         kv::record_native_call(api);
         let api = Api { caller: api.caller.unbounded(), state: api.state.clone() };
-        Ok(Follower {
+        Ok(KvWatch {
             history: History { api, range: range.try_to_owned()? },
             settings,
-            slot: None,
+            subscription: None,
             unchecked: None,
             continuity: Continuity::new(),
             is_stuck: false,
@@ -108,11 +108,11 @@ impl Follower {
                 return Err(error.clone());
             }
             // Rare paths are boxed to keep the future small, since a watch is mostly idle.
-            let (step, is_paced_by_keeper) = match &self.slot {
+            let (step, is_paced_by_keeper) = match &self.subscription {
                 None => (Box::pin(self.begin()).await, false),
                 Some(_) if self.unchecked.is_some() => (Box::pin(self.check()).await, true),
-                Some(slot) => {
-                    let update = slot.next().await;
+                Some(subscription) => {
+                    let update = subscription.next().await;
                     (self.screen(update), true)
                 }
             };
@@ -120,7 +120,7 @@ impl Follower {
                 Ok(None) => {}
                 Ok(Some(update)) => return Ok(update),
                 // The batch is kept for the next check, since it may have taken long to download.
-                Err(error) if matches!(self.unchecked, Some(SlotUpdate::Batch { .. })) => {
+                Err(error) if matches!(self.unchecked, Some(SubscriptionUpdate::Batch { .. })) => {
                     clock::sleep(MAX_OUTAGE_PAUSE).await;
                     return Err(error);
                 }
@@ -157,7 +157,7 @@ impl Follower {
         }
     }
 
-    /// Reads the state if that is due, and otherwise registers a slot.
+    /// Reads the state if that is due, and otherwise registers a subscription.
     async fn begin(&mut self) -> Result<Option<Update>> {
         faults::here(faults::Site::Follower, &self.history.range.key);
         if self.register_at > clock::read() {
@@ -180,21 +180,21 @@ impl Follower {
         let (key, end) = api.config().namespace.in_store(range)?;
         let after_revision = if self.skips_history { 0 } else { self.position() };
         let settings = WatchSettings { after_revision, ..self.settings };
-        let slot = Arc::new(WatchSlot::for_kv(key.into()..end.into(), &settings, self.wants_fragments));
-        register(api, self.slot.insert(slot).clone());
+        let subscription = Arc::new(Subscription::for_kv(key.into()..end.into(), &settings, self.wants_fragments));
+        register(api, self.subscription.insert(subscription).clone());
         Ok(None)
     }
 
     /// Handles an update, or keeps it for `check`.
-    fn screen(&mut self, update: SlotUpdate) -> Result<Option<Update>> {
+    fn screen(&mut self, update: SubscriptionUpdate) -> Result<Option<Update>> {
         let needs_check = match &update {
-            SlotUpdate::Created(..) => true,
-            SlotUpdate::Batch { events, .. } => self.continuity.needs_check(Some(events), &self.settings),
-            SlotUpdate::Progress(_) | SlotUpdate::Unconfirmed { .. } => {
+            SubscriptionUpdate::Created(..) => true,
+            SubscriptionUpdate::Batch { events, .. } => self.continuity.needs_check(Some(events), &self.settings),
+            SubscriptionUpdate::Progress(_) | SubscriptionUpdate::Unconfirmed { .. } => {
                 self.continuity.needs_check(None, &self.settings)
             }
-            SlotUpdate::Ended(SlotEnd::Compacted(_)) => !self.settings.state,
-            SlotUpdate::Ended(_) => false,
+            SubscriptionUpdate::Ended(SubscriptionEnd::Compacted(_)) => !self.settings.state,
+            SubscriptionUpdate::Ended(_) => false,
         };
         if !needs_check {
             return self.on_update(update);
@@ -204,11 +204,11 @@ impl Follower {
     }
 
     async fn check(&mut self) -> Result<Option<Update>> {
-        if let Some(SlotUpdate::Created(header, _, commits)) = &self.unchecked {
+        if let Some(SubscriptionUpdate::Created(header, _, commits)) = &self.unchecked {
             let (cluster_id, revision, commits) = (header.cluster_id, header.revision, commits.clone());
             return self.on_created(Creation { cluster_id, revision, commits }).await;
         }
-        if let Some(SlotUpdate::Ended(SlotEnd::Compacted(first))) = self.unchecked {
+        if let Some(SubscriptionUpdate::Ended(SubscriptionEnd::Compacted(first))) = self.unchecked {
             reach(Branch::WatchHistoryIsCompacted);
             let lost = loss_by_compaction(&self.history, &self.settings, first.cast_signed()).await;
             return Ok(self.on_lost(lost));
@@ -242,26 +242,26 @@ impl Follower {
         Ok(Some(if is_news { Update::Created(self.position()) } else { Update::Progress(self.position()) }))
     }
 
-    fn on_update(&mut self, update: SlotUpdate) -> Result<Option<Update>> {
+    fn on_update(&mut self, update: SubscriptionUpdate) -> Result<Option<Update>> {
         match update {
-            SlotUpdate::Batch { events, .. } => {
+            SubscriptionUpdate::Batch { events, .. } => {
                 self.pauses.reset();
                 Ok(Some(self.on_events(events)))
             }
-            SlotUpdate::Progress(revision) if revision > self.position() => {
+            SubscriptionUpdate::Progress(revision) if revision > self.position() => {
                 self.settings.after_revision = revision;
                 self.continuity.on_progress();
                 Ok(Some(Update::Progress(revision)))
             }
-            SlotUpdate::Unconfirmed { at, is_stuck } => {
+            SubscriptionUpdate::Unconfirmed { at, is_stuck } => {
                 self.is_stuck = is_stuck;
                 if self.settings.reports == Reports::Progress && self.skipped_from != self.position() {
                     self.skip_history();
                 }
                 Ok(Some(Update::Unconfirmed(at)))
             }
-            SlotUpdate::Ended(ending) => self.on_end(ending),
-            SlotUpdate::Created(..) | SlotUpdate::Progress(_) => Ok(None),
+            SubscriptionUpdate::Ended(ending) => self.on_end(ending),
+            SubscriptionUpdate::Created(..) | SubscriptionUpdate::Progress(_) => Ok(None),
         }
     }
 
@@ -274,12 +274,12 @@ impl Follower {
         Update::Events(events)
     }
 
-    fn on_end(&mut self, ending: SlotEnd) -> Result<Option<Update>> {
+    fn on_end(&mut self, ending: SubscriptionEnd) -> Result<Option<Update>> {
         let was_stable = clock::since(self.register_at) >= STABLE_AFTER;
         self.release();
         match ending {
-            SlotEnd::TooSlow => reach(Branch::WatcherIsTooSlow),
-            SlotEnd::Interrupted => {
+            SubscriptionEnd::TooSlow => reach(Branch::WatcherIsTooSlow),
+            SubscriptionEnd::Interrupted => {
                 self.continuity.was_interrupted = true;
                 if was_stable {
                     self.pauses.reset()
@@ -288,11 +288,11 @@ impl Follower {
                 }
                 return Ok((self.settings.reports == Reports::Currency).then_some(Update::Interrupted));
             }
-            SlotEnd::Compacted(first) => {
+            SubscriptionEnd::Compacted(first) => {
                 reach(Branch::WatchHistoryIsCompacted);
                 return Ok(self.on_lost(Lost::Compacted { first: first.cast_signed() }));
             }
-            SlotEnd::Failed(error) => match error.status() {
+            SubscriptionEnd::Failed(error) => match error.status() {
                 Status::TooLarge | Status::NoMemory if self.oversized < FRAGMENT_TRIES => {
                     self.oversized += 1;
                     self.wants_fragments = true;
@@ -301,7 +301,7 @@ impl Follower {
                 Status::TooLarge if self.settings.state => self.forget_position(),
                 _ => return Err((*error).clone()),
             },
-            SlotEnd::Refused(refused) => {
+            SubscriptionEnd::Refused(refused) => {
                 let (mut refusal, url) = (refused.0.clone(), refused.1.endpoint().unwrap_or_default());
                 // etcd quotes the text as "rpc error: code = ... desc = ...".
                 if let Some((_, text)) = refused.0.message.split_once(" desc = ") {
@@ -309,7 +309,7 @@ impl Follower {
                 }
                 return Err(refusal::numbered_at(refusal, url, Status::Api));
             }
-            SlotEnd::Closed => {
+            SubscriptionEnd::Closed => {
                 let panic = self.history.api.cluster().poison.check().err();
                 self.final_error = panic.or_else(|| Some(Error::new(Status::Closed, "the client was closed")));
             }
@@ -333,7 +333,7 @@ impl Follower {
         self.settings.after_revision = 0;
     }
 
-    /// Gives the slot up, and delays the next one.
+    /// Gives the subscription up, and delays the next one.
     fn pause(&mut self, is_short: bool) {
         self.release();
         self.continuity.was_interrupted = true;
@@ -343,13 +343,13 @@ impl Follower {
 
     fn release(&mut self) {
         (self.unchecked, self.is_stuck, self.skips_history) = (None, false, false);
-        if let Some(slot) = self.slot.take() {
-            self.history.api.state.watches.remove(slot);
+        if let Some(subscription) = self.subscription.take() {
+            self.history.api.state.watches.remove(subscription);
         }
     }
 }
 
-impl Drop for Follower {
+impl Drop for KvWatch {
     fn drop(&mut self) {
         self.release();
     }

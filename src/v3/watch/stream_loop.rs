@@ -10,9 +10,9 @@ use super::checks::{Checks, response_timeout};
 use super::refusals::{Cause, Oversized, find_cause};
 use super::reporting::{Finding, Reporting};
 use super::requests::response_limit;
-use super::slot::{SlotEnd, WatchSlot, shortest_idle_timeout};
-use super::slots::Changes;
 use super::stream::{Evidence, Stream};
+use super::subscription::{Subscription, SubscriptionEnd, shortest_idle_timeout};
+use super::subscriptions::Changes;
 use crate::common::error::Error;
 use crate::common::status::Status;
 use crate::net::grpc::call::CallResult;
@@ -98,7 +98,7 @@ impl<'a> StreamLoop<'a> {
     }
 
     /// Runs until the stream ends. `added` holds the initial watchers.
-    pub async fn serve(&mut self, added: Vec<Arc<WatchSlot>>) -> StreamEnd {
+    pub async fn serve(&mut self, added: Vec<Arc<Subscription>>) -> StreamEnd {
         // The fate of this request, on a stream without watches, shows what the server's reports are worth.
         let mut sent = self.stream.request_progress();
         let mut changes = Changes { added, removed: Vec::new() };
@@ -125,7 +125,8 @@ impl<'a> StreamLoop<'a> {
         self.oversized.into_iter().for_each(|oversized| oversized.turn_away(&mut changes.added));
         let idle_timeouts = [self.checks.idle_timeout(), shortest_idle_timeout(changes.added.iter())];
         self.checks.set_idle_timeout(idle_timeouts.into_iter().flatten().min(), self.stream);
-        self.reporting.reports = changes.added.iter().map(|slot| slot.reports).fold(self.reporting.reports, Ord::max);
+        self.reporting.reports =
+            changes.added.iter().map(|subscription| subscription.reports).fold(self.reporting.reports, Ord::max);
         self.stream.apply_changes(changes)?;
         self.unneeded_since = match self.stream.has_watchers() {
             true => None,
@@ -136,11 +137,11 @@ impl<'a> StreamLoop<'a> {
 
     /// Ends the watch whose refusal was ambiguous, unless a new login can help it.
     async fn is_login_outdated(&mut self) -> bool {
-        let Some(slot) = self.stream.ambiguous() else { return false };
-        match find_cause(self.api, self.stream, slot, response_timeout(self.checks.idle_timeout())).await {
+        let Some(subscription) = self.stream.ambiguous() else { return false };
+        match find_cause(self.api, self.stream, subscription, response_timeout(self.checks.idle_timeout())).await {
             Ok(Cause::Login) => return true,
             Ok(Cause::Permission) => self.stream.end_ambiguous(None),
-            Err(error) => self.stream.end_ambiguous(Some(SlotEnd::Failed(Arc::new(error)))),
+            Err(error) => self.stream.end_ambiguous(Some(SubscriptionEnd::Failed(Arc::new(error)))),
         }
         false
     }
@@ -220,7 +221,8 @@ impl<'a> StreamLoop<'a> {
             return Err(StreamEnd::Unneeded);
         }
         self.checks.set_idle_timeout(shortest_idle_timeout(self.stream.watchers()), self.stream);
-        self.reporting.reports = self.stream.watchers().map(|slot| slot.reports).fold(Reports::Changes, Ord::max);
+        self.reporting.reports =
+            self.stream.watchers().map(|subscription| subscription.reports).fold(Reports::Changes, Ord::max);
         if self.next_report().is_some_and(|at| now >= at) {
             let reported = self.reporting.on_timer(self.api, self.stream, self.checks.max_silence());
             reported.map_err(|error| self.on_error(error))?;

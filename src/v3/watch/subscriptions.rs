@@ -1,0 +1,128 @@
+//! Passes added and removed watch subscriptions from a client's watchers to its keeper.
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use tokio::sync::Notify;
+
+use super::keeper::Setbacks;
+use super::subscription::{Subscription, shortest_idle_timeout};
+
+#[derive(Default)]
+pub struct Subscriptions {
+    state: Mutex<State>,
+    changed: Notify,
+}
+
+#[derive(Default)]
+struct State {
+    changes: Changes,
+    /// Whether a keeper task is running.
+    has_keeper: bool,
+    /// What the last keeper has left for the next one.
+    setbacks: Option<Setbacks>,
+}
+
+/// The changes since the last `Subscriptions::take`.
+#[derive(Default)]
+pub struct Changes {
+    pub added: Vec<Arc<Subscription>>,
+    pub removed: Vec<Arc<Subscription>>,
+}
+
+impl Subscriptions {
+    /// Returns true if the caller has to start a keeper.
+    #[must_use]
+    pub fn add(&self, subscription: Arc<Subscription>) -> bool {
+        let mut state = self.state();
+        state.changes.added.push(subscription);
+        let is_first = !std::mem::replace(&mut state.has_keeper, true);
+        drop(state);
+        self.changed.notify_one();
+        is_first
+    }
+
+    pub fn remove(&self, subscription: Arc<Subscription>) {
+        subscription.release();
+        let mut state = self.state();
+        if state.has_keeper {
+            state.changes.removed.push(subscription);
+            drop(state);
+            self.changed.notify_one();
+        }
+    }
+
+    pub fn take(&self) -> Changes {
+        std::mem::take(&mut self.state().changes)
+    }
+
+    /// The shortest idle timeout of the added subscriptions that the keeper has not taken yet.
+    pub fn shortest_idle_timeout(&self) -> Option<Duration> {
+        shortest_idle_timeout(self.state().changes.added.iter())
+    }
+
+    /// Waits until a subscription is added or removed.
+    pub async fn changed(&self) {
+        self.changed.notified().await;
+    }
+
+    /// Called by a keeper that has no subscriptions. Returns true if none was added meanwhile, so that it may exit.
+    pub fn try_stop_keeper(&self) -> bool {
+        let mut state = self.state();
+        state.has_keeper = !state.changes.added.is_empty();
+        !state.has_keeper
+    }
+
+    /// Returns what was there before.
+    pub fn replace_setbacks(&self, setbacks: Option<Setbacks>) -> Option<Setbacks> {
+        std::mem::replace(&mut self.state().setbacks, setbacks)
+    }
+
+    /// Records that the keeper ended early. Returns the changes that it did not take.
+    pub fn abandon(&self) -> Changes {
+        let mut state = self.state();
+        state.has_keeper = false;
+        std::mem::take(&mut state.changes)
+    }
+
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn subscription() -> Arc<Subscription> {
+        Arc::new(Subscription::for_keys(bytes::Bytes::new()..bytes::Bytes::new(), 0, None))
+    }
+
+    #[test]
+    fn whoever_has_left_already_hurries_nobody() {
+        let subscriptions = Subscriptions::default();
+        let with_timeout =
+            |idle_timeout| Arc::new(Subscription::for_keys(bytes::Bytes::new()..bytes::Bytes::new(), 0, idle_timeout));
+        let [short, long] = [1, 2].map(|seconds| with_timeout(Some(Duration::from_secs(seconds))));
+        assert!(subscriptions.add(short.clone()) && !subscriptions.add(long));
+        assert_eq!(subscriptions.shortest_idle_timeout(), Some(Duration::from_secs(1)));
+        subscriptions.remove(short);
+        assert_eq!(subscriptions.shortest_idle_timeout(), Some(Duration::from_secs(2)));
+    }
+
+    #[test]
+    fn the_first_watcher_starts_a_task_and_the_last_one_ends_it() {
+        let subscriptions = Subscriptions::default();
+        let first = subscription();
+        assert!(subscriptions.add(first.clone()));
+        assert!(!subscriptions.try_stop_keeper(), "one has come");
+        assert!(!subscriptions.add(subscription()));
+        assert_eq!(subscriptions.take().added.len(), 2);
+        subscriptions.remove(first.clone());
+        assert!(first.is_released() && subscriptions.take().removed.len() == 1);
+        assert!(subscriptions.try_stop_keeper());
+        subscriptions.remove(subscription());
+        assert!(subscriptions.take().removed.is_empty(), "nobody would take it");
+        assert!(subscriptions.add(subscription()), "another task");
+    }
+}
