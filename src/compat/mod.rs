@@ -5,7 +5,7 @@
 //! (the task of a watcher).
 //!
 //! Start reading at `members.rs`, the simplest API, and `unary.rs`, which runs calls of one request. `keys/mod.rs` is
-//! the entry point of get, set and delete. `watch/follower.rs` resumes a watch after a reconnect. `auth/roles.rs` and
+//! the entry point of get, set and delete. `watch/mod.rs` resumes a watch after a reconnect. `auth/roles.rs` and
 //! `auth/key_range.rs` translate v2's permissions for v3.
 #![forbid(unsafe_code)]
 

@@ -40,7 +40,7 @@ impl WatchTask {
             .await;
         }
         let state = dispatcher.state.compat.clone();
-        match compat::watch::follower::CompatWatch::new(dispatcher.into_v3(), state, key, options, events.clone()) {
+        match compat::watch::CompatWatch::new(dispatcher.into_v3(), state, key, options, events.clone()) {
             Ok(mut follower) => Box::pin(async move { follower.run().await }).await,
             // The keys prefix is valid only on v2.
             Err(error) => {

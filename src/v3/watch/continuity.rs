@@ -4,24 +4,33 @@
 //! Another cluster id or a lower revision is certain. Any new stream may lead to a restored cluster: a watcher with a
 //! state then compares its `Summary`, and a lock or registration is told to read its keys again.
 
+use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::commits::{Commits, Moment};
-use super::history::History;
-use super::lost::Lost;
-use super::summary::{Comparison, Summary};
-use crate::common::error::Result;
+use super::reads::{History, newer_than};
+use crate::common::error::{Error, Result, ServerError};
+use crate::common::key_value::Entry;
+use crate::common::memory;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
+use crate::net::grpc::status::Code;
 use crate::types::kv::events::Events;
+use crate::types::kv::options::{Query, Sort, SortField};
 use crate::types::kv::watch::{Reports, WatchSettings};
+use crate::v3::decode::index;
+use crate::v3::refusal_code::RefusalCode;
 
 /// etcd compares a range in one request, which may never end in time for more keys than this. A state comes in pages.
 const MANY_KEYS: i64 = 50_000;
 
 /// No cluster is replaced faster.
 const MIN_RESTORE_TIME: Duration = Duration::from_millis(500);
+
+/// An earlier delete that is missing shows in the number of keys, unless another has made up for it.
+const MAX_DELETES: usize = 4;
+const COMPARED_VALUE_LEN: usize = 64;
 
 /// A member's response to the request for a watch.
 #[derive(Clone)]
@@ -215,4 +224,178 @@ fn rereads(settings: &WatchSettings) -> bool {
 /// A server that refuses these reads can still serve the watch.
 fn unless_refused(found: Result<Option<Lost>>) -> Result<Option<Lost>> {
     found.or_else(|error| if error.status() == Status::Cluster { Err(error) } else { Ok(None) })
+}
+
+/// How a watch has lost the history after its position.
+#[derive(Clone, Copy)]
+pub enum Lost {
+    /// The history begins at revision `first`.
+    Compacted {
+        first: i64,
+    },
+    /// An old server has compacted at this revision, and so erased any deletes in it.
+    ErasedDeletes {
+        revision: i64,
+    },
+    /// The cluster has only reached revision `current`.
+    Future {
+        current: i64,
+    },
+    OtherCluster,
+}
+
+impl Lost {
+    pub fn error(self, position: i64) -> Error {
+        let why = match self {
+            Lost::Compacted { first } => format!("the history has been compacted at revision {first}"),
+            Lost::ErasedDeletes { revision } => {
+                format!("the history has been compacted at revision {revision}, whose deletes this etcd erases")
+            }
+            Lost::Future { current } => {
+                format!("the cluster is only at revision {current}, and may have been restored")
+            }
+            Lost::OtherCluster => "the cluster has been replaced".to_owned(),
+        };
+        let (code, what, index) = match self {
+            Lost::Compacted { first } => (RefusalCode::Compacted, "has been compacted", index(first - 1)),
+            Lost::ErasedDeletes { revision } => (RefusalCode::Compacted, "has been compacted", index(revision)),
+            _ => (RefusalCode::FutureRevision, "is a future revision", 0),
+        };
+        let text = format!(
+            "the watch cannot continue after revision {position}: {why}; read the keys and watch again, as \
+             etcd_kv_watcher_options_set_state does"
+        );
+        let message = format!("etcdserver: mvcc: required revision {what}");
+        let server = ServerError { code: code.number(), message, cause: String::new(), index };
+        Error::new(Status::Api, text).with_server(server).with_grpc_code(Code::OUT_OF_RANGE.0)
+    }
+}
+
+/// What a watcher with a state remembers of its keys, to notice after a reconnect that history has gone back.
+///
+/// A cluster that is restored or rebuilt can have the same id, and a higher revision than before. Its keys at the
+/// watcher's position then differ in one of four ways: the newest put is missing, a key is newer than that, a later
+/// delete is missing, or their number differs.
+#[derive(Default)]
+struct Summary {
+    /// None if the watcher does not see all changes, or has not seen the beginning.
+    count: Option<i64>,
+    newest_put: Option<KnownPut>,
+    /// The last keys that were deleted since that put.
+    deleted: VecDeque<Vec<u8>>,
+}
+
+struct KnownPut {
+    key: Vec<u8>,
+    value_start: Vec<u8>,
+    mod_revision: i64,
+    /// A revision at which the key had this value.
+    seen_at: i64,
+    is_deleted: bool,
+}
+
+#[derive(PartialEq, Eq)]
+enum Comparison {
+    Same,
+    Different,
+    /// The revision has been compacted.
+    Impossible,
+    /// The summary knows too little.
+    Undecided,
+}
+
+impl Summary {
+    /// For a watcher that resumes at `revision` without a state.
+    async fn read(history: &History, revision: i64) -> Result<Option<Summary>> {
+        let sort = Some(Sort { field: SortField::ModRevision, descending: true });
+        let found = history.get_range(Query { revision, sort, limit: 1, ..Query::default() }).await?;
+        Ok(found.and_then(|found| {
+            let newest_put = match found.root.entries.first() {
+                Some(entry) => Some(KnownPut::of(entry, &found.buffer, revision)?),
+                None => None,
+            };
+            Some(Summary { count: Some(found.root.count), newest_put, deleted: VecDeque::new() })
+        }))
+    }
+
+    fn count(&self) -> Option<i64> {
+        self.count
+    }
+
+    /// Without memory for a key, it forgets what it knew.
+    fn record(&mut self, events: &Events, is_filtered: bool) {
+        if events.is_state {
+            *self = Summary { count: (!is_filtered).then_some(events.len() as i64), ..Summary::default() };
+        }
+        if self.try_record(events).is_none() {
+            *self = Summary::default();
+        }
+    }
+
+    fn try_record(&mut self, events: &Events) -> Option<()> {
+        let puts = events.iter().filter(|event| !event.is_delete);
+        if let Some(put) = puts.max_by_key(|put| put.entry.mod_revision) {
+            let seen_at = if events.is_state { events.revision } else { put.entry.mod_revision };
+            self.newest_put = Some(KnownPut::of(put.entry, put.buffer, seen_at)?);
+            self.deleted.clear();
+        }
+        let Some(count) = self.count.as_mut().filter(|_| !events.is_state) else { return Some(()) };
+        for event in events.iter() {
+            let is_new = !event.is_delete && event.entry.create_revision == event.entry.mod_revision;
+            *count += i64::from(is_new) - i64::from(event.is_delete);
+            if let Some(put) = self.newest_put.as_mut().filter(|put| event.entry.mod_revision > put.mod_revision) {
+                put.is_deleted |= put.key == event.key();
+            }
+        }
+        let newest = self.newest_put.as_ref().map_or(0, |put| put.mod_revision);
+        for delete in events.iter().rev().filter(|event| event.entry.mod_revision > newest).take(MAX_DELETES) {
+            self.deleted.truncate(MAX_DELETES - 1);
+            self.deleted.push_front(memory::copy_bytes(delete.key(), "a key").ok()?);
+        }
+        Some(())
+    }
+
+    /// Compares it with the cluster's keys at `revision`.
+    async fn compare(&self, history: &History, revision: i64) -> Result<Comparison> {
+        let newest = self.newest_put.as_ref().map_or(0, |put| put.mod_revision);
+        if let Some(count) = self.count {
+            let found = history.get_range(newer_than(newest, revision)).await?;
+            let Some(found) = found else { return Ok(Comparison::Impossible) };
+            if found.root.count != count || found.root.entries.iter().any(|entry| entry.mod_revision > newest) {
+                return Ok(Comparison::Different);
+            }
+        }
+        if let Some(put) = &self.newest_put {
+            // The later revision is less likely to be compacted.
+            let seen_at = if self.count.is_some() && !put.is_deleted { revision } else { put.seen_at };
+            if put.is_missing(history, seen_at).await? {
+                return Ok(Comparison::Different);
+            }
+        }
+        for key in &self.deleted {
+            let found = history.get_key(key, Query { revision, count_only: true, ..Query::default() }).await?;
+            if found.is_some_and(|found| found.root.count > 0) {
+                return Ok(Comparison::Different);
+            }
+        }
+        Ok(if self.count.is_some() { Comparison::Same } else { Comparison::Undecided })
+    }
+}
+
+impl KnownPut {
+    fn of(put: &Entry, buffer: &[u8], seen_at: i64) -> Option<KnownPut> {
+        let (key, value) = (memory::copy_bytes(put.key.of(buffer), "a key").ok()?, put.value.of(buffer));
+        let value_start = value.get(..COMPARED_VALUE_LEN).unwrap_or(value).to_vec();
+        Some(KnownPut { key, value_start, mod_revision: put.mod_revision, seen_at, is_deleted: false })
+    }
+
+    /// Returns false if the history is too short to tell.
+    async fn is_missing(&self, history: &History, revision: i64) -> Result<bool> {
+        let found = history.get_key(&self.key, Query { revision, ..Query::default() }).await?;
+        Ok(found.filter(|found| found.root.revision >= revision).is_some_and(|found| {
+            !found.root.entries.iter().any(|entry| {
+                entry.mod_revision == self.mod_revision && entry.value.of(&found.buffer).starts_with(&self.value_start)
+            })
+        }))
+    }
 }

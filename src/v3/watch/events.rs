@@ -1,16 +1,17 @@
-//! Decodes the events of a watch. As in `v3/kv/decode.rs`, keys and values stay in the received buffer.
+//! Turns the messages of a watch into batches of whole revisions, none of them twice. As in `v3/kv/decode.rs`, keys and
+//! values stay in the received buffer.
 
 use bytes::Bytes;
 
+use crate::common::error::Error;
 use crate::common::key_value::Entry;
 use crate::common::memory;
-use crate::types::kv::events::{Chunk, EVENTS};
+use crate::common::simulation::{Branch, reach};
+use crate::types::kv::events::{Chunk, EVENTS, Events};
 use crate::v3::decode::DecodeError;
 use crate::v3::kv::decode::{into_mutable, invalid_field, malformed, read_entry, terminate_entry};
 use crate::v3::kv::reader::Field::{Delimited, Number};
 use crate::v3::kv::reader::Reader;
-
-type Result<T> = std::result::Result<T, DecodeError>;
 
 /// The fields of a `WatchResponse` besides its events.
 #[derive(Debug, Default, Clone, Copy)]
@@ -65,7 +66,7 @@ pub struct EventDecoder<'a> {
 
 impl EventDecoder<'_> {
     /// Decodes a message of `count` events. In the result, revisions never fall.
-    pub fn decode(&self, message: Bytes, count: usize) -> Result<Chunk> {
+    pub fn decode(&self, message: Bytes, count: usize) -> Result<Chunk, DecodeError> {
         let entries = memory::vec_with_capacity(count, EVENTS).map_err(DecodeError::Failed)?;
         let mut chunk = Chunk { entries, ..Chunk::default() };
         let mut reader = Reader::new(&message).ok_or(DecodeError::TooLarge)?;
@@ -81,7 +82,7 @@ impl EventDecoder<'_> {
         Ok(Chunk { buffer: buffer.freeze(), ..chunk })
     }
 
-    fn add_event(&self, mut reader: Reader<'_>, chunk: &mut Chunk) -> Result<()> {
+    fn add_event(&self, mut reader: Reader<'_>, chunk: &mut Chunk) -> Result<(), DecodeError> {
         let (mut is_delete, mut entry, mut previous) = (false, Entry::default(), Entry::default());
         while !reader.is_empty() {
             match reader.field().ok_or_else(invalid_field)? {
@@ -111,7 +112,12 @@ impl EventDecoder<'_> {
 }
 
 /// Adds the row at `index` to a table that stays empty as long as all rows have the default value.
-fn push_sparse<T: Copy + Default + Eq>(table: &mut Vec<T>, row: T, index: usize, capacity: usize) -> Result<()> {
+fn push_sparse<T: Copy + Default + Eq>(
+    table: &mut Vec<T>,
+    row: T,
+    index: usize,
+    capacity: usize,
+) -> Result<(), DecodeError> {
     if table.is_empty() {
         if row == T::default() {
             return Ok(());
@@ -121,4 +127,73 @@ fn push_sparse<T: Copy + Default + Eq>(table: &mut Vec<T>, row: T, index: usize,
     }
     table.push(row);
     Ok(())
+}
+
+/// Joins fragments, between which etcd may split a revision.
+#[derive(Default)]
+pub struct Assembler {
+    /// The events up to this revision have been passed on. A member that lags or has received a snapshot may send them
+    /// again.
+    complete: i64,
+    /// The events of the one revision that the next fragment may continue, and their size in memory.
+    unfinished: Vec<Chunk>,
+    unfinished_weight: usize,
+}
+
+impl Assembler {
+    pub fn after(revision: i64) -> Assembler {
+        Assembler { complete: revision, ..Assembler::default() }
+    }
+
+    pub fn complete(&self) -> i64 {
+        self.complete
+    }
+
+    pub fn unfinished_weight(&self) -> usize {
+        self.unfinished_weight
+    }
+
+    /// Takes the events after `complete` of one message, and returns the revisions that they complete.
+    pub fn add(&mut self, mut chunk: Chunk, is_fragment: bool) -> Result<Option<Events>, Error> {
+        if !is_fragment {
+            self.push(chunk)?;
+            return Ok(self.finish());
+        }
+        reach(Branch::WatchHasFragments);
+        let Some((_, last)) = chunk.revisions() else { return Ok(None) };
+        let mut batch = None;
+        if self.unfinished_revision() != Some(last) {
+            let start = chunk.entries.partition_point(|entry| entry.mod_revision < last);
+            let tail = chunk.split_off(start)?;
+            self.push(std::mem::replace(&mut chunk, tail))?;
+            batch = self.finish();
+            self.complete = last - 1;
+        }
+        self.push(chunk)?;
+        Ok(batch)
+    }
+
+    fn finish(&mut self) -> Option<Events> {
+        self.complete = self.unfinished_revision()?;
+        self.unfinished_weight = 0;
+        Some(Events { is_state: false, revision: self.complete, chunks: std::mem::take(&mut self.unfinished) })
+    }
+
+    fn unfinished_revision(&self) -> Option<i64> {
+        Some(self.unfinished.last()?.revisions()?.1)
+    }
+
+    fn push(&mut self, chunk: Chunk) -> Result<(), Error> {
+        if chunk.entries.is_empty() {
+            return Ok(());
+        }
+        match self.unfinished.len() {
+            // Most batches have one chunk.
+            0 => self.unfinished.reserve_exact(1),
+            _ => memory::reserve(&mut self.unfinished, 1, EVENTS)?,
+        }
+        self.unfinished_weight = self.unfinished_weight.saturating_add(chunk.weight());
+        self.unfinished.push(chunk);
+        Ok(())
+    }
 }

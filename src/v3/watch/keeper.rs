@@ -1,33 +1,48 @@
 //! The task that keeps a client's watch stream open while there are watchers. It reconnects when the stream ends, at
-//! another endpoint if necessary.
+//! another endpoint if necessary. `StreamAttempt` opens the stream at one endpoint.
 //!
-//! The keeper does not restore the watches. Each watcher registers again from its own position, in
-//! `kv_watch.rs` or `compat/watch/follower.rs`.
+//! The keeper does not restore the watches. Each watcher subscribes again from its own position.
 
+use std::pin::pin;
 use std::sync::{Arc, OnceLock};
+use std::task::Poll;
 use std::time::{Duration, Instant};
 
-use super::connect::{OpenStream, StreamAttempt};
-use super::refusals::Oversized;
+use bytes::Bytes;
+
+use super::checks::response_timeout;
+use super::refusals::{Oversized, parse_refusal};
+use super::requests;
+use super::requests::{FIRST_ID, MIN_RESPONSE_LIMIT, response_limit};
+use super::side_read::is_undelivered;
 use super::stream::Stream;
-use super::stream_loop::{StreamEnd, StreamLoop};
+use super::stream_loop::{STABLE_AFTER, StreamEnd, StreamLoop};
 use super::subscription::{Subscription, SubscriptionEnd, shortest_idle_timeout};
+use crate::cluster::attempt::{Attempt, Failed};
 use crate::cluster::attempt_loop::run_attempts;
 use crate::cluster::call_log::CallLog;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::failover::Limits;
 use crate::cluster::watch::failures::Failures;
 use crate::common::backoff::Backoff;
-use crate::common::error::{Effect, Error, Result};
+use crate::common::error::{Effect, Error};
 use crate::common::log::Level;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
+use crate::net::deadline::Budget;
+use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::status::Refusal;
+use crate::net::grpc::streaming::Next;
+use crate::net::progress::Progress;
 use crate::rt;
 use crate::rt::clock;
-use crate::v3::Api;
-use crate::v3::login::Login;
+use crate::rt::future::{First, first};
+use crate::v3::endpoint_session::{EndpointSession, Interrupted, MAX_RENEWALS};
+use crate::v3::login::{Login, held_refusal};
 use crate::v3::maintenance::ABSENT_KEY;
+use crate::v3::messages::{WatchRequest, WatchResponse};
+use crate::v3::stream::{Purpose, Stream as GrpcStream};
+use crate::v3::{Api, decode, method, refusal};
 
 /// The pauses between streams that make no progress. A watcher whose reader is waiting registers again at once.
 const PAUSES: Backoff = Backoff::between(Duration::from_millis(50), Duration::from_secs(3));
@@ -41,6 +56,13 @@ const MAX_PROBE_KEY_LEN: usize = 64 << 10;
 /// The limit of new logins in a row without progress on a stream. One is enough unless users or roles are being
 /// changed.
 const MAX_LOGINS_IN_A_ROW: u32 = 3;
+
+/// How often a stream is opened again at a proxy that has chosen a dead member. Each time costs a connection.
+const MAX_UNDELIVERED: u32 = 4;
+
+/// After this time, a client with one endpoint opens a second stream. A proxy that takes its members in turn could
+/// otherwise give each new stream to the same silent one.
+const HEDGE_AFTER: Duration = Duration::from_secs(2);
 
 pub struct Keeper {
     api: Api,
@@ -130,7 +152,7 @@ impl Keeper {
 
     /// Opens one stream and serves it until it ends. Returns whether the next may be opened at once, or an error if
     /// every endpoint has failed.
-    async fn stream_once(&mut self) -> Result<bool> {
+    async fn stream_once(&mut self) -> Result<bool, Error> {
         let (open, endpoint) = Box::pin(self.open()).await?;
         // Opening consumed the notification for the subscriptions added meanwhile, so take them now.
         self.waiting.extend(self.api.state.watches.take().added);
@@ -192,7 +214,7 @@ impl Keeper {
         failed.map(|()| progressed)
     }
 
-    async fn open(&mut self) -> Result<(OpenStream, Arc<Endpoint>)> {
+    async fn open(&mut self) -> Result<(OpenStream, Arc<Endpoint>), Error> {
         let config = self.api.config();
         let idle_timeout = shortest_idle_timeout(self.waiting.iter());
         let outdated = self.setbacks.outdated.take();
@@ -213,8 +235,159 @@ impl Keeper {
         self.api.config().log.write(Level::Warn, &format!("watch stream: {}", error.message()));
     }
 
-    fn fail_over(&mut self, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
+    fn fail_over(&mut self, error: Error, endpoint: &Arc<Endpoint>) -> Result<(), Error> {
         self.log(&error);
         self.setbacks.failures.fail_over(self.api.cluster(), error, endpoint)
+    }
+}
+
+enum Start {
+    Open(Box<OpenStream>),
+    /// The member no longer accepts the login.
+    OutdatedLogin(Refusal),
+    /// A proxy could not pass the stream on.
+    Undelivered(Failed),
+}
+
+/// A stream on which the member has responded.
+pub struct OpenStream {
+    pub grpc: GrpcStream,
+    /// A key for probes. The user may watch it, unless the user may watch nothing.
+    pub key: Bytes,
+    /// 0 if the server does not tell.
+    pub cluster_id: u64,
+    /// Whether the server gave a watch the requested id.
+    pub uses_requested_ids: bool,
+}
+
+impl OpenStream {
+    pub fn send(&mut self, request: &WatchRequest) -> Result<(), ConnectionError> {
+        self.grpc.send(request)
+    }
+}
+
+/// Opens the stream at one endpoint.
+struct StreamAttempt<'a> {
+    api: &'a Api,
+    /// The shortest idle timeout of the waiting watchers.
+    idle_timeout: Option<Duration>,
+    /// The key of one of the waiting watchers.
+    key: &'a Bytes,
+    /// A login that a member has just rejected.
+    outdated: Option<&'a Arc<Login>>,
+    /// Set if etcd refuses the login.
+    login_refusal: &'a OnceLock<Refusal>,
+}
+
+impl Attempt for StreamAttempt<'_> {
+    type Response = OpenStream;
+
+    async fn run(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<OpenStream, Failed> {
+        let hedge = async {
+            if self.api.cluster().ring.current().list().len() == 1 {
+                clock::sleep(HEDGE_AFTER).await;
+                if let Ok(open) = Box::pin(self.open(endpoint, budget, &Progress::default())).await {
+                    return Ok(open);
+                }
+            }
+            std::future::pending().await
+        };
+        let (First::Left(opened) | First::Right(opened)) =
+            first(pin!(self.open(endpoint, budget, progress)), pin!(hedge)).await;
+        opened
+    }
+}
+
+impl StreamAttempt<'_> {
+    async fn open(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<OpenStream, Failed> {
+        let credentials = self.api.config().credentials_at(endpoint);
+        let session = EndpointSession { api: self.api, endpoint, credentials, budget, progress };
+        let max_response = response_limit(self.api.config());
+        let purpose =
+            Purpose { method: method::WATCH, needs_leader: true, max_response, phase: "in the middle of a watch" };
+        let (mut outdated, mut renewals, mut undelivered) = (self.outdated.cloned(), 0, 0);
+        loop {
+            let opened = GrpcStream::open(&session, purpose, outdated.as_ref()).await;
+            let stream = opened.map_err(|interrupted| self.not_opened(interrupted, endpoint))?;
+            let login = stream.login.clone();
+            let mut starting = pin!(self.start_stream(stream, endpoint));
+            let mut timer = pin!(self.response_timer());
+            let opened = std::future::poll_fn(|context| match starting.as_mut().poll(context) {
+                Poll::Pending => timer.as_mut().poll(context).map(|waited| Err(self.timed_out(endpoint, waited))),
+                ready => ready,
+            });
+            match opened.await? {
+                Start::Open(open) => return Ok(*open),
+                Start::OutdatedLogin(_) if renewals < MAX_RENEWALS => (outdated, renewals) = (login, renewals + 1),
+                Start::OutdatedLogin(refused) => return Err(Failed::NotSent(refusal::failure(refused, endpoint))),
+                Start::Undelivered(_) if undelivered < MAX_UNDELIVERED && !budget.has_next_endpoint => undelivered += 1,
+                Start::Undelivered(failed) => return Err(failed),
+            }
+        }
+    }
+
+    /// Completes when a reachable member should have responded, and returns the time allowed. That is as long as on v2,
+    /// where a watch checks its member after a short delay. A watcher added meanwhile may shorten it.
+    async fn response_timer(&self) -> Duration {
+        let started = clock::read();
+        loop {
+            let shortest =
+                [self.idle_timeout, self.api.state.watches.shortest_idle_timeout()].into_iter().flatten().min();
+            let time_limit = response_timeout(shortest).saturating_add(STABLE_AFTER);
+            let left = time_limit.saturating_sub(clock::since(clock::wait_start(started)));
+            if clock::timeout(left, self.api.state.watches.changed()).await.is_err() {
+                return time_limit;
+            }
+        }
+    }
+
+    /// A login that one endpoint refuses is not tried at another.
+    fn not_opened(&self, interrupted: Interrupted, endpoint: &Endpoint) -> Failed {
+        match interrupted {
+            Interrupted::Failed(failed) => failed,
+            Interrupted::Answered(error) => Failed::Final(error),
+            Interrupted::Refused(refused) | Interrupted::MaybeApplied(refused) => {
+                let refused = self.login_refusal.get_or_init(|| refused).clone();
+                Failed::Final(refusal::refused(refused, endpoint, Status::Api))
+            }
+        }
+    }
+
+    fn timed_out(&self, endpoint: &Endpoint, waited: Duration) -> Failed {
+        let text = format!("{}: no answer to a watch after {} ms", endpoint.url(), waited.as_millis());
+        Failed::Unknown(Error::new(Status::Timeout, text).at(endpoint.url()))
+    }
+
+    /// Starts the stream with a probe watch, because etcd sends nothing until it has a response.
+    async fn start_stream(&self, mut stream: GrpcStream, endpoint: &Endpoint) -> Result<Start, Failed> {
+        let broken = |stream: &GrpcStream, error| Failed::Unknown(stream.explain(self.api, error));
+        let malformed = |stream: &GrpcStream, what: &str| broken(stream, ConnectionError::Malformed(what.to_owned()));
+        stream.send(&requests::probe(FIRST_ID, self.key.clone())).map_err(|error| broken(&stream, error))?;
+        let response = match stream.next().await {
+            Ok(Next::Message(message)) => Ok(Ok(message)),
+            Ok(Next::End(Err(refused))) => Ok(Err(refused)),
+            Ok(Next::End(Ok(()))) => return Err(malformed(&stream, "a watch that ends at once")),
+            Err(error) => Err(error),
+        };
+        let is_undelivered = is_undelivered(&response);
+        let fail = |failed| if is_undelivered { Ok(Start::Undelivered(failed)) } else { Err(failed) };
+        let message = match response {
+            Ok(Ok(message)) => message,
+            Ok(Err(refused)) if refused == held_refusal() => return Ok(Start::OutdatedLogin(refused)),
+            Ok(Err(refused)) => return fail(Failed::NotSent(refusal::failure(refused, endpoint))),
+            Err(error) => return fail(broken(&stream, error)),
+        };
+        let created =
+            decode::read::<WatchResponse>(message, MIN_RESPONSE_LIMIT).ok().filter(|response| response.created);
+        let created = created.ok_or_else(|| malformed(&stream, "a watch that was not created"))?;
+        let refused = parse_refusal(&created.cancel_reason);
+        if !created.canceled {
+            stream.send(&requests::cancel(created.watch_id)).map_err(|error| broken(&stream, error))?;
+        } else if stream.login.as_ref().is_some_and(|login| login.is_outdated(&refused)) {
+            return Ok(Start::OutdatedLogin(refused));
+        }
+        let (key, cluster_id) = (self.key.clone(), created.header.map_or(0, |header| header.cluster_id));
+        let uses_requested_ids = created.watch_id == FIRST_ID;
+        Ok(Start::Open(Box::new(OpenStream { grpc: stream, key, cluster_id, uses_requested_ids })))
     }
 }

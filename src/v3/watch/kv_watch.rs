@@ -6,10 +6,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::commits::{Commits, Moment};
-use super::continuity::{Continuity, Creation, loss_by_compaction};
-use super::history::{History, has_code};
+use super::continuity::{Continuity, Creation, Lost, loss_by_compaction};
 use super::keeper::register;
-use super::lost::Lost;
+use super::reads::{History, has_code};
 use super::stream_loop::STABLE_AFTER;
 use super::subscription::{Subscription, SubscriptionEnd, SubscriptionUpdate};
 use crate::cluster::watch::report::RETRY_BACKOFF;

@@ -1,40 +1,52 @@
 //! The watch stream. All watchers of a client share one gRPC stream, which a task keeps open at one of the members.
-//! Each watcher has a subscription, in which the stream queues its responses.
 //!
-//! Main types: `Keeper` (the task), `Stream` (routes responses to subscriptions) and `Subscription`.
+//! Main types: `Keeper` (that task), `Stream` (routes the responses), `Subscription` (one watch on one stream, with the
+//! queue of its updates) and `KvWatch` (follows a range for a watcher of the v3 API, a mirror, a lock or a
+//! registration). `CompatWatch` in `compat/watch/mod.rs` does the same for the keys API.
 //!
-//! Start reading at `keeper.rs`, which reconnects. `connect.rs` opens a stream, `stream_loop.rs` runs its event loop,
-//! `checks.rs` decides whether it still works, and `subscription.rs` limits the queue of a slow watcher.
+//! A watcher keeps its *position*: the revision up to which it has passed on every change. Its subscription goes through
+//! these states:
 //!
-//! The keeper does not restore watches after a reconnect. When a stream ends, so do all its subscriptions, and each watcher
-//! registers a new subscription from its own position: see `kv_watch.rs`, and `compat/watch/follower.rs` for the keys API.
-//! `continuity.rs` then checks that history has not gone back, with the reads of `summary.rs` and `history.rs`.
+//! ```text
+//!         subscribe             a stream            the member            batches and progress
+//!         at the position       is open             answers               move the position
+//!      +--> WAITING -----------> REQUESTED -----------> CREATED <---------+
+//!      |       |                     |                   |   |            |
+//!      |       | no endpoint         | refused           |   +------------+
+//!      |       v                     v                   | stream broken, reader too slow,
+//!      +---- ENDED <-----------------+-------------------+ message too large, history compacted
+//! ```
 //!
-//! `events.rs` decodes a message and `assembler.rs` joins fragments. `reporting.rs` and
-//! `progress.rs` advance the watches whose keys do not change, and `commits.rs` gives mirrors their age. `side_read.rs`
-//! sends the stream's own reads, `reads.rs` limits those of the watchers, and `refusals.rs` explains a refused watch.
+//! Nothing repairs a subscription. Its end is queued behind its last batch, and the watcher subscribes again from its
+//! position, so no event is lost or repeated. If the history there is gone, the watcher reports that or reads the state.
+//!
+//! Start reading at `kv_watch.rs` and `subscription.rs` for the watcher's side, and at `keeper.rs` for the stream's.
+//!
+//! | file | subject |
+//! |---|---|
+//! | `subscriptions.rs` | passes subscriptions from the watchers to the keeper |
+//! | `stream_loop.rs`, `stream.rs` | the event loop of an open stream, and its watches |
+//! | `requests.rs`, `refusals.rs` | what is sent, and why a watch was refused |
+//! | `events.rs` | decodes events and joins fragments |
+//! | `checks.rs` | whether the stream still works |
+//! | `progress.rs`, `commits.rs` | advance the watches whose keys do not change, and give mirrors their age |
+//! | `continuity.rs` | whether history has gone back after a reconnect |
+//! | `reads.rs`, `side_read.rs` | the reads of the watchers, and those of the stream itself |
 
-mod assembler;
 mod checks;
 pub mod commits;
-pub mod connect;
 mod continuity;
 mod events;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
-pub mod history;
 pub mod keeper;
 pub mod kv_watch;
-mod lost;
 mod progress;
 pub mod reads;
 mod refusals;
-mod reporting;
 pub mod requests;
 mod side_read;
 mod stream;
-pub mod stream_loop;
+mod stream_loop;
 pub mod subscription;
 pub mod subscriptions;
-mod summary;
-pub mod unanswered;

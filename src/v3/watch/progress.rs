@@ -1,18 +1,191 @@
-//! Decides how far the watches of a stream have got while they receive no events.
+//! How far the watches of a stream have got while they receive no events. `Reporting` schedules the *rounds* in which
+//! the stream asks for a report of progress, `Rounds` interprets the reports, and `Standing` applies them to one watch.
+//!
+//! For mirrors a round begins with a quorum read, and goes on only if a watch is behind that read's revision. Each round
+//! is later *reviewed*: the mirrors and watchers that it has not advanced are told so, and then use reads of their own.
 //!
 //! Since 3.4.25 and 3.5.8, a report of progress is *ordered*: it follows all earlier events, and is withheld while any
 //! watch of the stream is behind. Older servers answer at once, whatever is still to come. Their report counts only for
 //! a watch that is known to be *synced*, which etcd gives each event as it happens, and only after a further report
 //! without older events in between.
 
+use std::task::{Context, Poll, ready};
+use std::time::{Duration, Instant};
+
+use bytes::Bytes;
+use prost::Message;
+
+use super::commits::Moment;
 use super::events::Envelope;
+use super::side_read::{SideRead, proves_quorum};
+use super::stream::Stream;
+use crate::net::grpc::error::ConnectionError;
+use crate::net::grpc::status::Code;
+use crate::rt::clock;
+use crate::types::kv::watch::Reports;
+use crate::v3::Api;
 use crate::v3::decode::index;
+use crate::v3::maintenance::ABSENT_KEY;
+use crate::v3::messages::{RangeResponse, ResponseHeader};
+
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(4);
+
+const REVIEW_AFTER: Duration = Duration::from_millis(1250);
+
+/// What remains after a review until a mirror would be too old.
+const TIME_FOR_OWN_READS: Duration = Duration::from_secs(1);
+
+/// Several of etcd's passes through its history, after which a new watch has usually caught up.
+const FOLLOW_UP_AFTER: Duration = Duration::from_millis(400);
 
 /// etcd sends a watch at most this many revisions of history at once, so a smaller batch is the last.
 const HISTORY_BATCH: usize = 1000;
 
 /// etcd queues this many responses for a stream. A watch whose response does not fit is no longer synced.
 const SERVER_QUEUE: usize = 128;
+
+pub struct Reporting {
+    /// The most that any watcher of the stream wants.
+    pub reports: Reports,
+    currency_interval: Duration,
+    opened_at: Instant,
+    /// When the last round began.
+    began_at: Option<Moment>,
+    /// The quorum read of this round, and the highest revision that the stream had seen before it.
+    quorum_read: Option<(SideRead, u64)>,
+    /// Set once the user has proved not to be root.
+    reads_watched_key: bool,
+    /// Whether the round may ask once more: old servers need that, and newer ones may have withheld their report.
+    may_follow_up: bool,
+    needs_review: bool,
+}
+
+/// What a quorum read has shown.
+pub enum Finding {
+    Nothing,
+    Quorum,
+    /// The cluster has a lower revision than the stream's member had.
+    OlderHistory,
+}
+
+impl Reporting {
+    pub fn new(max_mirror_age: Duration) -> Reporting {
+        Reporting {
+            reports: Reports::Changes,
+            currency_interval: max_mirror_age.saturating_sub(REVIEW_AFTER + TIME_FOR_OWN_READS),
+            opened_at: clock::read(),
+            began_at: None,
+            quorum_read: None,
+            reads_watched_key: false,
+            may_follow_up: false,
+            needs_review: false,
+        }
+    }
+
+    /// When `on_timer` is due. `default_interval` applies if no watcher wants reports.
+    pub fn next_timer(&self, stream: &Stream, default_interval: Duration) -> Instant {
+        let later_steps = [self.next_follow_up(stream), self.next_review()];
+        later_steps.into_iter().flatten().fold(self.next_round(default_interval), Instant::min)
+    }
+
+    fn next_round(&self, default_interval: Duration) -> Instant {
+        let last = self.began_at.map_or(self.opened_at, |at| at.instant);
+        last + match self.reports {
+            Reports::Changes => default_interval,
+            Reports::Progress => PROGRESS_INTERVAL,
+            // After a reconnect the mirrors are already old.
+            Reports::Currency if self.began_at.is_none() => FOLLOW_UP_AFTER,
+            Reports::Currency => self.currency_interval,
+        }
+    }
+
+    fn next_follow_up(&self, stream: &Stream) -> Option<Instant> {
+        (self.may_follow_up && stream.may_request_progress()).then(|| stream.last_round_at() + FOLLOW_UP_AFTER)
+    }
+
+    fn next_review(&self) -> Option<Instant> {
+        self.began_at.filter(|_| self.needs_review).map(|at| at.instant + REVIEW_AFTER)
+    }
+
+    pub fn on_timer(
+        &mut self,
+        api: &Api,
+        stream: &mut Stream,
+        default_interval: Duration,
+    ) -> Result<(), ConnectionError> {
+        let now = clock::read();
+        if now >= self.next_round(default_interval) {
+            return self.begin_round(api, stream);
+        }
+        if let Some(began_at) = self.began_at.filter(|_| self.next_review().is_some_and(|at| now >= at)) {
+            self.needs_review = false;
+            stream.review(began_at);
+        }
+        if self.next_follow_up(stream).is_some_and(|at| now >= at) {
+            self.may_follow_up = false;
+            if stream.can_advance() {
+                stream.request_progress()?;
+            }
+        }
+        Ok(())
+    }
+
+    fn begin_round(&mut self, api: &Api, stream: &mut Stream) -> Result<(), ConnectionError> {
+        let is_for_mirrors = self.reports == Reports::Currency;
+        (self.began_at, self.quorum_read) = (Some(Moment::now()), None);
+        (self.needs_review, self.may_follow_up) = (self.reports != Reports::Changes, !is_for_mirrors);
+        if is_for_mirrors { self.start_read(api, stream) } else { stream.request_progress() }
+    }
+
+    fn start_read(&mut self, api: &Api, stream: &Stream) -> Result<(), ConnectionError> {
+        let mut mirrors = stream.watchers().filter(|subscription| subscription.reports == Reports::Currency);
+        let watched =
+            mirrors.next().filter(|_| self.reads_watched_key).map(|subscription| subscription.keys.start.clone());
+        // The stream's own login may have expired, which its watches survive.
+        let login = api.config().credentials_at(&stream.endpoint).and_then(|user| api.state.logins.last(user));
+        let read = SideRead::with_quorum(&stream.open.grpc, watched.unwrap_or(ABSENT_KEY.into()), login.as_deref())?;
+        self.quorum_read = Some((read, stream.store_revision()));
+        Ok(())
+    }
+
+    /// Continues the round when its quorum read has ended.
+    pub fn poll(
+        &mut self,
+        context: &mut Context<'_>,
+        api: &Api,
+        stream: &mut Stream,
+    ) -> Poll<Result<Finding, ConnectionError>> {
+        let Some((read, seen)) = &mut self.quorum_read else { return Poll::Pending };
+        let (response, seen) = (ready!(read.poll(context, &stream.open.grpc)), *seen);
+        self.quorum_read = None;
+        let finding = match response? {
+            Ok(message) => match header_of(message).filter(|header| stream.is_own_cluster(header.cluster_id)) {
+                Some(header) if index(header.revision) < seen => return Poll::Ready(Ok(Finding::OlderHistory)),
+                Some(header) => {
+                    self.began_at.into_iter().for_each(|sent_at| stream.on_commit(header.revision, sent_at));
+                    Finding::Quorum
+                }
+                None => Finding::Nothing,
+            },
+            Err(refusal) if refusal.code == Code::PERMISSION_DENIED && !self.reads_watched_key => {
+                self.reads_watched_key = true;
+                return Poll::Ready(self.start_read(api, stream).map(|()| Finding::Quorum));
+            }
+            Err(refusal) if proves_quorum(&refusal) => Finding::Quorum,
+            Err(_) => Finding::Nothing,
+        };
+        self.may_follow_up = true;
+        let may_be_behind = stream.can_advance() || stream.commits.current_at(i64::MAX) < self.began_at;
+        if may_be_behind {
+            stream.request_progress()?;
+        }
+        Poll::Ready(Ok(finding))
+    }
+}
+
+fn header_of(message: Bytes) -> Option<ResponseHeader> {
+    RangeResponse::decode(message).ok()?.header.filter(|header| header.revision > 0)
+}
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Report {

@@ -1,15 +1,45 @@
-//! The limits of the reads that watchers make beside their stream, and the read of the cluster's revision.
+//! The reads that watchers make beside their stream: the cluster's revision, a state, and the checks that etcd still has
+//! the history after a position.
 
+use std::pin::pin;
 use std::time::Duration;
 
 use tokio::sync::{Semaphore, SemaphorePermit};
 
-use crate::common::error::Result;
+use crate::cluster::unavailable::timeout_as_outage;
+use crate::common::error::{Error, Result};
+use crate::common::memory;
+use crate::common::simulation::{Branch, reach};
+use crate::rt::clock;
 use crate::rt::context::within;
-use crate::v3::{Api, maintenance};
+use crate::rt::future::{BoxFuture, First, first};
+use crate::types::kv::KvCall;
+use crate::types::kv::events::{Chunk, EVENTS, Events};
+use crate::types::kv::operation::{Action, Operation};
+use crate::types::kv::options::{Query, Revisions};
+use crate::types::kv::range::KeyRange;
+use crate::types::kv::response::KvResponse;
+use crate::types::kv::txn::Txn;
+use crate::types::version::{Release, ServerVersion};
+use crate::v3::kv::KvRequest;
+use crate::v3::refusal_code::RefusalCode;
+use crate::v3::scan::Cursor;
+use crate::v3::{Api, kv, maintenance, scan};
 
 /// A watcher has no deadline, so a short request timeout does not apply to its reads.
 const MIN_READ_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// What broke the stream may have silenced the connection for reads too. A second read takes a new one.
+const RESEND_AFTER: Duration = Duration::from_millis(500);
+
+/// A state is kept whole, so small pages would save no memory, and only cost etcd time.
+const STATE_PAGE_KEYS: i64 = 1 << 16;
+
+/// etcd allows 128 operations in a transaction, unless it is configured otherwise.
+pub const MAX_COMPARED_REVISIONS: i64 = 128;
+
+/// The most keys that etcd should have to count for one proof.
+const MAX_COUNTED_KEYS: i64 = 100_000;
 
 /// Limits the reads of a client's watchers, thousands of which may start or resume together.
 pub struct ReadPermits(Semaphore);
@@ -24,11 +54,11 @@ pub async fn permit(api: &Api) -> Option<SemaphorePermit<'_>> {
     api.state.watch_reads.0.acquire().await.ok()
 }
 
-pub fn read_timeout(api: &Api) -> Duration {
+fn read_timeout(api: &Api) -> Duration {
     api.config().request_timeout.unwrap_or_default().max(MIN_READ_TIMEOUT)
 }
 
-pub fn with_timeout(api: &Api) -> Api {
+fn with_timeout(api: &Api) -> Api {
     api.with_context(within(None, Some(read_timeout(api))))
 }
 
@@ -36,4 +66,133 @@ pub fn with_timeout(api: &Api) -> Api {
 pub async fn cluster_revision(api: &Api) -> Result<u64> {
     let _permit = permit(api).await;
     with_timeout(api).run(&maintenance::Revision).await?.into_object()
+}
+
+/// Reads only watched keys, because the user may have rights on no others.
+pub struct History {
+    pub api: Api,
+    pub range: KeyRange<'static>,
+}
+
+impl History {
+    pub async fn read_state(&self) -> Result<Events> {
+        let get = operation(&self.range.key, &self.range.end, Query::default());
+        let (mut cursor, mut chunks) = (Cursor::new(&get, STATE_PAGE_KEYS, self.api.config().max_body)?, Vec::new());
+        let _permit = permit(&self.api).await;
+        let mut timeout = read_timeout(&self.api);
+        while let Some(KvResponse { buffer, root }) =
+            Box::pin(scan::next_page_patiently(&self.api, &mut cursor, &mut timeout))
+                .await
+                .map_err(timeout_as_outage)?
+        {
+            memory::reserve(&mut chunks, 1, EVENTS)?;
+            chunks.push(Chunk { buffer, entries: root.entries, ..Chunk::default() });
+        }
+        Ok(Events { is_state: true, revision: cursor.revision(), chunks })
+    }
+
+    /// The cluster's revision, by a linearizable read.
+    pub async fn current_revision(&self) -> Result<i64> {
+        Ok(self.get(&self.range.key, b"", Query { count_only: true, ..Query::default() }).await?.root.revision)
+    }
+
+    /// Reads all watched keys. Returns None if the query's revision has been compacted.
+    pub async fn get_range(&self, query: Query) -> Result<Option<Box<KvResponse>>> {
+        unless_compacted(self.get(&self.range.key, &self.range.end, query).await)
+    }
+
+    /// The same for one of them.
+    pub async fn get_key(&self, key: &[u8], query: Query) -> Result<Option<Box<KvResponse>>> {
+        unless_compacted(self.get(key, b"", query).await)
+    }
+
+    /// Returns true only if no watched key has changed after revision `after` and up to `through`. If the keys at the
+    /// end are all older, they were there all the time, and any other key shows in the count of some revision.
+    pub async fn is_unchanged(&self, after: i64, through: i64) -> Result<bool> {
+        let revisions = through.saturating_sub(after);
+        if !(1..=MAX_COMPARED_REVISIONS).contains(&revisions) {
+            return Ok(revisions == 0);
+        }
+        let is_cheap = |count: &i64| count.saturating_mul(revisions) <= MAX_COUNTED_KEYS;
+        let count_at = |revision| Query { revision, count_only: true, ..Query::default() };
+        let Some(count) = self.get_range(count_at(through)).await?.map(|found| found.root.count).filter(is_cheap)
+        else {
+            return Ok(false);
+        };
+        if self.get_range(newer_than(after, through)).await?.is_none_or(|newer| !newer.root.entries.is_empty()) {
+            return Ok(false);
+        }
+        let mut txn = Txn::default();
+        (after..through)
+            .try_for_each(|revision| txn.add(&operation(&self.range.key, &self.range.end, count_at(revision))))?;
+        let request = KvRequest::new(&KvCall::Commit(&txn), &self.api.config().namespace)?;
+        Ok(unless_compacted(self.send(request).await)?.is_some_and(|found| {
+            found.root.parts.iter().filter(|part| part.count == count).count() as i64 == revisions
+        }))
+    }
+
+    /// Whether a watch from `revision` may miss deletes without an error. Older servers erase the deletes of the very
+    /// revision at which they compact. With `trusts_puts`, a revision that put a watched key is taken to have no deletes.
+    pub async fn may_have_erased_deletes(&self, revision: i64, trusts_puts: bool) -> Result<bool> {
+        let before = Query { revision: revision - 1, count_only: true, ..Query::default() };
+        if self.get_key(&self.range.key, before).await?.is_some() {
+            return Ok(false);
+        }
+        let version = Box::pin(with_timeout(&self.api).run(&maintenance::Version)).await.map_err(timeout_as_outage)?;
+        if !erases_deletes(&ServerVersion::try_from(version)?.server) {
+            return Ok(false);
+        }
+        reach(Branch::WatchFindsErasedDeletes);
+        let mod_revisions = Revisions { min: revision, max: revision };
+        let puts = Query { revision, mod_revisions, limit: 1, keys_only: true, ..Query::default() };
+        let end: &[u8] = if trusts_puts { &self.range.end } else { b"" };
+        // The watch itself reports a later compaction.
+        let puts = unless_compacted(self.get(&self.range.key, end, puts).await)?;
+        Ok(puts.is_some_and(|puts| !trusts_puts || puts.root.entries.is_empty()))
+    }
+
+    fn get<'a>(&'a self, key: &'a [u8], end: &'a [u8], query: Query) -> BoxFuture<'a, Result<Box<KvResponse>>> {
+        let request = KvRequest::new(&KvCall::Single(operation(key, end, query)), &self.api.config().namespace);
+        Box::pin(async move { self.send(request?).await })
+    }
+
+    fn send(&self, request: KvRequest) -> BoxFuture<'_, Result<Box<KvResponse>>> {
+        Box::pin(async move {
+            let _permit = permit(&self.api).await;
+            let api = with_timeout(&self.api);
+            let send = || -> BoxFuture<'_, _> { Box::pin(kv::run(&api, &request)) };
+            let resend = async {
+                clock::sleep(RESEND_AFTER).await;
+                send().await
+            };
+            let (First::Left(result) | First::Right(result)) = first(pin!(send()), pin!(resend)).await;
+            result.map_err(timeout_as_outage)
+        })
+    }
+}
+
+/// Asks for one of the keys at `revision` that were put after `newest`. etcd counts the keys before it filters them.
+pub fn newer_than(newest: i64, revision: i64) -> Query {
+    let mod_revisions = Revisions { min: newest.saturating_add(1), max: 0 };
+    Query { revision, mod_revisions, limit: 1, keys_only: true, ..Query::default() }
+}
+
+fn operation<'a>(key: &'a [u8], end: &'a [u8], query: Query) -> Operation<'a> {
+    Operation { action: Action::Get(query), range: KeyRange { key: key.into(), end: end.into() }, value: b"" }
+}
+
+pub fn has_code(error: &Error, code: RefusalCode) -> bool {
+    error.server().is_some_and(|server| server.code == code.number())
+}
+
+fn unless_compacted(result: Result<Box<KvResponse>>) -> Result<Option<Box<KvResponse>>> {
+    match result {
+        Err(error) if has_code(&error, RefusalCode::Compacted) => Ok(None),
+        result => result.map(Some),
+    }
+}
+
+/// etcd's issues 18089 and 19179.
+fn erases_deletes(version: &str) -> bool {
+    matches!(Release::parse(version), Some(Release([3, ..=4, ..36] | [3, 5, ..18])))
 }

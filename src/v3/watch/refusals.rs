@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::requests::NO_WATCH_ID;
 use super::side_read::SideRead;
 use super::stream::Stream;
 use super::subscription::{Subscription, SubscriptionEnd};
-use super::unanswered::NO_WATCH_ID;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::unavailable::cluster_unavailable;
 use crate::common::error::{Error, Result};

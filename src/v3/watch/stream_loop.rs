@@ -1,5 +1,5 @@
 //! The event loop of an open watch stream. It adds and removes watchers, dispatches responses, and runs the timers of
-//! `checks.rs` and `reporting.rs`.
+//! `checks.rs` and `progress.rs`.
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -7,8 +7,8 @@ use std::task::Poll;
 use std::time::{Duration, Instant};
 
 use super::checks::{Checks, response_timeout};
+use super::progress::{Finding, Reporting};
 use super::refusals::{Cause, Oversized, find_cause};
-use super::reporting::{Finding, Reporting};
 use super::requests::response_limit;
 use super::stream::{Evidence, Stream};
 use super::subscription::{Subscription, SubscriptionEnd, shortest_idle_timeout};

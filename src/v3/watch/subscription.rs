@@ -8,9 +8,8 @@ use std::time::Duration;
 use bytes::Bytes;
 use tokio::sync::Notify;
 
-use super::assembler::Assembler;
 use super::commits::{Commits, Moment};
-use super::events::{Envelope, EventDecoder};
+use super::events::{Assembler, Envelope, EventDecoder};
 use super::progress::{Report, Standing};
 use super::requests::response_limit;
 use crate::cluster::config::Config;
