@@ -7,8 +7,7 @@ use prost::encoding::decode_varint;
 
 use super::maintenance::ABSENT_KEY;
 use super::method;
-use super::watch::requests::FIRST_ID;
-use super::watch::requests::{MIN_RESPONSE_LIMIT, probe};
+use super::watch::requests::{FIRST_ID, MIN_RESPONSE_LIMIT, probe};
 use crate::net::cluster_id::ClusterId;
 use crate::net::grpc::call::Call;
 use crate::net::grpc::channel::Channel;

@@ -28,7 +28,8 @@ const MANY_KEYS: i64 = 50_000;
 /// No cluster is replaced faster.
 const MIN_RESTORE_TIME: Duration = Duration::from_millis(500);
 
-/// An earlier delete that is missing shows in the number of keys, unless another has made up for it.
+/// How many deleted keys a `Summary` remembers. A missing earlier delete shows in the number of keys, unless another
+/// difference cancels it out.
 const MAX_DELETES: usize = 4;
 const COMPARED_VALUE_LEN: usize = 64;
 
@@ -170,7 +171,8 @@ impl Continuity {
         self.find_erased_deletes(history, settings).await
     }
 
-    /// Whether a watch from now on misses nothing. A mirror needs only the same keys, a watcher that there was no event.
+    /// Whether a watch from now on misses nothing. For a mirror the keys must be the same. For a watcher there must
+    /// have been no event.
     pub async fn may_skip_to(&self, history: &History, settings: &WatchSettings, creation: &Creation) -> bool {
         if !self.is_same_stream(creation) || creation.revision < settings.after_revision {
             return false;
@@ -201,7 +203,8 @@ impl Continuity {
         Ok(is_erased.then_some(Lost::ErasedDeletes { revision }))
     }
 
-    /// A program may start at the first revision that etcd still has. Later, a state is safer and costs no error.
+    /// Whether a revision that put a watched key is assumed to have no erased deletes, so that a program can start at
+    /// the first revision that etcd still has. A watcher with a summary reads a state instead, which is safer.
     fn trusts_puts(&self, settings: &WatchSettings) -> bool {
         !settings.state || (self.summary.is_none() && !self.has_progressed)
     }
@@ -322,7 +325,7 @@ impl Summary {
         self.count
     }
 
-    /// Without memory for a key, it forgets what it knew.
+    /// Resets the summary if there is no memory to copy a key.
     fn record(&mut self, events: &Events, is_filtered: bool) {
         if events.is_state {
             *self = Summary { count: (!is_filtered).then_some(events.len() as i64), ..Summary::default() };

@@ -47,10 +47,11 @@ use crate::v3::{Api, decode, method, refusal};
 /// The pauses between streams that make no progress. A watcher whose reader is waiting registers again at once.
 const PAUSES: Backoff = Backoff::between(Duration::from_millis(50), Duration::from_secs(3));
 
-/// Longer than a watcher pauses after an error.
+/// How long `Setbacks` are kept for the next keeper: longer than a watcher pauses after an error.
 const SETBACKS_LAST: Duration = Duration::from_secs(5);
 
-/// A longer key might be too large for the member, and no other watcher must fail for that.
+/// The probe that opens a stream uses a watched key. A longer one might be too large for the member, and so fail the
+/// other watchers too.
 const MAX_PROBE_KEY_LEN: usize = 64 << 10;
 
 /// The limit of new logins in a row without progress on a stream. One is enough unless users or roles are being
@@ -75,7 +76,8 @@ pub struct Keeper {
     has_ended: bool,
 }
 
-/// What went wrong with the last streams. It outlasts the keeper, which ends whenever all watchers are between subscriptions.
+/// What went wrong with the last streams. It outlasts the keeper, which ends whenever all watchers are between
+/// subscriptions.
 pub struct Setbacks {
     failures: Failures,
     pauses: Backoff,

@@ -1,6 +1,6 @@
-//! Follows a range of keys for a native watcher, a mirror or a lock. When its subscription ends, as after a reconnect, it
-//! registers a new one from its position. When the history after that position is gone, it reads the state again or
-//! ends.
+//! Follows a range of keys for a watcher of the v3 API, a mirror, a lock or a registration. When its subscription ends,
+//! as after a reconnect, it registers a new one from its position. When the history after that position is gone, it
+//! reads the state again or ends.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -58,7 +58,7 @@ pub struct KvWatch {
     /// An update of the subscription that waits for reads. It is kept here so that `next` can be cancelled.
     unchecked: Option<SubscriptionUpdate>,
     continuity: Continuity,
-    /// What the last review has found, unless events have followed.
+    /// From the last `SubscriptionUpdate::Unconfirmed`, unless events have followed.
     is_stuck: bool,
     /// The position from which `skip_history` was last tried.
     skipped_from: i64,
@@ -136,7 +136,7 @@ impl KvWatch {
         self.settings.after_revision
     }
 
-    /// The last state has all that the cluster had committed at this time.
+    /// When the read of the last state began. That state has everything that the cluster had committed by then.
     pub fn state_read_at(&self) -> Moment {
         self.continuity.began_at
     }
@@ -234,7 +234,7 @@ impl KvWatch {
         } else if let Some(lost) = continuity.check(history, &self.settings, &creation).await? {
             return Ok(self.on_lost(lost));
         }
-        // A mirror takes a creation for a possible change of history.
+        // `Created` tells a mirror that history may have changed, which cannot happen on the same stream.
         let is_news = self.settings.reports != Reports::Currency || !continuity.is_same_stream(&creation);
         continuity.accept(creation);
         self.unchecked = None;

@@ -4,21 +4,22 @@
 //! queue of its updates) and `KvWatch` (follows a range for a watcher of the v3 API, a mirror, a lock or a
 //! registration). `CompatWatch` in `compat/watch/mod.rs` does the same for the keys API.
 //!
-//! A watcher keeps its *position*: the revision up to which it has passed on every change. Its subscription goes through
-//! these states:
+//! A watcher keeps its *position*: the revision up to which it has passed on every change. Its subscription goes
+//! through these states:
 //!
 //! ```text
-//!         subscribe             a stream            the member            batches and progress
-//!         at the position       is open             answers               move the position
-//!      +--> WAITING -----------> REQUESTED -----------> CREATED <---------+
-//!      |       |                     |                   |   |            |
-//!      |       | no endpoint         | refused           |   +------------+
-//!      |       v                     v                   | stream broken, reader too slow,
-//!      +---- ENDED <-----------------+-------------------+ message too large, history compacted
+//!             a stream is open            the member answers
+//! +--> waiting ----------------> requested ------------------> created   (batches and progress
+//! |       |                          |                            |       move the position)
+//! |       | no endpoint works        | refused, or                | stream broken, reader too slow,
+//! |       |                          | stream broken              | message too large, history compacted
+//! |       v                          |                            |
+//! +---- ended <----------------------+----------------------------+
+//!   the watcher subscribes again
 //! ```
 //!
 //! Nothing repairs a subscription. Its end is queued behind its last batch, and the watcher subscribes again from its
-//! position, so no event is lost or repeated. If the history there is gone, the watcher reports that or reads the state.
+//! position, so no event is lost or repeated. If the history there is gone, the watcher says so or reads the state.
 //!
 //! Start reading at `kv_watch.rs` and `subscription.rs` for the watcher's side, and at `keeper.rs` for the stream's.
 //!

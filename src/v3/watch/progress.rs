@@ -1,8 +1,9 @@
 //! How far the watches of a stream have got while they receive no events. `Reporting` schedules the *rounds* in which
 //! the stream asks for a report of progress, `Rounds` interprets the reports, and `Standing` applies them to one watch.
 //!
-//! For mirrors a round begins with a quorum read, and goes on only if a watch is behind that read's revision. Each round
-//! is later *reviewed*: the mirrors and watchers that it has not advanced are told so, and then use reads of their own.
+//! For mirrors a round begins with a quorum read, and goes on only if a watch is behind that read's revision. Each
+//! round is later *reviewed*: the mirrors and watchers that it has not advanced are told so, and then use reads of
+//! their own.
 //!
 //! Since 3.4.25 and 3.5.8, a report of progress is *ordered*: it follows all earlier events, and is withheld while any
 //! watch of the stream is behind. Older servers answer at once, whatever is still to come. Their report counts only for
@@ -32,7 +33,7 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(4);
 
 const REVIEW_AFTER: Duration = Duration::from_millis(1250);
 
-/// What remains after a review until a mirror would be too old.
+/// The time that a mirror has after a review to confirm itself by reads, before it would be too old.
 const TIME_FOR_OWN_READS: Duration = Duration::from_secs(1);
 
 /// Several of etcd's passes through its history, after which a new watch has usually caught up.
@@ -191,7 +192,7 @@ fn header_of(message: Bytes) -> Option<ResponseHeader> {
 pub enum Report {
     /// Every watch that the server had has received all events up to this revision.
     Ordered(u64),
-    /// Every synced watch has.
+    /// The same, but only for the watches that are synced.
     Settled(u64),
 }
 
@@ -212,8 +213,9 @@ pub struct Rounds {
     earlier_messages: usize,
 }
 
+/// A request for progress.
 struct Request {
-    /// Of the first create request after it.
+    /// The watch id of the first create request after it.
     next_id: i64,
     had_watches: bool,
     /// Whether a later create request was answered, and whether events have arrived.

@@ -1,5 +1,5 @@
-//! The reads that watchers make beside their stream: the cluster's revision, a state, and the checks that etcd still has
-//! the history after a position.
+//! The reads that watchers make beside their stream: the cluster's revision, a state, and the checks that etcd still
+//! has the history after a position.
 
 use std::pin::pin;
 use std::time::Duration;
@@ -132,7 +132,8 @@ impl History {
     }
 
     /// Whether a watch from `revision` may miss deletes without an error. Older servers erase the deletes of the very
-    /// revision at which they compact. With `trusts_puts`, a revision that put a watched key is taken to have no deletes.
+    /// revision at which they compact. With `trusts_puts`, a revision that put a watched key is taken to have no
+    /// deletes.
     pub async fn may_have_erased_deletes(&self, revision: i64, trusts_puts: bool) -> Result<bool> {
         let before = Query { revision: revision - 1, count_only: true, ..Query::default() };
         if self.get_key(&self.range.key, before).await?.is_some() {

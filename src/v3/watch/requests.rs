@@ -92,7 +92,8 @@ impl<T> Unanswered<T> {
         Unanswered { sent, waiting, next_id: FIRST_ID + 1, uses_requested_ids, refuses_ids: false }
     }
 
-    /// Leaves the ids to the server from now on. Returns false if that cannot be what it wants.
+    /// Leaves the ids to the server from now on. Returns false if it has already accepted one, or if they were already
+    /// left to it.
     pub fn stop_requesting_ids(&mut self) -> bool {
         !self.uses_requested_ids && !std::mem::replace(&mut self.refuses_ids, true)
     }
@@ -169,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn an_id_that_nobody_has_named_is_nobodys() {
+    fn a_response_with_an_id_that_was_not_requested_matches_no_request() {
         let mut unanswered = pending(true, &["a", "b"]);
         sent(&mut unanswered);
         assert_eq!(unanswered.resolve(0), None);

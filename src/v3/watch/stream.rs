@@ -58,7 +58,7 @@ pub struct Stream {
     /// A refused watch for which an outdated login may be the only cause.
     ambiguous: Option<(Arc<Subscription>, Refusal)>,
     may_log_in_again: bool,
-    /// The native watch whose message is being skipped, and its error.
+    /// The watch whose message is being skipped, and the error with which it then ends.
     skipping: Option<(i64, Error)>,
 }
 
@@ -186,7 +186,7 @@ impl Stream {
     /// When bytes last arrived, if a transfer is under way behind which a response may wait.
     pub fn busy_at(&mut self) -> Option<Instant> {
         let heard_at = self.open.grpc.heard_at();
-        // The bytes of an incomplete frame, or of a message that is skipped, show nowhere else.
+        // The buffer does not show the bytes of an incomplete frame, or of a message that is skipped.
         let is_receiving = heard_at > self.last_message_at && clock::since(heard_at) < MIN_CHECK_TIMEOUT;
         if self.has_message_grown() || is_receiving {
             return Some(heard_at);
@@ -245,7 +245,7 @@ impl Stream {
         self.commits.record(revision, sent_at);
     }
 
-    /// Tells the mirrors and watchers that the round which began at this time has not helped.
+    /// Sends `Unconfirmed` to the mirrors and watchers that the round which began at this time has left behind.
     pub fn review(&self, at: Moment) {
         for subscription in self.registered.values().filter(|subscription| subscription.reports != Reports::Changes) {
             let complete = subscription.standing().0;
@@ -283,8 +283,9 @@ impl Stream {
             reach(Branch::WatchMessageIsSkipped);
             self.open.grpc.incoming.skip();
             if self.registered.get(&id).is_some_and(|subscription| subscription.front == Front::Kv) {
-                // etcd does not split the first response of a watch that is created while it is busy sending. So the
-                // watcher may ask for fragments only after this message, which the response to a probe follows.
+                // A `KvWatch` will subscribe again and ask for fragments. etcd does not split the first response of a
+                // watch that is created while it is busy sending, so the error waits for the next message. The probe
+                // ensures that there is one.
                 self.skipping = Some((id, error));
                 self.send_probe()?;
             } else {
@@ -418,7 +419,7 @@ impl Stream {
 
     fn on_refused(&mut self, subscription: Arc<Subscription>, id: i64, reason: &str) -> Evidence {
         let refusal = parse_refusal(reason);
-        // The limit prevents only a quick loop. A stream that has lasted must not keep an outdated login for good.
+        // The limit on logins only prevents a quick loop, so it does not apply to a stream that has lasted.
         let may_log_in_again = self.may_log_in_again || clock::since(self.opened_at) >= STABLE_AFTER;
         if let Some(login) = self.open.grpc.login.as_ref().filter(|_| may_log_in_again) {
             if login.is_outdated(&refusal) {

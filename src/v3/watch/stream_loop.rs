@@ -99,7 +99,7 @@ impl<'a> StreamLoop<'a> {
 
     /// Runs until the stream ends. `added` holds the initial watchers.
     pub async fn serve(&mut self, added: Vec<Arc<Subscription>>) -> StreamEnd {
-        // The fate of this request, on a stream without watches, shows what the server's reports are worth.
+        // Only an old server answers this on a stream without watches, which shows that its reports are not ordered.
         let mut sent = self.stream.request_progress();
         let mut changes = Changes { added, removed: Vec::new() };
         loop {
@@ -209,7 +209,8 @@ impl<'a> StreamLoop<'a> {
         self.checks.next_timer(self.stream, self.reporting.reports == Reports::Currency)
     }
 
-    /// Frequent requests would make the server send bytes that a running check takes for a download.
+    /// A running check would mistake the bytes of reports for a download, and wait longer. So none is requested during
+    /// a check, unless a watcher needs them.
     fn next_report(&self) -> Option<Instant> {
         let may_ask = !self.checks.is_running() || self.reporting.reports != Reports::Changes;
         may_ask.then(|| self.reporting.next_timer(self.stream, self.checks.max_silence()))

@@ -1,4 +1,4 @@
-//! One watcher's subscription on the watch stream: the keys it watches and the queue of its updates.
+//! One watch on one stream: the keys that it watches, and the queue of its updates.
 
 use std::collections::VecDeque;
 use std::ops::Range;
@@ -22,8 +22,9 @@ use crate::types::kv::watch::{Reports, WatchSettings};
 use crate::v3::decode::{DecodeError, index};
 use crate::v3::messages::ResponseHeader;
 
-/// The limits of a subscription's queue. A watcher that exceeds them loses its subscription, so that it does not delay the others. They
-/// are generous because etcd then has to resend what was dropped. An empty queue accepts a batch of any size.
+/// The limits of a subscription's queue. A watcher that exceeds them loses its subscription, so that it does not delay
+/// the others. They are generous because etcd then has to resend what was dropped. An empty queue accepts a batch of
+/// any size.
 const MAX_KEYS_UPDATES: usize = 1024;
 const MAX_KEYS_WEIGHT: usize = 16 << 20;
 const MAX_KV_WEIGHT: usize = 8 << 20;
@@ -47,7 +48,8 @@ pub enum Front {
     Kv,
 }
 
-/// A subscription lasts until the stream ends or drops the watch. The watcher then registers a new one from its position.
+/// A subscription lasts until the stream ends or drops the watch. The watcher then registers a new one from its
+/// position.
 pub struct Subscription {
     /// The range of v3 keys to watch.
     pub keys: Range<Bytes>,
@@ -92,11 +94,12 @@ pub enum SubscriptionUpdate {
     },
     /// All events up to this revision have arrived.
     Progress(i64),
-    /// The stream has not shown that the watch has all that was committed at this time. A mirror hears this after each
-    /// such round, a watcher once if it is stuck.
+    /// A round of progress has not shown that the watch has everything that was committed at `at`. A mirror gets this
+    /// after each such round, a watcher once if it is stuck.
     Unconfirmed {
         at: Moment,
-        /// Whether reports of progress would count for a watch from now on, and do not for this one.
+        /// Whether the watch is quiet and not known to be synced. Reports of progress then do not advance it, but would
+        /// advance a new watch from now on.
         is_stuck: bool,
     },
     /// The last update of the subscription.
@@ -166,7 +169,8 @@ impl Subscription {
         Some(events)
     }
 
-    /// Records that the member has created the watch with this id. So many reports from before that may still come.
+    /// Records that the member has created the watch with this id. `earlier_reports` counts the reports of progress
+    /// that were requested before and may still arrive.
     pub fn on_created(
         &self,
         id: i64,
@@ -191,7 +195,7 @@ impl Subscription {
         header.cluster_id == 0 && index(header.revision) == self.start_revision
     }
 
-    /// Returns true, once, if the watch starts after this revision.
+    /// Whether to request the watch anew from now on, because it starts after the store's revision. True only once.
     pub fn begin_restart(&self, store_revision: u64) -> bool {
         self.start_revision > store_revision && !std::mem::replace(&mut self.state().is_restarted, true)
     }
@@ -201,8 +205,8 @@ impl Subscription {
         self.state().id.replace(id)
     }
 
-    /// Decodes a message with events, and queues the revisions that it completes. If the queue is full, ends the subscription
-    /// with `SubscriptionEnd::TooSlow` instead.
+    /// Decodes a message with events, and queues the revisions that it completes. If the queue is full, ends the
+    /// subscription with `SubscriptionEnd::TooSlow` instead.
     pub fn push_message(
         &self,
         message: Bytes,
@@ -283,7 +287,7 @@ impl Subscription {
         self.advance(|standing| standing.on_report(report));
     }
 
-    /// Reports do not pile up for a watcher that nobody reads.
+    /// A report replaces an unread one, so that they do not pile up for a watcher that nobody reads.
     fn advance(&self, new_position: impl FnOnce(&mut Standing) -> Option<u64>) {
         let mut state = self.state();
         if let Some(revision) = new_position(&mut state.standing) {
@@ -350,8 +354,8 @@ fn keys_weight(chunk: &Chunk) -> usize {
 }
 
 /// The shortest idle timeout of the subscriptions that are not released.
-pub fn shortest_idle_timeout<'a>(watchers: impl Iterator<Item = &'a Arc<Subscription>>) -> Option<Duration> {
-    watchers.filter(|watcher| !watcher.is_released()).filter_map(|watcher| watcher.idle_timeout).min()
+pub fn shortest_idle_timeout<'a>(subscriptions: impl Iterator<Item = &'a Arc<Subscription>>) -> Option<Duration> {
+    subscriptions.filter(|one| !one.is_released()).filter_map(|one| one.idle_timeout).min()
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Passes added and removed watch subscriptions from a client's watchers to its keeper.
+//! Passes added and removed subscriptions from a client's watchers to its keeper.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -73,7 +73,7 @@ impl Subscriptions {
         !state.has_keeper
     }
 
-    /// Returns what was there before.
+    /// Passes the setbacks from one keeper to the next. Returns the previous ones.
     pub fn replace_setbacks(&self, setbacks: Option<Setbacks>) -> Option<Setbacks> {
         std::mem::replace(&mut self.state().setbacks, setbacks)
     }
@@ -99,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_has_left_already_hurries_nobody() {
+    fn a_removed_subscription_does_not_shorten_the_idle_timeout() {
         let subscriptions = Subscriptions::default();
         let with_timeout =
             |idle_timeout| Arc::new(Subscription::for_keys(bytes::Bytes::new()..bytes::Bytes::new(), 0, idle_timeout));
@@ -115,7 +115,7 @@ mod tests {
         let subscriptions = Subscriptions::default();
         let first = subscription();
         assert!(subscriptions.add(first.clone()));
-        assert!(!subscriptions.try_stop_keeper(), "one has come");
+        assert!(!subscriptions.try_stop_keeper(), "a subscription was added");
         assert!(!subscriptions.add(subscription()));
         assert_eq!(subscriptions.take().added.len(), 2);
         subscriptions.remove(first.clone());
@@ -123,6 +123,6 @@ mod tests {
         assert!(subscriptions.try_stop_keeper());
         subscriptions.remove(subscription());
         assert!(subscriptions.take().removed.is_empty(), "nobody would take it");
-        assert!(subscriptions.add(subscription()), "another task");
+        assert!(subscriptions.add(subscription()), "a new keeper is needed");
     }
 }
