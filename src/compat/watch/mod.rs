@@ -132,8 +132,8 @@ impl CompatWatch {
         loop {
             match guard.subscription.next().await {
                 SubscriptionUpdate::Created(header, endpoint, _) => {
-                    Box::pin(self.on_created(&header, &endpoint)).await?;
-                    guard.created = Some((endpoint, index(header.revision)));
+                    let revision = Box::pin(self.on_created(&header, &endpoint)).await?;
+                    guard.created = Some((endpoint, revision));
                 }
                 SubscriptionUpdate::Batch { events, cluster_id } => self.on_batch(events, cluster_id, &guard).await?,
                 SubscriptionUpdate::Progress(revision) => self.position.skip_to(index(revision).saturating_add(1)),
@@ -161,8 +161,9 @@ impl CompatWatch {
         }
     }
 
-    async fn on_created(&mut self, header: &ResponseHeader, endpoint: &Endpoint) -> std::result::Result<(), Stopped> {
-        let (id, revision) = (header.cluster_id, index(header.revision));
+    /// Returns the store's revision.
+    async fn on_created(&mut self, header: &ResponseHeader, endpoint: &Endpoint) -> std::result::Result<u64, Stopped> {
+        let (id, mut revision) = (header.cluster_id, index(header.revision));
         // A grpc-proxy does not always report the cluster id.
         if id != 0 {
             let began_on = *self.cluster_id.get_or_insert(id);
@@ -174,14 +175,17 @@ impl CompatWatch {
         // Either the member lags or the cluster was recreated with the same name. A quorum read distinguishes the two.
         // A watch that a grpc-proxy has merged has no revision.
         if revision == 0 || self.position.is_ahead_of_quorum(revision) {
-            let revision = cluster_revision(&self.api).await?;
-            if self.position.is_ahead_of_quorum(revision) {
-                let text = format!("a store at index {revision}, which is less than it had");
+            let current = cluster_revision(&self.api).await?;
+            if self.position.is_ahead_of_quorum(current) {
+                let text = format!("a store at index {current}, which is less than it had");
                 return Err(Stopped::Lost(malformed(endpoint, &text)));
+            }
+            if revision == 0 {
+                revision = current;
             }
         }
         self.position.on_registered(revision);
-        Ok(())
+        Ok(revision)
     }
 
     async fn on_batch(&mut self, mut batch: Batch, cluster_id: u64, guard: &SubscriptionGuard) -> Result<()> {
@@ -208,6 +212,11 @@ impl CompatWatch {
 
     /// Delivers the events of one revision. The position advances only after the last of them.
     async fn deliver(&mut self, events: &[Event<'_>], nodes: &Nodes<'_>, cluster_id: u64) -> Result<()> {
+        let revision = events.first().map_or(0, |event| index(event.entry.mod_revision));
+        // A merged watch that starts now can get events from before the revision that it has read.
+        if self.position.is_past(revision) {
+            return Ok(());
+        }
         let mut changes = changes_in_revision(nodes.root, events)?;
         changes.retain(|change| change.is_visible_to(&self.tree_key, self.options.recursive));
         let count = changes.len();
@@ -222,7 +231,7 @@ impl CompatWatch {
             self.events.add(Ok(event), weight).await;
         }
         // The result is not needed: the subscription repeats no revision, and it does not matter whether it is history.
-        let _ = self.position.on_event(events.first().map_or(0, |event| index(event.entry.mod_revision)));
+        let _ = self.position.on_event(revision);
         self.pauses.reset();
         Ok(())
     }

@@ -61,7 +61,7 @@ const MAX_LOGINS_IN_A_ROW: u32 = 3;
 /// How often a stream is opened again at a proxy that has chosen a dead member. Each time costs a connection.
 const MAX_UNDELIVERED: u32 = 4;
 
-/// After this time, a client with one endpoint opens a second stream. A proxy that takes its members in turn could
+/// By this time, a client with one endpoint opens a second stream. A proxy that takes its members in turn could
 /// otherwise give each new stream to the same silent one.
 const HEDGE_AFTER: Duration = Duration::from_secs(2);
 
@@ -287,8 +287,10 @@ impl Attempt for StreamAttempt<'_> {
     async fn run(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<OpenStream, Failed> {
         let hedge = async {
             if self.api.cluster().ring.current().list().len() == 1 {
-                clock::sleep(HEDGE_AFTER).await;
-                if let Ok(open) = Box::pin(self.open(endpoint, budget, &Progress::default())).await {
+                clock::sleep(HEDGE_AFTER.min(self.time_limit() / 2)).await;
+                // Its failure is discarded, and so must its refusal be.
+                let second = StreamAttempt { login_refusal: &OnceLock::new(), ..*self };
+                if let Ok(open) = Box::pin(second.open(endpoint, budget, &Progress::default())).await {
                     return Ok(open);
                 }
             }
@@ -321,21 +323,24 @@ impl StreamAttempt<'_> {
             match opened.await? {
                 Start::Open(open) => return Ok(*open),
                 Start::OutdatedLogin(_) if renewals < MAX_RENEWALS => (outdated, renewals) = (login, renewals + 1),
-                Start::OutdatedLogin(refused) => return Err(Failed::NotSent(refusal::failure(refused, endpoint))),
+                Start::OutdatedLogin(refused) => return Err(self.not_opened(Interrupted::Refused(refused), endpoint)),
                 Start::Undelivered(_) if undelivered < MAX_UNDELIVERED && !budget.has_next_endpoint => undelivered += 1,
                 Start::Undelivered(failed) => return Err(failed),
             }
         }
     }
 
-    /// Completes when a reachable member should have responded, and returns the time allowed. That is as long as on v2,
-    /// where a watch checks its member after a short delay. A watcher added meanwhile may shorten it.
+    /// How soon a reachable member should respond. That is as on v2, where a watch checks its member after a short delay.
+    fn time_limit(&self) -> Duration {
+        let shortest = [self.idle_timeout, self.api.state.watches.shortest_idle_timeout()].into_iter().flatten().min();
+        response_timeout(shortest).saturating_add(STABLE_AFTER)
+    }
+
+    /// Completes after the time limit, and returns it. A watcher added meanwhile may shorten it.
     async fn response_timer(&self) -> Duration {
         let started = clock::read();
         loop {
-            let shortest =
-                [self.idle_timeout, self.api.state.watches.shortest_idle_timeout()].into_iter().flatten().min();
-            let time_limit = response_timeout(shortest).saturating_add(STABLE_AFTER);
+            let time_limit = self.time_limit();
             let left = time_limit.saturating_sub(clock::since(clock::wait_start(started)));
             if clock::timeout(left, self.api.state.watches.changed()).await.is_err() {
                 return time_limit;
