@@ -3,7 +3,7 @@
 use std::ptr::{null, null_mut};
 
 use etcd_client::testing::messages::{KeyValue, RangeRequest, RangeResponse, ResponseHeader};
-use etcd_test_harness::capi::future_take::etcd_future_take;
+use etcd_test_harness::capi::future::etcd_future_take;
 use etcd_test_harness::capi::kv_constants::ETCD_KV_KEY;
 use etcd_test_harness::capi::kv_scan::etcd_kv_scan_next;
 use etcd_test_harness::capi::status::*;

@@ -145,8 +145,7 @@ fn everything_else_may_be_done_inside_freeing_what_is_being_delivered_too() {
             unsafe {
                 let value = take_response(future).expect("an answer").value().to_owned();
                 let client = raw_client as *mut etcd_client;
-                let next =
-                    etcd_test_harness::capi::keys_async::etcd_keys_get_async(client, null(), c"/a".as_ptr(), null());
+                let next = etcd_test_harness::capi::keys::etcd_keys_get_async(client, null(), c"/a".as_ptr(), null());
                 etcd_client_free(client);
                 etcd_future_cancel(raw_other as *mut etcd_future);
                 etcd_future_free(raw_other as *mut etcd_future);

@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicPtr, AtomicUsize, Ordering};
 use etcd_test_harness::capi::client::*;
 use etcd_test_harness::capi::config::*;
 use etcd_test_harness::capi::keys::*;
+use etcd_test_harness::capi::monitoring::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::capi::strings::etcd_strings_free;
 use etcd_test_support::{Reply, ScriptedServer, refused_endpoint};

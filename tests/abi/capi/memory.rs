@@ -6,6 +6,7 @@ use etcd_test_harness::capi::auth_users::etcd_auth_user_list;
 use etcd_test_harness::capi::client::etcd_client;
 use etcd_test_harness::capi::config::etcd_config_set_request_timeout_ms;
 use etcd_test_harness::capi::config_tls::etcd_config_add_ca_pem;
+use etcd_test_harness::capi::error::*;
 use etcd_test_harness::capi::keys::*;
 use etcd_test_harness::capi::members::{etcd_members_free, etcd_members_list};
 use etcd_test_harness::capi::monitoring::etcd_client_stats;

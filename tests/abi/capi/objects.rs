@@ -8,6 +8,7 @@ use etcd_test_harness::capi::config::*;
 use etcd_test_harness::capi::context::*;
 use etcd_test_harness::capi::error::*;
 use etcd_test_harness::capi::keys::*;
+use etcd_test_harness::capi::monitoring::*;
 use etcd_test_harness::capi::options::*;
 use etcd_test_harness::capi::response::*;
 use etcd_test_harness::capi::status::*;

@@ -7,6 +7,7 @@ use etcd_test_harness::capi::client::*;
 use etcd_test_harness::capi::config::*;
 use etcd_test_harness::capi::error::etcd_error;
 use etcd_test_harness::capi::keys::*;
+use etcd_test_harness::capi::monitoring::*;
 use etcd_test_harness::capi::options::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::capi::strings::*;

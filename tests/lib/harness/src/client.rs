@@ -6,6 +6,7 @@ use ::etcd_client::capi::config_consistency::*;
 use ::etcd_client::capi::config_tls::*;
 use ::etcd_client::capi::context::*;
 use ::etcd_client::capi::error::etcd_error;
+use ::etcd_client::capi::monitoring::*;
 use ::etcd_client::capi::options::*;
 use ::etcd_client::capi::response::etcd_response;
 use ::etcd_client::capi::strings::*;

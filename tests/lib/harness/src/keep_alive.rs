@@ -1,6 +1,6 @@
 use std::ptr::null_mut;
 
-use ::etcd_client::capi::future_take::etcd_future_take;
+use ::etcd_client::capi::future::etcd_future_take;
 use ::etcd_client::capi::keys_keep_alive::*;
 
 use crate::client::raw;

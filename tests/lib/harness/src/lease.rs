@@ -1,7 +1,7 @@
 use std::ptr::null_mut;
 
 use ::etcd_client::capi::error::etcd_error;
-use ::etcd_client::capi::future_take::etcd_future_take;
+use ::etcd_client::capi::future::etcd_future_take;
 use ::etcd_client::capi::lease::*;
 use ::etcd_client::capi::lease_info::*;
 

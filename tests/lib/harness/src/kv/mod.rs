@@ -21,8 +21,7 @@ use ::etcd_client::capi::client::etcd_client;
 use ::etcd_client::capi::config::etcd_config_set_namespace;
 use ::etcd_client::capi::context::etcd_context;
 use ::etcd_client::capi::error::etcd_error;
-use ::etcd_client::capi::kv::etcd_kv_compact;
-use ::etcd_client::capi::kv_async::*;
+use ::etcd_client::capi::kv::*;
 use ::etcd_client::capi::kv_response::etcd_kv_response;
 use ::etcd_client::capi::lock_fence::*;
 

@@ -1,7 +1,7 @@
 use std::ptr::{dangling_mut, null_mut};
 
 use ::etcd_client::capi::error::etcd_error;
-use ::etcd_client::capi::kv_async::etcd_future_take_kv_response;
+use ::etcd_client::capi::kv::etcd_future_take_kv_response;
 use ::etcd_client::capi::kv_response::etcd_kv_response;
 use ::etcd_client::capi::kv_scan::*;
 
