@@ -289,16 +289,6 @@ impl Builder {
         memory::reserve(&mut self.response.text, additional, "the text of an answer")
     }
 
-    /// Removes the last `bytes` bytes of an unfinished text.
-    #[inline]
-    pub fn drop_text(&mut self, bytes: usize) {
-        self.response.text.truncate(self.response.text.len().saturating_sub(bytes));
-    }
-
-    pub fn text_since(&self, begin: usize) -> &[u8] {
-        self.response.text.get(begin..).unwrap_or_default()
-    }
-
     /// Ends the text that was appended since `begin`.
     #[inline]
     pub fn end_text(&mut self, begin: usize) -> Result<Span> {
