@@ -29,6 +29,8 @@ pub struct Cursor {
     /// The keys that the scan may still return. 0 at its end.
     wanted: u64,
     pub(super) size: PageSize,
+    /// Whether a member has refused the current page because it has not reached the revision.
+    pub(super) is_member_behind: bool,
     window: Window,
     /// Whoever keeps all pages may fill the memory with small ones.
     allocations: SmallAllocations,
@@ -54,6 +56,7 @@ impl Cursor {
             skipped: 0,
             wanted: if query.limit == 0 { u64::MAX } else { query.limit.unsigned_abs() },
             size: PageSize::new(non_negative("page_len", page_len)?.unsigned_abs(), max_response_bytes),
+            is_member_behind: false,
             window: Window::default(),
             allocations: SmallAllocations::default(),
         })

@@ -46,22 +46,23 @@ pub async fn next_page_patiently(api: &Api, cursor: &mut Cursor, timeout: &mut D
 /// Leaves in `arrived` how many bytes of the last response have arrived.
 async fn fetch(api: &Api, cursor: &mut Cursor, arrived: &AtomicU64) -> Result<Option<KvResponse>> {
     kv::record_native_call(api);
-    let mut is_member_behind = false;
     loop {
         let started = clock::read();
         let time = api.caller.deadline(started).map(|deadline| deadline.saturating_duration_since(started));
         cursor.size.plan(time);
         let Some((range, mut query)) = cursor.request() else { return Ok(None) };
         // A linearizable read makes the member wait until it has caught up.
-        query.serializable &= !is_member_behind;
+        query.serializable &= !cursor.is_member_behind;
         let borrowed = KeyRange { key: (&*range.key).into(), end: (&*range.end).into() };
         let get = KvCall::Single(Operation { action: Action::Get(query), range: borrowed, value: b"" });
         let request = KvRequest::new(&get, &api.config().namespace)?;
-        let (revision_exists, max_response) = (cursor.has_started(), cursor.max_response());
+        // A member that has asked the quorum cannot lag, so its refusal holds for all.
+        let (may_lag, max_response) = (cursor.has_started() && query.serializable, cursor.max_response());
         arrived.store(0, Ordering::Relaxed);
-        let result = api.run(&PageRequest { request, range: &range, revision_exists, max_response, arrived }).await;
+        let result = api.run(&PageRequest { request, range: &range, may_lag, max_response, arrived }).await;
         match result.and_then(Box::<KvResponse>::try_from) {
             Ok(response) => {
+                cursor.is_member_behind = false;
                 cursor.size.record_speed(response.buffer.len(), clock::since(started), time);
                 if let Some(page) = cursor.accept(*response)? {
                     return Ok(Some(page));
@@ -69,7 +70,9 @@ async fn fetch(api: &Api, cursor: &mut Cursor, arrived: &AtomicU64) -> Result<Op
             }
             Err(error) if is_too_large(&error) && cursor.shrink() => {}
             Err(error) if error.status() == Status::NoMemory && cursor.shrink() => cursor.size.save_memory(),
-            Err(error) if query.serializable && error.list().iter().any(is_future_revision) => is_member_behind = true,
+            Err(error) if query.serializable && error.list().iter().any(is_future_revision) => {
+                cursor.is_member_behind = true
+            }
             Err(error) => {
                 if error.status() == Status::DeadlineExceeded {
                     cursor.shrink();
@@ -95,7 +98,7 @@ fn is_future_revision(error: &Error) -> bool {
 struct PageRequest<'a> {
     request: KvRequest,
     range: &'a KeyRange<'a>,
-    revision_exists: bool,
+    may_lag: bool,
     max_response: usize,
     arrived: &'a AtomicU64,
 }
@@ -143,7 +146,7 @@ impl Procedure for PageRequest<'_> {
                     Err(decode_error(session.endpoint.url(), method::RANGE, why, Effect::Read, limit).into())
                 }
                 Err(Interrupted::Refused(refusal))
-                    if self.revision_exists && RefusalCode::of(&refusal) == Some(RefusalCode::FutureRevision) =>
+                    if self.may_lag && RefusalCode::of(&refusal) == Some(RefusalCode::FutureRevision) =>
                 {
                     Err(Interrupted::Failed(Failed::NotSent(refusal::failure(refusal, session.endpoint))))
                 }
