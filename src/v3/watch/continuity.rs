@@ -99,7 +99,11 @@ impl Continuity {
     fn may_have_changed(&self, creation: &Creation) -> bool {
         match self.accepted {
             Some(_) => !self.is_same_stream(creation),
-            None => self.was_interrupted || self.read_at.age() >= MIN_RESTORE_TIME,
+            None => {
+                // The pages of a state may be from two clusters, but a large one always takes that long.
+                let is_large = self.summary.as_ref().is_some_and(|summary| summary.count > Some(MANY_KEYS));
+                self.was_interrupted || if is_large { self.read_at } else { self.began_at }.age() >= MIN_RESTORE_TIME
+            }
         }
     }
 

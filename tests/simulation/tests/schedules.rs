@@ -28,6 +28,8 @@ macro_rules! schedules {
 }
 
 schedules! {
+    a_scan_of_a_former_cluster_waits_for_a_dead_member,
+    the_pages_of_a_state_come_from_two_clusters,
     a_client_follows_a_stray_member,
     a_name_leads_only_to_its_first_address,
     a_mirror_behind_a_proxy_has_a_false_age,
