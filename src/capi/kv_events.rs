@@ -2,9 +2,10 @@
 
 use std::ffi::c_char;
 use std::ptr;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use bytes::Bytes;
+use once_cell::race::OnceBox;
 
 use super::error::etcd_error;
 use super::future::etcd_future;
@@ -44,7 +45,7 @@ pub struct EventsView {
     deletes: Vec<bool>,
     /// Empty if no event has a previous key-value. An empty key stands for none.
     previous: Vec<Object<EntryView>>,
-    packed: OnceLock<Packed>,
+    packed: OnceBox<Packed>,
 }
 
 impl EventsView {
@@ -70,7 +71,7 @@ impl EventsView {
             buffers.push((chunk.buffer, chunk.entries.len()));
         }
         let Events { is_state, revision, .. } = *events;
-        Ok(Arc::new(EventsView { is_state, revision, buffers, entries, deletes, previous, packed: OnceLock::new() }))
+        Ok(Arc::new(EventsView { is_state, revision, buffers, entries, deletes, previous, packed: OnceBox::new() }))
     }
 
     fn event_type(&self, index: usize) -> etcd_event_type {
@@ -78,13 +79,10 @@ impl EventsView {
     }
 
     fn packed(&self) -> Option<&Packed> {
-        self.packed.get().or_else(|| {
-            let buffers = self.buffers.iter().flat_map(|(buffer, len)| std::iter::repeat_n(&**buffer, *len));
-            let rows = buffers.zip(&self.entries).enumerate();
-            let rows = rows.map(|(index, (buffer, view))| (Some(self.event_type(index)), buffer, &view.value().entry));
-            let packed = Packed::with_types(rows).ok()?;
-            Some(self.packed.get_or_init(|| packed))
-        })
+        let buffers = self.buffers.iter().flat_map(|(buffer, len)| std::iter::repeat_n(&**buffer, *len));
+        let rows = buffers.zip(&self.entries).enumerate();
+        let rows = rows.map(|(index, (buffer, view))| (Some(self.event_type(index)), buffer, &view.value().entry));
+        self.packed.get_or_try_init(|| Packed::with_types(rows).map(Box::new)).ok()
     }
 }
 

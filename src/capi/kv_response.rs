@@ -2,9 +2,10 @@
 
 use std::ffi::c_char;
 use std::ptr;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use bytes::Bytes;
+use once_cell::race::OnceBox;
 use smallvec::SmallVec;
 
 use super::kv_entry::{EntryView, etcd_kv};
@@ -42,7 +43,7 @@ pub struct PartView {
     succeeded: bool,
     entries: SmallVec<[Object<EntryView>; 1]>,
     parts: Vec<Object<Arc<PartView>>>,
-    packed: OnceLock<Packed>,
+    packed: OnceBox<Packed>,
 }
 
 impl PartView {
@@ -66,14 +67,12 @@ impl PartView {
             entries.into()
         };
         let Part { revision, count, more, succeeded, .. } = *part;
-        Ok(Arc::new(PartView { buffer, revision, count, more, succeeded, entries, parts, packed: OnceLock::new() }))
+        Ok(Arc::new(PartView { buffer, revision, count, more, succeeded, entries, parts, packed: OnceBox::new() }))
     }
 
     fn packed(&self) -> Option<&Packed> {
-        self.packed.get().or_else(|| {
-            let packed = Packed::new(&self.buffer, self.entries.iter().map(|view| &view.value().entry)).ok()?;
-            Some(self.packed.get_or_init(|| packed))
-        })
+        let entries = self.entries.iter().map(|view| &view.value().entry);
+        self.packed.get_or_try_init(|| Packed::new(&self.buffer, entries).map(Box::new)).ok()
     }
 }
 

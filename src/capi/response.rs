@@ -2,7 +2,9 @@
 
 use std::ffi::{CString, c_char};
 use std::ptr;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
+
+use once_cell::race::OnceBox;
 
 use super::client_handle::Finished;
 use super::guard;
@@ -57,7 +59,7 @@ pub struct ResponseObject {
     node: Object<NodeView>,
     prev_node: Object<NodeView>,
     children: Vec<Object<NodeView>>,
-    json: OnceLock<CString>,
+    json: OnceBox<CString>,
 }
 
 /// The value of a node handle: a pointer to the response that contains it.
@@ -92,7 +94,7 @@ impl ResponseObject {
             Err(error) => return Err((error, response)),
         };
         let placeholder = || view(ptr::null());
-        let (node, prev_node, json) = (placeholder(), placeholder(), OnceLock::new());
+        let (node, prev_node, json) = (placeholder(), placeholder(), OnceBox::new());
         let mut object = Arc::new(ResponseObject { response, node, prev_node, children, json });
         let pointer = Arc::as_ptr(&object);
         // Always succeeds: the `Arc` is not shared yet.
@@ -221,11 +223,9 @@ pub unsafe extern "C" fn etcd_response_json(response: *const etcd_response, len:
     out::put(len, 0);
     guard::infallible(ptr::null(), || {
         let body = |object: &ResponseObject| {
-            if object.json.get().is_none() {
-                // JSON contains no NUL. If two threads build it at once, the first one wins.
-                let _ = object.json.set(CString::new(response_json::json(&object.response)?).unwrap_or_default());
-            }
-            let json = object.json.get()?;
+            // JSON contains no NUL.
+            let make = || response_json::json(&object.response).and_then(|json| CString::new(json).ok()).map(Box::new);
+            let json = object.json.get_or_try_init(|| make().ok_or(())).ok()?;
             Some(text(json.as_bytes_with_nul(), len))
         };
         read(response, ptr::null(), body)

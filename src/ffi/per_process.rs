@@ -1,39 +1,29 @@
 //! A static that starts afresh in a forked child, where the parent's threads are gone and its locks may be held forever.
 
-use std::ptr;
-use std::sync::atomic::{AtomicPtr, Ordering};
+use once_cell::race::OnceBox;
 
 use super::process;
 
 /// Creates its value on first use in each process, and never drops it. `OnceLock` would block a child that was forked
 /// during the creation.
-pub struct PerProcess<T>(AtomicPtr<Entry<T>>);
+pub struct PerProcess<T>(OnceBox<Link<T>>);
 
-struct Entry<T> {
+/// The value of one process, followed by those of its descendants.
+struct Link<T> {
     process: u32,
     value: T,
-    /// Keeps the parent's entry reachable for leak checkers.
-    _inherited: *mut Entry<T>,
+    next: PerProcess<T>,
 }
 
-impl<T: Default + Send + Sync> PerProcess<T> {
+impl<T: Default> PerProcess<T> {
     pub const fn new() -> PerProcess<T> {
-        PerProcess(AtomicPtr::new(ptr::null_mut()))
+        PerProcess(OnceBox::new())
     }
 
-    pub fn get(&'static self) -> &'static T {
+    pub fn get(&self) -> &T {
         let process = process::id();
-        loop {
-            let current = self.0.load(Ordering::Acquire);
-            // SAFETY: it is NULL or a published entry, which is never changed or freed.
-            if let Some(entry) = unsafe { current.as_ref() }.filter(|entry| entry.process == process) {
-                return &entry.value;
-            }
-            let new = Box::into_raw(Box::new(Entry { process, value: T::default(), _inherited: current }));
-            if self.0.compare_exchange(current, new, Ordering::AcqRel, Ordering::Acquire).is_err() {
-                // SAFETY: it was boxed above and not published.
-                drop(unsafe { Box::from_raw(new) });
-            }
-        }
+        let link = self.0.get_or_init(|| Box::new(Link { process, value: T::default(), next: PerProcess::new() }));
+        // Only the last link counts, because an ancestor that has ended may have had the same id.
+        if link.process == process && link.next.0.get().is_none() { &link.value } else { link.next.get() }
     }
 }
