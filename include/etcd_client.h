@@ -4790,7 +4790,7 @@ etcd_status etcd_kv_scan_new(struct etcd_client *client,
  *
  * ETCD_ERR_INVALID_ARGUMENT: scan is NULL.
  * ETCD_ERR_API: etcd refused the request. After ETCD_API_COMPACTED the scan's revision is gone: start a new scan, with
- * _set_after_key if the remaining keys may show a newer revision.
+ * _set_after_key if the remaining keys may show a newer revision. After ETCD_API_FUTURE_REVISION start from the beginning.
  * ETCD_ERR_TOO_LARGE: a single key-value is larger than etcd_config_set_max_response_bytes allows.
  * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
  * ETCD_ERR_CLUSTER: no endpoint returned a usable response.

@@ -30,8 +30,7 @@ fn is_unallocated<H>(pointer: *const H) -> bool {
     ptr::addr_eq(pointer, &raw const UNALLOCATED)
 }
 
-/// Runs the body of the setter `function`. Compiled once for each type, not for each setter.
-#[inline(never)]
+/// Runs the body of the setter `function`.
 pub(super) unsafe fn change<T, H: Handle<Value = Builder<T>, Storage = Boxed>>(
     pointer: *mut H,
     function: &str,

@@ -14,7 +14,6 @@ pub(super) unsafe fn fallible(error: *mut *mut etcd_error, body: impl FnOnce() -
     report(error, panics::catch(body))
 }
 
-#[inline(never)]
 unsafe fn report(error: *mut *mut etcd_error, ended: Result<Result<()>>) -> etcd_status {
     match ended.and_then(|result| result) {
         Ok(()) => Status::Ok.number(),

@@ -20,7 +20,6 @@ pub(super) unsafe fn range_end<'a>(range_end: *const c_char, len: usize) -> Resu
     }
 }
 
-#[inline(never)]
 pub(super) unsafe fn get<'a>(
     key: *const c_char,
     key_len: usize,
@@ -29,7 +28,6 @@ pub(super) unsafe fn get<'a>(
     Operation::get(strings::bytes("key", key, key_len)?, builder::optional("options", options)?)
 }
 
-#[inline(never)]
 pub(super) unsafe fn put<'a>(
     key: *const c_char,
     key_len: usize,
@@ -43,7 +41,6 @@ pub(super) unsafe fn put<'a>(
     Ok(write(put, fenced.and_then(|fenced| fenced.fence.as_ref())))
 }
 
-#[inline(never)]
 pub(super) unsafe fn delete<'a>(
     key: *const c_char,
     key_len: usize,

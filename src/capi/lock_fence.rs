@@ -8,7 +8,6 @@ use super::{builder, guard};
 use crate::common::error::Result;
 use crate::types::kv::fence::Fence;
 
-#[inline(never)]
 unsafe fn set(fence: &mut Option<Fence>, lock: *const etcd_lock) -> Result<()> {
     *fence = Some(guard::required("lock", lock)?.lock.0.fence()?);
     Ok(())

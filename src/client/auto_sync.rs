@@ -2,7 +2,6 @@
 //! retries.
 
 use std::pin::pin;
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use tokio_util::sync::CancellationToken;
@@ -15,6 +14,7 @@ use crate::common::error::{Error, Result};
 use crate::common::faults;
 use crate::common::faults::Site;
 use crate::common::log::Level;
+use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::rt::context::{Context, within};
 use crate::rt::resources::Resources;
@@ -33,7 +33,7 @@ pub struct AutoSync(Mutex<Option<CancellationToken>>);
 impl AutoSync {
     /// Cancels the running auto-sync and stores the token of the next one.
     fn replace(&self, next: Option<CancellationToken>) {
-        let mut running = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut running = self.0.lock();
         if let Some(running) = std::mem::replace(&mut *running, next) {
             running.cancel();
         }

@@ -2,11 +2,11 @@
 //! ones until it recovers.
 
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use crate::common::backoff::Backoff;
 use crate::common::error::Error;
+use crate::common::mutex::Mutex;
 use crate::common::silence::Silence;
 use crate::rt::clock;
 
@@ -87,11 +87,11 @@ impl Health {
     fn may_be_tried(&self) -> bool {
         let is_retry_due =
             |unhealthy: &Unhealthy| unhealthy.symptom == Symptom::Refusing && unhealthy.retry_at <= clock::read();
-        self.unhealthy().as_ref().is_none_or(is_retry_due)
+        self.unhealthy.lock().as_ref().is_none_or(is_retry_due)
     }
 
     pub fn record_failure(&self, symptom: Symptom) {
-        let mut unhealthy = self.unhealthy();
+        let mut unhealthy = self.unhealthy.lock();
         match &mut *unhealthy {
             Some(unhealthy) if unhealthy.symptom == symptom && unhealthy.retry_at > clock::read() => {}
             Some(unhealthy) => {
@@ -125,7 +125,7 @@ impl Health {
     }
 
     fn recover(&self, proof: Proof) {
-        let mut unhealthy = self.unhealthy();
+        let mut unhealthy = self.unhealthy.lock();
         let stays = |unhealthy: &Unhealthy| unhealthy.symptom == Symptom::Isolated && proof != Proof::Quorum;
         if !unhealthy.as_ref().is_some_and(stays) {
             *unhealthy = None;
@@ -138,17 +138,13 @@ impl Health {
         if !self.has_failed() {
             return false;
         }
-        match &mut *self.unhealthy() {
+        match &mut *self.unhealthy.lock() {
             Some(unhealthy) if unhealthy.symptom != Symptom::Refusing && unhealthy.retry_at <= clock::read() => {
                 unhealthy.retry_at = from_now(unhealthy.backoff.next_pause());
                 true
             }
             _ => false,
         }
-    }
-
-    fn unhealthy(&self) -> MutexGuard<'_, Option<Unhealthy>> {
-        self.unhealthy.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -177,13 +173,13 @@ mod tests {
     impl Health {
         /// Makes the current delay expire.
         fn end_pause(&self) {
-            if let Some(unhealthy) = &mut *self.unhealthy() {
+            if let Some(unhealthy) = &mut *self.unhealthy.lock() {
                 unhealthy.retry_at = Instant::now();
             }
         }
 
         fn pause(&self) -> Option<Duration> {
-            self.unhealthy().as_ref().map(|unhealthy| unhealthy.retry_at.saturating_duration_since(Instant::now()))
+            self.unhealthy.lock().as_ref().map(|unhealthy| unhealthy.retry_at.saturating_duration_since(Instant::now()))
         }
     }
 

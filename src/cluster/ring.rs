@@ -5,8 +5,8 @@ use std::sync::{Arc, PoisonError, RwLock};
 
 use super::endpoint::Endpoint;
 use crate::common::error::{Error, Result};
+use crate::common::random;
 use crate::common::status::Status;
-use crate::common::{random, sort};
 
 /// A list of endpoints and its pin. A call keeps the list it started with, even if the list is replaced meanwhile.
 ///
@@ -130,7 +130,8 @@ impl<'a> Round<'a> {
             let is_healthy = |position: &usize| {
                 self.endpoints.list.get(*position).is_some_and(|endpoint| endpoint.health().is_healthy())
             };
-            sort::insertion_sort(untried, |left, right| is_healthy(left) && !is_healthy(right));
+            // Cached, because health can change meanwhile, and a sort may panic if its order does.
+            untried.sort_by_cached_key(|position| !is_healthy(position));
         }
         order
     }

@@ -36,8 +36,8 @@ pub use armed::panic_once;
 
 #[cfg(feature = "test-faults")]
 mod armed {
+    use crate::common::mutex::Mutex;
     use std::sync::atomic::{AtomicUsize, Ordering};
-    use std::sync::{Mutex, PoisonError};
 
     use super::Site;
 
@@ -48,7 +48,7 @@ mod armed {
     /// Makes `site` panic the next time it is reached with a subject that contains `subject`. Tests run in parallel, so
     /// each uses its own keys or ports as subjects.
     pub fn panic_once(site: Site, subject: &str) {
-        let mut armed = ARMED.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut armed = ARMED.lock();
         armed.push((site, subject.to_owned()));
         COUNT.store(armed.len(), Ordering::Release);
     }
@@ -60,7 +60,7 @@ mod armed {
         if COUNT.load(Ordering::Acquire) == 0 {
             return;
         }
-        let mut armed = ARMED.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut armed = ARMED.lock();
         let contains = |part: &str| subject.windows(part.len()).any(|window| window == part.as_bytes());
         let Some(found) = armed.iter().position(|(at, part)| *at == site && contains(part)) else { return };
         armed.swap_remove(found);

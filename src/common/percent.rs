@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, percent_encode};
 
 use super::error::{Error, Result};
-use super::{memory, sort};
+use super::memory;
 
 /// What `url.QueryEscape` escapes.
 const ESCAPED_IN_QUERY: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
@@ -86,7 +86,7 @@ pub fn form(pairs: &[(&'static str, Option<&str>)]) -> Result<Vec<u8>> {
 
 /// Like `form`, for unsorted pairs that are known to be small.
 pub fn push_form<'a>(into: &mut String, mut pairs: Vec<(&'a str, Cow<'a, str>)>) {
-    sort::insertion_sort(&mut pairs, |left, right| left.0 < right.0);
+    pairs.sort_by_key(|(name, _)| *name);
     let mut encoded = std::mem::take(into).into_bytes();
     for (name, value) in pairs {
         if !encoded.is_empty() {

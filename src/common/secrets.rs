@@ -2,11 +2,11 @@
 //! messages pass through here.
 
 use std::collections::{HashMap, HashSet, VecDeque};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use super::credentials::Credentials;
 use super::error::one_line;
 use super::memory;
+use super::mutex::{Mutex, MutexGuard};
 
 /// Any run of this many bytes of a secret is redacted, because a truncated response may end with part of one. Shorter
 /// runs would match ordinary words.
@@ -84,7 +84,7 @@ impl Secrets {
     }
 
     fn index(&self) -> MutexGuard<'_, FragmentIndex> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

@@ -1,8 +1,9 @@
 //! Measures how long requests have gone without any response, across the calls that made them.
 
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
+
+use super::mutex::Mutex;
 
 #[derive(Debug, Default)]
 pub struct Silence {
@@ -26,7 +27,7 @@ impl Silence {
 
     /// Records a request that has had no response since `sent_at`. Returns true once for each `limit` of silence.
     pub fn has_reached(&self, limit: Duration, sent_at: Instant, now: Instant) -> bool {
-        let mut since = self.since.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut since = self.since.lock();
         let had_begun = self.has_begun.swap(true, Ordering::Relaxed);
         let start = since.filter(|_| had_begun).unwrap_or(sent_at);
         let is_reached = now.saturating_duration_since(start) >= limit;

@@ -2,11 +2,12 @@
 
 use std::net::SocketAddr;
 use std::pin::pin;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::Poll;
 use std::time::Duration;
 
+use crate::common::mutex::Mutex;
 use crate::rt::clock;
 use crate::rt::future::BoxFuture;
 
@@ -38,7 +39,7 @@ impl Addresses {
 
     /// How many the last lookup has found.
     pub fn count(&self) -> usize {
-        self.order().len()
+        self.order.lock().len()
     }
 
     pub fn route(self: &Arc<Self>) -> Route {
@@ -47,7 +48,7 @@ impl Addresses {
 
     /// Takes the result of a lookup, and returns it in the order in which to try it.
     pub fn arrange(&self, resolved: &[SocketAddr]) -> Vec<SocketAddr> {
-        let mut order = self.order();
+        let mut order = self.order.lock();
         order.retain(|known| resolved.contains(known));
         let mut position = order.len().min(1);
         for address in resolved {
@@ -61,20 +62,16 @@ impl Addresses {
 
     /// Records the address that has won a race. Those before it have failed, or are slower.
     pub fn prefer(&self, winner: SocketAddr) {
-        let mut order = self.order();
+        let mut order = self.order.lock();
         let position = order.iter().position(|address| *address == winner);
         order.rotate_left(position.unwrap_or(0));
-    }
-
-    fn order(&self) -> MutexGuard<'_, Vec<SocketAddr>> {
-        self.order.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl Route {
     /// Makes new connections prefer the next address. A hundred calls that fail together move on by one.
     pub fn leave(&self) {
-        let mut order = self.addresses.order();
+        let mut order = self.addresses.order.lock();
         if order.len() > 1 && !self.is_left() {
             order.rotate_left(1);
             self.addresses.moves.fetch_add(1, Ordering::Relaxed);

@@ -4,8 +4,8 @@
 //! that wait for it.
 
 use std::pin::pin;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use tokio::sync::Notify;
@@ -20,6 +20,7 @@ use super::message::Target;
 use super::pool::Pool;
 use super::url::Origin;
 use crate::common::log::Level;
+use crate::common::mutex::Mutex;
 use crate::common::simulation::{Branch, reach};
 use crate::rt::clock;
 use crate::rt::future::{First, first, join_bounded};
@@ -47,13 +48,9 @@ pub struct Surveys {
 }
 
 impl Surveys {
-    fn ticked_at(&self) -> MutexGuard<'_, Option<Instant>> {
-        self.ticked_at.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// Returns true if none is running. The caller must then start one.
     fn claim(&self) -> bool {
-        let (now, mut ticked_at) = (clock::read(), self.ticked_at());
+        let (now, mut ticked_at) = (clock::read(), self.ticked_at.lock());
         ticked_at.take_if(|at| now.saturating_duration_since(*at) >= MAX_STANDSTILL);
         let is_due = ticked_at.is_none();
         ticked_at.get_or_insert(now);
@@ -100,7 +97,7 @@ impl Survey {
         } else if surveys.confirmations.load(Ordering::Relaxed) == confirmed_before {
             follow(cluster, &self.origin, self.own, self.other);
         }
-        *surveys.ticked_at() = None;
+        *surveys.ticked_at.lock() = None;
         surveys.ended.notify_waiters();
     }
 
@@ -141,7 +138,7 @@ struct Found;
 async fn run_out_ticks(surveys: &Surveys) {
     for _ in 0..TICKS {
         let began = clock::read();
-        *surveys.ticked_at() = Some(began);
+        *surveys.ticked_at.lock() = Some(began);
         clock::sleep_until(began + TICK).await;
     }
 }

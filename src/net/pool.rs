@@ -1,7 +1,7 @@
 //! The connections of one lane, or of the background thread: idle ones for HTTP/1.1, and channels for gRPC, which all
 //! lanes share.
 
-use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
 use tokio::runtime::Handle;
@@ -10,6 +10,7 @@ use super::grpc::channels::Channels;
 use super::http1::connection::Connection;
 use super::slots::{Slot, SlotShare, Slots};
 use super::url::Origin;
+use crate::common::mutex::Mutex;
 use crate::common::simulation;
 use crate::rt;
 use crate::rt::clock;
@@ -153,7 +154,7 @@ impl Pool {
 
 impl Inner {
     fn idle(&self) -> std::sync::MutexGuard<'_, IdleConnections> {
-        self.idle.lock().unwrap_or_else(PoisonError::into_inner)
+        self.idle.lock()
     }
 
     /// Returns when the next connection expires.

@@ -1,9 +1,10 @@
 //! The progress of an attempt. Failover reads it while the attempt runs, or after it was interrupted.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Instant;
 
 use super::socket::ByteCounts;
+use crate::common::mutex::{Mutex, MutexGuard};
 
 #[derive(Debug, Default)]
 pub struct Progress(Mutex<AttemptState>);
@@ -138,6 +139,6 @@ impl Progress {
     }
 
     fn state(&self) -> MutexGuard<'_, AttemptState> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }

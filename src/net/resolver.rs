@@ -4,13 +4,13 @@
 use std::collections::HashMap;
 use std::io;
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use tokio::sync::oneshot;
 
-use crate::common::faults;
 use crate::common::faults::Site;
-use crate::common::simulation;
+use crate::common::mutex::Mutex;
+use crate::common::{faults, simulation};
 use crate::ffi::panics;
 use crate::rt::thread;
 
@@ -39,7 +39,7 @@ impl Resolver {
     fn join_lookup(&self, host: &str, port: u16) -> io::Result<oneshot::Receiver<Resolved>> {
         let (sender, receiver) = oneshot::channel();
         let name = (host.to_owned(), port);
-        let mut pending = self.pending.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut pending = self.pending.lock();
         if let Some(waiters) = pending.get_mut(&name) {
             waiters.push(sender);
             return Ok(receiver);
@@ -59,7 +59,7 @@ fn look_up(name: &(String, u16), pending: &PendingLookups) {
     };
     // The waiters must get a result even after a panic.
     let resolved = panics::catch(resolve).unwrap_or_else(|panic| Err(io::Error::other(panic))).map_err(Arc::new);
-    let waiters = pending.lock().unwrap_or_else(PoisonError::into_inner).remove(name);
+    let waiters = pending.lock().remove(name);
     for waiter in waiters.unwrap_or_default() {
         let _ = waiter.send(resolved.clone());
     }

@@ -2,11 +2,12 @@
 //! a thousand watches that read the history at the same moment would open thousands of connections.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use super::url::Origin;
+use crate::common::mutex::Mutex;
 
 /// Equal to the number of lanes.
 pub const SLOTS_PER_ORIGIN: usize = 64;
@@ -65,7 +66,7 @@ impl Slots {
     }
 
     fn for_origin(&self, origin: &Arc<Origin>) -> OriginSlots {
-        let mut origins = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut origins = self.0.lock();
         if origins.len() > MAX_UNUSED_ORIGINS {
             origins.retain(|_, entry| entry.is_in_use());
         }
@@ -123,7 +124,7 @@ mod tests {
         let slots = Slots::default();
         let _taken: Vec<_> = (0..SLOTS_PER_ORIGIN).map(|_| poll_once(slots.take(&origin(1)))).collect();
         (2..1000).for_each(|port| drop(poll_once(slots.take(&origin(port)))));
-        assert!(slots.0.lock().expect("unpoisoned").len() <= MAX_UNUSED_ORIGINS + 2);
+        assert!(slots.0.lock().len() <= MAX_UNUSED_ORIGINS + 2);
         assert!(poll_once(slots.take(&origin(1))).is_none(), "its places are in use");
     }
 }

@@ -1,13 +1,13 @@
 //! Timers for work that belongs to no client. One thread serves the whole process, and runs only while an alarm is set.
 
 use std::collections::BTreeMap;
-use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
+use std::sync::{Condvar, PoisonError};
 use std::task::Waker;
 use std::time::Instant;
 
-use super::clock;
-use super::thread;
+use super::{clock, thread};
 use crate::common::error::{Error, Result};
+use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::ffi::per_process::PerProcess;
 
@@ -35,7 +35,7 @@ pub struct Alarm(Key);
 impl Alarm {
     pub fn set(at: Instant, waker: Waker) -> Result<Alarm> {
         let alarms = ALARMS.get();
-        let mut state = alarms.state();
+        let mut state = alarms.state.lock();
         if !state.has_thread {
             thread::spawn("etcd-deadlines", || alarms.run()).map_err(|error| {
                 Error::new(Status::Internal, format!("cannot start the thread that waits for deadlines: {error}"))
@@ -55,7 +55,7 @@ impl Alarm {
 impl Drop for Alarm {
     fn drop(&mut self) {
         let alarms = ALARMS.get();
-        let mut state = alarms.state();
+        let mut state = alarms.state.lock();
         if state.wakers.remove(&self.0).is_some() && state.wakers.is_empty() {
             alarms.changed.notify_one();
         }
@@ -64,7 +64,7 @@ impl Drop for Alarm {
 
 impl Alarms {
     fn run(&self) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         while let Some(key) = state.earliest() {
             let remaining = key.0.saturating_duration_since(clock::read());
             if !remaining.is_zero() {
@@ -72,14 +72,10 @@ impl Alarms {
             } else if let Some(waker) = state.wakers.remove(&key) {
                 drop(state);
                 waker.wake();
-                state = self.state();
+                state = self.state.lock();
             }
         }
         state.has_thread = false;
-    }
-
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

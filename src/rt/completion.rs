@@ -1,10 +1,9 @@
 //! The result of an asynchronous call. It is set once and taken once. Any number of threads can wait for it, and one
 //! callback can be notified.
 
-use std::sync::PoisonError;
 use std::time::Instant;
 
-use super::sync::{Condvar, Mutex, MutexGuard};
+use super::sync::{Condvar, Mutex};
 use super::waiting::wait_while;
 
 /// Schedules the application's callback. Called with no lock held.
@@ -55,7 +54,7 @@ impl<T> Default for Completion<T> {
 impl<T> Completion<T> {
     /// Stores the first result. A later one is returned to the caller.
     pub fn complete(&self, result: T) -> Option<T> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         if !matches!(state.result, ResultState::Pending) {
             return Some(result);
         }
@@ -73,7 +72,7 @@ impl<T> Completion<T> {
 
     /// Calls `notifier` once: when the result is set, or immediately if it was set before, even if it has been taken.
     pub fn on_ready(&self, notifier: Notifier) -> Result<(), AlreadyRegistered> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         if !matches!(state.notifier, NotifierState::None) {
             // Drop it outside the lock, because that may run application code.
             drop(state);
@@ -90,12 +89,12 @@ impl<T> Completion<T> {
     }
 
     pub fn is_ready(&self) -> bool {
-        !self.state().is_pending()
+        !self.state.lock().is_pending()
     }
 
     /// Returns whether the result was set by `until`. `None` waits indefinitely.
     pub fn wait(&self, until: Option<Instant>) -> bool {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.waiting += 1;
         state = wait_while(&self.completed, &self.state, state, until, |state| state.is_pending());
         state.waiting -= 1;
@@ -103,7 +102,7 @@ impl<T> Completion<T> {
     }
 
     pub fn take(&self) -> Taken<T> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         match std::mem::replace(&mut state.result, ResultState::Taken) {
             ResultState::Ready(result) => Taken::Result(result),
             ResultState::Taken => Taken::Already,
@@ -112,10 +111,6 @@ impl<T> Completion<T> {
                 Taken::NotReady
             }
         }
-    }
-
-    fn state(&self) -> MutexGuard<'_, CompletionState<T>> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

@@ -1,6 +1,6 @@
 //! Tells the application that a context has ended: by a blocking wait, or by a callback.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::task::{Wake, Waker};
 use std::{fmt, mem, task};
 
@@ -9,10 +9,10 @@ use super::callback::queue::{Job, PollTimeout};
 use super::callback::target::{CallbackTarget, HostQueue};
 use super::callback::task::Executor;
 use super::callback::thread::{CallbackThread, Reservation};
-use super::clock;
 use super::context::Context;
-use super::{callback, park};
+use super::{callback, clock, park};
 use crate::common::error::{Error, Result};
+use crate::common::mutex::{Mutex, MutexGuard};
 use crate::common::status::Status;
 use crate::ffi::per_process::PerProcess;
 
@@ -124,5 +124,5 @@ fn reason(status: Status) -> Error {
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+    mutex.lock()
 }

@@ -2,9 +2,11 @@
 //! backpressure reaches the server and memory use stays bounded.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use tokio::sync::Notify;
+
+use crate::common::mutex::Mutex;
 
 /// An empty queue always accepts one item, whatever its weight.
 const MAX_ITEMS: usize = 1024;
@@ -53,7 +55,7 @@ impl<T> EventQueue<T> {
         let mut item = Some(item);
         loop {
             {
-                let mut state = self.state();
+                let mut state = self.state.lock();
                 if state.has_room_for(weight)
                     && let Some(item) = item.take()
                 {
@@ -71,14 +73,14 @@ impl<T> EventQueue<T> {
 
     /// Waits until the queue is empty.
     pub async fn emptied(&self) {
-        while !self.state().items.is_empty() {
+        while !self.state.lock().items.is_empty() {
             self.taken.notified().await;
         }
     }
 
     /// Whether the consumer is waiting for an item.
     pub fn is_awaited(&self) -> bool {
-        self.state().is_awaited
+        self.state.lock().is_awaited
     }
 
     /// Waits until the consumer is waiting for an item.
@@ -93,7 +95,7 @@ impl<T> EventQueue<T> {
     pub async fn take(&self) -> Option<T> {
         loop {
             {
-                let mut state = self.state();
+                let mut state = self.state.lock();
                 if let Some((item, weight)) = state.items.pop_front() {
                     state.weight = state.weight.saturating_sub(weight);
                     if state.items.is_empty() {
@@ -117,7 +119,7 @@ impl<T> EventQueue<T> {
 
     /// Returns a taken item to the front of the queue.
     pub fn put_back(&self, item: T, weight: usize) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.items.push_front((item, weight));
         state.weight = state.weight.saturating_add(weight);
         drop(state);
@@ -126,12 +128,8 @@ impl<T> EventQueue<T> {
 
     /// Marks the end of the items. Queued ones can still be taken.
     pub fn close(&self) {
-        self.state().is_closed = true;
+        self.state.lock().is_closed = true;
         self.added.notify_one();
-    }
-
-    fn state(&self) -> MutexGuard<'_, QueueState<T>> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -139,7 +137,7 @@ struct AwaitGuard<'a, T>(&'a EventQueue<T>);
 
 impl<T> Drop for AwaitGuard<'_, T> {
     fn drop(&mut self) {
-        self.0.state().is_awaited = false;
+        self.0.state.lock().is_awaited = false;
     }
 }
 
@@ -196,7 +194,7 @@ mod tests {
         let queue = EventQueue::default();
         (0..1000).for_each(|number| now(queue.add(number, 1)).expect("room"));
         (0..1000).for_each(|number| assert_eq!(now(queue.take()), Some(Some(number))));
-        assert_eq!(queue.state().items.capacity(), 0);
+        assert_eq!(queue.state.lock().items.capacity(), 0);
     }
 
     #[test]

@@ -4,13 +4,14 @@
 //! the process was stopped.
 
 use std::mem;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use super::clock;
 use super::context::Context;
 use crate::common::error::{Error, Result};
 use crate::common::metrics::Metrics;
+use crate::common::mutex::{Mutex, MutexGuard};
 use crate::common::status::Status;
 
 /// Timers stop during a suspend, so a wait for the end of a hold reads the clock at least this often.
@@ -143,7 +144,7 @@ impl Node {
     /// Locks the state of a hold that is still active, or returns its end.
     fn active_state(&self) -> std::result::Result<MutexGuard<'_, State>, End> {
         let inherited = self.parent.as_ref().and_then(Hold::ended);
-        let state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
+        let state = self.state.lock();
         match state.end.or(inherited).or_else(|| (state.expires_at <= clock::uptime()).then_some(End::Lost)) {
             None => Ok(state),
             Some(end) => {

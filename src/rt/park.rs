@@ -2,11 +2,12 @@
 //! cancellation or an event from another thread.
 
 use std::pin::{Pin, pin};
-use std::sync::{Arc, Condvar, Mutex, PoisonError};
+use std::sync::{Arc, Condvar};
 use std::task::{Context, Poll, Wake, Waker};
 use std::time::Instant;
 
 use super::waiting::wait_while;
+use crate::common::mutex::Mutex;
 use crate::common::simulation;
 
 /// Replaces `std::thread::park`, whose state is already destroyed in an exit handler or the destructor of a C++ global.
@@ -17,7 +18,7 @@ struct Parker {
 
 impl Wake for Parker {
     fn wake(self: Arc<Self>) {
-        *self.is_woken.lock().unwrap_or_else(PoisonError::into_inner) = true;
+        *self.is_woken.lock() = true;
         self.woken.notify_one();
     }
 }
@@ -25,7 +26,7 @@ impl Wake for Parker {
 impl Parker {
     /// Waits for a wakeup. Returns false if `until` is reached first.
     fn wait(&self, until: Option<Instant>) -> bool {
-        let is_woken = self.is_woken.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_woken = self.is_woken.lock();
         let mut is_woken = wait_while(&self.woken, &self.is_woken, is_woken, until, |is_woken| !*is_woken);
         std::mem::take(&mut *is_woken)
     }

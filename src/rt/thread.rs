@@ -2,13 +2,15 @@
 //! never run on it.
 
 use std::io;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::thread::{Builder, JoinHandle};
 use std::time::Instant;
 
 use super::wait_group::WaitGroup;
 use crate::common::error::{Error, Result};
-use crate::common::simulation::{self, Simulation, Task};
+use crate::common::mutex::Mutex;
+use crate::common::simulation;
+use crate::common::simulation::{Simulation, Task};
 use crate::common::status::Status;
 use crate::ffi::{panics, signals, unload};
 
@@ -73,7 +75,7 @@ impl JoinableThread {
         }
         // Only joining ensures that its stack is freed and its last descriptors are closed. Hold the lock, so that
         // every caller waits for that.
-        let mut handle = self.handle.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut handle = self.handle.lock();
         if let Some(handle) = handle.take() {
             let _ = handle.join();
         }

@@ -1,10 +1,11 @@
 //! Counts running calls, so that other threads can wait until there are none.
 
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::sync::{Arc, Condvar, Mutex, PoisonError};
+use std::sync::{Arc, Condvar};
 use std::time::Instant;
 
 use super::waiting::wait_while;
+use crate::common::mutex::Mutex;
 
 /// Counting is lock-free, because every call does it. All accesses are `SeqCst`, so either the last call sees the
 /// waiter or the waiter sees a count of zero.
@@ -32,7 +33,7 @@ impl WaitGroup {
         let before = self.count.fetch_sub(1, Ordering::SeqCst);
         if before == 1 && self.is_awaited.load(Ordering::SeqCst) {
             // Take the lock, so that no waiter is between checking the count and waiting.
-            let _lock = self.lock.lock().unwrap_or_else(PoisonError::into_inner);
+            let _lock = self.lock.lock();
             self.reached_zero.notify_all();
         }
     }
@@ -40,7 +41,7 @@ impl WaitGroup {
     /// Waits for the count to reach zero. Returns 0, or the number of calls still running at `until`.
     pub fn wait_for_zero(&self, until: Option<Instant>) -> usize {
         self.is_awaited.store(true, Ordering::SeqCst);
-        let lock = self.lock.lock().unwrap_or_else(PoisonError::into_inner);
+        let lock = self.lock.lock();
         // Return the count that ended the wait. A call that enters after it reached zero does not count.
         let mut remaining = 0;
         drop(wait_while(&self.reached_zero, &self.lock, lock, until, |()| {

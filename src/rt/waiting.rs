@@ -17,7 +17,7 @@ pub fn wait_while<'a, T>(
     mut condition: impl FnMut(&mut T) -> bool,
 ) -> MutexGuard<'a, T> {
     if let Some(simulation) = simulation::current() {
-        let lock = || mutex.lock().unwrap_or_else(PoisonError::into_inner);
+        let lock = || mutex.lock();
         drop(state);
         simulation.wait_while(&mut || condition(&mut lock()), until);
         return lock();

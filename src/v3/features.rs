@@ -1,12 +1,13 @@
 //! Refuses a request that its server is too old for. Such a server skips the fields that it does not know, and then
 //! does something else than it was asked, or crashes. Only a request that needs a feature asks for the version.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use super::endpoint_session::{EndpointSession, Interrupted, Result};
 use super::messages::{StatusRequest, StatusResponse};
 use super::method;
 use crate::common::error::Error;
+use crate::common::mutex::{Mutex, MutexGuard};
 use crate::common::status::Status;
 use crate::net::url::Origin;
 use crate::types::version::Release;
@@ -58,7 +59,7 @@ impl Releases {
     }
 
     fn list(&self) -> MutexGuard<'_, Vec<(Arc<Origin>, Option<Release>)>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

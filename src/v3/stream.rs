@@ -2,7 +2,7 @@
 //! delays calls nor waits behind them.
 
 use std::pin::{Pin, pin};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Instant;
 
 use bytes::Bytes;
@@ -15,6 +15,7 @@ use crate::cluster::attempt::Failed;
 use crate::cluster::caller::Caller;
 use crate::common::error::Error;
 use crate::common::log::Level;
+use crate::common::mutex::Mutex;
 use crate::net::addresses::Route;
 use crate::net::cluster_check::Asking;
 use crate::net::grpc::call::Call;
@@ -136,7 +137,7 @@ impl Stream {
     }
 
     fn admission(&mut self) -> &mut Admission {
-        self.admission.get_mut().unwrap_or_else(PoisonError::into_inner)
+        self.admission.get_mut()
     }
 
     async fn receive(&mut self) -> std::result::Result<Next, ConnectionError> {

@@ -1,13 +1,13 @@
 //! Orders SRV records as RFC 2782 specifies.
 
 use super::message::Record;
-use crate::common::{random, sort};
+use crate::common::random;
 
 /// Sorts by priority, and within a priority by weighted random choice. Drops targets marked as unavailable.
 pub(super) fn ordered(mut records: Vec<Record>) -> Vec<Record> {
     records.retain(|record| !record.target.is_empty());
     // Records of weight 0 come first within a priority, which gives them a small chance of being drawn.
-    sort::insertion_sort(&mut records, |left, right| (left.priority, left.weight) < (right.priority, right.weight));
+    records.sort_by_key(|record| (record.priority, record.weight));
     let mut result = Vec::with_capacity(records.len());
     while let Some(first) = records.first() {
         let priority = first.priority;

@@ -1,12 +1,13 @@
 //! The inbox of a native watcher as its task and its readers share it, and that task.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use tokio::sync::Notify;
 
 use super::inbox::Inbox;
 use crate::common::error::{Error, Result};
 use crate::common::metrics::Metrics;
+use crate::common::mutex::{Mutex, MutexGuard};
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::types::kv::events::{EventsClaim, Receive};
@@ -25,7 +26,7 @@ impl SharedInbox {
     }
 
     pub fn lock(&self) -> MutexGuard<'_, Inbox> {
-        self.inbox.lock().unwrap_or_else(PoisonError::into_inner)
+        self.inbox.lock()
     }
 
     /// Fills the inbox until the watch ends.

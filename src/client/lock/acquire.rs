@@ -1,7 +1,7 @@
 //! Acquires a lock: takes the slot's turn, creates an entry, and waits until no older one is left.
 
 use std::pin::pin;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::sync::OwnedSemaphorePermit;
@@ -19,6 +19,7 @@ use crate::client::session::{Session, Source};
 use crate::common::error::{Error, Outcome, Result, ServerError};
 use crate::common::key_value::KeyValue;
 use crate::common::memory;
+use crate::common::mutex::Mutex;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::rt::clock;

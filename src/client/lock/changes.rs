@@ -57,7 +57,6 @@ impl Changes {
     }
 
     /// Waits until a read that saw `revision` may be out of date. Safe to cancel.
-    #[inline(never)]
     pub fn after(&mut self, revision: i64) -> BoxFuture<'_, Change> {
         Box::pin(async move {
             loop {

@@ -114,7 +114,6 @@ impl Remover {
     }
 
     /// One try. The caller keeps the slot's turn until a try has succeeded.
-    #[inline(never)]
     fn remove(self, dispatcher: Dispatcher, stored: Stored) -> Boxed<()> {
         Box::pin(async move {
             let (key, dispatcher) = (&self.slot.key, dispatcher.with_shared_deadline());

@@ -15,7 +15,7 @@ mod requests;
 mod restored;
 mod slot;
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 pub use self::acquire::{Acquisition, Owner};
 use self::changes::{Change, Changes};
@@ -29,6 +29,7 @@ use super::dispatcher::Dispatcher;
 use super::session::Session;
 use super::session::request::with_timeout;
 use crate::common::error::{Error, Result};
+use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::rt;
 use crate::rt::future::BoxFuture;
@@ -104,7 +105,7 @@ impl Lock {
 
     /// Gives the lock up at once. The call removes the entry; if it fails or never runs, the background thread does.
     pub fn release(self: Arc<Lock>) -> Result<Call<()>> {
-        let mut entry = self.entry();
+        let mut entry = self.entry.lock();
         if let Some(end) = self.hold.end(End::Released) {
             drop(entry);
             if end == End::Lost {
@@ -192,14 +193,14 @@ impl Lock {
             self.close_own_session();
             match loss {
                 Loss::Deleted => self.forget_entry(),
-                Loss::Displaced => drop(self.entry().take()),
+                Loss::Displaced => drop(self.entry.lock().take()),
             }
         }
     }
 
     fn remove_in_background(&self) {
         self.close_own_session();
-        drop(self.entry().take());
+        drop(self.entry.lock().take());
         // etcd may still have a lease that counts as lost here, for a whole TTL after an election.
         if !self.owns_session
             && self.session.hold().ended() == Some(End::Lost)
@@ -219,11 +220,7 @@ impl Lock {
 
     fn forget_entry(&self) {
         // Under the mutex, so that a thread that finds no entry also finds the turn passed on.
-        self.entry().take().into_iter().for_each(Entry::forget);
-    }
-
-    fn entry(&self) -> MutexGuard<'_, Option<Entry>> {
-        self.entry.lock().unwrap_or_else(PoisonError::into_inner)
+        self.entry.lock().take().into_iter().for_each(Entry::forget);
     }
 }
 

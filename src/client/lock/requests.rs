@@ -1,4 +1,4 @@
-//! Sends the requests of locks. Each function returns a boxed future, so that it is compiled once.
+//! Sends the requests of locks. Each function returns a boxed future, so that a waiter is small.
 
 use std::time::Duration;
 
@@ -23,7 +23,6 @@ pub const RETRY_PAUSES: Backoff = Backoff::between(Duration::from_millis(50), Du
 type Reply<'a> = BoxFuture<'a, Result<Box<KvResponse>>>;
 
 /// Every request of a lock passes here, and gets the request timeout.
-#[inline(never)]
 pub fn send<'a>(dispatcher: &'a Dispatcher, call: &'a KvCall<'_>) -> Reply<'a> {
     Box::pin(async move {
         let request = &KvRequest::new(call, &dispatcher.caller.config().namespace)?;
@@ -32,7 +31,6 @@ pub fn send<'a>(dispatcher: &'a Dispatcher, call: &'a KvCall<'_>) -> Reply<'a> {
 }
 
 /// For work that has no place in the client's admission, and of which thousands can become due at once.
-#[inline(never)]
 pub fn send_limited<'a>(dispatcher: &'a Dispatcher, call: &'a KvCall<'_>) -> Reply<'a> {
     Box::pin(async move {
         let _permit = permit(dispatcher).await?;
@@ -47,7 +45,6 @@ pub async fn permit(dispatcher: &Dispatcher) -> Result<Option<SemaphorePermit<'_
 }
 
 /// So that a waiter keeps its place during an outage.
-#[inline(never)]
 pub fn read_until_answered<'a>(dispatcher: &'a Dispatcher, call: &'a KvCall<'_>) -> Reply<'a> {
     Box::pin(async move { until_answered(dispatcher, &|| send_limited(dispatcher, call)).await })
 }
@@ -86,7 +83,6 @@ pub async fn read_place(dispatcher: &Dispatcher, key: &EntryKey, revision: i64) 
 }
 
 /// Waits for `future`, unless the call's context ends or the client is closed first.
-#[inline(never)]
 pub fn wait<'a>(dispatcher: &'a Dispatcher, future: BoxFuture<'a, ()>) -> BoxFuture<'a, Result<()>> {
     Box::pin(async {
         // After a panic, every new watch may end at once, and its reader would spin.

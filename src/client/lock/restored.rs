@@ -4,7 +4,7 @@
 use std::collections::HashSet;
 use std::hash::{BuildHasher, RandomState};
 use std::mem;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use super::changes::Changes;
@@ -15,6 +15,7 @@ use crate::client::session::request::is_refusal;
 use crate::client::session::{Session, request};
 use crate::common::error::Result;
 use crate::common::log::Level;
+use crate::common::mutex::Mutex;
 use crate::rt::clock;
 use crate::rt::hold::Hold;
 use crate::types::kv::range::KeyRange;
@@ -41,7 +42,7 @@ pub struct FormerKeys {
 impl FormerKeys {
     /// Returns whether this is the first key.
     fn add(&self, key: &[u8]) -> bool {
-        let [newer, older] = &mut *self.hashes();
+        let [newer, older] = &mut *self.hashes.lock();
         let is_first = newer.is_empty();
         if newer.len() == MAX_KEYS {
             *older = mem::take(newer);
@@ -51,11 +52,7 @@ impl FormerKeys {
     }
 
     fn contains(&self, key: &[u8]) -> bool {
-        self.hashes().iter().any(|hashes| hashes.contains(&self.hasher.hash_one(key)))
-    }
-
-    fn hashes(&self) -> MutexGuard<'_, [HashSet<u64>; 2]> {
-        self.hashes.lock().unwrap_or_else(PoisonError::into_inner)
+        self.hashes.lock().iter().any(|hashes| hashes.contains(&self.hasher.hash_one(key)))
     }
 }
 

@@ -2,10 +2,11 @@
 //! exclude each other, and no acquisition takes over an entry that is being deleted.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 
 use tokio::sync::Semaphore;
 
+use crate::common::mutex::Mutex;
 use crate::rt::hold::{End, Hold};
 use crate::v3::lock_queue::EntryKey;
 
@@ -26,7 +27,7 @@ impl Default for Locks {
 
 impl Locks {
     pub(super) fn slot(self: &Arc<Locks>, key: EntryKey) -> Arc<Slot> {
-        let mut slots = self.slots.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut slots = self.slots.lock();
         slots.get(key.bytes()).and_then(Weak::upgrade).unwrap_or_else(|| {
             let turn = Arc::new(Semaphore::new(1));
             let slot = Arc::new(Slot {
@@ -64,34 +65,30 @@ struct State {
 
 impl Slot {
     pub fn set_user(&self, hold: &Hold) {
-        self.state().user = Some(hold.clone());
+        self.state.lock().user = Some(hold.clone());
     }
 
     /// Whether an acquisition holds the lock or waits for it, and is not just leaving.
     pub fn is_in_use(&self) -> bool {
-        is_active(self.state().user.as_ref())
+        is_active(self.state.lock().user.as_ref())
     }
 
     /// Returns the hold for a new task that removes late entries, unless one is running.
     pub fn add_unanswered(&self, session: &Hold) -> Option<Hold> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.unanswered += 1;
         (!is_active(state.late_watch.as_ref())).then(|| state.late_watch.insert(session.child()).clone())
     }
 
     /// Records that an unanswered request has created its entry, and so cannot create another.
     pub fn settle_unanswered(&self) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.unanswered = state.unanswered.saturating_sub(1);
         if state.unanswered == 0
             && let Some(watch) = state.late_watch.take()
         {
             watch.end(End::Released);
         }
-    }
-
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -101,7 +98,7 @@ fn is_active(hold: Option<&Hold>) -> bool {
 
 impl Drop for Slot {
     fn drop(&mut self) {
-        let mut slots = self.locks.slots.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut slots = self.locks.slots.lock();
         // Another thread may have made a new slot for this key already.
         if slots.get(self.key.bytes()).is_some_and(|slot| slot.strong_count() == 0) {
             slots.remove(self.key.bytes());

@@ -12,7 +12,7 @@ mod writes;
 
 use std::mem;
 use std::pin::pin;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use tokio::sync::Notify;
@@ -28,6 +28,7 @@ use crate::cluster::caller::Boxed;
 use crate::common::error::{Error, Outcome, Result, ServerError};
 use crate::common::key_value::KeyValue;
 use crate::common::memory;
+use crate::common::mutex::{Mutex, MutexGuard};
 use crate::common::status::Status;
 use crate::rt::context::Context;
 use crate::rt::future::first;
@@ -199,7 +200,7 @@ impl Registration {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 }
 

@@ -1,12 +1,12 @@
 //! What the registrations of a client share, so that thousands of them load a cluster like a few.
 
 use std::pin::pin;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use tokio::sync::{Notify, Semaphore, SemaphorePermit};
 
 use crate::common::backoff::Backoff;
+use crate::common::mutex::Mutex;
 use crate::rt::clock;
 use crate::rt::future::first;
 
@@ -42,18 +42,14 @@ impl Pacing {
     pub(super) async fn wait_in_outage(&self) {
         let own_turn = async {
             let _next = self.next_try.acquire().await;
-            let pause = self.pauses().next_pause();
+            let pause = self.pauses.lock().next_pause();
             clock::sleep(pause).await;
         };
         first(pin!(self.recovered.notified()), pin!(own_turn)).await;
     }
 
     pub(super) fn on_success(&self) {
-        self.pauses().reset();
+        self.pauses.lock().reset();
         self.recovered.notify_waiters();
-    }
-
-    fn pauses(&self) -> MutexGuard<'_, Backoff> {
-        self.pauses.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -1,8 +1,8 @@
 //! Starts the task of a watcher, and stops the watcher while calls or callbacks may be running.
 
 use std::pin::pin;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use tokio_util::sync::CancellationToken;
@@ -10,12 +10,12 @@ use tokio_util::sync::CancellationToken;
 use crate::client::Client;
 use crate::client::dispatcher::Dispatcher;
 use crate::common::error::{Error, Result};
+use crate::common::mutex::Mutex;
 use crate::common::status::Status;
-use crate::rt::callback;
-use crate::rt::clock;
 use crate::rt::context::Context;
 use crate::rt::future::{BoxFuture, first};
 use crate::rt::wait_group::{WaitGroup, WaitGuard};
+use crate::rt::{callback, clock};
 
 pub struct Lifecycle {
     pub client: Arc<Client>,
@@ -74,7 +74,7 @@ impl Lifecycle {
 
     /// Starts the task on the first read. If that fails, the next read tries again.
     pub fn start_task(&self, make_task: &dyn Fn(Dispatcher) -> (BoxFuture<'static, ()>, OnEnd)) -> Result<()> {
-        let mut has_started = self.has_started.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut has_started = self.has_started.lock();
         if *has_started {
             return Ok(());
         }
@@ -128,7 +128,7 @@ impl Lifecycle {
 
     /// Whether this thread is inside the watcher's callback.
     pub fn is_in_callback(&self) -> bool {
-        *self.callback_thread.lock().unwrap_or_else(PoisonError::into_inner) == Some(callback::thread_id())
+        *self.callback_thread.lock() == Some(callback::thread_id())
     }
 
     /// Marks this thread as inside the watcher's callback until the guard is dropped.
@@ -138,7 +138,7 @@ impl Lifecycle {
     }
 
     fn set_callback_thread(&self, thread: Option<usize>) {
-        *self.callback_thread.lock().unwrap_or_else(PoisonError::into_inner) = thread;
+        *self.callback_thread.lock() = thread;
     }
 }
 

@@ -2,13 +2,14 @@
 
 use std::collections::HashMap;
 use std::pin::pin;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use tokio::sync::{Mutex as AsyncMutex, OwnedMutexGuard};
 
 use super::tree_key::TreeKey;
+use crate::common::mutex::Mutex;
 use crate::rt::clock;
 
 /// If a lock does not change hands for this long, its holder is waiting for a silent member. Waiters then proceed
@@ -47,7 +48,7 @@ impl DirectoryLocks {
     }
 
     fn queue_for(&self, directory: &TreeKey) -> Arc<LockQueue> {
-        let mut queues = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut queues = self.0.lock();
         if queues.len() > MAX_UNUSED {
             queues.retain(|_, queue| Arc::strong_count(queue) > 1 || Arc::strong_count(&queue.mutex) > 1);
         }

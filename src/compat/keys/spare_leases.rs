@@ -2,10 +2,10 @@
 //! expiry. Until one expires, the next key with the same TTL can reuse it, so a lock that is taken and released all day
 //! needs only one lease.
 
-use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use super::lease::Lease;
+use crate::common::mutex::Mutex;
 use crate::rt::clock;
 use crate::types::keys::Ttl;
 
@@ -26,7 +26,7 @@ impl SpareLeases {
     pub fn keep(&self, lease: Lease, remaining: Duration) {
         let now = clock::read();
         let Some(expires_at) = now.checked_add(remaining) else { return };
-        let mut spares = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut spares = self.0.lock();
         if spares.len() >= MAX_SPARES {
             spares.retain(|spare| spare.expires_at > now);
         }
@@ -38,7 +38,7 @@ impl SpareLeases {
     /// Takes the newest lease with this TTL, so that the older ones expire.
     pub fn take(&self, ttl: Ttl) -> Option<Lease> {
         let now = clock::read();
-        let mut spares = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut spares = self.0.lock();
         let fits = |spare: &Spare| u64::try_from(spare.lease.ttl).ok() == Some(ttl.seconds()) && spare.expires_at > now;
         let position = spares.iter().rposition(fits)?;
         Some(spares.remove(position).lease)
@@ -60,6 +60,6 @@ mod tests {
         assert_eq!(spares.take(minute).map(|lease| lease.id), Some(1));
         assert!(spares.take(minute).is_none());
         (0..5000).for_each(|id| keep(id, 60, 60));
-        assert_eq!(spares.0.lock().expect("no panic").len(), MAX_SPARES);
+        assert_eq!(spares.0.lock().len(), MAX_SPARES);
     }
 }

@@ -1,9 +1,9 @@
 //! Checks whether the leases of removed keys have expired. v3 events do not distinguish an expiry from a delete.
 
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use crate::common::memory;
+use crate::common::mutex::Mutex;
 use crate::compat::keys::lifetimes::Lifetimes;
 use crate::rt::context::Context;
 use crate::types::kv::events::{EVENTS, Event};
@@ -35,7 +35,7 @@ pub async fn fetch(api: &Api, events: &[Event<'_>]) -> Lifetimes {
     let procedure = FetchLifetimes { removed: &removed, result: Mutex::default() };
     let context = Context::with_timeout_ms(None, i64::try_from(TIMEOUT.as_millis()).unwrap_or(i64::MAX));
     drop(api.with_context(Some(context)).run(&procedure).await);
-    procedure.result.into_inner().unwrap_or_else(PoisonError::into_inner)
+    procedure.result.into_inner()
 }
 
 impl Procedure for FetchLifetimes<'_> {
@@ -46,7 +46,7 @@ impl Procedure for FetchLifetimes<'_> {
     fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let lifetimes = Lifetimes::fetch(session, self.removed.iter()).await?;
-            *self.result.lock().unwrap_or_else(PoisonError::into_inner) = lifetimes;
+            *self.result.lock() = lifetimes;
             Ok(Value::Nothing)
         })
     }

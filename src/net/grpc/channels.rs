@@ -1,7 +1,7 @@
 //! The channels of a client's lanes, or of its background thread. Calls that find none at the same time open only one.
 
 use std::pin::pin;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use tokio::sync::Notify;
@@ -9,6 +9,7 @@ use tokio::sync::Notify;
 use super::channel::Channel;
 use super::channel_list::{ChannelList, Demand, Found, MAX_BUSY_CHANNELS};
 use crate::common::error::{Error, Result};
+use crate::common::mutex::Mutex;
 use crate::ffi::processor;
 use crate::net::url::Origin;
 use crate::rt::clock;
@@ -47,13 +48,13 @@ struct ConnectGuard<'a>(&'a Channels, Arc<Connecting>);
 impl Channels {
     /// Returns an open channel for a request, unless it is better to open another.
     pub fn find(&self, origin: &Arc<Origin>, is_large_request: bool) -> Found {
-        self.state().find(origin, is_large_request)
+        self.state.lock().find(origin, is_large_request)
     }
 
     /// Like `find`, for a call that opens no channel. After None, the next `find` tells what to open.
     pub fn find_ready(&self, origin: &Arc<Origin>, is_large_request: bool, now: Instant) -> Option<Arc<Channel>> {
         let demand = Demand { origin, is_large_request, may_open: false, processor: processor::current(), now };
-        match self.state().open.find(demand) {
+        match self.state.lock().open.find(demand) {
             Found::Channel(channel) => Some(channel),
             Found::Crowded | Found::Nothing => None,
         }
@@ -68,11 +69,11 @@ impl Channels {
         can_inherit: impl Fn(&Error) -> bool,
         connect: BoxFuture<'_, Result<Arc<Channel>>>,
     ) -> Result<Arc<Channel>> {
-        let begun_before = self.state().connects_begun;
+        let begun_before = self.state.lock().connects_begun;
         let guard = loop {
             let connect_ended = pin!(self.connect_ended.notified());
             let awaited = {
-                let mut state = self.state();
+                let mut state = self.state.lock();
                 if let Some(channel) = state.find_any(origin, is_large_request) {
                     return Ok(channel);
                 }
@@ -91,7 +92,7 @@ impl Channels {
         let found_meanwhile = async {
             loop {
                 let connect_ended = self.connect_ended.notified();
-                if !is_large_request && let Some(channel) = self.state().find_any(origin, false) {
+                if !is_large_request && let Some(channel) = self.state.lock().find_any(origin, false) {
                     return channel;
                 }
                 // A channel that was silent may have got its answer.
@@ -102,7 +103,7 @@ impl Channels {
             First::Left(channel) => return Ok(channel),
             First::Right(connected) => connected.inspect_err(|error| _ = guard.1.error.set(error.clone()))?,
         };
-        let mut state = self.state();
+        let mut state = self.state.lock();
         Ok(state.find_any(origin, is_large_request).unwrap_or_else(|| {
             state.open.add(origin, &channel, false);
             channel
@@ -111,21 +112,17 @@ impl Channels {
 
     /// Adds the channel that `Found::Crowded` asked for.
     pub fn add_parallel(&self, origin: &Arc<Origin>, channel: &Arc<Channel>) {
-        self.state().open.add(origin, channel, true);
+        self.state.lock().open.add(origin, channel, true);
     }
 
     /// Makes later calls to this origin open a new channel. Running calls keep theirs.
     pub fn forget(&self, origin: &Origin) {
-        self.state().open.forget(origin);
+        self.state.lock().open.forget(origin);
     }
 
     /// Drops the channels that have been unused for `idle_timeout`. Returns the earliest last use among the rest.
     pub fn close_expired(&self, now: Instant, idle_timeout: Duration) -> Option<Instant> {
-        self.state().open.close_expired(now, idle_timeout)
-    }
-
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock().open.close_expired(now, idle_timeout)
     }
 }
 
@@ -169,7 +166,7 @@ impl State {
 
 impl Drop for ConnectGuard<'_> {
     fn drop(&mut self) {
-        self.0.state().connecting.retain(|other| !Arc::ptr_eq(other, &self.1));
+        self.0.state.lock().connecting.retain(|other| !Arc::ptr_eq(other, &self.1));
         self.0.connect_ended.notify_waiters();
     }
 }

@@ -1,7 +1,7 @@
 //! The TLS handshake. All connections of a client share one configuration, which is built on first use and rebuilt when
 //! a certificate or key file changes.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rustls::client::ResolvesClientCert;
@@ -17,6 +17,7 @@ use super::verify::{ChainVerifier, InsecureVerifier};
 use super::{advice, client_certificate, files, pem, signatures, system_roots};
 use crate::common::error::{Error, Result};
 use crate::common::log::{Level, Log};
+use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::net::transport::Transport;
 use crate::net::url::{Address, Origin};
@@ -131,7 +132,7 @@ impl Tls {
 
     /// The configuration for a new connection.
     pub(super) fn config(&self) -> std::result::Result<Arc<ClientConfig>, String> {
-        let lock = || self.cache.lock().unwrap_or_else(PoisonError::into_inner);
+        let lock = || self.cache.lock();
         // The application's log callback can take any time, so it runs without the lock.
         let report = self.reload_if_changed(&mut lock());
         if let Some((level, message)) = report {
@@ -263,7 +264,7 @@ mod tests {
     fn a_reload_is_logged_without_the_lock() {
         static TLS: OnceLock<Tls> = OnceLock::new();
         static WAS_UNLOCKED: OnceLock<bool> = OnceLock::new();
-        let sink = |_, _: &str| _ = WAS_UNLOCKED.set(TLS.wait().cache.try_lock().is_ok());
+        let sink = |_, _: &str| _ = WAS_UNLOCKED.set(TLS.wait().cache.try_lock().is_some());
         let mut tls = Tls::new(TlsSettings::default(), Log::new(Level::Info, Arc::new(sink))).expect("no files");
         let cache = tls.cache.get_mut().expect("no panic");
         cache.stamps.push(None);

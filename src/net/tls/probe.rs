@@ -2,7 +2,7 @@
 //! connection, which gives the user no hint that the scheme is wrong.
 
 use std::collections::HashSet;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use rustls::InvalidMessage;
@@ -11,6 +11,7 @@ use tokio_rustls::TlsConnector;
 
 use super::advice;
 use super::handshake::probe_config;
+use crate::common::mutex::Mutex;
 use crate::net::transport::Transport;
 use crate::net::url::Origin;
 use crate::rt::clock;
@@ -26,13 +27,13 @@ impl TlsProbe {
     /// Tries a handshake and discards the connection. Returns false if the response is not TLS or the origin is already
     /// recorded.
     pub async fn speaks_tls<E>(&self, origin: &Origin, connect: impl Future<Output = Result<Transport, E>>) -> bool {
-        if !self.0.lock().unwrap_or_else(PoisonError::into_inner).insert(origin.clone()) {
+        if !self.0.lock().insert(origin.clone()) {
             return false;
         }
         let speaks = clock::timeout(PROBE_TIMEOUT, responds_with_tls(connect)).await.unwrap_or(false);
         if speaks {
             // Forget the origin, so that the next call gets the same advice.
-            self.0.lock().unwrap_or_else(PoisonError::into_inner).remove(origin);
+            self.0.lock().remove(origin);
         }
         speaks
     }

@@ -2,8 +2,9 @@
 //! spawning on the runtime directly would write to its descriptor for each task.
 
 use std::pin::Pin;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::task::{Poll, Waker};
+
+use crate::common::mutex::{Mutex, MutexGuard};
 
 pub type BoxedTask = Pin<Box<dyn Future<Output = ()> + Send>>;
 
@@ -58,7 +59,7 @@ impl Inbox {
     }
 
     fn state(&self) -> MutexGuard<'_, InboxState> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

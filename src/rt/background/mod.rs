@@ -14,9 +14,9 @@ mod inbox;
 
 use std::convert::Infallible;
 use std::pin::pin;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::sync_channel;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
 use tokio::runtime::Builder;
@@ -32,6 +32,7 @@ use super::resources::Resources;
 use super::spawn::spawn_boxed;
 use super::thread::JoinableThread;
 use crate::common::error::{Error, Result};
+use crate::common::mutex::{Mutex, MutexGuard};
 use crate::common::simulation;
 use crate::common::status::Status;
 use crate::ffi::panics;
@@ -94,11 +95,11 @@ impl<R: Resources> Background<R> {
         let result = Arc::new(Mutex::new(None));
         let task_result = result.clone();
         inbox.put(Box::pin(panics::then(call(resources), move |result| {
-            *task_result.lock().unwrap_or_else(PoisonError::into_inner) = Some(result);
+            *task_result.lock() = Some(result);
             drop(end_on_drop);
         })));
         park::wait_until(ended.cancelled(), None);
-        let result = result.lock().unwrap_or_else(PoisonError::into_inner).take();
+        let result = result.lock().take();
         result.unwrap_or_else(|| Err(Error::new(Status::Internal, "the internal runtime ended before the call")))
     }
 
@@ -140,14 +141,14 @@ impl<R: Resources> Background<R> {
     }
 
     fn state(&self) -> MutexGuard<'_, ThreadState<R>> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 }
 
 impl<R> Drop for Background<R> {
     /// Signals the thread to stop, without waiting for it.
     fn drop(&mut self) {
-        if let Some(worker) = self.state.get_mut().unwrap_or_else(PoisonError::into_inner).worker.take() {
+        if let Some(worker) = self.state.get_mut().worker.take() {
             worker.stop.cancel();
         }
     }

@@ -2,7 +2,6 @@
 
 use std::collections::VecDeque;
 use std::panic::AssertUnwindSafe;
-use std::sync::PoisonError;
 use std::time::Instant;
 
 use crate::rt::callback;
@@ -67,7 +66,7 @@ impl<S> Default for CallbackQueue<S> {
 impl<S: Signal> CallbackQueue<S> {
     /// Adds a job, which `announce` must follow. Returns the job as the error if the queue is closed.
     pub fn push(&self, job: Job) -> Result<(), Job> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         if state.is_closed {
             return Err(job);
         }
@@ -77,7 +76,7 @@ impl<S: Signal> CallbackQueue<S> {
 
     /// Raises the signal and wakes a waiting thread for each job.
     pub fn announce(&self) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.update_signal();
         let to_wake = state.waiters.min(state.jobs.len());
         // A woken thread may take this one's processor, and would then wait for the lock.
@@ -117,7 +116,7 @@ impl<S: Signal> CallbackQueue<S> {
                 // The callback forked and this is the child, where the lock may be held forever.
                 return Served { called: called(), had_jobs: false, was_woken };
             }
-            state = self.state();
+            state = self.state.lock();
         }
         // Update once at the end, or jobs that push jobs would toggle the signal repeatedly.
         state.update_signal();
@@ -126,7 +125,7 @@ impl<S: Signal> CallbackQueue<S> {
 
     /// Waits for a job, a wakeup or the timeout. Returns the lock and whether a wakeup was consumed.
     fn wait_for_work(&self, timeout: PollTimeout) -> (MutexGuard<'_, QueueState<S>>, bool) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.waiters += 1;
         match timeout {
             PollTimeout::Zero => {}
@@ -145,7 +144,7 @@ impl<S: Signal> CallbackQueue<S> {
 
     /// Makes one `poll` stop waiting: a current one if there is any, otherwise the next.
     pub fn wakeup(&self) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.wakeups = state.wakeups.saturating_add(1);
         state.update_signal();
         if state.waiters > 0 {
@@ -155,7 +154,7 @@ impl<S: Signal> CallbackQueue<S> {
 
     /// Applies `read` to the signal, which `make` creates on first use.
     pub fn signal<R>(&self, make: impl FnOnce() -> Option<S>, read: impl FnOnce(&S) -> R) -> Option<R> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         if state.signal.is_none() {
             state.signal = make();
             state.is_raised = false;
@@ -166,7 +165,7 @@ impl<S: Signal> CallbackQueue<S> {
 
     /// Rejects further jobs and drops the pending ones on the calling thread.
     pub fn close(&self) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.is_closed = true;
         let pending = std::mem::take(&mut state.jobs);
         drop(state);
@@ -175,11 +174,7 @@ impl<S: Signal> CallbackQueue<S> {
     }
 
     pub fn is_empty(&self) -> bool {
-        self.state().jobs.is_empty()
-    }
-
-    fn state(&self) -> MutexGuard<'_, QueueState<S>> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock().jobs.is_empty()
     }
 }
 
@@ -244,12 +239,12 @@ mod tests {
         let order = Arc::new(Mutex::new(Vec::new()));
         for number in 0..5 {
             let order = order.clone();
-            push(&queue, move || order.lock().expect("unpoisoned").push(number));
+            push(&queue, move || order.lock().push(number));
         }
         assert_eq!(queue.poll(PollTimeout::Zero, 2), 2);
         assert_eq!(queue.poll(PollTimeout::Infinite, u64::MAX), 3);
         assert_eq!(queue.poll(PollTimeout::Zero, u64::MAX), 0);
-        assert_eq!(*order.lock().expect("unpoisoned"), [0, 1, 2, 3, 4]);
+        assert_eq!(*order.lock(), [0, 1, 2, 3, 4]);
     }
 
     #[test]
@@ -325,7 +320,7 @@ mod tests {
                 let _ = done.send(());
             });
         }
-        while queue.state().waiters < 2 {
+        while queue.state.lock().waiters < 2 {
             std::thread::yield_now();
         }
         queue.wakeup();

@@ -1,11 +1,11 @@
 //! Runs a future on a callback queue. Each poll of the future (a step) is one job. Any thread may wake it.
 
 use std::pin::Pin;
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 use std::task::{Context, Poll, Wake, Waker};
 
 use super::queue::Job;
-use crate::rt::sync::{Mutex, MutexGuard};
+use crate::rt::sync::Mutex;
 
 type BoxedTask = Pin<Box<dyn Future<Output = ()> + Send>>;
 
@@ -47,16 +47,16 @@ impl<E: Executor> CallbackTask<E> {
     }
 
     fn run(self: &Arc<CallbackTask<E>>) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         let Some(mut task) = state.task.take() else { return };
         state.phase = Phase::Running;
         drop(state);
         let waker = Waker::from(self.clone());
         if task.as_mut().poll(&mut Context::from_waker(&waker)).is_ready() {
-            self.state().phase = Phase::Finished;
+            self.state.lock().phase = Phase::Finished;
             return;
         }
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.task = Some(task);
         let again = state.phase == Phase::RunningAndWoken;
         state.phase = if again { Phase::Scheduled } else { Phase::Idle };
@@ -68,21 +68,17 @@ impl<E: Executor> CallbackTask<E> {
 
     /// Drops the task on the calling thread, because the executor discarded its step.
     fn abandon(&self) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.phase = Phase::Finished;
         let task = state.task.take();
         drop(state);
         drop(task);
     }
-
-    fn state(&self) -> MutexGuard<'_, TaskState> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
 }
 
 impl<E: Executor> Wake for CallbackTask<E> {
     fn wake(self: Arc<Self>) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         match state.phase {
             Phase::Idle => state.phase = Phase::Scheduled,
             Phase::Running => {

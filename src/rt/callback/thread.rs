@@ -1,12 +1,13 @@
 //! The thread that runs a client's callbacks when the application supplies no queue. It starts when the first callback
 //! is registered. A slow callback delays other callbacks, but never network I/O.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::task::Wake;
 use std::time::Instant;
 
 use super::queue::{CallbackQueue, Job, PollTimeout};
 use crate::common::error::{Error, Result};
+use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::rt::background;
 use crate::rt::thread::JoinableThread;
@@ -42,14 +43,14 @@ impl CallbackThread {
 
     /// Starts the thread when a callback is registered, so that nothing can fail when the callback is due.
     pub fn reserve(self: &Arc<CallbackThread>) -> Result<Reservation> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         self.ensure_running(&mut state)?;
         state.reserved += 1;
         Ok(Reservation(self.clone()))
     }
 
     pub fn push(self: &Arc<CallbackThread>, job: Job) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         // Cannot fail, because this queue is never closed.
         let _ = self.jobs.push(job);
         // If no thread can be started, the job waits for the next try or for `stop`.
@@ -74,7 +75,7 @@ impl CallbackThread {
     fn run(&self) {
         loop {
             self.jobs.serve(PollTimeout::Infinite, u64::MAX);
-            let mut state = self.state();
+            let mut state = self.state.lock();
             // `push` takes the same lock, so either it sees that the thread has exited or the thread sees its job.
             if state.exit_when_idle && state.reserved == 0 && self.jobs.is_empty() {
                 state.is_running = false;
@@ -85,14 +86,14 @@ impl CallbackThread {
 
     /// Lets the thread exit once it has no work. Does not block.
     pub fn request_stop(&self) {
-        self.state().exit_when_idle = true;
+        self.state.lock().exit_when_idle = true;
         self.jobs.wakeup();
     }
 
     /// Like `request_stop`, but waits. Returns whether the thread exited by `until`. Several threads may call this at
     /// once.
     pub fn stop(&self, until: Option<Instant>) -> bool {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.exit_when_idle = true;
         let (thread, is_running) = (state.thread.clone(), state.is_running);
         drop(state);
@@ -103,14 +104,10 @@ impl CallbackThread {
             return false;
         }
         // Run the jobs for which no thread could be started.
-        if !self.jobs.is_empty() && !self.state().is_running {
+        if !self.jobs.is_empty() && !self.state.lock().is_running {
             self.jobs.serve(PollTimeout::Zero, u64::MAX);
         }
         true
-    }
-
-    fn state(&self) -> MutexGuard<'_, ThreadState> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -122,7 +119,7 @@ impl Wake for CallbackThread {
 
 impl Drop for Reservation {
     fn drop(&mut self) {
-        let mut state = self.0.state();
+        let mut state = self.0.state.lock();
         state.reserved = state.reserved.saturating_sub(1);
         let may_exit = state.exit_when_idle && state.reserved == 0;
         drop(state);
@@ -172,7 +169,7 @@ mod tests {
     fn a_transient_thread_leaves_no_handle() {
         let callbacks = CallbackThread::transient();
         assert!(thread_name(&callbacks).is_some());
-        assert!(callbacks.state().thread.is_none());
+        assert!(callbacks.state.lock().thread.is_none());
     }
 
     #[test]
@@ -182,7 +179,11 @@ mod tests {
         callbacks.push(Box::new(move || sender.send(()).expect("somebody waits")));
         receiver.recv().expect("the job ran");
         std::thread::sleep(std::time::Duration::from_secs(2));
-        assert!(!callbacks.state().is_running, "the thread is still there, strong {}", Arc::strong_count(&callbacks));
+        assert!(
+            !callbacks.state.lock().is_running,
+            "the thread is still there, strong {}",
+            Arc::strong_count(&callbacks)
+        );
     }
 
     #[test]

@@ -3,9 +3,10 @@
 //! therefore waits here in FIFO order. The limit rises with the latency.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Condvar, Mutex, PoisonError};
+use std::sync::{Arc, Condvar};
 use std::time::{Duration, Instant};
 
+use crate::common::mutex::Mutex;
 use crate::rt::clock;
 use crate::rt::waiting::wait_while;
 
@@ -157,14 +158,14 @@ pub struct Waiter {
 
 impl Waiter {
     pub fn admit(&self) {
-        *self.is_admitted.lock().unwrap_or_else(PoisonError::into_inner) = true;
+        *self.is_admitted.lock() = true;
         self.admitted.notify_one();
     }
 
     /// True if admitted, false if the wait timed out. Never waits past the deadline.
     pub fn wait(&self, deadline: Option<Instant>) -> bool {
         let until = [clock::read().checked_add(MAX_WAIT), deadline].into_iter().flatten().min();
-        let is_admitted = self.is_admitted.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_admitted = self.is_admitted.lock();
         *wait_while(&self.admitted, &self.is_admitted, is_admitted, until, |is_admitted| !*is_admitted)
     }
 }

@@ -25,7 +25,7 @@ pub mod socket;
 #[cfg(unix)]
 mod wakeup;
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 use std::task::Waker;
 use std::time::{Duration, Instant};
 
@@ -40,6 +40,7 @@ use self::driver_tokio::Driver;
 pub use self::driver_tokio::can_run_here;
 use super::clock;
 use super::resources::Resources;
+use crate::common::mutex::{Mutex, MutexGuard};
 
 /// Each lane holds a descriptor and a socket: 64 of them leave room in a process limited to 1024.
 const MAX_LANES: usize = 64;
@@ -259,7 +260,7 @@ impl<R: Resources> Lanes<R> {
     }
 
     fn state(&self) -> MutexGuard<'_, LanePool<R>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 
     /// Closes the idle lanes with their connections.
@@ -309,7 +310,7 @@ mod tests {
         let now = Instant::now();
         assert!(lanes.close_expired(now).is_some_and(|next| next > now));
         assert_eq!(lanes.close_expired(now + MAX_IDLE), None);
-        assert_eq!(lanes.0.lock().expect("unpoisoned").open, 0);
+        assert_eq!(lanes.0.lock().open, 0);
         lanes.put(lanes.take(lanes.state()).expect("a lane"), Some(AnsweredBy::Member), false);
         assert!(lanes.claim_reaper(), "the task before has ended");
     }

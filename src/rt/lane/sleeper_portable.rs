@@ -1,6 +1,5 @@
 //! `sleeper.rs` for systems without Linux's futex: each lane sleeps on its own condition variable.
 
-use std::sync::PoisonError;
 use std::time::Duration;
 
 use crate::rt::clock;
@@ -17,7 +16,7 @@ impl Sleeper {
     /// Sleeps until `is_woken` or the timeout. Make `is_woken` true before calling `wake`.
     pub fn sleep(&self, timeout: Option<Duration>, is_woken: impl Fn() -> bool) {
         let until = timeout.and_then(|timeout| clock::read().checked_add(timeout));
-        let guard = self.lock.lock().unwrap_or_else(PoisonError::into_inner);
+        let guard = self.lock.lock();
         drop(wait_while(&self.woken, &self.lock, guard, until, |()| !is_woken()));
     }
 

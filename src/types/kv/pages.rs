@@ -2,10 +2,11 @@
 //! to a page and not the page itself, so a future that nobody takes loses no keys.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use super::response::KvResponse;
 use crate::common::error::Result;
+use crate::common::mutex::{Mutex, MutexGuard};
 
 /// Holds more than one page only if the application has several calls open at once.
 #[derive(Default)]
@@ -36,7 +37,7 @@ impl Pages {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

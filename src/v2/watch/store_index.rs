@@ -2,7 +2,7 @@
 //! history. One request serves all watches of a client: it waits for a future index, and etcd responds on reaching it.
 
 use std::pin::pin;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use tokio::runtime::Handle;
@@ -13,6 +13,7 @@ use super::request::WatchedKey;
 use crate::cluster::caller::Caller;
 use crate::cluster::watch::report::RETRY_BACKOFF;
 use crate::common::error::Effect;
+use crate::common::mutex::{Mutex, MutexGuard};
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::future::{First, first};
@@ -54,7 +55,7 @@ impl StoreIndex {
     }
 
     fn lock(&self) -> MutexGuard<'_, Weak<Sender<u64>>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

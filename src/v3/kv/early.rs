@@ -1,7 +1,6 @@
 //! Sends a key-value request in an `EarlyAttempt`, where that needs no connecting, login or question to the member.
 
 use std::pin::Pin;
-use std::sync::{Mutex, PoisonError};
 use std::task::{Context, Poll};
 
 use super::request::KvRequest;
@@ -10,6 +9,7 @@ use crate::common::error::{Effect, Result};
 use crate::common::faults;
 use crate::common::faults::Site;
 use crate::common::log::Level;
+use crate::common::mutex::Mutex;
 use crate::net::grpc::request::GrpcRequest;
 use crate::types::kv::response::KvResponse;
 use crate::v3::Api;
@@ -102,6 +102,6 @@ impl Procedure for Adopted<'_> {
     }
 
     fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
-        self.request.send(session, self.queued.lock().unwrap_or_else(PoisonError::into_inner).take())
+        self.request.send(session, self.queued.lock().take())
     }
 }

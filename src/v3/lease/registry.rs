@@ -2,13 +2,14 @@
 //! the client can revoke it.
 
 use std::mem;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use tokio::sync::Notify;
 
 use crate::common::error::{Error, Result};
+use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::hold::{End, Hold};
@@ -38,11 +39,11 @@ impl Lease {
     }
 
     pub(super) fn term(&self) -> Term {
-        *self.term.lock().unwrap_or_else(PoisonError::into_inner)
+        *self.term.lock()
     }
 
     pub(super) fn renew(&self, term: Term) {
-        *self.term.lock().unwrap_or_else(PoisonError::into_inner) = term;
+        *self.term.lock() = term;
         self.hold.extend(term.lost_at());
     }
 
@@ -83,7 +84,7 @@ struct State {
 impl Leases {
     /// Adds a lease, and calls `start_keeper` if no keeper is running.
     pub fn add(&self, lease: &Arc<Lease>, start_keeper: &dyn Fn() -> Result<()>) -> Result<()> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         if state.is_closed {
             return Err(Error::new(Status::Closed, "the client was closed"));
         }
@@ -98,16 +99,16 @@ impl Leases {
 
     /// Removes the ended sessions of a lease, because a new session decides what becomes of it.
     pub fn forget_ended(&self, id: i64) {
-        let sessions: Vec<_> = self.state().list.iter().filter(|lease| lease.id == id).cloned().collect();
+        let sessions: Vec<_> = self.state.lock().list.iter().filter(|lease| lease.id == id).cloned().collect();
         // Asking a hold can end it and drop callbacks of the application, so the list is not locked meanwhile.
         for ended in sessions.iter().filter(|lease| lease.hold.ended().is_some()) {
-            self.state().list.retain(|lease| !Arc::ptr_eq(lease, ended));
+            self.state.lock().list.retain(|lease| !Arc::ptr_eq(lease, ended));
         }
     }
 
     /// Takes all leases and refuses new ones.
     pub fn close(&self) -> Vec<Arc<Lease>> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.is_closed = true;
         mem::take(&mut state.list)
     }
@@ -119,7 +120,7 @@ impl Leases {
 
     /// Returns the leases and stops listing those that have expired. If it returns none, the keeper must end.
     pub(super) fn current(&self) -> Vec<Arc<Lease>> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         let leases = state.list.clone();
         state.list.retain(|lease| !lease.time_to_live().is_zero());
         state.has_keeper = !leases.is_empty();
@@ -128,14 +129,10 @@ impl Leases {
 
     /// Has this lease renewed after all others.
     pub(super) fn move_to_end(&self, lease: &Arc<Lease>) {
-        let list = &mut self.state().list;
+        let list = &mut self.state.lock().list;
         if let Some(position) = list.iter().position(|listed| Arc::ptr_eq(listed, lease)) {
             let lease = list.remove(position);
             list.push(lease);
         }
-    }
-
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

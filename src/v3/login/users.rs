@@ -1,6 +1,6 @@
 //! The latest login of each user, and the decision whether to send another.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tokio::sync::Notify;
@@ -9,6 +9,7 @@ use super::Login;
 use super::exchange::Exchange;
 use crate::common::backoff::Backoff;
 use crate::common::credentials::Credentials;
+use crate::common::mutex::Mutex;
 use crate::common::simulation::{Branch, reach};
 use crate::net::grpc::status::Refusal;
 use crate::net::url::Origin;
@@ -47,7 +48,7 @@ pub(super) enum Next {
 
 impl Logins {
     pub fn last(&self, credentials: &Credentials) -> Option<Arc<Login>> {
-        self.users().iter().find(|user| user.credentials == *credentials)?.last.clone()
+        self.users.lock().iter().find(|user| user.credentials == *credentials)?.last.clone()
     }
 
     /// The latest login, unless that is `outdated`.
@@ -62,7 +63,7 @@ impl Logins {
         outdated: Option<&Arc<Login>>,
         is_background: bool,
     ) -> Next {
-        let mut users = self.users();
+        let mut users = self.users.lock();
         let mut new = None;
         let next = match users.iter_mut().find(|user| user.credentials == *credentials) {
             Some(user) => user,
@@ -85,16 +86,12 @@ impl Logins {
     }
 
     fn change(&self, exchange: &Exchange, change: impl FnOnce(&mut User)) {
-        let mut users = self.users();
+        let mut users = self.users.lock();
         if let Some(user) = users.iter_mut().find(|user| user.credentials == exchange.credentials)
             && user.last.as_ref().is_none_or(|last| is_same(last, exchange.outdated.as_ref()))
         {
             change(user);
         }
-    }
-
-    fn users(&self) -> MutexGuard<'_, Vec<User>> {
-        self.users.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

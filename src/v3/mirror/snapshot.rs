@@ -4,8 +4,8 @@
 //! is busy. So threads spread out, and neither they nor the writer wait for a read.
 
 use std::cell::Cell;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 
 use bytes::Bytes;
 use tokio::sync::Notify;
@@ -13,6 +13,7 @@ use tokio::sync::Notify;
 use super::record::Record;
 use super::tree::Tree;
 use crate::common::error::Error;
+use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::v3::watch::commits::{Commits, Moment};
 
@@ -134,7 +135,7 @@ impl Snapshots {
 
     #[inline(never)]
     fn new_view(&self) -> View {
-        let latest = self.latest.lock().unwrap_or_else(PoisonError::into_inner);
+        let latest = self.latest.lock();
         let generation = self.generation.load(Ordering::SeqCst);
         View { snapshot: latest.clone(), buffers: Buffers::default(), generation }
     }
@@ -144,7 +145,10 @@ impl Snapshots {
         let mut slot = PREFERRED_SLOT.with(|preferred| {
             (0..SLOTS).find_map(|_| {
                 let slot = self.slots.get(preferred.get())?.0.try_lock();
-                slot.inspect_err(|_| preferred.set((preferred.get() + 1) % SLOTS)).ok()
+                if slot.is_none() {
+                    preferred.set((preferred.get() + 1) % SLOTS);
+                }
+                slot
             })
         });
         let mut uncached = None;
@@ -162,13 +166,13 @@ impl Snapshots {
         let mut next = previous.clone();
         change(Arc::make_mut(&mut next));
         {
-            let mut latest = self.latest.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut latest = self.latest.lock();
             *latest = next;
             self.generation.fetch_add(1, Ordering::SeqCst);
         }
         self.published.notify_waiters();
         // An idle slot must not keep deleted keys in memory. A busy one is cleared the next time.
-        self.slots.iter().filter_map(|slot| slot.0.try_lock().ok()).for_each(|mut view| *view = None);
+        self.slots.iter().filter_map(|slot| slot.0.try_lock()).for_each(|mut view| *view = None);
     }
 
     /// Returns the latest snapshot as soon as it meets `condition`.

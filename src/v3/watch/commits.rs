@@ -1,9 +1,9 @@
 //! What the quorum reads of a stream have shown. All mirrors on the stream share it, so an idle one costs no work.
 
 use std::collections::VecDeque;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
+use crate::common::mutex::{Mutex, MutexGuard};
 use crate::rt::clock;
 
 /// A mirror that is further behind than this many reads is confirmed by reads of its own.
@@ -47,6 +47,6 @@ impl Commits {
     }
 
     fn lock(&self) -> MutexGuard<'_, VecDeque<(i64, Moment)>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 use std::ops::Range;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -16,6 +16,7 @@ use crate::cluster::config::Config;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::Error;
 use crate::common::key_value::Entry;
+use crate::common::mutex::{Mutex, MutexGuard};
 use crate::net::grpc::status::Refusal;
 use crate::types::kv::events::{Chunk, Events};
 use crate::types::kv::watch::{Reports, WatchSettings};
@@ -153,7 +154,7 @@ impl Subscription {
     /// Waits for the next update. Only the watcher calls this.
     pub async fn next(&self) -> SubscriptionUpdate {
         loop {
-            if let Some(update) = self.state().pop() {
+            if let Some(update) = self.state.lock().pop() {
                 return update;
             }
             self.notify.notified().await;
@@ -162,7 +163,7 @@ impl Subscription {
 
     /// Takes the next update if it is a batch that has already arrived.
     pub fn next_ready_batch(&self) -> Option<Events> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         let (SubscriptionUpdate::Batch { events, .. }, _) = state.queue.front_mut()? else { return None };
         let events = std::mem::take(events);
         state.pop();
@@ -181,7 +182,7 @@ impl Subscription {
     ) {
         let now = index(header.revision);
         let after = self.start_revision.checked_sub(1).unwrap_or(now);
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.id = Some(id);
         state.standing = Standing::new(after, now, self.skip_puts || self.skip_deletes, earlier_reports);
         state.assembler = Assembler::after(i64::try_from(after).unwrap_or(i64::MAX));
@@ -197,12 +198,12 @@ impl Subscription {
 
     /// Whether to request the watch anew from now on, because it starts after the store's revision. True only once.
     pub fn begin_restart(&self, store_revision: u64) -> bool {
-        self.start_revision > store_revision && !std::mem::replace(&mut self.state().is_restarted, true)
+        self.start_revision > store_revision && !std::mem::replace(&mut self.state.lock().is_restarted, true)
     }
 
     /// Returns the previous id.
     pub fn replace_id(&self, id: i64) -> Option<i64> {
-        self.state().id.replace(id)
+        self.state.lock().id.replace(id)
     }
 
     /// Decodes a message with events, and queues the revisions that it completes. If the queue is full, ends the
@@ -214,7 +215,7 @@ impl Subscription {
         config: &Config,
         is_congested: bool,
     ) -> Result<Result<(), TooSlow>, DecodeError> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         let chunk = self.decode(message, envelope.event_count, &state.assembler, config)?;
         // The keys API counts each message as it arrives, or a slow reader would collect a revision of any size.
         let message_weight = (self.front == Front::Keys).then(|| keys_weight(&chunk));
@@ -266,7 +267,7 @@ impl Subscription {
     }
 
     pub fn end(&self, ending: SubscriptionEnd) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.assembler = Assembler::default();
         self.push(state, SubscriptionUpdate::Ended(ending), 0);
     }
@@ -289,7 +290,7 @@ impl Subscription {
 
     /// A report replaces an unread one, so that they do not pile up for a watcher that nobody reads.
     fn advance(&self, new_position: impl FnOnce(&mut Standing) -> Option<u64>) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         if let Some(revision) = new_position(&mut state.standing) {
             if matches!(state.queue.back(), Some((SubscriptionUpdate::Progress(_), _))) {
                 state.queue.pop_back();
@@ -300,17 +301,17 @@ impl Subscription {
 
     /// The revision up to which all events have arrived, and whether the watch is known to be synced.
     pub fn standing(&self) -> (u64, bool) {
-        let standing = &self.state().standing;
+        let standing = &self.state.lock().standing;
         (standing.complete(), standing.is_synced())
     }
 
     /// See `Standing::on_review`.
     pub fn on_review(&self) -> u32 {
-        self.state().standing.on_review()
+        self.state.lock().standing.on_review()
     }
 
     pub fn on_unconfirmed(&self, at: Moment, is_stuck: bool) {
-        let state = self.state();
+        let state = self.state.lock();
         if state.queue.len() < MAX_UPDATES_BEFORE_UNCONFIRMED {
             self.push(state, SubscriptionUpdate::Unconfirmed { at, is_stuck }, 0);
         }
@@ -318,21 +319,17 @@ impl Subscription {
 
     /// Gives the subscription up and discards its queue.
     pub fn release(&self) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.is_released = true;
         (state.queue, state.weight) = (VecDeque::new(), 0);
     }
 
     pub fn is_released(&self) -> bool {
-        self.state().is_released
+        self.state.lock().is_released
     }
 
     pub fn id(&self) -> Option<i64> {
-        self.state().id
-    }
-
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock().id
     }
 }
 

@@ -1,12 +1,13 @@
 //! Passes added and removed subscriptions from a client's watchers to its keeper.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::sync::Notify;
 
 use super::keeper::Setbacks;
 use super::subscription::{Subscription, shortest_idle_timeout};
+use crate::common::mutex::Mutex;
 
 #[derive(Default)]
 pub struct Subscriptions {
@@ -34,7 +35,7 @@ impl Subscriptions {
     /// Returns true if the caller has to start a keeper.
     #[must_use]
     pub fn add(&self, subscription: Arc<Subscription>) -> bool {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.changes.added.push(subscription);
         let is_first = !std::mem::replace(&mut state.has_keeper, true);
         drop(state);
@@ -44,7 +45,7 @@ impl Subscriptions {
 
     pub fn remove(&self, subscription: Arc<Subscription>) {
         subscription.release();
-        let mut state = self.state();
+        let mut state = self.state.lock();
         if state.has_keeper {
             state.changes.removed.push(subscription);
             drop(state);
@@ -53,12 +54,12 @@ impl Subscriptions {
     }
 
     pub fn take(&self) -> Changes {
-        std::mem::take(&mut self.state().changes)
+        std::mem::take(&mut self.state.lock().changes)
     }
 
     /// The shortest idle timeout of the added subscriptions that the keeper has not taken yet.
     pub fn shortest_idle_timeout(&self) -> Option<Duration> {
-        shortest_idle_timeout(self.state().changes.added.iter())
+        shortest_idle_timeout(self.state.lock().changes.added.iter())
     }
 
     /// Waits until a subscription is added or removed.
@@ -68,25 +69,21 @@ impl Subscriptions {
 
     /// Called by a keeper that has no subscriptions. Returns true if none was added meanwhile, so that it may exit.
     pub fn try_stop_keeper(&self) -> bool {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.has_keeper = !state.changes.added.is_empty();
         !state.has_keeper
     }
 
     /// Passes the setbacks from one keeper to the next. Returns the previous ones.
     pub fn replace_setbacks(&self, setbacks: Option<Setbacks>) -> Option<Setbacks> {
-        std::mem::replace(&mut self.state().setbacks, setbacks)
+        std::mem::replace(&mut self.state.lock().setbacks, setbacks)
     }
 
     /// Records that the keeper ended early. Returns the changes that it did not take.
     pub fn abandon(&self) -> Changes {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.has_keeper = false;
         std::mem::take(&mut state.changes)
-    }
-
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

@@ -24,8 +24,21 @@ pub mod rt {
     /// Replaces `src/rt/sync.rs`.
     pub mod sync {
         pub use loom::sync::atomic::{AtomicU8, Ordering};
-        pub use loom::sync::{Condvar, Mutex, MutexGuard};
+        pub use loom::sync::{Condvar, MutexGuard};
         pub use std::process::id as process_id;
+
+        #[derive(Default)]
+        pub struct Mutex<T>(loom::sync::Mutex<T>);
+
+        impl<T> Mutex<T> {
+            pub fn new(value: T) -> Mutex<T> {
+                Mutex(loom::sync::Mutex::new(value))
+            }
+
+            pub fn lock(&self) -> MutexGuard<'_, T> {
+                self.0.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
+            }
+        }
     }
 
     /// Replaces `src/rt/callback/mod.rs`, because loom's threads need loom's thread-local storage.

@@ -12,7 +12,7 @@
 mod io;
 pub mod watchdog;
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::task::Poll;
 use std::time::{Duration, Instant};
 
@@ -22,6 +22,7 @@ use super::connection::Connection;
 use super::error::ConnectionError;
 use super::request::Authority;
 use super::stream::Stream;
+use crate::common::mutex::{Mutex, MutexGuard};
 use crate::net::addresses::Route;
 use crate::net::cluster_id::SharedClusterId;
 use crate::net::socket::{ByteCounts, MAX_UNCHECKED_IDLE, Socket};
@@ -250,7 +251,7 @@ impl Channel {
     }
 
     fn lock(&self) -> Locked<'_> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 }
 
