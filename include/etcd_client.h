@@ -799,13 +799,6 @@ typedef int32_t etcd_log_level;
 typedef void (*etcd_log_fn)(void *user_data, etcd_log_level level, const char *message);
 
 /**
- * Frees `user_data`. Called exactly once, after the last callback that receives it, on the thread that runs the
- * callbacks. If the registering call fails, it is called on that call's thread before the call returns. It may free
- * any object. Blocking calls inside it return ETCD_ERR_WOULD_DEADLOCK.
- */
-typedef void (*etcd_drop_fn)(void *user_data);
-
-/**
  * The etcd API that a client uses: ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2 or ETCD_PROTOCOL_V3.
  */
 typedef int32_t etcd_protocol;

@@ -47,7 +47,7 @@ pub mod testing {
     pub use crate::common::fuzz::FuzzTarget;
     pub use crate::common::memory::LARGE;
     pub use crate::common::status::Status;
-    pub use crate::v3::{known_refusals, messages};
+    pub use crate::v3::{messages, refusal_code};
 
     /// The seams, and the state of a thread, which the simulation keeps apart for its threads and processes.
     #[cfg(feature = "test-simulation")]

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::guard;
 use super::status::etcd_status;
-use super::user_data::UserData;
+use super::user_data::{UserData, etcd_drop_fn};
 use crate::cluster::config;
 use crate::cluster::config::{Config, SelectionMode, Setting};
 use crate::cluster::protocol::Protocol;
@@ -59,11 +59,6 @@ pub const ETCD_PROTOCOL_AUTO: etcd_protocol = 0;
 pub const ETCD_PROTOCOL_V2: etcd_protocol = 2;
 /// etcd's v3 API, served by etcd 3.3 and later.
 pub const ETCD_PROTOCOL_V3: etcd_protocol = 3;
-
-/// Frees `user_data`. Called exactly once, after the last callback that receives it, on the thread that runs the
-/// callbacks. If the registering call fails, it is called on that call's thread before the call returns. It may free
-/// any object. Blocking calls inside it return ETCD_ERR_WOULD_DEADLOCK.
-pub type etcd_drop_fn = Option<unsafe extern "C" fn(user_data: *mut c_void)>;
 
 /// Receives a log message: one line of UTF-8 without credentials, valid only during the callback. Runs on the calling
 /// thread or on a library thread. Blocking calls inside it return ETCD_ERR_WOULD_DEADLOCK.

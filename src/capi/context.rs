@@ -2,11 +2,10 @@
 
 use std::ffi::c_void;
 
-use super::config::etcd_drop_fn;
 use super::error::{ErrorText, etcd_error};
 use super::queue::etcd_queue;
 use super::status::etcd_status;
-use super::user_data::UserData;
+use super::user_data::{UserData, etcd_drop_fn};
 use super::{guard, queue};
 use crate::common::error::Error;
 use crate::common::status::Status;

@@ -4,11 +4,10 @@ use std::ffi::c_void;
 use std::sync::Arc;
 
 use super::client_handle::{ClientHandle, Finished};
-use super::config::etcd_drop_fn;
 use super::error::etcd_error;
 use super::queue::etcd_queue;
 use super::status::etcd_status;
-use super::user_data::UserData;
+use super::user_data::{UserData, etcd_drop_fn};
 use super::{guard, queue};
 use crate::client::call::PendingCall;
 use crate::common::error::{Error, Result};

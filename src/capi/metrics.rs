@@ -4,12 +4,11 @@ use std::ffi::{c_char, c_void};
 use std::ptr;
 
 use super::client::etcd_client;
-use super::config::etcd_drop_fn;
 use super::context::etcd_context;
 use super::error::{ErrorText, etcd_error};
 use super::queue::etcd_queue;
 use super::status::etcd_status;
-use super::user_data::UserData;
+use super::user_data::{UserData, etcd_drop_fn};
 use super::{call, queue};
 use crate::common::error::Error;
 use crate::ffi::handle::Object;

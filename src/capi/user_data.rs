@@ -2,6 +2,11 @@
 
 use std::ffi::c_void;
 
+/// Frees `user_data`. Called exactly once, after the last callback that receives it, on the thread that runs the
+/// callbacks. If the registering call fails, it is called on that call's thread before the call returns. It may free
+/// any object. Blocking calls inside it return ETCD_ERR_WOULD_DEADLOCK.
+pub type etcd_drop_fn = Option<unsafe extern "C" fn(user_data: *mut c_void)>;
+
 /// `etcd_drop_fn`.
 pub type DropFn = Option<unsafe extern "C" fn(user_data: *mut c_void)>;
 

@@ -5,12 +5,11 @@ use std::ptr;
 use std::sync::Arc;
 
 use super::client_handle::ClientHandle;
-use super::config::etcd_drop_fn;
 use super::error::{ErrorText, etcd_error};
 use super::queue::etcd_queue;
 use super::response::{ResponseObject, etcd_response};
 use super::status::etcd_status;
-use super::user_data::UserData;
+use super::user_data::{UserData, etcd_drop_fn};
 use super::watcher::etcd_watcher;
 use super::{guard, queue};
 use crate::common::error::{Error, Result};

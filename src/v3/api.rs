@@ -4,11 +4,10 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use super::features::Releases;
-use super::lease::Leases;
+use super::lease::registry::Leases;
 use super::login::Logins;
 use super::procedure::{GrpcAttempt, Procedure};
-use super::watch::reads::ReadPermits;
-use super::watch::subscriptions::Subscriptions;
+use super::watch::subscriptions::{ReadPermits, Subscriptions};
 use crate::cluster::call::{Answered, CallInfo};
 use crate::cluster::caller::{Caller, Destination};
 use crate::cluster::config::Config;

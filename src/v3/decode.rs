@@ -5,6 +5,7 @@
 use bytes::Bytes;
 use prost::Message;
 
+use super::kv::reader::{Field, Reader};
 use super::messages::response_op::Response;
 use super::messages::{
     AlarmResponse, AuthDoneResponse, AuthNamesResponse, AuthRoleGetResponse, AuthStatusResponse, AuthenticateResponse,
@@ -75,10 +76,13 @@ impl Decoder {
         }
         let mut response = A::default();
         while !rest.is_empty() {
-            let field = Field::first(&rest).ok_or_else(|| DecodeError::Malformed("a field that is none".to_owned()))?;
-            let encoded = rest.split_to(field.end);
-            let is_handled =
-                field.is_delimited && response.decode_field(field.number, encoded.slice(field.begin..), self)?;
+            let (number, content, end) = first_field(&rest)
+                .ok_or_else(|| DecodeError::Malformed("a field is truncated or invalid".to_owned()))?;
+            let encoded = rest.split_to(end);
+            let is_handled = match content {
+                Some(start) => response.decode_field(number, encoded.slice(start..), self)?,
+                None => false,
+            };
             if !is_handled {
                 response.merge(encoded).map_err(|why| DecodeError::Malformed(why.to_string()))?;
             }
@@ -119,49 +123,18 @@ impl Decoder {
     fn text(&mut self, into: &mut String, field: Bytes) -> Handled {
         let text = std::str::from_utf8(&field);
         self.texts.add(field.len(), RESPONSE).map_err(DecodeError::Failed)?;
-        let text = text.map_err(|why| DecodeError::Malformed(format!("a text that is none: {why}")))?;
+        let text = text.map_err(|why| DecodeError::Malformed(format!("a text is not UTF-8: {why}")))?;
         *into = memory::copy(text, RESPONSE).map_err(DecodeError::Failed)?;
         Ok(true)
     }
 }
 
-/// The position and type of an encoded field.
-struct Field {
-    number: u64,
-    /// Whether it has a length prefix, as strings, bytes and messages do.
-    is_delimited: bool,
-    /// The bounds of its content.
-    begin: usize,
-    end: usize,
-}
-
-impl Field {
-    /// Parses the first field. Returns None if it is truncated or has a wire type that etcd does not use.
-    fn first(encoded: &[u8]) -> Option<Field> {
-        let (key, mut begin) = varint(encoded)?;
-        let rest = encoded.get(begin..)?;
-        let length = match key & 7 {
-            0 => varint(rest)?.1,
-            1 => 8,
-            2 => {
-                let (length, bytes) = varint(rest)?;
-                begin += bytes;
-                usize::try_from(length).ok()?
-            }
-            5 => 4,
-            _ => return None,
-        };
-        let end = begin.checked_add(length).filter(|end| *end <= encoded.len())?;
-        Some(Field { number: key >> 3, is_delimited: key & 7 == 2, begin, end })
-    }
-}
-
-/// Returns the value of a varint and its length in bytes.
-fn varint(encoded: &[u8]) -> Option<(u64, usize)> {
-    const MAX_LENGTH: usize = 10;
-    let length = encoded.iter().take(MAX_LENGTH).position(|byte| *byte < 0x80)? + 1;
-    let bytes = encoded.get(..length)?;
-    Some((bytes.iter().rev().fold(0, |number, byte| number << 7 | u64::from(byte & 0x7f)), length))
+/// Returns the number of the first field, where its content starts if it has a length, and where it ends.
+fn first_field(encoded: &[u8]) -> Option<(u64, Option<usize>, usize)> {
+    let mut reader = Reader::new(encoded)?;
+    let (number, field) = reader.field()?;
+    let start = if let Field::Delimited(content) = field { Some(content.span().start as usize) } else { None };
+    Some((number, start, reader.span().start as usize))
 }
 
 /// Implements `Decode`. Each entry maps the number of a large field in etcd.proto to a method of `Decoder`.

@@ -11,7 +11,7 @@ use prost::Message;
 use super::decode::{Decode, DecodeError};
 use super::elections::Elections;
 use super::login::Login;
-use super::refusal::RefusalKind;
+use super::refusal_code::RefusalKind;
 use super::{Api, decode, login, method, refusal};
 use crate::cluster::attempt::Failed;
 use crate::cluster::endpoint::Endpoint;

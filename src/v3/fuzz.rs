@@ -7,7 +7,7 @@ use super::decode::{self, Decode};
 use super::messages::response_op::Response;
 use super::messages::*;
 use super::refusal_code::RefusalCode;
-use super::{known_refusals, kv, refusal};
+use super::{kv, refusal, refusal_code};
 use crate::common::fuzz::{FuzzTarget, texts};
 use crate::common::key_value::{Entry, Span};
 use crate::net::grpc::status::{Code, Refusal};
@@ -130,14 +130,14 @@ fn check_message<A: Decode + PartialEq>(input: &[u8]) -> bool {
 
 fn refusals() -> Vec<Vec<u8>> {
     let mut seeds = texts(&["grpc: received message larger than max (9000000 vs. 2097152)"]);
-    seeds.extend(known_refusals::KNOWN.iter().map(|known| known.text.as_bytes().to_vec()));
+    seeds.extend(refusal_code::KNOWN.iter().map(|known| known.text.as_bytes().to_vec()));
     seeds
 }
 
 /// A text without a code decides the outcome of a write only if it is one of etcd's.
 fn check_refusal(input: &[u8]) -> bool {
     let refusal = refusal::restore_code(Refusal::new(Code::UNKNOWN, &String::from_utf8_lossy(input)));
-    let known = known_refusals::find(&refusal.message);
+    let known = refusal_code::find(&refusal.message);
     assert!(known.is_none_or(|known| refusal.message.contains(known.text)));
     assert_eq!(refusal::classify(&refusal), known.map_or(refusal::RefusalKind::Unknown, |known| known.kind));
     assert!(RefusalCode::of(&refusal).is_none_or(|code| !code.advice().is_empty()));

@@ -6,7 +6,7 @@
 //!
 //! Start reading at `api.rs`, then `procedure.rs` and `endpoint_session.rs`. `login/mod.rs` explains how all
 //! of them share one token. `refusal.rs` and
-//! `known_refusals.rs` decide whether a refused request may have been applied, and `elections.rs` whether a read is
+//! `refusal_code.rs` decide whether a refused request may have been applied, and `elections.rs` whether a read is
 //! sent again. `decode.rs` limits the memory of a decoded response. `stream.rs` opens the streams of watches, leases and
 //! snapshots. `watch/mod.rs` explains how watches survive a reconnect.
 //! `features.rs` refuses a request that its server is too old for.
@@ -26,7 +26,6 @@ pub mod endpoint_session;
 pub mod features;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
-pub mod known_refusals;
 pub mod kv;
 pub mod lease;
 pub mod lock_queue;

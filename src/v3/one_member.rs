@@ -9,7 +9,7 @@ use super::endpoint_session::{decode, grpc_target};
 use super::login::Login;
 use super::maintenance::probe_read;
 use super::messages::RangeResponse;
-use super::refusal::RefusalKind;
+use super::refusal_code::RefusalKind;
 use super::{Api, method, refusal};
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Effect, Error, Result};

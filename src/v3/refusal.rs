@@ -1,8 +1,7 @@
 //! Classifies etcd's refusals and converts them to errors.
 
-use super::known_refusals;
-use super::known_refusals::KnownRefusal;
-use super::refusal_code::RefusalCode;
+use super::refusal_code;
+use super::refusal_code::{KnownRefusal, RefusalCode, RefusalKind};
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Error, ServerError};
 use crate::common::status::Status;
@@ -10,25 +9,11 @@ use crate::net::grpc::status::{Code, Refusal};
 use crate::types::api_code;
 use crate::types::api_code::{LEADER_ELECT, NEEDS_ROOT_ADVICE, RAFT_INTERNAL, UNAUTHORIZED};
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum RefusalKind {
-    /// Nothing was applied, and every other member would refuse too.
-    Refused,
-    /// The server refused, possibly after applying the request.
-    MaybeApplied,
-    /// This server cannot process requests now and did not start on this one.
-    NotStarted,
-    /// The server does not know the outcome, and the cluster may still apply the request.
-    Undecided,
-    /// The server is in no state to report the outcome.
-    Unknown,
-}
-
 pub fn classify(refusal: &Refusal) -> RefusalKind {
     if is_other_message_too_large(refusal) {
         return RefusalKind::MaybeApplied;
     }
-    if let Some(known) = known_refusals::find(&refusal.message) {
+    if let Some(known) = refusal_code::find(&refusal.message) {
         return known.kind;
     }
     // The text comes from a newer etcd or an intermediary.
@@ -50,7 +35,7 @@ pub fn classify(refusal: &Refusal) -> RefusalKind {
 
 /// Restores the code that etcd gave the refusal. etcd's `grpc-proxy` forwards only the text.
 pub fn restore_code(refusal: Refusal) -> Refusal {
-    let known = known_refusals::find(&refusal.message).filter(|_| refusal.code == Code::UNKNOWN);
+    let known = refusal_code::find(&refusal.message).filter(|_| refusal.code == Code::UNKNOWN);
     Refusal { code: known.map_or(refusal.code, KnownRefusal::code), ..refusal }
 }
 

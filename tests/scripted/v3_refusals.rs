@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Mutex};
 
-use etcd_client::testing::known_refusals::{KNOWN, VERSIONS};
+use etcd_client::testing::refusal_code::{KNOWN, VERSIONS};
 use etcd_test_harness::capi::status::*;
 use etcd_test_support::{GrpcReply, ScriptedGrpc};
 
@@ -69,7 +69,7 @@ fn each_refusal_is_understood_as_each_version_sends_it() {
 #[test]
 fn no_refusal_is_taken_for_another_one() {
     for known in KNOWN {
-        let found = etcd_client::testing::known_refusals::find(known.text).expect("it is known");
+        let found = etcd_client::testing::refusal_code::find(known.text).expect("it is known");
         assert_eq!(found.text, known.text);
     }
     for text in NOT_TAKEN.iter().chain(OPEN) {

@@ -21,7 +21,6 @@ pub use self::acquire::{Acquisition, Owner};
 use self::changes::{Change, Changes};
 use self::entry::{Entry, Stored};
 use self::requests::{read_place, read_until_answered, send, wait};
-pub use self::restored::FormerKeys;
 pub use self::slot::Locks;
 use self::slot::Slot;
 use super::call::Call;

@@ -1,9 +1,6 @@
 //! Removes the entries that a session had given up, and that a restore of the cluster has brought back. The session
 //! would renew them for ever, and nobody else would get those locks.
 
-use std::collections::HashSet;
-use std::hash::{BuildHasher, RandomState};
-use std::mem;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -12,10 +9,9 @@ use super::entry::Remover;
 use super::requests::{permit, until_answered, wait};
 use crate::client::dispatcher::Dispatcher;
 use crate::client::session::request::is_refusal;
-use crate::client::session::{Session, request};
+use crate::client::session::{FormerKeys, Session, request};
 use crate::common::error::Result;
 use crate::common::log::Level;
-use crate::common::mutex::Mutex;
 use crate::rt::clock;
 use crate::rt::hold::Hold;
 use crate::types::kv::range::KeyRange;
@@ -27,34 +23,6 @@ use crate::v3::refusal_code::RefusalCode;
 
 /// A session that ends with its lock needs no watch. Nothing is missed, because the first start counts as a reconnect.
 const START_DELAY: Duration = Duration::from_secs(1);
-
-/// At least so many of the latest names are remembered, and at most twice as many.
-const MAX_KEYS: usize = 50_000;
-
-/// The keys of a session's former entries. Their form does not tell them from the application's own keys on the lease.
-#[derive(Default)]
-pub struct FormerKeys {
-    /// The newer ones first.
-    hashes: Mutex<[HashSet<u64>; 2]>,
-    hasher: RandomState,
-}
-
-impl FormerKeys {
-    /// Returns whether this is the first key.
-    fn add(&self, key: &[u8]) -> bool {
-        let [newer, older] = &mut *self.hashes.lock();
-        let is_first = newer.is_empty();
-        if newer.len() == MAX_KEYS {
-            *older = mem::take(newer);
-        }
-        newer.insert(self.hasher.hash_one(key));
-        is_first
-    }
-
-    fn contains(&self, key: &[u8]) -> bool {
-        self.hashes.lock().iter().any(|hashes| hashes.contains(&self.hasher.hash_one(key)))
-    }
-}
 
 /// Records that a session gives up an entry. From the first one on, a task looks for them after each reconnect.
 pub fn remember(session: &Session, key: &[u8]) {

@@ -13,6 +13,9 @@ mod handle_life;
 mod reconnects;
 pub(super) mod request;
 
+use std::collections::HashSet;
+use std::hash::{BuildHasher, RandomState};
+use std::mem;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -22,8 +25,8 @@ pub use self::reconnects::Reconnects;
 use super::Client;
 use super::call::Call;
 use super::dispatcher::Dispatcher;
-use super::lock::FormerKeys;
 use crate::common::error::Result;
+use crate::common::mutex::Mutex;
 use crate::rt::context::Context;
 use crate::rt::hold::{End, Hold};
 use crate::types::lease::{LeaseCall, Term};
@@ -206,5 +209,33 @@ impl Closing {
 impl Drop for Closing {
     fn drop(&mut self) {
         cleanup::revoke(&self.0.client, &self.0.lease);
+    }
+}
+
+/// At least so many of the latest names are remembered, and at most twice as many.
+const MAX_KEYS: usize = 50_000;
+
+/// The keys of a session's former entries. Their form does not tell them from the application's own keys on the lease.
+#[derive(Default)]
+pub struct FormerKeys {
+    /// The newer ones first.
+    hashes: Mutex<[HashSet<u64>; 2]>,
+    hasher: RandomState,
+}
+
+impl FormerKeys {
+    /// Returns whether this is the first key.
+    pub fn add(&self, key: &[u8]) -> bool {
+        let [newer, older] = &mut *self.hashes.lock();
+        let is_first = newer.is_empty();
+        if newer.len() == MAX_KEYS {
+            *older = mem::take(newer);
+        }
+        newer.insert(self.hasher.hash_one(key));
+        is_first
+    }
+
+    pub fn contains(&self, key: &[u8]) -> bool {
+        self.hashes.lock().iter().any(|hashes| hashes.contains(&self.hasher.hash_one(key)))
     }
 }

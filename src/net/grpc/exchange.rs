@@ -14,8 +14,10 @@ use super::error::ConnectionError;
 use super::request::GrpcRequest;
 use super::status::{Code, Refusal};
 use super::stream::{MAX_SMALL_REQUEST, Stream};
-use crate::common::error::Effect;
+use crate::common::error::{Effect, Error};
+use crate::common::memory::over_limit_message;
 use crate::common::simulation::{Branch, reach};
+use crate::common::status::Status;
 use crate::net::cluster_id::ClusterId;
 use crate::net::deadline::Budget;
 use crate::net::exchange::{Session, failure, suspend_if_expired, within};
@@ -230,6 +232,57 @@ impl Drop for TrackedCall<'_> {
         if !self.call.close() {
             // This copy had no effect, though an earlier one may have had.
             self.progress.next_request();
+        }
+    }
+}
+
+impl Session<'_> {
+    pub fn explain_grpc_error(&self, cause: ConnectionError, target: &Target, phase: &str) -> Error {
+        let origin = target.origin.to_string();
+        let error = |status: Status, text: String| Error::new(status, text).at(&origin);
+        match cause {
+            ConnectionError::NotTaken(why) => error(Status::Io, format!("{origin}: {why}")),
+            ConnectionError::Socket(cause) => {
+                let tls_error = self.connector.tls_failure(&target.origin, &cause);
+                tls_error
+                    .unwrap_or_else(|| error(Status::Io, format!("{origin}: the connection broke {phase}: {cause}")))
+            }
+            ConnectionError::Silent(limit) => error(
+                Status::Timeout,
+                format!(
+                    "{origin}: the connection was given up {phase}, after {} s without a byte; the server hangs, or \
+                     the network has lost the connection",
+                    limit.as_secs()
+                ),
+            ),
+            ConnectionError::Reset(why) => {
+                error(Status::Io, format!("{origin}: the server ended the call {phase}: {why}"))
+            }
+            ConnectionError::HttpOnly => error(
+                Status::ApiNotServed,
+                format!(
+                    "{origin} speaks HTTP and no gRPC, which etcd v3 is: give the endpoints of etcd's --listen-client-urls, \
+                     and not those of --listen-client-http-urls"
+                ),
+            ),
+            ConnectionError::Malformed(what) => error(
+                Status::InvalidResponse,
+                format!("{origin} does not answer in gRPC ({what}); is it an etcd client port?"),
+            ),
+            ConnectionError::HttpStatus(http_status) => {
+                let advice = match http_status {
+                    413 => "the request is too large for a proxy before etcd (client_max_body_size in nginx)",
+                    _ => "is a proxy before etcd?",
+                };
+                let text = format!("{origin} answered HTTP {http_status} in place of gRPC; {advice}");
+                let status = if http_status >= 500 { Status::HttpStatus } else { Status::InvalidResponse };
+                error(status, text).with_http_status(http_status)
+            }
+            ConnectionError::TooLarge => error(
+                Status::TooLarge,
+                format!("the answer of {} is {}", target.url(), over_limit_message(self.max_body)),
+            ),
+            ConnectionError::Failed(failed) => failed.at(&origin),
         }
     }
 }

@@ -3,7 +3,6 @@
 
 use bytes::{Bytes, BytesMut};
 
-use super::encode::{OP_DELETE_RANGE, OP_PUT, OP_RANGE, OP_TXN};
 use super::reader::Field::{Delimited, Number};
 use super::reader::Reader;
 use crate::common::key_value::{Entry, Span};
@@ -12,6 +11,12 @@ use crate::common::memory::SmallAllocations;
 use crate::types::kv::response::PartKind::{Delete, Get, Put, Txn};
 use crate::types::kv::response::{KvResponse, Part, PartKind};
 use crate::v3::decode::DecodeError;
+
+/// The fields of `RequestOp` and `ResponseOp`.
+pub const OP_RANGE: u64 = 1;
+pub const OP_PUT: u64 = 2;
+pub const OP_DELETE_RANGE: u64 = 3;
+pub const OP_TXN: u64 = 4;
 
 const WHAT: &str = "an answer";
 

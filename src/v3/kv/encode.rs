@@ -4,6 +4,7 @@ use std::slice;
 
 use bytes::Bytes;
 
+use super::decode::{OP_DELETE_RANGE, OP_PUT, OP_RANGE, OP_TXN};
 use super::leases::NewLease;
 use super::writer::Writer;
 use crate::common::error::Result;
@@ -19,12 +20,6 @@ const MAX_OVERHEAD: usize = 96;
 const COMPARE: u64 = 1;
 const SUCCESS: u64 = 2;
 const FAILURE: u64 = 3;
-
-/// The fields of `RequestOp` and `ResponseOp`.
-pub const OP_RANGE: u64 = 1;
-pub const OP_PUT: u64 = 2;
-pub const OP_DELETE_RANGE: u64 = 3;
-pub const OP_TXN: u64 = 4;
 
 /// Passes the steps of a transaction to a visitor, the same ones at each call.
 pub type Steps<'a> = &'a dyn Fn(Visitor<'_>) -> Result<()>;

@@ -25,7 +25,7 @@ use crate::rt::hold::CHECK_INTERVAL;
 use crate::types::lease::Term;
 use crate::v3::endpoint_session::{Interrupted, Result};
 use crate::v3::login::Login;
-use crate::v3::refusal::RefusalKind;
+use crate::v3::refusal_code::RefusalKind;
 use crate::v3::{Api, refusal};
 
 /// How long a stream may owe an answer and send no bytes. etcd fails a renewal that it cannot serve within 7 seconds.

@@ -11,10 +11,10 @@ mod call;
 mod confirmer;
 mod keeper;
 mod proof;
-mod registry;
+pub mod registry;
 mod stream;
 
 pub use self::call::{is_not_found, run, run_traced};
 pub use self::keeper::Keeper;
 pub use self::proof::is_proven;
-pub use self::registry::{Lease, Leases};
+pub use self::registry::Lease;

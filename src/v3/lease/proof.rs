@@ -19,7 +19,7 @@ use crate::v3::messages::{
     AuthDoneResponse, MemberListRequest, RequestOp, ResponseHeader, StatusRequest, StatusResponse, TxnRequest,
 };
 use crate::v3::one_member::probe_request;
-use crate::v3::refusal::RefusalKind;
+use crate::v3::refusal_code::RefusalKind;
 use crate::v3::{method, refusal};
 
 /// Far more than a list of members takes.

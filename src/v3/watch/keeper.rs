@@ -6,25 +6,24 @@
 use std::pin::pin;
 use std::sync::{Arc, OnceLock};
 use std::task::Poll;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use bytes::Bytes;
 
 use super::checks::response_timeout;
-use super::refusals::{Oversized, parse_refusal};
+use super::refusals::parse_refusal;
 use super::requests;
 use super::requests::{FIRST_ID, MIN_RESPONSE_LIMIT, response_limit};
 use super::side_read::is_undelivered;
 use super::stream::Stream;
 use super::stream_loop::{STABLE_AFTER, StreamEnd, StreamLoop};
 use super::subscription::{Subscription, SubscriptionEnd, shortest_idle_timeout};
+use super::subscriptions::Setbacks;
 use crate::cluster::attempt::{Attempt, Failed};
 use crate::cluster::attempt_loop::run_attempts;
 use crate::cluster::call_log::CallLog;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::failover::Limits;
-use crate::cluster::watch::failures::Failures;
-use crate::common::backoff::Backoff;
 use crate::common::error::{Effect, Error};
 use crate::common::log::Level;
 use crate::common::simulation::{Branch, reach};
@@ -43,9 +42,6 @@ use crate::v3::maintenance::ABSENT_KEY;
 use crate::v3::messages::{WatchRequest, WatchResponse};
 use crate::v3::stream::{Purpose, Stream as GrpcStream};
 use crate::v3::{Api, decode, method, refusal};
-
-/// The pauses between streams that make no progress. A watcher whose reader is waiting registers again at once.
-const PAUSES: Backoff = Backoff::between(Duration::from_millis(50), Duration::from_secs(3));
 
 /// How long `Setbacks` are kept for the next keeper: longer than a watcher pauses after an error.
 const SETBACKS_LAST: Duration = Duration::from_secs(5);
@@ -74,28 +70,6 @@ pub struct Keeper {
     login_refusal: OnceLock<Refusal>,
     /// Set on a normal exit, after which another keeper may be running.
     has_ended: bool,
-}
-
-/// What went wrong with the last streams. It outlasts the keeper, which ends whenever all watchers are between
-/// subscriptions.
-pub struct Setbacks {
-    failures: Failures,
-    pauses: Backoff,
-    /// The login that a member rejected. `renewals` counts such rejections in a row.
-    outdated: Option<Arc<Login>>,
-    renewals: u32,
-    /// See `Checks`.
-    silent_streams: u32,
-    oversized: Option<Oversized>,
-    /// When the last keeper ended.
-    left_at: Option<Instant>,
-}
-
-impl Default for Setbacks {
-    fn default() -> Setbacks {
-        let (failures, pauses) = (Failures::default(), PAUSES);
-        Setbacks { failures, pauses, outdated: None, renewals: 0, silent_streams: 0, oversized: None, left_at: None }
-    }
 }
 
 /// Adds a subscription to the stream, and starts a keeper if none is running.

@@ -4,7 +4,7 @@
 use std::pin::pin;
 use std::time::Duration;
 
-use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio::sync::SemaphorePermit;
 
 use crate::cluster::unavailable::timeout_as_outage;
 use crate::common::error::{Error, Result};
@@ -40,15 +40,6 @@ pub const MAX_COMPARED_REVISIONS: i64 = 128;
 
 /// The most keys that etcd should have to count for one proof.
 const MAX_COUNTED_KEYS: i64 = 100_000;
-
-/// Limits the reads of a client's watchers, thousands of which may start or resume together.
-pub struct ReadPermits(Semaphore);
-
-impl Default for ReadPermits {
-    fn default() -> ReadPermits {
-        ReadPermits(Semaphore::new(64))
-    }
-}
 
 pub async fn permit(api: &Api) -> Option<SemaphorePermit<'_>> {
     api.state.watch_reads.0.acquire().await.ok()

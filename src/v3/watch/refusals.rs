@@ -7,6 +7,7 @@ use super::requests::NO_WATCH_ID;
 use super::side_read::SideRead;
 use super::stream::Stream;
 use super::subscription::{Subscription, SubscriptionEnd};
+use super::subscriptions::Oversized;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::unavailable::cluster_unavailable;
 use crate::common::error::{Error, Result};
@@ -15,7 +16,7 @@ use crate::net::grpc::status::{Code, Refusal};
 use crate::rt::clock;
 use crate::v3::login::Login;
 use crate::v3::messages::RangeRequest;
-use crate::v3::refusal::RefusalKind;
+use crate::v3::refusal_code::RefusalKind;
 use crate::v3::{Api, refusal};
 
 /// Derives the gRPC code from the text, which is all that etcd sends when it refuses a watch.
@@ -74,31 +75,12 @@ pub async fn find_cause(api: &Api, stream: &Stream, subscription: &Subscription,
     Err(cluster_unavailable(vec![error.at(url)]))
 }
 
-/// A request that is too large ends the whole stream. So watchers with such keys are kept off the next one.
-pub struct Oversized {
-    keys_len: usize,
-    ending: SubscriptionEnd,
-}
-
-impl Oversized {
-    /// Returns None unless the keys of a watcher explain the refusal that has ended the stream.
-    pub fn of(refused: &Refusal, stream: &Stream) -> Option<Oversized> {
-        /// What a request has besides its keys. A proxy refuses a response in the same words.
-        const OTHER_FIELDS_LEN: usize = 64;
-        let (size, _) = refusal::size_and_limit(&refused.message)?;
-        let mut lengths = stream.unanswered_watchers().map(|subscription| keys_len(subscription));
-        let keys_len = lengths.find(|len| size.checked_sub(*len).is_some_and(|rest| rest <= OTHER_FIELDS_LEN))?;
-        Some(Oversized { keys_len, ending: refused_ending(refused.clone(), &stream.endpoint) })
-    }
-
-    /// Ends and removes the subscriptions that would be refused.
-    pub fn turn_away(&self, subscriptions: &mut Vec<Arc<Subscription>>) {
-        subscriptions
-            .extract_if(.., |subscription| keys_len(subscription) >= self.keys_len)
-            .for_each(|subscription| subscription.end(self.ending.clone()));
-    }
-}
-
-fn keys_len(subscription: &Subscription) -> usize {
-    subscription.keys.start.len().saturating_add(subscription.keys.end.len())
+/// Returns None unless the keys of a watcher explain the refusal that has ended the stream.
+pub fn oversized(refused: &Refusal, stream: &Stream) -> Option<Oversized> {
+    /// What a request has besides its keys. A proxy refuses a response in the same words.
+    const OTHER_FIELDS_LEN: usize = 64;
+    let (size, _) = refusal::size_and_limit(&refused.message)?;
+    let mut lengths = stream.unanswered_watchers().map(|subscription| subscription.keys_len());
+    let keys_len = lengths.find(|len| size.checked_sub(*len).is_some_and(|rest| rest <= OTHER_FIELDS_LEN))?;
+    Some(Oversized { keys_len, ending: refused_ending(refused.clone(), &stream.endpoint) })
 }

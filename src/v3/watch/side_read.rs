@@ -16,7 +16,7 @@ use crate::net::grpc::status::Refusal;
 use crate::v3::elections::Elections;
 use crate::v3::login::Login;
 use crate::v3::messages::RangeRequest;
-use crate::v3::refusal::RefusalKind;
+use crate::v3::refusal_code::RefusalKind;
 use crate::v3::stream::Stream;
 use crate::v3::{method, refusal};
 

@@ -8,11 +8,11 @@ use std::time::{Duration, Instant};
 
 use super::checks::{Checks, response_timeout};
 use super::progress::{Finding, Reporting};
-use super::refusals::{Cause, Oversized, find_cause};
+use super::refusals::{Cause, find_cause, oversized};
 use super::requests::response_limit;
 use super::stream::{Evidence, Stream};
 use super::subscription::{Subscription, SubscriptionEnd, shortest_idle_timeout};
-use super::subscriptions::Changes;
+use super::subscriptions::{Changes, Oversized};
 use crate::common::error::Error;
 use crate::common::status::Status;
 use crate::net::grpc::call::CallResult;
@@ -242,7 +242,7 @@ impl<'a> StreamLoop<'a> {
     fn on_end(&self, ended: Result<(), Refusal>) -> StreamEnd {
         match ended {
             Ok(()) => self.on_error(std::io::Error::from(std::io::ErrorKind::UnexpectedEof).into()),
-            Err(refused) => match Oversized::of(&refused, self.stream) {
+            Err(refused) => match oversized(&refused, self.stream) {
                 Some(oversized) => StreamEnd::Oversized(oversized),
                 None => StreamEnd::Distrusted(refusal::failure(refused, &self.stream.endpoint)),
             },

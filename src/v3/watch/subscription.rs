@@ -10,8 +10,8 @@ use tokio::sync::Notify;
 
 use super::commits::{Commits, Moment};
 use super::events::{Assembler, Envelope, EventDecoder};
-use super::progress::{Report, Standing};
 use super::requests::response_limit;
+use super::standing::{Report, Standing};
 use crate::cluster::config::Config;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::Error;
@@ -322,6 +322,10 @@ impl Subscription {
         let mut state = self.state.lock();
         state.is_released = true;
         (state.queue, state.weight) = (VecDeque::new(), 0);
+    }
+
+    pub fn keys_len(&self) -> usize {
+        self.keys.start.len().saturating_add(self.keys.end.len())
     }
 
     pub fn is_released(&self) -> bool {

@@ -1,13 +1,16 @@
-//! Passes added and removed subscriptions from a client's watchers to its keeper.
+//! What the watchers of a client share: the subscriptions on their way to the keeper, what went wrong with the last
+//! streams, and the permits for reads.
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-use tokio::sync::Notify;
+use tokio::sync::{Notify, Semaphore};
 
-use super::keeper::Setbacks;
-use super::subscription::{Subscription, shortest_idle_timeout};
+use super::subscription::{Subscription, SubscriptionEnd, shortest_idle_timeout};
+use crate::cluster::watch::failures::Failures;
+use crate::common::backoff::Backoff;
 use crate::common::mutex::Mutex;
+use crate::v3::login::Login;
 
 #[derive(Default)]
 pub struct Subscriptions {
@@ -84,6 +87,55 @@ impl Subscriptions {
         let mut state = self.state.lock();
         state.has_keeper = false;
         std::mem::take(&mut state.changes)
+    }
+}
+
+/// The pauses between streams that make no progress. A watcher whose reader is waiting registers again at once.
+const PAUSES: Backoff = Backoff::between(Duration::from_millis(50), Duration::from_secs(3));
+
+/// What went wrong with the last streams. It outlasts the keeper, which ends whenever all watchers are between
+/// subscriptions.
+pub struct Setbacks {
+    pub failures: Failures,
+    pub pauses: Backoff,
+    /// The login that a member rejected. `renewals` counts such rejections in a row.
+    pub outdated: Option<Arc<Login>>,
+    pub renewals: u32,
+    /// See `Checks`.
+    pub silent_streams: u32,
+    pub oversized: Option<Oversized>,
+    /// When the last keeper ended.
+    pub left_at: Option<Instant>,
+}
+
+impl Default for Setbacks {
+    fn default() -> Setbacks {
+        let (failures, pauses) = (Failures::default(), PAUSES);
+        Setbacks { failures, pauses, outdated: None, renewals: 0, silent_streams: 0, oversized: None, left_at: None }
+    }
+}
+
+/// A request that is too large ends the whole stream. So watchers with such keys are kept off the next one.
+pub struct Oversized {
+    pub keys_len: usize,
+    pub ending: SubscriptionEnd,
+}
+
+impl Oversized {
+    /// Ends and removes the subscriptions that would be refused.
+    pub fn turn_away(&self, subscriptions: &mut Vec<Arc<Subscription>>) {
+        subscriptions
+            .extract_if(.., |subscription| subscription.keys_len() >= self.keys_len)
+            .for_each(|subscription| subscription.end(self.ending.clone()));
+    }
+}
+
+/// Limits the reads of a client's watchers, thousands of which may start or resume together.
+pub struct ReadPermits(pub Semaphore);
+
+impl Default for ReadPermits {
+    fn default() -> ReadPermits {
+        ReadPermits(Semaphore::new(64))
     }
 }
 
