@@ -799,6 +799,13 @@ typedef int32_t etcd_log_level;
 typedef void (*etcd_log_fn)(void *user_data, etcd_log_level level, const char *message);
 
 /**
+ * Frees `user_data`. Called exactly once, after the last callback that receives it, on the thread that runs the
+ * callbacks. If the registering call fails, it is called on that call's thread before the call returns. It may free
+ * any object. Blocking calls inside it return ETCD_ERR_WOULD_DEADLOCK.
+ */
+typedef void (*etcd_drop_fn)(void *user_data);
+
+/**
  * The etcd API that a client uses: ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2 or ETCD_PROTOCOL_V3.
  */
 typedef int32_t etcd_protocol;
@@ -839,6 +846,16 @@ typedef int32_t etcd_prev_exist;
 typedef int32_t etcd_action;
 
 /**
+ * Receives an event or an error, as etcd_watcher_next would return it. Exactly one of the two is not NULL. Both are
+ * valid only during the callback; use etcd_response_clone to keep a response.
+ *
+ * The callback may start calls, stop or free this watcher, and free any other object. Blocking calls and
+ * etcd_queue_poll return ETCD_ERR_WOULD_DEADLOCK. The callback must not throw or longjmp. If it forks, the child must
+ * exec or _exit instead of returning.
+ */
+typedef void (*etcd_watch_fn)(void *user_data, const struct etcd_response *response, const struct etcd_error *error);
+
+/**
  * The permission to grant or revoke: ETCD_READ, ETCD_WRITE or ETCD_READ_WRITE.
  */
 typedef int32_t etcd_permission;
@@ -867,16 +884,6 @@ typedef int32_t etcd_alarm_type;
 typedef void (*etcd_future_fn)(void *user_data, struct etcd_future *future);
 
 /**
- * Receives an event or an error, as etcd_watcher_next would return it. Exactly one of the two is not NULL. Both are
- * valid only during the callback; use etcd_response_clone to keep a response.
- *
- * The callback may start calls, stop or free this watcher, and free any other object. Blocking calls and
- * etcd_queue_poll return ETCD_ERR_WOULD_DEADLOCK. The callback must not throw or longjmp. If it forks, the child must
- * exec or _exit instead of returning.
- */
-typedef void (*etcd_watch_fn)(void *user_data, const struct etcd_response *response, const struct etcd_error *error);
-
-/**
  * A field of a key-value, to sort by or to compare.
  */
 typedef int32_t etcd_kv_field;
@@ -887,15 +894,15 @@ typedef int32_t etcd_kv_field;
 typedef int32_t etcd_compare;
 
 /**
+ * A kind of change to a key in etcd v3.
+ */
+typedef int32_t etcd_event_type;
+
+/**
  * Receives a batch or an error, as etcd_kv_watcher_next would return it. Exactly one of the two is not NULL. Both are
  * valid only during the callback; use etcd_kv_events_clone to keep a batch. The rules of etcd_watch_fn apply.
  */
 typedef void (*etcd_kv_watch_fn)(void *user_data, const struct etcd_kv_events *events, const struct etcd_error *error);
-
-/**
- * A kind of change to a key in etcd v3.
- */
-typedef int32_t etcd_event_type;
 
 /**
  * Success.
@@ -1593,6 +1600,42 @@ etcd_status etcd_config_set_log(struct etcd_config *config,
 ETCD_API etcd_status etcd_config_set_protocol(struct etcd_config *config, etcd_protocol protocol);
 
 /**
+ * If `on` is non-zero, gets are quorum reads unless their options override it (etcd_get_options_set_quorum). A quorum
+ * read sees every previously acknowledged write, and costs the cluster about as much as a write. Default: 0, as in the
+ * Go client.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+ */
+ETCD_API etcd_status etcd_config_set_quorum_reads(struct etcd_config *config, int on);
+
+/**
+ * If `on` is non-zero, a non-quorum get is served only by a member that has proved within the last 3 seconds that it
+ * belongs to the cluster's majority. The response therefore includes every write acknowledged more than 3 seconds ago.
+ * One get every 3 seconds waits for this check, which is a quorum read; the others cost nothing extra. A member that
+ * is cut off is skipped. If all members are cut off, the get fails with ETCD_ERR_CLUSTER, and the error's list
+ * contains ETCD_ERR_NO_LEADER.
+ *
+ * Default: 0, as in the Go client. A partitioned member then serves its local data.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+ */
+ETCD_API etcd_status etcd_config_set_refuse_isolated(struct etcd_config *config, int on);
+
+/**
+ * Sets whether a plain set (no condition, dir or refresh) is retried after it may have reached an endpoint.
+ *
+ * With the default, 1, it is retried on another endpoint and once more on the same one, as in the Go client. The first
+ * copy may still be applied later and overwrite newer values, even if only that endpoint's leader froze.
+ * etcd_response_was_resent reports when this is possible.
+ *
+ * If `on` is zero, such a set is never retried. When the endpoint does not respond, it fails with the outcome
+ * ETCD_MAYBE_APPLIED, like every other write. etcd_set_options_set_resend overrides this setting for one set.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+ */
+ETCD_API etcd_status etcd_config_set_resend_sets(struct etcd_config *config, int on);
+
+/**
  * Trusts the certificate authorities in a PEM file. A server's self-signed certificate also counts as an authority.
  * Once an authority is added, the system's authorities are no longer trusted unless etcd_config_set_system_roots
  * enables them.
@@ -1671,42 +1714,6 @@ ETCD_API etcd_status etcd_config_set_server_name(struct etcd_config *config, con
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
  */
 ETCD_API etcd_status etcd_config_set_insecure_skip_verify(struct etcd_config *config, int on);
-
-/**
- * If `on` is non-zero, gets are quorum reads unless their options override it (etcd_get_options_set_quorum). A quorum
- * read sees every previously acknowledged write, and costs the cluster about as much as a write. Default: 0, as in the
- * Go client.
- *
- * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
- */
-ETCD_API etcd_status etcd_config_set_quorum_reads(struct etcd_config *config, int on);
-
-/**
- * If `on` is non-zero, a non-quorum get is served only by a member that has proved within the last 3 seconds that it
- * belongs to the cluster's majority. The response therefore includes every write acknowledged more than 3 seconds ago.
- * One get every 3 seconds waits for this check, which is a quorum read; the others cost nothing extra. A member that
- * is cut off is skipped. If all members are cut off, the get fails with ETCD_ERR_CLUSTER, and the error's list
- * contains ETCD_ERR_NO_LEADER.
- *
- * Default: 0, as in the Go client. A partitioned member then serves its local data.
- *
- * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
- */
-ETCD_API etcd_status etcd_config_set_refuse_isolated(struct etcd_config *config, int on);
-
-/**
- * Sets whether a plain set (no condition, dir or refresh) is retried after it may have reached an endpoint.
- *
- * With the default, 1, it is retried on another endpoint and once more on the same one, as in the Go client. The first
- * copy may still be applied later and overwrite newer values, even if only that endpoint's leader froze.
- * etcd_response_was_resent reports when this is possible.
- *
- * If `on` is zero, such a set is never retried. When the endpoint does not respond, it fails with the outcome
- * ETCD_MAYBE_APPLIED, like every other write. etcd_set_options_set_resend overrides this setting for one set.
- *
- * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
- */
-ETCD_API etcd_status etcd_config_set_resend_sets(struct etcd_config *config, int on);
 
 /**
  * Creates a context that ends when it is cancelled or its parent ends. parent may be NULL. The caller frees it with
@@ -2046,6 +2053,535 @@ etcd_status etcd_client_start_auto_sync(struct etcd_client *client,
  * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
  */
 ETCD_API etcd_status etcd_client_stop_auto_sync(struct etcd_client *client);
+
+/**
+ * Creates a configuration with default values. The caller frees it with etcd_config_free. Returns NULL only when out
+ * of memory.
+ */
+ETCD_API struct etcd_config *etcd_config_new(void);
+
+/**
+ * Frees a configuration. NULL is ignored. Clients created from it remain valid.
+ */
+ETCD_API void etcd_config_free(struct etcd_config *config);
+
+/**
+ * Adds an endpoint, or a comma-separated list of endpoints. Without any, a client uses http://127.0.0.1:2379.
+ *
+ * The forms are http://host:port, https://host:port, unix:///path/to/socket, and unixs for TLS over a socket. A bare
+ * host:port uses https if another endpoint does, or if any TLS setter is called, with any value, before or after this
+ * call. Otherwise it uses http. An https endpoint never falls back to plain text. A bracketed IPv6 address may name
+ * its interface, as in http://[fe80::1%25eth0]:2379. The relative path of a socket refers to the working directory at
+ * the time of this call, unless the absolute path would be too long for a socket, at about 100 bytes.
+ *
+ * A path in the URL is kept as a prefix. The library appends the API path, such as /v2/keys, and etcd_client_new
+ * rejects an endpoint that already contains it. A query is merged into every request, as in the Go client. Keep
+ * secrets out of the query, because it appears in messages and logs. user:password@ never appears there and is sent
+ * only to that endpoint; etcd_config_set_credentials takes precedence over it. Write a comma in a password as %2C.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config or url is NULL, or a URL is invalid: it has a scheme other than http, https, unix
+ * or unixs, no host, neither scheme nor port, or a bad port. None of the URLs is added. If no other endpoint was
+ * added, etcd_client_new fails with the same status and reports the reason.
+ */
+ETCD_API etcd_status etcd_config_add_endpoint(struct etcd_config *config, const char *url);
+
+/**
+ * Sets the user name and password. Over v2 they are sent with every request as Basic authentication. Over v3 the
+ * client logs in, sends the token with every request and renews it when it expires. A login takes etcd 50 ms or
+ * more, which count towards the deadline of the call that needs it. After a call has given up, the login continues
+ * across later calls. Credentials are sent only to the client's endpoints (configured or found by a sync), never to
+ * other redirect targets, and are never logged. A NULL or empty user name means no credentials.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, a string is not UTF-8, or the user name contains a colon (RFC 7617).
+ * etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+ */
+ETCD_API
+etcd_status etcd_config_set_credentials(struct etcd_config *config,
+                                        const char *username,
+                                        const char *password);
+
+/**
+ * Sets the timeout for calls with a NULL context, in milliseconds. 0 means no timeout. Default: 5000.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is negative.
+ */
+ETCD_API etcd_status etcd_config_set_request_timeout_ms(struct etcd_config *config, int64_t ms);
+
+/**
+ * Sets how long one attempt at one endpoint may take until the response headers arrive, in milliseconds. It covers
+ * connecting, sending and waiting, but not the response body, and restarts at each redirect. A slower attempt is
+ * abandoned. This is the Go client's HeaderTimeoutPerRequest.
+ *
+ * 0, the default, means no timeout. In that case, when an attempt exceeds its fair share of the remaining deadline,
+ * the next endpoint is tried in parallel and the first response wins. A write that has been sent waits instead, and
+ * fails with ETCD_ERR_TIMEOUT at the end of the share if its endpoint does not answer a probe either. A write's share
+ * is the deadline divided by the number of endpoints, at most 5 s. Time during which this process was stopped or not
+ * scheduled does not count against an endpoint.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is negative.
+ */
+ETCD_API etcd_status etcd_config_set_header_timeout_ms(struct etcd_config *config, int64_t ms);
+
+/**
+ * Sets the timeout for establishing a connection, in milliseconds, including name resolution, proxy, TLS and the
+ * server's first bytes of HTTP/2. Time during which this process was stopped does not count. 0 means no timeout.
+ * Default: 30000, as in Go's DefaultTransport.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is negative.
+ */
+ETCD_API etcd_status etcd_config_set_connect_timeout_ms(struct etcd_config *config, int64_t ms);
+
+/**
+ * Sets the age, in milliseconds, below which a connected mirror stays: see etcd_mirror_age_ms. A higher one costs etcd
+ * fewer requests, and changes arrive as fast as before. But a mirror may take that long to leave a member that has
+ * stopped, and the revisions of the client's quiet watchers may lag as much. Default: 5000.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is not from 5000 to 3600000.
+ */
+ETCD_API etcd_status etcd_config_set_max_mirror_age_ms(struct etcd_config *config, int64_t ms);
+
+/**
+ * Sets how the pinned endpoint is chosen. ETCD_SELECT_LEADER takes effect at a sync, as in the Go client. Default:
+ * ETCD_SELECT_RANDOM.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the mode is unknown.
+ */
+ETCD_API etcd_status etcd_config_set_selection_mode(struct etcd_config *config, etcd_selection_mode mode);
+
+/**
+ * Sets the maximum number of redirects to follow per endpoint. 0 follows none. At most 99 are ever followed, as in the
+ * Go client. Default: 10.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or max is negative.
+ */
+ETCD_API etcd_status etcd_config_set_max_redirects(struct etcd_config *config, int32_t max);
+
+/**
+ * Sets the maximum size of a response body or of one watch event, in bytes. Default: 256 MiB (268435456).
+ *
+ * A larger response fails the call with ETCD_ERR_TOO_LARGE: immediately if the server announces its length, otherwise
+ * when the limit is reached. The limit also applies to the memory that the listed entries of a response occupy.
+ * Response headers have separate limits: 64 KiB and 100 headers. A response within the limit that does not fit in
+ * memory fails the call with ETCD_ERR_NO_MEMORY.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or bytes is 0, negative or too large for a size_t.
+ */
+ETCD_API etcd_status etcd_config_set_max_response_bytes(struct etcd_config *config, int64_t bytes);
+
+/**
+ * Sets the URL path that precedes every key, like the Go client's NewKeysAPIWithPrefix. "" means no prefix. Default:
+ * "/v2/keys".
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config or prefix is NULL, or prefix is not UTF-8, is too long, or escapes the root with
+ * "..". Unless the argument was NULL, etcd_client_new then fails and reports the reason, unless a later call replaces
+ * the setting.
+ */
+ETCD_API etcd_status etcd_config_set_keys_prefix(struct etcd_config *config, const char *prefix);
+
+/**
+ * Sets the prefix under which this client stores its keys in etcd v3, such as "/team/app". The key /a is then
+ * /team/app/a for other v3 programs and for `etcdctl get --prefix /team/app/`. This client sees it as /a, and sees
+ * nothing outside the root. With the default, "", the key /a is stored as /a. Clients that share keys need the same
+ * root. The setting has no effect over v2.
+ *
+ * A v3 user whose permissions are limited to a prefix needs a root. A write checks every parent directory of its key
+ * up to the root, and is refused (API code 110) if it may not read one. Only a plain set of an existing key works
+ * without that check. `etcdctl role grant-permission ROLE readwrite /team/app/ --prefix=true` grants the permissions
+ * for the root "/team/app".
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config or root is NULL, or root is not UTF-8, is too long, or escapes the top level with
+ * "..". Unless the argument was NULL, etcd_client_new then fails and reports the reason, unless a later call replaces
+ * the setting.
+ */
+ETCD_API etcd_status etcd_config_set_v3_root(struct etcd_config *config, const char *root);
+
+/**
+ * Confines the key-value calls (etcd_kv_get and the others) to the keys that begin with `prefix`. The client puts it
+ * before every key, range and comparison, and removes it from the keys that it returns. It may contain any byte, and
+ * no separator is added. The default is empty. It does not apply to the keys calls, which have
+ * etcd_config_set_v3_root.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or prefix is NULL with a nonzero length or longer than 64 KiB.
+ * etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+ */
+ETCD_API etcd_status etcd_config_set_namespace(struct etcd_config *config, const char *prefix, size_t prefix_len);
+
+/**
+ * Sets the HTTP proxy for all endpoints, as http://host:port. NULL means no proxy. user:password@ is sent only to the
+ * proxy. https endpoints use a CONNECT tunnel, so the proxy cannot read the traffic. Loopback addresses, localhost and
+ * Unix sockets are never proxied.
+ *
+ * By default, etcd_client_new reads the environment once, as Go does: HTTP_PROXY for http, HTTPS_PROXY for https,
+ * ALL_PROXY, NO_PROXY, and their lower-case forms. An entry of NO_PROXY is a name (which includes its subdomains), a
+ * .name (subdomains only), an address, a network such as 10.0.0.0/8, or *. Names and addresses may have a :port.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or url is not an http URL. etcd_client_new then fails and reports the
+ * reason, unless a later call replaces the setting. This prevents bypassing a proxy by mistake.
+ */
+ETCD_API etcd_status etcd_config_set_proxy(struct etcd_config *config, const char *url);
+
+/**
+ * Sends log messages up to `level` to `fn`, with `user_data`. A NULL fn disables logging. `drop` may be NULL. It is
+ * called exactly once with user_data, when neither this configuration nor a client created from it can log any more,
+ * or when this call fails. The library never writes to stdout or stderr.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the level is unknown.
+ */
+ETCD_API
+etcd_status etcd_config_set_log(struct etcd_config *config,
+                                etcd_log_level level,
+                                etcd_log_fn fn,
+                                void *user_data,
+                                etcd_drop_fn drop);
+
+/**
+ * Selects the etcd API. With the default, ETCD_PROTOCOL_AUTO, the first call detects it and etcd_client_protocol
+ * returns the result.
+ *
+ * AUTO selects v2 if the cluster serves it, because an etcd 3.4 or 3.5 that runs with --enable-v2=true does so for its
+ * v2 data. Otherwise it selects v3. v2 and v3 are separate stores that share no keys, so a client never switches
+ * between them. If an upgrade removes v2, calls fail with ETCD_ERR_API_NOT_SERVED until the program creates a new
+ * client. Programs that share keys should use the same protocol: set it explicitly if any of them runs during an
+ * upgrade.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the protocol is unknown.
+ */
+ETCD_API etcd_status etcd_config_set_protocol(struct etcd_config *config, etcd_protocol protocol);
+
+/**
+ * If `on` is non-zero, gets are quorum reads unless their options override it (etcd_get_options_set_quorum). A quorum
+ * read sees every previously acknowledged write, and costs the cluster about as much as a write. Default: 0, as in the
+ * Go client.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+ */
+ETCD_API etcd_status etcd_config_set_quorum_reads(struct etcd_config *config, int on);
+
+/**
+ * If `on` is non-zero, a non-quorum get is served only by a member that has proved within the last 3 seconds that it
+ * belongs to the cluster's majority. The response therefore includes every write acknowledged more than 3 seconds ago.
+ * One get every 3 seconds waits for this check, which is a quorum read; the others cost nothing extra. A member that
+ * is cut off is skipped. If all members are cut off, the get fails with ETCD_ERR_CLUSTER, and the error's list
+ * contains ETCD_ERR_NO_LEADER.
+ *
+ * Default: 0, as in the Go client. A partitioned member then serves its local data.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+ */
+ETCD_API etcd_status etcd_config_set_refuse_isolated(struct etcd_config *config, int on);
+
+/**
+ * Sets whether a plain set (no condition, dir or refresh) is retried after it may have reached an endpoint.
+ *
+ * With the default, 1, it is retried on another endpoint and once more on the same one, as in the Go client. The first
+ * copy may still be applied later and overwrite newer values, even if only that endpoint's leader froze.
+ * etcd_response_was_resent reports when this is possible.
+ *
+ * If `on` is zero, such a set is never retried. When the endpoint does not respond, it fails with the outcome
+ * ETCD_MAYBE_APPLIED, like every other write. etcd_set_options_set_resend overrides this setting for one set.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+ */
+ETCD_API etcd_status etcd_config_set_resend_sets(struct etcd_config *config, int on);
+
+/**
+ * Looks up endpoints in the SRV records of `domain`, for use with etcd_config_add_endpoint or
+ * etcd_client_set_endpoints. The caller frees the list. A NULL context means a timeout of 5 seconds and no
+ * cancellation. This call blocks and needs no client.
+ *
+ * It queries _etcd-client-ssl._tcp.DOMAIN for https URLs and _etcd-client._tcp.DOMAIN for http URLs. With a
+ * `service_name` NAME other than NULL or "", the services are _etcd-client-ssl-NAME and _etcd-client-NAME. The https
+ * URLs come first. Each group is ordered by priority, then randomly by weight. Discard the http URLs if you must not
+ * fall back to plain text.
+ *
+ * It uses the name servers, search list, timeout and attempts of /etc/resolv.conf. On Windows it uses the name servers
+ * of the active network adapters, without a search list.
+ *
+ * ETCD_ERR_DNS: neither name has a usable record; the message gives the reason for each. On Windows, also if the
+ * system has no name server; etcd_discover_srv_at takes an explicit list.
+ * ETCD_ERR_INVALID_ARGUMENT: domain or endpoints is NULL, or domain and service name do not form a valid domain name.
+ * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+ */
+ETCD_API
+etcd_status etcd_discover_srv(const struct etcd_context *context,
+                              const char *domain,
+                              const char *service_name,
+                              struct etcd_strings **endpoints,
+                              struct etcd_error **error);
+
+/**
+ * Like etcd_discover_srv, but queries the given name servers instead of the system's, in order, until one responds.
+ * Each is an address such as "127.0.0.1:5353", "10.0.0.1" (port 53) or "[::1]:53". Useful for Consul, split DNS and
+ * tests.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: name_servers, domain or endpoints is NULL, name_servers is empty or contains an invalid
+ * address, or domain and service name do not form a valid domain name.
+ * ETCD_ERR_DNS, ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC,
+ * ETCD_ERR_INTERNAL.
+ */
+ETCD_API
+etcd_status etcd_discover_srv_at(const struct etcd_context *context,
+                                 const struct etcd_strings *name_servers,
+                                 const char *domain,
+                                 const char *service_name,
+                                 struct etcd_strings **endpoints,
+                                 struct etcd_error **error);
+
+/**
+ * Gets the versions of the responding server and its cluster. The caller frees the result with
+ * etcd_server_version_free. This call blocks.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client or version is NULL.
+ * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_CLUSTER, ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_EMPTY_BODY,
+ * ETCD_ERR_API, ETCD_ERR_TOO_LARGE, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC,
+ * ETCD_ERR_NO_MEMORY, ETCD_ERR_INTERNAL.
+ */
+ETCD_API
+etcd_status etcd_client_version(struct etcd_client *client,
+                                const struct etcd_context *context,
+                                struct etcd_server_version **version,
+                                struct etcd_error **error);
+
+/**
+ * Starts etcd_client_version asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_version.
+ */
+ETCD_API struct etcd_future *etcd_client_version_async(struct etcd_client *client, const struct etcd_context *context);
+
+/**
+ * Like etcd_future_take_response, for etcd_client_version_async. `version` may be NULL. The caller frees it with
+ * etcd_server_version_free.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+ * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_future_take_version(struct etcd_future *future,
+                                     struct etcd_server_version **version,
+                                     struct etcd_error **error);
+
+/**
+ * Returns the server version, such as "3.4.23", or NULL if v is NULL. The string is borrowed.
+ */
+ETCD_API const char *etcd_server_version_server(const struct etcd_server_version *v);
+
+/**
+ * Returns the cluster version, such as "3.4.0", or "not_decided" while the cluster starts. The string is borrowed. It
+ * is empty for an etcd before 3.6 whose client port serves only gRPC. Returns NULL if v is NULL.
+ */
+ETCD_API const char *etcd_server_version_cluster(const struct etcd_server_version *v);
+
+/**
+ * Frees a version. NULL is ignored. May be called from any thread.
+ */
+ETCD_API void etcd_server_version_free(struct etcd_server_version *v);
+
+/**
+ * Reports whether a member has a leader and can commit, according to its /health. `endpoint` is the URL of the member
+ * to check, or NULL for the first endpoint that responds. The URL need not be one of the client's endpoints, but only
+ * those receive the client's user name and password. This call blocks.
+ *
+ * An unhealthy member is not an error: the call returns ETCD_OK and sets `healthy` to false. `healthy` is also false
+ * after every failure.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client or healthy is NULL, or endpoint is not a URL.
+ * ETCD_ERR_UNSUPPORTED: the server has no /health (before etcd 2.0).
+ * ETCD_ERR_CONNECT, ETCD_ERR_DNS, ETCD_ERR_TLS, ETCD_ERR_IO, ETCD_ERR_TIMEOUT, ETCD_ERR_HTTP_STATUS,
+ * ETCD_ERR_NO_LEADER, ETCD_ERR_TOO_MANY_REDIRECTS, ETCD_ERR_BAD_REDIRECT: the given endpoint failed.
+ * ETCD_ERR_CLUSTER: no endpoint was given, and none responded.
+ * ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_TOO_LARGE, ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_CLOSED,
+ * ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_NO_MEMORY, ETCD_ERR_INTERNAL.
+ */
+ETCD_API
+etcd_status etcd_client_health(struct etcd_client *client,
+                               const struct etcd_context *context,
+                               const char *endpoint,
+                               bool *healthy,
+                               struct etcd_error **error);
+
+/**
+ * Starts etcd_client_health asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_bool.
+ */
+ETCD_API
+struct etcd_future *etcd_client_health_async(struct etcd_client *client,
+                                             const struct etcd_context *context,
+                                             const char *endpoint);
+
+/**
+ * Like etcd_future_take_response, for etcd_auth_status_async and etcd_client_health_async. `value` may be NULL, and is
+ * set to false on failure.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+ * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ */
+ETCD_API etcd_status etcd_future_take_bool(struct etcd_future *future, bool *value, struct etcd_error **error);
+
+/**
+ * Gets the statistics of /v2/stats as the server's unmodified JSON. `kind` is "self" (the responding member), "store"
+ * (its operations) or "leader" (the progress of the followers). For "leader", the call locates the leader among the
+ * endpoints. The caller frees the text with etcd_string_free. If `len` is not NULL, it receives the length without the
+ * NUL. This call blocks.
+ *
+ * ETCD_ERR_UNSUPPORTED: the cluster serves only v3, which has no such statistics.
+ * ETCD_ERR_INVALID_ARGUMENT: client, kind or json is NULL, or kind is unknown.
+ * ETCD_ERR_NO_LEADER_ENDPOINT: for "leader", no leader was found or it is not among the endpoints; sync, or add it.
+ * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_CLUSTER, ETCD_ERR_API_NOT_SERVED, ETCD_ERR_API,
+ * ETCD_ERR_MEMBERS, ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_EMPTY_BODY, ETCD_ERR_TOO_LARGE, ETCD_ERR_CLOSED,
+ * ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_NO_MEMORY, ETCD_ERR_INTERNAL.
+ */
+ETCD_API
+etcd_status etcd_client_stats(struct etcd_client *client,
+                              const struct etcd_context *context,
+                              const char *kind,
+                              char **json,
+                              size_t *len,
+                              struct etcd_error **error);
+
+/**
+ * Starts etcd_client_stats asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_string.
+ */
+ETCD_API
+struct etcd_future *etcd_client_stats_async(struct etcd_client *client,
+                                            const struct etcd_context *context,
+                                            const char *kind);
+
+/**
+ * Like etcd_future_take_response, for etcd_client_stats_async. The caller frees `text` with etcd_string_free. `len`
+ * receives its length without the NUL. Either output may be NULL.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+ * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_future_take_string(struct etcd_future *future,
+                                    char **text,
+                                    size_t *len,
+                                    struct etcd_error **error);
+
+/**
+ * Gets the client's counters in the text format of Prometheus, to append to a service's own page: calls and their
+ * duration, attempts, failovers, connections, reconnects and lag of watches, and lost leases. Every name begins with
+ * `prefix` and an underscore; NULL means "etcd_client". Clients that share a page need different prefixes.
+ *
+ * The caller frees the text with etcd_string_free. `len` receives its length without the NUL. Both may be NULL. Sends
+ * nothing and does not block. May be called from any thread, inside callbacks, and after etcd_client_close.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client is NULL, or prefix is not 1 to 200 letters, digits and underscores, or begins with
+ * a digit.
+ * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_client_metrics(struct etcd_client *client,
+                                const char *prefix,
+                                char **text,
+                                size_t *len,
+                                struct etcd_error **error);
+
+/**
+ * Calls `fn` whenever the cluster becomes unreachable or reachable again, even while the program makes no calls. The
+ * cluster counts as reachable at first, so the calls alternate and begin with false. Does not block. May be called
+ * from any thread, and more than once.
+ *
+ * The client sends a quorum read to one endpoint every `interval_ms` milliseconds; 0 means 1000. If that fails or takes
+ * 3 seconds, the next read goes to all endpoints, and the cluster is unreachable if it succeeds at none. So a cluster
+ * without a majority is unreachable, and one that refuses the client's user is not.
+ *
+ * This goes on until the context ends, the client is closed or freed, or the queue is freed. A NULL context means no
+ * limit. `fn` runs inside etcd_queue_poll on `queue`, or on the client's callback thread if queue is NULL. `drop` may be
+ * NULL. It is called once with user_data: after the last call of `fn`, or at once if this call fails.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client or fn is NULL, interval_ms is negative, or queue is not a queue.
+ * ETCD_ERR_INTERNAL: no thread could be started.
+ * ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_client_on_reachability(struct etcd_client *client,
+                                        const struct etcd_context *context,
+                                        int64_t interval_ms,
+                                        struct etcd_queue *queue,
+                                        etcd_reachability_fn fn,
+                                        void *user_data,
+                                        etcd_drop_fn drop,
+                                        struct etcd_error **error);
+
+/**
+ * Trusts the certificate authorities in a PEM file. A server's self-signed certificate also counts as an authority.
+ * Once an authority is added, the system's authorities are no longer trusted unless etcd_config_set_system_roots
+ * enables them.
+ *
+ * etcd_client_new reads the file, and returns ETCD_ERR_TLS if it cannot. The client reloads a changed file when it
+ * opens a connection, at most once a second. If the new file is unusable, the client logs a warning and keeps the old
+ * contents. A relative path refers to the working directory at the time of this call.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config or path is NULL, or path is empty, is not UTF-8, or is PEM text instead of a path.
+ * If no authority was accepted, etcd_client_new then fails and reports the reason.
+ */
+ETCD_API etcd_status etcd_config_add_ca_file(struct etcd_config *config, const char *path);
+
+/**
+ * Like etcd_config_add_ca_file, but takes PEM text and copies it. len may be ETCD_STRLEN.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config or pem is NULL, or the text contains no certificate, contains an unusable one, or
+ * exceeds 16 MiB. If no authority was accepted, etcd_client_new then fails and reports the reason.
+ * ETCD_ERR_NO_MEMORY.
+ */
+ETCD_API etcd_status etcd_config_add_ca_pem(struct etcd_config *config, const char *pem, size_t len);
+
+/**
+ * Sets whether the system's certificate authorities are trusted (0 = no, non-zero = yes). By default they are trusted
+ * only if no CA was added. They are loaded by the first connection that needs them. SSL_CERT_FILE and SSL_CERT_DIR,
+ * which override their location, are read at the same time; an empty variable counts as unset.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+ */
+ETCD_API etcd_status etcd_config_set_system_roots(struct etcd_config *config, int on);
+
+/**
+ * Sets the PEM files of the client certificate, with its intermediates, and of its private key. The certificate is
+ * presented to servers that request one. If key_path is NULL, the key is read from cert_path. If both are NULL, no
+ * certificate is used. The key must be an unencrypted RSA, ECDSA (P-256, P-384, P-521) or Ed25519 key in PKCS#1, SEC1
+ * or PKCS#8 format. etcd_client_new reads the files, and changed files are reloaded as described for
+ * etcd_config_add_ca_file.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL; only cert_path is NULL; or a path is empty, is not UTF-8, or is PEM text
+ * instead of a path. etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+ */
+ETCD_API
+etcd_status etcd_config_set_client_cert_files(struct etcd_config *config,
+                                              const char *cert_path,
+                                              const char *key_path);
+
+/**
+ * Like etcd_config_set_client_cert_files, but takes PEM text and copies it. Both lengths may be ETCD_STRLEN. The text
+ * is never logged.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config, cert or key is NULL; cert or key lacks the expected content or exceeds 16 MiB; or
+ * the key is encrypted, has an unsupported type, or does not match the certificate. etcd_client_new then fails and
+ * reports the reason, unless a later call replaces the setting.
+ * ETCD_ERR_NO_MEMORY.
+ */
+ETCD_API
+etcd_status etcd_config_set_client_cert_pem(struct etcd_config *config,
+                                            const char *cert,
+                                            size_t cert_len,
+                                            const char *key,
+                                            size_t key_len);
+
+/**
+ * Sets the DNS name or IP address that server certificates must match, instead of each endpoint's host. A DNS name is
+ * also sent to the server (SNI). NULL or "" selects the endpoint's host, which is "localhost" for unixs.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or name is neither a DNS name nor an IP address. etcd_client_new then
+ * fails and reports the reason, unless a later call replaces the setting.
+ */
+ETCD_API etcd_status etcd_config_set_server_name(struct etcd_config *config, const char *name);
+
+/**
+ * If `on` is non-zero, accepts any server certificate. Use this only for tests: an attacker on the network path can
+ * read and modify all traffic, including credentials. Each such client logs a warning. Default: 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+ */
+ETCD_API etcd_status etcd_config_set_insecure_skip_verify(struct etcd_config *config, int on);
 
 /**
  * Gets the versions of the responding server and its cluster. The caller frees the result with
@@ -2652,6 +3188,225 @@ etcd_status etcd_future_take_response(struct etcd_future *future,
                                       struct etcd_error **error);
 
 /**
+ * Keeps an existing key alive, over v2 and v3: sets its TTL to `ttl_ms` milliseconds, rounded up to seconds, at once
+ * and then after every third of that time, with a refresh (etcd_set_options_set_refresh). Unless `prev_value` is empty
+ * (NULL, 0), only a key with that value is refreshed, so that the call ends when another program has taken the key.
+ * Failures of endpoints are logged as warnings and retried. Any number of threads may call it at once.
+ * Over v3 a refresh is three requests, and each may need a new connection, so the TTL should last 30 round trips.
+ *
+ * It blocks, and returns only with an error; a NULL context sets no limit. It never creates or deletes the key, which
+ * expires `ttl_ms` after the last refresh. The outcome is ETCD_APPLIED if any refresh succeeded. Time counts while the
+ * process is stopped or the machine suspended. If the key may have expired meanwhile, the call returns within 250 ms
+ * after the process runs again.
+ *
+ * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
+ * ETCD_ERR_API: etcd refused a refresh: ETCD_API_KEY_NOT_FOUND if the key has expired or was deleted,
+ * ETCD_API_COMPARE_FAILED if it has another value.
+ * ETCD_ERR_LEASE_LOST: the key may expire. Nine tenths of the TTL have passed since the last confirmed refresh was
+ * sent, or since the call began.
+ * ETCD_ERR_INVALID_ARGUMENT: client, key or prev_value is invalid as for etcd_keys_set, or ttl_ms is not between 1 ms
+ * and 200 years.
+ * ETCD_ERR_UNSUPPORTED: etcd is older than 2.3, or over v3 as for etcd_keys_set; or the key is a directory on v3.
+ * ETCD_ERR_API_NOT_SERVED, ETCD_ERR_TOO_LARGE, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK,
+ * ETCD_ERR_NO_MEMORY, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+ */
+ETCD_API
+etcd_status etcd_keys_keep_alive(struct etcd_client *client,
+                                 const struct etcd_context *context,
+                                 const char *key,
+                                 const char *prev_value,
+                                 size_t prev_value_len,
+                                 int64_t ttl_ms,
+                                 struct etcd_error **error);
+
+/**
+ * Starts etcd_keys_keep_alive in the background. The future becomes ready when the key is no longer kept alive, and
+ * etcd_future_take says why. To stop, cancel the future or the context, or close the client: freeing them is not
+ * enough. It does not count as a call in flight, and a NULL context sets no limit; otherwise see etcd_keys_get_async.
+ */
+ETCD_API
+struct etcd_future *etcd_keys_keep_alive_async(struct etcd_client *client,
+                                               const struct etcd_context *context,
+                                               const char *key,
+                                               const char *prev_value,
+                                               size_t prev_value_len,
+                                               int64_t ttl_ms);
+
+/**
+ * Creates options with default values. The caller frees them with etcd_get_options_free. Returns NULL only when out of
+ * memory.
+ */
+ETCD_API struct etcd_get_options *etcd_get_options_new(void);
+
+/**
+ * Frees options. NULL is ignored.
+ */
+ETCD_API void etcd_get_options_free(struct etcd_get_options *options);
+
+/**
+ * If `on` is non-zero, the get returns the whole tree below a directory, not only its children. Default: 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_get_options_set_recursive(struct etcd_get_options *options, int on);
+
+/**
+ * If `on` is non-zero, the children of every directory are sorted by key. Default: 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_get_options_set_sort(struct etcd_get_options *options, int on);
+
+/**
+ * If `on` is non-zero, the get is a quorum read, which sees every previously acknowledged write. Otherwise the member
+ * serves its local data, which is stale if it is cut off from the majority. Default: the value of
+ * etcd_config_set_quorum_reads, which defaults to 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_get_options_set_quorum(struct etcd_get_options *options, int on);
+
+/**
+ * Creates options with default values. The caller frees them with etcd_set_options_free. Returns NULL only when out of
+ * memory.
+ */
+ETCD_API struct etcd_set_options *etcd_set_options_new(void);
+
+/**
+ * Frees options. NULL is ignored.
+ */
+ETCD_API void etcd_set_options_free(struct etcd_set_options *options);
+
+/**
+ * Sets the key only if it has this value (compare-and-swap). `len` may be ETCD_STRLEN.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or the value is empty; etcd cannot compare with an empty value.
+ * ETCD_ERR_NO_MEMORY: the value could not be copied.
+ */
+ETCD_API etcd_status etcd_set_options_set_prev_value(struct etcd_set_options *options, const char *value, size_t len);
+
+/**
+ * Sets the key only if it was last modified at this index (compare-and-swap). 0, the default, means no comparison.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_set_options_set_prev_index(struct etcd_set_options *options, uint64_t index);
+
+/**
+ * Sets whether the key must exist. Default: ETCD_PREV_IGNORE.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or the constant is unknown.
+ */
+ETCD_API etcd_status etcd_set_options_set_prev_exist(struct etcd_set_options *options, etcd_prev_exist prev_exist);
+
+/**
+ * Sets the time to live in milliseconds. It is rounded up, because etcd counts whole seconds. By default the key does
+ * not expire, and an existing TTL is removed.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ms is 0, negative, or more than 200 years (etcd's arithmetic would
+ * overflow).
+ */
+ETCD_API etcd_status etcd_set_options_set_ttl_ms(struct etcd_set_options *options, int64_t ms);
+
+/**
+ * Sets whether an unconditional set is retried after it may have reached an endpoint that does not respond. If `on` is
+ * non-zero, it is retried on another endpoint. If zero, it fails with the outcome ETCD_MAYBE_APPLIED. Default: the
+ * value of etcd_config_set_resend_sets, which defaults to 1. Has no effect on sets with prev_value, prev_index,
+ * prev_exist, dir or refresh, which are never applied twice.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_set_options_set_resend(struct etcd_set_options *options, int on);
+
+/**
+ * If `on` is non-zero, the set renews the TTL of an existing key, keeps its value and does not notify watchers. The
+ * set must have an empty value and a TTL. etcd before 2.3 does not support refresh: there the set writes nothing and
+ * fails with ETCD_ERR_UNSUPPORTED. Default: 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_set_options_set_refresh(struct etcd_set_options *options, int on);
+
+/**
+ * If `on` is non-zero, the set creates a directory, and value and prev_value are not sent. Default: 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_set_options_set_dir(struct etcd_set_options *options, int on);
+
+/**
+ * If `on` is non-zero, a successful response omits the node and the previous node, which saves bandwidth. Default: 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_set_options_set_no_value_on_success(struct etcd_set_options *options, int on);
+
+/**
+ * Creates options with default values. The caller frees them with etcd_delete_options_free. Returns NULL only when out
+ * of memory.
+ */
+ETCD_API struct etcd_delete_options *etcd_delete_options_new(void);
+
+/**
+ * Frees options. NULL is ignored.
+ */
+ETCD_API void etcd_delete_options_free(struct etcd_delete_options *options);
+
+/**
+ * Deletes the key only if it has this value (compare-and-delete). `len` may be ETCD_STRLEN. etcd accepts the value
+ * only in the URL, so over plain HTTP the key and value together must fit in about 4000 encoded bytes, or the delete
+ * is rejected.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or the value is empty.
+ * ETCD_ERR_NO_MEMORY: the value could not be copied.
+ */
+ETCD_API
+etcd_status etcd_delete_options_set_prev_value(struct etcd_delete_options *options,
+                                               const char *value,
+                                               size_t len);
+
+/**
+ * Deletes the key only if it was last modified at this index (compare-and-delete). 0, the default, means no
+ * comparison.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_delete_options_set_prev_index(struct etcd_delete_options *options, uint64_t index);
+
+/**
+ * If `on` is non-zero, deletes a directory and everything below it. Default: 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_delete_options_set_recursive(struct etcd_delete_options *options, int on);
+
+/**
+ * If `on` is non-zero, deletes an empty directory. Default: 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_delete_options_set_dir(struct etcd_delete_options *options, int on);
+
+/**
+ * Creates options with default values. The caller frees them with etcd_create_in_order_options_free. Returns NULL only
+ * when out of memory.
+ */
+ETCD_API struct etcd_create_in_order_options *etcd_create_in_order_options_new(void);
+
+/**
+ * Frees options. NULL is ignored.
+ */
+ETCD_API void etcd_create_in_order_options_free(struct etcd_create_in_order_options *options);
+
+/**
+ * Sets the time to live in milliseconds, rounded up to whole seconds. By default the key does not expire.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ms is 0, negative, or more than 200 years (etcd's arithmetic would
+ * overflow).
+ */
+ETCD_API etcd_status etcd_create_in_order_options_set_ttl_ms(struct etcd_create_in_order_options *options, int64_t ms);
+
+/**
  * Returns etcd's name for the action, such as "get", "set" or "compareAndSwap", or NULL if response is NULL.
  */
 ETCD_API const char *etcd_response_action_name(const struct etcd_response *response);
@@ -2919,6 +3674,337 @@ ETCD_API etcd_status etcd_watcher_stop(struct etcd_watcher *watcher, int64_t tim
  * inherited watcher is left untouched.
  */
 ETCD_API void etcd_watcher_free(struct etcd_watcher *watcher);
+
+/**
+ * Starts the watch and calls `fn` with user_data for each event, in order and never concurrently. It runs inside
+ * etcd_queue_poll on `queue`. If queue is NULL, it runs on the client's single callback thread, which this call starts
+ * if necessary. From then on, events can be read only through the callback.
+ *
+ * The watch is established only when etcd responds. To miss no change, read first and watch after the index of that
+ * response (etcd_watcher_options_set_after_index). While the callback runs or the queue is not polled, events are
+ * buffered up to a limit, as between calls of etcd_watcher_next.
+ *
+ * An error does not end the watch. As with etcd_watcher_next, it resumes at the same position after a delay of up to 3
+ * seconds. A persistent error is reported every time; stop the watcher in that case. A final callback reports
+ * ETCD_ERR_CLOSED if the client was closed, or ETCD_ERR_INTERNAL or ETCD_ERR_PANIC if the watch failed permanently.
+ * There is no final callback after etcd_watcher_stop or etcd_watcher_free.
+ *
+ * `drop` may be NULL. It is called once with user_data: after the last callback, on the thread that runs callbacks; or
+ * when this call fails; or when the queue is freed, which ends the watch.
+ *
+ * ETCD_ERR_BUSY: the watcher already has a callback, or another thread is waiting for its next event.
+ * ETCD_ERR_CLOSED: the watcher was stopped or the client closed.
+ * ETCD_ERR_INVALID_ARGUMENT: watcher or fn is NULL, or queue is not a queue.
+ * ETCD_ERR_INTERNAL: no thread could be started.
+ * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_watcher_start(struct etcd_watcher *watcher,
+                               struct etcd_queue *queue,
+                               etcd_watch_fn fn,
+                               void *user_data,
+                               etcd_drop_fn drop,
+                               struct etcd_error **error);
+
+/**
+ * Returns etcd's name for the action, such as "get", "set" or "compareAndSwap", or NULL if response is NULL.
+ */
+ETCD_API const char *etcd_response_action_name(const struct etcd_response *response);
+
+/**
+ * Returns true if the set was sent to several endpoints, or twice to one. Another copy may then still be applied
+ * and overwrite newer values. This happens when an endpoint freezes or disconnects after receiving the request and
+ * another one responds. Returns false otherwise and if response is NULL. To prevent such retries, use
+ * etcd_config_set_resend_sets or etcd_set_options_set_resend.
+ */
+ETCD_API bool etcd_response_was_resent(const struct etcd_response *response);
+
+/**
+ * Returns true if another watch event with the same index follows this one. Over v3, a transaction can change several
+ * keys, and all its events share one index. Returns false otherwise and if response is NULL.
+ *
+ * To resume a watch after a restart (etcd_watcher_options_set_after_index), save the etcd_node_modified_index only of
+ * events for which this returns false. The events of a partly processed transaction are then delivered again, and none
+ * is lost. For an ETCD_ACTION_RESYNC snapshot, save etcd_response_index.
+ */
+ETCD_API bool etcd_response_more_follow(const struct etcd_response *response);
+
+/**
+ * Returns the action as a constant, or ETCD_ACTION_UNKNOWN if response is NULL.
+ */
+ETCD_API etcd_action etcd_response_action(const struct etcd_response *response);
+
+/**
+ * Returns the index of etcd's store at the time of the response (X-Etcd-Index), or 0 if there is none. Start a watch
+ * after this index to miss no change. For a watch event, this index may be ahead of later events. Resume after the
+ * event's etcd_node_modified_index instead, and only if etcd_response_more_follow is false.
+ */
+ETCD_API uint64_t etcd_response_index(const struct etcd_response *response);
+
+/**
+ * Returns the cluster id in hexadecimal (X-Etcd-Cluster-ID), "" if the server sent none, or NULL if response is NULL.
+ */
+ETCD_API const char *etcd_response_cluster_id(const struct etcd_response *response);
+
+/**
+ * Returns the key or directory in its state after the call, or NULL if the response has none, as after a write with
+ * no_value_on_success.
+ */
+ETCD_API const struct etcd_node *etcd_response_node(const struct etcd_response *response);
+
+/**
+ * Returns the key or directory in its state before a write, or NULL if there was none.
+ */
+ETCD_API const struct etcd_node *etcd_response_prev_node(const struct etcd_response *response);
+
+/**
+ * Returns the whole response as JSON, for languages in which one call per field is expensive. It has etcd's fields
+ * (action, node, prevNode), plus index, clusterID and, if etcd_response_more_follow is true, moreFollow. If a key or
+ * value is not UTF-8, "key" or "value" has U+FFFD in place of the invalid bytes, and an additional "keyBase64" or
+ * "valueBase64" has the exact bytes.
+ *
+ * If `len` is not NULL, it receives the length in bytes. The string is built by the first call and borrowed from the
+ * response. Returns NULL if response is NULL or when out of memory.
+ */
+ETCD_API const char *etcd_response_json(const struct etcd_response *response, size_t *len);
+
+/**
+ * Returns a new handle to the same response, without copying the data. Free each handle separately. Returns NULL if
+ * response is NULL. May be called from any thread.
+ */
+ETCD_API struct etcd_response *etcd_response_clone(const struct etcd_response *response);
+
+/**
+ * Frees a response with its nodes and strings. NULL is ignored. Needs no client. May be called from any thread.
+ */
+ETCD_API void etcd_response_free(struct etcd_response *response);
+
+/**
+ * Returns the full path of the key, "" for the root, or NULL if node is NULL. If `len` is not NULL, it receives the
+ * length in bytes. A key may contain NUL bytes.
+ */
+ETCD_API const char *etcd_node_key(const struct etcd_node *node, size_t *len);
+
+/**
+ * Returns the value, "" for a directory or a deleted key, or NULL if node is NULL. If `len` is not NULL, it receives
+ * the length in bytes. The value is NUL-terminated and may also contain NUL bytes.
+ */
+ETCD_API const char *etcd_node_value(const struct etcd_node *node, size_t *len);
+
+/**
+ * Returns true if the node is a directory.
+ */
+ETCD_API bool etcd_node_is_dir(const struct etcd_node *node);
+
+/**
+ * Returns the index at which the node was created, or 0 if it is unknown, as for the root.
+ */
+ETCD_API uint64_t etcd_node_created_index(const struct etcd_node *node);
+
+/**
+ * Returns the index of the node's last modification. prev_index is compared with this index.
+ */
+ETCD_API uint64_t etcd_node_modified_index(const struct etcd_node *node);
+
+/**
+ * Returns the remaining TTL in seconds, rounded up by the server, or 0 if the node has no TTL. May be negative if the
+ * node is overdue.
+ */
+ETCD_API int64_t etcd_node_ttl(const struct etcd_node *node);
+
+/**
+ * Gets the node's expiration time by the server's clock, as seconds since 1970 and nanoseconds. Either output may be
+ * NULL. Returns false and sets both to 0 if the node has no TTL.
+ */
+ETCD_API bool etcd_node_expiration(const struct etcd_node *node, int64_t *unix_seconds, int32_t *nanoseconds);
+
+/**
+ * Returns the number of children that a directory has in this response.
+ */
+ETCD_API size_t etcd_node_child_count(const struct etcd_node *node);
+
+/**
+ * Returns a child, borrowed from the response, or NULL if index is out of range. Children are in the server's order,
+ * or sorted by key if the get requested it.
+ */
+ETCD_API const struct etcd_node *etcd_node_child(const struct etcd_node *node, size_t index);
+
+/**
+ * Creates options with default values. The caller frees them with etcd_watcher_options_free. Returns NULL only when
+ * out of memory.
+ */
+ETCD_API struct etcd_watcher_options *etcd_watcher_options_new(void);
+
+/**
+ * Frees options. NULL is ignored.
+ */
+ETCD_API void etcd_watcher_options_free(struct etcd_watcher_options *options);
+
+/**
+ * Starts the watch with the first event after `index`. Pass the etcd_response_index of the get that read the state, or
+ * the etcd_error_api_index of its error if the key did not exist. With 0, the default, the watch starts when etcd
+ * responds to its first request, so it can miss a write made just after etcd_watcher_start.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_watcher_options_set_after_index(struct etcd_watcher_options *options, uint64_t index);
+
+/**
+ * If `on` is non-zero, also watches everything below the key, except hidden keys (names that begin with _).
+ * Default: 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_watcher_options_set_recursive(struct etcd_watcher_options *options, int on);
+
+/**
+ * If `on` is non-zero, etcd_watcher_next returns a full snapshot instead of the error ETCD_API_EVENT_INDEX_CLEARED
+ * when etcd has discarded the next events. (v2 keeps 1000 events for the whole store; v3 keeps all until compaction.)
+ * Default: 0.
+ *
+ * The snapshot is a response with the action ETCD_ACTION_RESYNC. Its node is the result of a sorted quorum get of the
+ * key, recursive if the watch is, without hidden keys. The node is NULL if the key does not exist. The snapshot
+ * replaces all earlier state, and the watch continues from its index.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_watcher_options_set_resync(struct etcd_watcher_options *options, int on);
+
+/**
+ * If `on` is non-zero, the default, one request streams many events. If 0, the watch sends one request per event, like
+ * the Go client. Use that with a proxy that buffers responses (nginx with proxy_buffering, etcd --proxy on). A watch
+ * detects such a proxy automatically, but that takes a second or more, up to the idle timeout. Has no effect over v3,
+ * where all watches of a client share one stream.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_watcher_options_set_stream(struct etcd_watcher_options *options, int on);
+
+/**
+ * Sets the time, in milliseconds, within which a watch leaves a member that is stopped, unreachable or cut off from
+ * the majority, and continues on another without losing events. 0 disables all the checks below, as in the Go client.
+ * Default: 10000.
+ *
+ * After two thirds of this time without an event, the client probes the member, once for all watches on it. The probe
+ * is a quorum read of a nonexistent key (/_etcd_client_is_this_member_alive), or /health if the user may not read it.
+ * The member has the remaining time to respond, but at least 500 ms. The first probe is sent no sooner than one second
+ * after the watch started on that member. On a busy store, probes are more frequent, up to five per second. With
+ * authentication enabled, each probe takes etcd a tenth of a second or more, so avoid very short timeouts.
+ *
+ * Over v2, an idle watch also checks the history with a non-streaming request when the store's index has advanced. It
+ * therefore loses no event if its connection died silently, if its member stopped behind a URL that several members
+ * share, or if a proxy buffers streams. Up to 64 watches per client check at once; the others take turns. One extra
+ * request per client, a recursive watch of / at a future index, notifies the watches when the store has advanced by
+ * 200 changes. It is omitted if the user lacks permission.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ms is negative.
+ */
+ETCD_API etcd_status etcd_watcher_options_set_idle_timeout_ms(struct etcd_watcher_options *options, int64_t ms);
+
+/**
+ * Creates a watcher for `key`. `options` are copied and may be NULL. Sends no request: the watch starts with the first
+ * etcd_watcher_next or with etcd_watcher_start. The caller frees the watcher with etcd_watcher_free.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client, key or watcher is NULL, or the key is invalid (see etcd_keys_get).
+ * ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_watcher_new(struct etcd_client *client,
+                             const char *key,
+                             const struct etcd_watcher_options *options,
+                             struct etcd_watcher **watcher,
+                             struct etcd_error **error);
+
+/**
+ * Waits for the next event. `response` may be NULL; otherwise the caller frees it with etcd_response_free. A NULL
+ * context waits indefinitely: the client's request timeout and header timeout do not apply to watches.
+ *
+ * An event has an action, the affected node (without a value after a delete) and the previous node. etcd v3 reports
+ * neither the conditions of a write nor the TTL that it set. Over v3 the action is therefore ETCD_ACTION_CREATE for a
+ * new key, ETCD_ACTION_SET for any other write, ETCD_ACTION_DELETE or ETCD_ACTION_EXPIRE.
+ *
+ * Events arrive in index order, without duplicates or gaps, whichever member serves them. Between calls they are
+ * buffered up to a limit. A reader that stays too slow gets ETCD_API_EVENT_INDEX_CLEARED (or a resync), never a gap.
+ *
+ * An error neither ends the watch nor loses events. The next call resumes at the same position, after a delay of up to
+ * 3 seconds that prevents a busy loop while the cluster is down. Only ETCD_ERR_CLOSED and ETCD_ERR_PANIC are final,
+ * and ETCD_ERR_INTERNAL if it reports that the watch has ended. Some errors recur on every call, because the watch
+ * cannot pass that position: ETCD_ERR_TOO_LARGE and, without resync, ETCD_API_EVENT_INDEX_CLEARED or an event from
+ * another cluster. In those cases, create a new watcher that starts after the position.
+ *
+ * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended. An event that arrived meanwhile is kept for the
+ * next call.
+ * ETCD_ERR_CLOSED: the watcher was stopped or the client closed, before or during the wait, or the watcher was freed
+ * during the wait. (As with any object, no call may start after the free: stop, join the readers, then free.)
+ * ETCD_ERR_BUSY: another thread is waiting on this watcher, or etcd_watcher_start has registered a callback.
+ * ETCD_ERR_API: etcd refused the request. The code ETCD_API_EVENT_INDEX_CLEARED means that the next events were
+ * discarded: read the current state and watch again from its index.
+ * ETCD_ERR_CLUSTER: every endpoint failed in turn.
+ * ETCD_ERR_INVALID_RESPONSE: the response is not an etcd event, or comes from another cluster.
+ * ETCD_ERR_NO_MEMORY: out of memory for the event; the next call tries it again.
+ * ETCD_ERR_INVALID_ARGUMENT: watcher is NULL.
+ * ETCD_ERR_API_NOT_SERVED, ETCD_ERR_TOO_LARGE, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC,
+ * ETCD_ERR_INTERNAL.
+ */
+ETCD_API
+etcd_status etcd_watcher_next(struct etcd_watcher *watcher,
+                              const struct etcd_context *context,
+                              struct etcd_response **response,
+                              struct etcd_error **error);
+
+/**
+ * Stops the watch permanently. An etcd_watcher_next waiting on another thread returns ETCD_ERR_CLOSED immediately, as
+ * do all later ones. After this call returns, the callback of etcd_watcher_start is not called again.
+ *
+ * Waits up to `timeout_ms` milliseconds (0 = no limit) for a running call or callback to return. Inside this watcher's
+ * own callback it returns immediately, and that callback is the last. The watcher must still be freed. It is safe to
+ * stop a watcher twice, or after a caught panic.
+ *
+ * ETCD_ERR_DEADLINE_EXCEEDED: a call or callback did not return in time. The watcher is stopped anyway.
+ * ETCD_ERR_WOULD_DEADLOCK: a call or callback is running on another thread, and this call was made inside a different
+ * callback, which must not wait. The watcher is stopped anyway.
+ * ETCD_ERR_INVALID_ARGUMENT: watcher is NULL, or timeout_ms is negative.
+ * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API etcd_status etcd_watcher_stop(struct etcd_watcher *watcher, int64_t timeout_ms);
+
+/**
+ * Stops the watch and frees the watcher. NULL is ignored. Never blocks: an etcd_watcher_next waiting on another thread
+ * returns ETCD_ERR_CLOSED. May be called from any thread, before or after the client is freed. In a forked child, an
+ * inherited watcher is left untouched.
+ */
+ETCD_API void etcd_watcher_free(struct etcd_watcher *watcher);
+
+/**
+ * Starts the watch and calls `fn` with user_data for each event, in order and never concurrently. It runs inside
+ * etcd_queue_poll on `queue`. If queue is NULL, it runs on the client's single callback thread, which this call starts
+ * if necessary. From then on, events can be read only through the callback.
+ *
+ * The watch is established only when etcd responds. To miss no change, read first and watch after the index of that
+ * response (etcd_watcher_options_set_after_index). While the callback runs or the queue is not polled, events are
+ * buffered up to a limit, as between calls of etcd_watcher_next.
+ *
+ * An error does not end the watch. As with etcd_watcher_next, it resumes at the same position after a delay of up to 3
+ * seconds. A persistent error is reported every time; stop the watcher in that case. A final callback reports
+ * ETCD_ERR_CLOSED if the client was closed, or ETCD_ERR_INTERNAL or ETCD_ERR_PANIC if the watch failed permanently.
+ * There is no final callback after etcd_watcher_stop or etcd_watcher_free.
+ *
+ * `drop` may be NULL. It is called once with user_data: after the last callback, on the thread that runs callbacks; or
+ * when this call fails; or when the queue is freed, which ends the watch.
+ *
+ * ETCD_ERR_BUSY: the watcher already has a callback, or another thread is waiting for its next event.
+ * ETCD_ERR_CLOSED: the watcher was stopped or the client closed.
+ * ETCD_ERR_INVALID_ARGUMENT: watcher or fn is NULL, or queue is not a queue.
+ * ETCD_ERR_INTERNAL: no thread could be started.
+ * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_watcher_start(struct etcd_watcher *watcher,
+                               struct etcd_queue *queue,
+                               etcd_watch_fn fn,
+                               void *user_data,
+                               etcd_drop_fn drop,
+                               struct etcd_error **error);
 
 /**
  * Lists the members of the cluster. The caller frees the list with etcd_members_free. A NULL context means the client's
@@ -3748,6 +4834,54 @@ etcd_status etcd_maintenance_snapshot(struct etcd_client *client,
                                       struct etcd_error **error);
 
 /**
+ * Lists the raised alarms of all members. This needs a quorum. If `alarms` is not NULL, the caller frees the list with
+ * etcd_alarms_free.
+ *
+ * Statuses as for etcd_maintenance_status.
+ */
+ETCD_API
+etcd_status etcd_maintenance_alarms(struct etcd_client *client,
+                                    const struct etcd_context *context,
+                                    struct etcd_alarms **alarms,
+                                    struct etcd_error **error);
+
+/**
+ * Disarms alarms. A NULL member_id means every member, and ETCD_ALARM_NONE every type. It is no error if none matches.
+ * etcd raises an alarm again while its cause remains. Alarms are disarmed one by one: a failure after the first has
+ * the outcome ETCD_MAYBE_APPLIED.
+ *
+ * Statuses as for etcd_maintenance_status.
+ * ETCD_ERR_INVALID_ARGUMENT: client is NULL, member_id is not hexadecimal, or alarm is unknown.
+ */
+ETCD_API
+etcd_status etcd_maintenance_disarm(struct etcd_client *client,
+                                    const struct etcd_context *context,
+                                    const char *member_id,
+                                    etcd_alarm_type alarm,
+                                    struct etcd_error **error);
+
+/**
+ * Returns the number of alarms, or 0 if alarms is NULL.
+ */
+ETCD_API size_t etcd_alarms_len(const struct etcd_alarms *alarms);
+
+/**
+ * Returns the hexadecimal id of the member that raised an alarm, or NULL if index is out of range or alarms is NULL.
+ * The string is borrowed.
+ */
+ETCD_API const char *etcd_alarms_member_id(const struct etcd_alarms *alarms, size_t index);
+
+/**
+ * Returns the type of an alarm, or ETCD_ALARM_NONE if index is out of range or alarms is NULL.
+ */
+ETCD_API etcd_alarm_type etcd_alarms_type(const struct etcd_alarms *alarms, size_t index);
+
+/**
+ * Frees a list of alarms. NULL is ignored. May be called from any thread.
+ */
+ETCD_API void etcd_alarms_free(struct etcd_alarms *alarms);
+
+/**
  * Returns the member's id in hexadecimal, as etcd_member_id does.
  */
 ETCD_API const char *etcd_member_status_member_id(const struct etcd_member_status *status);
@@ -3832,54 +4966,6 @@ ETCD_API const struct etcd_strings *etcd_member_status_errors(const struct etcd_
  * Frees a status. NULL is ignored. May be called from any thread.
  */
 ETCD_API void etcd_member_status_free(struct etcd_member_status *status);
-
-/**
- * Lists the raised alarms of all members. This needs a quorum. If `alarms` is not NULL, the caller frees the list with
- * etcd_alarms_free.
- *
- * Statuses as for etcd_maintenance_status.
- */
-ETCD_API
-etcd_status etcd_maintenance_alarms(struct etcd_client *client,
-                                    const struct etcd_context *context,
-                                    struct etcd_alarms **alarms,
-                                    struct etcd_error **error);
-
-/**
- * Disarms alarms. A NULL member_id means every member, and ETCD_ALARM_NONE every type. It is no error if none matches.
- * etcd raises an alarm again while its cause remains. Alarms are disarmed one by one: a failure after the first has
- * the outcome ETCD_MAYBE_APPLIED.
- *
- * Statuses as for etcd_maintenance_status.
- * ETCD_ERR_INVALID_ARGUMENT: client is NULL, member_id is not hexadecimal, or alarm is unknown.
- */
-ETCD_API
-etcd_status etcd_maintenance_disarm(struct etcd_client *client,
-                                    const struct etcd_context *context,
-                                    const char *member_id,
-                                    etcd_alarm_type alarm,
-                                    struct etcd_error **error);
-
-/**
- * Returns the number of alarms, or 0 if alarms is NULL.
- */
-ETCD_API size_t etcd_alarms_len(const struct etcd_alarms *alarms);
-
-/**
- * Returns the hexadecimal id of the member that raised an alarm, or NULL if index is out of range or alarms is NULL.
- * The string is borrowed.
- */
-ETCD_API const char *etcd_alarms_member_id(const struct etcd_alarms *alarms, size_t index);
-
-/**
- * Returns the type of an alarm, or ETCD_ALARM_NONE if index is out of range or alarms is NULL.
- */
-ETCD_API etcd_alarm_type etcd_alarms_type(const struct etcd_alarms *alarms, size_t index);
-
-/**
- * Frees a list of alarms. NULL is ignored. May be called from any thread.
- */
-ETCD_API void etcd_alarms_free(struct etcd_alarms *alarms);
 
 /**
  * Creates an empty list. The caller frees it with etcd_strings_free. Returns NULL only when out of memory.
@@ -4044,82 +5130,6 @@ ETCD_API int32_t etcd_queue_poll(struct etcd_queue *queue, int64_t timeout_ms, i
  * not from a signal handler, because it takes a lock.
  */
 ETCD_API void etcd_queue_wakeup(struct etcd_queue *queue);
-
-/**
- * Starts the watch and calls `fn` with user_data for each event, in order and never concurrently. It runs inside
- * etcd_queue_poll on `queue`. If queue is NULL, it runs on the client's single callback thread, which this call starts
- * if necessary. From then on, events can be read only through the callback.
- *
- * The watch is established only when etcd responds. To miss no change, read first and watch after the index of that
- * response (etcd_watcher_options_set_after_index). While the callback runs or the queue is not polled, events are
- * buffered up to a limit, as between calls of etcd_watcher_next.
- *
- * An error does not end the watch. As with etcd_watcher_next, it resumes at the same position after a delay of up to 3
- * seconds. A persistent error is reported every time; stop the watcher in that case. A final callback reports
- * ETCD_ERR_CLOSED if the client was closed, or ETCD_ERR_INTERNAL or ETCD_ERR_PANIC if the watch failed permanently.
- * There is no final callback after etcd_watcher_stop or etcd_watcher_free.
- *
- * `drop` may be NULL. It is called once with user_data: after the last callback, on the thread that runs callbacks; or
- * when this call fails; or when the queue is freed, which ends the watch.
- *
- * ETCD_ERR_BUSY: the watcher already has a callback, or another thread is waiting for its next event.
- * ETCD_ERR_CLOSED: the watcher was stopped or the client closed.
- * ETCD_ERR_INVALID_ARGUMENT: watcher or fn is NULL, or queue is not a queue.
- * ETCD_ERR_INTERNAL: no thread could be started.
- * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
- */
-ETCD_API
-etcd_status etcd_watcher_start(struct etcd_watcher *watcher,
-                               struct etcd_queue *queue,
-                               etcd_watch_fn fn,
-                               void *user_data,
-                               etcd_drop_fn drop,
-                               struct etcd_error **error);
-
-/**
- * Keeps an existing key alive, over v2 and v3: sets its TTL to `ttl_ms` milliseconds, rounded up to seconds, at once
- * and then after every third of that time, with a refresh (etcd_set_options_set_refresh). Unless `prev_value` is empty
- * (NULL, 0), only a key with that value is refreshed, so that the call ends when another program has taken the key.
- * Failures of endpoints are logged as warnings and retried. Any number of threads may call it at once.
- * Over v3 a refresh is three requests, and each may need a new connection, so the TTL should last 30 round trips.
- *
- * It blocks, and returns only with an error; a NULL context sets no limit. It never creates or deletes the key, which
- * expires `ttl_ms` after the last refresh. The outcome is ETCD_APPLIED if any refresh succeeded. Time counts while the
- * process is stopped or the machine suspended. If the key may have expired meanwhile, the call returns within 250 ms
- * after the process runs again.
- *
- * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
- * ETCD_ERR_API: etcd refused a refresh: ETCD_API_KEY_NOT_FOUND if the key has expired or was deleted,
- * ETCD_API_COMPARE_FAILED if it has another value.
- * ETCD_ERR_LEASE_LOST: the key may expire. Nine tenths of the TTL have passed since the last confirmed refresh was
- * sent, or since the call began.
- * ETCD_ERR_INVALID_ARGUMENT: client, key or prev_value is invalid as for etcd_keys_set, or ttl_ms is not between 1 ms
- * and 200 years.
- * ETCD_ERR_UNSUPPORTED: etcd is older than 2.3, or over v3 as for etcd_keys_set; or the key is a directory on v3.
- * ETCD_ERR_API_NOT_SERVED, ETCD_ERR_TOO_LARGE, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK,
- * ETCD_ERR_NO_MEMORY, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
- */
-ETCD_API
-etcd_status etcd_keys_keep_alive(struct etcd_client *client,
-                                 const struct etcd_context *context,
-                                 const char *key,
-                                 const char *prev_value,
-                                 size_t prev_value_len,
-                                 int64_t ttl_ms,
-                                 struct etcd_error **error);
-
-/**
- * Starts etcd_keys_keep_alive in the background. The future becomes ready when the key is no longer kept alive, and
- * etcd_future_take says why. To stop, cancel the future or the context, or close the client: freeing them is not
- * enough. It does not count as a call in flight, and a NULL context sets no limit; otherwise see etcd_keys_get_async.
- */
-ETCD_API
-struct etcd_future *etcd_keys_keep_alive_async(struct etcd_client *client,
-                                               const struct etcd_context *context,
-                                               const char *key,
-                                               const char *prev_value,
-                                               size_t prev_value_len,
-                                               int64_t ttl_ms);
 
 /**
  * Creates options with default values. The caller frees them with etcd_kv_get_options_free. Never returns NULL:
@@ -4648,6 +5658,948 @@ etcd_status etcd_future_take_kv_response(struct etcd_future *future,
                                          struct etcd_error **error);
 
 /**
+ * Returns true if the batch is the whole state, which replaces everything known before. Its events are puts, in the
+ * order of keys. Only a state can be empty.
+ */
+ETCD_API bool etcd_kv_events_is_state(const struct etcd_kv_events *events);
+
+/**
+ * Returns the revision up to which all changes were delivered with this batch. Another watch can start after it.
+ */
+ETCD_API int64_t etcd_kv_events_revision(const struct etcd_kv_events *events);
+
+/**
+ * Returns the number of events.
+ */
+ETCD_API size_t etcd_kv_events_len(const struct etcd_kv_events *events);
+
+/**
+ * Returns ETCD_EVENT_PUT or ETCD_EVENT_DELETE, or -1 if events is NULL or index is out of range. Later versions will
+ * deliver other types only where an option asks for them.
+ */
+ETCD_API etcd_event_type etcd_kv_events_type(const struct etcd_kv_events *events, size_t index);
+
+/**
+ * Returns the key-value after an event, borrowed from the batch, or NULL if index is out of range. After a delete it
+ * has only the key and the mod revision.
+ */
+ETCD_API const struct etcd_kv *etcd_kv_events_kv(const struct etcd_kv_events *events, size_t index);
+
+/**
+ * Returns the key-value before an event, borrowed from the batch. Returns NULL without
+ * etcd_kv_watcher_options_set_prev_kv, in a state, if the key did not exist, if etcd has compacted the previous value,
+ * or if index is out of range.
+ */
+ETCD_API const struct etcd_kv *etcd_kv_events_prev_kv(const struct etcd_kv_events *events, size_t index);
+
+/**
+ * Returns all events in one block, like etcd_kv_response_packed, but with seven int64_t for each: the event's type,
+ * and then the six numbers of its key-value. Previous key-values are not in it. The block is borrowed from the batch.
+ * `len` may be NULL, and receives its size in bytes. Returns NULL if events is NULL or there is no memory for the block.
+ */
+ETCD_API
+const char *etcd_kv_events_packed(const struct etcd_kv_events *events,
+                                  size_t *len);
+
+/**
+ * Returns a batch that can outlive the original and its callback, or NULL if events is NULL. No data is copied. The
+ * caller frees it with etcd_kv_events_free.
+ */
+ETCD_API struct etcd_kv_events *etcd_kv_events_clone(const struct etcd_kv_events *events);
+
+/**
+ * Frees a batch. NULL and the argument of a callback are ignored. Needs no client. May be called from any thread.
+ */
+ETCD_API void etcd_kv_events_free(struct etcd_kv_events *events);
+
+/**
+ * Like etcd_future_take_response, for etcd_kv_watcher_next_async. If `events` is NULL, the batch is skipped. The
+ * caller frees it with etcd_kv_events_free.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+ * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_future_take_kv_events(struct etcd_future *future,
+                                       struct etcd_kv_events **events,
+                                       struct etcd_error **error);
+
+/**
+ * Creates options with default values. The caller frees them with etcd_kv_get_options_free. Never returns NULL:
+ * without memory, it returns options with which every setter and call fails with ETCD_ERR_NO_MEMORY.
+ */
+ETCD_API struct etcd_kv_get_options *etcd_kv_get_options_new(void);
+
+/**
+ * Frees the options. NULL is ignored. Calls and transactions that were given them are not affected.
+ */
+ETCD_API void etcd_kv_get_options_free(struct etcd_kv_get_options *options);
+
+/**
+ * If `on` is nonzero, reads all keys that begin with the key. An empty key then means all keys. A call refuses options
+ * in which _set_prefix, _set_from_key and _set_range_end contradict each other.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_get_options_set_prefix(struct etcd_kv_get_options *options, int on);
+
+/**
+ * If `on` is nonzero, reads the key and all greater keys, in byte order. An empty key then means all keys.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_get_options_set_from_key(struct etcd_kv_get_options *options, int on);
+
+/**
+ * Reads the keys from the key up to but excluding `range_end`, in byte order. NULL with length 0, the default, means
+ * only the key. NULL with length ETCD_PREFIX is like _set_prefix. One zero byte with length 1 is like _set_from_key.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or range_end does not fit its length.
+ * ETCD_ERR_NO_MEMORY: out of memory for the copy.
+ */
+ETCD_API
+etcd_status etcd_kv_get_options_set_range_end(struct etcd_kv_get_options *options,
+                                              const char *range_end,
+                                              size_t range_end_len);
+
+/**
+ * Reads only the keys of the range that are greater than `key` in byte order, whatever _set_sort says. Pass the last
+ * key of a response to continue it. The count then covers only these keys. An empty key, the default, excludes
+ * nothing. A call without a range refuses this option.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or key is NULL with a nonzero length.
+ * ETCD_ERR_NO_MEMORY: out of memory for the copy.
+ */
+ETCD_API
+etcd_status etcd_kv_get_options_set_after_key(struct etcd_kv_get_options *options,
+                                              const char *key,
+                                              size_t key_len);
+
+/**
+ * Returns at most `limit` keys; etcd_kv_response_more says whether there are more. 0, the default, means no limit.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or limit is negative.
+ */
+ETCD_API etcd_status etcd_kv_get_options_set_limit(struct etcd_kv_get_options *options, int64_t limit);
+
+/**
+ * Reads the store as it was at `revision`. 0, the default, means the newest revision.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or revision is negative.
+ */
+ETCD_API etcd_status etcd_kv_get_options_set_revision(struct etcd_kv_get_options *options, int64_t revision);
+
+/**
+ * Sorts the keys by `field` before the limit applies, in descending order if `descending` is nonzero. By default, keys
+ * ascend. For any other order, etcd reads the whole range.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or field is unknown or ETCD_KV_LEASE.
+ */
+ETCD_API
+etcd_status etcd_kv_get_options_set_sort(struct etcd_kv_get_options *options,
+                                         etcd_kv_field field,
+                                         int descending);
+
+/**
+ * If `on` is nonzero, one member answers without asking the others. That is faster and needs no quorum, but the result
+ * may be old. A transaction is answered in this way only if all its operations are such reads.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_get_options_set_serializable(struct etcd_kv_get_options *options, int on);
+
+/**
+ * If `on` is nonzero, returns the keys with empty values. etcd 3.7 then also reports their leases as 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_get_options_set_keys_only(struct etcd_kv_get_options *options, int on);
+
+/**
+ * If `on` is nonzero, returns no keys, only their number: see etcd_kv_response_count.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_get_options_set_count_only(struct etcd_kv_get_options *options, int on);
+
+/**
+ * Returns only keys whose mod revision is from `min` to `max`, both included. 0 leaves a side open. The count ignores
+ * this filter.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or min or max is negative.
+ */
+ETCD_API
+etcd_status etcd_kv_get_options_set_mod_revisions(struct etcd_kv_get_options *options,
+                                                  int64_t min,
+                                                  int64_t max);
+
+/**
+ * Returns only keys whose create revision is from `min` to `max`, both included. 0 leaves a side open. The count
+ * ignores this filter.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or min or max is negative.
+ */
+ETCD_API
+etcd_status etcd_kv_get_options_set_create_revisions(struct etcd_kv_get_options *options,
+                                                     int64_t min,
+                                                     int64_t max);
+
+/**
+ * Grants a lease, which expires after `ttl_ms` milliseconds unless it is renewed. Keys that are put with the lease
+ * disappear with it. For a lease that renews itself, use etcd_session_new.
+ *
+ * `id_or_0` is the id that the lease gets; 0 lets etcd choose. `*lease` receives the id, and `*granted_ttl_ms` the TTL,
+ * which is rounded up to seconds and to the server's minimum. Either output may be NULL, and is 0 after a failure. A
+ * NULL context means the client's request timeout. May be called from any thread. A request that may have reached etcd
+ * is not sent again: see etcd_error_outcome.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client is NULL, or ttl_ms is not positive.
+ * ETCD_ERR_API: etcd refused the request, for example with ETCD_API_LEASE_EXISTS or ETCD_API_LEASE_TTL_TOO_LARGE.
+ * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended.
+ * ETCD_ERR_CLUSTER: no endpoint returned a usable response.
+ * ETCD_ERR_API_NOT_SERVED, ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_TOO_LARGE, ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED,
+ * ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+ */
+ETCD_API
+etcd_status etcd_lease_grant(struct etcd_client *client,
+                             const struct etcd_context *context,
+                             int64_t ttl_ms,
+                             int64_t id_or_0,
+                             int64_t *lease,
+                             int64_t *granted_ttl_ms,
+                             struct etcd_error **error);
+
+/**
+ * Starts etcd_lease_grant asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_lease. The
+ * caller frees the future with etcd_future_free. A lease that nobody takes stays until it expires.
+ */
+ETCD_API
+struct etcd_future *etcd_lease_grant_async(struct etcd_client *client,
+                                           const struct etcd_context *context,
+                                           int64_t ttl_ms,
+                                           int64_t id_or_0);
+
+/**
+ * Ends a lease and deletes its keys. The context, threads and other statuses are as for etcd_lease_grant.
+ *
+ * ETCD_ERR_API with ETCD_API_LEASE_NOT_FOUND: the lease does not exist.
+ */
+ETCD_API
+etcd_status etcd_lease_revoke(struct etcd_client *client,
+                              const struct etcd_context *context,
+                              int64_t lease,
+                              struct etcd_error **error);
+
+/**
+ * Starts etcd_lease_revoke asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take. The caller
+ * frees the future with etcd_future_free.
+ */
+ETCD_API
+struct etcd_future *etcd_lease_revoke_async(struct etcd_client *client,
+                                            const struct etcd_context *context,
+                                            int64_t lease);
+
+/**
+ * Renews a lease once. `*ttl_ms` receives its TTL in milliseconds, or 0 after a failure; `ttl_ms` may be NULL. Count
+ * the TTL from the start of the call. The call succeeds only when a quorum has confirmed the leader that renewed the
+ * lease. It is retried at other endpoints, like a read. The context, threads and other statuses are as for
+ * etcd_lease_grant.
+ *
+ * ETCD_ERR_API with ETCD_API_LEASE_NOT_FOUND: the lease does not exist.
+ */
+ETCD_API
+etcd_status etcd_lease_keep_alive(struct etcd_client *client,
+                                  const struct etcd_context *context,
+                                  int64_t lease,
+                                  int64_t *ttl_ms,
+                                  struct etcd_error **error);
+
+/**
+ * Starts etcd_lease_keep_alive asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_lease. The
+ * caller frees the future with etcd_future_free.
+ */
+ETCD_API
+struct etcd_future *etcd_lease_keep_alive_async(struct etcd_client *client,
+                                                const struct etcd_context *context,
+                                                int64_t lease);
+
+/**
+ * Reads how long a lease lasts. If `keys` is not 0, also lists those of its keys that are in the client's namespace.
+ * `info` may be NULL; otherwise the caller frees it with etcd_lease_info_free. The context, threads and other statuses
+ * are as for etcd_lease_grant.
+ *
+ * ETCD_ERR_API with ETCD_API_LEASE_NOT_FOUND: the lease does not exist.
+ * ETCD_ERR_API with ETCD_API_PERMISSION_DENIED: the user may not read one of the keys. Old servers do not check this.
+ */
+ETCD_API
+etcd_status etcd_lease_get(struct etcd_client *client,
+                           const struct etcd_context *context,
+                           int64_t lease,
+                           int keys,
+                           struct etcd_lease_info **info,
+                           struct etcd_error **error);
+
+/**
+ * Lists the leases of the cluster as one member knows them, so the list can lag behind. `leases` may be NULL;
+ * otherwise the caller frees it with etcd_leases_free. The context, threads and other statuses are as for
+ * etcd_lease_grant.
+ *
+ * ETCD_ERR_TOO_LARGE: the list is larger than etcd_config_set_max_response_bytes allows.
+ */
+ETCD_API
+etcd_status etcd_lease_list(struct etcd_client *client,
+                            const struct etcd_context *context,
+                            struct etcd_leases **leases,
+                            struct etcd_error **error);
+
+/**
+ * Like etcd_future_take_response, for etcd_lease_grant_async and etcd_lease_keep_alive_async. Gives the id of the lease
+ * and its TTL in milliseconds. Either output may be NULL, and is 0 after a failure.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_INVALID_ARGUMENT,
+ * ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_future_take_lease(struct etcd_future *future,
+                                   int64_t *lease,
+                                   int64_t *ttl_ms,
+                                   struct etcd_error **error);
+
+/**
+ * Returns the milliseconds that the lease had left, which etcd rounds down to seconds. Returns 0 if info is NULL.
+ */
+ETCD_API int64_t etcd_lease_info_ttl_ms(const struct etcd_lease_info *info);
+
+/**
+ * Returns the TTL in milliseconds with which the lease was granted, or 0 if info is NULL.
+ */
+ETCD_API int64_t etcd_lease_info_granted_ttl_ms(const struct etcd_lease_info *info);
+
+/**
+ * Returns the number of keys. Returns 0 if they were not requested or info is NULL.
+ */
+ETCD_API size_t etcd_lease_info_key_count(const struct etcd_lease_info *info);
+
+/**
+ * Returns a key, borrowed from `info` and followed by a NUL. The keys are in no particular order. `len` receives the
+ * length without the NUL, and may be NULL. Returns NULL and the length 0 past the end, or if info is NULL.
+ */
+ETCD_API const char *etcd_lease_info_key(const struct etcd_lease_info *info, size_t index, size_t *len);
+
+/**
+ * Frees the result of etcd_lease_get. NULL is ignored. May be called from any thread.
+ */
+ETCD_API void etcd_lease_info_free(struct etcd_lease_info *info);
+
+/**
+ * Returns the number of leases, or 0 if leases is NULL.
+ */
+ETCD_API size_t etcd_leases_len(const struct etcd_leases *leases);
+
+/**
+ * Returns the id of a lease. Returns 0 past the end, or if leases is NULL.
+ */
+ETCD_API int64_t etcd_leases_get(const struct etcd_leases *leases, size_t index);
+
+/**
+ * Frees the result of etcd_lease_list. NULL is ignored. May be called from any thread.
+ */
+ETCD_API void etcd_leases_free(struct etcd_leases *leases);
+
+/**
+ * Returns the store's revision at the time of the response, also for a read of an older revision. After a write, it is
+ * the mod revision that the write gave. For a page of a scan, it is the revision that the whole scan shows.
+ */
+ETCD_API int64_t etcd_kv_response_revision(const struct etcd_kv_response *response);
+
+/**
+ * Returns whether all comparisons of a transaction held. Returns true for the response of any other operation.
+ */
+ETCD_API bool etcd_kv_response_succeeded(const struct etcd_kv_response *response);
+
+/**
+ * Returns the number of key-values: those that a get found, or with _set_prev_kv those that a put replaced or a delete
+ * removed. A transaction has its key-values in its parts.
+ */
+ETCD_API size_t etcd_kv_response_len(const struct etcd_kv_response *response);
+
+/**
+ * Returns a key-value, borrowed from the response, or NULL if index is out of range.
+ */
+ETCD_API const struct etcd_kv *etcd_kv_response_get(const struct etcd_kv_response *response, size_t index);
+
+/**
+ * Returns the number of keys in the range of a get, whatever its limit and its revision filters, or the number of keys
+ * that a delete removed. Returns 0 for a put and a transaction.
+ */
+ETCD_API int64_t etcd_kv_response_count(const struct etcd_kv_response *response);
+
+/**
+ * Returns true if the limit of a get left out keys.
+ */
+ETCD_API bool etcd_kv_response_more(const struct etcd_kv_response *response);
+
+/**
+ * Returns the number of operations in the branch of a transaction that ran, or 0 for any other response.
+ */
+ETCD_API size_t etcd_kv_response_part_count(const struct etcd_kv_response *response);
+
+/**
+ * Returns the response to an operation of the branch that ran, in the order in which they were added, or NULL if index
+ * is out of range. The part is borrowed from the response: do not free it.
+ */
+ETCD_API const struct etcd_kv_response *etcd_kv_response_part(const struct etcd_kv_response *response, size_t index);
+
+/**
+ * Returns a response or a part as an object that can outlive the original, or NULL if response is NULL. The caller
+ * frees it with etcd_kv_response_free. No data is copied, so the clone of a part keeps the keys and values of the
+ * whole response in memory.
+ */
+ETCD_API struct etcd_kv_response *etcd_kv_response_clone(const struct etcd_kv_response *response);
+
+/**
+ * Returns all key-values in one block, for languages in which each call is expensive. The block is built at the first
+ * call, is borrowed from the response, and is aligned for int64_t. `len` may be NULL, and receives its size in bytes.
+ * Returns NULL if response is NULL or there is no memory for the block.
+ *
+ * For each of the etcd_kv_response_len key-values, the block has six int64_t in the machine's byte order: key length,
+ * value length, version, create revision, mod revision, lease. After all these numbers come the bytes, without
+ * separators: key, value, key, value.
+ */
+ETCD_API const char *etcd_kv_response_packed(const struct etcd_kv_response *response, size_t *len);
+
+/**
+ * Frees a response. NULL and borrowed parts are ignored. Needs no client. May be called from any thread.
+ */
+ETCD_API void etcd_kv_response_free(struct etcd_kv_response *response);
+
+/**
+ * Creates a scan of the keys that etcd_kv_get would return for `key` and `options`, which are copied. Sends nothing.
+ * The caller frees the scan with etcd_kv_scan_free. May be called from any thread and inside callbacks.
+ *
+ * Without _set_prefix, _set_from_key or _set_range_end in `options`, the scan covers only `key` itself.
+ *
+ * `page_len` is the most keys of a page; 0 lets the library choose. Any page may be shorter: the first is, and so are
+ * those of large values or on a slow link, so that each arrives in time and stays within
+ * etcd_config_set_max_response_bytes.
+ *
+ * _set_limit limits the whole scan. All pages show the revision of _set_revision, or else the store's revision at the
+ * first response. The library itself applies _set_mod_revisions and _set_create_revisions, so the keys that they
+ * exclude still cross the network.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client or scan is NULL, page_len is negative, the options have _set_sort or
+ * _set_count_only, or etcd_kv_get would refuse the arguments.
+ * ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_kv_scan_new(struct etcd_client *client,
+                             const char *key,
+                             size_t key_len,
+                             const struct etcd_kv_get_options *options,
+                             int64_t page_len,
+                             struct etcd_kv_scan **scan,
+                             struct etcd_error **error);
+
+/**
+ * Reads the next page, in the order of keys. No page is empty. After the last page, every call returns ETCD_OK and sets
+ * `*page` to NULL. If `page` is NULL, the page is skipped. The caller frees a page with etcd_kv_response_free; it may
+ * outlive the scan. A NULL context means the client's request timeout, for each call.
+ *
+ * etcd_kv_response_count of a page is the number of keys in the whole range. etcd_kv_response_more is false if the
+ * page is known to be the last. After an error, the next call goes on at the same key.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: scan is NULL.
+ * ETCD_ERR_API: etcd refused the request. After ETCD_API_COMPACTED the scan's revision is gone: start a new scan, with
+ * _set_after_key if the remaining keys may show a newer revision. After ETCD_API_FUTURE_REVISION start from the beginning.
+ * ETCD_ERR_TOO_LARGE: a single key-value is larger than etcd_config_set_max_response_bytes allows.
+ * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
+ * ETCD_ERR_CLUSTER: no endpoint returned a usable response.
+ * ETCD_ERR_API_NOT_SERVED, ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED,
+ * ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+ */
+ETCD_API
+etcd_status etcd_kv_scan_next(struct etcd_kv_scan *scan,
+                              const struct etcd_context *context,
+                              struct etcd_kv_response **page,
+                              struct etcd_error **error);
+
+/**
+ * Starts etcd_kv_scan_next asynchronously; see etcd_kv_get_async. etcd_future_take_kv_response gives the page, or
+ * ETCD_OK and NULL after the last one. The caller frees the future with etcd_future_free.
+ *
+ * A page that nobody takes comes with the next call. Several calls on one scan run one after the other, and give the
+ * pages in the order in which their results are taken.
+ */
+ETCD_API struct etcd_future *etcd_kv_scan_next_async(struct etcd_kv_scan *scan, const struct etcd_context *context);
+
+/**
+ * Frees a scan, also before its end. A call that runs in a future continues, and its page can still be taken. NULL is
+ * ignored. May be called from any thread. In a forked child, an inherited scan is left untouched.
+ */
+ETCD_API void etcd_kv_scan_free(struct etcd_kv_scan *scan);
+
+/**
+ * Creates an empty transaction. The caller frees it with etcd_kv_txn_free. Never returns NULL: without memory, it
+ * returns a transaction with which every call fails with ETCD_ERR_NO_MEMORY.
+ */
+ETCD_API struct etcd_kv_txn *etcd_kv_txn_new(void);
+
+/**
+ * Frees a transaction. NULL is ignored. Asynchronous commits of it are not affected.
+ */
+ETCD_API void etcd_kv_txn_free(struct etcd_kv_txn *txn);
+
+/**
+ * Adds a comparison of the key's `field` with `number`. The field is ETCD_KV_VERSION, ETCD_KV_CREATE_REVISION,
+ * ETCD_KV_MOD_REVISION or ETCD_KV_LEASE. All four are 0 for a missing key, so a version greater than 0 means that the
+ * key exists.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, key is empty, field or compare is not allowed, or an operation
+ * or else was added before.
+ * ETCD_ERR_NO_MEMORY: the transaction could not grow.
+ */
+ETCD_API
+etcd_status etcd_kv_txn_if(struct etcd_kv_txn *txn,
+                           const char *key,
+                           size_t key_len,
+                           etcd_kv_field field,
+                           etcd_compare compare,
+                           int64_t number);
+
+/**
+ * Adds a comparison of the key's value with `value`, in byte order. For a missing key it never holds, not even with
+ * ETCD_NOT_EQUAL. For "missing or different", compare with ETCD_EQUAL and use the else branch.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, key is empty, value is NULL with a nonzero length, compare is
+ * unknown, or an operation or else was added before.
+ * ETCD_ERR_NO_MEMORY: the transaction could not grow.
+ */
+ETCD_API
+etcd_status etcd_kv_txn_if_value(struct etcd_kv_txn *txn,
+                                 const char *key,
+                                 size_t key_len,
+                                 etcd_compare compare,
+                                 const char *value,
+                                 size_t value_len);
+
+/**
+ * Like etcd_kv_txn_if, but the comparison must hold for every key of a range. A range without keys compares like a
+ * missing key. `range_end` is as in etcd_kv_get_options_set_range_end: NULL with length ETCD_PREFIX means all keys
+ * that begin with `key`.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, key and range_end are both empty, field or compare is not
+ * allowed, or an operation or else was added before.
+ * ETCD_ERR_NO_MEMORY: the transaction could not grow.
+ */
+ETCD_API
+etcd_status etcd_kv_txn_if_range(struct etcd_kv_txn *txn,
+                                 const char *key,
+                                 size_t key_len,
+                                 const char *range_end,
+                                 size_t range_end_len,
+                                 etcd_kv_field field,
+                                 etcd_compare compare,
+                                 int64_t number);
+
+/**
+ * Adds a get to the current branch. `options` may be NULL. It sees the writes that precede it in the transaction.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, or etcd_kv_get would refuse the arguments.
+ * ETCD_ERR_NO_MEMORY: the transaction could not grow.
+ */
+ETCD_API
+etcd_status etcd_kv_txn_get(struct etcd_kv_txn *txn,
+                            const char *key,
+                            size_t key_len,
+                            const struct etcd_kv_get_options *options);
+
+/**
+ * Adds a put to the current branch. `options` may be NULL. With _set_ttl_ms, each commit takes a new lease, and
+ * revokes it if this branch did not run.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, the options have _set_prev_revision or _set_lock, or
+ * etcd_kv_put would refuse the arguments.
+ * ETCD_ERR_NO_MEMORY: the transaction could not grow.
+ */
+ETCD_API
+etcd_status etcd_kv_txn_put(struct etcd_kv_txn *txn,
+                            const char *key,
+                            size_t key_len,
+                            const char *value,
+                            size_t value_len,
+                            const struct etcd_kv_put_options *options);
+
+/**
+ * Adds a delete to the current branch. `options` may be NULL.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, the options have _set_prev_revision or _set_lock, or
+ * etcd_kv_delete would refuse the arguments.
+ * ETCD_ERR_NO_MEMORY: the transaction could not grow.
+ */
+ETCD_API
+etcd_status etcd_kv_txn_delete(struct etcd_kv_txn *txn,
+                               const char *key,
+                               size_t key_len,
+                               const struct etcd_kv_delete_options *options);
+
+/**
+ * Adds a copy of `nested` to the current branch. Its comparisons see the store as it was before the outermost
+ * transaction. At most 128 levels can be nested in a transaction.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, or nested is NULL, is too deep, has a lock or has a failed
+ * builder call.
+ * ETCD_ERR_NO_MEMORY: the transaction could not grow.
+ */
+ETCD_API etcd_status etcd_kv_txn_txn(struct etcd_kv_txn *txn, const struct etcd_kv_txn *nested);
+
+/**
+ * Starts the else branch: the operations that follow run if a comparison does not hold.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, or it has an else already.
+ * ETCD_ERR_NO_MEMORY: the transaction could not grow.
+ */
+ETCD_API etcd_status etcd_kv_txn_else(struct etcd_kv_txn *txn);
+
+/**
+ * Creates a watcher of `key`, or of the range that `options` describe. Both are copied, and options may be NULL. Sends
+ * nothing: the watch starts with etcd_kv_watcher_ready, the first etcd_kv_watcher_next or etcd_kv_watcher_start. The
+ * caller frees the watcher with etcd_kv_watcher_free. May be called from any thread and inside callbacks.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client or watcher is NULL, the key is empty without a range, the options contradict each
+ * other, the range is empty, or one of their setters has failed.
+ * ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_kv_watcher_new(struct etcd_client *client,
+                                const char *key,
+                                size_t key_len,
+                                const struct etcd_kv_watcher_options *options,
+                                struct etcd_kv_watcher **watcher,
+                                struct etcd_error **error);
+
+/**
+ * Starts the watch, and waits until etcd has accepted it. After ETCD_OK no later change is missed, so call it before
+ * asking somebody for a change. With _set_state it also reads the state. It takes no batch, and may be called again,
+ * beside etcd_kv_watcher_next, and after etcd_kv_watcher_start. A NULL context means the client's request timeout.
+ *
+ * Returns the statuses of etcd_kv_watcher_next, except ETCD_ERR_BUSY. etcd reports a compacted history only after it
+ * has accepted the watch, so ETCD_API_COMPACTED can follow ETCD_OK.
+ */
+ETCD_API
+etcd_status etcd_kv_watcher_ready(struct etcd_kv_watcher *watcher,
+                                  const struct etcd_context *context,
+                                  struct etcd_error **error);
+
+/**
+ * Waits for the next batch. If `events` is NULL, the batch is skipped. The caller frees it with etcd_kv_events_free. A
+ * NULL context waits without a limit.
+ *
+ * All changes of one revision come in one batch, in order, none twice and none missing, whichever member sends them.
+ * Between calls about 8 MiB are buffered. A slower reader continues from etcd's history.
+ *
+ * Two losses can go unnoticed without _set_state. Before 3.4.36 and 3.5.18, etcd erases the deletes of the revision at
+ * which it compacts: a watch that resumes exactly there has lost its history, but continues if that revision also put
+ * a watched key. And a new cluster looks like the old one if it has the same id and has passed the watcher's revision.
+ * With _set_state, the first is still possible in the revision that follows that of _set_after_revision.
+ *
+ * ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION, ETCD_ERR_CLOSED, ETCD_ERR_FORKED and ETCD_ERR_PANIC are final: every
+ * later call returns the same error. After any other error, call again. The watcher continues at the same position,
+ * after a pause of up to 3 seconds.
+ *
+ * ETCD_ERR_API: etcd refused the watch or the login, or the history is lost and the watcher has no _set_state. After
+ * ETCD_API_COMPACTED, etcd_error_api_index is the last revision that is lost, after which a new watch can start.
+ * ETCD_API_FUTURE_REVISION means that the cluster has not reached the watcher's revision, or is another cluster.
+ * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. No batch is lost.
+ * ETCD_ERR_CLOSED: the watcher was stopped or the client closed, or the watcher was freed during the wait.
+ * ETCD_ERR_BUSY: another call waits for events, or etcd_kv_watcher_start has registered a callback.
+ * ETCD_ERR_CLUSTER: every endpoint failed in turn while the call waited.
+ * ETCD_ERR_TOO_LARGE: the changes of one revision exceed both 64 MiB and etcd_config_set_max_response_bytes, or a
+ * key-value of the state exceeds the latter.
+ * ETCD_ERR_INVALID_ARGUMENT: watcher is NULL.
+ * ETCD_ERR_API_NOT_SERVED, ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK,
+ * ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+ */
+ETCD_API
+etcd_status etcd_kv_watcher_next(struct etcd_kv_watcher *watcher,
+                                 const struct etcd_context *context,
+                                 struct etcd_kv_events **events,
+                                 struct etcd_error **error);
+
+/**
+ * Starts etcd_kv_watcher_next asynchronously; see etcd_kv_get_async. etcd_future_take_kv_events gives the batch. The
+ * caller frees the future with etcd_future_free. Stopping or freeing the watcher ends the call with ETCD_ERR_CLOSED.
+ *
+ * The next call may start once this future is ready, cancelled, or freed without a callback. The batch of a future
+ * that is freed untaken comes with the next call. etcd_kv_watcher_next and a callback always get the oldest untaken
+ * batch; a ready future then has ETCD_ERR_ALREADY_TAKEN.
+ */
+ETCD_API
+struct etcd_future *etcd_kv_watcher_next_async(struct etcd_kv_watcher *watcher,
+                                               const struct etcd_context *context);
+
+/**
+ * Starts the watch and calls `fn` with user_data for each batch and error, in order and never concurrently. It runs
+ * inside etcd_queue_poll on `queue`, or on the client's callback thread if queue is NULL. Does not wait: a watch from
+ * now on begins some time later, and etcd_kv_watcher_ready waits for that.
+ *
+ * A final error (see etcd_kv_watcher_next) is the last callback. There is none after etcd_kv_watcher_stop or
+ * etcd_kv_watcher_free. `drop` may be NULL. It is called once with user_data: after the last callback, on the thread
+ * that runs callbacks; or when this call fails; or when the queue is freed, which ends the watch.
+ *
+ * ETCD_ERR_BUSY: the watcher already has a callback, or a call waits for its events.
+ * ETCD_ERR_API: an earlier call has reported that the history is lost.
+ * ETCD_ERR_CLOSED: the watcher was stopped or the client closed.
+ * ETCD_ERR_INVALID_ARGUMENT: watcher or fn is NULL, or queue is not a queue.
+ * ETCD_ERR_INTERNAL: no thread could be started.
+ * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_kv_watcher_start(struct etcd_kv_watcher *watcher,
+                                  struct etcd_queue *queue,
+                                  etcd_kv_watch_fn fn,
+                                  void *user_data,
+                                  etcd_drop_fn drop,
+                                  struct etcd_error **error);
+
+/**
+ * Stops the watch permanently. Waiting and later calls return ETCD_ERR_CLOSED, and the callback is not called again.
+ * Waits up to `timeout_ms` milliseconds (0 = no limit) for a blocking call or a callback to return, except inside this
+ * watcher's own callback. The watcher must still be freed. May be called twice, and from any thread.
+ *
+ * ETCD_ERR_DEADLINE_EXCEEDED: a call or callback did not return in time. The watcher is stopped anyway.
+ * ETCD_ERR_WOULD_DEADLOCK: it would have to wait inside another callback. The watcher is stopped anyway.
+ * ETCD_ERR_INVALID_ARGUMENT: watcher is NULL, or timeout_ms is negative.
+ * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API etcd_status etcd_kv_watcher_stop(struct etcd_kv_watcher *watcher, int64_t timeout_ms);
+
+/**
+ * Returns the revision up to which all changes were delivered. Save it to resume later with _set_after_revision. While
+ * the watched keys do not change, it follows the store's revision within a few seconds, unless etcd is busy with the
+ * history of this client's watches. Before 3.4.25 and 3.5.8, a watch that has resumed in the past or had a burst of
+ * events may follow only after its next event or etcd's periodic notification. Up to 3.4.30 and 3.5.12, so may all
+ * watches of the client after one has resumed in the past. It falls only with the state of a replaced cluster.
+ * The batch of a running callback counts inside that callback, and for other threads after it.
+ *
+ * Returns 0 if watcher is NULL or was inherited through fork, and while the watch has no position yet. May be called
+ * from any thread, also after the watcher has ended.
+ */
+ETCD_API int64_t etcd_kv_watcher_revision(const struct etcd_kv_watcher *watcher);
+
+/**
+ * Stops the watch and frees the watcher. NULL is ignored. Never blocks: a call that waits on another thread or in a
+ * future returns ETCD_ERR_CLOSED. May be called from any thread and inside callbacks. In a forked child, an inherited
+ * watcher is left untouched.
+ */
+ETCD_API void etcd_kv_watcher_free(struct etcd_kv_watcher *watcher);
+
+/**
+ * Creates options with default values. The caller frees them with etcd_kv_watcher_options_free. Never returns NULL:
+ * without memory, it returns options with which every setter and call fails with ETCD_ERR_NO_MEMORY.
+ */
+ETCD_API struct etcd_kv_watcher_options *etcd_kv_watcher_options_new(void);
+
+/**
+ * Frees the options. NULL is ignored. Watchers that were given them are not affected.
+ */
+ETCD_API void etcd_kv_watcher_options_free(struct etcd_kv_watcher_options *options);
+
+/**
+ * If `on` is nonzero, watches all keys that begin with the key. An empty key then means all keys. A call refuses options
+ * in which _set_prefix, _set_from_key and _set_range_end contradict each other.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API
+etcd_status etcd_kv_watcher_options_set_prefix(struct etcd_kv_watcher_options *options,
+                                               int on);
+
+/**
+ * If `on` is nonzero, watches the key and all greater keys, in byte order. An empty key then means all keys.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_watcher_options_set_from_key(struct etcd_kv_watcher_options *options, int on);
+
+/**
+ * Watches the keys from the key up to but excluding `range_end`, in byte order. NULL with length 0, the default, means
+ * only the key. NULL with length ETCD_PREFIX is like _set_prefix. One zero byte with length 1 is like _set_from_key.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or range_end does not fit its length.
+ * ETCD_ERR_NO_MEMORY: out of memory for the copy.
+ */
+ETCD_API
+etcd_status etcd_kv_watcher_options_set_range_end(struct etcd_kv_watcher_options *options,
+                                                  const char *range_end,
+                                                  size_t range_end_len);
+
+/**
+ * Starts with the first change after `revision`, such as that of a response, a batch or an earlier watcher. By default
+ * the watch begins when etcd accepts it. A revision that the cluster has not reached counts as lost history.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or revision is 0 (which a failed get gives) or negative.
+ */
+ETCD_API
+etcd_status etcd_kv_watcher_options_set_after_revision(struct etcd_kv_watcher_options *options,
+                                                       int64_t revision);
+
+/**
+ * If `on` is nonzero, the first batch is the whole state (etcd_kv_events_is_state), and the changes follow without a
+ * gap. The state comes again in place of an error if the history was compacted, the cluster was replaced, or one
+ * revision is too large. With _set_after_revision it comes only then. It is read page by page, so only memory limits
+ * its size. Default: 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_watcher_options_set_state(struct etcd_kv_watcher_options *options, int on);
+
+/**
+ * If `on` is nonzero, each change has the key-value before it: see etcd_kv_events_prev_kv. Default: 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_watcher_options_set_prev_kv(struct etcd_kv_watcher_options *options, int on);
+
+/**
+ * If `on` is nonzero, etcd omits the changes that are puts. A state is still whole. Default: 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_watcher_options_set_skip_puts(struct etcd_kv_watcher_options *options, int on);
+
+/**
+ * If `on` is nonzero, etcd omits the changes that are deletes. Default: 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_watcher_options_set_skip_deletes(struct etcd_kv_watcher_options *options, int on);
+
+/**
+ * Sets the time, in milliseconds, within which the watch leaves a member that is stopped, unreachable or cut off from
+ * the majority, as etcd_watcher_options_set_idle_timeout_ms does. The shortest timeout of a client's watchers applies
+ * to all. 0 disables the checks. Default: 10000.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ms is negative.
+ */
+ETCD_API etcd_status etcd_kv_watcher_options_set_idle_timeout_ms(struct etcd_kv_watcher_options *options, int64_t ms);
+
+/**
+ * Creates options with default values. The caller frees them with etcd_kv_put_options_free. Never returns NULL:
+ * without memory, it returns options with which every setter and call fails with ETCD_ERR_NO_MEMORY.
+ */
+ETCD_API struct etcd_kv_put_options *etcd_kv_put_options_new(void);
+
+/**
+ * Frees the options. NULL is ignored. Calls and transactions that were given them are not affected.
+ */
+ETCD_API void etcd_kv_put_options_free(struct etcd_kv_put_options *options);
+
+/**
+ * Attaches the key to the lease with this id. etcd deletes the key when the lease ends. If there is no such lease, the
+ * put fails with ETCD_API_LEASE_NOT_FOUND.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or lease is 0.
+ */
+ETCD_API etcd_status etcd_kv_put_options_set_lease(struct etcd_kv_put_options *options, int64_t lease);
+
+/**
+ * Makes the key expire after `ttl_ms` milliseconds, rounded up to seconds and to etcd's minimum (2 s by default). Each
+ * put or commit first takes a new lease for this key alone. It revokes the lease if the put certainly did not happen;
+ * if etcd cannot be reached for that, the empty lease expires. A call whose context has ended waits at most 20 ms for
+ * the revocation. A call refuses this option together with _set_lease or _set_ignore_lease.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ttl_ms is 0 or negative.
+ */
+ETCD_API etcd_status etcd_kv_put_options_set_ttl_ms(struct etcd_kv_put_options *options, int64_t ttl_ms);
+
+/**
+ * If `on` is nonzero, the response holds the key-value that the put replaced, if there was one.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_put_options_set_prev_kv(struct etcd_kv_put_options *options, int on);
+
+/**
+ * If `on` is nonzero, the key keeps its value. etcd refuses the put if its value is not empty
+ * (ETCD_API_VALUE_PROVIDED) or the key does not exist (ETCD_API_KEY_MISSING).
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_put_options_set_ignore_value(struct etcd_kv_put_options *options, int on);
+
+/**
+ * If `on` is nonzero, the key keeps its lease. etcd refuses the put if it also names a lease (ETCD_API_LEASE_PROVIDED)
+ * or the key does not exist (ETCD_API_KEY_MISSING).
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_put_options_set_ignore_lease(struct etcd_kv_put_options *options, int on);
+
+/**
+ * Makes the put conditional: it happens only if the key's mod revision is `revision`. 0 means that the key must not
+ * exist. Otherwise the call returns ETCD_ERR_CONDITION, and etcd_error_kv has the key's current state. The user needs
+ * permission to read the key. A transaction refuses this option.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or revision is negative.
+ */
+ETCD_API etcd_status etcd_kv_put_options_set_prev_revision(struct etcd_kv_put_options *options, int64_t revision);
+
+/**
+ * Creates options with default values. The caller frees them with etcd_kv_delete_options_free. Never returns NULL:
+ * without memory, it returns options with which every setter and call fails with ETCD_ERR_NO_MEMORY.
+ */
+ETCD_API struct etcd_kv_delete_options *etcd_kv_delete_options_new(void);
+
+/**
+ * Frees the options. NULL is ignored. Calls and transactions that were given them are not affected.
+ */
+ETCD_API void etcd_kv_delete_options_free(struct etcd_kv_delete_options *options);
+
+/**
+ * If `on` is nonzero, deletes all keys that begin with the key. An empty key is refused, because one unset variable
+ * would empty the store. A call refuses options in which _set_prefix, _set_from_key and _set_range_end contradict each
+ * other.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_delete_options_set_prefix(struct etcd_kv_delete_options *options, int on);
+
+/**
+ * If `on` is nonzero, deletes the key and all greater keys, in byte order. An empty key then means all keys.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_delete_options_set_from_key(struct etcd_kv_delete_options *options, int on);
+
+/**
+ * Deletes the keys from the key up to but excluding `range_end`, in byte order. NULL with length 0, the default, means
+ * only the key. NULL with length ETCD_PREFIX is like _set_prefix. One zero byte with length 1 is like _set_from_key.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or range_end does not fit its length.
+ * ETCD_ERR_NO_MEMORY: out of memory for the copy.
+ */
+ETCD_API
+etcd_status etcd_kv_delete_options_set_range_end(struct etcd_kv_delete_options *options,
+                                                 const char *range_end,
+                                                 size_t range_end_len);
+
+/**
+ * If `on` is nonzero, the response holds the deleted key-values.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+ */
+ETCD_API etcd_status etcd_kv_delete_options_set_prev_kv(struct etcd_kv_delete_options *options, int on);
+
+/**
+ * Makes the delete conditional: it happens only if the key's mod revision is `revision`. 0 means that the key must not
+ * exist. Otherwise the call returns ETCD_ERR_CONDITION, and etcd_error_kv has the key's current state. The user needs
+ * permission to read the key. A delete of a range and a transaction refuse this option.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or revision is negative.
+ */
+ETCD_API etcd_status etcd_kv_delete_options_set_prev_revision(struct etcd_kv_delete_options *options, int64_t revision);
+
+/**
  * Returns the store's revision at the time of the response, also for a read of an older revision. After a write, it is
  * the mod revision that the write gave. For a page of a scan, it is the revision that the whole scan shows.
  */
@@ -4974,229 +6926,6 @@ ETCD_API int64_t etcd_leases_get(const struct etcd_leases *leases, size_t index)
 ETCD_API void etcd_leases_free(struct etcd_leases *leases);
 
 /**
- * Grants a lease and renews it after each third of its TTL, on the client's background thread. All sessions of a client
- * share one stream. Keys that are put with etcd_session_lease disappear at most `ttl_ms` milliseconds after the process
- * dies. 0 means 60 seconds; other values are rounded up to seconds and to the server's minimum.
- *
- * The context limits this call, not the session; NULL or one without a deadline means the client's request timeout. The
- * caller frees the session with etcd_session_free. May be called from any thread. The other statuses are those of
- * etcd_lease_grant.
- *
- * ETCD_ERR_INVALID_ARGUMENT: client or session is NULL, or ttl_ms is negative.
- */
-ETCD_API
-etcd_status etcd_session_new(struct etcd_client *client,
-                             const struct etcd_context *context,
-                             int64_t ttl_ms,
-                             struct etcd_session **session,
-                             struct etcd_error **error);
-
-/**
- * Starts etcd_session_new asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_session. The
- * caller frees the future with etcd_future_free, which revokes the lease of a session that was not taken.
- */
-ETCD_API
-struct etcd_future *etcd_session_new_async(struct etcd_client *client,
-                                           const struct etcd_context *context,
-                                           int64_t ttl_ms);
-
-/**
- * Like etcd_session_new, for a lease that exists, such as one from before a restart. Renews it at once, and keeps its
- * TTL. The caller frees the session with etcd_session_free.
- *
- * The earlier session must be detached, or its process gone. Two sessions with one lease both get its locks, with the
- * same revision, and no fence tells them apart.
- *
- * ETCD_ERR_API with ETCD_API_LEASE_NOT_FOUND: the lease has expired or was revoked.
- */
-ETCD_API
-etcd_status etcd_session_resume(struct etcd_client *client,
-                                const struct etcd_context *context,
-                                int64_t lease,
-                                struct etcd_session **session,
-                                struct etcd_error **error);
-
-/**
- * Starts etcd_session_resume asynchronously; see etcd_session_new_async. The caller frees the future with
- * etcd_future_free. If the session was not taken, that revokes the lease, with the keys and locks from before.
- */
-ETCD_API
-struct etcd_future *etcd_session_resume_async(struct etcd_client *client,
-                                              const struct etcd_context *context,
-                                              int64_t lease);
-
-/**
- * Like etcd_future_take_response, for etcd_session_new_async and etcd_session_resume_async. The caller frees the
- * session with etcd_session_free.
- *
- * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_FORKED or ETCD_ERR_PANIC.
- * ETCD_ERR_INVALID_ARGUMENT: future or session is NULL, or the future is of another call; the result is not consumed.
- */
-ETCD_API
-etcd_status etcd_future_take_session(struct etcd_future *future,
-                                     struct etcd_session **session,
-                                     struct etcd_error **error);
-
-/**
- * Returns the id of the session's lease, also after the session has ended. Returns 0 if session is NULL.
- */
-ETCD_API int64_t etcd_session_lease(const struct etcd_session *session);
-
-/**
- * Returns ETCD_OK while the session is held. Sends nothing and never blocks.
- *
- * A session counts as lost before etcd can let its lease expire, even if the process was stopped or the machine
- * suspended. A renewal counts only when a quorum has confirmed its leader. A loss is final. A lease that somebody
- * revokes is noticed at the next renewal.
- *
- * ETCD_ERR_LEASE_LOST: the session was lost or closed, or its client was closed.
- * ETCD_ERR_CLOSED: the session was detached.
- * ETCD_ERR_INVALID_ARGUMENT: session is NULL.
- * ETCD_ERR_FORKED.
- */
-ETCD_API etcd_status etcd_session_status(const struct etcd_session *session);
-
-/**
- * Returns the milliseconds until the session counts as lost if no further renewal succeeds. Returns 0 if
- * etcd_session_status is not ETCD_OK, as for NULL. Never blocks.
- */
-ETCD_API int64_t etcd_session_left_ms(const struct etcd_session *session);
-
-/**
- * Creates a context that ends with the session or with `parent`, which may be NULL. Its status, which every call that
- * it interrupts returns too, is ETCD_ERR_LEASE_LOST after a loss. It is ETCD_ERR_CANCELED after the session is closed,
- * detached or freed, or its client is closed. Cancelling the context does not end the session.
- *
- * If session is NULL or parent is not a context, the context has already ended with ETCD_ERR_LEASE_LOST. The caller
- * frees it with etcd_context_free. Returns NULL only when out of memory.
- */
-ETCD_API
-struct etcd_context *etcd_session_context(const struct etcd_session *session,
-                                          const struct etcd_context *parent);
-
-/**
- * Ends the session and revokes its lease, which deletes its keys and frees its locks at once. If the request fails, the
- * session has still ended, and the library revokes the lease in the background. The session must still be freed.
- *
- * A NULL context means the client's request timeout. Do not pass the session's own context, which this call ends. The
- * other statuses are those of etcd_lease_grant.
- *
- * ETCD_ERR_LEASE_LOST: the session had been lost or closed before.
- * ETCD_ERR_CLOSED: the session was detached, or freed during the call, or its client was closed.
- * ETCD_ERR_INVALID_ARGUMENT: session is NULL.
- */
-ETCD_API
-etcd_status etcd_session_close(struct etcd_session *session,
-                               const struct etcd_context *context,
-                               struct etcd_error **error);
-
-/**
- * Starts etcd_session_close asynchronously; see etcd_kv_get_async. The session has ended when this returns. If it is
- * freed before the result, the future ends with ETCD_ERR_CLOSED, and the lease is revoked in the background.
- * Take the status with etcd_future_take. The caller frees the future with etcd_future_free.
- */
-ETCD_API struct etcd_future *etcd_session_close_async(struct etcd_session *session, const struct etcd_context *context);
-
-/**
- * Stops the renewal and leaves the lease, its keys and its locks in etcd, so that another process can call
- * etcd_session_resume before the lease expires. Neither etcd_session_free nor etcd_client_close releases them. Later
- * calls on the session and its locks return ETCD_ERR_CLOSED. Sends nothing and never blocks.
- *
- * ETCD_ERR_LEASE_LOST: the session had been lost or closed before.
- * ETCD_ERR_CLOSED: the session was detached before, or its client was closed.
- * ETCD_ERR_INVALID_ARGUMENT: session is NULL.
- * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
- */
-ETCD_API etcd_status etcd_session_detach(struct etcd_session *session);
-
-/**
- * Frees a session. Calls that wait on it return ETCD_ERR_CLOSED. The renewal stops when its locks are freed too. Its
- * keys stay until the lease expires or etcd_client_close revokes it; etcd_session_close removes them at once.
- *
- * NULL is ignored. Never blocks. May be called from any thread. In a forked child, an inherited session is left
- * untouched.
- */
-ETCD_API void etcd_session_free(struct etcd_session *session);
-
-/**
- * Starts to keep `key` in etcd, on the client's background thread, and returns at once. The registration writes the key
- * with a lease of its own and renews that. It writes the key again after a loss of the lease, a deletion, or a
- * replacement of the cluster, and keeps trying after any failure. Only a value that is too large for etcd is not sent
- * again until the next etcd_registration_set_value or etcd_registration_wait. The user needs the rights to read and
- * write the key.
- *
- * The first write replaces whatever is there. If another program overwrites the key later, the registration ends and
- * leaves the key alone.
- *
- * `ttl_ms` is how many milliseconds the key may outlast the process; see etcd_session_new. Key and value are copied. The
- * caller frees the registration with etcd_registration_free. May be called from any thread and inside callbacks.
- *
- * ETCD_ERR_INVALID_ARGUMENT: client or registration is NULL, key is NULL or empty, or ttl_ms is negative.
- * ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
- */
-ETCD_API
-etcd_status etcd_registration_new(struct etcd_client *client,
-                                  const char *key,
-                                  size_t key_len,
-                                  const char *value,
-                                  size_t value_len,
-                                  int64_t ttl_ms,
-                                  struct etcd_registration **registration,
-                                  struct etcd_error **error);
-
-/**
- * Waits until etcd confirms that it has the key with the latest value. Each call asks etcd anew. Failures of endpoints
- * do not end the wait. A NULL context means the client's request timeout.
- *
- * ETCD_ERR_API: etcd refused the lease or the write. The registration keeps trying.
- * ETCD_ERR_CONDITION: another program has overwritten the key; etcd_error_kv has what it wrote.
- * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. The error names the last failure.
- * ETCD_ERR_CLOSED: the registration was closed or freed, or its client was closed.
- * ETCD_ERR_INVALID_ARGUMENT: registration is NULL.
- * ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC.
- */
-ETCD_API
-etcd_status etcd_registration_wait(struct etcd_registration *registration,
-                                   const struct etcd_context *context,
-                                   struct etcd_error **error);
-
-/**
- * Changes the value, which is copied and written in the background. Of values that follow each other quickly, only the
- * last may be written. Never blocks; etcd_registration_wait waits for the write.
- *
- * ETCD_ERR_CONDITION: another program has overwritten the key.
- * ETCD_ERR_INVALID_ARGUMENT: registration is NULL, or value is NULL with a length other than 0.
- * ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
- */
-ETCD_API
-etcd_status etcd_registration_set_value(struct etcd_registration *registration,
-                                        const char *value,
-                                        size_t value_len);
-
-/**
- * Ends the registration and deletes its key. If a request fails, the registration has still ended, and the library
- * deletes the key in the background. The registration must still be freed. A NULL context means the client's request
- * timeout. The other statuses are those of etcd_lease_grant.
- *
- * ETCD_ERR_CONDITION: another program has overwritten the key, which stays; etcd_error_kv has what it wrote.
- * ETCD_ERR_CLOSED: the registration or its client was closed before, or it was freed during the call.
- * ETCD_ERR_INVALID_ARGUMENT: registration is NULL.
- */
-ETCD_API
-etcd_status etcd_registration_close(struct etcd_registration *registration,
-                                    const struct etcd_context *context,
-                                    struct etcd_error **error);
-
-/**
- * Frees a registration. Its key is deleted in the background, unless another program has overwritten it;
- * etcd_client_close waits for that. Calls that wait on the registration return ETCD_ERR_CLOSED.
- *
- * NULL is ignored. Never blocks. May be called from any thread. In a forked child, an inherited registration is left
- * untouched.
- */
-ETCD_API void etcd_registration_free(struct etcd_registration *registration);
-
-/**
  * Creates a watcher of `key`, or of the range that `options` describe. Both are copied, and options may be NULL. Sends
  * nothing: the watch starts with etcd_kv_watcher_ready, the first etcd_kv_watcher_next or etcd_kv_watcher_start. The
  * caller frees the watcher with etcd_kv_watcher_free. May be called from any thread and inside callbacks.
@@ -5485,6 +7214,229 @@ ETCD_API
 etcd_status etcd_future_take_kv_events(struct etcd_future *future,
                                        struct etcd_kv_events **events,
                                        struct etcd_error **error);
+
+/**
+ * Grants a lease and renews it after each third of its TTL, on the client's background thread. All sessions of a client
+ * share one stream. Keys that are put with etcd_session_lease disappear at most `ttl_ms` milliseconds after the process
+ * dies. 0 means 60 seconds; other values are rounded up to seconds and to the server's minimum.
+ *
+ * The context limits this call, not the session; NULL or one without a deadline means the client's request timeout. The
+ * caller frees the session with etcd_session_free. May be called from any thread. The other statuses are those of
+ * etcd_lease_grant.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client or session is NULL, or ttl_ms is negative.
+ */
+ETCD_API
+etcd_status etcd_session_new(struct etcd_client *client,
+                             const struct etcd_context *context,
+                             int64_t ttl_ms,
+                             struct etcd_session **session,
+                             struct etcd_error **error);
+
+/**
+ * Starts etcd_session_new asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_session. The
+ * caller frees the future with etcd_future_free, which revokes the lease of a session that was not taken.
+ */
+ETCD_API
+struct etcd_future *etcd_session_new_async(struct etcd_client *client,
+                                           const struct etcd_context *context,
+                                           int64_t ttl_ms);
+
+/**
+ * Like etcd_session_new, for a lease that exists, such as one from before a restart. Renews it at once, and keeps its
+ * TTL. The caller frees the session with etcd_session_free.
+ *
+ * The earlier session must be detached, or its process gone. Two sessions with one lease both get its locks, with the
+ * same revision, and no fence tells them apart.
+ *
+ * ETCD_ERR_API with ETCD_API_LEASE_NOT_FOUND: the lease has expired or was revoked.
+ */
+ETCD_API
+etcd_status etcd_session_resume(struct etcd_client *client,
+                                const struct etcd_context *context,
+                                int64_t lease,
+                                struct etcd_session **session,
+                                struct etcd_error **error);
+
+/**
+ * Starts etcd_session_resume asynchronously; see etcd_session_new_async. The caller frees the future with
+ * etcd_future_free. If the session was not taken, that revokes the lease, with the keys and locks from before.
+ */
+ETCD_API
+struct etcd_future *etcd_session_resume_async(struct etcd_client *client,
+                                              const struct etcd_context *context,
+                                              int64_t lease);
+
+/**
+ * Like etcd_future_take_response, for etcd_session_new_async and etcd_session_resume_async. The caller frees the
+ * session with etcd_session_free.
+ *
+ * Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_FORKED or ETCD_ERR_PANIC.
+ * ETCD_ERR_INVALID_ARGUMENT: future or session is NULL, or the future is of another call; the result is not consumed.
+ */
+ETCD_API
+etcd_status etcd_future_take_session(struct etcd_future *future,
+                                     struct etcd_session **session,
+                                     struct etcd_error **error);
+
+/**
+ * Returns the id of the session's lease, also after the session has ended. Returns 0 if session is NULL.
+ */
+ETCD_API int64_t etcd_session_lease(const struct etcd_session *session);
+
+/**
+ * Returns ETCD_OK while the session is held. Sends nothing and never blocks.
+ *
+ * A session counts as lost before etcd can let its lease expire, even if the process was stopped or the machine
+ * suspended. A renewal counts only when a quorum has confirmed its leader. A loss is final. A lease that somebody
+ * revokes is noticed at the next renewal.
+ *
+ * ETCD_ERR_LEASE_LOST: the session was lost or closed, or its client was closed.
+ * ETCD_ERR_CLOSED: the session was detached.
+ * ETCD_ERR_INVALID_ARGUMENT: session is NULL.
+ * ETCD_ERR_FORKED.
+ */
+ETCD_API etcd_status etcd_session_status(const struct etcd_session *session);
+
+/**
+ * Returns the milliseconds until the session counts as lost if no further renewal succeeds. Returns 0 if
+ * etcd_session_status is not ETCD_OK, as for NULL. Never blocks.
+ */
+ETCD_API int64_t etcd_session_left_ms(const struct etcd_session *session);
+
+/**
+ * Creates a context that ends with the session or with `parent`, which may be NULL. Its status, which every call that
+ * it interrupts returns too, is ETCD_ERR_LEASE_LOST after a loss. It is ETCD_ERR_CANCELED after the session is closed,
+ * detached or freed, or its client is closed. Cancelling the context does not end the session.
+ *
+ * If session is NULL or parent is not a context, the context has already ended with ETCD_ERR_LEASE_LOST. The caller
+ * frees it with etcd_context_free. Returns NULL only when out of memory.
+ */
+ETCD_API
+struct etcd_context *etcd_session_context(const struct etcd_session *session,
+                                          const struct etcd_context *parent);
+
+/**
+ * Ends the session and revokes its lease, which deletes its keys and frees its locks at once. If the request fails, the
+ * session has still ended, and the library revokes the lease in the background. The session must still be freed.
+ *
+ * A NULL context means the client's request timeout. Do not pass the session's own context, which this call ends. The
+ * other statuses are those of etcd_lease_grant.
+ *
+ * ETCD_ERR_LEASE_LOST: the session had been lost or closed before.
+ * ETCD_ERR_CLOSED: the session was detached, or freed during the call, or its client was closed.
+ * ETCD_ERR_INVALID_ARGUMENT: session is NULL.
+ */
+ETCD_API
+etcd_status etcd_session_close(struct etcd_session *session,
+                               const struct etcd_context *context,
+                               struct etcd_error **error);
+
+/**
+ * Starts etcd_session_close asynchronously; see etcd_kv_get_async. The session has ended when this returns. If it is
+ * freed before the result, the future ends with ETCD_ERR_CLOSED, and the lease is revoked in the background.
+ * Take the status with etcd_future_take. The caller frees the future with etcd_future_free.
+ */
+ETCD_API struct etcd_future *etcd_session_close_async(struct etcd_session *session, const struct etcd_context *context);
+
+/**
+ * Stops the renewal and leaves the lease, its keys and its locks in etcd, so that another process can call
+ * etcd_session_resume before the lease expires. Neither etcd_session_free nor etcd_client_close releases them. Later
+ * calls on the session and its locks return ETCD_ERR_CLOSED. Sends nothing and never blocks.
+ *
+ * ETCD_ERR_LEASE_LOST: the session had been lost or closed before.
+ * ETCD_ERR_CLOSED: the session was detached before, or its client was closed.
+ * ETCD_ERR_INVALID_ARGUMENT: session is NULL.
+ * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API etcd_status etcd_session_detach(struct etcd_session *session);
+
+/**
+ * Frees a session. Calls that wait on it return ETCD_ERR_CLOSED. The renewal stops when its locks are freed too. Its
+ * keys stay until the lease expires or etcd_client_close revokes it; etcd_session_close removes them at once.
+ *
+ * NULL is ignored. Never blocks. May be called from any thread. In a forked child, an inherited session is left
+ * untouched.
+ */
+ETCD_API void etcd_session_free(struct etcd_session *session);
+
+/**
+ * Starts to keep `key` in etcd, on the client's background thread, and returns at once. The registration writes the key
+ * with a lease of its own and renews that. It writes the key again after a loss of the lease, a deletion, or a
+ * replacement of the cluster, and keeps trying after any failure. Only a value that is too large for etcd is not sent
+ * again until the next etcd_registration_set_value or etcd_registration_wait. The user needs the rights to read and
+ * write the key.
+ *
+ * The first write replaces whatever is there. If another program overwrites the key later, the registration ends and
+ * leaves the key alone.
+ *
+ * `ttl_ms` is how many milliseconds the key may outlast the process; see etcd_session_new. Key and value are copied. The
+ * caller frees the registration with etcd_registration_free. May be called from any thread and inside callbacks.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client or registration is NULL, key is NULL or empty, or ttl_ms is negative.
+ * ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+ */
+ETCD_API
+etcd_status etcd_registration_new(struct etcd_client *client,
+                                  const char *key,
+                                  size_t key_len,
+                                  const char *value,
+                                  size_t value_len,
+                                  int64_t ttl_ms,
+                                  struct etcd_registration **registration,
+                                  struct etcd_error **error);
+
+/**
+ * Waits until etcd confirms that it has the key with the latest value. Each call asks etcd anew. Failures of endpoints
+ * do not end the wait. A NULL context means the client's request timeout.
+ *
+ * ETCD_ERR_API: etcd refused the lease or the write. The registration keeps trying.
+ * ETCD_ERR_CONDITION: another program has overwritten the key; etcd_error_kv has what it wrote.
+ * ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. The error names the last failure.
+ * ETCD_ERR_CLOSED: the registration was closed or freed, or its client was closed.
+ * ETCD_ERR_INVALID_ARGUMENT: registration is NULL.
+ * ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_registration_wait(struct etcd_registration *registration,
+                                   const struct etcd_context *context,
+                                   struct etcd_error **error);
+
+/**
+ * Changes the value, which is copied and written in the background. Of values that follow each other quickly, only the
+ * last may be written. Never blocks; etcd_registration_wait waits for the write.
+ *
+ * ETCD_ERR_CONDITION: another program has overwritten the key.
+ * ETCD_ERR_INVALID_ARGUMENT: registration is NULL, or value is NULL with a length other than 0.
+ * ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_registration_set_value(struct etcd_registration *registration,
+                                        const char *value,
+                                        size_t value_len);
+
+/**
+ * Ends the registration and deletes its key. If a request fails, the registration has still ended, and the library
+ * deletes the key in the background. The registration must still be freed. A NULL context means the client's request
+ * timeout. The other statuses are those of etcd_lease_grant.
+ *
+ * ETCD_ERR_CONDITION: another program has overwritten the key, which stays; etcd_error_kv has what it wrote.
+ * ETCD_ERR_CLOSED: the registration or its client was closed before, or it was freed during the call.
+ * ETCD_ERR_INVALID_ARGUMENT: registration is NULL.
+ */
+ETCD_API
+etcd_status etcd_registration_close(struct etcd_registration *registration,
+                                    const struct etcd_context *context,
+                                    struct etcd_error **error);
+
+/**
+ * Frees a registration. Its key is deleted in the background, unless another program has overwritten it;
+ * etcd_client_close waits for that. Calls that wait on the registration return ETCD_ERR_CLOSED.
+ *
+ * NULL is ignored. Never blocks. May be called from any thread. In a forked child, an inherited registration is left
+ * untouched.
+ */
+ETCD_API void etcd_registration_free(struct etcd_registration *registration);
 
 /**
  * Waits until the session holds the lock `name`. Sessions get a lock in the order in which they asked, and threads

@@ -34,6 +34,7 @@ mod common;
 mod compat;
 mod ffi;
 mod net;
+mod recipes;
 mod rt;
 mod types;
 mod v2;
@@ -47,7 +48,8 @@ pub mod testing {
     pub use crate::common::fuzz::FuzzTarget;
     pub use crate::common::memory::LARGE;
     pub use crate::common::status::Status;
-    pub use crate::v3::{messages, refusal_code};
+    pub use crate::v3::refusal_code;
+    pub use crate::v3::wire::messages;
 
     /// The seams, and the state of a thread, which the simulation keeps apart for its threads and processes.
     #[cfg(feature = "test-simulation")]
@@ -62,7 +64,7 @@ pub mod testing {
 
     #[cfg(any(test, feature = "test-fuzz"))]
     pub const FUZZ_TARGETS: &[&[FuzzTarget]] = &[
-        crate::client::discovery::fuzz::TARGETS,
+        crate::net::dns::fuzz::TARGETS,
         crate::compat::auth::fuzz::TARGETS,
         crate::compat::keys::fuzz::TARGETS,
         crate::compat::watch::fuzz::TARGETS,
@@ -70,7 +72,7 @@ pub mod testing {
         crate::net::grpc::connection::fuzz::TARGETS,
         crate::net::grpc::fuzz::TARGETS,
         crate::net::http1::fuzz::TARGETS,
-        crate::net::http2::fuzz::TARGETS,
+        crate::net::grpc::http2::fuzz::TARGETS,
         crate::net::tls::fuzz::TARGETS,
         crate::v2::fuzz::TARGETS,
         crate::v2::keys::fuzz::TARGETS,

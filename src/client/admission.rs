@@ -1,9 +1,19 @@
-//! Limits how many asynchronous calls run at once. The rest wait in a queue and hold only their arguments. A running
-//! call needs timers and far more memory, and a call that expires in the queue costs the server nothing.
+//! Limits how much of a client's work on the background thread runs at once.
+//!
+//! Further asynchronous calls wait in a queue and hold only their arguments. A running call needs timers and far more
+//! memory, and a call that expires in the queue costs the server nothing. `Pacing` lets thousands of registrations load
+//! a cluster like a few.
 
-use tokio::sync::{Semaphore, SemaphorePermit};
+use std::pin::pin;
+use std::time::Duration;
 
-use crate::net::slots::SLOTS_PER_ORIGIN;
+use tokio::sync::{Notify, Semaphore, SemaphorePermit};
+
+use crate::common::backoff::Backoff;
+use crate::common::mutex::Mutex;
+use crate::net::permits::SLOTS_PER_ORIGIN;
+use crate::rt::clock;
+use crate::rt::future::first;
 use crate::rt::lane::admission::AnsweredBy;
 
 /// Native calls share a connection, so that more of them can run than there are slots for connections.
@@ -74,6 +84,50 @@ impl AsyncAdmission {
             Queue::General(answered_by) => (&self.general, answered_by),
             Queue::Native(answered_by) => (&self.native, answered_by),
         }
+    }
+}
+
+const MAX_REQUESTS: usize = 64;
+
+const OUTAGE_PAUSES: Backoff = Backoff::between(Duration::from_millis(20), Duration::from_secs(4));
+
+pub struct Pacing {
+    requests: Semaphore,
+    /// Held by the registration that tries next in an outage.
+    next_try: Semaphore,
+    pauses: Mutex<Backoff>,
+    recovered: Notify,
+}
+
+impl Default for Pacing {
+    fn default() -> Pacing {
+        Pacing {
+            requests: Semaphore::new(MAX_REQUESTS),
+            next_try: Semaphore::new(1),
+            pauses: Mutex::new(OUTAGE_PAUSES),
+            recovered: Notify::new(),
+        }
+    }
+}
+
+impl Pacing {
+    pub async fn permit(&self) -> Option<SemaphorePermit<'_>> {
+        self.requests.acquire().await.ok()
+    }
+
+    /// Lets one registration go on after each pause, and all when one has succeeded.
+    pub async fn wait_in_outage(&self) {
+        let own_turn = async {
+            let _next = self.next_try.acquire().await;
+            let pause = self.pauses.lock().next_pause();
+            clock::sleep(pause).await;
+        };
+        first(pin!(self.recovered.notified()), pin!(own_turn)).await;
+    }
+
+    pub fn on_success(&self) {
+        self.pauses.lock().reset();
+        self.recovered.notify_waiters();
     }
 }
 

@@ -6,32 +6,32 @@ use super::dispatcher::Dispatcher;
 use crate::common::error::{Error, Result};
 use crate::compat;
 use crate::types::role::{Permission, RangePermission, RolePrefixes};
+use crate::v2::auth;
 use crate::v2::call::run_and_decode;
-use crate::v2::{auth_request as request, auth_response as response, user_add};
 
 /// Arguments are validated by v2's rules, whichever protocol is used.
 impl Dispatcher {
     pub async fn auth_enable(self) -> Result<()> {
-        let v2 = |caller| run_and_decode(caller, request::enable(), response::expect_success);
+        let v2 = |caller| run_and_decode(caller, auth::enable_request(), auth::expect_success);
         self.dispatch(v2, |api| Box::pin(compat::auth::enable(api))).await
     }
 
     pub async fn auth_disable(self) -> Result<()> {
-        let v2 = |caller| run_and_decode(caller, request::disable(), response::expect_success);
+        let v2 = |caller| run_and_decode(caller, auth::disable_request(), auth::expect_success);
         self.dispatch(v2, |api| Box::pin(compat::auth::disable(api))).await
     }
 
     pub async fn auth_status(self) -> Result<bool> {
-        let v2 = |caller| run_and_decode(caller, request::status(), response::is_enabled);
+        let v2 = |caller| run_and_decode(caller, auth::status_request(), auth::is_enabled);
         self.dispatch(v2, |api| Box::pin(async move { compat::auth::is_enabled(&api).await })).await
     }
 
     pub async fn auth_user_add(self, user: String, password: String) -> Result<()> {
         self.cluster().secrets.add_temporary(&password);
-        let (get, put) = (request::user_get(&user)?, request::user_put(&user, &password)?);
+        let (get, put) = (auth::user_get_request(&user)?, auth::user_put_request(&user, &password)?);
         let name = user.clone();
         self.dispatch(
-            |caller| Box::pin(user_add::run(caller, name, get, put)),
+            |caller| Box::pin(auth::add_user(caller, name, get, put)),
             |api| Box::pin(compat::auth::users::add(api, user, password)),
         )
         .await
@@ -40,85 +40,79 @@ impl Dispatcher {
     /// Sends one request, which the server refuses if the user does not exist.
     pub async fn auth_user_change_password(self, user: String, password: String) -> Result<()> {
         self.cluster().secrets.add_temporary(&password);
-        let (request, name) = (request::user_change_password(&user, &password)?, user.clone());
-        let v2 = |caller| {
-            run_and_decode(caller, request, move |response, info| response::user_changed(response, info, &name))
-        };
+        let (request, name) = (auth::user_change_password_request(&user, &password)?, user.clone());
+        let v2 =
+            |caller| run_and_decode(caller, request, move |response, info| auth::user_changed(response, info, &name));
         self.dispatch(v2, |api| Box::pin(compat::auth::users::change_password(api, user, password))).await
     }
 
     pub async fn auth_user_remove(self, user: String) -> Result<()> {
-        let request = request::user_remove(&user)?;
-        let v2 = |caller| run_and_decode(caller, request, response::expect_success);
+        let request = auth::user_remove_request(&user)?;
+        let v2 = |caller| run_and_decode(caller, request, auth::expect_success);
         self.dispatch(v2, |api| Box::pin(compat::auth::users::remove(api, user))).await
     }
 
     /// Returns the names of the user's roles.
     pub async fn auth_user_get(self, user: String) -> Result<Vec<String>> {
-        let request = request::user_get(&user)?;
-        let v2 = |caller| run_and_decode(caller, request, response::roles_of_user);
+        let request = auth::user_get_request(&user)?;
+        let v2 = |caller| run_and_decode(caller, request, auth::roles_of_user);
         self.dispatch(v2, |api| Box::pin(compat::auth::users::get(api, user))).await
     }
 
     pub async fn auth_user_list(self) -> Result<Vec<String>> {
-        let v2 = |caller| run_and_decode(caller, request::user_list(), response::users);
+        let v2 = |caller| run_and_decode(caller, auth::user_list_request(), auth::users);
         self.dispatch(v2, |api| Box::pin(compat::auth::users::list(api))).await
     }
 
     pub async fn auth_user_grant(self, user: String, roles: Vec<String>) -> Result<()> {
-        let (request, name) = (request::user_grant(&user, &roles)?, user.clone());
-        let v2 = |caller| {
-            run_and_decode(caller, request, move |response, info| response::user_changed(response, info, &name))
-        };
+        let (request, name) = (auth::user_grant_request(&user, &roles)?, user.clone());
+        let v2 =
+            |caller| run_and_decode(caller, request, move |response, info| auth::user_changed(response, info, &name));
         self.dispatch(v2, |api| Box::pin(compat::auth::users::grant(api, user, roles))).await
     }
 
     pub async fn auth_user_revoke(self, user: String, roles: Vec<String>) -> Result<()> {
-        let (request, name) = (request::user_revoke(&user, &roles)?, user.clone());
-        let v2 = |caller| {
-            run_and_decode(caller, request, move |response, info| response::user_changed(response, info, &name))
-        };
+        let (request, name) = (auth::user_revoke_request(&user, &roles)?, user.clone());
+        let v2 =
+            |caller| run_and_decode(caller, request, move |response, info| auth::user_changed(response, info, &name));
         self.dispatch(v2, |api| Box::pin(compat::auth::users::revoke(api, user, roles))).await
     }
 
     pub async fn auth_role_add(self, role: String) -> Result<()> {
-        let (request, name) = (request::role_add(&role)?, role.clone());
-        let v2 = |caller| {
-            run_and_decode(caller, request, move |response, info| response::role_created(response, info, &name))
-        };
+        let (request, name) = (auth::role_add_request(&role)?, role.clone());
+        let v2 =
+            |caller| run_and_decode(caller, request, move |response, info| auth::role_created(response, info, &name));
         self.dispatch(v2, |api| Box::pin(compat::auth::roles::add(api, role))).await
     }
 
     pub async fn auth_role_remove(self, role: String) -> Result<()> {
-        let request = request::role_remove(&role)?;
-        let v2 = |caller| run_and_decode(caller, request, response::expect_success);
+        let request = auth::role_remove_request(&role)?;
+        let v2 = |caller| run_and_decode(caller, request, auth::expect_success);
         self.dispatch(v2, |api| Box::pin(compat::auth::roles::remove(api, role))).await
     }
 
     pub async fn auth_role_get(self, role: String) -> Result<RolePrefixes> {
-        let request = request::role_get(&role)?;
-        let v2 = |caller| run_and_decode(caller, request, response::prefixes_of_role);
+        let request = auth::role_get_request(&role)?;
+        let v2 = |caller| run_and_decode(caller, request, auth::prefixes_of_role);
         self.dispatch(v2, |api| Box::pin(compat::auth::roles::get(api, role))).await
     }
 
     pub async fn auth_role_list(self) -> Result<Vec<String>> {
-        let v2 = |caller| run_and_decode(caller, request::role_list(), response::roles);
+        let v2 = |caller| run_and_decode(caller, auth::role_list_request(), auth::roles);
         self.dispatch(v2, |api| Box::pin(compat::auth::roles::list(api))).await
     }
 
     pub async fn auth_role_grant(self, role: String, prefixes: Vec<String>, permission: Permission) -> Result<()> {
-        let (request, name) = (request::role_grant(&role, &prefixes, permission)?, role.clone());
-        let v2 = |caller| {
-            run_and_decode(caller, request, move |response, info| response::role_changed(response, info, &name))
-        };
+        let (request, name) = (auth::role_grant_request(&role, &prefixes, permission)?, role.clone());
+        let v2 =
+            |caller| run_and_decode(caller, request, move |response, info| auth::role_changed(response, info, &name));
         self.dispatch(v2, |api| Box::pin(compat::auth::roles::grant(api, role, prefixes, permission))).await
     }
 
     pub async fn auth_role_revoke(self, role: String, prefixes: Vec<String>, permission: Permission) -> Result<()> {
-        let (request, name) = (request::role_revoke(&role, &prefixes, permission)?, role.clone());
-        let v2 = |caller| {
-            run_and_decode(caller, request, move |response, info| response::role_changed(response, info, &name))
-        };
+        let (request, name) = (auth::role_revoke_request(&role, &prefixes, permission)?, role.clone());
+        let v2 =
+            |caller| run_and_decode(caller, request, move |response, info| auth::role_changed(response, info, &name));
         self.dispatch(v2, |api| Box::pin(compat::auth::roles::revoke(api, role, prefixes, permission))).await
     }
 }
@@ -131,20 +125,20 @@ impl Dispatcher {
 
     pub async fn auth_user_add_without_password(self, user: String) -> Result<()> {
         // Refuses a name with which the other calls could not manage the user.
-        request::user_get(&user)?;
+        auth::user_get_request(&user)?;
         compat::auth::users::add_without_password(self.into_native(), user).await
     }
 
     pub async fn auth_role_grant_range(self, role: String, granted: RangePermission) -> Result<()> {
-        compat::auth::ranges::grant(self.into_native(), role_name(role)?, granted).await
+        compat::auth::roles::grant_range(self.into_native(), role_name(role)?, granted).await
     }
 
     pub async fn auth_role_revoke_range(self, role: String, key: Bytes, range_end: Bytes) -> Result<()> {
-        compat::auth::ranges::revoke(self.into_native(), role_name(role)?, key, range_end).await
+        compat::auth::roles::revoke_range(self.into_native(), role_name(role)?, key, range_end).await
     }
 
     pub async fn auth_role_ranges(self, role: String) -> Result<Vec<RangePermission>> {
-        compat::auth::ranges::list(self.into_native(), role_name(role)?).await
+        compat::auth::roles::list_ranges(self.into_native(), role_name(role)?).await
     }
 }
 

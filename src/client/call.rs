@@ -9,7 +9,7 @@ use super::dispatcher::Dispatcher;
 use crate::cluster::Cluster;
 use crate::cluster::call::unless_interrupted;
 use crate::cluster::caller::{Boxed, Caller};
-use crate::cluster::protocol::Protocol;
+use crate::cluster::config::Protocol;
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::ffi::panics;

@@ -1,18 +1,26 @@
-//! `Dispatcher`: one call of a client, before the protocol is chosen.
+//! `Dispatcher`: one call of a client, before the protocol is chosen. Its methods are the operations of the C API, in a
+//! file for each API.
 //!
-//! Its methods are the operations of the C API. They are in `keys.rs`, `members.rs`, `member_list.rs`, `auth.rs`,
-//! `monitoring.rs`, `maintenance.rs` and `sync.rs`; `protocol.rs` chooses between v2 and v3 for them.
+//! The first call detects which of etcd's APIs the cluster serves, and decides for the client's lifetime: v2 and v3 are
+//! separate stores, so a client that switched would silently lose sight of its data.
 
 use std::sync::Arc;
 
-use super::admission::AsyncAdmission;
-use super::lock::Locks;
-use super::registration::Pacing;
+use super::admission::{AsyncAdmission, Pacing};
 use crate::cluster::Cluster;
-use crate::cluster::caller::Caller;
+use crate::cluster::caller::{Boxed, Caller};
+use crate::cluster::config::Protocol;
+use crate::cluster::endpoint::Proof;
+use crate::common::error::{Effect, Error, Outcome, Result};
+use crate::common::log::Level;
+use crate::common::status::Status;
+use crate::rt::clock::UptimeTimers;
 use crate::rt::context::Context;
-use crate::rt::uptime_timers::UptimeTimers;
+use crate::v2::not_served::{may_be_grpc_only, with_protocol_advice};
 use crate::v2::watch::state::WatchState;
+use crate::v3::Api;
+use crate::v3::lock_queue::Locks;
+use crate::v3::probes::ServesV3;
 use crate::{compat, v3};
 
 /// What the calls of a client share besides the cluster.
@@ -29,36 +37,174 @@ pub struct CallState {
 
 #[derive(Clone)]
 pub struct Dispatcher {
-    pub(super) caller: Caller,
-    pub(super) state: Arc<CallState>,
+    pub caller: Caller,
+    pub state: Arc<CallState>,
 }
 
 impl Dispatcher {
-    pub(super) fn cluster(&self) -> &Cluster {
+    pub fn cluster(&self) -> &Cluster {
         &self.caller.cluster
     }
 
     /// See `Caller::with_shared_deadline`.
-    pub(super) fn with_shared_deadline(self) -> Dispatcher {
+    pub fn with_shared_deadline(self) -> Dispatcher {
         Dispatcher { caller: self.caller.with_shared_deadline(), ..self }
     }
 
-    pub(super) fn with_context(&self, context: Option<Context>) -> Dispatcher {
+    pub fn with_context(&self, context: Option<Context>) -> Dispatcher {
         Dispatcher { caller: Caller { context, ..self.caller.clone() }, state: self.state.clone() }
     }
 
     /// For a call that speaks v3 whatever the protocol of the client.
-    pub(super) fn into_native(self) -> v3::Api {
+    pub fn into_native(self) -> v3::Api {
         let api = self.into_v3();
         v3::kv::record_native_call(&api);
         api
     }
 
-    pub(super) fn into_v3(self) -> v3::Api {
+    pub fn into_v3(self) -> v3::Api {
         v3::Api { state: self.state.v3.clone(), caller: self.caller }
     }
 
-    pub(super) fn v3(&self) -> v3::Api {
+    pub fn v3(&self) -> v3::Api {
         self.clone().into_v3()
+    }
+}
+
+impl Dispatcher {
+    /// Runs a call over the API that the cluster serves. If it serves both, v2 is used, because an operator enables v2
+    /// for the data stored there.
+    ///
+    /// The first call goes straight to v2, so detecting v2 costs no extra request. A server without v2 refuses the
+    /// request and changes nothing.
+    pub async fn dispatch<T>(self, v2: impl FnOnce(Caller) -> Boxed<T>, v3: impl FnOnce(Api) -> Boxed<T>) -> Result<T> {
+        self.dispatch_with_effect(Effect::OneShotWrite, v2, v3).await.map(|(value, _)| value)
+    }
+
+    /// Like `dispatch`, for a call whose effect is known. Also returns the outcome of any copy that was sent over v2 to
+    /// a member that did not respond.
+    pub async fn dispatch_with_effect<T>(
+        self,
+        effect: Effect,
+        v2: impl FnOnce(Caller) -> Boxed<T>,
+        v3: impl FnOnce(Api) -> Boxed<T>,
+    ) -> Result<(T, Outcome)> {
+        let sent_once = |value: T| (value, Outcome::NotApplied);
+        match self.cluster().protocol.get() {
+            Protocol::V2 => v2(self.caller).await.map(sent_once),
+            Protocol::V3 => v3(self.into_v3()).await.map(sent_once),
+            Protocol::Auto => {
+                // The v2 and v3 requests share one deadline.
+                let dispatcher = self.with_shared_deadline();
+                let v2_result = v2(dispatcher.caller.clone()).await;
+                let v2_outcome = v2_result.as_ref().err().map_or(Outcome::NotApplied, Error::outcome);
+                match dispatcher.detect_protocol(v2_result.as_ref().err(), effect).await? {
+                    Protocol::V3 if v2_result.is_ok() => Err(protocol_conflict()),
+                    Protocol::V3 => match v3(dispatcher.into_v3()).await {
+                        Ok(value) => Ok((value, v2_outcome)),
+                        Err(error) => Err(error.with_outcome(v2_outcome)),
+                    },
+                    _ => v2_result.map(sent_once),
+                }
+            }
+        }
+    }
+
+    /// Like `dispatch`, for a read that concerns no store. It also tries v3 where it stays uncertain whether v2 is
+    /// served, which decides nothing.
+    pub async fn dispatch_to_either<T>(
+        self,
+        v2: impl FnOnce(Caller) -> Boxed<T>,
+        v3: fn(Api) -> Boxed<T>,
+    ) -> Result<T> {
+        let is_undecided = self.cluster().protocol.get() == Protocol::Auto;
+        let dispatcher = if is_undecided { self.with_shared_deadline() } else { self };
+        let error = match dispatcher.clone().dispatch(v2, v3).await {
+            Err(error) if dispatcher.cluster().protocol.get() == Protocol::Auto && may_be_grpc_only(&error) => error,
+            result => return result,
+        };
+        v3(dispatcher.into_v3()).await.map_err(|_| error)
+    }
+
+    /// Decides the protocol from the result of a first v2 call, and probes v3 if v2 is not served. Returns `Auto` if
+    /// the error is inconclusive, or else the error with advice if setting the protocol may help.
+    pub async fn detect_protocol(&self, error: Option<&Error>, effect: Effect) -> Result<Protocol> {
+        let protocol = &self.cluster().protocol;
+        // A request that another member may have applied over v2 is retried over v3 only if it is safe to resend.
+        let may_retry = |error: &Error| effect.may_resend() || error.outcome() == Outcome::NotApplied;
+        let not_served = match error {
+            Some(error) if error.status() == Status::ApiNotServed && may_retry(error) => error,
+            Some(error) if may_be_grpc_only(error) && !is_v2_refusal(error) => return Err(with_protocol_advice(error)),
+            Some(error) if !is_v2_refusal(error) => return Ok(Protocol::Auto),
+            _ => return Ok(protocol.decide(Protocol::V2)),
+        };
+        if protocol.get() != Protocol::Auto {
+            return Ok(protocol.get());
+        }
+        match self.v3().run(&ServesV3).await {
+            Err(error) if !is_v3_refusal(&error) => return Err(neither_api_served(not_served, error)),
+            _ => {}
+        }
+        let settled = protocol.decide(Protocol::V3);
+        self.restore_health(not_served);
+        let text = format!("this client speaks etcd v3 from now on: {}", not_served.message());
+        self.cluster().config.log.write(Level::Info, &text);
+        Ok(settled)
+    }
+
+    /// Marks the endpoints that only refused v2 as healthy, so that calls can start there immediately.
+    fn restore_health(&self, error: &Error) {
+        let errors = if error.list().is_empty() { std::slice::from_ref(error) } else { error.list() };
+        let refused = errors.iter().filter(|error| error.status() == Status::ApiNotServed);
+        let origins: Vec<&str> = refused.filter_map(Error::endpoint).collect();
+        for endpoint in self.cluster().ring.current().list() {
+            if origins.contains(&&*endpoint.origin().to_string()) {
+                endpoint.health().record_response(Proof::Alive);
+            }
+        }
+    }
+}
+
+/// Whether the error is a refusal by etcd's v2 API, which proves that the API is served.
+fn is_v2_refusal(error: &Error) -> bool {
+    match error.status() {
+        Status::Api | Status::Auth | Status::Members => error.server().is_some(),
+        _ => false,
+    }
+}
+
+/// Whether the error is a refusal by etcd's v3 API, such as an authentication failure.
+fn is_v3_refusal(error: &Error) -> bool {
+    matches!(error.status(), Status::Api | Status::Auth)
+}
+
+/// Passes an interruption through. Otherwise reports the missing v2 API first, as the more useful fact.
+fn neither_api_served(not_served: &Error, error: Error) -> Error {
+    if error.status().is_interruption() {
+        return error;
+    }
+    let text = format!("{}; and v3 cannot be reached either: {}", not_served.message(), error.message());
+    not_served.with_message(text)
+}
+
+/// The error when two first calls race: this one reached a member that serves v2, but the other has chosen v3.
+fn protocol_conflict() -> Error {
+    let text = "this call was carried out over v2, while another one found that the cluster speaks v3, which this client keeps to \
+                from now on: repeat it";
+    Error::new(Status::ApiNotServed, text).with_outcome(Outcome::MaybeApplied)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::cluster::config::Decision;
+
+    #[test]
+    fn the_first_word_counts() {
+        let undecided = Decision::new(Protocol::Auto);
+        assert_eq!(undecided.get(), Protocol::Auto);
+        assert_eq!(undecided.decide(Protocol::V3), Protocol::V3);
+        assert_eq!(undecided.decide(Protocol::V2), Protocol::V3);
+        assert_eq!(Decision::new(Protocol::V2).decide(Protocol::V3), Protocol::V2, "as it was configured");
     }
 }

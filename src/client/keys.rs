@@ -8,7 +8,7 @@ use super::call::Call;
 use super::dispatcher::Dispatcher;
 use crate::cluster::call::Answered;
 use crate::cluster::caller::{Boxed, Caller};
-use crate::cluster::protocol::Protocol;
+use crate::cluster::config::Protocol;
 use crate::common::error::{Effect, Outcome, Result};
 use crate::rt::lane::admission::AnsweredBy;
 use crate::types::key_path;

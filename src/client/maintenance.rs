@@ -5,8 +5,8 @@ use std::sync::Arc;
 use super::dispatcher::Dispatcher;
 use super::sync::endpoint_for;
 use crate::cluster::caller::Destination;
+use crate::cluster::config::Protocol;
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::protocol::Protocol;
 use crate::cluster::ring::Endpoints;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
@@ -14,32 +14,33 @@ use crate::net::url::Url;
 use crate::rt::context::Context;
 use crate::types::maintenance::{Alarm, KvHash, MemberStatus};
 use crate::types::member::parse_id;
-use crate::v3::maintenance::{MoveLeader, Recipient, alarms, member};
+use crate::v3::maintenance;
+use crate::v3::maintenance::{MoveLeader, Recipient};
 
 impl Dispatcher {
     pub async fn member_status(self, endpoint: Option<String>) -> Result<MemberStatus> {
-        member::status(self.recipient(endpoint.as_deref())?).await
+        maintenance::status(self.recipient(endpoint.as_deref())?).await
     }
 
     pub async fn hash_kv(self, endpoint: Option<String>, revision: i64) -> Result<KvHash> {
         if revision < 0 {
             return Err(Error::invalid_argument("revision", "is negative; 0 means the newest"));
         }
-        member::hash_kv(self.recipient(endpoint.as_deref())?, revision).await
+        maintenance::hash_kv(self.recipient(endpoint.as_deref())?, revision).await
     }
 
     pub async fn defragment(mut self, endpoint: String) -> Result<()> {
         // A context without a deadline replaces the request timeout.
         self.caller.context.get_or_insert_with(|| Context::new(None));
-        member::defragment(self.recipient(Some(&endpoint))?).await
+        maintenance::defragment(self.recipient(Some(&endpoint))?).await
     }
 
     pub async fn alarms(self) -> Result<Vec<Alarm>> {
-        alarms::list(&self.recipient(None)?).await
+        maintenance::list_alarms(&self.recipient(None)?).await
     }
 
     pub async fn disarm(self, id: Option<String>, kind: Option<i32>) -> Result<()> {
-        alarms::disarm(&self.recipient(None)?, id.as_deref().map(member_id).transpose()?, kind).await
+        maintenance::disarm(&self.recipient(None)?, id.as_deref().map(member_id).transpose()?, kind).await
     }
 
     pub async fn move_leader(self, id: String) -> Result<()> {

@@ -3,15 +3,15 @@
 use super::dispatcher::Dispatcher;
 use crate::common::error::{Error, Result};
 use crate::compat;
+use crate::types::member;
 use crate::types::member::Member;
-use crate::types::peer_url;
 use crate::v2::call::run_and_decode;
-use crate::v2::{members_request as request, members_response as response};
+use crate::v2::members;
 
 impl Dispatcher {
     pub async fn members_list(self) -> Result<Vec<Member>> {
         self.dispatch_to_either(
-            |caller| run_and_decode(caller, request::list(), response::list),
+            |caller| run_and_decode(caller, members::list_request(), members::list),
             |api| Box::pin(compat::members::list(api)),
         )
         .await
@@ -19,16 +19,17 @@ impl Dispatcher {
 
     pub async fn members_add(self, peer_url: String) -> Result<Member> {
         // Arguments are validated in the same way for both protocols.
-        let (request, peer_urls) = (request::add(&peer_url)?, peer_url::canonical("peer_url", [&*peer_url])?);
+        let (request, peer_urls) =
+            (members::add_request(&peer_url)?, member::canonical_peer_urls("peer_url", [&*peer_url])?);
         self.dispatch(
-            |caller| run_and_decode(caller, request, response::added),
+            |caller| run_and_decode(caller, request, members::added),
             |api| Box::pin(compat::members::add(api, peer_urls, false)),
         )
         .await
     }
 
     pub async fn members_add_learner(self, peer_url: String) -> Result<Member> {
-        compat::members::add(self.into_native(), peer_url::canonical("peer_url", [&*peer_url])?, true).await
+        compat::members::add(self.into_native(), member::canonical_peer_urls("peer_url", [&*peer_url])?, true).await
     }
 
     pub async fn members_promote(self, id: String) -> Result<()> {
@@ -39,19 +40,19 @@ impl Dispatcher {
     }
 
     pub async fn members_remove(self, id: String) -> Result<()> {
-        let request = request::remove(&id)?;
+        let request = members::remove_request(&id)?;
         self.dispatch(
-            |caller| run_and_decode(caller, request, response::removed),
+            |caller| run_and_decode(caller, request, members::removed),
             |api| Box::pin(compat::members::remove(api, id)),
         )
         .await
     }
 
     pub async fn members_update(self, id: String, peer_urls: Vec<String>) -> Result<()> {
-        let request = request::update(&id, &peer_urls)?;
-        let peer_urls = peer_url::canonical("peer_urls", peer_urls.iter().map(String::as_str))?;
+        let request = members::update_request(&id, &peer_urls)?;
+        let peer_urls = member::canonical_peer_urls("peer_urls", peer_urls.iter().map(String::as_str))?;
         self.dispatch(
-            |caller| run_and_decode(caller, request, response::updated),
+            |caller| run_and_decode(caller, request, members::updated),
             |api| Box::pin(compat::members::update(api, id, peer_urls)),
         )
         .await
@@ -59,7 +60,7 @@ impl Dispatcher {
 
     pub async fn members_leader(self) -> Result<Member> {
         self.dispatch_to_either(
-            |caller| run_and_decode(caller, request::leader(), response::leader),
+            |caller| run_and_decode(caller, members::leader_request(), members::leader),
             |api| Box::pin(async move { compat::members::leader(&api, &api.caller.all_endpoints()).await }),
         )
         .await

@@ -1,39 +1,31 @@
-//! The client's operations, as `capi` calls them. This folder chooses the protocol of a call (`v2`, or `compat` on v3)
-//! and the thread that runs it. It also owns the client's lifetime. Retries and deadlines are in `cluster`.
+//! The client's operations, as `capi` and `recipes` call them. This folder chooses the protocol of a call (`v2`, or
+//! `compat` on v3) and the thread that runs it. It also owns the client's lifetime. Retries and deadlines are in
+//! `cluster`.
 //!
-//! Main types: `Client` (owns the cluster, the lanes and the threads), `Dispatcher` (one call before its protocol is
-//! chosen; its methods are the operations) and `Watcher` (a watch and its queue of events).
+//! Main types: `Client` (owns the cluster, the lanes and the threads), `Call` (an operation with its arguments) and
+//! `Dispatcher` (a running call before its protocol is chosen; its methods are the operations).
 //!
-//! Start reading at `mod.rs`: `Client::keys` is the path of a blocking get, and `Client::close` is the shutdown.
-//! `protocol.rs` chooses between v2 and v3. `futures.rs` starts asynchronous calls, and `admission.rs` limits how many
-//! run at once. `dispatcher.rs` lists the files that hold the operations. `sync.rs` and `auto_sync.rs` update the
-//! endpoints from the member list, and `discovery/mod.rs` finds them in DNS. Watches begin in `watcher/mod.rs`.
+//! Start reading at `call.rs`, which has the two ways to run a call. `admission.rs` limits how many run at once, and
+//! `dispatcher.rs` chooses between v2 and v3. `Client::close` is the shutdown, and `cleanup.rs` removes from etcd what
+//! the application has given up. `sync.rs` and `auto_sync.rs` update the endpoints from the member list, and
+//! `discovery.rs` finds them in DNS. Watches begin in `watcher/mod.rs`.
 #![forbid(unsafe_code)]
 
-mod admission;
+pub mod admission;
 mod auth;
 mod auto_sync;
 pub mod call;
+pub(super) mod cleanup;
 pub mod discovery;
 pub mod dispatcher;
-pub mod keep_alive;
 pub mod keys;
 pub mod kv;
-pub mod kv_watcher;
-pub mod lock;
 mod maintenance;
-mod member_list;
 mod members;
-pub mod mirror;
 mod monitoring;
 mod probe;
-mod protocol;
 mod reachability;
-pub mod registration;
-pub mod scan;
-pub mod session;
 mod snapshot;
-mod snapshot_file;
 mod sync;
 pub mod watcher;
 
@@ -41,18 +33,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use self::auto_sync::AutoSync;
+use self::cleanup::Cleanups;
 use self::dispatcher::{CallState, Dispatcher};
 use self::probe::{ClusterIdProbe, MemberProbe};
-use self::session::cleanup;
-use self::session::cleanup::Cleanups;
 use crate::cluster::Cluster;
 use crate::cluster::caller::Caller;
-use crate::cluster::config::Config;
-use crate::cluster::protocol::Protocol;
+use crate::cluster::config::{Config, Protocol};
+use crate::common::error;
 use crate::common::error::{Error, Result};
 use crate::common::log::Level;
 use crate::common::metrics::Metrics;
-use crate::common::short_list;
 use crate::common::status::Status;
 use crate::net::pool::Pool;
 use crate::rt::background::Background;
@@ -64,8 +54,8 @@ use crate::rt::wait_group::{OwnedWaitGuard, WaitGroup, WaitGuard};
 use crate::rt::{callback, clock, lane};
 
 pub struct Client {
-    cluster: Arc<Cluster>,
-    state: Arc<CallState>,
+    pub cluster: Arc<Cluster>,
+    pub state: Arc<CallState>,
     lanes: Arc<Lanes<Pool>>,
     background: Background<Pool>,
     running: Arc<WaitGroup>,
@@ -97,12 +87,12 @@ impl Client {
     }
 
     /// For a task that goes on beside the application's calls.
-    fn background_dispatcher(&self, pool: Arc<Pool>) -> Dispatcher {
+    pub fn background_dispatcher(&self, pool: Arc<Pool>) -> Dispatcher {
         Dispatcher { caller: Caller::new(self.cluster.clone(), pool, None).unbounded(), state: self.state.clone() }
     }
 
     /// Starts a task on the background thread. A task that runs until the client is dropped must not hold the client.
-    fn spawn<F: Future<Output = ()> + Send + 'static>(&self, task: impl FnOnce(Arc<Pool>) -> F) -> Result<()> {
+    pub fn spawn<F: Future<Output = ()> + Send + 'static>(&self, task: impl FnOnce(Arc<Pool>) -> F) -> Result<()> {
         self.background.spawn(task)?;
         self.start_lane_cleanup();
         Ok(())
@@ -134,11 +124,11 @@ impl Client {
     }
 
     /// Like `poison`, for tasks that must not hold the client.
-    fn shared_poison(&self) -> Arc<Poison> {
+    pub fn shared_poison(&self) -> Arc<Poison> {
         self.cluster.poison.clone()
     }
 
-    fn cluster(&self) -> &Arc<Cluster> {
+    pub fn cluster(&self) -> &Arc<Cluster> {
         &self.cluster
     }
 
@@ -170,12 +160,12 @@ impl Client {
         self.cluster
             .config
             .log
-            .write(Level::Info, &format!("endpoints are now {}", short_list::join(&self.endpoints(), ", ")));
+            .write(Level::Info, &format!("endpoints are now {}", error::short_list(&self.endpoints(), ", ")));
         Ok(())
     }
 
     /// Registers a blocking call. `close` waits until the guard is dropped.
-    fn enter(&self) -> Result<WaitGuard<'_>> {
+    pub fn enter(&self) -> Result<WaitGuard<'_>> {
         // Entered before the check, so that either `close` waits for this call or the call sees the close.
         let entered = self.running.enter();
         self.ensure_open()?;
@@ -183,13 +173,13 @@ impl Client {
     }
 
     /// Like `enter`, for an asynchronous call.
-    fn enter_async(&self) -> Result<OwnedWaitGuard> {
+    pub fn enter_async(&self) -> Result<OwnedWaitGuard> {
         let entered = self.running.enter_owned();
         self.ensure_open()?;
         Ok(entered)
     }
 
-    fn ensure_open(&self) -> Result<()> {
+    pub fn ensure_open(&self) -> Result<()> {
         match self.cluster.closed.is_closed() {
             true => Err(Error::new(Status::Closed, "the client was closed")),
             false => Ok(()),

@@ -5,17 +5,17 @@ use std::sync::Arc;
 use super::dispatcher::Dispatcher;
 use super::sync::no_leader;
 use crate::cluster::caller::{Boxed, Destination};
+use crate::cluster::config::Protocol;
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::protocol::Protocol;
 use crate::cluster::ring::Endpoints;
 use crate::cluster::unavailable::unwrap_single_error;
 use crate::common::error::{Error, Result};
 use crate::common::redacted_url;
 use crate::common::status::Status;
 use crate::net::url::Url;
+use crate::types::maintenance::ServerVersion;
 use crate::types::value::Value;
-use crate::types::version::ServerVersion;
-use crate::v2::stats::Kind;
+use crate::v2::monitoring::StatsKind;
 use crate::v3::procedure::Procedure;
 use crate::{v2, v3};
 
@@ -23,17 +23,14 @@ impl Dispatcher {
     /// Fetches the versions of the responding server and of its cluster.
     pub async fn version(self) -> Result<ServerVersion> {
         let dispatcher = self.with_shared_deadline();
-        let error = match v2::call::run(&dispatcher.caller, v2::version::request()).await {
-            Ok(answered) => match v2::version::decode(&answered.response, &answered.endpoint) {
+        let error = match v2::call::run(&dispatcher.caller, v2::monitoring::version_request()).await {
+            Ok(answered) => match v2::monitoring::decode_version(&answered.response, &answered.endpoint) {
                 Ok(version) => return Ok(version),
                 Err(error) => answered.annotate(error),
             },
             Err(error) => error,
         };
-        dispatcher
-            .fall_back_to_grpc(error, &dispatcher.caller.all_endpoints(), &v3::maintenance::Version)
-            .await?
-            .try_into()
+        dispatcher.fall_back_to_grpc(error, &dispatcher.caller.all_endpoints(), &v3::probes::Version).await?.try_into()
     }
 
     /// Checks the health of `endpoint`, or of the first endpoint that responds if it is None.
@@ -42,11 +39,12 @@ impl Dispatcher {
         let destination =
             endpoint.map_or_else(|| Ok(self.caller.all_endpoints()), |url| self.single_destination(&url))?;
         let dispatcher = self.with_shared_deadline();
-        let error = match v2::call::run_at(&dispatcher.caller, destination.clone(), v2::health::request()).await {
-            Ok(answered) => return v2::health::decode(&answered),
-            Err(error) => error,
-        };
-        match dispatcher.fall_back_to_grpc(error, &destination, &v3::maintenance::Health).await {
+        let error =
+            match v2::call::run_at(&dispatcher.caller, destination.clone(), v2::monitoring::health_request()).await {
+                Ok(answered) => return v2::monitoring::decode_health(&answered),
+                Err(error) => error,
+            };
+        match dispatcher.fall_back_to_grpc(error, &destination, &v3::probes::Health).await {
             Ok(value) => value.try_into(),
             Err(error) if is_single => Err(unwrap_single_error(error)),
             Err(error) => Err(error),
@@ -82,7 +80,7 @@ impl Dispatcher {
 
     /// Fetches the JSON of `/v2/stats`.
     pub async fn stats(self, kind: String) -> Result<String> {
-        let kind = Kind::parse(&kind).ok_or_else(|| {
+        let kind = StatsKind::parse(&kind).ok_or_else(|| {
             Error::invalid_argument("kind", format_args!("'{kind}' is none of \"self\", \"store\" and \"leader\""))
         })?;
         let state = self.state.clone();
@@ -90,18 +88,18 @@ impl Dispatcher {
         self.dispatch(v2, |_| Box::pin(async { Err(stats_unsupported()) })).await
     }
 
-    async fn stats_over_v2(self, kind: Kind) -> Result<String> {
+    async fn stats_over_v2(self, kind: StatsKind) -> Result<String> {
         let dispatcher = self.with_shared_deadline();
-        let mut answered = v2::call::run(&dispatcher.caller, v2::stats::request(kind)).await?;
-        if v2::stats::is_not_leader(kind, &answered) {
+        let mut answered = v2::call::run(&dispatcher.caller, v2::monitoring::stats_request(kind)).await?;
+        if v2::monitoring::is_not_leader(kind, &answered) {
             let destination = dispatcher.leader_destination().await?;
-            answered = v2::call::run_at(&dispatcher.caller, destination, v2::stats::request(kind)).await?;
-            if v2::stats::is_not_leader(kind, &answered) {
+            answered = v2::call::run_at(&dispatcher.caller, destination, v2::monitoring::stats_request(kind)).await?;
+            if v2::monitoring::is_not_leader(kind, &answered) {
                 let text = format!("{} is not the leader any more; try again", answered.endpoint);
                 return Err(no_leader(Error::new(Status::NoLeader, text).at(&answered.endpoint)));
             }
         }
-        v2::stats::decode(&answered).map_err(|error| answered.annotate(error))
+        v2::monitoring::decode_stats(&answered).map_err(|error| answered.annotate(error))
     }
 
     /// Finds the client's endpoints that belong to the leader.

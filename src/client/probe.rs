@@ -5,13 +5,13 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use crate::cluster::caller::Caller;
+use crate::cluster::config::Protocol;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::member_check::Probe;
-use crate::cluster::protocol::Protocol;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
+use crate::net::cluster_check::ClusterIdQuery;
 use crate::net::cluster_id::ClusterId;
-use crate::net::cluster_id_query::ClusterIdQuery;
 use crate::net::grpc::channel::Channel;
 use crate::net::grpc::error::ConnectionError;
 use crate::net::message::Request;
@@ -47,13 +47,13 @@ impl MemberProbe {
     /// Returns None if the user lacks the permission for a v2 read.
     async fn read_once(&self, caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<Option<u64>> {
         if self.uses_v2(caller) {
-            let read = v2::one_member::read_with_quorum(caller, endpoint, timeout).await;
+            let read = v2::call::read_with_quorum(caller, endpoint, timeout).await;
             let is_inconclusive = read.as_ref().map_or_else(may_lack_v2, |index| *index == Some(0));
             if !(is_inconclusive && self.has_native_calls()) {
                 return read;
             }
         }
-        let revision = v3::one_member::read_with_quorum(&self.v3(caller), endpoint, timeout).await?;
+        let revision = v3::probes::read_with_quorum(&self.v3(caller), endpoint, timeout).await?;
         // A v2 watch would take the revision for an index of its own store.
         Ok(Some(if caller.cluster.protocol.get() == Protocol::V3 { revision } else { 0 }))
     }
@@ -77,7 +77,7 @@ impl Probe for MemberProbe {
                 let share = remaining.min(RESEND_AFTER);
                 match self.read_once(caller, endpoint, share).await {
                     Ok(Some(index)) => return Ok(index),
-                    Ok(None) => return v2::one_member::check_health(caller, endpoint, remaining).await.map(|()| 0),
+                    Ok(None) => return v2::call::check_health(caller, endpoint, remaining).await.map(|()| 0),
                     Err(error) if error.status() == Status::Timeout && remaining > share => remaining -= share,
                     Err(error) => return Err(error),
                 }
@@ -93,12 +93,12 @@ impl Probe for MemberProbe {
     ) -> BoxFuture<'a, Result<()>> {
         Box::pin(async move {
             if self.uses_v2(caller) {
-                match v2::one_member::send(caller, endpoint, &v2::version::request(), timeout).await {
+                match v2::call::send(caller, endpoint, &v2::monitoring::version_request(), timeout).await {
                     Err(error) if may_lack_v2(&error) && self.has_native_calls() => {}
                     result => return result.map(drop),
                 }
             }
-            v3::one_member::is_alive(&self.v3(caller), endpoint, timeout).await
+            v3::probes::is_alive(&self.v3(caller), endpoint, timeout).await
         })
     }
 }
@@ -107,17 +107,14 @@ pub struct ClusterIdProbe;
 
 impl ClusterIdQuery for ClusterIdProbe {
     fn http_request(&self) -> Request {
-        v2::members_request::list()
+        v2::members::list_request()
     }
 
     fn in_response(&self, message: &[u8]) -> Option<ClusterId> {
-        v3::cluster_id::in_response(message)
+        v3::probes::cluster_id_in(message)
     }
 
-    fn send_grpc(
-        &self,
-        channel: Arc<Channel>,
-    ) -> BoxFuture<'static, std::result::Result<Option<ClusterId>, ConnectionError>> {
-        Box::pin(v3::cluster_id::fetch(channel))
+    fn send_grpc(&self, channel: Arc<Channel>) -> BoxFuture<'static, Result<Option<ClusterId>, ConnectionError>> {
+        Box::pin(v3::probes::fetch_cluster_id(channel))
     }
 }

@@ -8,9 +8,9 @@ use std::time::Duration;
 use super::Client;
 use super::dispatcher::Dispatcher;
 use crate::cluster::call::unless_interrupted;
+use crate::cluster::config::Protocol;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::member_check;
-use crate::cluster::protocol::Protocol;
 use crate::cluster::unavailable::cluster_unavailable;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
@@ -112,6 +112,6 @@ async fn probe(dispatcher: &Dispatcher, asks_all: bool) -> Result<()> {
 /// Ends the other probes.
 struct Reached;
 
-async fn failure_of(dispatcher: &Dispatcher, endpoint: &Endpoint) -> std::result::Result<Error, Reached> {
+async fn failure_of(dispatcher: &Dispatcher, endpoint: &Endpoint) -> Result<Error, Reached> {
     member_check::check_without_lock(&dispatcher.caller, endpoint, PROBE_TIMEOUT).await.err().ok_or(Reached)
 }

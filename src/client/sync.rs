@@ -1,23 +1,26 @@
-//! Sync replaces the endpoints with those that the cluster advertises. The configured ones remain as a last resort.
+//! Sync replaces the endpoints with those that the cluster advertises, over either API. The configured ones remain as a
+//! last resort.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::dispatcher::Dispatcher;
-use super::member_list::MemberList;
 use crate::cluster::call;
+use crate::cluster::call::Answered;
 use crate::cluster::caller::{Boxed, Destination};
-use crate::cluster::config::SelectionMode;
+use crate::cluster::config::{Protocol, SelectionMode};
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::protocol::Protocol;
 use crate::cluster::ring::Endpoints;
-use crate::common::error::{Error, Result};
+use crate::common::error::{Effect, Error, Result};
 use crate::common::log::{Level, Log};
 use crate::common::status::Status;
 use crate::common::{random, redacted_url};
+use crate::net::cluster_id::ClusterId;
 use crate::net::url::Url;
 use crate::rt::clock;
 use crate::rt::context::{Context, within};
+use crate::v2::failure::RequestInfo;
+use crate::{compat, v2};
 
 /// How long a sync tries to reach advertised endpoints before it pins the one that returned the member list.
 const MAX_REACH_TIMEOUT: Duration = Duration::from_secs(2);
@@ -182,7 +185,7 @@ pub(super) fn endpoint_for(
     list: &MemberList,
     configured: &[Arc<Endpoint>],
     current: &[Arc<Endpoint>],
-) -> std::result::Result<Arc<Endpoint>, String> {
+) -> Result<Arc<Endpoint>, String> {
     let is_source_encrypted = matches!(list.endpoint.split_once("://"), Some(("https" | "unixs", _)));
     let endpoint = Url::parse_lenient(url)?;
     let endpoint = if is_source_encrypted { endpoint.default_to_https() } else { endpoint };
@@ -227,10 +230,73 @@ fn reach_timeout(context: Option<&Context>) -> Duration {
     left.map_or(MAX_REACH_TIMEOUT, |left| MAX_REACH_TIMEOUT.min(left / 2))
 }
 
+/// The member list as one member reports it.
+#[derive(Debug)]
+pub struct MemberList {
+    /// The endpoint that returned the list.
+    pub endpoint: Arc<str>,
+    /// In the server's order.
+    pub client_urls: Vec<String>,
+    pub cluster: Option<ClusterId>,
+}
+
+impl MemberList {
+    pub fn is_from_other_cluster(&self, other: &MemberList) -> bool {
+        self.cluster.is_some() && other.cluster.is_some() && self.cluster != other.cluster
+    }
+}
+
+impl Dispatcher {
+    pub async fn member_list_at(&self, protocol: Protocol, destination: Destination) -> Result<MemberList> {
+        if protocol == Protocol::V3 {
+            let Answered { response: answer, endpoint, .. } =
+                compat::members::list_at(&self.v3(), &destination).await?;
+            // A learner refuses almost all requests.
+            let members = answer.members.into_iter().filter(|member| !member.is_learner);
+            let client_urls = client_urls(members.map(|member| member.client_urls), &endpoint)?;
+            let cluster = answer.header.and_then(|header| ClusterId::new(header.cluster_id));
+            return Ok(MemberList { endpoint, client_urls, cluster });
+        }
+        let answered = v2::call::run_at(&self.caller, destination, v2::members::list_request()).await?;
+        let members = match v2::members::list(&answered.response, request_info(&answered)) {
+            Ok(members) => members,
+            Err(error) => return Err(answered.annotate(error)),
+        };
+        let client_urls = client_urls(members.into_iter().map(|member| member.client_urls), &answered.endpoint)?;
+        let cluster = ClusterId::from_headers(&answered.response.headers);
+        Ok(MemberList { endpoint: answered.endpoint, client_urls, cluster })
+    }
+
+    /// Fetches the client URLs of the leader.
+    pub async fn leader_at(&self, protocol: Protocol, destination: Destination) -> Result<Vec<String>> {
+        if protocol == Protocol::V3 {
+            return Ok(compat::members::leader(&self.v3(), &destination).await?.client_urls);
+        }
+        let answered = v2::call::run_at(&self.caller, destination, v2::members::leader_request()).await?;
+        let leader = v2::members::leader(&answered.response, request_info(&answered));
+        leader.map(|leader| leader.client_urls).map_err(|error| answered.annotate(error))
+    }
+}
+
+/// Collects the URLs. Their number is limited, because each becomes an endpoint.
+fn client_urls(members: impl Iterator<Item = Vec<String>>, endpoint: &str) -> Result<Vec<String>> {
+    const MAX_URLS: usize = 1000;
+    let urls: Vec<String> = members.flatten().take(MAX_URLS + 1).collect();
+    if urls.len() <= MAX_URLS {
+        return Ok(urls);
+    }
+    let text = format!("{endpoint} lists more than {MAX_URLS} URLs for clients, which no cluster has; is it etcd?");
+    Err(Error::new(Status::TooLarge, text).at(endpoint))
+}
+
+fn request_info(answered: &Answered) -> RequestInfo<'_> {
+    RequestInfo { endpoint: &answered.endpoint, effect: Effect::Read }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::common::credentials::Credentials;
+    use crate::common::secrets::Credentials;
     use crate::net::cluster_id::ClusterId;
 
     fn configured(urls: &[&str]) -> Vec<Arc<Endpoint>> {
@@ -317,5 +383,12 @@ mod tests {
         assert_eq!(clusters(&first), [None, old]);
         assert!(Arc::ptr_eq(&listed_by(old, &first)[1], &first[1]), "what is known of it is kept");
         assert_eq!(clusters(&listed_by(new, &first)), [None, new], "a cluster that was made anew in the same places");
+    }
+
+    #[test]
+    fn a_list_of_members_that_no_cluster_has_makes_no_endpoints() {
+        let members = |count| (0..count).map(|number| vec![format!("http://h:{number}"), "http://h".to_owned()]);
+        assert_eq!(client_urls(members(500), "http://h").expect("many").len(), 1000);
+        assert_eq!(client_urls(members(501), "http://h").expect_err("too many").status(), Status::TooLarge);
     }
 }

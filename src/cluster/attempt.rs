@@ -1,14 +1,29 @@
-//! What a protocol implements to run a call at one endpoint, and the four ways in which that can fail.
+//! An attempt runs a call at one endpoint. Each protocol implements it, and it can fail in four ways.
+//!
+//! `run_attempts` drives those of one call. After a failure it tries the next endpoint, if the request may be resent.
+//! If an endpoint is slow it hedges: it also tries the next one, and the first response wins. Of a write that must not
+//! be sent twice, the first attempt that sends it wins. `failover.rs` makes the decisions; this file polls the futures
+//! and the timer.
 
-use std::time::Duration;
+use std::pin::{Pin, pin};
+use std::sync::Arc;
+use std::task::{Context, Poll};
+use std::time::{Duration, Instant};
 
-use super::endpoint::Endpoint;
-use super::health::Proof;
-use crate::common::error::{Effect, Error};
+use super::call_log::{CallLog, VisitNumber};
+use super::early_attempt::EarlyAttempt;
+use super::endpoint::{Endpoint, Proof};
+use super::failover::{Alive, AttemptResult, Failover, Limits, NextAttempt, OnResult, OnTimeout};
+use super::ring::Round;
+use crate::common::error::{Effect, Error, Result};
+use crate::common::log::Log;
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
 use crate::net::message::Failure;
 use crate::net::progress::Progress;
+use crate::rt::clock;
+use crate::rt::clock::Timeout;
+use crate::rt::future::boxed_cold;
 
 /// How an attempt failed. This decides whether the call may be retried at the next endpoint.
 #[derive(Debug, Clone)]
@@ -74,5 +89,173 @@ pub trait Attempt: Sync {
         _timeout: Duration,
     ) -> impl Future<Output = Result<(), Error>> + Send + 'a {
         std::future::ready(Ok(()))
+    }
+}
+
+/// Tries endpoints until one responds. Returns the response and that endpoint.
+pub async fn run_attempts<'r, A: Attempt>(
+    attempt: &A,
+    early: Option<&EarlyAttempt>,
+    round: &mut Round<'r>,
+    limits: &Limits,
+    call_log: &mut CallLog<'r>,
+    log: &Log,
+) -> Result<(A::Response, Arc<Endpoint>)> {
+    let run_attempt = |(number, endpoint, progress): NextAttempt<'r>, budget: Budget| async move {
+        let result = attempt.run(endpoint, &budget, &progress).await;
+        AttemptResult { number, progress, result }
+    };
+    let first = pin!(None);
+    let mut attempts = Attempts::new(first, !call_log.effect().may_resend());
+    let mut alarm: Option<(Instant, Timeout)> = None;
+    let check_alive = |number: VisitNumber, endpoint: &'r Arc<Endpoint>, timeout: Duration| {
+        boxed_cold(move || async move {
+            let alive = attempt.is_alive(endpoint, timeout).await;
+            (number, alive)
+        })
+    };
+    let mut alive_check: Option<(VisitNumber, _)> = None;
+    let mut failover = Failover::new(attempt, round, limits, call_log, log);
+    let mut next_attempt = match early {
+        Some(early) => failover.adopt(early),
+        None => failover.next_attempt(),
+    };
+    loop {
+        if let Some(next_attempt) = next_attempt.take() {
+            let label =
+                Label { number: next_attempt.0, progress: attempts.is_one_shot.then(|| next_attempt.2.clone()) };
+            attempts.begin(label, run_attempt(next_attempt, failover.budget()));
+        }
+        let at = failover.alarm();
+        if alarm.as_ref().map(|(at, _)| *at) != at {
+            alarm = at.map(|at| (at, clock::start_timeout(at.saturating_duration_since(clock::now()))));
+        }
+        let event = std::future::poll_fn(|context| {
+            if let Poll::Ready(event) = attempts.poll(context) {
+                return Poll::Ready(event);
+            }
+            if let Some(checked) = poll_if_any(&mut alive_check, context) {
+                return checked.map(Event::AliveChecked);
+            }
+            match &mut alarm {
+                Some((_, alarm)) => Pin::new(alarm).poll(context).map(|()| Event::Alarm),
+                None => Poll::Pending,
+            }
+        });
+        match event.await {
+            Event::Finished(finished) => {
+                // An endpoint that has responded or failed needs no liveness check.
+                alive_check.take_if(|(checked, _)| *checked == finished.number);
+                match failover.on_result(finished)? {
+                    OnResult::Answered(response, endpoint) => return Ok((response, endpoint.clone())),
+                    OnResult::Start(next) => next_attempt = Some(next),
+                    OnResult::Wait => {}
+                }
+            }
+            Event::Sent(number) => {
+                alive_check = None;
+                attempts.cancel(|other| other != number);
+                failover.on_sent(number);
+            }
+            Event::Alarm => match failover.on_timeout() {
+                OnTimeout::Start(next) => next_attempt = Some(next),
+                OnTimeout::CheckAlive(number, endpoint, timeout) => {
+                    alive_check = Some((number, check_alive(number, endpoint, timeout)));
+                }
+                OnTimeout::Wait => {}
+            },
+            Event::AliveChecked((number, alive)) => {
+                alive_check = None;
+                if failover.on_alive_check(number, alive)? == Alive::No {
+                    attempts.cancel(|other| other == number);
+                }
+            }
+            Event::AllFailed => return Err(failover.all_failed()),
+        }
+    }
+}
+
+fn poll_if_any<F: Future>(
+    alive_check: &mut Option<(VisitNumber, Pin<Box<F>>)>,
+    context: &mut Context<'_>,
+) -> Option<Poll<F::Output>> {
+    alive_check.as_mut().map(|(_, check_alive)| check_alive.as_mut().poll(context))
+}
+
+enum Event<T> {
+    Finished(AttemptResult<T>),
+    /// A write that must not be sent twice has left in one of several attempts. No other may be polled again.
+    Sent(VisitNumber),
+    Alarm,
+    AliveChecked((VisitNumber, Result<()>)),
+    AllFailed,
+}
+
+/// The running attempts. There is nearly always just one, which needs no allocation.
+struct Attempts<'a, F> {
+    first: (Label, Pin<&'a mut Option<F>>),
+    more: Vec<(Label, Pin<Box<F>>)>,
+    /// Whether only one of them may send its request.
+    is_one_shot: bool,
+}
+
+#[derive(Default)]
+struct Label {
+    number: VisitNumber,
+    /// None unless only one attempt may send.
+    progress: Option<Arc<Progress>>,
+}
+
+impl Label {
+    fn has_sent_one_shot(&self) -> bool {
+        self.progress.as_ref().is_some_and(|progress| progress.is_sent())
+    }
+}
+
+impl<'a, T, F: Future<Output = AttemptResult<T>>> Attempts<'a, F> {
+    /// `first` is the storage for the first attempt.
+    fn new(first: Pin<&'a mut Option<F>>, is_one_shot: bool) -> Attempts<'a, F> {
+        Attempts { first: (Label::default(), first), more: Vec::new(), is_one_shot }
+    }
+
+    fn begin(&mut self, label: Label, attempt: F) {
+        if self.first.1.is_none() {
+            self.first.0 = label;
+            self.first.1.set(Some(attempt));
+        } else {
+            self.more.push((label, Box::pin(attempt)));
+        }
+    }
+
+    fn poll(&mut self, context: &mut Context<'_>) -> Poll<Event<T>> {
+        let are_several = self.more.len() + usize::from(self.first.1.is_some()) > 1;
+        if let Some(first) = self.first.1.as_mut().as_pin_mut() {
+            if let Poll::Ready(output) = first.poll(context) {
+                self.first.1.set(None);
+                return Poll::Ready(Event::Finished(output));
+            }
+            if are_several && self.first.0.has_sent_one_shot() {
+                return Poll::Ready(Event::Sent(self.first.0.number));
+            }
+        } else if self.more.is_empty() {
+            return Poll::Ready(Event::AllFailed);
+        }
+        for (position, (label, attempt)) in self.more.iter_mut().enumerate() {
+            if let Poll::Ready(output) = attempt.as_mut().poll(context) {
+                self.more.swap_remove(position);
+                return Poll::Ready(Event::Finished(output));
+            }
+            if are_several && label.has_sent_one_shot() {
+                return Poll::Ready(Event::Sent(label.number));
+            }
+        }
+        Poll::Pending
+    }
+
+    fn cancel(&mut self, is_cancelled: impl Fn(VisitNumber) -> bool) {
+        if is_cancelled(self.first.0.number) {
+            self.first.1.set(None);
+        }
+        self.more.retain(|(label, _)| !is_cancelled(label.number));
     }
 }

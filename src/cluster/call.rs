@@ -6,14 +6,12 @@ use std::sync::Arc;
 use std::task::Poll;
 use std::time::Instant;
 
-use super::attempt::Attempt;
-use super::attempt_loop::run_attempts;
+use super::attempt::{Attempt, run_attempts};
 use super::call_log::CallLog;
-use super::caller::Caller;
+use super::caller::{Caller, interruption};
 use super::early_attempt::EarlyAttempt;
 use super::failover::Limits;
-use super::interruption::interruption;
-use super::recheck::start_due_checks;
+use super::member_check::start_due_checks;
 use super::ring::{Endpoints, Round};
 use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::faults;
@@ -22,8 +20,7 @@ use crate::common::metrics::Metrics;
 use crate::common::status::Status;
 use crate::net::message::HttpResponse;
 use crate::rt::clock;
-use crate::rt::closing::Closing;
-use crate::rt::context::Context;
+use crate::rt::context::{Closing, Context};
 
 /// A response, with the details that are needed to report an error about it.
 #[derive(Debug)]

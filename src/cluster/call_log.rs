@@ -6,11 +6,10 @@ use std::time::{Duration, Instant};
 
 use smallvec::SmallVec;
 
-use super::endpoint::Endpoint;
-use super::health::Symptom;
+use super::endpoint::{Endpoint, Symptom};
 use crate::common::error::{Effect, Error, Outcome};
 use crate::common::status::Status;
-use crate::net::addresses::Route;
+use crate::net::dns::addresses::Route;
 use crate::net::progress::Progress;
 use crate::rt::clock;
 

@@ -1,17 +1,21 @@
-//! `Caller`: the cluster, connections and context that a call needs to send requests. It is the same for blocking and
-//! asynchronous calls.
+//! `Caller`: the cluster, connections and context that a call needs to send requests, and what ends it from outside. It
+//! is the same for blocking and asynchronous calls.
 
-use std::pin::Pin;
+use std::pin::{Pin, pin};
 use std::sync::Arc;
+use std::task::Poll;
 use std::time::Instant;
 
 use super::Cluster;
 use super::config::Config;
 use super::ring::Endpoints;
 use crate::common::error::Result;
+use crate::common::status::Status;
 use crate::net::exchange::Session;
 use crate::net::pool::Pool;
-use crate::rt::context::{Context, within};
+use crate::rt::clock;
+use crate::rt::context::{Closing, Context, within};
+use crate::rt::future::boxed_cold;
 
 /// A boxed call, so that the failover code is compiled once instead of into every operation.
 pub type Boxed<T> = Pin<Box<dyn Future<Output = Result<T>> + Send>>;
@@ -89,4 +93,37 @@ pub struct Destination {
     pub endpoints: Arc<Endpoints>,
     /// Whether the client's user name and password may be sent there.
     pub with_credentials: bool,
+}
+
+/// Completes when the context is cancelled, the client is closed or the deadline passes.
+pub async fn interruption(context: Option<&Context>, closed: &Closing, deadline: Option<Instant>) -> Status {
+    let mut cancelled = pin!(async {
+        match context {
+            Some(context) if context.has_hold() => boxed_cold(|| context.cancelled_or_lost()).await,
+            Some(context) => context.cancelled().await,
+            None => std::future::pending().await,
+        }
+    });
+    let mut closed = pin!(closed.closed());
+    let mut expired = pin!(async {
+        match deadline {
+            Some(deadline) => clock::sleep_until(deadline).await,
+            None => std::future::pending().await,
+        }
+    });
+    std::future::poll_fn(|waker| {
+        if cancelled.as_mut().poll(waker).is_ready() {
+            let status = context.map_or(Status::Canceled, Context::status);
+            return Poll::Ready(if status == Status::Ok { Status::Canceled } else { status });
+        }
+        if !context.is_some_and(Context::is_for_cleanup) && closed.as_mut().poll(waker).is_ready() {
+            return Poll::Ready(Status::Closed);
+        }
+        // The clock is checked before the timer, which rounds up to the next millisecond.
+        if deadline.is_some_and(|deadline| deadline <= clock::now()) {
+            return Poll::Ready(Status::DeadlineExceeded);
+        }
+        expired.as_mut().poll(waker).map(|()| Status::DeadlineExceeded)
+    })
+    .await
 }

@@ -9,11 +9,9 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::{Duration, Instant};
 
-use super::caller::Caller;
-use super::endpoint::Endpoint;
-use super::health::Proof;
-use super::interruption::interruption;
-use super::recheck::start_due_checks;
+use super::caller::{Caller, interruption};
+use super::endpoint::{Endpoint, Proof};
+use super::member_check::start_due_checks;
 use super::ring::Endpoints;
 use crate::net::deadline::fair_share;
 use crate::rt::clock;

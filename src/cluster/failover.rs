@@ -11,8 +11,7 @@ use std::time::{Duration, Instant};
 use super::attempt::{Attempt, Failed};
 use super::call_log::{CallLog, VisitNumber, with_configured_url};
 use super::early_attempt::EarlyAttempt;
-use super::endpoint::Endpoint;
-use super::health::{MIN_SILENCE, Symptom};
+use super::endpoint::{Endpoint, MIN_SILENCE, Symptom};
 use super::ring::Round;
 use super::unavailable::cluster_unavailable;
 use crate::common::error::{Error, Result};
@@ -46,7 +45,7 @@ pub type NextAttempt<'r> = (VisitNumber, &'r Arc<Endpoint>, Arc<Progress>);
 pub struct AttemptResult<T> {
     pub number: VisitNumber,
     pub progress: Arc<Progress>,
-    pub result: std::result::Result<T, Failed>,
+    pub result: Result<T, Failed>,
 }
 
 /// What to do after an attempt has finished.

@@ -1,15 +1,23 @@
 //! Checks that a member is alive and has a quorum. All watches on the member share one result, so a thousand idle
 //! watches cost no more than one.
+//!
+//! Silent and isolated endpoints are checked again beside the calls, so that these do not spend their own time to
+//! detect a recovery. That needs no thread, because the result matters only while the program makes calls.
 
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::caller::Caller;
-use super::endpoint::{Check, Endpoint};
-use super::health::{Proof, Symptom};
+use super::endpoint::{Check, Endpoint, Proof, Symptom};
+use super::ring::Endpoints;
 use crate::common::error::Error;
+use crate::common::faults;
+use crate::common::faults::Site;
+use crate::common::log::Level;
 use crate::common::status::Status;
-use crate::net::addresses::Route;
 use crate::net::deadline::{Budget, MAX_SHARE};
+use crate::net::dns::addresses::Route;
+use crate::rt;
 use crate::rt::clock;
 use crate::rt::future::BoxFuture;
 use crate::rt::resources::Resources;
@@ -105,4 +113,25 @@ pub async fn require_majority(caller: &Caller, endpoint: &Endpoint, budget: &Bud
         );
         Error::new(Status::NoLeader, text).at(url).with_http_status(error.http_status())
     })
+}
+
+/// A member that takes longer remains unhealthy.
+const RECHECK_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// Starts a check of every endpoint that is due for one.
+pub fn start_due_checks(caller: &Caller, endpoints: &Endpoints) {
+    for endpoint in endpoints.list() {
+        if endpoint.health().claim_check() {
+            // The check must not wait for a slot that the endpoint's unanswered requests may hold.
+            rt::spawn(caller.cluster.poison.guard(recheck(caller.unbounded(), endpoint.clone())));
+        }
+    }
+}
+
+/// Checks the endpoint and updates its health.
+async fn recheck(caller: Caller, endpoint: Arc<Endpoint>) {
+    faults::here(Site::Look, endpoint.url().as_bytes());
+    if check_without_lock(&caller, &endpoint, RECHECK_TIMEOUT).await.is_ok() {
+        caller.config().log.write(Level::Info, &format!("endpoint {} is good again", endpoint.url()));
+    }
 }

@@ -5,14 +5,13 @@
 //! call) and `Attempt` (the trait that runs a call at one endpoint).
 //!
 //! Start reading at `call.rs`: it applies the deadline and wakes a call that is cancelled. `failover.rs` decides
-//! whether a failed write or read is sent again and when to hedge; `attempt_loop.rs` runs those decisions. `call_log.rs`
-//! tracks whether a write may have been applied. `ring.rs` orders the endpoints, `health.rs` marks the failing ones,
-//! and `recheck.rs` detects their recovery. `config.rs` has the default timeouts and the size limit of a response.
-//! `early_attempt.rs` lets a quick call skip all this. `watch/mod.rs` has the parts that v2 and v3 watches share.
+//! whether a failed write or read is sent again and when to hedge; `attempt.rs` runs those decisions. `call_log.rs`
+//! tracks whether a write may have been applied. `ring.rs` orders the endpoints, `endpoint.rs` marks the failing ones,
+//! and `member_check.rs` detects their recovery. `config.rs` has the default timeouts and the size limit of a response.
+//! `early_attempt.rs` lets a quick call skip all this. `watch.rs` has the parts that v2 and v3 watches share.
 #![forbid(unsafe_code)]
 
 pub mod attempt;
-pub mod attempt_loop;
 pub mod call;
 pub mod call_log;
 pub mod caller;
@@ -20,11 +19,7 @@ pub mod config;
 pub mod early_attempt;
 pub mod endpoint;
 pub mod failover;
-pub mod health;
-mod interruption;
 pub mod member_check;
-pub mod protocol;
-mod recheck;
 pub mod ring;
 pub mod unavailable;
 pub mod watch;
@@ -32,19 +27,16 @@ pub mod watch;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use self::config::Config;
+use self::config::{Config, Decision};
 use self::endpoint::Endpoint;
 use self::member_check::Probe;
-use self::protocol::Decision;
 use self::ring::Ring;
 use crate::common::error::Result;
 use crate::common::log::Log;
 use crate::common::metrics::Metrics;
 use crate::common::secrets::Secrets;
-use crate::net::cluster_check::OwnCluster;
+use crate::net::cluster_check::{ClusterIdQuery, OwnCluster, Survey, Surveys};
 use crate::net::cluster_id::SharedClusterId;
-use crate::net::cluster_id_query::ClusterIdQuery;
-use crate::net::cluster_survey::{Survey, Surveys};
 use crate::net::connector::Connector;
 use crate::net::message::Target;
 use crate::net::proxy::Proxies;
@@ -52,7 +44,7 @@ use crate::net::tls::Tls;
 use crate::net::url::Url;
 use crate::rt;
 use crate::rt::clock;
-use crate::rt::closing::Closing;
+use crate::rt::context::Closing;
 use crate::rt::poison::Poison;
 
 /// The state that all calls of a client share, whichever protocol they use.

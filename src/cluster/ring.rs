@@ -233,7 +233,7 @@ impl Ring {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::health::{Proof, Symptom};
+    use crate::cluster::endpoint::{Proof, Symptom};
     use crate::net::url::Url;
 
     fn ring(count: usize) -> Ring {

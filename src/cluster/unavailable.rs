@@ -1,7 +1,7 @@
 //! Builds the error for a call that failed at every endpoint.
 
+use crate::common::error;
 use crate::common::error::Error;
-use crate::common::short_list;
 use crate::common::status::Status;
 
 /// Returns API_NOT_SERVED if every responding endpoint reported it. That matters more than other endpoints being down.
@@ -54,8 +54,8 @@ pub fn unwrap_single_error(error: Error) -> Error {
 
 /// Joins the messages. A long list is grouped by reason, because many endpoints usually fail in the same way.
 fn summarize(list: &[Error]) -> String {
-    if list.len() <= short_list::MAX_SHOWN {
-        return short_list::join(&list.iter().map(Error::message).collect::<Vec<_>>(), "; ");
+    if list.len() <= error::MAX_SHOWN {
+        return error::short_list(&list.iter().map(Error::message).collect::<Vec<_>>(), "; ");
     }
     let mut reasons: Vec<(String, &str, Vec<&str>)> = Vec::new();
     for error in list {
@@ -67,9 +67,9 @@ fn summarize(list: &[Error]) -> String {
     }
     let summaries = reasons.iter().map(|(_, message, others)| match others.is_empty() {
         true => (*message).to_owned(),
-        false => format!("{message} (the same from {})", short_list::join(others, ", ")),
+        false => format!("{message} (the same from {})", error::short_list(others, ", ")),
     });
-    short_list::join(&summaries.collect::<Vec<_>>(), "; ")
+    error::short_list(&summaries.collect::<Vec<_>>(), "; ")
 }
 
 /// The message without the parts that vary by endpoint: its URL and numbers such as durations.

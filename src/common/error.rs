@@ -48,7 +48,7 @@ struct Parts {
     key_value: Option<Arc<KeyValue>>,
 }
 
-pub type Result<T> = std::result::Result<T, Error>;
+pub type Result<T, E = Error> = std::result::Result<T, E>;
 
 impl Error {
     /// Marked cold, so that the compiler treats every path that creates an error as unlikely.
@@ -247,6 +247,18 @@ impl Effect {
     }
 }
 
+/// Enough for all members of a typical cluster.
+pub const MAX_SHOWN: usize = 5;
+
+pub fn short_list<T: AsRef<str>>(list: &[T], separator: &str) -> String {
+    let shown: Vec<&str> = list.iter().take(MAX_SHOWN).map(AsRef::as_ref).collect();
+    let shown = shown.join(separator);
+    match list.len().saturating_sub(MAX_SHOWN) {
+        0 => shown,
+        more => format!("{shown} and {more} more"),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -274,5 +286,13 @@ mod tests {
             let error = Error::new(Status::Auth, message).with_server(server);
             assert!(error.is_user_not_found() && !error.is_role_not_found(), "{message}");
         }
+    }
+
+    #[test]
+    fn a_few_are_told_and_of_many_the_first_and_their_number() {
+        let list: Vec<String> = (1..=300).map(|number| number.to_string()).collect();
+        assert_eq!(short_list(&list[..0], ", "), "");
+        assert_eq!(short_list(&list[..5], ", "), "1, 2, 3, 4, 5");
+        assert_eq!(short_list(&list, "; "), "1; 2; 3; 4; 5 and 295 more");
     }
 }

@@ -57,7 +57,7 @@ impl Histogram {
     }
 
     /// Returns the number of observations that it has written.
-    fn write(&self, text: &mut String, name: &str, help: &str) -> std::result::Result<u64, fmt::Error> {
+    fn write(&self, text: &mut String, name: &str, help: &str) -> Result<u64, fmt::Error> {
         writeln!(text, "# HELP {name} {help}\n# TYPE {name} histogram")?;
         let mut count = 0;
         for (position, bucket) in self.buckets.iter().enumerate() {

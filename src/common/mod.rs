@@ -11,7 +11,6 @@
 #![forbid(unsafe_code)]
 
 pub mod backoff;
-pub mod credentials;
 pub mod error;
 pub mod faults;
 #[cfg(any(test, feature = "test-fuzz"))]
@@ -25,7 +24,6 @@ pub mod percent;
 pub mod random;
 pub mod redacted_url;
 pub mod secrets;
-pub mod short_list;
 pub mod silence;
 pub mod simulation;
 pub mod status;

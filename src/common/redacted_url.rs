@@ -1,7 +1,7 @@
 //! Formats possibly malformed URLs for messages. Keeps the mistake visible, but removes anything that may be a user
 //! name or password.
 
-use super::short_list;
+use super::error;
 
 /// Replaces a port that is not a port number.
 const REDACTED_PORT: &str = ":...";
@@ -40,7 +40,7 @@ pub fn without_userinfo(text: &str) -> String {
 
 /// Redacts and joins several URLs, such as those that a member advertises.
 pub fn list(urls: &[String]) -> String {
-    short_list::join(&urls.iter().map(|url| without_userinfo(url)).collect::<Vec<_>>(), ", ")
+    error::short_list(&urls.iter().map(|url| without_userinfo(url)).collect::<Vec<_>>(), ", ")
 }
 
 /// The length of the scheme with its colon and slashes, or 0 if there is none. A `://` in a password does not count.

@@ -1,9 +1,12 @@
-//! Redacts passwords and tokens. A server or proxy may echo them in a response, so all of a client's errors and log
-//! messages pass through here.
+//! Credentials, and their redaction. A server or proxy may echo passwords and tokens in a response, so all of a
+//! client's errors and log messages pass through here.
 
 use std::collections::{HashMap, HashSet, VecDeque};
+use std::fmt;
+use std::sync::Arc;
 
-use super::credentials::Credentials;
+use base64::Engine as _;
+
 use super::error::one_line;
 use super::memory;
 use super::mutex::{Mutex, MutexGuard};
@@ -116,6 +119,44 @@ fn fragments(secret: &str) -> Fragments {
         .flat_map(|form| form.as_bytes().windows(FRAGMENT_LEN))
         .filter_map(|fragment| fragment.try_into().ok());
     fragments.filter(|fragment| fragment != COMMON_WORD).collect()
+}
+
+/// The `Debug` output hides the contents.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Credentials(Arc<Parts>);
+
+#[derive(PartialEq, Eq)]
+struct Parts {
+    username: String,
+    password: String,
+    header: String,
+}
+
+impl Credentials {
+    pub fn new(username: &str, password: &str) -> Credentials {
+        let encoded = base64::engine::general_purpose::STANDARD.encode(format!("{username}:{password}"));
+        let (username, password) = (username.to_owned(), password.to_owned());
+        Credentials(Arc::new(Parts { username, password, header: format!("Basic {encoded}") }))
+    }
+
+    pub fn username(&self) -> &str {
+        &self.0.username
+    }
+
+    pub fn password(&self) -> &str {
+        &self.0.password
+    }
+
+    /// The value of an `Authorization` header, for Basic authentication.
+    pub fn basic(&self) -> &str {
+        &self.0.header
+    }
+}
+
+impl fmt::Debug for Credentials {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("Credentials(hidden)")
+    }
 }
 
 #[cfg(test)]

@@ -16,17 +16,19 @@ use crate::net::deadline::Budget;
 use crate::net::grpc::status::{Code, Refusal};
 use crate::rt::clock;
 use crate::rt::future::{First, first};
-use crate::types::member::{self, Member};
+use crate::types::member;
+use crate::types::member::Member;
 use crate::types::value::Value;
-use crate::v3::endpoint_session::{EndpointSession, Interrupted};
-use crate::v3::messages::{
+use crate::v3::Api;
+use crate::v3::endpoint_call::{EndpointSession, Interrupted};
+use crate::v3::procedure::{Procedure, ProcedureFuture};
+use crate::v3::refusal_code::RefusalCode;
+use crate::v3::wire::messages::{
     MemberAddRequest, MemberAddResponse, MemberListRequest, MemberListResponse, MemberPromoteRequest,
     MemberRemoveRequest, MemberRemoveResponse, MemberUpdateRequest, MemberUpdateResponse, StatusRequest,
     StatusResponse,
 };
-use crate::v3::procedure::{Procedure, ProcedureFuture};
-use crate::v3::refusal_code::RefusalCode;
-use crate::v3::{Api, messages, method};
+use crate::v3::wire::{messages, method};
 
 pub async fn list(api: Api) -> Result<Vec<Member>> {
     api.run(&List).await?.try_into()

@@ -5,15 +5,15 @@
 //! (the task of a watcher).
 //!
 //! Start reading at `members.rs`, the simplest API, and `unary.rs`, which runs calls of one request. `keys/mod.rs` is
-//! the entry point of get, set and delete. `watch/mod.rs` resumes a watch after a reconnect. `auth/roles.rs` and
-//! `auth/key_range.rs` translate v2's permissions for v3.
+//! the entry point of get, set and delete, and `txn.rs` builds their transactions. `watch/mod.rs` resumes a watch after
+//! a reconnect. `auth/roles.rs` translates v2's permissions for v3.
 #![forbid(unsafe_code)]
 
 pub mod auth;
 pub mod keys;
 pub mod members;
-mod state;
+pub mod txn;
 mod unary;
 pub mod watch;
 
-pub use self::state::State;
+pub use self::keys::state::State;

@@ -11,10 +11,10 @@ use crate::common::status::Status;
 use crate::net::grpc::message::encode;
 use crate::net::grpc::status::Refusal;
 use crate::types::value::Value;
-use crate::v3::decode::Decode;
-use crate::v3::endpoint_session::{EndpointSession, Interrupted, decode};
+use crate::v3::endpoint_call::{EndpointSession, Interrupted, decode};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::refusal_code::RefusalCode;
+use crate::v3::wire::decode::Decode;
 use crate::v3::{Api, refusal};
 
 /// The v2 equivalent of a v3 refusal.

@@ -1,9 +1,15 @@
 //! Handles: the opaque pointers of the C API. Each object starts with a type tag, so that a handle of the wrong type is
 //! rejected. That mistake is easy in Ruby or Python, where handles are untyped pointers.
+//!
+//! A `Counted` handle is for an object that the library may still use, and pass to callbacks, after the application has
+//! freed it. Its pointer stays the same while any reference exists.
 
 use std::alloc::{Layout, alloc};
+use std::ops::Deref;
 use std::ptr;
 use std::ptr::NonNull;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 /// An opaque C type and the Rust value that it points to.
 pub trait Handle: Sized {
@@ -143,6 +149,86 @@ pub unsafe fn take<H: Handle<Storage = Boxed>>(handle: *mut H) -> Option<H::Valu
     Some(object.value)
 }
 
+/// A counted reference to such an object.
+pub struct Counted<H: Handle<Storage = RefCounted>>(Arc<CountedObject<H::Value>>);
+
+/// Starts with an `Object`, so that `handle::borrow` can read it.
+#[repr(C)]
+struct CountedObject<V> {
+    object: Object<V>,
+    /// Ensures that C's reference is released only once.
+    is_freed: AtomicBool,
+}
+
+impl<V> Drop for CountedObject<V> {
+    fn drop(&mut self) {
+        // SAFETY: the pointer comes from `&mut self`. The write is volatile so that the optimiser keeps it.
+        unsafe { ptr::write_volatile(&raw mut self.object.tag, FREED) };
+    }
+}
+
+impl<H: Handle<Storage = RefCounted>> Counted<H> {
+    pub fn new(value: H::Value) -> Counted<H> {
+        Counted(Arc::new(CountedObject { object: Object { tag: H::TAG, value }, is_freed: AtomicBool::new(false) }))
+    }
+
+    /// The C pointer, valid while this reference lives.
+    pub fn handle(&self) -> *mut H {
+        Arc::as_ptr(&self.0).cast_mut().cast()
+    }
+
+    /// Transfers this reference to C; `take_counted` reclaims it.
+    pub fn give(self) -> *mut H {
+        Arc::into_raw(self.0).cast_mut().cast()
+    }
+}
+
+impl<H: Handle<Storage = RefCounted>> Clone for Counted<H> {
+    fn clone(&self) -> Counted<H> {
+        Counted(self.0.clone())
+    }
+}
+
+impl<H: Handle<Storage = RefCounted>> Deref for Counted<H> {
+    type Target = H::Value;
+
+    fn deref(&self) -> &H::Value {
+        &self.0.object.value
+    }
+}
+
+/// Returns a new reference to the object, or `None` for NULL and for a handle of another type.
+///
+/// # Safety
+/// `handle` is NULL, or an object of this library that is not freed meanwhile.
+pub unsafe fn share_counted<H: Handle<Storage = RefCounted>>(handle: *const H) -> Option<Counted<H>> {
+    // SAFETY: the caller passes NULL or a live object.
+    unsafe { borrow(handle) }?;
+    let slot = handle.cast::<CountedObject<H::Value>>();
+    // SAFETY: the tag matches, so the pointer came from `Arc::into_raw` or `as_ptr`, and the object is alive.
+    unsafe {
+        Arc::increment_strong_count(slot);
+        Some(Counted(Arc::from_raw(slot)))
+    }
+}
+
+/// Reclaims C's reference. Returns `None` for NULL, another type, or a reference that was already reclaimed.
+///
+/// # Safety
+/// As for `share_counted`. Afterwards the handle is valid only while another reference exists.
+pub unsafe fn take_counted<H: Handle<Storage = RefCounted>>(handle: *mut H) -> Option<Counted<H>> {
+    // SAFETY: the caller passes NULL or a live object.
+    unsafe { borrow(handle.cast_const()) }?;
+    let slot = handle.cast_const().cast::<CountedObject<H::Value>>();
+    // SAFETY: the tag matches, so this is a live `Arc`. The flag ensures that C's reference is reclaimed once.
+    unsafe {
+        if (*slot).is_freed.swap(true, Ordering::AcqRel) {
+            return None;
+        }
+        Some(Counted(Arc::from_raw(slot)))
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -195,6 +281,37 @@ mod tests {
             assert!(borrow_mut(handle.cast_mut()).is_none());
             assert!(take(handle.cast_mut()).is_none());
             assert_eq!(borrow(handle).expect("an apple"), "red");
+        }
+    }
+
+    struct Plum;
+    impl Handle for Plum {
+        type Value = String;
+        type Storage = RefCounted;
+        const TAG: u64 = 0x706c_756d;
+    }
+
+    #[test]
+    fn a_freed_handle_stays_valid_while_another_reference_exists() {
+        let plum = Counted::<Plum>::new("blue".into());
+        let ours = plum.clone();
+        let handle = plum.give();
+        // SAFETY: `ours` keeps the object alive.
+        unsafe {
+            assert_eq!(share_counted(handle).expect("a plum").as_str(), "blue");
+            drop(take_counted(handle).expect("C's share"));
+            assert!(take_counted(handle).is_none(), "freed twice");
+            assert_eq!(ours.handle(), handle);
+            assert_eq!(borrow(handle).expect("a plum"), "blue");
+        }
+    }
+
+    #[test]
+    fn null_is_rejected() {
+        // SAFETY: NULL is allowed.
+        unsafe {
+            assert!(share_counted(ptr::null::<Plum>()).is_none());
+            assert!(take_counted(ptr::null_mut::<Plum>()).is_none());
         }
     }
 }

@@ -11,19 +11,15 @@
 //! Start reading at `handle.rs`, then `strings.rs` and `panics.rs`: most exported functions use all three.
 #![allow(clippy::disallowed_methods)]
 
-pub mod counted;
 #[cfg(all(target_os = "linux", target_pointer_width = "64"))]
 pub mod futex;
 pub mod handle;
 pub mod out;
 pub mod panics;
-pub mod per_process;
 #[cfg(unix)]
 pub mod poll;
 pub mod process;
-pub mod processor;
 pub mod readiness;
-pub mod signals;
 pub mod strings;
-pub mod unload;
+pub mod thread;
 pub mod uptime;

@@ -1,4 +1,8 @@
-//! The cached process id. Every call checks it to detect a fork, and `getpid` would cost a system call each time.
+//! The process id, and statics that belong to one process. Every call checks the id to detect a fork, so it is cached.
+//! A `PerProcess` starts afresh in a forked child, where the parent's threads are gone and its locks may be held
+//! forever.
+
+use once_cell::race::OnceBox;
 
 /// Caches the id in a page that the kernel zeroes in the child of any kind of fork.
 #[cfg(any(target_os = "linux", target_os = "android"))]
@@ -63,6 +67,30 @@ pub use std::process::id;
 
 #[cfg(any(target_os = "linux", target_os = "android"))]
 pub use page::id;
+
+/// Creates its value on first use in each process, and never drops it. `OnceLock` would block a child that was forked
+/// during the creation.
+pub struct PerProcess<T>(OnceBox<Link<T>>);
+
+/// The value of one process, followed by those of its descendants.
+struct Link<T> {
+    process: u32,
+    value: T,
+    next: PerProcess<T>,
+}
+
+impl<T: Default> PerProcess<T> {
+    pub const fn new() -> PerProcess<T> {
+        PerProcess(OnceBox::new())
+    }
+
+    pub fn get(&self) -> &T {
+        let process = id();
+        let link = self.0.get_or_init(|| Box::new(Link { process, value: T::default(), next: PerProcess::new() }));
+        // Only the last link counts, because an ancestor that has ended may have had the same id.
+        if link.process == process && link.next.0.get().is_none() { &link.value } else { link.next.get() }
+    }
+}
 
 #[cfg(test)]
 mod tests {

@@ -1,18 +1,17 @@
 //! A response whose body is still arriving. It is read whole, up to the size limit, or piece by piece for a watch.
 //!
-//! Over v3, `grpc/message.rs` limits the size of a response, and `v3/decode.rs` the memory that it takes when decoded.
+//! Over v3, `grpc/message.rs` limits the size of a response, and `v3/wire/decode.rs` the memory that it takes when decoded.
 
 use std::io;
 use std::sync::Arc;
 
 use bytes::{BufMut, Bytes};
 
-use super::http_errors::body_error;
+use super::exchange::body_error;
 use super::http1::chunks::Piece;
 use super::http1::connection::Connection;
-use super::http1::framing;
-use super::http1::framing::Framing;
-use super::http1::head::Head;
+use super::http1::head;
+use super::http1::head::{Framing, Head};
 use super::http1::headers::Headers;
 use super::message::{HttpResponse, Target};
 use super::pool::Pool;
@@ -162,12 +161,12 @@ impl StreamingResponse {
                 self.framing.on_eof()?;
             }
         }
-        Ok(framing::take_buffered(self.connection.incoming(), &mut self.framing, bytes))
+        Ok(head::take_buffered(self.connection.incoming(), &mut self.framing, bytes))
     }
 
     async fn read_announced(&mut self, joined: &mut Vec<u8>, bytes: usize, target: &Target) -> Result<(), Error> {
         let buffered = self.connection.incoming().len().min(bytes);
-        joined.extend_from_slice(&framing::take_buffered(self.connection.incoming(), &mut self.framing, buffered));
+        joined.extend_from_slice(&head::take_buffered(self.connection.incoming(), &mut self.framing, buffered));
         let mut left = bytes.saturating_sub(buffered);
         while left > 0 {
             if joined.len() == joined.capacity() {

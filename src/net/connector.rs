@@ -10,16 +10,15 @@ use tokio::net::TcpStream;
 #[cfg(unix)]
 use tokio::net::UnixStream;
 
-use super::addresses::{Addresses, race};
-use super::cluster_id_query::ClusterIdQuery;
+use super::cluster_check::ClusterIdQuery;
+use super::dns::addresses::{Addresses, Resolver, race};
 use super::http1::connection::Connection;
 use super::message::Failure;
+use super::proxy;
 use super::proxy::{Proxies, Via};
-use super::resolver::Resolver;
 use super::socket::Stream;
 use super::tls::{Alpn, Tls, TlsProbe, advice};
 use super::transport::Transport;
-use super::tunnel;
 use super::url::{Address, Origin};
 use crate::common::error::{Error, Result};
 use crate::common::metrics::Metrics;
@@ -27,9 +26,9 @@ use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::future::BoxFuture;
 #[cfg(unix)]
-use crate::rt::lane::poll_set;
-#[cfg(unix)]
 use crate::rt::lane::socket::LaneSocket;
+#[cfg(unix)]
+use crate::rt::poll_set;
 
 /// Lets the kernel detect a dead host: it probes a silent connection every few seconds, and drops it after 30 seconds
 /// without an acknowledgement. Go starts probing after 30 seconds and gives up after minutes.
@@ -160,7 +159,9 @@ impl Connector {
     async fn connect_through_proxy(&self, via: &Via, origin: &Origin) -> Result<Transport> {
         let connected = self.direct(&via.origin, None, &unchanged).await;
         let mut transport = connected.map_err(|error| proxy_error(&error, origin))?;
-        tunnel::open(&mut transport, origin, via).await.map_err(|why| connect_error(Status::Connect, origin, why))?;
+        proxy::open_tunnel(&mut transport, origin, via)
+            .await
+            .map_err(|why| connect_error(Status::Connect, origin, why))?;
         Ok(transport)
     }
 

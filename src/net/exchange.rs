@@ -1,5 +1,8 @@
-//! One HTTP/1.1 request and its response. The point of failure decides whether the request may be sent again.
+//! One HTTP/1.1 request and its response, or the error for its failure. The point of failure decides whether the
+//! request may be sent again. The messages for TLS failures are in `tls/advice.rs`.
 
+use std::error::Error as StdError;
+use std::io;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -8,15 +11,15 @@ use super::cluster_check::{Asking, OwnCluster};
 use super::cluster_id::ClusterId;
 use super::connector;
 use super::connector::Connector;
-use super::deadline::{Budget, Limit};
-use super::http_errors::{head_error, timeout};
-use super::http1::ConnectionError;
+use super::deadline::{Budget, Limit, Reason};
 use super::http1::connection::Connection;
 use super::http1::head::Head;
+use super::http1::{ConnectionError, MAX_HEAD_BYTES, MAX_HEADERS};
 use super::message::{Failure, HttpResponse, Request, Target};
+use super::permits::Permit;
 use super::pool::Pool;
 use super::progress::Progress;
-use super::slots::Slot;
+use super::tls::advice;
 use super::url::Origin;
 use crate::common::error::Error;
 use crate::common::status::Status;
@@ -173,7 +176,7 @@ impl Session<'_> {
         target: &Target,
         budget: &Budget,
         started: Instant,
-    ) -> Result<Option<Slot>, Error> {
+    ) -> Result<Option<Permit>, Error> {
         let waiting = within(budget.connect_limit(clock::now(), started), self.pool.slot(peer)).await;
         waiting.map_err(|limit| timeout(target, limit, started, "waiting for requests before it"))
     }
@@ -225,4 +228,86 @@ pub async fn within<T>(limit: Option<Limit>, future: impl Future<Output = T>) ->
         }
         None => Ok(future.await),
     }
+}
+
+pub fn timeout(target: &Target, limit: Limit, started: Instant, activity: &str) -> Error {
+    let waited = limit.at.saturating_duration_since(started).as_millis();
+    let (status, why) = match limit.reason {
+        Reason::ConnectTimeout => (Status::Connect, "the connect timeout passed"),
+        Reason::HeaderTimeout => (Status::Timeout, "the header timeout passed"),
+    };
+    let origin = target.origin.to_string();
+    Error::new(status, format!("{origin}: {why} after {waited} ms while {activity}")).at(&origin)
+}
+
+/// etcd sniffs the protocol in the first 4096 bytes of a plain connection and resets it when the request line is longer.
+const SNIFFED_BYTES: usize = 4096;
+
+/// The error for a failure before the response head was complete.
+pub fn head_error(target: &Target, cause: &ConnectionError) -> Error {
+    match cause {
+        ConnectionError::HeadTooLarge => head_too_large(target),
+        ConnectionError::Http2 => grpc_only_error(target),
+        ConnectionError::Malformed(why) => not_http(target, why),
+        ConnectionError::Socket(error) => socket_error(target, error, "before the answer"),
+    }
+}
+
+/// The error for a failure after the response head.
+pub fn body_error(target: &Target, error: &io::Error) -> Error {
+    socket_error(target, error, "in the middle of the answer")
+}
+
+fn socket_error(target: &Target, error: &io::Error, phase: &str) -> Error {
+    let cause = root_cause(error);
+    if is_bad_framing(error) { not_http(target, &cause) } else { connection_broke(target, &cause, phase) }
+}
+
+fn not_http(target: &Target, cause: &str) -> Error {
+    let origin = target.origin.to_string();
+    let text = format!("{origin} does not answer in HTTP: {cause}; is it an etcd client port?");
+    Error::new(Status::InvalidResponse, text).at(&origin)
+}
+
+fn connection_broke(target: &Target, cause: &str, phase: &str) -> Error {
+    let origin = target.origin.to_string();
+    let mut text = format!("{origin}: the connection broke {phase}: {cause}");
+    if target.path_and_query.len() > SNIFFED_BYTES - 16 && !target.origin.scheme.is_encrypted() {
+        text.push_str("; etcd resets plain connections whose first request line is longer than 4096 bytes");
+    }
+    Error::new(Status::Io, text).at(&origin)
+}
+
+fn head_too_large(target: &Target) -> Error {
+    let origin = target.origin.to_string();
+    let text = format!(
+        "the head of the answer of {origin} is larger than {MAX_HEAD_BYTES} bytes or {MAX_HEADERS} headers; \
+         is it an etcd client port?"
+    );
+    Error::new(Status::InvalidResponse, text).at(&origin)
+}
+
+/// Whether chunks are malformed, or have oversized extensions or trailers. A socket reports these error kinds only for
+/// TLS failures.
+fn is_bad_framing(error: &io::Error) -> bool {
+    matches!(error.kind(), io::ErrorKind::InvalidData | io::ErrorKind::InvalidInput)
+        && advice::from_io_error(error).is_none()
+}
+
+fn root_cause(error: &dyn StdError) -> String {
+    let mut cause = error;
+    while let Some(source) = cause.source() {
+        cause = source;
+    }
+    cause.to_string()
+}
+
+/// The error for a port that serves gRPC but not HTTP/1.1.
+pub fn grpc_only_error(target: &Target) -> Error {
+    let origin = target.origin.to_string();
+    let text = format!(
+        "v2 API is not served by {origin}: it speaks gRPC alone; where etcd serves HTTP at all, it is at the URLs of its \
+         --listen-client-http-urls"
+    );
+    Error::new(Status::ApiNotServed, text).at(&origin)
 }

@@ -5,8 +5,8 @@ use std::task::{Context, Poll, Waker};
 
 use tokio::io::AsyncReadExt;
 
+use super::proxy;
 use super::proxy::Via;
-use super::tunnel;
 use super::url::Url;
 use crate::common::fuzz::{FuzzTarget, texts};
 
@@ -18,7 +18,8 @@ const RESPONSES: &[&str] = &["HTTP/1.1 200 Connection established\r\nVia: a\r\n\
 fn open((mut first, mut second): (&[u8], &[u8])) -> Option<usize> {
     let via = Via { origin: Url::parse("http://proxy.test").expect("a URL").origin().clone(), credentials: None };
     let mut transport = tokio::io::join((&mut first).chain(&mut second), tokio::io::sink());
-    let polled = pin!(tunnel::open(&mut transport, &via.origin, &via)).poll(&mut Context::from_waker(Waker::noop()));
+    let polled =
+        pin!(proxy::open_tunnel(&mut transport, &via.origin, &via)).poll(&mut Context::from_waker(Waker::noop()));
     (polled == Poll::Ready(Ok(()))).then_some(first.len() + second.len())
 }
 

@@ -6,13 +6,13 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use super::addresses::Addresses;
 use super::cluster_id::ClusterId;
+use super::dns::addresses::Addresses;
 use super::http1::headers::Headers;
 use super::url::Origin;
-use crate::common::credentials::Credentials;
 use crate::common::error::{Effect, Error};
 use crate::common::memory;
+use crate::common::secrets::Credentials;
 
 pub const JSON: &str = "application/json";
 

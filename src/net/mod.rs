@@ -1,41 +1,33 @@
 //! Takes one request from a URL to a response: name resolution, proxies, TLS, connection pools, HTTP/1.1 and gRPC. This
 //! folder knows whether a failed request may have reached the server. `cluster` chooses endpoints and retries.
 //!
-//! Main types: `Session` (sends a request on a pooled or new connection), `Target` (where the request goes) and
+//! Main types: `Sender` (sends a request on a pooled or new connection), `Target` (where the request goes) and
 //! `Failure` (an error, and whether the request may have been sent).
 //!
 //! Start reading at `exchange.rs`, which also decides whether a request is sent again after a stale connection;
 //! `grpc/exchange.rs` does the same for gRPC. `progress.rs` tracks whether a byte was sent. The size of a response is
-//! limited in `body.rs` and `grpc/message.rs`, concurrent requests in `slots.rs`, and time in `deadline.rs`.
-//! `connector.rs` opens connections, at the address that `addresses.rs` prefers, and `pool.rs` keeps idle ones. Errors
-//! get their advice in `http_errors.rs`, TLS errors in `tls/advice.rs` and `tls/certificate_failure.rs`.
+//! limited in `body.rs` and `grpc/message.rs`, concurrent requests in `permits.rs`, and time in `deadline.rs`.
+//! `connector.rs` opens connections, at the address that `dns/addresses.rs` prefers, and `pool.rs` keeps idle ones.
 //! `cluster_check.rs` keeps requests away from other clusters.
 #![forbid(unsafe_code)]
 
-pub mod addresses;
 pub mod body;
 pub mod cluster_check;
 pub mod cluster_id;
-pub mod cluster_id_query;
-pub mod cluster_survey;
 pub mod connector;
 pub mod deadline;
+pub mod dns;
 pub mod exchange;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
 pub mod grpc;
 pub mod http1;
-pub mod http2;
-pub mod http_errors;
 pub mod message;
-mod no_proxy;
+pub mod permits;
 pub mod pool;
 pub mod progress;
 pub mod proxy;
-mod resolver;
-pub mod slots;
 mod socket;
 pub mod tls;
 mod transport;
-mod tunnel;
 pub mod url;

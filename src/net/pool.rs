@@ -8,7 +8,7 @@ use tokio::runtime::Handle;
 
 use super::grpc::channels::Channels;
 use super::http1::connection::Connection;
-use super::slots::{Slot, SlotShare, Slots};
+use super::permits::{Permit, Permits, SlotShare};
 use super::url::Origin;
 use crate::common::mutex::Mutex;
 use crate::common::simulation;
@@ -35,7 +35,7 @@ pub struct Pool {
 struct Inner {
     idle: Mutex<IdleConnections>,
     channels: Arc<Channels>,
-    slots: Slots,
+    slots: Permits,
     idle_timeout: Duration,
     /// Whether a task closes expired connections. It runs only while there are connections.
     uses_reaper: bool,
@@ -83,7 +83,7 @@ impl Resources for Pool {
 
 impl Pool {
     fn new(idle_timeout: Duration, is_shared: bool, channels: Arc<Channels>, poison: Arc<Poison>) -> Pool {
-        let (idle, slots) = (Mutex::default(), Slots::default());
+        let (idle, slots) = (Mutex::default(), Permits::default());
         let inner = Inner { idle, channels, slots, idle_timeout, uses_reaper: is_shared, poison };
         Pool { inner: Arc::new(inner), is_bounded: is_shared, unbounded: OnceLock::new() }
     }
@@ -108,7 +108,7 @@ impl Pool {
     }
 
     /// Waits for a slot at `origin`.
-    pub async fn slot(&self, origin: &Arc<Origin>) -> Option<Slot> {
+    pub async fn slot(&self, origin: &Arc<Origin>) -> Option<Permit> {
         self.inner.slots.take(origin).await
     }
 

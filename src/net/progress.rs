@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::socket::ByteCounts;
+use super::transport::ByteCounts;
 use crate::common::mutex::{Mutex, MutexGuard};
 
 #[derive(Debug, Default)]

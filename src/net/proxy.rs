@@ -1,14 +1,18 @@
-//! HTTP proxies: which endpoints are reached through one, and how it is addressed.
+//! HTTP proxies: which endpoints are reached through one, and how.
+//!
+//! NO_PROXY is parsed as in Go's http.ProxyFromEnvironment, so that etcd, etcdctl and this library agree. TLS and gRPC
+//! go through a CONNECT tunnel. With TLS, the proxy learns only the server's name and port.
 
-use std::env;
 use std::net::IpAddr;
 use std::sync::Arc;
+use std::{env, io};
 
-use super::no_proxy::NoProxy;
+use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+
 use super::url::{Address, Origin, Scheme, Url};
-use crate::common::credentials::Credentials;
 use crate::common::error::{Error, Result};
 use crate::common::redacted_url::without_userinfo;
+use crate::common::secrets::Credentials;
 use crate::common::status::Status;
 
 /// The configured proxy.
@@ -158,6 +162,195 @@ fn is_loopback(host: &str) -> bool {
     host.eq_ignore_ascii_case("localhost") || is_address()
 }
 
+#[derive(Debug, Default)]
+pub struct NoProxy(Vec<Entry>);
+
+#[derive(Debug)]
+enum Entry {
+    Everything,
+    /// An address and a prefix length in bits.
+    Network(IpAddr, u8),
+    Address(IpAddr, Port),
+    Domain {
+        /// Starts with a dot.
+        suffix: String,
+        includes_domain: bool,
+        port: Port,
+    },
+}
+
+/// None matches any port.
+type Port = Option<String>;
+
+impl NoProxy {
+    /// Parses a comma-separated list. Malformed entries match nothing.
+    pub fn parse(text: &str) -> NoProxy {
+        let entries = text.split(',').map(|entry| entry.trim().to_ascii_lowercase());
+        NoProxy(entries.filter(|entry| !entry.is_empty()).filter_map(|entry| Entry::parse(&entry)).collect())
+    }
+
+    pub fn matches(&self, host: &str, port: u16) -> bool {
+        let host = host.to_ascii_lowercase();
+        let address = host.parse().ok().map(|address: IpAddr| address.to_canonical());
+        self.0.iter().any(|entry| entry.matches(&host, address, port))
+    }
+}
+
+impl Entry {
+    fn parse(entry: &str) -> Option<Entry> {
+        if entry == "*" {
+            return Some(Entry::Everything);
+        }
+        if let Some(network) = network(entry) {
+            return Some(network);
+        }
+        let (host, port) = host_and_port(entry);
+        if let Ok(address) = host.parse::<IpAddr>() {
+            return Some(Entry::Address(address.to_canonical(), port));
+        }
+        let domain = if host.starts_with("*.") { host.get(1..)? } else { host };
+        let (includes_domain, name) = match domain.strip_prefix('.') {
+            Some(name) => (false, name),
+            None => (true, domain),
+        };
+        (!domain.is_empty()).then(|| Entry::Domain { suffix: format!(".{name}"), includes_domain, port })
+    }
+
+    fn matches(&self, host: &str, address: Option<IpAddr>, port: u16) -> bool {
+        let port_matches = |wanted: &Port| wanted.as_ref().is_none_or(|wanted| *wanted == port.to_string());
+        match self {
+            Entry::Everything => true,
+            Entry::Network(network, bits) => address.is_some_and(|address| is_within(address, *network, *bits)),
+            Entry::Address(wanted, port) => address == Some(*wanted) && port_matches(port),
+            Entry::Domain { suffix, includes_domain, port } => {
+                let is_domain = *includes_domain && suffix.strip_prefix('.') == Some(host);
+                (is_domain || host.ends_with(suffix.as_str())) && port_matches(port)
+            }
+        }
+    }
+}
+
+fn network(entry: &str) -> Option<Entry> {
+    let (address, bits) = entry.split_once('/')?;
+    let (address, bits) = (address.parse::<IpAddr>().ok()?, bits.parse().ok()?);
+    (bits <= if address.is_ipv4() { 32 } else { 128 }).then_some(Entry::Network(address, bits))
+}
+
+fn is_within(address: IpAddr, network: IpAddr, bits: u8) -> bool {
+    let covers_prefix = |common_bits: u32| common_bits >= u32::from(bits);
+    match (address, network) {
+        (IpAddr::V4(address), IpAddr::V4(network)) => {
+            covers_prefix((address.to_bits() ^ network.to_bits()).leading_zeros())
+        }
+        (IpAddr::V6(address), IpAddr::V6(network)) => {
+            covers_prefix((address.to_bits() ^ network.to_bits()).leading_zeros())
+        }
+        _ => false,
+    }
+}
+
+/// Like Go's net.SplitHostPort: an IPv6 address has brackets only if it has a port.
+fn host_and_port(entry: &str) -> (&str, Port) {
+    let split = match entry.strip_prefix('[') {
+        Some(rest) => rest.split_once("]:"),
+        None => entry.split_once(':').filter(|(_, port)| !port.contains(':')),
+    };
+    match split {
+        Some((host, port)) => (host, (!port.is_empty()).then(|| port.to_owned())),
+        None => (entry, None),
+    }
+}
+
+/// Limits the proxy's response, which is only a head.
+const MAX_HEAD_BYTES: usize = 16 << 10;
+
+/// Asks the proxy at the other end for a connection to `origin`.
+pub async fn open_tunnel(
+    transport: &mut (impl AsyncRead + AsyncWrite + Unpin),
+    origin: &Origin,
+    via: &Via,
+) -> Result<(), String> {
+    let broken = |error: io::Error| format!("the connection to the proxy {} broke: {error}", via.origin);
+    write_all(transport, request(origin, via).as_bytes()).await.map_err(broken)?;
+    let head = read_head(transport).await.map_err(broken)?;
+    let status_line = head.lines().next().unwrap_or_default();
+    let mut words = status_line.splitn(3, ' ');
+    let status = match (words.next(), words.next()) {
+        (Some("HTTP/1.1" | "HTTP/1.0"), Some(status)) => status,
+        _ => return Err(format!("the proxy {} does not answer in HTTP; is it a proxy?", via.origin)),
+    };
+    let reason = words.next().unwrap_or_default();
+    match status {
+        _ if is_success(status) && head.as_bytes().ends_with(HEAD_END) => Ok(()),
+        _ if is_success(status) => Err(format!(
+            "the answer of the proxy {} is longer than {} KiB; is it a proxy?",
+            via.origin,
+            MAX_HEAD_BYTES >> 10
+        )),
+        "407" if via.credentials.is_none() => {
+            Err(format!("the proxy {} demands a user name and password (HTTP 407); put them into its URL", via.origin))
+        }
+        "407" => Err(format!("the proxy {} refused its user name and password (HTTP 407)", via.origin)),
+        _ => Err(format!("the proxy {} refused the tunnel: HTTP {}", via.origin, format!("{status} {reason}").trim())),
+    }
+}
+
+/// RFC 9110, 9.3.6: any 2xx opens the tunnel.
+fn is_success(status: &str) -> bool {
+    matches!(status.as_bytes(), [b'2', b'0'..=b'9', b'0'..=b'9'])
+}
+
+fn request(origin: &Origin, via: &Via) -> String {
+    let authority = origin.to_string();
+    let authority = authority.split_once("://").map_or(authority.as_str(), |(_, authority)| authority);
+    let mut request = format!(
+        "CONNECT {authority} HTTP/1.1\r\nHost: {authority}\r\nUser-Agent: {}\r\n",
+        concat!("libetcd_client/", env!("CARGO_PKG_VERSION"))
+    );
+    if let Some(credentials) = &via.credentials {
+        request.push_str(&format!("Proxy-Authorization: {}\r\n", credentials.basic()));
+    }
+    request.push_str("\r\n");
+    request
+}
+
+async fn write_all(transport: &mut (impl AsyncWrite + Unpin), mut bytes: &[u8]) -> io::Result<()> {
+    while !bytes.is_empty() {
+        let written =
+            std::future::poll_fn(|context| std::pin::Pin::new(&mut *transport).poll_write(context, bytes)).await?;
+        bytes = bytes.get(written..).unwrap_or_default();
+    }
+    Ok(())
+}
+
+const HEAD_END: &[u8] = b"\r\n\r\n";
+
+/// Never reads past the head: a gRPC server speaks first, and its bytes may already follow.
+async fn read_head(transport: &mut (impl AsyncRead + Unpin)) -> io::Result<String> {
+    let mut head = Vec::new();
+    while !head.ends_with(HEAD_END) {
+        let mut piece = [0; HEAD_END.len()];
+        let mut buffer = ReadBuf::new(piece.get_mut(..min_remaining(&head)).unwrap_or_default());
+        std::future::poll_fn(|context| std::pin::Pin::new(&mut *transport).poll_read(context, &mut buffer)).await?;
+        if buffer.filled().is_empty() {
+            return Err(io::Error::new(io::ErrorKind::UnexpectedEof, "it closed without an answer"));
+        }
+        head.extend_from_slice(buffer.filled());
+        // A refusal may have a body; its first line is enough.
+        let is_refusal = head.len() > 12 && !head.get(8..).is_some_and(|rest| rest.starts_with(b" 2"));
+        if (is_refusal && head.contains(&b'\n')) || head.len() > MAX_HEAD_BYTES {
+            break;
+        }
+    }
+    Ok(String::from_utf8_lossy(&head).into_owned())
+}
+
+/// The minimum number of bytes that could complete `head`.
+fn min_remaining(head: &[u8]) -> usize {
+    let ends_with_prefix = |length: &usize| HEAD_END.get(..*length).is_some_and(|prefix| head.ends_with(prefix));
+    HEAD_END.len() - (0..HEAD_END.len()).rev().find(ends_with_prefix).unwrap_or(0)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -224,5 +417,54 @@ mod tests {
             assert!(ProxySetting::from_url(Some(url)).is_err(), "{url}");
         }
         assert!(via(&ProxySetting::None, "http://etcd:2379").is_none());
+    }
+
+    /// The expected results are those of golang.org/x/net/http/httpproxy.
+    #[test]
+    fn everything_is_proxied_or_not_as_in_go() {
+        let table = [
+            ("*", "etcd.example:2379 10.0.0.1:2379 [2001:db8::1]:2379", ""),
+            ("other.example, *", "etcd.example:2379 10.0.0.1:2379", ""),
+            ("example", "example:2379 etcd.example:2379 a.etcd.EXAMPLE:1", "myexample:2379 example.org:2379"),
+            ("Etcd.Example", "etcd.example:2379", "example:2379"),
+            (".example", "etcd.example:2379 a.etcd.example:2379", "example:2379 myexample:2379"),
+            ("*.example", "etcd.example:2379 a.etcd.example:2379", "example:2379 myexample:2379"),
+            ("etcd.example:2379", "etcd.example:2379 a.etcd.example:2379", "etcd.example:2380"),
+            (".example:2379,*.example:2380", "etcd.example:2379 etcd.example:2380", "etcd.example:80 example:2379"),
+            ("etcd.example:", "etcd.example:2379", "example:2379"),
+            ("etcd.example:x,:2379,,etcd*,*.,[::1]", "", "etcd.example:2379 etcd:2379"),
+            ("10.0.0.1", "10.0.0.1:2379 [::ffff:10.0.0.1]:2379", "10.0.0.2:2379 etcd10.0.0.1:2379"),
+            ("10.0.0.1:2379", "10.0.0.1:2379", "10.0.0.1:2380"),
+            ("10.1.0.0/16", "10.1.2.3:2379 [::ffff:10.1.2.3]:1", "10.2.0.1:2379 etcd.example:2379"),
+            ("10.1.2.3/16,10.2.0.0/33,0.0.0.0/x", "10.1.200.3:2379", "10.2.0.0:2379 10.3.0.1:2379"),
+            ("0.0.0.0/0", "10.1.2.3:2379", "[2001:db8::1]:2379"),
+            ("2001:db8::/33", "[2001:db8::1]:2379", "[2001:db8:8000::1]:2379 10.0.0.1:2379"),
+            ("2001:db8::1", "[2001:db8::1]:2379 [2001:DB8:0::1]:1", "[2001:db8::2]:2379"),
+            ("[2001:db8::1]:2379", "[2001:db8::1]:2379", "[2001:db8::1]:2380"),
+            ("[2001:db8::1]", "", "[2001:db8::1]:2379"),
+            ("", "", "etcd.example:2379 10.0.0.1:2379"),
+        ];
+        for (text, direct, proxied) in table {
+            let exceptions = NoProxy::parse(text);
+            let is_direct = |authority: &str| {
+                let (host, port) = authority.rsplit_once(':').expect("a port");
+                let host = host.trim_start_matches('[').trim_end_matches(']');
+                exceptions.matches(host, port.parse().expect("a number"))
+            };
+            for (authorities, expected) in [(direct, true), (proxied, false)] {
+                for authority in authorities.split_whitespace() {
+                    assert_eq!(is_direct(authority), expected, "NO_PROXY='{text}' and {authority}");
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn a_head_is_read_to_its_end_and_no_further() {
+        for (head, bytes) in
+            [("", 4), ("HTTP/1.1 200 OK", 4), ("OK\r", 3), ("OK\r\n", 2), ("OK\r\n\r", 1), ("\r\nA: b", 4)]
+        {
+            assert_eq!(min_remaining(head.as_bytes()), bytes, "{head:?}");
+        }
     }
 }

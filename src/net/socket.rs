@@ -11,10 +11,9 @@ use rustls::ProtocolVersion;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio_rustls::client::TlsStream;
 
-use super::addresses::Route;
+use super::dns::addresses::Route;
 use super::tls::advice;
-pub use super::transport::ByteCounts;
-use super::transport::Transport;
+use super::transport::{ByteCounts, Transport};
 #[cfg(unix)]
 use crate::ffi::poll;
 

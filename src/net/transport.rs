@@ -11,7 +11,7 @@ use tokio::net::TcpStream;
 #[cfg(unix)]
 use tokio::net::UnixStream;
 
-use super::addresses::Route;
+use super::dns::addresses::Route;
 #[cfg(feature = "test-simulation")]
 use crate::common::simulation;
 #[cfg(unix)]

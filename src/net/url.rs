@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use http::uri::{Authority, Uri};
 
-use crate::common::credentials::Credentials;
 use crate::common::percent;
 use crate::common::redacted_url::without_userinfo;
+use crate::common::secrets::Credentials;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Scheme {

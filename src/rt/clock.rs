@@ -1,21 +1,26 @@
-//! The clock and timers, for both lanes and tokio runtimes. All other code reads the time here, so that the
-//! simulation can replace it.
+//! The clock and timers, for both lanes and tokio runtimes. All other code reads the time here, so that the simulation
+//! can replace it.
 //!
 //! A deadline is a fixed point in time and always expires. A timeout limits how long a server may take, so it excludes
 //! stalls: periods in which this process was stopped, suspended or not scheduled. Only this file knows how to detect a
 //! stall.
+//!
+//! Ordinary timers stop during a suspend. So among the tasks that wait for `UptimeTimers`, one looks out for a suspend
+//! and wakes the others.
 
 use std::cell::Cell;
 use std::pin::{Pin, pin};
 use std::task::{Context, Poll, ready};
 use std::time::{Duration, Instant, SystemTime};
 
+use tokio::sync::{Mutex, Notify};
 use tokio::task::coop::has_budget_remaining;
 
 use super::future::{First, first};
 #[cfg(unix)]
-use super::lane::poll_set;
-use crate::common::simulation::{self, Branch, Simulation, reach};
+use super::poll_set;
+use crate::common::simulation;
+use crate::common::simulation::{Branch, Simulation, reach};
 use crate::ffi::uptime;
 
 /// The timeout expired.
@@ -231,6 +236,46 @@ pub async fn timeout<F: Future>(limit: Duration, future: F) -> Result<F::Output,
             Ok(output)
         }
         First::Right(()) => Err(Elapsed),
+    }
+}
+
+/// Timers stop during a suspend, so a wait for the end of a hold reads the clock at least this often.
+pub const CHECK_INTERVAL: Duration = Duration::from_millis(250);
+
+/// The two clocks differ by less without a suspend.
+const MIN_SUSPEND: Duration = Duration::from_millis(50);
+
+#[derive(Default)]
+pub struct UptimeTimers {
+    /// Both clocks after the last suspend. The task that has the lock is the one that looks out.
+    clocks: Mutex<Option<(Instant, Duration)>>,
+    resumed: Notify,
+}
+
+impl UptimeTimers {
+    /// Must run on the background thread.
+    pub async fn sleep_until(&self, due_at: Duration) {
+        loop {
+            let resumed = pin!(self.resumed.notified());
+            let left = due_at.saturating_sub(uptime());
+            if left.is_zero() {
+                return;
+            }
+            first(pin!(sleep(left)), pin!(first(resumed, pin!(self.look_out())))).await;
+        }
+    }
+
+    async fn look_out(&self) {
+        let mut clocks = self.clocks.lock().await;
+        loop {
+            let (now, uptime) = (read(), uptime());
+            let (then, uptime_then) = *clocks.get_or_insert((now, uptime));
+            if uptime.saturating_sub(uptime_then) > now.saturating_duration_since(then) + MIN_SUSPEND {
+                *clocks = Some((now, uptime));
+                return self.resumed.notify_waiters();
+            }
+            sleep(CHECK_INTERVAL).await;
+        }
     }
 }
 

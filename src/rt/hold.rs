@@ -14,9 +14,6 @@ use crate::common::metrics::Metrics;
 use crate::common::mutex::{Mutex, MutexGuard};
 use crate::common::status::Status;
 
-/// Timers stop during a suspend, so a wait for the end of a hold reads the clock at least this often.
-pub const CHECK_INTERVAL: Duration = Duration::from_millis(250);
-
 /// Why a hold has ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum End {
@@ -142,7 +139,7 @@ impl Hold {
 
 impl Node {
     /// Locks the state of a hold that is still active, or returns its end.
-    fn active_state(&self) -> std::result::Result<MutexGuard<'_, State>, End> {
+    fn active_state(&self) -> Result<MutexGuard<'_, State>, End> {
         let inherited = self.parent.as_ref().and_then(Hold::ended);
         let state = self.state.lock();
         match state.end.or(inherited).or_else(|| (state.expires_at <= clock::uptime()).then_some(End::Lost)) {

@@ -8,18 +8,16 @@
 //! Main types: `Lanes` (a client's pool of lanes), `Background` (the background thread) and `Context` (cancellation and
 //! deadlines).
 //!
-//! Start reading at `lane/mod.rs`, then `background/mod.rs`. A cancelled call is woken by the token in `context.rs`,
-//! which reaches a lane through `lane/wakeup.rs`; `closing.rs` ends calls when the client closes. `clock.rs` has
-//! timeouts and stall detection. `completion.rs` holds the result of an asynchronous call, `event_queue.rs` buffers
-//! watch events, and `callback/mod.rs` runs the application's callbacks. `poison.rs` disables a client after a panic.
-//! `context_end.rs` tells the application that a context has ended, and `hold.rs` ends contexts with a lease or a lock.
+//! Start reading at `lane/mod.rs`, then `background.rs`. A cancelled call is woken by the token in `context.rs`, which
+//! reaches a lane through `lane/wakeup.rs`. `clock.rs` has timeouts and stall detection. `completion.rs` holds the
+//! result of an asynchronous call, `event_queue.rs` buffers watch events, and `callback/mod.rs` runs the application's
+//! callbacks. `poison.rs` disables a client after a panic. `context_end.rs` tells the application that a context has
+//! ended, and `hold.rs` ends contexts with a lease or a lock.
 #![forbid(unsafe_code)]
 
-mod alarm;
 pub mod background;
 pub mod callback;
 pub mod clock;
-pub mod closing;
 pub mod completion;
 pub mod context;
 pub mod context_end;
@@ -30,11 +28,12 @@ pub mod lane;
 pub mod one_shot;
 pub mod park;
 pub mod poison;
+#[cfg(unix)]
+pub mod poll_set;
 pub mod resources;
 pub mod spawn;
 mod sync;
 pub mod thread;
-pub mod uptime_timers;
 pub mod wait_group;
 mod waiting;
 

@@ -4,7 +4,7 @@
 use std::pin::Pin;
 
 #[cfg(unix)]
-use super::lane::poll_set;
+use super::poll_set;
 use crate::common::simulation;
 
 pub fn spawn(task: impl Future<Output = ()> + Send + 'static) {

@@ -12,7 +12,7 @@ use crate::common::mutex::Mutex;
 use crate::common::simulation;
 use crate::common::simulation::{Simulation, Task};
 use crate::common::status::Status;
-use crate::ffi::{panics, signals, unload};
+use crate::ffi::{panics, thread};
 
 /// Runs `body` on a new thread with a stack of `bytes` and waits for it. For work too deep for the caller's stack.
 pub fn run_with_stack<T: Send + 'static>(
@@ -20,9 +20,9 @@ pub fn run_with_stack<T: Send + 'static>(
     bytes: usize,
     body: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T> {
-    unload::never_unload();
+    thread::never_unload();
     let builder = Builder::new().name(name.to_owned()).stack_size(bytes);
-    let started = signals::with_all_blocked(|| builder.spawn(move || panics::catch(body)));
+    let started = thread::with_signals_blocked(|| builder.spawn(move || panics::catch(body)));
     let thread = started.map_err(|error| {
         Error::new(Status::Internal, format!("cannot start a thread with a stack of {bytes} bytes: {error}"))
     })?;
@@ -34,9 +34,9 @@ pub fn spawn(name: &str, body: impl FnOnce() + Send + 'static) -> io::Result<Joi
     if simulation::current().is_some() {
         return Err(io::Error::other("a real thread would make the simulation differ from run to run"));
     }
-    unload::never_unload();
+    thread::never_unload();
     let builder = Builder::new().name(name.to_owned());
-    signals::with_all_blocked(|| builder.spawn(move || panics::silently(body)))
+    thread::with_signals_blocked(|| builder.spawn(move || panics::silently(body)))
 }
 
 /// A thread that several threads can join, with a timeout.

@@ -1,6 +1,7 @@
-//! The keys operations and their options, independent of the protocol.
+//! The operations of the keys API and their options, independent of the protocol.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 
@@ -229,6 +230,29 @@ impl SetOptions {
     fn is_plain(&self) -> bool {
         let unconditional = self.prev_value.is_none() && self.prev_index == 0 && self.prev_exist == PrevExist::Ignore;
         unconditional && !self.dir && !self.refresh
+    }
+}
+
+/// After this much silence, the watcher checks whether the member is alive.
+pub const DEFAULT_IDLE_TIMEOUT: Duration = Duration::from_secs(10);
+
+#[derive(Debug, Clone)]
+pub struct WatchOptions {
+    /// 0 means from now on.
+    pub after_index: u64,
+    pub recursive: bool,
+    /// Whether to deliver the full state when the history is lost.
+    pub resync: bool,
+    /// Whether to receive many events per response. Go receives one.
+    pub stream: bool,
+    /// How long a member may be silent before a liveness check. None disables the check, as in Go.
+    pub idle_timeout: Option<Duration>,
+}
+
+impl Default for WatchOptions {
+    fn default() -> WatchOptions {
+        let idle_timeout = Some(DEFAULT_IDLE_TIMEOUT);
+        WatchOptions { after_index: 0, recursive: false, resync: false, stream: true, idle_timeout }
     }
 }
 

@@ -5,7 +5,7 @@
 //!
 //! Start reading at `keys.rs`, where `Operation::effect` determines which writes are safe to send twice. `response.rs`
 //! has the memory layout of a result, and `response_json.rs` its JSON form. `key_path.rs` normalizes keys and limits
-//! their length, and `peer_url.rs` validates peer URLs. `api_code.rs` has etcd's error codes and the advice for each.
+//! their length, and `member.rs` validates peer URLs. `api_code.rs` has etcd's error codes and the advice for each.
 //! `kv/mod.rs` has the types of the native v3 calls.
 #![forbid(unsafe_code)]
 
@@ -16,10 +16,7 @@ pub mod kv;
 pub mod lease;
 pub mod maintenance;
 pub mod member;
-pub mod peer_url;
 pub mod response;
 pub mod response_json;
 pub mod role;
 pub mod value;
-pub mod version;
-pub mod watch;

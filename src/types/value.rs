@@ -5,13 +5,12 @@ use std::any::Any;
 use bytes::Bytes;
 
 use super::kv::events::EventsClaim;
-use super::kv::pages::PageClaim;
-use super::kv::response::KvResponse;
+use super::kv::response::{KvResponse, PageClaim};
 use super::lease::Term;
+use super::maintenance::ServerVersion;
 use super::member::Member;
 use super::response::Response;
 use super::role::RolePrefixes;
-use super::version::ServerVersion;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 

@@ -1,31 +1,33 @@
-//! One attempt at one endpoint: sends the request, follows redirects and classifies the result.
+//! One attempt at one endpoint: sends the request, follows redirects and classifies the result. The debug log shows the
+//! request as a cURL command.
 
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use super::curl::curl;
-use super::{failure, health, keys, not_served, peer_port, redirect, served_elsewhere, version};
+use super::{failure, keys, monitoring, not_served, redirect};
 use crate::cluster::attempt::{Attempt, Failed};
 use crate::cluster::caller::Caller;
-use crate::cluster::endpoint::Endpoint;
-use crate::cluster::health::Proof;
+use crate::cluster::config::Protocol;
+use crate::cluster::endpoint::{Endpoint, Proof};
 use crate::cluster::member_check;
-use crate::cluster::protocol::Protocol;
 use crate::cluster::ring::Endpoints;
-use crate::common::credentials::Credentials;
 use crate::common::error::Error;
 use crate::common::log::{Level, Log};
+use crate::common::secrets::Credentials;
 use crate::common::status::Status;
 use crate::net::body::StreamingResponse;
 use crate::net::cluster_id::ClusterId;
+use crate::net::connector::Connector;
 use crate::net::deadline::Budget;
 use crate::net::exchange::Session;
 use crate::net::message::{Failure, HttpResponse, Request, Target};
 use crate::net::progress::Progress;
-use crate::net::url::Origin;
-use crate::net::{http_errors, tls};
+use crate::net::url::{Address, Origin};
+use crate::net::{exchange, tls};
 use crate::rt::clock;
 use crate::rt::future::boxed_cold;
+use crate::types::api_code::RAFT_INTERNAL;
+use crate::v2;
 
 /// Timeout of a request that only diagnoses a failure that is already known.
 const DIAGNOSTIC_TIMEOUT: Duration = Duration::from_secs(1);
@@ -50,7 +52,7 @@ impl Attempt for HttpAttempt<'_> {
                 .await
                 .map_err(Failed::NotSent)?;
         }
-        if keys::refresh::is_refresh(self.request) && !self.caller.cluster.supports_refresh.load(Ordering::Relaxed) {
+        if keys::request::is_refresh(self.request) && !self.caller.cluster.supports_refresh.load(Ordering::Relaxed) {
             boxed_cold(|| self.require_refresh_support(endpoint, budget)).await?;
         }
         let (streaming, target) = self.send_streaming(endpoint, budget, progress).await?;
@@ -172,12 +174,13 @@ impl<'a> HttpAttempt<'a> {
 
     /// Finds out what kind of server lacks the v2 API, for the error message.
     async fn diagnose_missing_v2(&self, endpoint: &Endpoint, target: &Target, budget: &Budget) -> Failed {
-        let members = self.send_diagnostic(peer_port::request(), endpoint, target, budget).await;
-        if let Some(error) = members.and_then(|response| peer_port::error(target, &response)) {
+        let members = self.send_diagnostic(not_served::peer_port_request(), endpoint, target, budget).await;
+        if let Some(error) = members.and_then(|response| not_served::peer_port_error(target, &response)) {
             return Failed::NotSent(error);
         }
-        let response = self.send_diagnostic(version::request(), endpoint, target, budget).await;
-        let version = response.and_then(|response| version::decode(&response, "").ok()).map(|version| version.server);
+        let response = self.send_diagnostic(monitoring::version_request(), endpoint, target, budget).await;
+        let version =
+            response.and_then(|response| monitoring::decode_version(&response, "").ok()).map(|version| version.server);
         self.not_served(not_served::error(target, version.as_deref()), endpoint, budget).await
     }
 
@@ -185,15 +188,15 @@ impl<'a> HttpAttempt<'a> {
     /// responds.
     async fn require_refresh_support(&self, endpoint: &Endpoint, budget: &Budget) -> Result<(), Failed> {
         let target = self.first_target(endpoint);
-        let target = Target { path_and_query: endpoint.path_and_query(version::PATH, ""), ..target };
-        let request = version::request();
+        let target = Target { path_and_query: endpoint.path_and_query(monitoring::VERSION_PATH, ""), ..target };
+        let request = monitoring::version_request();
         if self.log.is_enabled(Level::Debug) {
             self.log.write(Level::Debug, &curl(&request, &target, self.session.connector));
         }
         // Separate progress: the refresh itself is unsent, whatever happens to this request.
         let progress = Progress::default();
         match self.session.send(&request, &target, budget, &progress).await {
-            Ok(response) => match keys::refresh::unsupported_error(&response, endpoint) {
+            Ok(response) => match keys::request::refresh_unsupported(&response, endpoint) {
                 Some(error) => Err(Failed::Final(error)),
                 None => {
                     self.caller.cluster.supports_refresh.store(response.http_status < 500, Ordering::Relaxed);
@@ -235,12 +238,12 @@ impl<'a> HttpAttempt<'a> {
         target: &Target,
         budget: &Budget,
     ) -> Result<HttpResponse, Failed> {
-        if health::is_report(&self.request.path, &response) {
+        if monitoring::is_health_report(&self.request.path, &response) {
             return Ok(response);
         }
         if response.http_status >= 500 {
             let error = failure::server_failure(&response, target);
-            let pending = error.server().is_some_and(|server| server.code == failure::RAFT_INTERNAL);
+            let pending = error.server().is_some_and(|server| server.code == RAFT_INTERNAL);
             return Err(if pending { Failed::Pending(error) } else { Failed::Unknown(error) });
         }
         if tls::advice::is_plaintext_rejected(&response) {
@@ -251,7 +254,7 @@ impl<'a> HttpAttempt<'a> {
         if not_served::is_grpc_only(&response) {
             return Err(boxed_cold(|| self.not_served(not_served::grpc_only_error(target), endpoint, budget)).await);
         }
-        if self.request.path != version::PATH && not_served::is_not_served(&response) {
+        if self.request.path != monitoring::VERSION_PATH && not_served::is_not_served(&response) {
             return Err(boxed_cold(|| self.diagnose_missing_v2(endpoint, target, budget)).await);
         }
         Ok(response)
@@ -268,7 +271,7 @@ impl<'a> HttpAttempt<'a> {
         let is_cut_off = error.status() == Status::Io || tls::advice::is_alpn_rejected(error);
         let may_be_grpc = is_cut_off && self.caller.cluster.protocol.get() == Protocol::Auto;
         if may_be_grpc && self.session.connector.speaks_only_http2(&target.origin).await {
-            return self.not_served(http_errors::grpc_only_error(target), endpoint, budget).await;
+            return self.not_served(exchange::grpc_only_error(target), endpoint, budget).await;
         }
         match Failed::classify(failure, self.request.effect) {
             Failed::NotSent(error) if error.status() == Status::ApiNotServed => {
@@ -287,10 +290,89 @@ impl<'a> HttpAttempt<'a> {
         }
         let others =
             || self.endpoints.list().iter().filter(|other| !other.is_same_endpoint(endpoint)).cloned().collect();
-        match protocol == Protocol::Auto && !served_elsewhere::is_served(self.session, others(), budget.deadline).await
+        match protocol == Protocol::Auto
+            && !not_served::is_served_elsewhere(self.session, others(), budget.deadline).await
         {
             true => Failed::Final(error),
             false => Failed::NotSent(error),
         }
+    }
+}
+
+/// The request as a cURL command that can be pasted into a shell. Credentials are left out: add `-u`.
+pub fn curl(request: &Request, target: &Target, connector: &Connector) -> String {
+    let mut line = format!("curl -X {}", request.method);
+    match &target.origin.address {
+        Address::Tcp { .. } => line.push_str(&format!(" {}", quoted(&target.url()))),
+        Address::Unix { path } => {
+            let scheme = if target.origin.scheme.is_encrypted() { "https" } else { "http" };
+            line.push_str(&format!(
+                " --unix-socket {} {}",
+                quoted(path),
+                quoted(&format!("{scheme}://localhost{}", target.path_and_query))
+            ));
+        }
+    }
+    line.push_str(&connector.curl_options(&target.origin, quoted));
+    if let Some(content_type) = request.content_type {
+        line.push_str(&format!(" -H {}", quoted(&format!("Content-Type: {content_type}"))));
+    }
+    if !request.body.is_empty() {
+        line.push_str(&format!(" --data-binary {}", quoted(&shown_body(request))));
+    }
+    line
+}
+
+/// The start of the body, with a user's password redacted.
+fn shown_body(request: &Request) -> String {
+    const MAX_BYTES: usize = 8 << 10;
+    let start = request.body.get(..MAX_BYTES).unwrap_or(&request.body);
+    let body = String::from_utf8_lossy(start);
+    let shown = match request.path.starts_with(v2::auth::USERS) {
+        true => without_password(&body),
+        false => body.into_owned(),
+    };
+    match request.body.len() {
+        bytes if bytes > MAX_BYTES => format!("{shown}... ({bytes} bytes)"),
+        _ => shown,
+    }
+}
+
+/// Quotes inside JSON strings are escaped, so a user name cannot be mistaken for the field.
+fn without_password(json: &str) -> String {
+    const FIELD: &str = r#""password":""#;
+    let Some((before, after)) = json.split_once(FIELD) else { return json.to_owned() };
+    let mut is_escaped = false;
+    let end = after.find(|character| {
+        let ends = character == '"' && !is_escaped;
+        is_escaped = character == '\\' && !is_escaped;
+        ends
+    });
+    let rest = end.and_then(|end| after.get(end..)).unwrap_or_default();
+    format!("{before}{FIELD}PASSWORD{rest}")
+}
+
+/// Single-quotes the text so that a shell takes it literally.
+fn quoted(text: &str) -> String {
+    format!("'{}'", text.replace('\'', r"'\''"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn quoting_survives_a_quote() {
+        assert_eq!(quoted("it's"), r"'it'\''s'");
+    }
+
+    #[test]
+    fn a_password_is_not_shown_however_it_is_written() {
+        for password in ["secret", r#"se\"cret"#, r"secret\\", ""] {
+            let body = format!(r#"{{"user":"\"password\":\"bob","password":"{password}","roles":null}}"#);
+            let shown = r#"{"user":"\"password\":\"bob","password":"PASSWORD","roles":null}"#;
+            assert_eq!(without_password(&body), shown, "{password}");
+        }
+        assert_eq!(without_password(r#"{"role":"r"}"#), r#"{"role":"r"}"#);
     }
 }

@@ -1,12 +1,25 @@
-//! Runs a call over the v2 API: one HTTP request, with failover.
+//! Runs a call over the v2 API: one HTTP request, with failover. Those for a member's own status and event history go
+//! to that member alone.
+
+use std::time::Duration;
 
 use super::attempt::HttpAttempt;
 use super::failure::RequestInfo;
+use super::{keys, monitoring};
+use crate::cluster::attempt::Failed;
 use crate::cluster::call;
 use crate::cluster::call::{Answered, CallInfo};
 use crate::cluster::caller::{Boxed, Caller, Destination};
-use crate::common::error::Result;
-use crate::net::message::{HttpResponse, Request};
+use crate::cluster::endpoint::Endpoint;
+use crate::common::error::{Error, Result};
+use crate::common::status::Status;
+use crate::net::body::StreamingResponse;
+use crate::net::deadline::Budget;
+use crate::net::message::{HttpResponse, Request, Target};
+use crate::net::progress::Progress;
+use crate::rt::clock;
+use crate::types::key_path::ABSENT_KEY;
+use crate::types::keys::{GetOptions, Operation};
 
 /// Runs the call at the client's endpoints.
 pub fn run(caller: &Caller, request: Request) -> Boxed<Answered> {
@@ -40,4 +53,84 @@ pub fn run_and_decode<T: Send + 'static>(
         let result = decode(&answered.response, RequestInfo { endpoint: &answered.endpoint, effect });
         result.map_err(|error| answered.annotate(error))
     })
+}
+
+/// A member's response to a watch request, which blocks if there is no event yet.
+pub enum WatchReply {
+    Complete(HttpResponse),
+    /// The head arrived, but the body did not start in time.
+    Pending(Box<(StreamingResponse, Target)>),
+}
+
+pub async fn send(caller: &Caller, endpoint: &Endpoint, request: &Request, timeout: Duration) -> Result<HttpResponse> {
+    let endpoints = caller.cluster.ring.current();
+    let attempt = HttpAttempt::new(caller, request, &endpoints);
+    match send_and_wait(&attempt, endpoint, timeout, timeout).await? {
+        WatchReply::Complete(response) => Ok(response),
+        WatchReply::Pending(_) => {
+            let text = format!("{} sent a head and nothing behind it for {} ms", endpoint.url(), timeout.as_millis());
+            Err(Error::new(Status::Timeout, text).at(endpoint.url()))
+        }
+    }
+}
+
+/// Like `send`, for a watch. A missing head is an error and not `Pending`: the request may still be in transit.
+pub async fn send_watch(
+    caller: &Caller,
+    endpoint: &Endpoint,
+    request: &Request,
+    timeout: Duration,
+    body_timeout: Duration,
+) -> Result<WatchReply> {
+    let endpoints = caller.cluster.ring.current();
+    let attempt = HttpAttempt::new(caller, request, &endpoints).with_streaming_body();
+    send_and_wait(&attempt, endpoint, timeout, body_timeout).await
+}
+
+async fn send_and_wait(
+    attempt: &HttpAttempt<'_>,
+    endpoint: &Endpoint,
+    timeout: Duration,
+    body_timeout: Duration,
+) -> Result<WatchReply> {
+    let budget = Budget::for_one_member(timeout);
+    let timed_out = |_| {
+        let text = format!("{} did not answer within {} ms", endpoint.url(), timeout.as_millis());
+        Error::new(Status::Timeout, text).at(endpoint.url())
+    };
+    let progress = Progress::default();
+    let sending = clock::timeout(timeout, attempt.send_streaming(endpoint, &budget, &progress));
+    let (mut streaming, target) = sending.await.map_err(timed_out)?.map_err(Failed::into_error)?;
+    match clock::timeout(body_timeout, streaming.wait_for_body(&target)).await {
+        Ok(begun) => begun?,
+        Err(_) => return Ok(WatchReply::Pending(Box::new((streaming, target)))),
+    }
+    let reading = attempt.read_body(streaming, &target, endpoint, &budget, &progress);
+    clock::timeout(timeout, reading).await.map_err(timed_out)?.map(WatchReply::Complete).map_err(Failed::into_error)
+}
+
+/// Returns the store index that the quorum has agreed on, or 0 if the member reports none.
+///
+/// None means that the user lacks permission, which etcd checks before it asks the quorum.
+pub async fn read_with_quorum(caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<Option<u64>> {
+    let options = GetOptions { quorum: Some(true), ..GetOptions::default() };
+    let operation = Operation::Get { key: ABSENT_KEY, options: &options };
+    let request = keys::request::keys_request(&caller.config().keys, &operation, None)?;
+    match send(caller, endpoint, &request, timeout).await {
+        Ok(response) if matches!(response.http_status, 401 | 403) => Ok(None),
+        Ok(response) => Ok(Some(keys::response::index_of(&response).unwrap_or(0))),
+        // A server that responds is alive, even if it serves no keys.
+        Err(error) if (1..500).contains(&error.http_status()) => Ok(Some(0)),
+        Err(error) => Err(error),
+    }
+}
+
+/// `/health` also reads through the quorum, and needs no permission.
+pub async fn check_health(caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<()> {
+    let response = send(caller, endpoint, &monitoring::health_request(), timeout).await?;
+    if !monitoring::is_unhealthy(&response) {
+        return Ok(());
+    }
+    let text = format!("{} calls itself not healthy: it has no leader, or no majority", endpoint.url());
+    Err(Error::new(Status::NoLeader, text).at(endpoint.url()).with_http_status(response.http_status))
 }

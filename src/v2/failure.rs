@@ -2,14 +2,13 @@
 
 use std::fmt;
 
-use super::json_reader;
-use super::json_reader::{ReadError, ReadResult, Value};
+use super::json;
+use super::json::{ReadError, ReadResult, Value};
 use crate::common::error::{Effect, Error, Outcome, Result, ServerError, one_line};
 use crate::common::status::Status;
 use crate::net::message::{HttpResponse, Target};
 use crate::types::api_code;
-pub use crate::types::api_code::RAFT_INTERNAL;
-use crate::types::api_code::{format_server_error, store_refusal};
+use crate::types::api_code::{RAFT_INTERNAL, format_server_error, store_refusal};
 
 /// The error for an unsuccessful response with a status below 500.
 pub fn refusal(response: &HttpResponse, endpoint: &str, effect: Effect) -> Error {
@@ -72,7 +71,7 @@ pub fn read<T>(
     if_missing: &dyn fmt::Display,
     read: impl FnOnce(Value<'_>) -> ReadResult<T>,
 ) -> Result<T> {
-    let body = json_reader::parse(&response.body).ok_or_else(|| malformed(response, info, &"it is no JSON"))?;
+    let body = json::parse(&response.body).ok_or_else(|| malformed(response, info, &"it is no JSON"))?;
     if !body.is_object() {
         return Err(malformed(response, info, &"it is no object"));
     }
@@ -147,7 +146,7 @@ fn is_no_leader(http_status: u16, server: Option<&ServerError>) -> bool {
 
 /// Parses the body as etcd's error object. Field names are case-insensitive, as they are for errors in Go.
 fn server_error(response: &HttpResponse) -> Result<Option<ServerError>> {
-    let Some(body) = json_reader::parse(&response.body).filter(|body| body.is_object()) else { return Ok(None) };
+    let Some(body) = json::parse(&response.body).filter(|body| body.is_object()) else { return Ok(None) };
     let text = |name| match body.get_ignore_case(name).map(Value::text) {
         Some(Ok(text)) => Ok(text),
         Some(Err(ReadError::Failed(error))) => Err(error),

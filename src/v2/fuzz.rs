@@ -4,7 +4,7 @@ use bytes::Bytes;
 use serde_json::Value as Json;
 
 use super::failure::RequestInfo;
-use super::{auth_response, failure, health, json_reader, members_response, redirect, version};
+use super::{auth, failure, json, members, monitoring, redirect};
 use crate::common::error::Effect;
 use crate::common::fuzz::{FuzzTarget, texts};
 use crate::net::http1::headers::{Headers, ValueRanges};
@@ -41,7 +41,7 @@ pub(super) fn has_raw_marker(input: &[u8]) -> bool {
 
 /// The reader agrees with serde_json's `Value`, which has lower limits for numbers and nesting.
 fn check_json(input: &[u8]) -> bool {
-    let value = json_reader::parse(input);
+    let value = json::parse(input);
     match serde_json::from_slice(input) {
         Ok(_) if has_raw_marker(input) => {}
         Ok(expected) => compare(value.expect("valid JSON"), &expected),
@@ -50,7 +50,7 @@ fn check_json(input: &[u8]) -> bool {
     value.is_some()
 }
 
-fn compare(value: json_reader::Value<'_>, expected: &Json) {
+fn compare(value: json::Value<'_>, expected: &Json) {
     assert_eq!(value.text().ok().as_deref(), expected.as_str());
     assert_eq!((value.as_bool(), value.number()), (expected.as_bool(), expected.as_u64()));
     assert_eq!(value.entries().map(Iterator::count), expected.as_array().map(Vec::len));
@@ -66,17 +66,17 @@ fn compare(value: json_reader::Value<'_>, expected: &Json) {
 fn check_responses(input: &[u8]) -> bool {
     let info = RequestInfo { endpoint: ENDPOINT, effect: Effect::Read };
     let (success, refusal) = (response(200, input), response(403, input));
-    health::is_unhealthy(&success);
+    monitoring::is_unhealthy(&success);
     let errors = [
-        members_response::list(&success, info).err(),
-        members_response::leader(&success, info).err(),
-        auth_response::is_enabled(&success, info).err(),
-        auth_response::users(&success, info).err(),
-        auth_response::roles(&success, info).err(),
-        auth_response::roles_of_user(&success, info).err(),
-        auth_response::prefixes_of_role(&success, info).err(),
-        version::decode(&success, ENDPOINT).err(),
-        auth_response::expect_success(&refusal, info).err(),
+        members::list(&success, info).err(),
+        members::leader(&success, info).err(),
+        auth::is_enabled(&success, info).err(),
+        auth::users(&success, info).err(),
+        auth::roles(&success, info).err(),
+        auth::roles_of_user(&success, info).err(),
+        auth::prefixes_of_role(&success, info).err(),
+        monitoring::decode_version(&success, ENDPOINT).err(),
+        auth::expect_success(&refusal, info).err(),
         Some(failure::refusal(&refusal, ENDPOINT, Effect::Read)),
     ];
     for error in errors.iter().flatten() {

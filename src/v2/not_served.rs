@@ -1,9 +1,26 @@
-//! Detects and explains servers whose v2 API is disabled (3.4, 3.5), removed (3.6), or behind a proxy for gRPC.
+//! Detects and explains servers whose v2 API is disabled (3.4, 3.5), removed (3.6), or behind a proxy for gRPC. Another
+//! member may still serve it, in the middle of an upgrade.
+//!
+//! The endpoint may also be a member's peer port. Up to etcd 3.5 that port serves gRPC to clients, so a client would
+//! silently choose v3 there and see a different store than at the client port.
 
+use std::pin::Pin;
+use std::sync::Arc;
+use std::task::Poll;
+use std::time::{Duration, Instant};
+
+use super::json::Value;
+use super::{json, members};
+use crate::cluster::endpoint::Endpoint;
 use crate::common::error::Error;
+use crate::common::redacted_url;
 use crate::common::status::Status;
+use crate::net::deadline::Budget;
+use crate::net::exchange::Session;
 use crate::net::http1::headers::Name;
-use crate::net::message::{HttpResponse, Target};
+use crate::net::message::{HttpResponse, Request, Target};
+use crate::net::progress::Progress;
+use crate::rt::clock;
 
 /// Go's HTTP server sends exactly this for an unknown path; etcd's own responses are JSON.
 pub fn is_not_served(response: &HttpResponse) -> bool {
@@ -72,4 +89,70 @@ pub fn no_longer_served(error: &Error) -> Error {
 pub fn major_and_minor(version: &str) -> Option<(u32, u32)> {
     let mut parts = version.split('.').map(str::parse);
     Some((parts.next()?.ok()?, parts.next()?.ok()?))
+}
+
+/// Limits how long an unresponsive member can delay protocol detection.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// Probes `others` concurrently. Any response counts, except that of a server without the API.
+pub async fn is_served_elsewhere(session: Session<'_>, others: Vec<Arc<Endpoint>>, deadline: Option<Instant>) -> bool {
+    let left = deadline.map(|deadline| deadline.saturating_duration_since(clock::read()) / 4);
+    let timeout = left.map_or(PROBE_TIMEOUT, |left| left.min(PROBE_TIMEOUT));
+    let probe = |endpoint: Arc<Endpoint>| -> Pin<Box<dyn Future<Output = bool> + Send + '_>> {
+        Box::pin(async move { is_served_by(session, &endpoint, timeout).await })
+    };
+    let mut pending: Vec<_> = others.into_iter().map(probe).collect();
+    let first = std::future::poll_fn(|context| {
+        let mut is_served = false;
+        pending.retain_mut(|future| match future.as_mut().poll(context) {
+            Poll::Ready(serves) => {
+                is_served |= serves;
+                false
+            }
+            Poll::Pending => true,
+        });
+        if is_served || pending.is_empty() { Poll::Ready(is_served) } else { Poll::Pending }
+    });
+    clock::timeout(timeout, first).await.unwrap_or(false)
+}
+
+async fn is_served_by(session: Session<'_>, endpoint: &Endpoint, timeout: Duration) -> bool {
+    let request = members::list_request();
+    let target = endpoint.request_target(endpoint.path_and_query(&request.path, &request.query));
+    let limit = Some(timeout);
+    let budget = Budget { header_timeout: limit, connect_timeout: limit, may_resend: true, ..Budget::default() };
+    // Separate progress: this request does not affect the call's outcome.
+    let progress = Progress::default();
+    let session = Session { long_lived_body: false, ..session };
+    let response = session.send(&request, &target, &budget, &progress).await;
+    response.is_ok_and(|response| !is_not_served(&response) && !is_grpc_only(&response))
+}
+
+pub const PEER_PATH: &str = "/members";
+
+/// Client ports do not serve this path.
+pub fn peer_port_request() -> Request {
+    Request::get(PEER_PATH)
+}
+
+/// The error message lists no further members once it has this many client URLs.
+const MAX_LISTED_URLS: usize = 10;
+
+/// Returns None if the response does not come from a peer port.
+pub fn peer_port_error(target: &Target, response: &HttpResponse) -> Option<Error> {
+    let members = json::parse(&response.body).filter(|_| response.http_status == 200)?;
+    let mut urls = Vec::new();
+    for member in members.entries()? {
+        member.get("peerURLs").filter(|urls| urls.entries().is_some())?;
+        if urls.len() < MAX_LISTED_URLS {
+            urls.extend(json::list(member.get("clientURLs"), Value::text).ok()?);
+        }
+    }
+    let origin = target.origin.to_string();
+    let advice = match urls.is_empty() {
+        true => "that for clients is mostly 2379".to_owned(),
+        false => format!("clients are served at {}", redacted_url::list(&urls)),
+    };
+    let text = format!("{origin} is the port at which etcd's members talk to each other; {advice}");
+    Some(Error::new(Status::InvalidResponse, text).at(&origin))
 }

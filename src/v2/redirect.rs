@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use crate::common::credentials::Credentials;
 use crate::common::error::{Error, Result};
 use crate::common::redacted_url::without_userinfo;
+use crate::common::secrets::Credentials;
 use crate::common::status::Status;
 use crate::net::http1::headers::Name;
 use crate::net::message::{HttpResponse, Target};

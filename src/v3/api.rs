@@ -5,7 +5,7 @@ use std::sync::atomic::AtomicBool;
 
 use super::features::Releases;
 use super::lease::registry::Leases;
-use super::login::Logins;
+use super::logins::Logins;
 use super::procedure::{GrpcAttempt, Procedure};
 use super::watch::subscriptions::{ReadPermits, Subscriptions};
 use crate::cluster::call::{Answered, CallInfo};

@@ -3,14 +3,14 @@
 
 use std::sync::Arc;
 
-use super::endpoint_session::{EndpointSession, Interrupted, Result};
-use super::messages::{StatusRequest, StatusResponse};
-use super::method;
+use super::endpoint_call::{EndpointSession, Interrupted, Result};
+use super::wire::messages::{StatusRequest, StatusResponse};
+use super::wire::method;
 use crate::common::error::Error;
 use crate::common::mutex::{Mutex, MutexGuard};
 use crate::common::status::Status;
 use crate::net::url::Origin;
-use crate::types::version::Release;
+use crate::types::maintenance::Release;
 
 /// What came after etcd 3.1, in the order of its arrival.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -3,10 +3,11 @@
 use bytes::Bytes;
 use prost::Message;
 
-use super::decode::{self, Decode};
-use super::messages::response_op::Response;
-use super::messages::*;
 use super::refusal_code::RefusalCode;
+use super::wire::decode;
+use super::wire::decode::Decode;
+use super::wire::messages::response_op::Response;
+use super::wire::messages::*;
 use super::{kv, refusal, refusal_code};
 use crate::common::fuzz::{FuzzTarget, texts};
 use crate::common::key_value::{Entry, Span};
@@ -139,7 +140,7 @@ fn check_refusal(input: &[u8]) -> bool {
     let refusal = refusal::restore_code(Refusal::new(Code::UNKNOWN, &String::from_utf8_lossy(input)));
     let known = refusal_code::find(&refusal.message);
     assert!(known.is_none_or(|known| refusal.message.contains(known.text)));
-    assert_eq!(refusal::classify(&refusal), known.map_or(refusal::RefusalKind::Unknown, |known| known.kind));
+    assert_eq!(refusal::classify(&refusal), known.map_or(refusal_code::RefusalKind::Unknown, |known| known.kind));
     assert!(RefusalCode::of(&refusal).is_none_or(|code| !code.advice().is_empty()));
     refusal::size_advice(&refusal).is_some() || known.is_some()
 }

@@ -1,8 +1,19 @@
-//! The requests on a lock's queue. As in Go's `concurrency` package, an entry is the key `NAME/LEASE`, with the lease in
-//! hexadecimal, and the entry with the lowest create revision holds the lock. No request leaves the prefix `NAME/`.
+//! The keys of a lock's queue, and the requests on them. As in Go's `concurrency` package, an entry is the key
+//! `NAME/LEASE`, with the lease in hexadecimal, and the entry with the lowest create revision holds the lock. No
+//! request leaves the prefix `NAME/`.
+//!
+//! So a session has one key for each name. Its acquisitions and their clean-ups use that `LockKey` in turn, so that
+//! threads exclude each other, and no acquisition takes over an entry that is being deleted.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Weak};
+
+use tokio::sync::Semaphore;
 
 use crate::common::error::{Error, Result};
 use crate::common::memory;
+use crate::common::mutex::Mutex;
+use crate::rt::hold::{End, Hold};
 use crate::types::kv::operation::{Action, Operand, Operation, Relation};
 use crate::types::kv::options::{PutOptions, Query, Revisions, Sort, SortField};
 use crate::types::kv::range::{KeyRange, RangeEnd};
@@ -126,4 +137,100 @@ fn if_created_at(range: KeyRange<'_>, revision: i64, then: &Operation<'_>) -> Re
     txn.add(&Operation { action, range, value: b"" })?;
     txn.add(then)?;
     Ok(txn)
+}
+
+/// etcd reads a whole queue for each request on it, so more at once would only delay other calls.
+const MAX_REQUESTS: usize = 32;
+
+/// What the locks of a client share.
+pub struct Locks {
+    slots: Mutex<HashMap<Vec<u8>, Weak<LockKey>>>,
+    pub requests: Semaphore,
+}
+
+impl Default for Locks {
+    fn default() -> Locks {
+        Locks { slots: Mutex::default(), requests: Semaphore::new(MAX_REQUESTS) }
+    }
+}
+
+impl Locks {
+    pub fn slot(self: &Arc<Locks>, key: EntryKey) -> Arc<LockKey> {
+        let mut slots = self.slots.lock();
+        slots.get(key.bytes()).and_then(Weak::upgrade).unwrap_or_else(|| {
+            let turn = Arc::new(Semaphore::new(1));
+            let slot = Arc::new(LockKey {
+                key,
+                turn,
+                restore_check: Semaphore::new(1),
+                state: Mutex::default(),
+                locks: self.clone(),
+            });
+            slots.insert(slot.key.bytes().to_vec(), Arc::downgrade(&slot));
+            slot
+        })
+    }
+}
+
+pub struct LockKey {
+    pub key: EntryKey,
+    /// One permit, given in order of arrival.
+    pub turn: Arc<Semaphore>,
+    /// Held by the task that waits for the turn in order to remove a restored entry.
+    pub restore_check: Semaphore,
+    state: Mutex<State>,
+    locks: Arc<Locks>,
+}
+
+#[derive(Default)]
+struct State {
+    /// Of the acquisition that had the turn last.
+    user: Option<Hold>,
+    /// The requests that got no answer, and may still create an entry.
+    unanswered: usize,
+    /// Of the task that removes such entries.
+    late_watch: Option<Hold>,
+}
+
+impl LockKey {
+    pub fn set_user(&self, hold: &Hold) {
+        self.state.lock().user = Some(hold.clone());
+    }
+
+    /// Whether an acquisition holds the lock or waits for it, and is not just leaving.
+    pub fn is_in_use(&self) -> bool {
+        is_active(self.state.lock().user.as_ref())
+    }
+
+    /// Returns the hold for a new task that removes late entries, unless one is running.
+    pub fn add_unanswered(&self, session: &Hold) -> Option<Hold> {
+        let mut state = self.state.lock();
+        state.unanswered += 1;
+        (!is_active(state.late_watch.as_ref())).then(|| state.late_watch.insert(session.child()).clone())
+    }
+
+    /// Records that an unanswered request has created its entry, and so cannot create another.
+    pub fn settle_unanswered(&self) {
+        let mut state = self.state.lock();
+        state.unanswered = state.unanswered.saturating_sub(1);
+        if state.unanswered == 0
+            && let Some(watch) = state.late_watch.take()
+        {
+            watch.end(End::Released);
+        }
+    }
+}
+
+fn is_active(hold: Option<&Hold>) -> bool {
+    hold.is_some_and(|hold| hold.ended().is_none())
+}
+
+impl Drop for LockKey {
+    fn drop(&mut self) {
+        let mut slots = self.locks.slots.lock();
+        // Another thread may have made a new slot for this key already.
+        if slots.get(self.key.bytes()).is_some_and(|slot| slot.strong_count() == 0) {
+            slots.remove(self.key.bytes());
+        }
+    }
 }

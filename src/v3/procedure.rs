@@ -3,12 +3,11 @@
 use std::pin::Pin;
 use std::time::Duration;
 
-use super::endpoint_session::{EndpointSession, Interrupted, Result};
+use super::endpoint_call::{EndpointSession, Interrupted, Result};
 use super::refusal_code::RefusalCode;
 use super::{Api, refusal};
 use crate::cluster::attempt::{Attempt, Failed};
-use crate::cluster::endpoint::Endpoint;
-use crate::cluster::health::Proof;
+use crate::cluster::endpoint::{Endpoint, Proof};
 use crate::cluster::member_check;
 use crate::common::error::{Effect, Error, Outcome};
 use crate::common::status::Status;

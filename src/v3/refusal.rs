@@ -1,9 +1,11 @@
-//! Classifies etcd's refusals and converts them to errors.
+//! Classifies etcd's refusals and converts them to errors. A read that an election has struck is sent again: etcd fails
+//! every waiting quorum read when the leader changes, which says nothing against the member.
 
 use super::refusal_code;
 use super::refusal_code::{KnownRefusal, RefusalCode, RefusalKind};
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Error, ServerError};
+use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::grpc::status::{Code, Refusal};
 use crate::types::api_code;
@@ -180,4 +182,23 @@ pub fn size_and_limit(message: &str) -> Option<(usize, usize)> {
     let (_, numbers) = message.split_once("message larger than max (")?;
     let (size, limit) = numbers.split_once(')')?.0.split_once(" vs. ")?;
     Some((size.parse().ok()?, limit.parse().ok()?))
+}
+
+/// Elections follow each other only in an unhealthy cluster.
+const MAX_ELECTIONS: u32 = 3;
+
+/// The elections that one read has met.
+#[derive(Default)]
+pub struct Elections(u32);
+
+impl Elections {
+    /// Whether to send the read to the same member again after this refusal.
+    pub fn allow_resend(&mut self, refusal: &Refusal) -> bool {
+        let is_allowed = self.0 < MAX_ELECTIONS && refusal.message.contains("etcdserver: leader changed");
+        if is_allowed {
+            reach(Branch::ReadIsResentAfterElection);
+            self.0 += 1;
+        }
+        is_allowed
+    }
 }

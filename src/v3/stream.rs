@@ -8,22 +8,22 @@ use std::time::Instant;
 use bytes::Bytes;
 use prost::Message;
 
-use super::endpoint_session::{EndpointSession, Interrupted, Result, grpc_target};
-use super::login::{Login, held_refusal};
-use super::{Api, cluster_id};
+use super::endpoint_call::{EndpointSession, Interrupted, Result, grpc_target};
+use super::login::Login;
+use super::logins::held_refusal;
+use super::{Api, probes};
 use crate::cluster::attempt::Failed;
 use crate::cluster::caller::Caller;
 use crate::common::error::Error;
 use crate::common::log::Level;
 use crate::common::mutex::Mutex;
-use crate::net::addresses::Route;
 use crate::net::cluster_check::Asking;
-use crate::net::grpc::call::Call;
+use crate::net::dns::addresses::Route;
+use crate::net::grpc::call::{Call, Next};
 use crate::net::grpc::channel::Channel;
 use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::message::{MessageBuffer, encode};
 use crate::net::grpc::request::GrpcRequest;
-use crate::net::grpc::streaming::Next;
 use crate::net::message::Target;
 use crate::net::progress::Progress;
 use crate::rt::future::{BoxFuture, First, first};
@@ -183,6 +183,6 @@ fn until_held(session: &EndpointSession<'_>, login: Arc<Login>) -> Held {
 }
 
 async fn admit(caller: Caller, target: Target, response: Bytes) -> std::result::Result<Bytes, Error> {
-    caller.session().admit(&target, cluster_id::in_response(&response), Asking::OverGrpc).await?;
+    caller.session().admit(&target, probes::cluster_id_in(&response), Asking::OverGrpc).await?;
     Ok(response)
 }

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use etcd_test_harness::capi::auth_roles::ETCD_READ_WRITE;
+use etcd_test_harness::capi::admin::roles::ETCD_READ_WRITE;
 use etcd_test_harness::capi::status::ETCD_API_UNAUTHORIZED;
 use etcd_test_harness::{Client, Config};
 use etcd_test_support::{EtcdServer, TlsFiles, free_port};

@@ -4,7 +4,7 @@
 use std::sync::OnceLock;
 use std::thread;
 
-use etcd_test_harness::capi::auth_roles::ETCD_READ;
+use etcd_test_harness::capi::admin::roles::ETCD_READ;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Delete, Get, Watch};
 use etcd_test_support::{EtcdCluster, EtcdServer, TlsFiles, wait_until};

@@ -1,6 +1,6 @@
 //! `client/integration/client_test.go` and `client/example_keys_test.go`: over real sockets.
 
-use etcd_test_harness::capi::options::ETCD_PREV_NO_EXIST;
+use etcd_test_harness::capi::keys::options::ETCD_PREV_NO_EXIST;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Set};
 use etcd_test_support::{Reply, ScriptedServer};

@@ -1,6 +1,6 @@
 //! `etcdserver/api/v2http/client_auth_test.go`: users, roles, and what they open.
 
-use etcd_test_harness::capi::auth_roles::ETCD_READ_WRITE;
+use etcd_test_harness::capi::admin::roles::ETCD_READ_WRITE;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure, Get};
 use etcd_test_support::{EtcdServer, Reply, ScriptedServer};

@@ -2,7 +2,7 @@
 //!
 //! Where Go's test sends a parameter that no option can hold, the endpoint's own query carries it.
 
-use etcd_test_harness::capi::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
+use etcd_test_harness::capi::keys::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Delete, Failure, Get, Node, Set};
 

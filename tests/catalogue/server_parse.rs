@@ -2,7 +2,7 @@
 //!
 //! What no option can hold is in the endpoint's own query, which goes with every keys request.
 
-use etcd_test_harness::capi::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
+use etcd_test_harness::capi::keys::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Get, Set};
 use etcd_test_support::wait_until;

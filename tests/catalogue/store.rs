@@ -1,7 +1,7 @@
 //! `etcdserver/api/v2store/store_test.go` and `store_ttl_test.go` without their watches: what the store does, index by
 //! index, on a real etcd that only one test uses at a time.
 
-use etcd_test_harness::capi::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
+use etcd_test_harness::capi::keys::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Delete, Failure, Get, Node, Response, Set};
 use etcd_test_support::{EtcdServer, wait_until};
@@ -302,7 +302,7 @@ fn wait_for_the_end_of(space: &Space, name: &str) {
 fn min_expire_time() {
     // To the store, an end before the year 2000 is none: a TTL that overflows its clock made a key that stays. Differs
     // from Go, which sends such a TTL: it is refused before anything is sent.
-    use etcd_test_harness::capi::options::*;
+    use etcd_test_harness::capi::keys::options::*;
     let options = etcd_set_options_new();
     // SAFETY: the options are made here and freed at the end.
     unsafe {

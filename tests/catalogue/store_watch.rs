@@ -2,7 +2,7 @@
 //!
 //! To show that a write causes no event, a test writes a sentinel after it and expects that event next.
 
-use etcd_test_harness::capi::options::ETCD_PREV_EXIST;
+use etcd_test_harness::capi::keys::options::ETCD_PREV_EXIST;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Delete, Response, Set, Watcher};
 

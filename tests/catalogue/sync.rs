@@ -3,7 +3,7 @@
 use std::sync::{Arc, Mutex};
 use std::thread;
 
-use etcd_test_harness::capi::config::ETCD_SELECT_LEADER;
+use etcd_test_harness::capi::client::config::ETCD_SELECT_LEADER;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context};
 use etcd_test_support::{Reply, Request, ScriptedServer, refused_endpoint, wait_until};

@@ -2,8 +2,8 @@
 
 use std::ptr::{null, null_mut};
 
+use etcd_test_harness::capi::keys::watcher::{etcd_watcher_free, etcd_watcher_new, etcd_watcher_next};
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::capi::watcher::{etcd_watcher_free, etcd_watcher_new, etcd_watcher_next};
 use etcd_test_harness::{Client, Config, Node, Watch};
 use etcd_test_support::{Place, Reply, ScriptedServer};
 

@@ -1,6 +1,6 @@
 //! The auth API of a real etcd: users, roles, grants, and what they may do with keys.
 
-use etcd_test_harness::capi::auth_roles::{ETCD_READ, ETCD_READ_WRITE, ETCD_WRITE};
+use etcd_test_harness::capi::admin::roles::{ETCD_READ, ETCD_READ_WRITE, ETCD_WRITE};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure, Get, Watch};
 use etcd_test_support::{Api, EtcdServer, Oracle};

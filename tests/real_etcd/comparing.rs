@@ -1,6 +1,6 @@
 //! Compare-and-swap and compare-and-delete, by value and by index.
 
-use etcd_test_harness::capi::response::{ETCD_ACTION_COMPARE_AND_DELETE, ETCD_ACTION_COMPARE_AND_SWAP};
+use etcd_test_harness::capi::keys::response::{ETCD_ACTION_COMPARE_AND_DELETE, ETCD_ACTION_COMPARE_AND_SWAP};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Delete, Node, Set};
 use etcd_test_support::transport::skips_over_tls;

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::thread;
 
-use etcd_test_harness::capi::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
-use etcd_test_harness::capi::response::{ETCD_ACTION_CREATE, ETCD_ACTION_UPDATE};
+use etcd_test_harness::capi::keys::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
+use etcd_test_harness::capi::keys::response::{ETCD_ACTION_CREATE, ETCD_ACTION_UPDATE};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Get, Set};
 

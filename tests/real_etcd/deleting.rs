@@ -1,7 +1,7 @@
 //! Deletions of files and directories.
 
 use etcd_test_harness::Delete;
-use etcd_test_harness::capi::response::ETCD_ACTION_DELETE;
+use etcd_test_harness::capi::keys::response::ETCD_ACTION_DELETE;
 use etcd_test_harness::capi::status::*;
 
 use crate::space::{Space, refusal};

@@ -1,6 +1,6 @@
 //! What is behind etcd's own proxy for gRPC, which answers some questions itself.
 
-use etcd_test_harness::capi::config::ETCD_PROTOCOL_V3;
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config};
 use etcd_test_support::{EtcdServer, GrpcProxy, transport};

@@ -2,7 +2,7 @@
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use etcd_test_harness::capi::options::ETCD_PREV_EXIST;
+use etcd_test_harness::capi::keys::options::ETCD_PREV_EXIST;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Set, Watch};
 use etcd_test_support::wait_until;
@@ -65,7 +65,7 @@ fn a_ttl_of_a_hundred_years_is_one_of_a_hundred_years() {
 /// etcd counts in nanoseconds and overflows after the year 2262: the key then stays for ever or ends at once.
 #[test]
 fn a_ttl_beyond_what_etcd_can_count_is_refused_and_the_longest_one_is_kept() {
-    use etcd_test_harness::capi::options::*;
+    use etcd_test_harness::capi::keys::options::*;
     let longest = 6_307_200_000_000;
     for ms in [longest + 1, 18_446_744_075_000, i64::MAX] {
         let options = etcd_set_options_new();

@@ -2,7 +2,7 @@
 
 use std::thread;
 
-use etcd_test_harness::capi::auth_roles::ETCD_READ_WRITE;
+use etcd_test_harness::capi::admin::roles::ETCD_READ_WRITE;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Delete, Failure, KvWatch, Watch, Watcher};
 use etcd_test_support::{EtcdServer, wait_until};

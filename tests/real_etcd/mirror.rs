@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread;
 use std::time::Duration;
 
-use etcd_test_harness::capi::response::*;
+use etcd_test_harness::capi::keys::response::*;
 use etcd_test_harness::{Client, Delete, Failure, Get, Node, Response, Set, Watch, Watcher};
 use etcd_test_support::{EtcdCluster, Oracle, stage, transport, wait_until};
 

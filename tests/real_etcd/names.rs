@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use etcd_test_harness::capi::config::ETCD_PROTOCOL_V2;
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V2;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Get};
 use etcd_test_support::transport::skips_over_tls;

@@ -1,6 +1,6 @@
 //! Servers on which the v2 API is switched off.
 
-use etcd_test_harness::capi::config::ETCD_PROTOCOL_V2;
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V2;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure};
 use etcd_test_support::{EtcdServer, Oracle};

@@ -2,8 +2,8 @@
 
 use std::fmt::Debug;
 
-use etcd_test_harness::capi::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
-use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
+use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure, KvPut, KvWatch, Set, Txn, Watch};
 use etcd_test_support::etcd_program::skips_without;

@@ -3,7 +3,7 @@
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::capi::config::ETCD_PROTOCOL_V3;
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
 use etcd_test_harness::{Client, Config, Watch, Watcher};
 use etcd_test_support::{Api, EtcdServer, wait_until};
 

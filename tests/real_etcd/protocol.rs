@@ -1,6 +1,6 @@
 //! A client finds out which API a real etcd serves.
 
-use etcd_test_harness::capi::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
+use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config};
 use etcd_test_support::EtcdServer;

@@ -1,7 +1,7 @@
 //! Gets: keys, directories, recursion, order, hidden keys, quorum.
 
 use etcd_test_harness::Get;
-use etcd_test_harness::capi::response::ETCD_ACTION_GET;
+use etcd_test_harness::capi::keys::response::ETCD_ACTION_GET;
 use etcd_test_harness::capi::status::*;
 
 use crate::space::{Space, node_of, refusal};

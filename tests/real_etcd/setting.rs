@@ -1,7 +1,7 @@
 //! The unconditional set: of files, of directories, and where it is refused.
 
-use etcd_test_harness::capi::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
-use etcd_test_harness::capi::response::{ETCD_ACTION_COMPARE_AND_SWAP, ETCD_ACTION_SET};
+use etcd_test_harness::capi::keys::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
+use etcd_test_harness::capi::keys::response::{ETCD_ACTION_COMPARE_AND_SWAP, ETCD_ACTION_SET};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Get, Set};
 

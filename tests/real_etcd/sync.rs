@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::capi::config::ETCD_SELECT_LEADER;
+use etcd_test_harness::capi::client::config::ETCD_SELECT_LEADER;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config};
 use etcd_test_support::{EtcdCluster, EtcdServer, Relay, transport, wait_until};

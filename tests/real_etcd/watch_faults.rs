@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::capi::config::ETCD_PROTOCOL_V3;
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure, Watch, Watcher};
 use etcd_test_support::{Api, EtcdCluster, EtcdServer, Oracle, Relay, wait_until};

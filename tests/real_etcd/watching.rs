@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::capi::response::*;
+use etcd_test_harness::capi::keys::response::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Delete, Failure, Response, Set, Watch, Watcher};
 use etcd_test_support::{EtcdServer, Oracle, wait_until};

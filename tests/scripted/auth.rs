@@ -1,7 +1,7 @@
 //! The auth API: answers and names. What holds for every call is in `administration`.
 
 use etcd_test_harness::Client;
-use etcd_test_harness::capi::auth_roles::{ETCD_READ, ETCD_READ_WRITE, ETCD_WRITE};
+use etcd_test_harness::capi::admin::roles::{ETCD_READ, ETCD_READ_WRITE, ETCD_WRITE};
 use etcd_test_harness::capi::status::*;
 use etcd_test_support::{Reply, ScriptedServer};
 

@@ -29,7 +29,8 @@ fn gets_that_do_not_say_otherwise_read_through_the_quorum_where_the_client_says_
     client.get("/k").expect("an answer");
     // SAFETY: everything lives for the calls.
     unsafe {
-        use etcd_client::capi::{keys::*, options::*};
+        use etcd_client::capi::keys::options::*;
+        use etcd_client::capi::keys::*;
         let options = etcd_get_options_new();
         for on in [0, 1] {
             assert_eq!(etcd_get_options_set_quorum(options, on), 0);

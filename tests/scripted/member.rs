@@ -8,7 +8,7 @@ pub(crate) mod v3;
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use etcd_test_harness::capi::config::ETCD_PROTOCOL_V3;
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
 use etcd_test_harness::{Client, Config};
 use etcd_test_support::{Cut, Gate, Place, ScriptedGrpc, ScriptedServer, wait_until};
 

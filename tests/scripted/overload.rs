@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_client::capi::config::*;
+use etcd_client::capi::client::config::*;
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Failure, Get, Watch};
 use etcd_test_on_both_protocols::on_both_protocols;

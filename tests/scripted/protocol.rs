@@ -5,7 +5,7 @@ use std::io::Read;
 use std::thread;
 
 use etcd_client::testing::messages::RangeRequest;
-use etcd_test_harness::capi::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
+use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Set};
 use etcd_test_support::certificates::LOCAL_NAMES;

@@ -1,6 +1,6 @@
 //! What is read: etcd's answers, and answers that make no sense.
 
-use etcd_test_harness::capi::response::*;
+use etcd_test_harness::capi::keys::response::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Failure, Node, Response};
 use etcd_test_support::{Reply, ScriptedServer};

@@ -3,9 +3,9 @@
 use std::ptr::{null, null_mut};
 
 use etcd_client::testing::messages::{KeyValue, RangeRequest, RangeResponse, ResponseHeader};
-use etcd_test_harness::capi::future::etcd_future_take;
-use etcd_test_harness::capi::kv_constants::ETCD_KV_KEY;
-use etcd_test_harness::capi::kv_scan::etcd_kv_scan_next;
+use etcd_test_harness::capi::border::future::etcd_future_take;
+use etcd_test_harness::capi::kv::arguments::ETCD_KV_KEY;
+use etcd_test_harness::capi::kv::scan::etcd_kv_scan_next;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Context, Future, KvGet, Scan};
 use etcd_test_support::{Gate, GrpcCall, GrpcReply, ScriptedGrpc};

@@ -7,8 +7,8 @@ use std::ptr::null;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use etcd_test_harness::Config;
-use etcd_test_harness::capi::config::*;
-use etcd_test_harness::capi::config_tls::*;
+use etcd_test_harness::capi::client::config::*;
+use etcd_test_harness::capi::client::tls::*;
 use etcd_test_support::certificates::keys;
 use etcd_test_support::{TlsFiles, wait_until};
 

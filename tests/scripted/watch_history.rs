@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 use std::time::{Duration, Instant};
 
-use etcd_client::capi::response::ETCD_ACTION_RESYNC;
+use etcd_client::capi::keys::response::ETCD_ACTION_RESYNC;
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Watch};
 use etcd_test_on_both_protocols::on_both_protocols;

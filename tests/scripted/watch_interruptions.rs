@@ -5,8 +5,8 @@ use std::sync::atomic::{AtomicPtr, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use etcd_client::capi::keys::watcher::{etcd_watcher, etcd_watcher_free, etcd_watcher_next};
 use etcd_client::capi::status::*;
-use etcd_client::capi::watcher::{etcd_watcher, etcd_watcher_free, etcd_watcher_next};
 use etcd_test_harness::{Client, Config, Context, Watch, Watcher};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Gate, HangingListener, Place, Reply, ScriptedServer, refused_endpoint, wait_until};

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use etcd_client::capi::response::ETCD_ACTION_RESYNC;
+use etcd_client::capi::keys::response::ETCD_ACTION_RESYNC;
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Watch};
 use etcd_test_support::{Gate, Place, Reply, Request, ScriptedServer, wait_until};

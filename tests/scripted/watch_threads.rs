@@ -5,9 +5,9 @@ use std::sync::atomic::{AtomicI32, AtomicPtr, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::thread;
 
-use etcd_client::capi::config::{ETCD_LOG_DEBUG, etcd_config_set_log};
+use etcd_client::capi::client::config::{ETCD_LOG_DEBUG, etcd_config_set_log};
+use etcd_client::capi::keys::watcher::etcd_watcher;
 use etcd_client::capi::status::*;
-use etcd_client::capi::watcher::etcd_watcher;
 use etcd_test_harness::{Failure, Watch};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Gate, wait_until};

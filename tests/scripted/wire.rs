@@ -2,9 +2,9 @@
 
 use std::ptr::{null, null_mut};
 
-use etcd_test_harness::capi::error::{etcd_error_free, etcd_error_status};
+use etcd_test_harness::capi::border::error::{etcd_error_free, etcd_error_status};
 use etcd_test_harness::capi::keys::etcd_keys_get;
-use etcd_test_harness::capi::options::{ETCD_PREV_EXIST, ETCD_PREV_IGNORE, ETCD_PREV_NO_EXIST};
+use etcd_test_harness::capi::keys::options::{ETCD_PREV_EXIST, ETCD_PREV_IGNORE, ETCD_PREV_NO_EXIST};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Delete, Failure, Get, Response, Set};
 use etcd_test_support::{Reply, Request, ScriptedServer};

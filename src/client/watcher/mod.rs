@@ -1,13 +1,15 @@
-//! The application's side of a watch. A task on the background thread follows the key and queues events. One reader
-//! takes them, either by calling `next` or through a callback.
+//! The application's side of a watch. A task on the background thread follows the keys and queues events. One reader
+//! takes them, by a call or through a callback. This file has the watcher of the keys API, which also chooses the
+//! protocol.
 //!
-//! Main types: `Watcher` (the handle that reads and stops a watch) and `WatchTask` (the task that fills its queue).
+//! Main types: `Watcher` (the handle that reads and stops a watch), `WatchTask` (the task that fills its queue) and
+//! `KvWatcher` (the handle of a native watch).
 //!
-//! Start reading at `mod.rs`, with `Watcher::next` and `Lifecycle::stop`. `push.rs` delivers events to a callback, and
-//! `follow.rs` chooses the protocol. Reconnects are in `v2/watch/follower.rs` and `v3/watch/keeper.rs`.
-//! Native watchers share `lifecycle.rs` and `push.rs`.
+//! Start reading at `Watcher::next`, then `kv_watcher.rs`. Both start and stop through `lifecycle.rs`, and `push.rs`
+//! delivers their events to a callback. Reconnects are in `v2/watch/follower.rs` and `v3/watch/keeper.rs`.
 
-mod follow;
+mod inbox;
+pub mod kv_watcher;
 pub(super) mod lifecycle;
 pub(super) mod push;
 
@@ -15,21 +17,23 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
-use self::follow::WatchTask;
 use self::lifecycle::Lifecycle;
 use self::push::{Callback, Source};
 use super::Client;
-use crate::cluster::watch::Events;
-use crate::common::error::{Error, Result};
+use super::dispatcher::Dispatcher;
+use crate::cluster::config::Protocol;
+use crate::cluster::watch::{Events, RETRY_BACKOFF, report};
+use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
+use crate::compat;
 use crate::rt::callback::target::CallbackTarget;
-use crate::rt::clock;
 use crate::rt::context::Context;
 use crate::rt::future::{First, first};
-use crate::rt::{callback, park};
+use crate::rt::{callback, clock, park};
+use crate::types::keys::WatchOptions;
 use crate::types::response::Response;
-use crate::types::watch::WatchOptions;
-use crate::v2::watch::request::WatchedKey;
+use crate::v2::watch::follower::V2Follower;
+use crate::v2::watch::opening::WatchedKey;
 
 pub struct Watcher {
     pub lifecycle: Lifecycle,
@@ -171,5 +175,62 @@ impl ReadGuard<'_> {
 impl Drop for ReadGuard<'_> {
     fn drop(&mut self) {
         self.0.store(false, Ordering::Release);
+    }
+}
+
+pub struct WatchTask {
+    pub dispatcher: Dispatcher,
+    pub key: String,
+    pub watched: WatchedKey,
+    pub options: WatchOptions,
+    pub events: Arc<Events>,
+}
+
+impl WatchTask {
+    /// Runs until it is dropped, or until the keeper of the v3 stream is gone. Each API's future is boxed separately, so
+    /// that a watch allocates only what it needs.
+    pub async fn run(self) {
+        let WatchTask { dispatcher, key, watched, options, events } = self;
+        if dispatcher.cluster().protocol.get() != Protocol::V3 {
+            let (caller, state) = (dispatcher.caller.clone(), dispatcher.state.v2_watches.clone());
+            let mut follower = V2Follower::new(caller, state, &key, watched, options.clone(), events.clone());
+            let dispatcher = &dispatcher;
+            Box::pin(async move {
+                while let Some(error) = follower.run_until_error().await {
+                    if let Some(error) = Box::pin(detect_protocol(dispatcher, error)).await {
+                        follower.report(error).await;
+                    }
+                }
+            })
+            .await;
+        }
+        let state = dispatcher.state.compat.clone();
+        match compat::watch::CompatWatch::new(dispatcher.into_v3(), state, key, options, events.clone()) {
+            Ok(mut follower) => Box::pin(async move { follower.run().await }).await,
+            // The keys prefix is valid only on v2.
+            Err(error) => {
+                let mut pauses = RETRY_BACKOFF;
+                loop {
+                    report(&events, &mut pauses, error.clone()).await;
+                }
+            }
+        }
+    }
+}
+
+/// Learns from the error of a v2 watch which API the cluster serves. Returns None if the watch continues on v3.
+async fn detect_protocol(dispatcher: &Dispatcher, error: Error) -> Option<Error> {
+    match dispatcher.cluster().protocol.get() {
+        Protocol::Auto => {}
+        // Another call or watch has detected v3 meanwhile.
+        Protocol::V3 if error.status() == Status::ApiNotServed => return None,
+        Protocol::V2 | Protocol::V3 => return Some(error),
+    }
+    let dispatcher =
+        Dispatcher { caller: dispatcher.caller.bounded().with_shared_deadline(), state: dispatcher.state.clone() };
+    match dispatcher.detect_protocol(Some(&error), Effect::Read).await {
+        Ok(Protocol::V3) => None,
+        Ok(_) => Some(error),
+        Err(error) => Some(error),
     }
 }

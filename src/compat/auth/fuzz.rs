@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::key_range::KeyRange;
+use super::roles::KeyRange;
 use crate::common::fuzz::{FuzzTarget, texts};
 
 pub const TARGETS: &[FuzzTarget] = &[FuzzTarget { name: "compat_permission", seeds: || texts(RANGES), check }];

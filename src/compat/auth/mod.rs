@@ -1,33 +1,35 @@
-//! The auth API on v3: users, roles and permissions with v2's rules and error texts. This file enables, disables and
-//! queries authentication. v3 makes one change per request and accepts some that v2 refuses, so many calls read first
-//! and then send several requests.
+//! The auth API on v3: users, roles and permissions with v2's rules and error texts, which programs match to detect a
+//! missing user. v3 makes one change per request and accepts some that v2 refuses, so many calls read first and then
+//! send several requests. This file enables, disables and queries authentication, and translates refusals.
 //!
 //! Main types: `Subject` (the user and role of a request) and `KeyRange` (the keys of a permission).
 //!
-//! Start reading at `users.rs`. `roles.rs` translates v2's read and write permissions for v3, `key_range.rs` translates
-//! their key patterns, and `subject.rs` translates refusals. `ranges.rs` has v3's own permissions.
-//! Logging in is in `v3/login/mod.rs`.
+//! Start reading at `users.rs`, then `roles.rs`. Logging in is in `v3/login.rs`.
 
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
-mod key_range;
-pub mod ranges;
 pub mod roles;
-mod subject;
 pub mod users;
 
-use self::subject::Subject;
+use prost::Message;
+
+use super::unary;
+use super::unary::{Refusals, V2Error};
 use crate::cluster::attempt::Failed;
-use crate::common::error::{Error, Result};
+use crate::cluster::call::Answered;
+use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::status::Status;
+use crate::net::grpc::status::Refusal;
 use crate::types::value::Value;
-use crate::v3::endpoint_session::{EndpointSession, Interrupted};
-use crate::v3::messages::{
-    AuthEmptyRequest, AuthNamesResponse, AuthStatusResponse, AuthUserGrantRoleRequest, AuthenticateRequest,
-    AuthenticateResponse,
-};
+use crate::v3::endpoint_call::{EndpointSession, Interrupted};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
-use crate::v3::{Api, endpoint_session, method, refusal};
+use crate::v3::wire::decode::Decode;
+use crate::v3::wire::messages::{
+    AuthDoneResponse, AuthEmptyRequest, AuthNamesResponse, AuthStatusResponse, AuthUserGrantRoleRequest,
+    AuthenticateRequest, AuthenticateResponse,
+};
+use crate::v3::wire::method;
+use crate::v3::{Api, endpoint_call, refusal};
 
 /// The name of the user and of the role that have every permission.
 pub const ROOT: &str = "root";
@@ -104,10 +106,90 @@ impl Procedure for IsEnabled {
 }
 
 /// Logs in as a user that cannot exist. The reason for the refusal shows whether auth is enabled.
-async fn refuses_logins(session: EndpointSession<'_>) -> endpoint_session::Result<bool> {
+async fn refuses_logins(session: EndpointSession<'_>) -> endpoint_call::Result<bool> {
     let request = AuthenticateRequest::default();
     match session.send_with_token::<AuthenticateResponse>(method::AUTHENTICATE, &request, None).await {
         Err(Interrupted::Refused(refusal)) => Ok(!refusal.message.contains("authentication is not enabled")),
         response => response.map(|_| true),
+    }
+}
+
+/// The user and role that a request refers to.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Subject<'a> {
+    pub user: &'a str,
+    pub role: &'a str,
+}
+
+impl Subject<'_> {
+    pub async fn read<A: Decode>(self, api: &Api, method: &'static str, request: &impl Message) -> Result<Answered<A>> {
+        self.run(api, method, request, Effect::Read).await
+    }
+
+    pub async fn write(self, api: &Api, method: &'static str, request: &impl Message) -> Result<()> {
+        self.run(api, method, request, Effect::OneShotWrite).await.map(|_: Answered<AuthDoneResponse>| ())
+    }
+
+    async fn run<A: Decode>(
+        self,
+        api: &Api,
+        method: &'static str,
+        request: &impl Message,
+        effect: Effect,
+    ) -> Result<Answered<A>> {
+        let explain = |refusal: &Refusal| self.explain(refusal);
+        let refusals = Refusals { status: Status::Auth, explain: &explain };
+        unary::run_at(api, &api.caller.all_endpoints(), method, request, effect, refusals).await
+    }
+
+    /// The error for a change that v3 would accept but v2 refuses.
+    pub fn refuse(self, endpoint: &str, http_status: u16, message: String, advice: &'static str) -> Error {
+        V2Error { http_status, message, advice }.error(Status::Auth, endpoint, String::new())
+    }
+
+    fn explain(self, refusal: &Refusal) -> Option<V2Error> {
+        let Subject { user, role } = self;
+        let contains = |part: &str| refusal.message.contains(part);
+        let v2_error = |http_status, message: String, advice| Some(V2Error { http_status, message, advice });
+        match () {
+            () if contains("user name already exists") => v2_error(
+                409,
+                format!("auth: User {user} already exists."),
+                "its password was kept: change it with etcd_auth_user_change_password",
+            ),
+            () if contains("user name not found") => {
+                v2_error(404, format!("auth: User {user} does not exist."), "etcd_auth_user_list shows the users")
+            }
+            () if contains("role name already exists") => {
+                v2_error(409, format!("auth: Role {role} already exists."), "")
+            }
+            () if contains("role name not found") => {
+                v2_error(404, format!("auth: Role {role} does not exist."), "add it with etcd_auth_role_add")
+            }
+            () if contains("role is not granted") => {
+                v2_error(409, format!("auth: Revoking ungranted role {role} for user {user}"), "")
+            }
+            () if contains("root user does not exist") => v2_error(
+                409,
+                "auth: No root user available, please create one".to_owned(),
+                "call etcd_auth_user_add for the user root first",
+            ),
+            () if contains("invalid auth management") && role.is_empty() => {
+                v2_error(403, "auth: Cannot delete root user while auth is enabled.".to_owned(), "disable auth first")
+            }
+            () => None,
+        }
+    }
+}
+
+/// Adds the completed changes to an error. v3 makes one change per request, so those before a failure remain.
+pub fn with_partial_changes(error: Error, done: Option<&[impl AsRef<str>]>) -> Error {
+    match done {
+        None | Some([]) => error,
+        Some(done) => {
+            let done: Vec<&str> = done.iter().map(AsRef::as_ref).collect();
+            let text = format!("{}; changed before that: {}", error.message(), done.join(", "));
+            error.with_message(text).with_outcome(Outcome::MaybeApplied)
+        }
     }
 }

@@ -1,19 +1,22 @@
-//! Roles and their permissions. v2 has a read list and a write list of prefixes; v3 has one permission per key range.
+//! Roles and their permissions. v2 has a read list and a write list, each of keys or of prefixes that end in `*`. v3
+//! has one permission per key range. The calls about v3's own ranges are here too, because their errors are those of
+//! the other auth calls.
 
-use super::ROOT;
-use super::key_range::KeyRange;
-use super::subject::{Subject, with_partial_changes};
+use bytes::Bytes;
+
+use super::{ROOT, Subject, with_partial_changes};
 use crate::cluster::call::Answered;
-use crate::common::error::Result;
+use crate::common::error::{Error, Result};
 use crate::common::memory;
-use crate::types::role::{Permission, RolePrefixes};
-use crate::v3::messages::permission::Type;
-use crate::v3::messages::{
+use crate::types::role::{Permission, RangePermission, RolePrefixes};
+use crate::v3::Api;
+use crate::v3::refusal_code::RefusalCode;
+use crate::v3::wire::messages::permission::Type;
+use crate::v3::wire::messages::{
     AuthEmptyRequest, AuthNameRequest, AuthNamesResponse, AuthRoleGetResponse, AuthRoleGrantPermissionRequest,
     AuthRoleRequest, AuthRoleRevokePermissionRequest,
 };
-use crate::v3::refusal_code::RefusalCode;
-use crate::v3::{Api, messages, method};
+use crate::v3::wire::{messages, method};
 
 const PERMISSIONS: &str = "the permissions of a role";
 
@@ -201,5 +204,126 @@ pub(super) fn to_v3_permission(permission: Permission) -> Type {
         Permission::Read => Type::Read,
         Permission::Write => Type::Write,
         Permission::ReadWrite => Type::Readwrite,
+    }
+}
+
+/// As the end of a range it means unbounded; as the start, the first of all keys.
+const UNBOUNDED: &[u8] = b"\0";
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct KeyRange {
+    pub key: Bytes,
+    /// The exclusive end; empty for a single key.
+    pub end: Bytes,
+}
+
+impl KeyRange {
+    /// Parses `/a`, `/a*` or `/a/*`, relative to the client's root.
+    pub fn from_v2(root: &str, prefix: &str) -> Result<KeyRange> {
+        let prefix = if prefix == "*" && !root.is_empty() { "/*" } else { prefix };
+        if !root.is_empty() && !prefix.starts_with('/') {
+            let why = format_args!("'{prefix}' does not begin with '/', and no key below the root {root} is like that");
+            return Err(Error::invalid_argument("prefixes", why));
+        }
+        Ok(match prefix.strip_suffix('*') {
+            None => KeyRange { key: format!("{root}{prefix}").into(), end: Bytes::new() },
+            Some("") => KeyRange { key: Bytes::from_static(UNBOUNDED), end: Bytes::from_static(UNBOUNDED) },
+            Some(beginning) => {
+                let key = format!("{root}{beginning}");
+                let end = prefix_end(key.as_bytes());
+                KeyRange { key: key.into(), end }
+            }
+        })
+    }
+
+    /// The inverse of `from_v2`. A range that v2 cannot express is written as an interval, because an administrator has
+    /// to see it.
+    pub fn to_v2(&self, root: &str) -> String {
+        let key = String::from_utf8_lossy(&self.key);
+        if self.key == UNBOUNDED && self.end == UNBOUNDED && root.is_empty() {
+            return "*".to_owned();
+        }
+        match key.strip_prefix(root).filter(|below| root.is_empty() || below.starts_with('/')) {
+            Some(below) if self.end.is_empty() => below.to_owned(),
+            Some(below) if self.end == prefix_end(&self.key) => format!("{below}*"),
+            _ if self.end.is_empty() => format!("[{key}]"),
+            _ if self.end == UNBOUNDED => format!("[{key}, ...)"),
+            _ => format!("[{key}, {})", String::from_utf8_lossy(&self.end)),
+        }
+    }
+}
+
+/// The first key after all keys with this prefix.
+fn prefix_end(beginning: &[u8]) -> Bytes {
+    let kept = beginning.iter().rposition(|byte| *byte < u8::MAX).map_or(0, |last| last.saturating_add(1));
+    let mut end = beginning.get(..kept).unwrap_or_default().to_vec();
+    match end.last_mut() {
+        Some(last) => *last = last.saturating_add(1),
+        None => return Bytes::from_static(UNBOUNDED),
+    }
+    end.into()
+}
+
+pub async fn grant_range(api: Api, role: String, granted: RangePermission) -> Result<()> {
+    let RangePermission { key, range_end, permission } = granted;
+    let perm = Some(messages::Permission { perm_type: to_v3_permission(permission).into(), key, range_end });
+    let request = AuthRoleGrantPermissionRequest { name: role, perm };
+    Subject { user: "", role: &request.name }.write(&api, method::ROLE_GRANT_PERMISSION, &request).await
+}
+
+pub async fn revoke_range(api: Api, role: String, key: Bytes, range_end: Bytes) -> Result<()> {
+    let request = AuthRoleRevokePermissionRequest { role, key, range_end };
+    Subject { user: "", role: &request.role }.write(&api, method::ROLE_REVOKE_PERMISSION, &request).await
+}
+
+pub async fn list_ranges(api: Api, role: String) -> Result<Vec<RangePermission>> {
+    let request = AuthRoleRequest { role };
+    let subject = Subject { user: "", role: &request.role };
+    let role: AuthRoleGetResponse = subject.read(&api, method::ROLE_GET, &request).await?.response;
+    let ranges = role.perm.into_iter().map(|granted| RangePermission {
+        permission: to_v2_permission(granted.perm_type()),
+        key: granted.key,
+        range_end: granted.range_end,
+    });
+    memory::collect(ranges, "the permissions of a role")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn range(key: &'static str, end: &'static str) -> KeyRange {
+        KeyRange { key: key.into(), end: end.into() }
+    }
+
+    #[test]
+    fn what_is_granted_is_shown_again() {
+        for (root, prefix, expected) in [
+            ("", "/a", range("/a", "")),
+            ("", "/a*", range("/a", "/b")),
+            ("", "/a/*", range("/a/", "/a0")),
+            ("", "*", range("\0", "\0")),
+            ("/team", "/a/*", range("/team/a/", "/team/a0")),
+            ("/team", "/*", range("/team/", "/team0")),
+        ] {
+            let range = KeyRange::from_v2(root, prefix).expect(prefix);
+            assert_eq!(range, expected);
+            assert_eq!(range.to_v2(root), prefix);
+        }
+        assert_eq!(KeyRange::from_v2("/team", "*").expect("all keys of the client"), range("/team/", "/team0"));
+        assert!(KeyRange::from_v2("/team", "work").is_err(), "that would be another one's");
+    }
+
+    #[test]
+    fn what_others_have_granted_shows_too() {
+        for (root, range, expected) in [
+            ("", range("/a", "/x"), "[/a, /x)"),
+            ("", range("/a", "\0"), "[/a, ...)"),
+            ("/team", range("/other", ""), "[/other]"),
+            ("/team", range("/teamwork", "/teamworl"), "[/teamwork, /teamworl)"),
+            ("/team", range("\0", "\0"), "[\0, ...)"),
+        ] {
+            assert_eq!(range.to_v2(root), expected);
+        }
     }
 }

@@ -1,16 +1,16 @@
 //! Users and their roles.
 
-use super::roles;
-use super::subject::{Subject, with_partial_changes};
+use super::{Subject, roles, with_partial_changes};
 use crate::cluster::call::Answered;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
-use crate::v3::messages::{
+use crate::v3::Api;
+use crate::v3::refusal_code::RefusalCode;
+use crate::v3::wire::messages::{
     AuthEmptyRequest, AuthNameRequest, AuthNamesResponse, AuthUserGrantRoleRequest, AuthUserPasswordRequest,
     AuthUserRevokeRoleRequest, StatusRequest, StatusResponse, UserAddOptions,
 };
-use crate::v3::refusal_code::RefusalCode;
-use crate::v3::{Api, method};
+use crate::v3::wire::method;
 
 /// Needs only one request, because the server refuses an existing user.
 pub async fn add(api: Api, user: String, password: String) -> Result<()> {

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::lifetimes::Lifetimes;
+use super::lease::Lifetimes;
 use super::nodes;
 use super::nodes::Nodes;
 use super::refused::StoreError;
@@ -13,12 +13,14 @@ use crate::compat::State;
 use crate::rt::clock;
 use crate::types::response::Builder;
 use crate::types::value::Value;
-use crate::v3::decode::index;
-use crate::v3::endpoint_session::{EndpointSession, Interrupted, Result};
+use crate::v3::endpoint_call::{EndpointSession, Interrupted, Result};
 use crate::v3::features::Feature;
-use crate::v3::messages::request_op::Request;
-use crate::v3::messages::{KeyValue, RangeRequest, RangeResponse, RequestOp, ResponseHeader, TxnRequest, TxnResponse};
-use crate::v3::method;
+use crate::v3::wire::decode::index;
+use crate::v3::wire::messages::request_op::Request;
+use crate::v3::wire::messages::{
+    KeyValue, RangeRequest, RangeResponse, RequestOp, ResponseHeader, TxnRequest, TxnResponse,
+};
+use crate::v3::wire::method;
 
 /// How long an applied write may wait for the TTL of the previous node.
 const PREVIOUS_TTL_TIMEOUT: Duration = Duration::from_millis(500);

@@ -1,17 +1,16 @@
 //! Delete and compare-and-delete: one transaction each.
 
 use super::call::{Change, KeysCall};
-use super::conditions::{comparisons, expected_value, mismatch};
-use super::lifetimes::Lifetimes;
-use super::lookup;
-use super::lookup::Found;
+use super::conditions;
+use super::conditions::{Found, comparisons, expected_value, mismatch};
+use super::lease::Lifetimes;
 use super::refused::StoreError;
 use super::tree_key::TreeKey;
+use crate::compat::txn::{Responses, delete, delete_all, exists, is_empty, nested, read_first};
 use crate::types::keys::DeleteOptions;
 use crate::types::value::Value;
-use crate::v3::endpoint_session::Result;
-use crate::v3::messages::{KeyValue, RequestOp, ResponseHeader, TxnRequest};
-use crate::v3::txn::{Responses, delete, delete_all, exists, is_empty, nested, read_first};
+use crate::v3::endpoint_call::Result;
+use crate::v3::wire::messages::{KeyValue, RequestOp, ResponseHeader, TxnRequest};
 
 pub async fn run(call: KeysCall<'_>, options: &DeleteOptions) -> Result<Value> {
     let tree_key = call.tree_key;
@@ -28,7 +27,7 @@ async fn compare_and_delete(call: KeysCall<'_>, options: &DeleteOptions) -> Resu
     let tree_key = call.tree_key;
     let mut compare = vec![exists(tree_key.file())];
     compare.extend(comparisons(tree_key, expected_value(options.prev_value.as_deref())?, options.prev_index));
-    let failure = lookup::existence_requests(tree_key);
+    let failure = conditions::existence_requests(tree_key);
     let request = TxnRequest { compare, success: vec![delete(tree_key.file())], failure };
     let (header, response) = call.send_txn(&request).await?;
     let succeeded = response.succeeded;
@@ -37,7 +36,7 @@ async fn compare_and_delete(call: KeysCall<'_>, options: &DeleteOptions) -> Resu
         return report_deleted(call, "compareAndDelete", &header, responses.delete()?.prev_kvs.into_iter().next())
             .await;
     }
-    let store_error = match lookup::found(tree_key, &mut responses)? {
+    let store_error = match conditions::found(tree_key, &mut responses)? {
         Found::Nothing(store_error) => store_error,
         Found::File(file) => mismatch(&file, options.prev_value.as_deref(), options.prev_index)?
             .unwrap_or_else(|| StoreError::compare_failed(String::new())),
@@ -52,7 +51,7 @@ async fn delete_unconditionally(call: KeysCall<'_>, options: &DeleteOptions) -> 
     let otherwise = match (options.recursive, options.dir) {
         (true, _) => delete_recursively(tree_key),
         (false, true) => vec![delete_empty_directory(tree_key)],
-        (false, false) => lookup::existence_requests(tree_key),
+        (false, false) => conditions::existence_requests(tree_key),
     };
     let compare = vec![exists(tree_key.file())];
     let request = TxnRequest { compare, success: vec![delete(tree_key.file())], failure: otherwise };
@@ -70,7 +69,7 @@ async fn delete_unconditionally(call: KeysCall<'_>, options: &DeleteOptions) -> 
             return report_deleted(call, "delete", &header, responses.delete()?.prev_kvs.into_iter().next()).await;
         }
     }
-    let store_error = match lookup::found(tree_key, &mut responses)? {
+    let store_error = match conditions::found(tree_key, &mut responses)? {
         Found::Nothing(store_error) => store_error,
         Found::Directory(inside) if options.recursive => {
             let first = inside.kvs.into_iter().next().unwrap_or_default();
@@ -85,7 +84,7 @@ async fn delete_unconditionally(call: KeysCall<'_>, options: &DeleteOptions) -> 
 
 /// The first responses are those that `lookup::found` reads.
 fn delete_recursively(tree_key: &TreeKey) -> Vec<RequestOp> {
-    let mut requests = lookup::existence_requests(tree_key);
+    let mut requests = conditions::existence_requests(tree_key);
     requests.push(delete_all(tree_key.directory(), tree_key.end()));
     requests
 }
@@ -95,7 +94,7 @@ fn delete_empty_directory(tree_key: &TreeKey) -> RequestOp {
     nested(TxnRequest {
         compare: vec![exists(tree_key.directory()), is_empty(after_marker.into(), tree_key.end())],
         success: vec![delete(tree_key.directory())],
-        failure: lookup::requests(tree_key, read_first(tree_key.directory(), tree_key.end())),
+        failure: conditions::lookup_requests(tree_key, read_first(tree_key.directory(), tree_key.end())),
     })
 }
 

@@ -2,15 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use super::lease::{Lease, is_ours, is_refreshed};
-use super::lifetimes::Lifetimes;
-use super::listing::Listing;
+use super::get::Listing;
+use super::lease::{Lease, Lifetimes, is_ours, is_refreshed};
 use super::nodes::Nodes;
 use super::tree_key::TreeKey;
 use crate::common::fuzz::{FuzzTarget, texts};
 use crate::types::keys::KeysSettings;
 use crate::types::response::{Builder, Response};
-use crate::v3::messages::{KeyValue, RangeResponse};
+use crate::v3::wire::messages::{KeyValue, RangeResponse};
 
 pub const TARGETS: &[FuzzTarget] = &[
     FuzzTarget { name: "compat_tree", seeds: || texts(&[KEYS]), check: check_tree },

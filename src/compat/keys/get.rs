@@ -1,20 +1,32 @@
 //! Get: reads a file with one request, and a directory in pages at one revision.
+//!
+//! v3 has no directories, so a non-recursive listing also receives deeper keys. When a page ends inside a subdirectory,
+//! the next one skips the remainder of it.
+//!
+//! A missing key gets a hint if it exists outside the tree, without a leading slash. `etcdctl put foo bar` creates such
+//! a key, but a get of `foo` reads `/foo`.
+
+use std::sync::atomic::Ordering;
+
+use bytes::Bytes;
 
 use super::call::KeysCall;
-use super::lifetimes::Lifetimes;
-use super::listing::Listing;
-use super::lookup::Found;
-use super::nodes::Nodes;
+use super::conditions;
+use super::conditions::Found;
+use super::lease::Lifetimes;
+use super::nodes::{Nodes, Tree};
 use super::refused::StoreError;
-use super::{lookup, outside};
+use super::tree_key::{TreeKey, node_key};
+use crate::common::error::Error;
+use crate::common::memory;
+use crate::compat::txn::{Responses, read, read_first};
 use crate::net::grpc::status::{Code, Refusal};
 use crate::types::response::Builder;
 use crate::types::value::Value;
-use crate::v3::endpoint_session::{Interrupted, Result};
-use crate::v3::messages::request_op::Request;
-use crate::v3::messages::{KeyValue, RangeRequest, RangeResponse, RequestOp, ResponseHeader, TxnRequest};
-use crate::v3::method;
-use crate::v3::txn::{Responses, read};
+use crate::v3::endpoint_call::{Interrupted, Result};
+use crate::v3::wire::messages::request_op::Request;
+use crate::v3::wire::messages::{KeyValue, RangeRequest, RangeResponse, RequestOp, ResponseHeader, TxnRequest};
+use crate::v3::wire::method;
 
 /// How often a listing is tried if its revision is compacted between pages.
 const MAX_TRIES: u32 = 5;
@@ -62,9 +74,9 @@ async fn file_response(call: KeysCall<'_>, header: &ResponseHeader, file: &KeyVa
 async fn get_with_lookup(call: KeysCall<'_>, options: &ReadOptions) -> Result<Value> {
     call.refuse_too_deep().await?;
     let listing = Listing::new(call.tree_key, options.recursive);
-    let mut requests = lookup::requests(call.tree_key, read(listing.next_page(0)));
+    let mut requests = conditions::lookup_requests(call.tree_key, read(listing.next_page(0)));
     let lookup_count = requests.len();
-    requests.extend(outside::requests(call));
+    requests.extend(outside_requests(call));
     if options.serializable {
         requests.iter_mut().for_each(make_serializable);
     }
@@ -72,7 +84,7 @@ async fn get_with_lookup(call: KeysCall<'_>, options: &ReadOptions) -> Result<Va
     let mut result = call.send_txn(&request).await;
     if let Err(Interrupted::Refused(refusal)) = &result
         && request.success.len() > lookup_count
-        && outside::is_forbidden(call, refusal)
+        && is_outside_forbidden(call, refusal)
     {
         request.success.truncate(lookup_count);
         result = call.send_txn(&request).await;
@@ -84,8 +96,10 @@ async fn get_with_lookup(call: KeysCall<'_>, options: &ReadOptions) -> Result<Va
         response => response?,
     };
     let mut responses = Responses::new(response);
-    let page = match lookup::found(call.tree_key, &mut responses)? {
-        Found::Nothing(store_error) => return Err(outside::refuse(call, store_error, &header, &mut responses)),
+    let page = match conditions::found(call.tree_key, &mut responses)? {
+        Found::Nothing(store_error) => {
+            return Err(refuse_with_outside_hint(call, store_error, &header, &mut responses));
+        }
         Found::File(file) => return file_response(call, &header, &file).await,
         Found::Directory(first_page) => first_page,
     };
@@ -141,4 +155,152 @@ fn make_serializable(request: &mut RequestOp) {
     if let Some(Request::RequestRange(range)) = &mut request.request {
         range.serializable = true;
     }
+}
+
+/// Page sizes, in keys. A page with few children is followed by a small one, which reads less of the next large
+/// subdirectory.
+const FIRST_PAGE: usize = 1024;
+const MIN_PAGE: usize = 100;
+const MAX_PAGE: usize = 10_000;
+
+/// The intended maximum size of a page, estimated from the previous page.
+const MAX_PAGE_BYTES: usize = 8 << 20;
+
+pub struct Listing {
+    /// The directory's prefix, such as `/a/`.
+    directory: Bytes,
+    end: Bytes,
+    /// Where the next page begins.
+    next: Bytes,
+    is_recursive: bool,
+    page: usize,
+    /// The directory's own marker, or the first key in it.
+    itself: Option<KeyValue>,
+    /// Files and directory markers. Missing markers are synthesized.
+    kept: Vec<KeyValue>,
+}
+
+impl Listing {
+    pub fn new(tree_key: &TreeKey, is_recursive: bool) -> Listing {
+        let (directory, end) = (tree_key.directory(), tree_key.end());
+        let next = directory.clone();
+        Listing { directory, end, next, is_recursive, page: FIRST_PAGE, itself: None, kept: Vec::new() }
+    }
+
+    /// Revision 0 means the latest. A recursive listing is read in one response, as in v2.
+    pub fn next_page(&self, revision: i64) -> RangeRequest {
+        let limit = if self.is_recursive { 0 } else { i64::try_from(self.page).unwrap_or(i64::MAX) };
+        RangeRequest { key: self.next.clone(), range_end: self.end.clone(), limit, revision, ..Default::default() }
+    }
+
+    /// Adds a page. Returns whether there is more to read.
+    pub fn add(&mut self, page: RangeResponse) -> std::result::Result<bool, Error> {
+        let Some(last) = page.kvs.last().map(|last| last.key.clone()) else { return Ok(false) };
+        let (count, before) = (page.kvs.len(), self.kept.len());
+        memory::reserve(&mut self.kept, count, "the nodes of an answer")?;
+        let mut bytes = 0_usize;
+        for kv in page.kvs {
+            bytes = bytes.saturating_add(kv.key.len()).saturating_add(kv.value.len());
+            self.add_key(kv);
+        }
+        if !page.more {
+            return Ok(false);
+        }
+        let kept = self.kept.len().saturating_sub(before);
+        let fitting = MAX_PAGE_BYTES / (bytes / count.max(1)).max(1);
+        self.page = kept.saturating_mul(8).min(fitting).clamp(MIN_PAGE, MAX_PAGE);
+        self.next = self.next_start(&last);
+        Ok(self.next < self.end)
+    }
+
+    fn add_key(&mut self, kv: KeyValue) {
+        let below = kv.key.get(self.directory.len()..).unwrap_or_default();
+        let is_itself = below.is_empty();
+        let is_hidden = below.split(|byte| *byte == b'/').any(|name| name.starts_with(b"_"));
+        let child_ends = below.iter().position(|byte| *byte == b'/').map(|slash| self.directory.len() + slash + 1);
+        if self.itself.is_none() {
+            self.itself = Some(kv.clone());
+        }
+        let child = match child_ends {
+            _ if is_itself || is_hidden => return,
+            Some(end) if !self.is_recursive && end < kv.key.len() => {
+                KeyValue { key: kv.key.slice(..end), value: Bytes::new(), lease: 0, ..kv }
+            }
+            _ => kv,
+        };
+        // The first key in a subdirectory represents it.
+        if self.kept.last().is_none_or(|last| last.key != child.key) {
+            self.kept.push(child);
+        }
+    }
+
+    /// The first key after `last` that can belong to another child.
+    fn next_start(&self, last: &Bytes) -> Bytes {
+        let below = last.get(self.directory.len()..).unwrap_or_default();
+        match below.iter().position(|byte| *byte == b'/') {
+            // `0` is the byte after the slash, so `/a/b/...` ends where `/a/b0` begins.
+            Some(slash) => [&self.directory, below.get(..slash).unwrap_or_default(), b"0"].concat().into(),
+            None => [last, &b"\0"[..]].concat().into(),
+        }
+    }
+
+    /// Sorts the keys in v2's order and drops those that are not valid in its tree.
+    pub fn finish(mut self, root: &str) -> Tree {
+        self.kept.retain(|kv| node_key(root, &kv.key).is_some());
+        Tree::new(self.itself.unwrap_or_default(), self.kept)
+    }
+}
+
+/// Longer or deeper keys get no hint, because their lookup leaves no room in the transaction.
+const MAX_KEY_LENGTH: usize = 256;
+
+/// The reads for the hint. They are appended to the lookup's transaction.
+pub fn outside_requests(call: KeysCall<'_>) -> Vec<RequestOp> {
+    let key = call.tree_key.without_slash().filter(|key| key.len() <= MAX_KEY_LENGTH && key.matches('/').count() < 16);
+    match key {
+        Some(key) if !call.state.is_outside_forbidden.load(Ordering::Relaxed) => {
+            let itself =
+                RangeRequest { key: Bytes::copy_from_slice(key.as_bytes()), keys_only: true, ..Default::default() };
+            vec![read(itself), read_first(format!("{key}/").into(), format!("{key}0").into())]
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// Whether the transaction was refused for a missing permission. If so, the client omits these reads from now on.
+pub fn is_outside_forbidden(call: KeysCall<'_>, refusal: &Refusal) -> bool {
+    let is_forbidden = refusal.code == Code::PERMISSION_DENIED;
+    if is_forbidden {
+        call.state.is_outside_forbidden.store(true, Ordering::Relaxed);
+    }
+    is_forbidden
+}
+
+/// The error of a failed lookup, with a hint if the key exists without its leading slash.
+pub fn refuse_with_outside_hint(
+    call: KeysCall<'_>,
+    store_error: StoreError,
+    header: &ResponseHeader,
+    responses: &mut Responses,
+) -> Interrupted {
+    let hint = if store_error.is_not_found() { hint(call.tree_key, responses) } else { None };
+    match (call.refuse(store_error, header), hint) {
+        (Interrupted::Answered(error), Some(hint)) => {
+            Interrupted::Answered(error.with_message(format!("{}; {hint}", error.message())))
+        }
+        (interrupted, _) => interrupted,
+    }
+}
+
+fn hint(tree_key: &TreeKey, responses: &mut Responses) -> Option<String> {
+    let key = tree_key.without_slash()?;
+    let (itself, below) = (responses.read_one().ok()?, responses.read_one().ok()?);
+    let (what, command) = match (itself, below) {
+        (Some(_), _) => (format!("a key '{key}'"), format!("etcdctl get {key}")),
+        (None, Some(_)) => (format!("keys that begin with '{key}/'"), format!("etcdctl get --prefix {key}/")),
+        (None, None) => return None,
+    };
+    Some(format!(
+        "etcd has {what}, without a slash in front and so outside of this tree; '{command}' shows what is there"
+    ))
 }

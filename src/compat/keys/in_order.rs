@@ -5,22 +5,20 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use super::call::{Change, KeysCall};
-use super::conditions::{no_directory, no_files_above};
-use super::lease::{Lease, Reason};
-use super::lifetimes::Lifetimes;
-use super::lookup::Found;
+use super::conditions::{Found, no_directory, no_files_above};
+use super::lease::{Lease, Lifetimes, Reason};
 use super::refused::StoreError;
 use super::set::{make_directories, marker};
 use super::tree_key::TreeKey;
-use super::{lease, lookup};
+use super::{conditions, lease};
 use crate::common::random;
+use crate::compat::txn::{Responses, is_missing, put, was_changed_at};
 use crate::rt::clock;
 use crate::types::keys::CreateInOrderOptions;
 use crate::types::value::Value;
-use crate::v3::endpoint_session::Result;
-use crate::v3::messages::{KeyValue, PutRequest, RangeRequest, RangeResponse, ResponseHeader, TxnRequest};
-use crate::v3::method;
-use crate::v3::txn::{Responses, is_missing, put, was_changed_at};
+use crate::v3::endpoint_call::Result;
+use crate::v3::wire::messages::{KeyValue, PutRequest, RangeRequest, RangeResponse, ResponseHeader, TxnRequest};
+use crate::v3::wire::method;
 
 /// How many conflicts with other clients are retried without a pause.
 const QUICK_TRIES: u32 = 3;
@@ -71,7 +69,7 @@ async fn create_with_lease(
             let (create_revision, mod_revision) = (header.revision, header.revision);
             return Ok((header, KeyValue { key, value, lease, create_revision, mod_revision, version: 1 }));
         }
-        let marker_changed_at = match lookup::found(call.tree_key, &mut Responses::new(response))? {
+        let marker_changed_at = match conditions::found(call.tree_key, &mut Responses::new(response))? {
             Found::Directory(inside) => changed_at(call.tree_key, &inside),
             Found::File(_) => return Err(call.refuse(StoreError::not_a_directory(call.tree_key), &header)),
             Found::Nothing(store_error) if store_error.is_not_found() => 0,
@@ -105,5 +103,5 @@ fn create_txn(directory: &TreeKey, child: &TreeKey, node: PutRequest, snapshot: 
     let ignore_lease = snapshot.marker_changed_at != 0;
     let mut success = vec![put(node), put(PutRequest { ignore_lease, ..marker(directory) })];
     success.extend(make_directories(directory.ancestors().collect()));
-    TxnRequest { compare, success, failure: lookup::existence_requests(directory) }
+    TxnRequest { compare, success, failure: conditions::existence_requests(directory) }
 }

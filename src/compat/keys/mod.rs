@@ -5,31 +5,21 @@
 //! v2 key and its flat keys).
 //!
 //! Start reading at `tree_key.rs`, which defines how the tree is stored. The operations are in `get.rs`, `set.rs`,
-//! `refresh.rs`, `in_order.rs` and `delete.rs`. `conditions.rs` translates v2's conditions, `lookup.rs` finds out why
-//! one failed, and `refused.rs` has the error codes and advice. TTLs are in `lease.rs` and `lifetimes.rs`. `depth.rs`
-//! limits the depth of a key.
+//! `in_order.rs` and `delete.rs`. `conditions.rs` translates v2's conditions and finds out why one failed, and
+//! `refused.rs` has the error codes and advice. TTLs are in `lease.rs`.
 
 mod call;
 mod conditions;
 mod delete;
-mod depth;
-pub mod directory_locks;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
 mod get;
 mod in_order;
 pub mod lease;
-pub mod lifetimes;
-mod listing;
-mod lookup;
 pub mod nodes;
-mod outside;
-pub mod overwrite_hint;
-mod refresh;
 pub mod refused;
 mod set;
-pub mod spare_leases;
-mod tree;
+pub mod state;
 pub mod tree_key;
 
 use std::sync::Arc;
@@ -43,7 +33,7 @@ use crate::common::status::Status;
 use crate::types::keys::{KeysSettings, Operation, OwnedOperation};
 use crate::types::value::Value;
 use crate::v3::Api;
-use crate::v3::endpoint_session::{EndpointSession, Interrupted, Result as SessionResult};
+use crate::v3::endpoint_call::{EndpointSession, Interrupted, Result as SessionResult};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 
 /// Runs a keys call on v3.

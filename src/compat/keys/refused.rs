@@ -1,16 +1,22 @@
 //! The errors of keys calls: v2's store errors with their codes and causes, and advice on v3's limits and permissions.
+//! The depth of a key is limited too: a transaction checks every ancestor directory by its full name, and etcd limits
+//! the number of its operations.
 
 use std::borrow::Cow;
 
-use super::depth::is_too_deep;
+use super::call::KeysCall;
 use super::tree_key::TreeKey;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::{Error, ServerError};
+use crate::common::memory;
 use crate::common::status::Status;
 use crate::net::grpc::status::Refusal;
 use crate::types::api_code;
+use crate::v3::endpoint_call::{Interrupted, Result};
 use crate::v3::refusal;
 use crate::v3::refusal::is_auth_failure;
+use crate::v3::wire::messages::{Compare, TxnRequest, TxnResponse};
+use crate::v3::wire::method;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StoreError {
@@ -123,4 +129,35 @@ pub fn watch_error(refusal: &Refusal, error: &Error) -> Error {
     let Some(store_error) = unauthorized(refusal) else { return error.clone() };
     with_permission_hint(store_error.at_url(error.endpoint().unwrap_or_default(), 0), refusal)
         .with_list(error.list().to_vec())
+}
+
+impl KeysCall<'_> {
+    /// Refuses a key that is too deep before building its request, which would contain the names of all ancestors. The
+    /// test is a transaction with as many empty operations. If the server accepts their number, it refuses them for
+    /// being empty.
+    pub async fn refuse_too_deep(&self) -> Result<()> {
+        if ancestor_names_length(self.tree_key) <= memory::LARGE {
+            return Ok(());
+        }
+        // A lookup has two operations per directory.
+        let compare = memory::collect((0..2 * self.tree_key.depth()).map(|_| Compare::default()), "a request")?;
+        match self
+            .session
+            .send_auxiliary::<TxnResponse>(method::TXN, &TxnRequest { compare, ..Default::default() })
+            .await
+        {
+            Err(Interrupted::Refused(refusal)) if !is_too_deep(&refusal.message) => Ok(()),
+            response => response.map(drop),
+        }
+    }
+}
+
+/// Whether the server refused a transaction for having too many operations.
+pub fn is_too_deep(refusal: &str) -> bool {
+    refusal.contains("too many operations in txn")
+}
+
+/// The total length of the names of the key's ancestors.
+fn ancestor_names_length(tree_key: &TreeKey) -> usize {
+    tree_key.key().match_indices('/').map(|(slash, _)| slash).sum()
 }

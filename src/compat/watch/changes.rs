@@ -1,21 +1,29 @@
 //! Converts v3 events to changes of v2's tree. A transaction changes several flat keys at one revision, and most of
-//! them are not events in v2.
+//! them are not events in v2. v3 events do not distinguish an expiry from a delete, so the leases of removed keys are
+//! checked.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use bytes::Bytes;
 
 use crate::common::error::Result;
 use crate::common::key_value::{Entry, Span};
 use crate::common::memory;
-use crate::compat::keys::lease::is_refreshed;
+use crate::common::mutex::Mutex;
+use crate::compat::keys::lease::{Lifetimes, is_refreshed};
 use crate::compat::keys::nodes;
 use crate::compat::keys::nodes::Nodes;
 use crate::compat::keys::tree_key::{NodeKey, TreeKey, node_key};
-use crate::types::kv::events::Event;
+use crate::rt::context::Context;
+use crate::types::kv::events::{EVENTS, Event};
 use crate::types::response::{Builder, Node, Response};
-use crate::v3::decode::index;
-use crate::v3::messages::KeyValue;
+use crate::types::value::Value;
+use crate::v3::Api;
+use crate::v3::endpoint_call::EndpointSession;
+use crate::v3::procedure::{Procedure, ProcedureFuture};
+use crate::v3::wire::decode::index;
+use crate::v3::wire::messages::KeyValue;
 
 /// One change of a file or a directory.
 #[derive(Clone, Copy)]
@@ -154,6 +162,45 @@ impl Stored<'_> {
         let Entry { key, value, version, create_revision, mod_revision, lease } = *self.entry;
         let share = |span: Span| self.buffer.slice_ref(span.of(self.buffer));
         KeyValue { key: share(key), value: share(value), version, create_revision, mod_revision, lease }
+    }
+}
+
+/// After this time the events are delivered without the lease information.
+const TIMEOUT: Duration = Duration::from_secs(2);
+
+struct FetchLifetimes<'a> {
+    /// Only their leases are set.
+    removed: &'a [KeyValue],
+    result: Mutex<Lifetimes>,
+}
+
+/// Fetches the lifetimes of the removed keys' leases. Events of puts carry no TTL, because that would cost a request
+/// for each heartbeat of a service.
+pub async fn fetch_lifetimes(api: &Api, events: &[Event<'_>]) -> Lifetimes {
+    let removed = events.iter().filter(|event| event.is_delete).filter_map(|event| event.previous);
+    let leased =
+        removed.filter(|entry| entry.lease != 0).map(|entry| KeyValue { lease: entry.lease, ..KeyValue::default() });
+    let removed = memory::collect(leased, EVENTS).unwrap_or_default();
+    if removed.is_empty() {
+        return Lifetimes::default();
+    }
+    let procedure = FetchLifetimes { removed: &removed, result: Mutex::default() };
+    let context = Context::with_timeout_ms(None, i64::try_from(TIMEOUT.as_millis()).unwrap_or(i64::MAX));
+    drop(api.with_context(Some(context)).run(&procedure).await);
+    procedure.result.into_inner()
+}
+
+impl Procedure for FetchLifetimes<'_> {
+    fn has_v2_codes(&self) -> bool {
+        true
+    }
+
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+        Box::pin(async move {
+            let lifetimes = Lifetimes::fetch(session, self.removed.iter()).await?;
+            *self.result.lock() = lifetimes;
+            Ok(Value::Nothing)
+        })
     }
 }
 

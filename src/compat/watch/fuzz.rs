@@ -4,13 +4,13 @@ use prost::Message;
 
 use super::changes::changes_in_revision;
 use crate::common::fuzz::FuzzTarget;
-use crate::compat::keys::lifetimes::Lifetimes;
+use crate::compat::keys::lease::Lifetimes;
 use crate::compat::keys::nodes::Nodes;
 use crate::compat::keys::tree_key::TreeKey;
 use crate::types::keys::KeysSettings;
-use crate::v3::messages::event::EventType;
-use crate::v3::messages::{Event, KeyValue, WatchResponse};
 use crate::v3::watch::fuzz::decode_chunk;
+use crate::v3::wire::messages::event::EventType;
+use crate::v3::wire::messages::{Event, KeyValue, WatchResponse};
 
 pub const TARGETS: &[FuzzTarget] = &[FuzzTarget { name: "compat_changes", seeds, check }];
 

@@ -4,13 +4,11 @@
 //!
 //! Main types: `CompatWatch` (the task) and `Change` (one change of a file or directory).
 //!
-//! Start reading at `CompatWatch::run`. `changes.rs` decides which v3 events become v2 events, and `lifetimes.rs`
-//! distinguishes an expiry from a delete.
+//! Start reading at `CompatWatch::run`. `changes.rs` decides which v3 events become v2 events.
 
 mod changes;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
-mod lifetimes;
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -18,34 +16,31 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use self::changes::changes_in_revision;
+use super::keys::nodes::Nodes;
+use super::keys::refused;
+use super::keys::refused::StoreError;
+use super::keys::tree_key::TreeKey;
+use super::{State, keys};
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::watch::Events;
-use crate::cluster::watch::position::Position;
-use crate::cluster::watch::report::{RETRY_BACKOFF, report};
+use crate::cluster::watch::{Events, Position, RETRY_BACKOFF, report};
 use crate::common::backoff::Backoff;
 use crate::common::error::{Error, Result};
 use crate::common::log::Level;
 use crate::common::memory::over_limit_message;
 use crate::common::status::Status;
 use crate::common::{faults, memory};
-use crate::compat::keys::nodes::Nodes;
-use crate::compat::keys::refused;
-use crate::compat::keys::refused::StoreError;
-use crate::compat::keys::tree_key::TreeKey;
-use crate::compat::{State, keys};
 use crate::rt::clock;
-use crate::types::keys::{GetOptions, OwnedOperation};
+use crate::types::keys::{GetOptions, OwnedOperation, WatchOptions};
 use crate::types::kv::events::{EVENTS, Event, Events as Batch};
 use crate::types::response::Response;
-use crate::types::watch::WatchOptions;
 use crate::v3;
 use crate::v3::Api;
-use crate::v3::decode::index;
-use crate::v3::messages::ResponseHeader;
 use crate::v3::refusal::is_auth_failure;
 use crate::v3::watch::keeper::register;
 use crate::v3::watch::reads::cluster_revision;
 use crate::v3::watch::subscription::{Subscription, SubscriptionEnd, SubscriptionUpdate};
+use crate::v3::wire::decode::index;
+use crate::v3::wire::messages::ResponseHeader;
 
 /// A burst of batches is merged up to this many events, so that their leases are queried together.
 const MAX_MERGED_EVENTS: usize = 64;
@@ -126,7 +121,7 @@ impl CompatWatch {
     }
 
     /// Registers a subscription at the current position and follows it until it ends.
-    async fn follow_once(&mut self) -> std::result::Result<(), Stopped> {
+    async fn follow_once(&mut self) -> Result<(), Stopped> {
         faults::here(faults::Site::Follower, self.tree_key.key().as_bytes());
         let mut guard = self.register();
         loop {
@@ -162,7 +157,7 @@ impl CompatWatch {
     }
 
     /// Returns the store's revision.
-    async fn on_created(&mut self, header: &ResponseHeader, endpoint: &Endpoint) -> std::result::Result<u64, Stopped> {
+    async fn on_created(&mut self, header: &ResponseHeader, endpoint: &Endpoint) -> Result<u64, Stopped> {
         let (id, mut revision) = (header.cluster_id, index(header.revision));
         // A grpc-proxy does not always report the cluster id.
         if id != 0 {
@@ -197,7 +192,7 @@ impl CompatWatch {
         }
         // One list, because a revision may span several chunks.
         let events = memory::collect(batch.iter(), EVENTS)?;
-        let lifetimes = lifetimes::fetch(&self.api, &events).await;
+        let lifetimes = changes::fetch_lifetimes(&self.api, &events).await;
         let cluster = self.api.caller.cluster.clone();
         let nodes = Nodes { root: &cluster.config.keys.root, lifetimes: &lifetimes };
         for events in events.chunk_by(|left, right| left.entry.mod_revision == right.entry.mod_revision) {
@@ -236,7 +231,7 @@ impl CompatWatch {
         Ok(())
     }
 
-    async fn on_end(&mut self, ending: SubscriptionEnd, guard: &SubscriptionGuard) -> std::result::Result<(), Stopped> {
+    async fn on_end(&mut self, ending: SubscriptionEnd, guard: &SubscriptionGuard) -> Result<(), Stopped> {
         match ending {
             SubscriptionEnd::Interrupted => Ok(()),
             SubscriptionEnd::TooSlow => {

@@ -1,16 +1,24 @@
-//! The channels of a client's lanes, or of its background thread. Calls that find none at the same time open only one.
+//! The channels of a client's lanes, or of its background thread, and the choice among them. Calls that find none at
+//! the same time open only one.
+//!
+//! A call takes the oldest channel that is free, so there is usually one per endpoint. Another is opened while that one
+//! carries a large message, is silent, or has reached the server's limit. Such extra channels then expire.
+//!
+//! Threads that keep meeting on a channel from different processors get *parallel* channels beside it. A call then
+//! takes an idle one, where it wakes no other thread, or else that of its processor, where it wakes none on another.
 
 use std::pin::pin;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
+use smallvec::SmallVec;
 use tokio::sync::Notify;
 
-use super::channel::Channel;
-use super::channel_list::{ChannelList, Demand, Found, MAX_BUSY_CHANNELS};
+use super::channel::{Availability, Channel};
 use crate::common::error::{Error, Result};
 use crate::common::mutex::Mutex;
-use crate::ffi::processor;
+use crate::ffi::thread;
+use crate::net::permits::SLOTS_PER_ORIGIN;
 use crate::net::url::Origin;
 use crate::rt::clock;
 use crate::rt::future::{BoxFuture, First, first};
@@ -53,7 +61,7 @@ impl Channels {
 
     /// Like `find`, for a call that opens no channel. After None, the next `find` tells what to open.
     pub fn find_ready(&self, origin: &Arc<Origin>, is_large_request: bool, now: Instant) -> Option<Arc<Channel>> {
-        let demand = Demand { origin, is_large_request, may_open: false, processor: processor::current(), now };
+        let demand = Demand { origin, is_large_request, may_open: false, processor: thread::current_processor(), now };
         match self.state.lock().open.find(demand) {
             Found::Channel(channel) => Some(channel),
             Found::Crowded | Found::Nothing => None,
@@ -128,7 +136,7 @@ impl Channels {
 
 impl State {
     fn find(&mut self, origin: &Arc<Origin>, is_large_request: bool) -> Found {
-        let (processor, now) = (processor::current(), clock::now());
+        let (processor, now) = (thread::current_processor(), clock::now());
         self.open.find(Demand { origin, is_large_request, may_open: true, processor, now })
     }
 
@@ -171,6 +179,143 @@ impl Drop for ConnectGuard<'_> {
     }
 }
 
+/// With this many channels to one origin, a call shares a busy one.
+pub const MAX_BUSY_CHANNELS: usize = SLOTS_PER_ORIGIN;
+
+/// With this many silent ones, it is the server that is slow and not a connection. A call then shares the newest.
+const MAX_SILENT_CHANNELS: usize = 4;
+
+/// How many channels small calls choose from. With more, fewer requests would arrive together, which costs etcd more.
+const MAX_CHOICES: usize = 4;
+
+/// A parallel channel is tried after this many processor changes, and again whenever their number has doubled. So a
+/// burst of calls opens none, and a server that takes no more connections is asked ever more rarely.
+const MIN_PROCESSOR_CHANGES: u64 = 128;
+
+/// Oldest first.
+#[derive(Default)]
+pub struct ChannelList(Vec<Entry>);
+
+struct Entry {
+    origin: Arc<Origin>,
+    channel: Arc<Channel>,
+    is_parallel: bool,
+    /// Of the last call that found no idle channel. Like the next field, it is kept in the oldest free channel's entry.
+    processor: usize,
+    /// How often such a call came from another processor than the one before.
+    processor_changes: u64,
+}
+
+/// What the choice depends on.
+#[derive(Clone, Copy)]
+pub struct Demand<'a> {
+    pub origin: &'a Arc<Origin>,
+    pub is_large_request: bool,
+    /// Whether the call acts on `Found::Crowded`. Otherwise the next call gets it too.
+    pub may_open: bool,
+    pub processor: usize,
+    pub now: Instant,
+}
+
+pub enum Found {
+    Channel(Arc<Channel>),
+    /// The call should open a parallel channel, and take one of the present ones only if that fails.
+    Crowded,
+    Nothing,
+}
+
+impl ChannelList {
+    pub fn find(&mut self, demand: Demand<'_>) -> Found {
+        let (mut free, mut busy) = (SmallVec::<[usize; MAX_CHOICES]>::new(), Vec::new());
+        let mut position = 0;
+        while let Some(entry) = self.0.get(position).filter(|_| free.len() < MAX_CHOICES) {
+            if entry.leads_to(demand.origin) && (free.is_empty() || entry.is_parallel) {
+                match entry.channel.availability(demand.is_large_request, demand.now) {
+                    Availability::Free if entry.is_idle() => return Found::Channel(entry.channel.clone()),
+                    Availability::Free => free.push(position),
+                    Availability::Busy(calls) => {
+                        busy.push((calls, entry.channel.clone()));
+                        self.drop_unproven(position, demand.now);
+                    }
+                    Availability::Unavailable => {}
+                    Availability::Retired => {
+                        self.drop_unproven(position, demand.now);
+                        self.0.remove(position);
+                        continue;
+                    }
+                }
+            }
+            position += 1;
+        }
+        if !free.is_empty() {
+            return self.share(&free, demand);
+        }
+        let mut silent = busy.iter().filter(|(_, channel)| channel.suspect_since(demand.now).is_some());
+        if silent.clone().count() >= MAX_SILENT_CHANNELS
+            && let Some((_, newest)) = silent.next_back()
+        {
+            return Found::Channel(newest.clone());
+        }
+        let is_full = busy.len() >= MAX_BUSY_CHANNELS;
+        let least_busy = busy.into_iter().filter(|_| is_full).min_by_key(|(calls, _)| *calls);
+        least_busy.map_or(Found::Nothing, |(_, channel)| Found::Channel(channel))
+    }
+
+    /// Chooses among channels that all have calls. `free` has their positions.
+    fn share(&mut self, free: &[usize], Demand { processor, may_open, .. }: Demand<'_>) -> Found {
+        if let Some(oldest) = free.first().and_then(|position| self.0.get_mut(*position))
+            && oldest.processor != processor
+        {
+            let changes = if free.len() < MAX_CHOICES { oldest.processor_changes + 1 } else { 0 };
+            let is_crowded = changes >= MIN_PROCESSOR_CHANGES && changes.is_power_of_two();
+            if may_open || !is_crowded {
+                (oldest.processor, oldest.processor_changes) = (processor, changes);
+            }
+            if is_crowded {
+                return Found::Crowded;
+            }
+        }
+        let chosen = processor.checked_rem(free.len()).and_then(|choice| self.0.get(*free.get(choice)?));
+        chosen.map_or(Found::Nothing, |entry| Found::Channel(entry.channel.clone()))
+    }
+
+    /// If the channel at `position` may be dead, drops the later ones that have not been used since it fell silent.
+    /// Whatever dropped its connection may have dropped theirs, and each of them would cost another attempt.
+    fn drop_unproven(&mut self, position: usize, now: Instant) {
+        let Some(entry) = self.0.get(position) else { return };
+        let Some(silent_since) = entry.channel.suspect_since(now) else { return };
+        let (origin, mut later) = (entry.origin.clone(), self.0.split_off(position + 1));
+        later.retain(|other| !other.leads_to(&origin) || !other.is_idle() || other.channel.used_at() > silent_since);
+        self.0.append(&mut later);
+    }
+
+    pub fn add(&mut self, origin: &Arc<Origin>, channel: &Arc<Channel>, is_parallel: bool) {
+        let (origin, channel) = (origin.clone(), channel.clone());
+        self.0.push(Entry { origin, channel, is_parallel, processor: 0, processor_changes: 0 });
+    }
+
+    pub fn forget(&mut self, origin: &Origin) {
+        self.0.retain(|entry| *entry.origin != *origin);
+    }
+
+    /// Drops the channels that have been unused for `idle_timeout`. Returns the earliest last use among the rest.
+    pub fn close_expired(&mut self, now: Instant, idle_timeout: Duration) -> Option<Instant> {
+        self.0.retain(|entry| now.saturating_duration_since(entry.channel.used_at()) < idle_timeout);
+        self.0.iter().map(|entry| entry.channel.used_at()).min()
+    }
+}
+
+impl Entry {
+    /// Counts references and not streams, so that two threads never take the same channel for idle.
+    fn is_idle(&self) -> bool {
+        Arc::strong_count(&self.channel) == 1
+    }
+
+    fn leads_to(&self, origin: &Arc<Origin>) -> bool {
+        Arc::ptr_eq(&self.origin, origin) || self.origin == *origin
+    }
+}
+
 #[cfg(test)]
-#[path = "sharing_tests.rs"]
-pub(super) mod tests;
+#[path = "channels_tests.rs"]
+mod tests;

@@ -4,9 +4,9 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::http2::Violation;
 use super::message::Malformed;
 use crate::common::error::Error;
-use crate::net::http2::Violation;
 
 /// Why a call has no response.
 #[derive(Debug, Clone)]

@@ -2,11 +2,11 @@
 
 use bytes::Bytes;
 
+use super::http2::frame::Fields;
 use super::message::{HEAD_LEN, Malformed, MessageBuffer, PREFIX_LEN};
 use super::request::GrpcRequest;
 use super::stream::Stream;
 use crate::common::fuzz::{FuzzTarget, same_however_split, texts};
-use crate::net::http2::reader::Fields;
 
 pub const TARGETS: &[FuzzTarget] = &[
     FuzzTarget { name: "grpc_messages", seeds: || texts(BODIES), check: check_messages },

@@ -104,7 +104,7 @@ impl MessageBuffer {
     }
 
     /// Returns the next message without its prefix, or None if it is incomplete. One that is too large has its `head`.
-    pub fn take(&mut self, max_size: usize) -> std::result::Result<Option<Bytes>, Malformed> {
+    pub fn take(&mut self, max_size: usize) -> Result<Option<Bytes>, Malformed> {
         let buffered = self.buffered();
         let end = match framed_length(buffered, max_size) {
             Ok(Some(end)) => end,
@@ -125,7 +125,7 @@ impl MessageBuffer {
 }
 
 /// The length, with its prefix, of the message that starts in `buffered`. None if the prefix is incomplete.
-pub fn framed_length(buffered: &[u8], max_size: usize) -> std::result::Result<Option<usize>, Malformed> {
+pub fn framed_length(buffered: &[u8], max_size: usize) -> Result<Option<usize>, Malformed> {
     let Some(length) = length(buffered) else { return Ok(None) };
     if buffered.first().is_some_and(|flag| *flag != 0) {
         return Err(Malformed::Compressed);

@@ -5,24 +5,20 @@
 //! request on a channel) and `Refusal` (an error status from the server).
 //!
 //! Start reading at `exchange.rs`, which sends a request and decides whether it is sent again after a stale connection.
-//! `channel_list.rs` chooses the channel, `connecting.rs` and `channels.rs` open one, and `channel/mod.rs` decides which
-//! call reads and writes. `connection/mod.rs` and `stream.rs` hold the state of HTTP/2 and do no I/O; `buffered_socket.rs`
-//! does that. `streaming.rs` is for calls with many messages. `message.rs` frames messages and limits their size, and
-//! `error.rs` words the errors.
+//! `channels.rs` chooses the channel, and `channel/mod.rs` decides which call reads and writes. `connection/mod.rs` and
+//! `stream.rs` hold the state of HTTP/2 and do no I/O; `channel/io.rs` does that. `message.rs` frames messages and
+//! limits their size.
 
-mod buffered_socket;
 pub mod call;
 pub mod channel;
-pub mod channel_list;
 pub mod channels;
-mod connecting;
 pub mod connection;
 pub mod error;
 pub mod exchange;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
+pub mod http2;
 pub mod message;
 pub mod request;
 pub mod status;
 pub mod stream;
-pub mod streaming;

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use bytes::Bytes;
 use http::HeaderValue;
 
+use super::http2::hpack::HeaderEncoder;
 use crate::common::error::Effect;
-use crate::net::http2::header_encoder::HeaderEncoder;
 
 /// A gRPC request, independent of the endpoint.
 #[derive(Clone)]

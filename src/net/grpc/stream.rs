@@ -6,6 +6,8 @@ use std::task::Waker;
 use bytes::{Buf, Bytes};
 
 use super::error::ConnectionError;
+use super::http2::frame::{Fields, HEAD_LEN, MAX_PAYLOAD, MAX_WINDOW, flag, kind};
+use super::http2::{Violation, frame};
 use super::message;
 use super::message::{Malformed, PREFIX_LEN};
 use super::request::GrpcRequest;
@@ -13,9 +15,6 @@ use super::status::{Code, Refusal};
 use crate::common::error::one_line;
 use crate::common::memory::MAX_PREALLOCATION;
 use crate::common::{memory, percent};
-use crate::net::http2::frame::{HEAD_LEN, MAX_PAYLOAD, MAX_WINDOW, flag, kind};
-use crate::net::http2::reader::Fields;
-use crate::net::http2::{Violation, frame};
 
 /// The flow-control window of a response beside other calls: their responses wait for no more of it than this.
 pub const SHARED_WINDOW: u32 = 256 << 10;

@@ -13,14 +13,15 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio_util::io::poll_read_buf;
 
 use super::head::Head;
-use super::{ConnectionError, head, request};
-use crate::common::error::Result;
-use crate::net::addresses::Route;
+use super::{ConnectionError, head};
+use crate::common::error::{Error, Result};
 use crate::net::cluster_id::ClusterId;
+use crate::net::dns::addresses::Route;
 use crate::net::message::{Request, Target};
+use crate::net::permits::Permit;
 use crate::net::proxy::Via;
-use crate::net::slots::Slot;
-use crate::net::socket::{ByteCounts, MAX_UNCHECKED_IDLE, Socket, Stream};
+use crate::net::socket::{MAX_UNCHECKED_IDLE, Socket, Stream};
+use crate::net::transport::ByteCounts;
 use crate::net::url::Origin;
 use crate::rt::clock;
 
@@ -43,7 +44,7 @@ pub struct Connection {
     outgoing: Outgoing,
     idle_since: Instant,
     requests: u64,
-    slot: Option<Slot>,
+    slot: Option<Permit>,
     /// The cluster id that a server reported on this connection, and that server's origin.
     cluster: Option<(ClusterId, Arc<Origin>)>,
     /// Whether the last response was read exactly to its end, which leaves any excess bytes undetected in the socket.
@@ -77,7 +78,7 @@ impl Connection {
     }
 
     /// Holds the request's slot until the connection becomes idle.
-    pub fn hold_slot(&mut self, slot: Option<Slot>) {
+    pub fn hold_slot(&mut self, slot: Option<Permit>) {
         self.slot = slot;
     }
 
@@ -98,7 +99,7 @@ impl Connection {
     pub fn prepare(&mut self, request: &Request, target: &Target, via: Option<&Via>) -> Result<()> {
         let outgoing = &mut self.outgoing;
         outgoing.buffer.clear();
-        request::write_head(&mut outgoing.buffer, request, target, via)?;
+        write_head(&mut outgoing.buffer, request, target, via)?;
         outgoing.body = Bytes::new();
         match request.body.len() <= MAX_INLINE_BODY {
             true => outgoing.buffer.extend_from_slice(&request.body),
@@ -109,7 +110,7 @@ impl Connection {
     }
 
     /// Sends the prepared request and returns the head of the response.
-    pub async fn send(&mut self, may_resend: bool) -> std::result::Result<Head, ConnectionError> {
+    pub async fn send(&mut self, may_resend: bool) -> Result<Head, ConnectionError> {
         let may_have_unread_bytes = std::mem::take(&mut self.may_have_unread_bytes);
         let was_idle_long = || clock::now().saturating_duration_since(self.idle_since) > MAX_UNCHECKED_IDLE;
         let may_be_dead = || !may_resend || may_have_unread_bytes || was_idle_long();
@@ -158,11 +159,7 @@ impl Connection {
         Poll::Ready(Ok(()))
     }
 
-    fn poll_head(
-        &mut self,
-        context: &mut Context<'_>,
-        read_before: u64,
-    ) -> Poll<std::result::Result<Head, ConnectionError>> {
+    fn poll_head(&mut self, context: &mut Context<'_>, read_before: u64) -> Poll<Result<Head, ConnectionError>> {
         loop {
             match head::take(&mut self.incoming) {
                 Ok(Some(head)) => return Poll::Ready(Ok(head)),
@@ -295,3 +292,40 @@ fn nonzero(written: usize) -> io::Result<usize> {
 #[cfg(unix)]
 #[path = "connection_tests.rs"]
 mod tests;
+
+/// The limit of HTTP libraries and proxies. etcd's own limit is lower.
+const MAX_TARGET_BYTES: usize = (u16::MAX - 1) as usize;
+
+const USER_AGENT: &str = concat!("\r\nUser-Agent: libetcd_client/", env!("CARGO_PKG_VERSION"));
+
+/// Appends the request's head to `outgoing`. `via` is the forwarding proxy, if any, which needs the absolute URL.
+pub fn write_head(outgoing: &mut Vec<u8>, request: &Request, target: &Target, via: Option<&Via>) -> Result<()> {
+    if target.path_and_query.len() > MAX_TARGET_BYTES {
+        let why = format_args!(
+            "gives a request that HTTP cannot carry: its target has {} bytes",
+            target.path_and_query.len()
+        );
+        return Err(Error::invalid_argument("key", why));
+    }
+    let mut push = |parts: &[&str]| parts.iter().for_each(|part| outgoing.extend_from_slice(part.as_bytes()));
+    push(&[request.method.as_str(), " "]);
+    if via.is_some() {
+        push(&["http://", &target.host_header]);
+    }
+    push(&[&target.path_and_query, " HTTP/1.1\r\nHost: ", &target.host_header, USER_AGENT]);
+    if let Some(content_type) = request.content_type {
+        push(&["\r\nContent-Type: ", content_type]);
+    }
+    if let Some(credentials) = &target.credentials {
+        push(&["\r\nAuthorization: ", credentials.basic()]);
+    }
+    if let Some(credentials) = via.and_then(|via| via.credentials.as_ref()) {
+        push(&["\r\nProxy-Authorization: ", credentials.basic()]);
+    }
+    // Some proxies respond with 411 if the length is missing (RFC 9110, 8.6).
+    if !request.body.is_empty() || matches!(request.method, http::Method::PUT | http::Method::POST) {
+        push(&["\r\nContent-Length: ", &request.body.len().to_string()]);
+    }
+    push(&["\r\n\r\n"]);
+    Ok(())
+}

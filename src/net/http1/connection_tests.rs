@@ -17,7 +17,7 @@ use super::*;
 use crate::common::error::Effect;
 use crate::common::status::Status;
 use crate::net::body::StreamingResponse;
-use crate::net::http_errors::head_error;
+use crate::net::exchange::head_error;
 use crate::net::pool::Pool;
 use crate::net::url::Url;
 use crate::rt::resources::Resources;

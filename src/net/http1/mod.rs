@@ -4,18 +4,16 @@
 //! Main types: `Connection` (a socket and its buffers), `Head` (the status and headers of a response) and `Framing`
 //! (finds the end of a body).
 //!
-//! Start reading at `connection.rs`. `request.rs` serializes a request and `head.rs` parses a response head.
-//! `framing.rs` and `chunks.rs` decode the body. The limits on a head are defined below; the size of a body is limited
-//! in `net/body.rs`. `connection_tests.rs` compares the results with hyper's.
+//! Start reading at `connection.rs`. `head.rs` parses a response head, and `chunks.rs` decodes a chunked body. The
+//! limits on a head are defined below; the size of a body is limited in `net/body.rs`. `connection_tests.rs` compares
+//! the results with hyper's.
 
 pub mod chunks;
 pub mod connection;
-pub mod framing;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
 pub mod head;
 pub mod headers;
-mod request;
 
 use std::io;
 

@@ -1,4 +1,8 @@
-//! A minimal DER reader: enough to identify what a file holds and to find where a value ends.
+//! A minimal DER reader: enough to identify what a file holds, and to extract the public key from a certificate of any
+//! X.509 version. The verifier of rustls parses only version 3, but etcd and Go accept every version where only the key
+//! matters.
+
+use rustls::pki_types::{CertificateDer, SubjectPublicKeyInfoDer};
 
 pub(super) const INTEGER: u8 = 0x02;
 pub(super) const BIT_STRING: u8 = 0x03;
@@ -52,6 +56,30 @@ impl<'a> Values<'a> {
         self.take(tag)?;
         before.get(..before.len().checked_sub(self.0.len())?)
     }
+}
+
+/// The key follows the version, the serial number and four sequences: signature, issuer, validity and subject (RFC
+/// 5280, 4.1).
+pub(super) fn public_key_of_certificate<'a>(
+    certificate: &'a CertificateDer<'_>,
+) -> Option<SubjectPublicKeyInfoDer<'a>> {
+    let signed = Values::new(certificate).take(SEQUENCE)?;
+    let mut fields = Values::new(Values::new(signed).take(SEQUENCE)?);
+    // Version 1 omits the version field.
+    let _ = fields.take(CONTEXT_0);
+    fields.take(INTEGER)?;
+    for _ in 0..4 {
+        fields.take(SEQUENCE)?;
+    }
+    fields.take_encoded(SEQUENCE).map(SubjectPublicKeyInfoDer::from)
+}
+
+/// Returns the content of the `AlgorithmIdentifier` and the key's bytes.
+pub(super) fn public_key_parts<'a>(key: &'a SubjectPublicKeyInfoDer<'_>) -> Option<(&'a [u8], &'a [u8])> {
+    let mut fields = Values::new(Values::new(key).take(SEQUENCE)?);
+    let algorithm = fields.take(SEQUENCE)?;
+    // The first byte counts the unused bits of the last byte.
+    fields.take(BIT_STRING)?.strip_prefix(&[0]).map(|key| (algorithm, key))
 }
 
 #[cfg(test)]

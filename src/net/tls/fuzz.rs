@@ -3,7 +3,7 @@
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 
-use super::public_key;
+use super::der;
 use crate::common::fuzz::FuzzTarget;
 
 pub const TARGETS: &[FuzzTarget] = &[FuzzTarget { name: "certificate", seeds, check }];
@@ -19,9 +19,9 @@ fn seeds() -> Vec<Vec<u8>> {
 /// Where webpki reads the certificate, it finds the same key.
 fn check(input: &[u8]) -> bool {
     let certificate = CertificateDer::from(input);
-    let key = public_key::from_certificate(&certificate);
+    let key = der::public_key_of_certificate(&certificate);
     if let Ok(parsed) = webpki::EndEntityCert::try_from(&certificate) {
         assert_eq!(key, Some(parsed.subject_public_key_info()));
     }
-    key.is_some_and(|key| public_key::parts(&key).is_some())
+    key.is_some_and(|key| der::public_key_parts(&key).is_some())
 }

@@ -1,20 +1,24 @@
 //! The TLS handshake. All connections of a client share one configuration, which is built on first use and rebuilt when
 //! a certificate or key file changes.
+//!
+//! A `TlsProbe` checks whether a port that does not respond to plain HTTP speaks TLS. Some servers, including etcd,
+//! just close the connection, which gives the user no hint that the scheme is wrong.
 
+use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rustls::client::ResolvesClientCert;
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
-use rustls::{ClientConfig, RootCertStore};
+use rustls::{ClientConfig, InvalidMessage, RootCertStore};
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
-use super::files::Stamp;
+use super::pem::Stamp;
 use super::settings::{Authorities, Identity, TlsSettings};
 use super::verify::{ChainVerifier, InsecureVerifier};
-use super::{advice, client_certificate, files, pem, signatures, system_roots};
+use super::{advice, client_certificate, pem, signatures, verify};
 use crate::common::error::{Error, Result};
 use crate::common::log::{Level, Log};
 use crate::common::mutex::Mutex;
@@ -70,7 +74,7 @@ impl Alpn {
 impl Tls {
     /// Reads the configured files immediately, so that a bad one is reported before the first call.
     pub fn new(settings: TlsSettings, log: Log) -> Result<Tls> {
-        let stamps = files::stamps(settings.files());
+        let stamps = pem::stamps(settings.files());
         let material = load_material(&settings).map_err(|why| Error::new(Status::Tls, why))?;
         if settings.skip_verify {
             log.write(
@@ -117,7 +121,7 @@ impl Tls {
     }
 
     /// The name that the server's certificate must match.
-    fn server_name(&self, origin: &Origin) -> std::result::Result<ServerName<'static>, String> {
+    fn server_name(&self, origin: &Origin) -> Result<ServerName<'static>, String> {
         if let Some(name) = &self.settings.server_name {
             return Ok(name.clone());
         }
@@ -131,7 +135,7 @@ impl Tls {
     }
 
     /// The configuration for a new connection.
-    pub(super) fn config(&self) -> std::result::Result<Arc<ClientConfig>, String> {
+    pub(super) fn config(&self) -> Result<Arc<ClientConfig>, String> {
         let lock = || self.cache.lock();
         // The application's log callback can take any time, so it runs without the lock.
         let report = self.reload_if_changed(&mut lock());
@@ -155,7 +159,7 @@ impl Tls {
         }
         cache.checked_at = clock::read();
         // Stamp the files before reading them, so that the next check detects a change in between.
-        let stamps = files::stamps(self.settings.files());
+        let stamps = pem::stamps(self.settings.files());
         if stamps == cache.stamps {
             return None;
         }
@@ -175,7 +179,7 @@ impl Tls {
         }
     }
 
-    fn build(&self, material: &Material) -> std::result::Result<ClientConfig, String> {
+    fn build(&self, material: &Material) -> Result<ClientConfig, String> {
         let provider = signatures::provider();
         let builder = ClientConfig::builder_with_provider(provider.clone());
         let builder = builder.with_safe_default_protocol_versions().map_err(|error| error.to_string())?;
@@ -191,10 +195,10 @@ impl Tls {
         })
     }
 
-    fn roots(&self, material: &Material) -> std::result::Result<RootCertStore, String> {
+    fn roots(&self, material: &Material) -> Result<RootCertStore, String> {
         let mut roots = material.authorities.clone();
         if self.settings.wants_system_roots() {
-            let system = system_roots::load();
+            let system = verify::load_system_roots();
             roots.add_parsable_certificates(system.certs);
             if roots.is_empty() {
                 let why = system.errors.first().map(|error| format!(" ({error})")).unwrap_or_default();
@@ -222,13 +226,13 @@ pub(super) fn probe_config() -> Option<ClientConfig> {
     Some(builder.with_no_client_auth())
 }
 
-fn load_material(settings: &TlsSettings) -> std::result::Result<Material, String> {
+fn load_material(settings: &TlsSettings) -> Result<Material, String> {
     let mut ca_certificates = Vec::new();
     for source in &settings.authorities {
         let certificates = match source {
             Authorities::Pem(certificates) => certificates.to_vec(),
             Authorities::File(path) => {
-                let found = pem::authorities(&files::read(path)?);
+                let found = pem::authorities(&pem::read_file(path)?);
                 found.map_err(|why| format!("the CA file {} {why}", path.display()))?
             }
         };
@@ -240,17 +244,50 @@ fn load_material(settings: &TlsSettings) -> std::result::Result<Material, String
     Ok(Material { authorities, ca_certificates, identity })
 }
 
-fn load_identity(identity: &Identity) -> std::result::Result<Arc<CertifiedKey>, String> {
+fn load_identity(identity: &Identity) -> Result<Arc<CertifiedKey>, String> {
     match identity {
         Identity::Pem { chain, key } => client_certificate::certified_key(chain, key),
         Identity::Files { chain: chain_path, key: key_path } => {
-            let chain = pem::certificates(&files::read(chain_path)?);
+            let chain = pem::certificates(&pem::read_file(chain_path)?);
             let chain = chain.map_err(|why| format!("the client certificate {} {why}", chain_path.display()))?;
-            let key = pem::private_key(&files::read(key_path)?);
+            let key = pem::private_key(&pem::read_file(key_path)?);
             let key = key.map_err(|why| format!("the client key {}: {why}", key_path.display()))?;
             client_certificate::certified_key(&chain, &key)
                 .map_err(|why| format!("{} with {}: {why}", chain_path.display(), key_path.display()))
         }
+    }
+}
+
+/// Short, because the probe only improves an error message and the call waits for it.
+const PROBE_TIMEOUT: Duration = Duration::from_millis(300);
+
+/// The origins that this client has probed and need not probe again.
+#[derive(Default)]
+pub struct TlsProbe(Mutex<HashSet<Origin>>);
+
+impl TlsProbe {
+    /// Tries a handshake and discards the connection. Returns false if the response is not TLS or the origin is already
+    /// recorded.
+    pub async fn speaks_tls<E>(&self, origin: &Origin, connect: impl Future<Output = Result<Transport, E>>) -> bool {
+        if !self.0.lock().insert(origin.clone()) {
+            return false;
+        }
+        let speaks = clock::timeout(PROBE_TIMEOUT, responds_with_tls(connect)).await.unwrap_or(false);
+        if speaks {
+            // Forget the origin, so that the next call gets the same advice.
+            self.0.lock().remove(origin);
+        }
+        speaks
+    }
+}
+
+async fn responds_with_tls<E>(connect: impl Future<Output = Result<Transport, E>>) -> bool {
+    let (Some(config), Ok(name)) = (probe_config(), ServerName::try_from("localhost")) else { return false };
+    let Ok(transport) = connect.await else { return false };
+    match TlsConnector::from(Arc::new(config)).connect(name, transport).await {
+        Ok(_) => true,
+        Err(error) => advice::from_io_error(&error)
+            .is_some_and(|error| !matches!(error, rustls::Error::InvalidMessage(InvalidMessage::InvalidContentType))),
     }
 }
 
@@ -266,7 +303,7 @@ mod tests {
         static WAS_UNLOCKED: OnceLock<bool> = OnceLock::new();
         let sink = |_, _: &str| _ = WAS_UNLOCKED.set(TLS.wait().cache.try_lock().is_some());
         let mut tls = Tls::new(TlsSettings::default(), Log::new(Level::Info, Arc::new(sink))).expect("no files");
-        let cache = tls.cache.get_mut().expect("no panic");
+        let cache = tls.cache.get_mut();
         cache.stamps.push(None);
         cache.checked_at -= FILE_CHECK_INTERVAL;
         drop(TLS.get_or_init(|| tls).config());

@@ -4,29 +4,19 @@
 //! `TlsProbe` (detects a TLS port that was addressed in plaintext).
 //!
 //! Start reading at `handshake.rs`, which also reloads changed certificate files. `verify.rs` decides whether a server
-//! is trusted, and `signatures.rs` lists the supported algorithms. `pem.rs` parses certificates and keys.
-//!
-//! A TLS error gets its advice in `advice.rs`, which leaves rejected server certificates to `certificate_failure.rs`.
-//! The advice for a file that is not valid PEM comes from `unreadable.rs`.
+//! is trusted, and `signatures.rs` lists the supported algorithms. `pem.rs` parses certificates and keys. A TLS error
+//! gets its advice in `advice.rs`.
 
 pub mod advice;
-mod certificate_failure;
 mod client_certificate;
 mod der;
-mod elliptic_key;
-mod files;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
 mod handshake;
 mod pem;
-mod probe;
-mod public_key;
 mod settings;
 mod signatures;
-mod system_roots;
-mod unreadable;
 mod verify;
 
-pub use self::handshake::{Alpn, Tls};
-pub use self::probe::TlsProbe;
+pub use self::handshake::{Alpn, Tls, TlsProbe};
 pub use self::settings::TlsSettings;

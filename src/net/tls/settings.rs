@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
 
-use super::{client_certificate, pem, unreadable};
+use super::{client_certificate, pem};
 use crate::common::error::{Error, Result};
 use crate::common::memory;
 use crate::common::redacted_url::redact_private_key;
@@ -164,7 +164,7 @@ fn checked_path(argument: &str, path: &str) -> Result<PathBuf> {
     if path.is_empty() {
         return Err(Error::invalid_argument(argument, "is empty"));
     }
-    if unreadable::resembles_pem(path) {
+    if pem::resembles_pem(path) {
         let why = "is PEM itself, where the path of its file is wanted; etcd_config_add_ca_pem and \
                    etcd_config_set_client_cert_pem take the text";
         return Err(Error::invalid_argument(argument, why));

@@ -1,4 +1,5 @@
-//! Verifies the server's certificate.
+//! Verifies the server's certificate, by the given authorities or the system's, which honour SSL_CERT_FILE and
+//! SSL_CERT_DIR.
 
 use std::sync::Arc;
 
@@ -8,9 +9,10 @@ use rustls::crypto::{CryptoProvider, verify_tls13_signature_with_raw_key};
 use rustls::pki_types::{CertificateDer, ServerName, SubjectPublicKeyInfoDer, UnixTime};
 use rustls::server::ParsedCertificate;
 use rustls::{CertificateError, DigitallySignedStruct, Error, OtherError, RootCertStore, SignatureScheme};
+use rustls_native_certs::{CertificateResult, load_native_certs};
 use webpki::RawPublicKeyEntity;
 
-use super::public_key;
+use super::der;
 
 /// Standard WebPKI verification with one addition, as in Go: the server may present a configured CA certificate as its
 /// own. `openssl req -x509` creates such certificates, and small clusters use them for their servers.
@@ -131,5 +133,37 @@ impl ServerCertVerifier for InsecureVerifier {
 }
 
 fn key_of<'a>(certificate: &'a CertificateDer<'_>) -> Result<SubjectPublicKeyInfoDer<'a>, CertificateError> {
-    public_key::from_certificate(certificate).ok_or(CertificateError::BadEncoding)
+    der::public_key_of_certificate(certificate).ok_or(CertificateError::BadEncoding)
+}
+
+/// An empty SSL_CERT_FILE counts as unset, as in Go, because containers pass unset variables on as empty ones.
+#[cfg(all(unix, not(target_os = "macos")))]
+pub(super) fn load_system_roots() -> CertificateResult {
+    use std::env;
+
+    use rustls_native_certs::load_certs_from_paths;
+
+    if !env::var_os("SSL_CERT_FILE").is_some_and(|path| path.is_empty()) {
+        return load_native_certs();
+    }
+    let directories = env::var_os("SSL_CERT_DIR").unwrap_or_default();
+    let mut directories: Vec<_> = env::split_paths(&directories).filter(|path| !path.as_os_str().is_empty()).collect();
+    let mut found = CertificateResult::default();
+    if directories.is_empty() {
+        let defaults = openssl_probe::probe();
+        directories = defaults.cert_dir;
+        found = load_certs_from_paths(defaults.cert_file.as_deref(), None);
+    }
+    for directory in &directories {
+        let more = load_certs_from_paths(None, Some(directory));
+        found.certs.extend(more.certs);
+        found.errors.extend(more.errors);
+    }
+    found
+}
+
+/// These systems keep their authorities in a certificate store, not in files.
+#[cfg(not(all(unix, not(target_os = "macos"))))]
+pub(super) fn load_system_roots() -> CertificateResult {
+    load_native_certs()
 }

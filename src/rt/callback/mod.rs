@@ -8,6 +8,7 @@
 //! returns. `thread.rs` starts and stops the callback thread. `task.rs` runs a future as a series of jobs, which is how
 //! watch events reach a callback.
 
+pub mod deferred;
 pub mod queue;
 pub mod target;
 pub mod task;

@@ -7,12 +7,12 @@ use std::task::Wake;
 
 use tokio_util::sync::CancellationToken;
 
+use super::deferred;
 use super::queue::{CallbackQueue, Job, PollTimeout, Signal};
 use super::task::Executor;
 use super::thread::{CallbackThread, Reservation};
 use crate::common::error::Result;
 use crate::ffi::readiness::Readiness;
-use crate::rt::background;
 
 /// A queue that the application owns and polls.
 #[derive(Default)]
@@ -93,7 +93,7 @@ impl Executor for CallbackTarget {
     fn push(&self, job: Job) {
         let Some(queue) = &self.queue else { return self.thread.push(job) };
         match queue.queue.push(job) {
-            Ok(()) => background::wake_after_ready_tasks(queue.clone().into()),
+            Ok(()) => deferred::wake_after_ready_tasks(queue.clone().into()),
             // The queue was freed. Dropping the job runs application code, which must stay off I/O threads.
             Err(rejected) => self.thread.push(Box::new(move || drop(rejected))),
         }

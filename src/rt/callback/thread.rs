@@ -5,11 +5,11 @@ use std::sync::Arc;
 use std::task::Wake;
 use std::time::Instant;
 
+use super::deferred;
 use super::queue::{CallbackQueue, Job, PollTimeout};
 use crate::common::error::{Error, Result};
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
-use crate::rt::background;
 use crate::rt::thread::JoinableThread;
 
 #[derive(Default)]
@@ -56,7 +56,7 @@ impl CallbackThread {
         // If no thread can be started, the job waits for the next try or for `stop`.
         let _ = self.ensure_running(&mut state);
         drop(state);
-        background::wake_after_ready_tasks(self.clone().into());
+        deferred::wake_after_ready_tasks(self.clone().into());
     }
 
     fn ensure_running(self: &Arc<CallbackThread>, state: &mut ThreadState) -> Result<()> {

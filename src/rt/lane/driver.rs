@@ -8,13 +8,12 @@ use std::task::{Context, Poll, Waker};
 use std::time::{Duration, Instant};
 
 use super::admission::SLOW_AFTER;
-use super::poll_set;
-use super::poll_set::{BoxedTask, PollSet};
 use super::wakeup::Wakeup;
 use crate::common::simulation;
 use crate::ffi::poll;
 use crate::ffi::poll::{Interest, PollFd};
-use crate::rt::clock;
+use crate::rt::poll_set::{BoxedTask, PollSet};
+use crate::rt::{clock, poll_set};
 
 pub struct Driver {
     wakeup: Arc<Wakeup>,

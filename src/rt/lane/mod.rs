@@ -1,22 +1,19 @@
-//! Lanes run blocking calls. A lane is a small executor with connections and no thread: the calling thread
-//! borrows it and drives it for one call. Handing a call to another thread costs 3 to 9 context switches, while a call
-//! on a lane costs one.
+//! Lanes run blocking calls. A lane is a small executor with connections and no thread: the calling thread borrows it
+//! and drives it for one call. Handing a call to another thread costs 3 to 9 context switches, while a call on a lane
+//! costs one.
 //!
-//! Main types: `Lanes` (a client's pool of lanes), `Driver` (one lane's event loop) and `PollSet` (the sockets and
-//! timers that the current call waits for).
+//! Main types: `Lanes` (a client's pool of lanes) and `Driver` (one lane's event loop).
 //!
-//! Start reading at `mod.rs` with `Lanes::run`, then `driver.rs` (`driver_tokio.rs` on Windows). `poll_set.rs` states
-//! the rule that every future on a lane must follow. `wakeup.rs` wakes a call that is cancelled from another thread.
-//! `admission.rs` limits how many calls run at once, and `socket.rs` does the I/O. A call whose response another
-//! thread reads waits in `sleeper.rs`.
+//! Start reading at `Lanes::run`, then `driver.rs` (`driver_tokio.rs` on Windows). `rt/poll_set.rs` states the rule
+//! that every future on a lane must follow. `wakeup.rs` wakes a call that is cancelled from another thread.
+//! `admission.rs` limits how many calls run at once, and `socket.rs` does the I/O. A call whose response another thread
+//! reads waits in `sleeper.rs`.
 
 pub mod admission;
 #[cfg(unix)]
 pub mod driver;
 #[cfg(not(unix))]
 mod driver_tokio;
-#[cfg(unix)]
-pub mod poll_set;
 #[cfg(unix)]
 #[cfg_attr(not(all(target_os = "linux", target_pointer_width = "64")), path = "sleeper_portable.rs")]
 mod sleeper;
@@ -39,6 +36,8 @@ use self::driver_tokio::Driver;
 #[cfg(not(unix))]
 pub use self::driver_tokio::can_run_here;
 use super::clock;
+#[cfg(unix)]
+use super::poll_set;
 use super::resources::Resources;
 use crate::common::mutex::{Mutex, MutexGuard};
 

@@ -13,10 +13,9 @@ use socket2::{Domain, Protocol, SockAddr, Socket, Type};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 use super::driver::{MAX_BLOCKING_READ, READS_MAY_BLOCK};
-use super::poll_set;
 use crate::ffi::poll;
 use crate::ffi::poll::{Interest, Waiting};
-use crate::rt::clock;
+use crate::rt::{clock, poll_set};
 
 #[cfg(any(target_os = "linux", target_os = "android"))]
 const SEND_FLAGS: i32 = libc::MSG_DONTWAIT | libc::MSG_NOSIGNAL;

@@ -7,19 +7,14 @@
 //! layout of a result.
 
 pub mod events;
-pub mod fence;
 pub mod operation;
 pub mod options;
-pub mod packed;
-pub mod pages;
 pub mod range;
 pub mod response;
 pub mod txn;
-pub mod watch;
 
-use self::fence::Fence;
 use self::operation::Operation;
-use self::txn::Txn;
+use self::txn::{Fence, Txn};
 
 /// A key-value call with its arguments.
 pub enum KvCall<'a> {

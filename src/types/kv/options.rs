@@ -1,8 +1,11 @@
-//! The options of a get, a put and a delete. `operation.rs` checks how they combine.
+//! The options of a get, a put, a delete and a native watcher. `operation.rs` checks how they combine.
+
+use std::time::Duration;
 
 use super::range::{RangeEnd, UNBOUNDED};
 use crate::common::error::{Error, Result};
 use crate::common::memory;
+use crate::types::keys::DEFAULT_IDLE_TIMEOUT;
 use crate::types::lease::ttl_seconds;
 
 /// The three ways to extend a key to a range. They exclude each other.
@@ -125,4 +128,59 @@ pub fn non_negative(argument: &str, number: i64) -> Result<i64> {
         return Err(Error::invalid_argument(argument, format_args!("is {number}, but must not be negative")));
     }
     Ok(number)
+}
+
+#[derive(Debug, Default)]
+pub struct WatcherOptions {
+    pub range: RangeOptions,
+    pub settings: WatchSettings,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub struct WatchSettings {
+    /// 0 means from now on.
+    pub after_revision: i64,
+    /// Whether the whole state is delivered when there is no history to continue from.
+    pub state: bool,
+    pub prev_kv: bool,
+    pub skip_puts: bool,
+    pub skip_deletes: bool,
+    /// The time within which a stopped member must be noticed. None disables the checks.
+    pub idle_timeout: Option<Duration>,
+    pub reports: Reports,
+}
+
+/// What a watcher learns besides changes. Each level includes the one before, and costs more traffic.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Reports {
+    Changes,
+    /// The revision up to which nothing has changed.
+    Progress,
+    /// The time at which the watcher had all that the cluster had committed.
+    Currency,
+}
+
+impl Default for WatchSettings {
+    fn default() -> WatchSettings {
+        WatchSettings {
+            after_revision: 0,
+            state: false,
+            prev_kv: false,
+            skip_puts: false,
+            skip_deletes: false,
+            idle_timeout: Some(DEFAULT_IDLE_TIMEOUT),
+            reports: Reports::Changes,
+        }
+    }
+}
+
+impl WatchSettings {
+    pub fn set_after_revision(&mut self, revision: i64) -> Result<()> {
+        if revision <= 0 {
+            let why = format_args!("is {revision}, but must be positive; omit it to watch from now on");
+            return Err(Error::invalid_argument("revision", why));
+        }
+        self.after_revision = revision;
+        Ok(())
+    }
 }

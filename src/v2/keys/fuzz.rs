@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use serde_json::Value as Json;
 
-use super::general_parser;
+use super::parser;
 use crate::common::fuzz::{FuzzTarget, texts};
 use crate::types::response::{Node, Response};
 use crate::v2::fuzz::has_raw_marker;
@@ -18,7 +18,7 @@ pub const DOCUMENTS: &[&str] = &[
 
 /// What the parser accepts means the same to serde_json's `Value`, which has lower limits for numbers and nesting.
 pub(super) fn check(input: &[u8]) -> bool {
-    let Ok((builder, has_action)) = general_parser::parse(&Bytes::copy_from_slice(input)) else { return false };
+    let Ok((builder, has_action)) = parser::parse(&Bytes::copy_from_slice(input)) else { return false };
     let response = builder.finish(7, b"id").expect("memory");
     serde_json::from_slice::<serde::de::IgnoredAny>(input).expect("valid JSON");
     if let Ok(expected) = serde_json::from_slice::<Json>(input)

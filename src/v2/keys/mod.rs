@@ -4,13 +4,10 @@
 //! Main types: `Operation` (the input) and `Response` (the output), both from the types folder, and `ParseError`.
 //!
 //! Start reading at `request.rs`, which also limits the depth of a key and the length of a delete, then `response.rs`,
-//! which decides the outcome of a write with a malformed response. `general_parser.rs` parses the body.
-//! `refresh.rs` keeps refreshes away from servers that would empty the key.
+//! which decides the outcome of a write with a malformed response. `parser.rs` parses the body.
 
-mod expiration;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
-mod general_parser;
-pub mod refresh;
+mod parser;
 pub mod request;
 pub mod response;

@@ -3,14 +3,14 @@
 use std::borrow::Cow;
 use std::fmt;
 
-use super::general_parser;
-use super::general_parser::ParseError;
+use super::parser;
+use super::parser::ParseError;
 use crate::cluster::call::Answered;
 use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::faults;
 use crate::common::faults::Site;
 use crate::common::status::Status;
-use crate::net::http1::framing::parse_decimal;
+use crate::net::http1::head::parse_decimal;
 use crate::net::http1::headers::Name;
 use crate::net::message::HttpResponse;
 use crate::types::response::Response;
@@ -38,7 +38,7 @@ pub fn decode(response: &HttpResponse, endpoint: &str, effect: Effect) -> Result
         let encoding = String::from_utf8_lossy(encoding);
         return Err(invalid(&format_args!("it is encoded as {encoding:?}, which nobody asked for")));
     }
-    let (builder, has_action) = match general_parser::parse(&response.body) {
+    let (builder, has_action) = match parser::parse(&response.body) {
         Ok(parsed) => parsed,
         Err(ParseError::Failed(error)) => return Err(failed(error)),
         Err(ParseError::Malformed(why)) => {
@@ -59,7 +59,7 @@ pub fn decode(response: &HttpResponse, endpoint: &str, effect: Effect) -> Result
 }
 
 /// Reads `X-Etcd-Index`: 0 if it is absent or empty. Fails with the header's text if it is not a number.
-pub fn index_of(response: &HttpResponse) -> std::result::Result<u64, String> {
+pub fn index_of(response: &HttpResponse) -> Result<u64, String> {
     let Some(header) = response.headers.get(Name::EtcdIndex) else { return Ok(0) };
     if header.is_empty() {
         return Ok(0);

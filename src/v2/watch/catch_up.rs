@@ -20,12 +20,12 @@ use crate::common::status::Status;
 use crate::ffi::panics;
 use crate::net::body::StreamingResponse;
 use crate::net::message::Target;
-use crate::net::slots::Slot;
+use crate::net::permits::Permit;
 use crate::rt::clock;
+use crate::types::keys::DEFAULT_IDLE_TIMEOUT;
 use crate::types::response::Response;
-use crate::types::watch::DEFAULT_IDLE_TIMEOUT;
-use crate::v2::one_member::WatchReply;
-use crate::v2::{failure, one_member};
+use crate::v2::call::WatchReply;
+use crate::v2::{call, failure};
 
 /// etcd sends an event from its history right after the response head. A request without an event after this time
 /// releases its slot and keeps waiting. The timeout does not prove that there is no event.
@@ -121,7 +121,7 @@ impl V2Follower {
                 let _slot = acquire_slot(&caller, &endpoint).await?;
                 // Boxed, because thousands of watches may be waiting for a slot.
                 let timeout = DEFAULT_IDLE_TIMEOUT;
-                Box::pin(one_member::send_watch(&caller, &endpoint, &request, timeout, BODY_TIMEOUT)).await
+                Box::pin(call::send_watch(&caller, &endpoint, &request, timeout, BODY_TIMEOUT)).await
             };
             requests.spawn(panics::then(sending, move |result| (index, result.and_then(|reply| reply))));
         }
@@ -131,7 +131,7 @@ impl V2Follower {
 
 /// Waits for a request slot at this member, and fails if the member dies. Otherwise each request ahead in the queue
 /// could use up its whole timeout on a stopped member.
-async fn acquire_slot(caller: &Caller, endpoint: &Endpoint) -> Result<Option<Slot>> {
+async fn acquire_slot(caller: &Caller, endpoint: &Endpoint) -> Result<Option<Permit>> {
     let pool = caller.pool.bounded();
     let mut slot = pin!(pool.slot(endpoint.origin()));
     loop {

@@ -1,26 +1,21 @@
-//! The task of a v2 watcher: keeps a watch open at some member and queues its events.
+//! The task of a v2 watcher: keeps a watch open at some member and queues its events. After a cleared history it
+//! reports the error, or delivers the whole state and continues from its index.
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::check_schedule::CheckSchedule;
-use super::documents::DocumentSplitter;
 use super::event;
-use super::opening::{OpenResult, WatchAttempt};
-use super::request::WatchedKey;
-use super::silence::{HISTORY_WAIT, Missed, SilenceMonitor, WaitResult};
+use super::event::DocumentSplitter;
+use super::opening::{OpenResult, StreamSupport, WatchAttempt, WatchedKey};
+use super::silence::{CheckSchedule, HISTORY_WAIT, Missed, SilenceMonitor, WaitResult};
 use super::state::WatchState;
-use super::streaming::StreamSupport;
-use crate::cluster::attempt_loop::run_attempts;
+use crate::cluster::attempt::run_attempts;
 use crate::cluster::call_log::CallLog;
 use crate::cluster::caller::Caller;
+use crate::cluster::config::Protocol;
 use crate::cluster::endpoint::Endpoint;
 use crate::cluster::failover::Limits;
-use crate::cluster::protocol::Protocol;
-use crate::cluster::watch::Events;
-use crate::cluster::watch::failures::Failures;
-use crate::cluster::watch::position::{EventSource, Position, StaleEvent};
-use crate::cluster::watch::report::{RETRY_BACKOFF, report};
+use crate::cluster::watch::{EventSource, Events, Failures, Position, RETRY_BACKOFF, StaleEvent, report};
 use crate::common::backoff::Backoff;
 use crate::common::error::{Effect, Error, Result};
 use crate::common::faults;
@@ -31,10 +26,11 @@ use crate::net::body::StreamingResponse;
 use crate::net::http1::headers::Name;
 use crate::net::message::{HttpResponse, Target};
 use crate::rt::clock;
+use crate::types::keys::{GetOptions, Operation, WatchOptions};
 use crate::types::response::Response;
-use crate::types::watch::WatchOptions;
 use crate::v2::attempt::HttpAttempt;
-use crate::v2::{failure, keys};
+use crate::v2::failure::is_history_cleared;
+use crate::v2::{call, failure, keys};
 
 pub struct V2Follower {
     pub(super) caller: Caller,
@@ -408,4 +404,47 @@ impl V2Follower {
 fn invalid_response(endpoint: &Endpoint, what: &str) -> Error {
     let text = format!("{} answered with {what}", endpoint.url());
     Error::new(Status::InvalidResponse, text).at(endpoint.url())
+}
+
+impl V2Follower {
+    pub(super) async fn handle_refusal(&mut self, error: Error) -> Result<()> {
+        if is_history_cleared(&error) && self.options.resync { self.resync(&error).await } else { Err(error) }
+    }
+
+    /// Delivers the whole state and moves the position to its index.
+    pub(super) async fn resync(&mut self, cause: &Error) -> Result<()> {
+        // Pause before the read, because events after it must still be in the history when the watch resumes.
+        clock::sleep(self.backoff.next_pause()).await;
+        let log = &self.caller.config().log;
+        log.write(
+            Level::Info,
+            &format!("watch of {}: reading the whole state, because of: {}", self.key, cause.message()),
+        );
+        let options = GetOptions { recursive: self.options.recursive, sort: true, quorum: Some(true) };
+        let operation = Operation::Get { key: &self.key, options: &options };
+        let request = keys::request::keys_request(&self.caller.config().keys, &operation, None)?;
+        let answered = call::run(&self.caller.bounded(), request).await?;
+        let state = match keys::response::decode(&answered.response, &answered.endpoint, Effect::Read) {
+            Ok(state) => state.into_resync(),
+            Err(error) if error.is_key_not_found() => {
+                let id = answered.response.headers.get(Name::EtcdClusterId).unwrap_or_default();
+                Response::empty_resync(error.server().map_or(0, |server| server.index), id)
+            }
+            Err(error) => return Err(answered.annotate(error)),
+        };
+        let state = state?;
+        if state.index() == 0 {
+            let text = format!(
+                "{} told the whole state without its index; the endpoint is probably not etcd",
+                answered.endpoint
+            );
+            return Err(Error::new(Status::InvalidResponse, text).at(&answered.endpoint));
+        }
+        // Set only after a successful read: until then the position belongs to the previous cluster.
+        self.cluster_id = answered.response.headers.get(Name::EtcdClusterId).map(<[u8]>::to_vec);
+        self.position.on_snapshot(state.index());
+        let weight = state.weight();
+        self.events.add(Ok(state), weight).await;
+        Ok(())
+    }
 }

@@ -1,7 +1,7 @@
 //! The fuzz target for the body of a watch.
 
-use super::documents::DocumentSplitter;
 use super::event;
+use super::event::DocumentSplitter;
 use crate::common::fuzz::{FuzzTarget, same_however_split};
 use crate::v2::fuzz::{ENDPOINT, response};
 use crate::v2::keys::fuzz::DOCUMENTS;

@@ -2,25 +2,18 @@
 //! delivers events in order and without silent loss, although members fail, etcd drops slow streams and proxies buffer
 //! responses.
 //!
-//! Main types: `V2Follower` (the task of one watch), `SilenceMonitor` (distinguishes an idle watch from a dead one) and
+//! Main types: `HttpWatch` (the task of one watch), `SilenceMonitor` (distinguishes an idle watch from a dead one) and
 //! `WatchState` (limits that all watches of a client share).
 //!
 //! Start reading at `follower.rs`, which opens, reads and reconnects. `silence.rs` detects a dead member or connection
-//! and limits the size of an event; `check_schedule.rs` and `store_index.rs` decide when it checks. `catch_up.rs` reads
-//! a backlog from the history, `resync.rs` handles a cleared history, and `streaming.rs` decides when to fall back to
-//! one request per event.
+//! and limits the size of an event. `catch_up.rs` reads a backlog from the history, and `opening.rs` decides when to
+//! fall back to one request per event.
 
 mod catch_up;
-mod check_schedule;
-mod documents;
 mod event;
 pub mod follower;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
-mod opening;
-pub mod request;
-mod resync;
+pub mod opening;
 mod silence;
 pub mod state;
-mod store_index;
-mod streaming;

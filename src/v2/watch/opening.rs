@@ -1,19 +1,23 @@
-//! Opens a watch at one endpoint.
+//! Opens a watch at one endpoint. The request has Go's three parameters, plus `stream` to receive many events on it.
+//! Some proxies forward a response only when it is complete or fills their buffer, so the watch tracks whether
+//! streaming works on its path.
 
 use std::pin::pin;
 use std::time::Duration;
 
-use super::check_schedule::CheckSchedule;
-use super::silence::{Missed, SilenceMonitor};
+use super::silence::{CheckSchedule, Missed, SilenceMonitor};
 use crate::cluster::attempt::{Attempt, Failed};
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::watch::position::Position;
+use crate::cluster::watch::Position;
+use crate::common::error::Result;
+use crate::common::percent;
 use crate::net::body::StreamingResponse;
 use crate::net::deadline::Budget;
-use crate::net::message::{HttpResponse, Target};
+use crate::net::message::{HttpResponse, Request, Target};
 use crate::net::progress::Progress;
 use crate::rt::clock;
 use crate::rt::future::{First, first};
+use crate::types::key_path;
 use crate::v2::attempt::HttpAttempt;
 
 /// How long to wait for the head of a stream, which etcd sends as soon as it has the request.
@@ -47,12 +51,7 @@ impl Attempt for WatchAttempt<'_> {
 
     /// There is no header timeout, as in Go: a proxy may buffer the head until the first event. The monitor checks the
     /// member instead.
-    async fn run(
-        &self,
-        endpoint: &Endpoint,
-        budget: &Budget,
-        progress: &Progress,
-    ) -> std::result::Result<OpenResult, Failed> {
+    async fn run(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<OpenResult, Failed> {
         let mut opening = pin!(self.open(endpoint, budget, progress));
         let mut position = self.position.clone();
         if self.is_stream && position.wait_index() == 0 && self.monitor.idle_timeout.is_some() {
@@ -88,16 +87,117 @@ impl Attempt for WatchAttempt<'_> {
 }
 
 impl WatchAttempt<'_> {
-    async fn open(
-        &self,
-        endpoint: &Endpoint,
-        budget: &Budget,
-        progress: &Progress,
-    ) -> std::result::Result<OpenResult, Failed> {
+    async fn open(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<OpenResult, Failed> {
         let (body, target) = self.http.send_streaming(endpoint, budget, progress).await?;
         if matches!(body.http_status, 200 | 201) {
             return Ok(OpenResult::Open(body, target));
         }
         self.http.read_body(body, &target, endpoint, budget, progress).await.map(OpenResult::Refused)
+    }
+}
+
+/// The watched key and whether the watch is recursive: the parts that all its requests share.
+#[derive(Debug, Clone)]
+pub struct WatchedKey {
+    path: String,
+    recursive: bool,
+}
+
+impl WatchedKey {
+    pub fn new(prefix: &str, key: &str, recursive: bool) -> Result<WatchedKey> {
+        Ok(WatchedKey { path: key_path::encoded("key", prefix, key)?, recursive })
+    }
+
+    /// Requests events from `wait_index` on; 0 means from now on.
+    pub fn request(&self, wait_index: u64, stream: bool) -> Request {
+        let stream = if stream { "&stream=true" } else { "" };
+        let query = format!("recursive={}{stream}&wait=true&waitIndex={wait_index}", self.recursive);
+        Request { query: query.into(), ..Request::get(self.path.clone()) }
+    }
+
+    /// The watched key as the server names it, or None if the keys prefix is not etcd's own.
+    pub fn key(&self) -> Option<String> {
+        let encoded = self.path.strip_prefix("/v2/keys")?;
+        Some(percent::decode(encoded.trim_end_matches('/')))
+    }
+
+    pub fn is_recursive(&self) -> bool {
+        self.recursive
+    }
+}
+
+#[derive(Debug, Default)]
+pub struct StreamSupport {
+    has_delivered: bool,
+    /// The response head did not arrive, although etcd sends it immediately.
+    is_head_buffered: bool,
+    /// How often the history had an event that a stream did not deliver.
+    misses: u32,
+}
+
+impl StreamSupport {
+    /// Records that a stream delivered an event.
+    pub fn record_event(&mut self) {
+        self.has_delivered = true;
+        self.is_head_buffered = false;
+    }
+
+    /// Records that a response head arrived well ahead of any body, so heads are not buffered.
+    pub fn record_unbuffered_head(&mut self) {
+        self.is_head_buffered = false;
+    }
+
+    pub fn record_buffered_head(&mut self) {
+        self.is_head_buffered = true;
+    }
+
+    pub fn record_miss(&mut self) {
+        self.misses = self.misses.saturating_add(1);
+    }
+
+    /// One miss is tolerated if streaming has worked before, because the connection or the member may have died.
+    pub fn works(&self) -> bool {
+        !self.is_head_buffered && self.misses <= u32::from(self.has_delivered)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_watch_always_sends_gos_three_parameters() {
+        let request = WatchedKey::new("/v2/keys", "/foo bar", true).expect("valid").request(12, false);
+        assert_eq!(request.path, "/v2/keys/foo%20bar");
+        assert_eq!(request.query, "recursive=true&wait=true&waitIndex=12");
+    }
+
+    #[test]
+    fn a_stream_is_asked_for_in_sorted_order() {
+        let request = WatchedKey::new("/v2/keys", "/foo", false).expect("valid").request(0, true);
+        assert_eq!(request.query, "recursive=false&stream=true&wait=true&waitIndex=0");
+    }
+
+    #[test]
+    fn streams_that_miss_events_are_given_up_and_one_that_has_died_is_not_the_end_of_all() {
+        let mut new = StreamSupport::default();
+        assert!(new.works());
+        new.record_miss();
+        assert!(!new.works());
+        let mut proven = StreamSupport::default();
+        proven.record_event();
+        proven.record_miss();
+        assert!(proven.works());
+        proven.record_miss();
+        assert!(!proven.works());
+    }
+
+    #[test]
+    fn a_head_that_was_late_once_is_forgiven_when_another_comes_by_itself() {
+        let mut support = StreamSupport::default();
+        support.record_buffered_head();
+        assert!(!support.works());
+        support.record_unbuffered_head();
+        assert!(support.works());
     }
 }

@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use super::decode::{Decoder, malformed};
 use super::early::EarlyCall;
-use super::fenced::Layout;
+use super::encode::Layout;
 use super::leases;
 use super::request::{KvRequest, Rewrite};
 use crate::cluster::config::Config;
@@ -16,10 +16,11 @@ use crate::common::status::Status;
 use crate::rt::future::boxed_cold;
 use crate::types::kv::response::{KvResponse, Part, PartKind};
 use crate::types::value::Value;
-use crate::v3::decode::{DecodeError, index};
-use crate::v3::endpoint_session::{EndpointSession, QueuedRequest, decode_error};
+use crate::v3::endpoint_call::{EndpointSession, QueuedRequest, decode_error};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
-use crate::v3::{Api, endpoint_session, method};
+use crate::v3::wire::decode::{DecodeError, index};
+use crate::v3::wire::method;
+use crate::v3::{Api, endpoint_call};
 
 /// Runs a key-value call at the client's endpoints.
 pub async fn run(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
@@ -90,7 +91,7 @@ impl KvRequest {
         &self,
         session: EndpointSession<'_>,
         max_response: usize,
-    ) -> endpoint_session::Result<KvResponse> {
+    ) -> endpoint_call::Result<KvResponse> {
         let message = session.send_limited(self.method(), self.message.clone(), max_response).await?;
         Ok(self.result(message, session.api.config(), session.endpoint.url())?)
     }
@@ -133,7 +134,7 @@ impl KvRequest {
         Ok(response)
     }
 
-    fn decode(&self, message: Bytes, config: &Config) -> std::result::Result<KvResponse, DecodeError> {
+    fn decode(&self, message: Bytes, config: &Config) -> Result<KvResponse, DecodeError> {
         let decoder = Decoder::new(config.namespace.prefix(), config.max_body);
         let response = decoder.decode(message, self.kind, self.nesting)?;
         if response.root.revision <= 0 {

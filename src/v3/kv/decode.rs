@@ -1,16 +1,16 @@
 //! Decodes the responses of the KV service. Keys and values stay in the received buffer, and get their terminating NUL
-//! there. The field numbers are those of `v3/etcd.proto`.
+//! there. The field numbers are those of `v3/wire/etcd.proto`.
 
 use bytes::{Bytes, BytesMut};
 
-use super::reader::Field::{Delimited, Number};
-use super::reader::Reader;
 use crate::common::key_value::{Entry, Span};
 use crate::common::memory;
 use crate::common::memory::SmallAllocations;
 use crate::types::kv::response::PartKind::{Delete, Get, Put, Txn};
 use crate::types::kv::response::{KvResponse, Part, PartKind};
-use crate::v3::decode::DecodeError;
+use crate::v3::wire::decode::DecodeError;
+use crate::v3::wire::reader::Field::{Delimited, Number};
+use crate::v3::wire::reader::Reader;
 
 /// The fields of `RequestOp` and `ResponseOp`.
 pub const OP_RANGE: u64 = 1;

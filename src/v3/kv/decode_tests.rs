@@ -5,8 +5,8 @@ use prost::Message;
 
 use super::*;
 use crate::types::kv::txn::MAX_NESTING;
-use crate::v3::messages::response_op::Response;
-use crate::v3::messages::{
+use crate::v3::wire::messages::response_op::Response;
+use crate::v3::wire::messages::{
     DeleteRangeResponse, KeyValue, PutResponse, RangeResponse, ResponseHeader, ResponseOp, TxnResponse,
 };
 

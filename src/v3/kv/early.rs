@@ -13,7 +13,7 @@ use crate::common::mutex::Mutex;
 use crate::net::grpc::request::GrpcRequest;
 use crate::types::kv::response::KvResponse;
 use crate::v3::Api;
-use crate::v3::endpoint_session::{EndpointSession, QueuedRequest};
+use crate::v3::endpoint_call::{EndpointSession, QueuedRequest};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 
 pub struct EarlyCall {

@@ -8,10 +8,10 @@ use crate::types::kv::operation::Relation;
 use crate::types::kv::options::{PutOptions, Revisions};
 use crate::types::kv::range::{KeyRange, RangeEnd};
 use crate::types::kv::txn::Txn;
-use crate::v3::messages::compare::{CompareResult, CompareTarget, TargetUnion};
-use crate::v3::messages::range_request::{SortOrder, SortTarget};
-use crate::v3::messages::request_op::Request;
-use crate::v3::messages::{
+use crate::v3::wire::messages::compare::{CompareResult, CompareTarget, TargetUnion};
+use crate::v3::wire::messages::range_request::{SortOrder, SortTarget};
+use crate::v3::wire::messages::request_op::Request;
+use crate::v3::wire::messages::{
     CompactionRequest, Compare, DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest,
 };
 

@@ -17,11 +17,12 @@ use crate::rt::context::within;
 use crate::rt::future::BoxFuture;
 use crate::types::kv::response::{KvResponse, PartKind};
 use crate::types::value::Value;
-use crate::v3::endpoint_session::{EndpointSession, Interrupted};
-use crate::v3::messages::{LeaseGrantRequest, LeaseGrantResponse, LeaseRevokeRequest, LeaseRevokeResponse};
+use crate::v3::Api;
+use crate::v3::endpoint_call::{EndpointSession, Interrupted};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::refusal_code::RefusalCode;
-use crate::v3::{Api, method};
+use crate::v3::wire::messages::{LeaseGrantRequest, LeaseGrantResponse, LeaseRevokeRequest, LeaseRevokeResponse};
+use crate::v3::wire::method;
 
 /// The result of the call is already known and the lease expires anyway, so a revocation gets little time.
 const REVOKE_TIMEOUT: Duration = Duration::from_secs(1);

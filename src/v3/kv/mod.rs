@@ -3,21 +3,16 @@
 //! Main types: `KvRequest` (a call, encoded once, and what its response must look like) and `Decoder`.
 //!
 //! Start reading at `request.rs`, then `call.rs`, which runs a request. `encode.rs` and `decode.rs` map the messages to
-//! the protobuf fields of `writer.rs` and `reader.rs`. They replace prost here, which would copy each argument and
-//! count a reference for each key and value. `outline.rs` matches the response of a transaction with its operations.
-//! `leases.rs` grants and revokes the leases of puts with a TTL. `early.rs` is the short path that most calls take.
-//! `fenced.rs` adds the check of a lock to a transaction.
+//! the protobuf fields of `wire/writer.rs` and `wire/reader.rs`. They replace prost here, which would copy each
+//! argument and count a reference for each key and value. `leases.rs` grants and revokes the leases of puts with a TTL.
+//! `early.rs` is the short path that most calls take.
 
 mod call;
 pub mod decode;
 mod early;
 mod encode;
-mod fenced;
 mod leases;
-mod outline;
-pub mod reader;
 mod request;
-mod writer;
 
 pub use self::call::{record_native_call, run};
 pub use self::leases::NewLease;

@@ -18,15 +18,16 @@ use crate::net::progress::Progress;
 use crate::rt::clock;
 use crate::types::lease::{LeaseCall, LeaseInfo, Term};
 use crate::types::value::Value;
-use crate::v3::decode::DecodeError;
-use crate::v3::endpoint_session::{EndpointSession, Interrupted, Result, decode, decode_error};
-use crate::v3::messages::{
+use crate::v3::endpoint_call::{EndpointSession, Interrupted, Result, decode, decode_error};
+use crate::v3::procedure::{Procedure, ProcedureFuture};
+use crate::v3::refusal_code::RefusalCode;
+use crate::v3::wire::decode::DecodeError;
+use crate::v3::wire::messages::{
     LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseLeasesRequest,
     LeaseLeasesResponse, LeaseRevokeRequest, LeaseRevokeResponse, LeaseTimeToLiveRequest, LeaseTimeToLiveResponse,
 };
-use crate::v3::procedure::{Procedure, ProcedureFuture};
-use crate::v3::refusal_code::RefusalCode;
-use crate::v3::{Api, kv, method};
+use crate::v3::wire::method;
+use crate::v3::{Api, kv};
 
 /// etcd's limit. It also keeps the sums of times from overflowing.
 const MAX_TTL_SECONDS: i64 = 9_000_000_000;

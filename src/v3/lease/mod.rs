@@ -4,11 +4,10 @@
 //! them).
 //!
 //! Start reading at `keeper.rs`, which decides when a renewal is sent and to which member. `stream.rs` is one
-//! keep-alive stream. `proof.rs` says when a renewal counts, and `confirmer.rs` gets that proof for a stream.
-//! `registry.rs` has what the keeper shares with the sessions, and `call.rs` has the single calls.
+//! keep-alive stream, and `proof.rs` says when a renewal counts. `registry.rs` has what the keeper shares with the
+//! sessions, and `call.rs` has the single calls.
 
 mod call;
-mod confirmer;
 mod keeper;
 mod proof;
 pub mod registry;

@@ -13,14 +13,15 @@ use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::grpc::message::encode;
 use crate::net::grpc::status::{Code, Refusal};
-use crate::v3::endpoint_session::{EndpointSession, Interrupted, Result, decode};
-use crate::v3::messages::request_op::Request;
-use crate::v3::messages::{
+use crate::v3::endpoint_call::{EndpointSession, Interrupted, Result, decode};
+use crate::v3::probes::probe_request;
+use crate::v3::refusal;
+use crate::v3::refusal_code::RefusalKind;
+use crate::v3::wire::messages::request_op::Request;
+use crate::v3::wire::messages::{
     AuthDoneResponse, MemberListRequest, RequestOp, ResponseHeader, StatusRequest, StatusResponse, TxnRequest,
 };
-use crate::v3::one_member::probe_request;
-use crate::v3::refusal_code::RefusalKind;
-use crate::v3::{method, refusal};
+use crate::v3::wire::method;
 
 /// Far more than a list of members takes.
 pub const MAX_RESPONSE: usize = 1 << 20;

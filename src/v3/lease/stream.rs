@@ -1,38 +1,42 @@
-//! One keep-alive stream, and the renewals that wait on it for their answer and its proof.
+//! One keep-alive stream, and the renewals that wait on it for their answer and its proof. The proof is a question for
+//! the current term on the same connection, whose answer serves all renewals before it.
 
 use std::collections::VecDeque;
-use std::pin::pin;
+use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use super::call::ttl;
-use super::confirmer::Confirmer;
 use super::proof;
+use super::proof::{MAX_RESPONSE, Reply, TermQuery};
 use super::registry::Lease;
 use crate::cluster::endpoint::Endpoint;
 use crate::common::error::Error;
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
+use crate::net::grpc::call::{Call, CallResult, Next};
 use crate::net::grpc::error::ConnectionError;
+use crate::net::grpc::request::GrpcRequest;
 use crate::net::grpc::status::Refusal;
-use crate::net::grpc::streaming::Next;
 use crate::net::progress::Progress;
 use crate::rt::clock;
+use crate::rt::clock::Sleep;
 use crate::types::lease::Term;
-use crate::v3::endpoint_session::{EndpointSession, Interrupted, Result};
+use crate::v3::endpoint_call::{EndpointSession, Interrupted, Result};
 use crate::v3::login::Login;
-use crate::v3::messages::{LeaseKeepAliveRequest, LeaseKeepAliveResponse, ResponseHeader};
 use crate::v3::stream::{Purpose, Stream};
-use crate::v3::{Api, decode, method, refusal};
+use crate::v3::wire::messages::{LeaseKeepAliveRequest, LeaseKeepAliveResponse, ResponseHeader};
+use crate::v3::wire::{decode, method};
+use crate::v3::{Api, refusal};
 
 /// etcd's response has fewer than a hundred bytes.
-const MAX_RESPONSE: usize = 64 << 10;
+const MAX_RENEWAL_RESPONSE: usize = 64 << 10;
 
 const PURPOSE: Purpose = Purpose {
     method: method::LEASE_KEEP_ALIVE,
     needs_leader: true,
-    max_response: MAX_RESPONSE,
+    max_response: MAX_RENEWAL_RESPONSE,
     phase: "while renewing leases",
 };
 
@@ -148,8 +152,103 @@ impl Renewals {
                 return Err(Error::new(Status::Io, format!("{} has ended the stream", self.grpc.target.url())).into());
             }
         };
-        let response = decode::read::<LeaseKeepAliveResponse>(message, MAX_RESPONSE)
+        let response = decode::read::<LeaseKeepAliveResponse>(message, MAX_RENEWAL_RESPONSE)
             .map_err(|_| broken(ConnectionError::Malformed("a renewal that cannot be decoded".to_owned())))?;
         Ok(response)
+    }
+}
+
+/// A proxy may have given a query to a member that has stopped, so another follows after at most this time.
+const MAX_PATIENCE: Duration = Duration::from_secs(1);
+
+const MAX_QUERIES: usize = 4;
+
+#[derive(Default)]
+pub struct Confirmer {
+    query: TermQuery,
+    /// Oldest first.
+    running: Vec<Running>,
+    /// How many renewals of the stream the latest answer serves, and its header.
+    answer: (u64, ResponseHeader),
+    next_query: Option<Sleep>,
+}
+
+struct Running {
+    call: Call,
+    query: TermQuery,
+    /// How many renewals had been sent before it.
+    renewals: u64,
+}
+
+impl Confirmer {
+    /// The current term at some time after the renewal with this number was sent. They count from 1.
+    pub fn term_after(&self, renewal: u64) -> Option<&ResponseHeader> {
+        (renewal <= self.answer.0).then_some(&self.answer.1)
+    }
+
+    /// Is ready when `term_after` knows more. `sent` counts the renewals. `patience` is set while an answered renewal
+    /// waits, and says how long it can.
+    pub fn poll(
+        &mut self,
+        api: &Api,
+        stream: &Stream,
+        sent: u64,
+        patience: Option<Duration>,
+        context: &mut Context<'_>,
+    ) -> Poll<Result<()>> {
+        loop {
+            if sent > self.answer.0 && (self.running.is_empty() || self.is_overdue(patience, context)) {
+                self.start(stream, sent)?;
+                continue;
+            }
+            let mut running = self.running.iter_mut().enumerate();
+            let ended = running.find_map(|(position, running)| match running.call.poll_response(context) {
+                Poll::Ready(result) => Some((position, running.query, running.renewals, result)),
+                Poll::Pending => None,
+            });
+            let Some((position, query, renewals, result)) = ended else { return Poll::Pending };
+            self.running.drain(..=position);
+            self.next_query = None;
+            match reply(api, stream, query, result)? {
+                Reply::Ask(next) => self.query = next,
+                Reply::Current(header) => {
+                    self.answer = (renewals, header);
+                    return Poll::Ready(Ok(()));
+                }
+            }
+        }
+    }
+
+    fn is_overdue(&mut self, patience: Option<Duration>, context: &mut Context<'_>) -> bool {
+        let Some(patience) = patience else { return false };
+        let timer = || clock::sleep_until(clock::read() + patience.min(MAX_PATIENCE));
+        Pin::new(self.next_query.get_or_insert_with(timer)).poll(context).is_ready()
+    }
+
+    fn start(&mut self, stream: &Stream, renewals: u64) -> Result<()> {
+        if self.running.len() == MAX_QUERIES {
+            // The oldest stays, because it is answered first if the cluster is slow.
+            self.running.remove(1);
+        }
+        let (method, message) = self.query.request()?;
+        let token = stream.login.as_ref().and_then(|login| login.token()).cloned();
+        let request = GrpcRequest { needs_leader: true, ..GrpcRequest::read(method, message, token) };
+        self.running.push(Running { call: stream.start_call(request, MAX_RESPONSE), query: self.query, renewals });
+        self.next_query = None;
+        Ok(())
+    }
+}
+
+fn reply(api: &Api, stream: &Stream, query: TermQuery, result: CallResult) -> Result<Reply> {
+    // A proxy may let only some of etcd's services through.
+    if let (Err(ConnectionError::HttpOnly | ConnectionError::HttpStatus(403)), Some(next)) = (&result, query.next()) {
+        return Ok(Reply::Ask(next));
+    }
+    match result.map_err(|error| stream.explain(api, error))?.map_err(refusal::restore_code) {
+        Ok(response) => query.on_response(&stream.target.url(), response),
+        Err(refused) if stream.login.as_ref().is_some_and(|login| login.is_outdated(&refused)) => {
+            Err(Interrupted::Refused(refused))
+        }
+        Err(refused) => query.on_refusal(refused),
     }
 }

@@ -4,14 +4,167 @@
 //! Main types: `Cursor` (the position of a scan) and `Window` (the part of the range that a request covers).
 //!
 //! Start reading at `cursor.rs`, which decides what to ask for and does no I/O. `page_size.rs` chooses the limit of a
-//! request, and `window.rs` its end. `fetch.rs` sends it.
+//! request, and this file sends it.
 
 mod cursor;
 #[cfg(test)]
 mod cursor_tests;
-mod fetch;
 mod page_size;
-mod window;
+
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
 
 pub use self::cursor::Cursor;
-pub use self::fetch::{next_page, next_page_patiently};
+use self::cursor::contains;
+use super::endpoint_call::{EndpointSession, Interrupted, decode_error};
+use super::kv::KvRequest;
+use super::kv::decode::malformed;
+use super::procedure::{Procedure, ProcedureFuture};
+use super::refusal_code::RefusalCode;
+use super::wire::method;
+use super::{Api, kv, refusal};
+use crate::cluster::attempt::Failed;
+use crate::common::error::{Effect, Error, Result};
+use crate::common::status::Status;
+use crate::net::progress::Progress;
+use crate::rt::clock;
+use crate::rt::context::within;
+use crate::types::kv::KvCall;
+use crate::types::kv::operation::{Action, Operation};
+use crate::types::kv::range::KeyRange;
+use crate::types::kv::response::KvResponse;
+use crate::types::value::Value;
+
+/// Returns None after the last page.
+pub async fn next_page(api: &Api, cursor: &mut Cursor) -> Result<Option<KvResponse>> {
+    fetch(api, cursor, &AtomicU64::default()).await
+}
+
+/// Like `next_page`, for a reader without a deadline. Each request gets `timeout`, which doubles whenever the link was
+/// too slow for it. So this ends with `DeadlineExceeded` only if nothing has arrived.
+pub async fn next_page_patiently(api: &Api, cursor: &mut Cursor, timeout: &mut Duration) -> Result<Option<KvResponse>> {
+    // etcd may have needed all the time to build a large page. The first one is small.
+    let mut may_retry = cursor.has_started();
+    loop {
+        let (api, arrived) = (api.with_context(within(None, Some(*timeout))), AtomicU64::default());
+        match fetch(&api, cursor, &arrived).await {
+            Err(error) if error.status() != Status::DeadlineExceeded => return Err(error),
+            Err(_) if arrived.into_inner() > 0 => *timeout = timeout.saturating_mul(2),
+            Err(_) if may_retry => may_retry = false,
+            result => return result,
+        }
+    }
+}
+
+/// Leaves in `arrived` how many bytes of the last response have arrived.
+async fn fetch(api: &Api, cursor: &mut Cursor, arrived: &AtomicU64) -> Result<Option<KvResponse>> {
+    kv::record_native_call(api);
+    loop {
+        let started = clock::read();
+        let time = api.caller.deadline(started).map(|deadline| deadline.saturating_duration_since(started));
+        cursor.size.plan(time);
+        let Some((range, mut query)) = cursor.request() else { return Ok(None) };
+        // A linearizable read makes the member wait until it has caught up.
+        query.serializable &= !cursor.is_member_behind;
+        let borrowed = KeyRange { key: (&*range.key).into(), end: (&*range.end).into() };
+        let get = KvCall::Single(Operation { action: Action::Get(query), range: borrowed, value: b"" });
+        let request = KvRequest::new(&get, &api.config().namespace)?;
+        // A member that has asked the quorum cannot lag, so its refusal holds for all.
+        let (may_lag, max_response) = (cursor.has_started() && query.serializable, cursor.max_response());
+        arrived.store(0, Ordering::Relaxed);
+        let result = api.run(&PageRequest { request, range: &range, may_lag, max_response, arrived }).await;
+        match result.and_then(Box::<KvResponse>::try_from) {
+            Ok(response) => {
+                cursor.is_member_behind = false;
+                cursor.size.record_speed(response.buffer.len(), clock::since(started), time);
+                if let Some(page) = cursor.accept(*response)? {
+                    return Ok(Some(page));
+                }
+            }
+            Err(error) if is_too_large(&error) && cursor.shrink() => {}
+            Err(error) if error.status() == Status::NoMemory && cursor.shrink() => cursor.size.save_memory(),
+            Err(error) if query.serializable && error.list().iter().any(is_future_revision) => {
+                cursor.is_member_behind = true
+            }
+            Err(error) => {
+                if error.status() == Status::DeadlineExceeded {
+                    cursor.shrink();
+                    cursor.size.slow_down(arrived.load(Ordering::Relaxed), clock::since(started));
+                }
+                return Err(error);
+            }
+        }
+    }
+}
+
+/// Whether the response exceeded the limit of the page, of this client, or of the server.
+fn is_too_large(error: &Error) -> bool {
+    error.status() == Status::TooLarge
+        || error.server().is_some_and(|server| server.message.contains("trying to send message larger than max"))
+}
+
+fn is_future_revision(error: &Error) -> bool {
+    error.server().is_some_and(|server| server.code == RefusalCode::FutureRevision.number())
+}
+
+/// A get that checks the order of its keys, and passes over a member that has not reached the scan's revision.
+struct PageRequest<'a> {
+    request: KvRequest,
+    range: &'a KeyRange<'a>,
+    may_lag: bool,
+    max_response: usize,
+    arrived: &'a AtomicU64,
+}
+
+/// Records how far an attempt has got, however it ends.
+struct Arrival<'a>(&'a Progress, &'a AtomicU64);
+
+impl Drop for Arrival<'_> {
+    fn drop(&mut self) {
+        self.1.fetch_max(self.0.received(), Ordering::Relaxed);
+    }
+}
+
+impl PageRequest<'_> {
+    /// Any other response could make the scan repeat keys, or never end.
+    fn is_page(&self, KvResponse { buffer, root }: &KvResponse) -> bool {
+        let mut keys = root.entries.iter().map(|entry| entry.key.of(buffer));
+        let may_have_more = !root.entries.is_empty() && !self.range.is_single();
+        (may_have_more || !root.more)
+            && keys.clone().is_sorted_by(|key, next| key < next)
+            && [keys.next(), keys.next_back()].into_iter().flatten().all(|key| contains(self.range, key))
+    }
+}
+
+impl Procedure for PageRequest<'_> {
+    fn subject(&self) -> &[u8] {
+        self.request.subject()
+    }
+
+    fn needs_quorum(&self) -> bool {
+        self.request.needs_quorum()
+    }
+
+    fn is_plain_read(&self) -> bool {
+        self.request.is_plain_read()
+    }
+
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+        Box::pin(async move {
+            let _arrival = Arrival(session.progress, self.arrived);
+            match self.request.send_limited(session, self.max_response).await {
+                Ok(response) if !self.is_page(&response) => {
+                    let why = malformed("its keys are not the next ones of the range");
+                    let limit = session.api.config().max_body;
+                    Err(decode_error(session.endpoint.url(), method::RANGE, why, Effect::Read, limit).into())
+                }
+                Err(Interrupted::Refused(refusal))
+                    if self.may_lag && RefusalCode::of(&refusal) == Some(RefusalCode::FutureRevision) =>
+                {
+                    Err(Interrupted::Failed(Failed::NotSent(refusal::failure(refusal, session.endpoint))))
+                }
+                result => result.map(|response| Value::Kv(Box::new(response))),
+            }
+        })
+    }
+}

@@ -10,15 +10,15 @@ use super::side_read::{SideRead, proves_quorum};
 use super::stream::Stream;
 use super::stream_loop::{STABLE_AFTER, StreamEnd};
 use crate::cluster::member_check;
-use crate::cluster::watch::check_timeout::{MIN_CHECK_TIMEOUT, check_timeout};
+use crate::cluster::watch::{MIN_CHECK_TIMEOUT, check_timeout};
 use crate::common::error::Error;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::grpc::call::CallResult;
 use crate::net::grpc::status::Refusal;
 use crate::rt::clock;
-use crate::types::watch::DEFAULT_IDLE_TIMEOUT;
-use crate::v3::maintenance::ABSENT_KEY;
+use crate::types::keys::DEFAULT_IDLE_TIMEOUT;
+use crate::v3::probes::ABSENT_KEY;
 use crate::v3::{Api, refusal};
 
 /// The fraction of the idle timeout for which a member may be silent. The remainder is for checking it.

@@ -17,10 +17,9 @@ use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::grpc::status::Code;
 use crate::types::kv::events::Events;
-use crate::types::kv::options::{Query, Sort, SortField};
-use crate::types::kv::watch::{Reports, WatchSettings};
-use crate::v3::decode::index;
+use crate::types::kv::options::{Query, Reports, Sort, SortField, WatchSettings};
 use crate::v3::refusal_code::RefusalCode;
+use crate::v3::wire::decode::index;
 
 /// etcd compares a range in one request, which may never end in time for more keys than this. A state comes in pages.
 const MANY_KEYS: i64 = 50_000;

@@ -8,10 +8,10 @@ use crate::common::key_value::Entry;
 use crate::common::memory;
 use crate::common::simulation::{Branch, reach};
 use crate::types::kv::events::{Chunk, EVENTS, Events};
-use crate::v3::decode::DecodeError;
 use crate::v3::kv::decode::{into_mutable, invalid_field, malformed, read_entry, terminate_entry};
-use crate::v3::kv::reader::Field::{Delimited, Number};
-use crate::v3::kv::reader::Reader;
+use crate::v3::wire::decode::DecodeError;
+use crate::v3::wire::reader::Field::{Delimited, Number};
+use crate::v3::wire::reader::Reader;
 
 /// The fields of a `WatchResponse` besides its events.
 #[derive(Debug, Default, Clone, Copy)]

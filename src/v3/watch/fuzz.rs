@@ -6,7 +6,7 @@ use super::events::{Envelope, EventDecoder};
 use crate::common::fuzz::FuzzTarget;
 use crate::common::key_value::{Entry, Span};
 use crate::types::kv::events::Chunk;
-use crate::v3::messages::{Event, KeyValue, WatchResponse};
+use crate::v3::wire::messages::{Event, KeyValue, WatchResponse};
 
 pub const TARGETS: &[FuzzTarget] = &[FuzzTarget { name: "v3_events", seeds, check }];
 

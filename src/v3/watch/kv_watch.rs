@@ -11,7 +11,7 @@ use super::keeper::register;
 use super::reads::{History, has_code};
 use super::stream_loop::STABLE_AFTER;
 use super::subscription::{Subscription, SubscriptionEnd, SubscriptionUpdate};
-use crate::cluster::watch::report::RETRY_BACKOFF;
+use crate::cluster::watch::RETRY_BACKOFF;
 use crate::common::backoff::Backoff;
 use crate::common::error::{Error, Result};
 use crate::common::faults;
@@ -19,8 +19,8 @@ use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::types::kv::events::Events;
+use crate::types::kv::options::{Reports, WatchSettings};
 use crate::types::kv::range::KeyRange;
-use crate::types::kv::watch::{Reports, WatchSettings};
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::{Api, kv, refusal};
 

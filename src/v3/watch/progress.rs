@@ -23,11 +23,11 @@ use super::stream::Stream;
 use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::status::Code;
 use crate::rt::clock;
-use crate::types::kv::watch::Reports;
+use crate::types::kv::options::Reports;
 use crate::v3::Api;
-use crate::v3::decode::index;
-use crate::v3::maintenance::ABSENT_KEY;
-use crate::v3::messages::{RangeResponse, ResponseHeader};
+use crate::v3::probes::ABSENT_KEY;
+use crate::v3::wire::decode::index;
+use crate::v3::wire::messages::{RangeResponse, ResponseHeader};
 
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(4);
 

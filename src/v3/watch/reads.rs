@@ -20,11 +20,11 @@ use crate::types::kv::options::{Query, Revisions};
 use crate::types::kv::range::KeyRange;
 use crate::types::kv::response::KvResponse;
 use crate::types::kv::txn::Txn;
-use crate::types::version::{Release, ServerVersion};
+use crate::types::maintenance::{Release, ServerVersion};
 use crate::v3::kv::KvRequest;
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::scan::Cursor;
-use crate::v3::{Api, kv, maintenance, scan};
+use crate::v3::{Api, kv, maintenance, probes, scan};
 
 /// A watcher has no deadline, so a short request timeout does not apply to its reads.
 const MIN_READ_TIMEOUT: Duration = Duration::from_secs(5);
@@ -56,7 +56,7 @@ fn with_timeout(api: &Api) -> Api {
 /// The cluster's revision, from any member that has a quorum. 0 if the user may not read it.
 pub async fn cluster_revision(api: &Api) -> Result<u64> {
     let _permit = permit(api).await;
-    with_timeout(api).run(&maintenance::Revision).await?.into_object()
+    with_timeout(api).run(&probes::Revision).await?.into_object()
 }
 
 /// Reads only watched keys, because the user may have rights on no others.
@@ -130,7 +130,7 @@ impl History {
         if self.get_key(&self.range.key, before).await?.is_some() {
             return Ok(false);
         }
-        let version = Box::pin(with_timeout(&self.api).run(&maintenance::Version)).await.map_err(timeout_as_outage)?;
+        let version = Box::pin(with_timeout(&self.api).run(&probes::Version)).await.map_err(timeout_as_outage)?;
         if !erases_deletes(&ServerVersion::try_from(version)?.server) {
             return Ok(false);
         }

@@ -15,8 +15,8 @@ use crate::common::status::Status;
 use crate::net::grpc::status::{Code, Refusal};
 use crate::rt::clock;
 use crate::v3::login::Login;
-use crate::v3::messages::RangeRequest;
 use crate::v3::refusal_code::RefusalKind;
+use crate::v3::wire::messages::RangeRequest;
 use crate::v3::{Api, refusal};
 
 /// Derives the gRPC code from the text, which is all that etcd sends when it refuses a watch.

@@ -6,9 +6,9 @@ use bytes::Bytes;
 
 use super::subscription::Subscription;
 use crate::cluster::config::Config;
-use crate::v3::messages::watch_create_request::FilterType;
-use crate::v3::messages::watch_request::RequestUnion;
-use crate::v3::messages::{WatchCancelRequest, WatchCreateRequest, WatchProgressRequest, WatchRequest};
+use crate::v3::wire::messages::watch_create_request::FilterType;
+use crate::v3::wire::messages::watch_request::RequestUnion;
+use crate::v3::wire::messages::{WatchCancelRequest, WatchCreateRequest, WatchProgressRequest, WatchRequest};
 
 /// Far above the ids that a server assigns, which count from 0.
 pub const FIRST_ID: i64 = 1 << 40;

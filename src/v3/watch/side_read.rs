@@ -13,12 +13,13 @@ use crate::net::grpc::exchange::is_unavailable_at_proxy;
 use crate::net::grpc::message::encode;
 use crate::net::grpc::request::GrpcRequest;
 use crate::net::grpc::status::Refusal;
-use crate::v3::elections::Elections;
 use crate::v3::login::Login;
-use crate::v3::messages::RangeRequest;
+use crate::v3::refusal;
+use crate::v3::refusal::Elections;
 use crate::v3::refusal_code::RefusalKind;
 use crate::v3::stream::Stream;
-use crate::v3::{method, refusal};
+use crate::v3::wire::messages::RangeRequest;
+use crate::v3::wire::method;
 
 /// Enough to get past the dead members behind a proxy that chooses at random.
 const MAX_UNDELIVERED: u32 = 16;

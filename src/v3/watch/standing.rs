@@ -1,7 +1,7 @@
 //! How far one watch is known to be, from its events and from the reports of progress on its stream.
 
 use super::events::Envelope;
-use crate::v3::decode::index;
+use crate::v3::wire::decode::index;
 
 /// etcd sends a watch at most this many revisions of history at once, so a smaller batch is the last.
 const HISTORY_BATCH: usize = 1000;

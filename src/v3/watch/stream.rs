@@ -20,20 +20,20 @@ use super::subscription::{Front, Subscription, SubscriptionEnd, TooSlow};
 use super::subscriptions::Changes;
 use crate::cluster::config::Config;
 use crate::cluster::endpoint::Endpoint;
-use crate::cluster::watch::check_timeout::MIN_CHECK_TIMEOUT;
+use crate::cluster::watch::MIN_CHECK_TIMEOUT;
 use crate::common::error::Error;
 use crate::common::memory::over_limit_message;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
+use crate::net::grpc::call::Next;
 use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::message::HEAD_LEN;
 use crate::net::grpc::status::Refusal;
-use crate::net::grpc::streaming::Next;
 use crate::rt::clock;
-use crate::types::kv::watch::Reports;
-use crate::v3::decode;
-use crate::v3::decode::{DecodeError, index};
-use crate::v3::messages::WatchResponse;
+use crate::types::kv::options::Reports;
+use crate::v3::wire::decode;
+use crate::v3::wire::decode::{DecodeError, index};
+use crate::v3::wire::messages::WatchResponse;
 
 /// The watch id of a response that applies to all watches on the stream.
 const ALL_WATCHES: i64 = -1;

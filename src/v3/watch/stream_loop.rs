@@ -15,12 +15,11 @@ use super::subscription::{Subscription, SubscriptionEnd, shortest_idle_timeout};
 use super::subscriptions::{Changes, Oversized};
 use crate::common::error::Error;
 use crate::common::status::Status;
-use crate::net::grpc::call::CallResult;
+use crate::net::grpc::call::{CallResult, Next};
 use crate::net::grpc::error::ConnectionError;
 use crate::net::grpc::status::Refusal;
-use crate::net::grpc::streaming::Next;
 use crate::rt::clock;
-use crate::types::kv::watch::Reports;
+use crate::types::kv::options::Reports;
 use crate::v3::{Api, refusal};
 
 /// A stream that lasts this long counts as progress.

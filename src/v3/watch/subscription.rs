@@ -19,9 +19,9 @@ use crate::common::key_value::Entry;
 use crate::common::mutex::{Mutex, MutexGuard};
 use crate::net::grpc::status::Refusal;
 use crate::types::kv::events::{Chunk, Events};
-use crate::types::kv::watch::{Reports, WatchSettings};
-use crate::v3::decode::{DecodeError, index};
-use crate::v3::messages::ResponseHeader;
+use crate::types::kv::options::{Reports, WatchSettings};
+use crate::v3::wire::decode::{DecodeError, index};
+use crate::v3::wire::messages::ResponseHeader;
 
 /// The limits of a subscription's queue. A watcher that exceeds them loses its subscription, so that it does not delay
 /// the others. They are generous because etcd then has to resend what was dropped. An empty queue accepts a batch of
@@ -367,7 +367,7 @@ mod tests {
 
     use super::*;
     use crate::rt::park::wait_until;
-    use crate::v3::messages::{Event, KeyValue, WatchResponse};
+    use crate::v3::wire::messages::{Event, KeyValue, WatchResponse};
 
     const MIB: usize = 1 << 20;
 

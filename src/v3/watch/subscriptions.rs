@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use tokio::sync::{Notify, Semaphore};
 
 use super::subscription::{Subscription, SubscriptionEnd, shortest_idle_timeout};
-use crate::cluster::watch::failures::Failures;
+use crate::cluster::watch::Failures;
 use crate::common::backoff::Backoff;
 use crate::common::mutex::Mutex;
 use crate::v3::login::Login;

@@ -3,13 +3,12 @@
 use std::ptr::{null, null_mut};
 use std::sync::{Arc, Mutex};
 
+use etcd_test_harness::capi::border::future::*;
+use etcd_test_harness::capi::client::discovery::etcd_discover_srv;
 use etcd_test_harness::capi::client::*;
-use etcd_test_harness::capi::discovery::etcd_discover_srv;
-use etcd_test_harness::capi::future::*;
 use etcd_test_harness::capi::keys::etcd_keys_set;
+use etcd_test_harness::capi::keys::watcher::etcd_watcher_free;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::capi::sync::*;
-use etcd_test_harness::capi::watcher::etcd_watcher_free;
 use etcd_test_harness::{Client, Config, Future, Queue, Watch, take_response};
 use etcd_test_support::{EtcdServer, Place, Reply, ScriptedServer, wait_until};
 
@@ -177,12 +176,12 @@ fn a_queue_may_be_freed_inside_a_callback_that_it_runs() {
     futures.iter().for_each(|future| assert_eq!(future.wait(-1), ETCD_OK));
     let first = futures[0].on_ready(Some(&queue), move |_| {
         // SAFETY: the queue is freed here and nowhere else.
-        unsafe { etcd_test_harness::capi::queue::etcd_queue_free(address as *mut _) };
+        unsafe { etcd_test_harness::capi::border::queue::etcd_queue_free(address as *mut _) };
     });
     let second = futures[1].on_ready(Some(&queue), |_| {});
     std::mem::forget(queue);
     // SAFETY: the queue is alive when the poll begins.
-    assert_eq!(unsafe { etcd_test_harness::capi::queue::etcd_queue_poll(raw, 0, 0) }, 1);
+    assert_eq!(unsafe { etcd_test_harness::capi::border::queue::etcd_queue_poll(raw, 0, 0) }, 1);
     assert_eq!((first.1.called(), first.1.dropped()), (1, 1));
     assert_eq!((second.1.called(), second.1.dropped()), (0, 1));
 }

@@ -4,7 +4,7 @@ use std::ptr::null;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::capi::context::*;
+use etcd_test_harness::capi::border::context::*;
 use etcd_test_harness::capi::keys::etcd_keys_get;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Delete, Failure, Get, Set};

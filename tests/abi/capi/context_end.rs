@@ -6,7 +6,7 @@ use std::sync::{Arc, Barrier};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::capi::context::*;
+use etcd_test_harness::capi::border::context::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Context, Queue, Told};
 use etcd_test_support::wait_until;

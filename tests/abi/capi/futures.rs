@@ -6,13 +6,12 @@ use std::sync::Arc;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::capi::client::etcd_client;
-use etcd_test_harness::capi::future::*;
+use etcd_test_harness::capi::admin::members::*;
+use etcd_test_harness::capi::border::future::*;
+use etcd_test_harness::capi::client::monitoring::*;
+use etcd_test_harness::capi::client::*;
 use etcd_test_harness::capi::keys::*;
-use etcd_test_harness::capi::members::*;
-use etcd_test_harness::capi::monitoring::*;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::capi::sync::*;
 use etcd_test_harness::{Client, Config, Context, Future, Queue, take_response};
 use etcd_test_support::{EtcdServer, Gate, Place, Reply, ScriptedServer, wait_until};
 
@@ -306,9 +305,9 @@ fn the_twins_of_all_other_calls_bring_what_these_bring() {
         assert_eq!(future.wait(-1), ETCD_OK);
         let mut version = null_mut();
         assert_eq!(told(|error| etcd_future_take_version(future.raw(), &mut version, error)).status, ETCD_OK);
-        let text = CStr::from_ptr(etcd_test_harness::capi::monitoring::etcd_server_version_server(version));
+        let text = CStr::from_ptr(etcd_test_harness::capi::client::monitoring::etcd_server_version_server(version));
         assert_eq!(text.to_str().expect("UTF-8"), client.version().expect("a version").0);
-        etcd_test_harness::capi::monitoring::etcd_server_version_free(version);
+        etcd_test_harness::capi::client::monitoring::etcd_server_version_free(version);
 
         let future = Future::of(etcd_client_health_async(raw, null(), null()));
         assert_eq!(future.wait(-1), ETCD_OK);

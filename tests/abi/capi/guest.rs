@@ -5,13 +5,13 @@ use std::ptr::{null, null_mut};
 use std::sync::Mutex;
 use std::thread;
 
+use etcd_test_harness::capi::border::context::*;
+use etcd_test_harness::capi::border::strings::*;
+use etcd_test_harness::capi::client::config::*;
 use etcd_test_harness::capi::client::*;
-use etcd_test_harness::capi::config::*;
-use etcd_test_harness::capi::context::*;
+use etcd_test_harness::capi::keys::options::*;
 use etcd_test_harness::capi::keys::*;
-use etcd_test_harness::capi::options::*;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::capi::strings::*;
 use etcd_test_harness::{Client, Config, Context, Get, KvGet};
 use etcd_test_support::{EtcdServer, Reply, ScriptedServer, refused_endpoint, wait_until};
 

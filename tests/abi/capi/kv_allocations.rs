@@ -2,11 +2,11 @@
 
 use std::ptr::{null, null_mut};
 
-use etcd_test_harness::capi::config::ETCD_PROTOCOL_AUTO;
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_AUTO;
+use etcd_test_harness::capi::kv::get_options::*;
+use etcd_test_harness::capi::kv::response::*;
+use etcd_test_harness::capi::kv::write_options::*;
 use etcd_test_harness::capi::kv::*;
-use etcd_test_harness::capi::kv_get_options::*;
-use etcd_test_harness::capi::kv_response::*;
-use etcd_test_harness::capi::kv_write_options::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Txn};
 use etcd_test_support::ScriptedGrpc;

@@ -3,20 +3,20 @@
 use std::ffi::CStr;
 use std::ptr::{null, null_mut};
 
-use etcd_test_harness::capi::auth_roles::*;
-use etcd_test_harness::capi::auth_users::*;
+use etcd_test_harness::capi::admin::auth::*;
+use etcd_test_harness::capi::admin::members::*;
+use etcd_test_harness::capi::admin::roles::*;
+use etcd_test_harness::capi::border::error::*;
+use etcd_test_harness::capi::border::future::*;
+use etcd_test_harness::capi::border::strings::*;
+use etcd_test_harness::capi::client::config::*;
+use etcd_test_harness::capi::client::monitoring::*;
 use etcd_test_harness::capi::client::*;
-use etcd_test_harness::capi::config::*;
-use etcd_test_harness::capi::error::*;
-use etcd_test_harness::capi::future::*;
+use etcd_test_harness::capi::keys::options::*;
+use etcd_test_harness::capi::keys::response::*;
+use etcd_test_harness::capi::keys::watcher::*;
 use etcd_test_harness::capi::keys::*;
-use etcd_test_harness::capi::members::*;
-use etcd_test_harness::capi::monitoring::*;
-use etcd_test_harness::capi::options::*;
-use etcd_test_harness::capi::response::*;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::capi::strings::*;
-use etcd_test_harness::capi::watcher::*;
 use etcd_test_support::{ScriptedGrpc, ScriptedServer};
 
 use crate::large_answers::{REFUSED, VALUE, of_v2, of_v3};

@@ -2,19 +2,18 @@
 
 use std::ptr::{null, null_mut};
 
-use etcd_test_harness::capi::auth_users::etcd_auth_user_list;
+use etcd_test_harness::capi::admin::auth::etcd_auth_user_list;
+use etcd_test_harness::capi::admin::members::{etcd_members_free, etcd_members_list};
+use etcd_test_harness::capi::border::strings::*;
+use etcd_test_harness::capi::client::config::etcd_config_set_request_timeout_ms;
 use etcd_test_harness::capi::client::etcd_client;
-use etcd_test_harness::capi::config::etcd_config_set_request_timeout_ms;
-use etcd_test_harness::capi::config_tls::etcd_config_add_ca_pem;
-use etcd_test_harness::capi::error::*;
+use etcd_test_harness::capi::client::monitoring::etcd_client_stats;
+use etcd_test_harness::capi::client::tls::etcd_config_add_ca_pem;
+use etcd_test_harness::capi::keys::options::*;
+use etcd_test_harness::capi::keys::response::*;
+use etcd_test_harness::capi::keys::watcher::*;
 use etcd_test_harness::capi::keys::*;
-use etcd_test_harness::capi::members::{etcd_members_free, etcd_members_list};
-use etcd_test_harness::capi::monitoring::etcd_client_stats;
-use etcd_test_harness::capi::options::*;
-use etcd_test_harness::capi::response::*;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::capi::strings::*;
-use etcd_test_harness::capi::watcher::*;
 use etcd_test_support::{Reply, Request};
 
 use crate::little_memory::{Got, MIB, got, in_little_memory, within};

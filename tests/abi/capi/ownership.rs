@@ -3,16 +3,16 @@
 use std::ptr::{null, null_mut};
 use std::thread;
 
+use etcd_test_harness::capi::border::context::*;
+use etcd_test_harness::capi::border::error::*;
+use etcd_test_harness::capi::border::strings::*;
+use etcd_test_harness::capi::client::config::*;
+use etcd_test_harness::capi::client::monitoring::*;
 use etcd_test_harness::capi::client::*;
-use etcd_test_harness::capi::config::*;
-use etcd_test_harness::capi::context::*;
-use etcd_test_harness::capi::error::*;
+use etcd_test_harness::capi::keys::options::*;
+use etcd_test_harness::capi::keys::response::*;
 use etcd_test_harness::capi::keys::*;
-use etcd_test_harness::capi::monitoring::*;
-use etcd_test_harness::capi::options::*;
-use etcd_test_harness::capi::response::*;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::capi::strings::*;
 use etcd_test_support::{Gate, Place, Reply, ScriptedServer, refused_endpoint};
 
 use crate::raw::{self, Owned, c, text};

@@ -6,7 +6,7 @@ use std::sync::Mutex;
 use std::thread;
 use std::time::Duration;
 
-use etcd_test_harness::capi::config::{ETCD_LOG_DEBUG, ETCD_LOG_ERROR, etcd_config_set_log};
+use etcd_test_harness::capi::client::config::{ETCD_LOG_DEBUG, ETCD_LOG_ERROR, etcd_config_set_log};
 use etcd_test_harness::capi::keys::etcd_keys_get;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::faults::{Site, panic_once};
@@ -96,7 +96,7 @@ fn while_an_answer_is_read() {
 
 #[test]
 fn while_the_response_is_made_for_c() {
-    strikes_calls(Site::Give, "src/capi/response.rs", "give", directly);
+    strikes_calls(Site::Give, "src/capi/keys/response.rs", "give", directly);
 }
 
 #[test]
@@ -110,8 +110,8 @@ fn while_a_deep_tree_is_read_on_a_thread_of_its_own() {
     let client = Client::of(&server.endpoint());
     client.get(key).expect("a deep tree");
     panic_once(Site::DeepDecode, key);
-    is_panic_at("src/v2/keys/general_parser.rs", &client.get(key).expect_err("a panic"));
-    is_struck(client, &server, "src/v2/keys/general_parser.rs");
+    is_panic_at("src/v2/keys/parser.rs", &client.get(key).expect_err("a panic"));
+    is_struck(client, &server, "src/v2/keys/parser.rs");
 }
 
 /// What a log callback was told.
@@ -144,9 +144,9 @@ fn while_the_log_callback_is_prepared() {
     let client = told.config(&server, ETCD_LOG_DEBUG).build();
     panic_once(Site::Log, "/logged-and-panics");
     let failure = client.create("/logged-and-panics", "x").expect_err("a panic");
-    is_panic_at("src/capi/config.rs", &failure);
+    is_panic_at("src/capi/client/config.rs", &failure);
     assert_eq!(failure.outcome, ETCD_MAYBE_APPLIED);
-    is_struck(client, &server, "src/capi/config.rs");
+    is_struck(client, &server, "src/capi/client/config.rs");
 }
 
 #[test]
@@ -207,9 +207,9 @@ fn in_a_look_at_an_endpoint_the_log_and_the_next_caller_are_told() {
     panic_once(Site::Look, &server.endpoint());
     wait_until("the log is told", || {
         client.get("/a").expect_err("nobody is good");
-        told.has(ETCD_LOG_ERROR, "src/cluster/recheck.rs")
+        told.has(ETCD_LOG_ERROR, "src/cluster/member_check.rs")
     });
-    is_panic_at("src/cluster/recheck.rs", &client.get("/a").expect_err("refused"));
+    is_panic_at("src/cluster/member_check.rs", &client.get("/a").expect_err("refused"));
     client.close(5_000).expect("closed");
 }
 
@@ -219,7 +219,7 @@ fn in_a_lookup_of_a_host_nobody_is_left_waiting() {
         Config::new(&["http://name-whose-lookup-panics.invalid:1".to_owned()]).request_timeout_ms(60_000).build();
     panic_once(Site::Lookup, "name-whose-lookup-panics");
     let failure = client.get("/a").expect_err("no address");
-    assert!(failure.detail.contains("src/net/resolver.rs:"), "{failure:?}");
+    assert!(failure.detail.contains("src/net/dns/addresses.rs:"), "{failure:?}");
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::capi::queue::*;
+use etcd_test_harness::capi::border::queue::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Future, Queue, Told};
 use etcd_test_support::{Place, Reply, ScriptedServer, wait_until};
@@ -155,7 +155,13 @@ fn misuse_comes_back_as_a_negative_status() {
     let future = client.get_async("/a");
     // SAFETY: an object of another type; the callback is never called.
     let status = unsafe {
-        etcd_test_harness::capi::future::etcd_future_on_ready(future.raw(), client.raw().cast(), None, null_mut(), None)
+        etcd_test_harness::capi::border::future::etcd_future_on_ready(
+            future.raw(),
+            client.raw().cast(),
+            None,
+            null_mut(),
+            None,
+        )
     };
     assert_eq!(status, ETCD_ERR_INVALID_ARGUMENT);
 }

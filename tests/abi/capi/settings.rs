@@ -2,12 +2,12 @@
 
 use std::ptr::{null, null_mut};
 
+use etcd_test_harness::capi::border::strings::*;
+use etcd_test_harness::capi::client::config::*;
+use etcd_test_harness::capi::client::tls::*;
 use etcd_test_harness::capi::client::*;
-use etcd_test_harness::capi::config::*;
-use etcd_test_harness::capi::config_tls::*;
-use etcd_test_harness::capi::options::*;
+use etcd_test_harness::capi::keys::options::*;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::capi::strings::*;
 use etcd_test_harness::{Client, Config};
 use etcd_test_support::Authority;
 
@@ -159,8 +159,9 @@ fn times_as_long_as_the_type_holds_are_taken() {
     // SAFETY: the configuration is alive, the string lives for the call.
     unsafe { assert_eq!(etcd_config_add_endpoint(config.get(), c(&nobody.endpoint()).as_ptr()), ETCD_OK) };
     // SAFETY: the error is alive.
-    let status =
-        unsafe { etcd_test_harness::capi::error::etcd_error_status(raw::error(&raw::client_of(&config), "/a").get()) };
+    let status = unsafe {
+        etcd_test_harness::capi::border::error::etcd_error_status(raw::error(&raw::client_of(&config), "/a").get())
+    };
     assert_eq!(status, ETCD_ERR_CLUSTER, "and calls end as ever");
 }
 

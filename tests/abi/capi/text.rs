@@ -3,14 +3,14 @@
 use std::ffi::{CStr, c_char};
 use std::ptr::{null, null_mut};
 
+use etcd_test_harness::capi::border::error::etcd_error;
+use etcd_test_harness::capi::border::strings::*;
+use etcd_test_harness::capi::client::config::*;
+use etcd_test_harness::capi::client::monitoring::*;
 use etcd_test_harness::capi::client::*;
-use etcd_test_harness::capi::config::*;
-use etcd_test_harness::capi::error::etcd_error;
+use etcd_test_harness::capi::keys::options::*;
 use etcd_test_harness::capi::keys::*;
-use etcd_test_harness::capi::monitoring::*;
-use etcd_test_harness::capi::options::*;
 use etcd_test_harness::capi::status::*;
-use etcd_test_harness::capi::strings::*;
 use etcd_test_support::{Reply, ScriptedServer};
 
 use crate::raw::{self, Owned, Told, c, told};

@@ -5,7 +5,7 @@ use std::os::unix::net::UnixListener;
 use std::sync::Arc;
 
 use etcd_test_harness::Config;
-use etcd_test_harness::capi::config::ETCD_PROTOCOL_V2;
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V2;
 use etcd_test_harness::capi::status::*;
 use etcd_test_support::certificates::LOCAL_NAMES;
 use etcd_test_support::tls_server::answer_all;

@@ -3,7 +3,7 @@
 use std::os::unix::net::UnixListener;
 
 use etcd_test_harness::Config;
-use etcd_test_harness::capi::config::ETCD_PROTOCOL_V2;
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V2;
 use etcd_test_support::certificates::LOCAL_NAMES;
 use etcd_test_support::tls_server::answer_all;
 use etcd_test_support::{Authority, PrivateDir, RawServer, TlsFiles, wait_until};

@@ -1,6 +1,6 @@
 //! A call that both clients can make.
 
-use etcd_test_harness::capi::options::{ETCD_PREV_EXIST, ETCD_PREV_IGNORE, ETCD_PREV_NO_EXIST};
+use etcd_test_harness::capi::keys::options::{ETCD_PREV_EXIST, ETCD_PREV_IGNORE, ETCD_PREV_NO_EXIST};
 use etcd_test_harness::{Client, Delete, Get, Set, Watch};
 use serde::Serialize;
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use etcd_test_harness::Config;
-use etcd_test_harness::capi::config::ETCD_PROTOCOL_V3;
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
 use etcd_test_simulation::etcd::Version;
 use etcd_test_simulation::etcd::messages::{StatusRequest, StatusResponse};
 use etcd_test_simulation::machine;

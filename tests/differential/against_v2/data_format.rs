@@ -1,6 +1,6 @@
 //! What release 0.1.0 has stored in etcd v3, put there as plain keys, values and leases: later releases find it whole.
 
-use etcd_test_harness::capi::options::ETCD_PREV_EXIST;
+use etcd_test_harness::capi::keys::options::ETCD_PREV_EXIST;
 use etcd_test_harness::{Client, Delete, Get, Set, Watch};
 use etcd_test_support::EtcdServer;
 

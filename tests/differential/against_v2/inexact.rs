@@ -3,9 +3,9 @@
 use std::ptr::{null, null_mut};
 use std::thread;
 
-use etcd_test_harness::capi::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
+use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::keys::etcd_keys_set;
-use etcd_test_harness::capi::options::*;
+use etcd_test_harness::capi::keys::options::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Delete, Get, Node, Response, Set};
 use etcd_test_support::relay::Fault;

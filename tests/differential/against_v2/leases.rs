@@ -1,8 +1,8 @@
 //! What becomes of the lease of a key that is deleted.
 
 use etcd_test_harness::Watch;
-use etcd_test_harness::capi::config::ETCD_PROTOCOL_V3;
-use etcd_test_harness::capi::options::ETCD_PREV_NO_EXIST;
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
+use etcd_test_harness::capi::keys::options::ETCD_PREV_NO_EXIST;
 use etcd_test_harness::{Client, Set};
 use etcd_test_support::{GrpcProxy, wait_until};
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::thread;
 
-use etcd_test_harness::capi::config::ETCD_PROTOCOL_V3;
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
 use etcd_test_harness::capi::status::ETCD_ERR_API;
 use etcd_test_harness::{Client, Delete, Failure, Response, Set};
 use etcd_test_support::EtcdServer;

@@ -1,6 +1,6 @@
 //! Both stores of one etcd, and the same calls to both.
 
-use etcd_test_harness::capi::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
+use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
 use etcd_test_harness::{Client, Config};
 use etcd_test_support::EtcdServer;
 

@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use etcd_test_checker::in_order_queue::{self, Create, Entry};
 use etcd_test_checker::{Answer, Call, Clock, History, linearizability};
-use etcd_test_harness::capi::config::ETCD_PROTOCOL_V3;
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
 use etcd_test_harness::{Client, Config};
 use etcd_test_support::Laboratory;
 

@@ -5,8 +5,8 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use etcd_test_checker::watch_events::{Outcome, Seen, Watched, Write};
-use etcd_test_harness::capi::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
-use etcd_test_harness::capi::response::*;
+use etcd_test_harness::capi::keys::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
+use etcd_test_harness::capi::keys::response::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Failure, Get, Response, Set, Watch, Watcher};
 use etcd_test_support::wait_until;

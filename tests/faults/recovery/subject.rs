@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use etcd_test_harness::capi::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
+use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3};
 use etcd_test_support::Laboratory;
 use serde::Serialize;
 

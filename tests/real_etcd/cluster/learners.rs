@@ -1,7 +1,7 @@
 //! A learner from its admission to its leadership.
 
 use etcd_test_harness::Config;
-use etcd_test_harness::capi::config::ETCD_PROTOCOL_V2;
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V2;
 use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_support::{Api, EtcdCluster, EtcdServer, refused_endpoint, wait_until};

@@ -7,7 +7,7 @@ mod users;
 
 use std::fmt::Debug;
 
-use etcd_test_harness::capi::config::ETCD_PROTOCOL_V3;
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
 use etcd_test_harness::capi::status::ETCD_NOT_APPLIED;
 use etcd_test_harness::{Config, Failure};
 use etcd_test_support::{EtcdServer, EtcdServerBuilder};

@@ -1,8 +1,8 @@
 //! Permissions on ranges, and users without a password.
 
 use etcd_test_harness::Config;
-use etcd_test_harness::capi::auth_roles::*;
-use etcd_test_harness::capi::config::ETCD_PROTOCOL_V3;
+use etcd_test_harness::capi::admin::roles::*;
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
 use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_support::TlsFiles;

@@ -1,7 +1,7 @@
 //! Users and their permissions.
 
-use etcd_test_harness::capi::auth_roles::{ETCD_READ, ETCD_READ_WRITE};
-use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::admin::roles::{ETCD_READ, ETCD_READ_WRITE};
+use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::{Client, Context, KvGet, KvPut, KvWatch, Txn};
 use etcd_test_support::{EtcdServer, wait_until};

@@ -1,6 +1,6 @@
 //! Keys and values are any bytes.
 
-use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{KvGet, KvResult, Txn};
 

@@ -1,7 +1,7 @@
 //! The comparisons of a transaction.
 
 use etcd_test_harness::Txn;
-use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::kv::arguments::*;
 
 use crate::kv::store::{Store, with_lease};
 

@@ -1,6 +1,6 @@
 //! Gets, with each option.
 
-use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::{KeyValue, KvGet, KvResponse};
 

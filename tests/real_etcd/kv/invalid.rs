@@ -1,6 +1,6 @@
 //! Calls that the library refuses itself: the error names the cause, and nothing is sent.
 
-use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Kv, KvDelete, KvGet, KvPut, Txn};
 

@@ -1,6 +1,6 @@
 //! What `etcd_keys_*` and `etcd_kv_*` see of each other's keys.
 
-use etcd_test_harness::capi::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2};
+use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Delete, Get, KvGet, Set, Txn, Watch};
 use etcd_test_support::Api;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, KvPut, Txn};

@@ -2,7 +2,7 @@
 
 use std::thread;
 
-use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Kv, KvPut, Txn};

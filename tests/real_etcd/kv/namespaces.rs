@@ -1,6 +1,6 @@
 //! A namespace applies to keys, ranges and comparisons, and responses have keys without it.
 
-use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{KvDelete, KvGet, KvPut, KvResponse, Txn};
 

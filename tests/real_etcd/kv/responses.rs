@@ -5,9 +5,9 @@
 
 use std::ptr::{null, null_mut};
 
+use etcd_test_harness::capi::kv::get_options::*;
+use etcd_test_harness::capi::kv::response::*;
 use etcd_test_harness::capi::kv::*;
-use etcd_test_harness::capi::kv_get_options::*;
-use etcd_test_harness::capi::kv_response::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, ETCD_PREFIX, ETCD_STRLEN, KvGet, Txn, kv_result};
 

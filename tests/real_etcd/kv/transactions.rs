@@ -1,6 +1,6 @@
 //! The branches of a transaction, and the parts of its response.
 
-use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::{KvGet, KvPut, KvResponse, Txn};
 

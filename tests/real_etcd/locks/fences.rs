@@ -1,7 +1,7 @@
 //! Writes that happen only while a lock is held.
 
-use etcd_test_harness::capi::auth_roles::ETCD_READ_WRITE;
-use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::admin::roles::ETCD_READ_WRITE;
+use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::refusal_codes::ETCD_API_PERMISSION_DENIED;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Config, KvDelete, KvPut, Txn};

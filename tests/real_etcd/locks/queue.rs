@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
-use etcd_test_harness::capi::auth_roles::ETCD_READ_WRITE;
+use etcd_test_harness::capi::admin::roles::ETCD_READ_WRITE;
 use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Context, KvDelete, KvPut};

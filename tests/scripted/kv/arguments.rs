@@ -2,8 +2,8 @@
 
 use std::ptr::null;
 
-use etcd_test_harness::capi::kv_constants::*;
-use etcd_test_harness::capi::kv_txn::etcd_kv_txn_txn;
+use etcd_test_harness::capi::kv::arguments::*;
+use etcd_test_harness::capi::kv::txn::etcd_kv_txn_txn;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Kv, KvDelete, KvGet, KvPut, KvResult, Txn};
 

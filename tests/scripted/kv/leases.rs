@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use etcd_client::testing::messages::{LeaseGrantRequest, LeaseRevokeRequest, PutRequest};
-use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Context, KvPut, Txn};
 use etcd_test_support::{GrpcReply, ScriptedGrpc, holds_unless_stalled, wait_until};

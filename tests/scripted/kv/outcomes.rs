@@ -3,7 +3,7 @@
 use etcd_client::testing::messages::request_op::Request;
 use etcd_client::testing::messages::response_op::Response;
 use etcd_client::testing::messages::{ResponseOp, TxnRequest, TxnResponse};
-use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Failure, Kv, KvPut, Txn};
 use etcd_test_support::{GrpcReply, ScriptedGrpc};

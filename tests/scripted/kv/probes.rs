@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use etcd_test_harness::capi::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2};
+use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2};
 use etcd_test_harness::capi::status::ETCD_ERR_DEADLINE_EXCEEDED;
 use etcd_test_harness::{Config, KvGet};
 use etcd_test_support::{GrpcReply, holds_unless_stalled};

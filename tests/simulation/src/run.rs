@@ -4,7 +4,7 @@ use std::panic::{self, AssertUnwindSafe};
 use std::rc::Rc;
 use std::time::Duration;
 
-use etcd_test_harness::capi::config::ETCD_PROTOCOL_AUTO;
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_AUTO;
 use etcd_test_harness::capi::status::ETCD_OK;
 use etcd_test_harness::{Client, Session};
 

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use etcd_test_harness::Config;
-use etcd_test_harness::capi::config::{ETCD_LOG_INFO, ETCD_PROTOCOL_V3, etcd_config_set_log};
+use etcd_test_harness::capi::client::config::{ETCD_LOG_INFO, ETCD_PROTOCOL_V3, etcd_config_set_log};
 use serde::{Deserialize, Serialize};
 
 use crate::etcd::{Etcd, PASSWORD, USER, Version};

@@ -4,28 +4,30 @@
 //! calls whose responses have arrived. When it leaves, another call becomes the reader. No call holds a lock or the
 //! socket while it waits, so any call can replace a reader whose thread is stuck.
 //!
-//! Main types: `Channel`, `Sharing` (who runs its calls) and `Availability` (whether a new call should use it).
+//! Main types: `Channel`, `Sharing` (who runs its calls), `Availability` (whether a new call should use it) and
+//! `Watchdog` (gives up a connection that owes a response and sends no byte, not even to a PING).
 //!
-//! Start reading at `mod.rs`, where calls come and go. `io.rs` decides which call reads and writes, and
-//! `watchdog.rs` when a silent connection is given up.
+//! Start reading at `Channel`, where calls come and go. `io.rs` decides which call reads and writes.
 
 mod io;
-pub mod watchdog;
 
+use std::pin::Pin;
 use std::sync::Arc;
-use std::task::Poll;
+use std::task::{Context, Poll, ready};
 use std::time::{Duration, Instant};
 
-use self::watchdog::Watchdog;
-use super::buffered_socket::BufferedSocket;
+use self::io::BufferedSocket;
 use super::connection::Connection;
 use super::error::ConnectionError;
 use super::request::Authority;
 use super::stream::Stream;
 use crate::common::mutex::{Mutex, MutexGuard};
-use crate::net::addresses::Route;
 use crate::net::cluster_id::SharedClusterId;
-use crate::net::socket::{ByteCounts, MAX_UNCHECKED_IDLE, Socket};
+use crate::net::deadline::MAX_WAIT;
+use crate::net::dns::addresses::Route;
+use crate::net::socket::{MAX_UNCHECKED_IDLE, Socket};
+use crate::net::transport::ByteCounts;
+use crate::rt::clock::Sleep;
 use crate::rt::{clock, lane};
 
 /// New calls avoid a connection that has sent its waiting calls nothing for a round trip and this long. It is below
@@ -272,4 +274,65 @@ fn unlock(mut state: Locked<'_>) {
         drop(state);
         lane::wake_together(wakers);
     }
+}
+
+/// Silence is counted in ticks, so that a stall of this process counts as one at most.
+const TICK: Duration = Duration::from_millis(2500);
+
+/// etcd closes a connection whose PINGs are less than 5 s apart (`--grpc-keepalive-min-time`).
+const TICKS_BEFORE_PING: u64 = 2;
+const TICKS_IN_ALL: u64 = 4;
+
+/// The least time for which a connection may be silent.
+pub const SILENCE_LIMIT: Duration = TICK.saturating_mul(TICKS_IN_ALL as u32);
+
+/// A PING waits behind what was written before it, so each such amount earns another tick.
+const UPLOAD_PER_TICK: u64 = 64 << 10;
+
+/// A server goes on with a costly request whose connection is gone, so a repeat would only add to its overload.
+const TICKS_FOR_COSTLY: u64 = (MAX_WAIT.as_millis() / TICK.as_millis()) as u64;
+
+pub enum Verdict {
+    Ping,
+    GiveUp,
+}
+
+#[derive(Default)]
+pub struct Watchdog {
+    timer: Option<Sleep>,
+    /// The ticks since bytes arrived. The first of them may have come at once.
+    ticks: u64,
+}
+
+impl Watchdog {
+    /// Records that bytes have arrived.
+    pub fn reset(&mut self) {
+        self.ticks = 0;
+    }
+
+    /// Call this while a response is owed, after a read has found nothing.
+    pub fn poll(&mut self, connection: &Connection, context: &mut Context<'_>) -> Poll<Verdict> {
+        loop {
+            let now = clock::now();
+            let timer = self.timer.get_or_insert_with(|| clock::sleep_until(now + TICK));
+            // A timer that has expired while nothing was owed would report a stall if it were polled.
+            if now < timer.at() {
+                ready!(Pin::new(timer).poll(context));
+            }
+            let whole_ticks = self.ticks;
+            (self.timer, self.ticks) = (None, whole_ticks + 1);
+            if whole_ticks == TICKS_BEFORE_PING {
+                return Poll::Ready(Verdict::Ping);
+            }
+            if whole_ticks > TICKS_BEFORE_PING && whole_ticks >= ticks_allowed(connection) {
+                return Poll::Ready(Verdict::GiveUp);
+            }
+        }
+    }
+}
+
+fn ticks_allowed(connection: &Connection) -> u64 {
+    let upload: u64 = connection.unanswered().map(|stream| stream.sent_bytes).sum();
+    let is_costly = connection.unanswered().any(|stream| stream.request.is_costly);
+    upload / UPLOAD_PER_TICK + if is_costly { TICKS_FOR_COSTLY } else { TICKS_IN_ALL }
 }

@@ -7,10 +7,10 @@ use bytes::Bytes;
 
 use super::{Connection, Counts};
 use crate::common::fuzz::{FuzzTarget, same_however_split};
+use crate::net::grpc::http2::frame::{HEAD_LEN, MAX_PAYLOAD, flag, kind};
+use crate::net::grpc::http2::fuzz::conversation;
 use crate::net::grpc::request::{Authority, GrpcRequest};
 use crate::net::grpc::stream::Stream;
-use crate::net::http2::frame::{HEAD_LEN, MAX_PAYLOAD, flag, kind};
-use crate::net::http2::fuzz::conversation;
 
 pub const TARGETS: &[FuzzTarget] = &[FuzzTarget { name: "grpc_connection", seeds: || vec![conversation()], check }];
 

@@ -17,12 +17,11 @@ use std::time::Instant;
 
 pub use self::sending::MAX_OUTPUT;
 use super::error::ConnectionError;
+use super::http2::frame;
+use super::http2::frame::{DEFAULT_WINDOW, FrameReader, MAX_STREAM_ID};
+use super::http2::hpack::HeaderEncoder;
 use super::request::Authority;
 use super::stream::{Ending, SHARED_WINDOW, Stream};
-use crate::net::http2::frame;
-use crate::net::http2::frame::{DEFAULT_WINDOW, MAX_STREAM_ID};
-use crate::net::http2::header_encoder::HeaderEncoder;
-use crate::net::http2::reader::FrameReader;
 
 pub const FIRST_STREAM: u32 = 1;
 

@@ -6,10 +6,9 @@ use super::Connection;
 use super::sending::BANDWIDTH_PING;
 use crate::common::error::one_line;
 use crate::net::grpc::error::ConnectionError;
+use crate::net::grpc::http2::frame::{Fields, Frame, MAX_WINDOW, Reason, Settings, WINDOW_TOO_LARGE, flag, kind};
+use crate::net::grpc::http2::{Violation, frame};
 use crate::net::grpc::stream::{EXCLUSIVE_WINDOW, SHARED_WINDOW, Stream};
-use crate::net::http2::frame::{MAX_WINDOW, Reason, flag, kind};
-use crate::net::http2::reader::{Fields, Frame, Settings, WINDOW_TOO_LARGE};
-use crate::net::http2::{Violation, frame};
 
 /// The limit for input before a response head, where only a few control frames are expected.
 const MAX_BYTES_WITHOUT_RESPONSE: usize = 1 << 20;

@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use super::*;
 use crate::net::grpc::connection::fuzz::Sent;
+use crate::net::grpc::http2::frame::{MAX_PAYLOAD, MAX_STREAM_ID};
+use crate::net::grpc::http2::fuzz::{HEAD, TRAILERS, conversation};
 use crate::net::grpc::request::GrpcRequest;
 use crate::net::grpc::status::{Code, Refusal};
-use crate::net::http2::frame::{MAX_PAYLOAD, MAX_STREAM_ID};
-use crate::net::http2::fuzz::{HEAD, TRAILERS, conversation};
 
 const LAST: u8 = flag::END_HEADERS | flag::END_STREAM;
 

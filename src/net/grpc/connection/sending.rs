@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 
 use super::Connection;
-use crate::net::http2::frame;
-use crate::net::http2::frame::{flag, kind};
+use crate::net::grpc::http2::frame;
+use crate::net::grpc::http2::frame::{flag, kind};
 
 /// The size of the output buffer.
 pub const MAX_OUTPUT: usize = 64 << 10;

@@ -1,6 +1,6 @@
 //! Random calls. Keys are few, so that they collide, and numbers come from earlier answers, so that comparisons go both ways.
 
-use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::kv::arguments::*;
 use fastrand::Rng;
 
 use super::answer::{Answer, Entry};

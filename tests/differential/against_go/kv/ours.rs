@@ -1,6 +1,6 @@
 //! Makes an operation with `etcd_kv_*`.
 
-use etcd_test_harness::capi::kv_constants::ETCD_KV_VALUE;
+use etcd_test_harness::capi::kv::arguments::ETCD_KV_VALUE;
 use etcd_test_harness::{Kv, KvDelete, KvGet, KvPut, Txn as Builder};
 
 use super::answer::Answer;

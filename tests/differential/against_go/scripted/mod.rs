@@ -3,7 +3,7 @@
 mod cases;
 mod differences;
 
-use etcd_test_harness::capi::config::ETCD_PROTOCOL_V2;
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V2;
 use etcd_test_harness::{Client, Config};
 use etcd_test_support::{Reply, ScriptedServer};
 

@@ -1,6 +1,6 @@
 //! etcd sorts with Go's `sort.Sort`, which is not stable: keys that tie can come in any order.
 
-use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::kv::arguments::*;
 
 use super::answer::{Entry, Response};
 use super::operation::{Get, Operation};

@@ -13,7 +13,7 @@ mod writers;
 
 use etcd_test_checker::watches::Seen;
 use etcd_test_harness::Config;
-use etcd_test_harness::capi::auth_roles::ETCD_READ;
+use etcd_test_harness::capi::admin::roles::ETCD_READ;
 use etcd_test_support::{Authority, EtcdServer, EtcdServerBuilder, Laboratory, TlsFiles};
 use serde_json::json;
 

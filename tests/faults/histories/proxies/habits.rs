@@ -3,7 +3,7 @@
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::capi::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V3};
+use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, KvPut};
 use etcd_test_support::ProxyKind::*;

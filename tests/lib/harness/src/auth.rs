@@ -1,12 +1,11 @@
 use std::ptr::{null, null_mut};
 
-use ::etcd_client::capi::auth::etcd_auth_revision;
-use ::etcd_client::capi::auth_ranges::*;
-use ::etcd_client::capi::auth_users::etcd_auth_user_add_without_password;
+use ::etcd_client::capi::admin::auth::{etcd_auth_revision, etcd_auth_user_add_without_password};
+use ::etcd_client::capi::admin::roles::*;
+use ::etcd_client::capi::border::context::etcd_context;
+use ::etcd_client::capi::border::error::etcd_error;
+use ::etcd_client::capi::border::strings::etcd_strings;
 use ::etcd_client::capi::client::etcd_client;
-use ::etcd_client::capi::context::etcd_context;
-use ::etcd_client::capi::error::etcd_error;
-use ::etcd_client::capi::strings::etcd_strings;
 
 use crate::calls::{
     etcd_auth_disable, etcd_auth_enable, etcd_auth_role_add, etcd_auth_role_get, etcd_auth_role_grant_kv,

@@ -4,24 +4,26 @@
 use std::ffi::c_char;
 use std::sync::OnceLock;
 
-use ::etcd_client::capi::auth_roles::*;
-use ::etcd_client::capi::auth_users::*;
+use ::etcd_client::capi::admin::auth::*;
+use ::etcd_client::capi::admin::members::*;
+use ::etcd_client::capi::admin::roles::*;
+use ::etcd_client::capi::admin::{auth, members, roles};
+use ::etcd_client::capi::border::context::etcd_context;
+use ::etcd_client::capi::border::error::etcd_error;
+use ::etcd_client::capi::border::future::*;
+use ::etcd_client::capi::border::strings::etcd_strings;
 use ::etcd_client::capi::client::etcd_client;
-use ::etcd_client::capi::context::etcd_context;
-use ::etcd_client::capi::error::etcd_error;
-use ::etcd_client::capi::future::*;
+use ::etcd_client::capi::client::monitoring;
+use ::etcd_client::capi::client::monitoring::*;
+use ::etcd_client::capi::keys::options::*;
+use ::etcd_client::capi::keys::response::etcd_response;
 use ::etcd_client::capi::keys::*;
 use ::etcd_client::capi::kv::etcd_future_take_kv_response;
-use ::etcd_client::capi::kv_get_options::*;
-use ::etcd_client::capi::kv_response::etcd_kv_response;
-use ::etcd_client::capi::kv_txn::etcd_kv_txn;
-use ::etcd_client::capi::kv_write_options::*;
-use ::etcd_client::capi::members::*;
-use ::etcd_client::capi::monitoring::*;
-use ::etcd_client::capi::options::*;
-use ::etcd_client::capi::response::etcd_response;
-use ::etcd_client::capi::strings::etcd_strings;
-use ::etcd_client::capi::{auth, auth_roles, auth_users, keys, kv, members, monitoring, sync};
+use ::etcd_client::capi::kv::get_options::*;
+use ::etcd_client::capi::kv::response::etcd_kv_response;
+use ::etcd_client::capi::kv::txn::etcd_kv_txn;
+use ::etcd_client::capi::kv::write_options::*;
+use ::etcd_client::capi::{client, keys, kv};
 
 pub(crate) fn is_asynchronous() -> bool {
     static ASYNCHRONOUS: OnceLock<bool> = OnceLock::new();
@@ -113,29 +115,29 @@ either! {
     auth::etcd_auth_enable or etcd_auth_enable_async () -> etcd_future_take();
     auth::etcd_auth_disable or etcd_auth_disable_async () -> etcd_future_take();
     auth::etcd_auth_status or etcd_auth_status_async () -> etcd_future_take_bool(enabled: *mut bool);
-    auth_users::etcd_auth_user_add or etcd_auth_user_add_async
+    auth::etcd_auth_user_add or etcd_auth_user_add_async
         (user: Text, password: Text) -> etcd_future_take();
-    auth_users::etcd_auth_user_change_password or etcd_auth_user_change_password_async
+    auth::etcd_auth_user_change_password or etcd_auth_user_change_password_async
         (user: Text, password: Text) -> etcd_future_take();
-    auth_users::etcd_auth_user_remove or etcd_auth_user_remove_async (user: Text) -> etcd_future_take();
-    auth_users::etcd_auth_user_get or etcd_auth_user_get_async
+    auth::etcd_auth_user_remove or etcd_auth_user_remove_async (user: Text) -> etcd_future_take();
+    auth::etcd_auth_user_get or etcd_auth_user_get_async
         (user: Text) -> etcd_future_take_strings(list: *mut *mut etcd_strings);
-    auth_users::etcd_auth_user_list or etcd_auth_user_list_async
+    auth::etcd_auth_user_list or etcd_auth_user_list_async
         () -> etcd_future_take_strings(list: *mut *mut etcd_strings);
-    auth_users::etcd_auth_user_grant or etcd_auth_user_grant_async
+    auth::etcd_auth_user_grant or etcd_auth_user_grant_async
         (user: Text, roles: Strings) -> etcd_future_take();
-    auth_users::etcd_auth_user_revoke or etcd_auth_user_revoke_async
+    auth::etcd_auth_user_revoke or etcd_auth_user_revoke_async
         (user: Text, roles: Strings) -> etcd_future_take();
-    auth_roles::etcd_auth_role_add or etcd_auth_role_add_async (role: Text) -> etcd_future_take();
-    auth_roles::etcd_auth_role_remove or etcd_auth_role_remove_async
+    roles::etcd_auth_role_add or etcd_auth_role_add_async (role: Text) -> etcd_future_take();
+    roles::etcd_auth_role_remove or etcd_auth_role_remove_async
         (role: Text) -> etcd_future_take();
-    auth_roles::etcd_auth_role_get or etcd_auth_role_get_async
+    roles::etcd_auth_role_get or etcd_auth_role_get_async
         (role: Text) -> etcd_future_take_prefixes(read: *mut *mut etcd_strings, write: *mut *mut etcd_strings);
-    auth_roles::etcd_auth_role_list or etcd_auth_role_list_async
+    roles::etcd_auth_role_list or etcd_auth_role_list_async
         () -> etcd_future_take_strings(list: *mut *mut etcd_strings);
-    auth_roles::etcd_auth_role_grant_kv or etcd_auth_role_grant_kv_async
+    roles::etcd_auth_role_grant_kv or etcd_auth_role_grant_kv_async
         (role: Text, prefixes: Strings, permission: etcd_permission) -> etcd_future_take();
-    auth_roles::etcd_auth_role_revoke_kv or etcd_auth_role_revoke_kv_async
+    roles::etcd_auth_role_revoke_kv or etcd_auth_role_revoke_kv_async
         (role: Text, prefixes: Strings, permission: etcd_permission) -> etcd_future_take();
 
     monitoring::etcd_client_version or etcd_client_version_async
@@ -144,5 +146,5 @@ either! {
         (endpoint: Text) -> etcd_future_take_bool(healthy: *mut bool);
     monitoring::etcd_client_stats or etcd_client_stats_async
         (kind: Text) -> etcd_future_take_string(json: *mut *mut c_char, len: *mut usize);
-    sync::etcd_client_sync or etcd_client_sync_async () -> etcd_future_take();
+    client::etcd_client_sync or etcd_client_sync_async () -> etcd_future_take();
 }

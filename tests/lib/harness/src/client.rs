@@ -1,15 +1,14 @@
 use std::ptr::{null, null_mut};
 
+use ::etcd_client::capi::border::context::*;
+use ::etcd_client::capi::border::error::etcd_error;
+use ::etcd_client::capi::border::strings::*;
+use ::etcd_client::capi::client::config::*;
+use ::etcd_client::capi::client::monitoring::*;
+use ::etcd_client::capi::client::tls::*;
 use ::etcd_client::capi::client::*;
-use ::etcd_client::capi::config::*;
-use ::etcd_client::capi::config_consistency::*;
-use ::etcd_client::capi::config_tls::*;
-use ::etcd_client::capi::context::*;
-use ::etcd_client::capi::error::etcd_error;
-use ::etcd_client::capi::monitoring::*;
-use ::etcd_client::capi::options::*;
-use ::etcd_client::capi::response::etcd_response;
-use ::etcd_client::capi::strings::*;
+use ::etcd_client::capi::keys::options::*;
+use ::etcd_client::capi::keys::response::etcd_response;
 use etcd_test_support::transport;
 
 use crate::calls::{

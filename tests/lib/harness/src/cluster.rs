@@ -1,8 +1,8 @@
 use std::ptr::{null, null_mut};
 
-use ::etcd_client::capi::discovery::*;
-use ::etcd_client::capi::strings::*;
-use ::etcd_client::capi::sync::*;
+use ::etcd_client::capi::border::strings::*;
+use ::etcd_client::capi::client::discovery::*;
+use ::etcd_client::capi::client::*;
 
 use crate::calls::{etcd_client_health, etcd_client_stats, etcd_client_sync};
 use crate::client::{outcome, raw};

@@ -1,4 +1,4 @@
-use ::etcd_client::capi::error::*;
+use ::etcd_client::capi::border::error::*;
 
 use crate::{KeyValue, text};
 

@@ -3,15 +3,15 @@ use std::ptr::{null, null_mut};
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use ::etcd_client::capi::context::etcd_context_on_end;
-use ::etcd_client::capi::error::etcd_error;
-use ::etcd_client::capi::future::*;
+use ::etcd_client::capi::border::context::etcd_context_on_end;
+use ::etcd_client::capi::border::error::etcd_error;
+use ::etcd_client::capi::border::future::*;
+use ::etcd_client::capi::border::queue::*;
+use ::etcd_client::capi::keys::response::{etcd_response, etcd_response_clone};
+use ::etcd_client::capi::keys::watcher::etcd_watcher_start;
 use ::etcd_client::capi::keys::*;
-use ::etcd_client::capi::kv_events::etcd_kv_events;
-use ::etcd_client::capi::kv_watcher::etcd_kv_watcher_start;
-use ::etcd_client::capi::queue::*;
-use ::etcd_client::capi::response::{etcd_response, etcd_response_clone};
-use ::etcd_client::capi::watcher_push::etcd_watcher_start;
+use ::etcd_client::capi::kv::events::etcd_kv_events;
+use ::etcd_client::capi::kv::watcher::etcd_kv_watcher_start;
 
 use crate::client::{Client, Context, outcome, raw};
 use crate::{Failure, KvEvents, KvWatcher, Response, Watcher, c};

@@ -1,7 +1,7 @@
 use std::ptr::null_mut;
 
-use ::etcd_client::capi::future::etcd_future_take;
-use ::etcd_client::capi::keys_keep_alive::*;
+use ::etcd_client::capi::border::future::etcd_future_take;
+use ::etcd_client::capi::keys::*;
 
 use crate::client::raw;
 use crate::{Client, Context, Failure, Future, c};

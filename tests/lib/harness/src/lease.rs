@@ -1,9 +1,8 @@
 use std::ptr::null_mut;
 
-use ::etcd_client::capi::error::etcd_error;
-use ::etcd_client::capi::future::etcd_future_take;
-use ::etcd_client::capi::lease::*;
-use ::etcd_client::capi::lease_info::*;
+use ::etcd_client::capi::border::error::etcd_error;
+use ::etcd_client::capi::border::future::etcd_future_take;
+use ::etcd_client::capi::kv::lease::*;
 
 use crate::calls::is_asynchronous;
 use crate::client::{outcome, raw};

@@ -2,11 +2,8 @@
 
 use std::ptr::null_mut;
 
-use ::etcd_client::capi::error::etcd_error;
-use ::etcd_client::capi::lock::*;
-use ::etcd_client::capi::lock_acquire::*;
-use ::etcd_client::capi::lock_fence::*;
-use ::etcd_client::capi::lock_holder::*;
+use ::etcd_client::capi::border::error::etcd_error;
+use ::etcd_client::capi::recipes::lock::*;
 
 use crate::calls::is_asynchronous;
 use crate::client::{outcome, raw};

@@ -4,12 +4,11 @@ use std::ffi::{c_char, c_void};
 use std::path::Path;
 use std::ptr::{null, null_mut};
 
-use ::etcd_client::capi::alarms::*;
+use ::etcd_client::capi::admin::maintenance::*;
+use ::etcd_client::capi::admin::member_status::*;
+use ::etcd_client::capi::border::context::etcd_context;
+use ::etcd_client::capi::border::error::etcd_error;
 use ::etcd_client::capi::client::etcd_client;
-use ::etcd_client::capi::context::etcd_context;
-use ::etcd_client::capi::error::etcd_error;
-use ::etcd_client::capi::maintenance::*;
-use ::etcd_client::capi::member_status::*;
 
 use crate::client::{outcome, raw};
 use crate::strings::read;

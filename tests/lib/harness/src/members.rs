@@ -1,7 +1,7 @@
 use std::ptr::null_mut;
 
-use ::etcd_client::capi::members::*;
-use ::etcd_client::capi::strings::{etcd_strings_free, etcd_strings_len};
+use ::etcd_client::capi::admin::members::*;
+use ::etcd_client::capi::border::strings::{etcd_strings_free, etcd_strings_len};
 
 use crate::calls::{
     etcd_members_add, etcd_members_leader, etcd_members_list, etcd_members_remove, etcd_members_update,
@@ -102,7 +102,7 @@ impl Client {
             assert_eq!(etcd_members_list(self.raw(), std::ptr::null(), &mut members, null_mut()), 0);
             let urls = etcd_member_peer_urls(etcd_members_get(members, 0));
             let before = etcd_strings_len(urls);
-            let added = ::etcd_client::capi::strings::etcd_strings_add(urls.cast_mut(), c"x".as_ptr());
+            let added = ::etcd_client::capi::border::strings::etcd_strings_add(urls.cast_mut(), c"x".as_ptr());
             etcd_strings_free(urls.cast_mut());
             etcd_members_free(etcd_members_get(members, 0).cast_mut().cast());
             let survives = added == ::etcd_client::capi::status::ETCD_ERR_INVALID_ARGUMENT

@@ -4,9 +4,9 @@ use std::ffi::c_void;
 use std::ptr::{null, null_mut};
 use std::sync::mpsc::{Receiver, Sender, channel};
 
-use ::etcd_client::capi::error::etcd_error;
-use ::etcd_client::capi::metrics::*;
-use ::etcd_client::capi::strings::etcd_string_free;
+use ::etcd_client::capi::border::error::etcd_error;
+use ::etcd_client::capi::border::strings::etcd_string_free;
+use ::etcd_client::capi::client::monitoring::*;
 
 use crate::client::{outcome, raw};
 use crate::{Client, Context, Failure, Queue, c, text};

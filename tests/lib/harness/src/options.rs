@@ -1,4 +1,4 @@
-use ::etcd_client::capi::options::*;
+use ::etcd_client::capi::keys::options::*;
 
 /// Options of a get.
 #[derive(Debug, Clone, Copy, Default)]

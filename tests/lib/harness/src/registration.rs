@@ -1,6 +1,6 @@
 use std::ptr::dangling_mut;
 
-use ::etcd_client::capi::registration::*;
+use ::etcd_client::capi::recipes::registration::*;
 
 use crate::client::raw;
 use crate::kv::bytes;

@@ -1,4 +1,4 @@
-use ::etcd_client::capi::response::*;
+use ::etcd_client::capi::keys::response::*;
 
 use crate::text;
 

@@ -1,7 +1,7 @@
 use std::ptr::dangling_mut;
 
-use ::etcd_client::capi::error::etcd_error;
-use ::etcd_client::capi::session::*;
+use ::etcd_client::capi::border::error::etcd_error;
+use ::etcd_client::capi::recipes::session::*;
 
 use crate::calls::is_asynchronous;
 use crate::client::raw;

@@ -1,4 +1,4 @@
-use ::etcd_client::capi::strings::*;
+use ::etcd_client::capi::border::strings::*;
 
 use crate::{c, text};
 

@@ -1,6 +1,6 @@
 use std::ptr::null_mut;
 
-use ::etcd_client::capi::watcher::*;
+use ::etcd_client::capi::keys::watcher::*;
 
 use crate::client::{Client, Context, outcome, raw};
 use crate::{Failure, Response, c};

@@ -1,7 +1,7 @@
 //! Random calls of the keys API on one key, and their results as the checker's answers.
 
 use etcd_test_checker::{Answer, Call, Held, Seeded};
-use etcd_test_harness::capi::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
+use etcd_test_harness::capi::keys::options::{ETCD_PREV_EXIST, ETCD_PREV_NO_EXIST};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Context, Delete, Failure, Get, Response, Set};
 

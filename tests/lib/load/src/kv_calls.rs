@@ -6,7 +6,7 @@
 use std::ops::Range;
 
 use etcd_test_checker::transactions::{Compare, Entry, Outcome, Reply, Request};
-use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Failure, Future, KeyValue, Kv, KvDelete, KvGet, KvPut, KvResponse, KvResult, Txn};
 

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 const OPENING: &str = "// Made by `make messages` of etcd.proto. Change that file, and not this one.\n\n";
 
 pub fn folder() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../src/v3")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../src/v3/wire")
 }
 
 /// What `messages.rs` has to be.

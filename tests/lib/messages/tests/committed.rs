@@ -10,5 +10,8 @@ fn the_messages_are_made_of_the_proto_file() {
         fs::write(&path, &generated).expect("written");
     }
     let committed = fs::read_to_string(&path).expect("messages.rs");
-    assert!(committed == generated, "src/v3/messages.rs is not that of etcd.proto; `make messages` writes it anew");
+    assert!(
+        committed == generated,
+        "src/v3/wire/messages.rs is not that of etcd.proto; `make messages` writes it anew"
+    );
 }

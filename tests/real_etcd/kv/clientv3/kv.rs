@@ -1,6 +1,6 @@
 //! Gets, puts, deletes and compaction on a healthy server.
 
-use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Context, KeyValue, KvDelete, KvGet, KvPut};

@@ -1,6 +1,6 @@
 //! Go's package `mirror` lists a prefix and then watches it. Here a watcher with a state does that.
 
-use etcd_test_harness::capi::auth_roles::ETCD_READ;
+use etcd_test_harness::capi::admin::roles::ETCD_READ;
 use etcd_test_harness::{Client, KvWatch, Txn};
 use etcd_test_support::oracle::V3Store;
 

@@ -3,7 +3,7 @@
 //! Differs from Go: there is no wrapper that remembers the highest revision. Reads are linearizable by default, and a
 //! serializable one shows its age in its revision.
 
-use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Kv, KvGet, Txn};

@@ -4,7 +4,7 @@
 
 use std::thread;
 
-use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Context, Kv, KvGet, KvResult, Txn};
 use etcd_test_support::relay::Fault;

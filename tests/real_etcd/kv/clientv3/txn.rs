@@ -1,7 +1,7 @@
 //! Transactions on a healthy server.
 
 use etcd_test_harness::Txn;
-use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::capi::refusal_codes::*;
 
 use crate::kv::store::{Store, invalid, puts, refused};

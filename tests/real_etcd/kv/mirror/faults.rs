@@ -3,7 +3,7 @@
 use std::thread;
 use std::time::Instant;
 
-use etcd_test_harness::capi::auth_roles::ETCD_READ;
+use etcd_test_harness::capi::admin::roles::ETCD_READ;
 use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Config, Context, Mirror};

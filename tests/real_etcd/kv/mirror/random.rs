@@ -1,6 +1,6 @@
 //! After random writes, random gets return the same from a mirror as from etcd.
 
-use etcd_test_harness::capi::kv_constants::*;
+use etcd_test_harness::capi::kv::arguments::*;
 use etcd_test_harness::{KeyValue, Kv, KvDelete, KvGet, KvPut, KvResponse, Mirror};
 use fastrand::Rng;
 

@@ -5,7 +5,7 @@ use std::sync::atomic::AtomicPtr;
 use std::thread;
 
 use etcd_test_harness::Context;
-use etcd_test_harness::capi::mirror::{etcd_mirror_changed, etcd_mirror_wait};
+use etcd_test_harness::capi::recipes::mirror::{etcd_mirror_changed, etcd_mirror_wait};
 use etcd_test_harness::capi::status::*;
 
 use super::{blocked, keys, loaded, patient, reach};

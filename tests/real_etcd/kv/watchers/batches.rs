@@ -1,6 +1,6 @@
 //! What the options put into a batch.
 
-use etcd_test_harness::capi::config::ETCD_PROTOCOL_V2;
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V2;
 use etcd_test_harness::{Config, KeyValue, KvWatch, Txn};
 use etcd_test_support::GrpcProxy;
 

@@ -2,7 +2,7 @@
 
 use std::{env, fs, process, thread};
 
-use etcd_test_harness::capi::auth_roles::ETCD_READ;
+use etcd_test_harness::capi::admin::roles::ETCD_READ;
 use etcd_test_harness::{Context, Failure, KvPut};
 
 use super::program::{LONG_DEADLINE_MS, Limit, Program};

@@ -1,6 +1,6 @@
 //! A member that keeps a read waiting: when another one is asked as well, and whose answer counts.
 
-use etcd_test_harness::capi::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V3};
+use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V3};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Context, Get};
 use etcd_test_simulation::etcd::Treatment::*;

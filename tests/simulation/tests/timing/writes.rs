@@ -1,6 +1,6 @@
 //! A write that must not be sent twice is never hedged. Its member is checked halfway through its share instead.
 
-use etcd_test_harness::capi::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2};
+use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Context, KvPut};
 use etcd_test_simulation::etcd::Treatment::*;

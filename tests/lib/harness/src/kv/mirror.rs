@@ -1,6 +1,6 @@
 use std::ptr::{dangling_mut, null_mut};
 
-use ::etcd_client::capi::mirror::*;
+use ::etcd_client::capi::recipes::mirror::*;
 
 use super::{Kv, KvGet, KvResult, bytes, kv_result};
 use crate::client::{outcome, raw};

@@ -17,13 +17,13 @@ pub use watcher::{KvEvent, KvEvents, KvWatch, KvWatcher};
 use std::ffi::c_char;
 use std::ptr::null_mut;
 
+use ::etcd_client::capi::border::context::etcd_context;
+use ::etcd_client::capi::border::error::etcd_error;
+use ::etcd_client::capi::client::config::etcd_config_set_namespace;
 use ::etcd_client::capi::client::etcd_client;
-use ::etcd_client::capi::config::etcd_config_set_namespace;
-use ::etcd_client::capi::context::etcd_context;
-use ::etcd_client::capi::error::etcd_error;
+use ::etcd_client::capi::kv::response::etcd_kv_response;
 use ::etcd_client::capi::kv::*;
-use ::etcd_client::capi::kv_response::etcd_kv_response;
-use ::etcd_client::capi::lock_fence::*;
+use ::etcd_client::capi::recipes::lock::*;
 
 use crate::calls::{etcd_kv_commit, etcd_kv_delete, etcd_kv_get, etcd_kv_put};
 use crate::client::{outcome, raw};

@@ -1,7 +1,7 @@
 //! A field with its default value calls no setter. No setter's status is checked: the call reports one that failed.
 
-use ::etcd_client::capi::kv_get_options::*;
-use ::etcd_client::capi::kv_write_options::*;
+use ::etcd_client::capi::kv::get_options::*;
+use ::etcd_client::capi::kv::write_options::*;
 
 /// Options of a get.
 #[derive(Debug, Clone, Copy, Default)]

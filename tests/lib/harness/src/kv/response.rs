@@ -1,7 +1,7 @@
 use std::ffi::c_char;
 
-use ::etcd_client::capi::kv_entry::*;
-use ::etcd_client::capi::kv_response::*;
+use ::etcd_client::capi::border::key_value::*;
+use ::etcd_client::capi::kv::response::*;
 
 /// A response, copied out of its object, which is freed.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

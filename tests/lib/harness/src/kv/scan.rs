@@ -1,9 +1,9 @@
 use std::ptr::{dangling_mut, null_mut};
 
-use ::etcd_client::capi::error::etcd_error;
+use ::etcd_client::capi::border::error::etcd_error;
 use ::etcd_client::capi::kv::etcd_future_take_kv_response;
-use ::etcd_client::capi::kv_response::etcd_kv_response;
-use ::etcd_client::capi::kv_scan::*;
+use ::etcd_client::capi::kv::response::etcd_kv_response;
+use ::etcd_client::capi::kv::scan::*;
 
 use super::{Kv, KvGet, KvResponse, bytes};
 use crate::calls::is_asynchronous;

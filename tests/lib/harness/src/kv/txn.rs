@@ -1,6 +1,6 @@
 use std::ptr::null;
 
-use ::etcd_client::capi::kv_txn::*;
+use ::etcd_client::capi::kv::txn::*;
 
 use super::{ETCD_PREFIX, KvDelete, KvGet, KvPut, bytes};
 

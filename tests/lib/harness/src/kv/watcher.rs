@@ -1,10 +1,9 @@
 use std::ptr::{dangling_mut, null_mut};
 
-use ::etcd_client::capi::error::etcd_error;
-use ::etcd_client::capi::kv_constants::ETCD_EVENT_DELETE;
-use ::etcd_client::capi::kv_events::*;
-use ::etcd_client::capi::kv_watcher::*;
-use ::etcd_client::capi::kv_watcher_options::*;
+use ::etcd_client::capi::border::error::etcd_error;
+use ::etcd_client::capi::kv::arguments::ETCD_EVENT_DELETE;
+use ::etcd_client::capi::kv::events::*;
+use ::etcd_client::capi::kv::watcher::*;
 use ::etcd_client::capi::status::ETCD_ERR_CLUSTER;
 
 use super::{KeyValue, Kv, bytes};

@@ -1,0 +1,270 @@
+//! Maintenance of a cluster: status, hash, defragmentation, leadership, snapshots and alarms.
+
+use std::ffi::{CString, c_char, c_void};
+use std::ptr;
+
+use super::member_status;
+use super::member_status::{etcd_member_status, id_text};
+use crate::capi::border::context::etcd_context;
+use crate::capi::border::error::etcd_error;
+use crate::capi::border::{call, guard};
+use crate::capi::client::etcd_client;
+use crate::capi::kv::arguments::{ETCD_ALARM_CORRUPT, ETCD_ALARM_NONE, ETCD_ALARM_NOSPACE, etcd_alarm_type};
+use crate::capi::status::etcd_status;
+use crate::client::call::Call;
+use crate::client::dispatcher::Dispatcher;
+use crate::common::error::{Error, Result};
+use crate::common::memory;
+use crate::common::memory::SmallAllocations;
+use crate::ffi::handle::Handle;
+use crate::ffi::{handle, out, strings};
+use crate::rt::callback;
+use crate::types::maintenance::Alarm;
+
+/// Called after each chunk of a snapshot, on the thread that saves it. `received` and `remaining` are bytes, and add up
+/// to the size of the file. To stop, cancel the context. Blocking calls return ETCD_ERR_WOULD_DEADLOCK. The callback must
+/// not throw or longjmp. If it forks, the child must exec or _exit instead of returning.
+pub type etcd_snapshot_fn = Option<unsafe extern "C" fn(user_data: *mut c_void, received: u64, remaining: u64)>;
+
+/// Gets what one member reports about itself. This needs no quorum. If `status` is not NULL, the caller frees it with
+/// etcd_member_status_free. Like all maintenance calls, it speaks v3, blocks, and may be called from any thread.
+///
+/// `endpoint` is the member's URL, or NULL for the first endpoint that responds. A URL that is not among the client's
+/// endpoints receives the client's credentials only if the server there demands a user, and not in plain text if all
+/// the client's endpoints are encrypted.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, or endpoint is not one URL.
+/// ETCD_ERR_API: etcd refused the request, as with ETCD_API_PERMISSION_DENIED.
+/// ETCD_ERR_CONNECT, ETCD_ERR_DNS, ETCD_ERR_TLS, ETCD_ERR_IO, ETCD_ERR_TIMEOUT, ETCD_ERR_HTTP_STATUS,
+/// ETCD_ERR_NO_LEADER: the given endpoint failed.
+/// ETCD_ERR_CLUSTER: no endpoint was given, and none responded.
+/// ETCD_ERR_API_NOT_SERVED, ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_TOO_LARGE, ETCD_ERR_CANCELED,
+/// ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC,
+/// ETCD_ERR_NO_MEMORY, ETCD_ERR_INTERNAL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_maintenance_status(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    endpoint: *const c_char,
+    status: *mut *mut etcd_member_status,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(status, ptr::null_mut());
+    let prepare = |_| {
+        let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
+        Ok(Call::read(|dispatcher| dispatcher.member_status(endpoint)))
+    };
+    call::run(client, context, error, prepare, |reported, _| out::put_with(status, || member_status::give(reported)))
+}
+
+/// Rewrites one member's database, which returns the space that compaction has freed to the file system. The member
+/// serves nothing meanwhile, so defragment one at a time. A NULL context means no deadline, and the header timeout
+/// does not apply. The call fails when the server has not answered a ping within 5 s; a proxy for HTTP/2 answers in its
+/// place. etcd carries on if the call ends. Requires the role root while authentication is enabled. A call with a token
+/// and no deadline first sends a read, and fails if that has no answer within 30 s: the member may be cut off.
+///
+/// Statuses and `endpoint` as for etcd_maintenance_status.
+/// ETCD_ERR_INVALID_ARGUMENT: also if endpoint is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_maintenance_defragment(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    endpoint: *const c_char,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    let prepare = |_| {
+        let endpoint = strings::owned_text("endpoint", endpoint)?;
+        Ok(Call::write(|dispatcher| dispatcher.defragment(endpoint)))
+    };
+    call::run(client, context, error, prepare, call::no_value)
+}
+
+/// Hashes one member's keys and their history up to `revision`; 0 means the newest. `hash_revision` receives the
+/// revision that was hashed, and `compact_revision` that of the last compaction, or -1 if there was none. Members that
+/// agree on both revisions but not on `hash` have different data. Each output may be NULL, and is 0 after a failure.
+/// Requires the role root while authentication is enabled.
+///
+/// Statuses and `endpoint` as for etcd_maintenance_status.
+/// ETCD_ERR_INVALID_ARGUMENT: also if revision is negative.
+/// ETCD_ERR_API: also ETCD_API_COMPACTED and ETCD_API_FUTURE_REVISION.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_maintenance_hash_kv(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    endpoint: *const c_char,
+    revision: i64,
+    hash: *mut u32,
+    hash_revision: *mut i64,
+    compact_revision: *mut i64,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(hash, 0);
+    out::put(hash_revision, 0);
+    out::put(compact_revision, 0);
+    let prepare = |_| {
+        let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
+        Ok(Call::read(move |dispatcher| dispatcher.hash_kv(endpoint, revision)))
+    };
+    call::run(client, context, error, prepare, |hashed, _| {
+        out::put(hash, hashed.hash);
+        out::put(hash_revision, hashed.revision);
+        out::put(compact_revision, hashed.compact_revision);
+        Ok(())
+    })
+}
+
+/// Makes a member the leader, and returns when it leads. Only the current leader can do that: the call looks for it
+/// among the client's endpoints, then at the URLs that the members advertise. Naming the current leader succeeds.
+///
+/// Statuses as for etcd_maintenance_status.
+/// ETCD_ERR_INVALID_ARGUMENT: client or member_id is NULL, or the id is not hexadecimal.
+/// ETCD_ERR_API: ETCD_API_BAD_LEADER_TRANSFEREE for a learner or an unknown id; ETCD_API_NOT_LEADER during an election.
+/// ETCD_ERR_CLUSTER: the leader was not reached.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_maintenance_move_leader(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    member_id: *const c_char,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    let prepare = |_| {
+        let member_id = strings::owned_text("member_id", member_id)?;
+        Ok(Call::write(|dispatcher| dispatcher.move_leader(member_id)))
+    };
+    call::run(client, context, error, prepare, call::no_value)
+}
+
+/// Saves one member's database in the file `path`, for `etcdutl snapshot restore`. The namespace does not apply. Memory
+/// use does not grow with the database. A NULL context means no deadline, and the header timeout does not apply. The call
+/// fails when the server has not answered a ping within 5 s, or has sent no data for 2 minutes. `progress` may be NULL.
+/// Requires the role root while authentication is enabled. The token is checked as by etcd_maintenance_defragment.
+///
+/// The snapshot is written beside `path` with mode 0600, checked against etcd's digest, flushed to the disk, and then
+/// renamed to `path`. After a failure `path` is as it was. Only a process that dies meanwhile leaves the temporary
+/// file, etcd-snapshot-NUMBER.part.
+///
+/// Statuses and `endpoint` as for etcd_maintenance_status.
+/// ETCD_ERR_INVALID_ARGUMENT: also if endpoint or path is NULL, path is a directory or device, or no file can be created
+/// beside it.
+/// ETCD_ERR_IO: also if the file cannot be written, as on a full disk.
+/// ETCD_ERR_INVALID_RESPONSE: the digest is missing or wrong.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_maintenance_snapshot(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    endpoint: *const c_char,
+    path: *const c_char,
+    progress: etcd_snapshot_fn,
+    user_data: *mut c_void,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    let on_progress = |received, remaining| {
+        if let Some(progress) = progress {
+            // SAFETY: the application passed the function with this user data, and its call has not returned.
+            callback::inside(|| unsafe { progress(user_data, received, remaining) });
+        }
+    };
+    call::with(client, context, error, |owner, context| {
+        let (endpoint, path) = (strings::owned_text("endpoint", endpoint)?, strings::text("path", path)?);
+        owner.client.snapshot(context, endpoint, path, &on_progress)
+    })
+}
+
+/// A list of raised alarms. Immutable: any number of threads may read it.
+pub struct etcd_alarms {
+    _opaque: [u8; 0],
+}
+
+pub struct AlarmText {
+    member_id: CString,
+    kind: etcd_alarm_type,
+}
+
+impl Handle for etcd_alarms {
+    type Value = Vec<AlarmText>;
+    type Storage = handle::Boxed;
+    const TAG: u64 = 0x6561_6c61_726d_7331;
+}
+
+fn give(alarms: &[Alarm]) -> Result<*mut etcd_alarms> {
+    let (what, mut allocations) = ("a list of alarms", SmallAllocations::default());
+    let mut texts = memory::vec_with_capacity(alarms.len(), what)?;
+    for alarm in alarms {
+        let member_id = id_text(alarm.member_id);
+        allocations.add(member_id.count_bytes(), what)?;
+        texts.push(AlarmText { member_id, kind: alarm.kind });
+    }
+    Ok(handle::give(texts))
+}
+
+/// Lists the raised alarms of all members. This needs a quorum. If `alarms` is not NULL, the caller frees the list with
+/// etcd_alarms_free.
+///
+/// Statuses as for etcd_maintenance_status.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_maintenance_alarms(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    alarms: *mut *mut etcd_alarms,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(alarms, ptr::null_mut());
+    call::run(
+        client,
+        context,
+        error,
+        |_| Ok(Call::read(Dispatcher::alarms)),
+        |raised, _| out::put_with(alarms, || give(&raised)),
+    )
+}
+
+/// Disarms alarms. A NULL member_id means every member, and ETCD_ALARM_NONE every type. It is no error if none matches.
+/// etcd raises an alarm again while its cause remains. Alarms are disarmed one by one: a failure after the first has
+/// the outcome ETCD_MAYBE_APPLIED.
+///
+/// Statuses as for etcd_maintenance_status.
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, member_id is not hexadecimal, or alarm is unknown.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_maintenance_disarm(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    member_id: *const c_char,
+    alarm: etcd_alarm_type,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    let prepare = |_| {
+        let member_id = strings::optional_text("member_id", member_id)?.map(str::to_owned);
+        let kind = match alarm {
+            ETCD_ALARM_NONE => None,
+            ETCD_ALARM_NOSPACE | ETCD_ALARM_CORRUPT => Some(alarm),
+            _ => return Err(Error::invalid_argument("alarm", format_args!("{alarm} is not one of the constants"))),
+        };
+        Ok(Call::write(move |dispatcher| dispatcher.disarm(member_id, kind)))
+    };
+    call::run(client, context, error, prepare, call::no_value)
+}
+
+/// Returns the number of alarms, or 0 if alarms is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_alarms_len(alarms: *const etcd_alarms) -> usize {
+    handle::borrow(alarms).map_or(0, Vec::len)
+}
+
+/// Returns the hexadecimal id of the member that raised an alarm, or NULL if index is out of range or alarms is NULL.
+/// The string is borrowed.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_alarms_member_id(alarms: *const etcd_alarms, index: usize) -> *const c_char {
+    handle::borrow(alarms).and_then(|list| list.get(index)).map_or(ptr::null(), |alarm| alarm.member_id.as_ptr())
+}
+
+/// Returns the type of an alarm, or ETCD_ALARM_NONE if index is out of range or alarms is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_alarms_type(alarms: *const etcd_alarms, index: usize) -> etcd_alarm_type {
+    handle::borrow(alarms).and_then(|list| list.get(index)).map_or(ETCD_ALARM_NONE, |alarm| alarm.kind)
+}
+
+/// Frees a list of alarms. NULL is ignored. May be called from any thread.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_alarms_free(alarms: *mut etcd_alarms) {
+    guard::free(alarms)
+}

@@ -1,0 +1,12 @@
+//! The administration of a cluster: members, users, roles and maintenance.
+//!
+//! Main types: `MemberText` (a member, as C reads it) and `RangeList` (the permissions of a role on ranges).
+//!
+//! Start reading at `auth.rs`, whose calls are the simplest: each is built once, for its blocking and its `_async`
+//! function.
+
+pub mod auth;
+pub mod maintenance;
+pub mod member_status;
+pub mod members;
+pub mod roles;

@@ -1,0 +1,105 @@
+//! Takes a call across the border: looks up its handle and context, catches panics, and then blocks or makes a future.
+
+use std::ptr;
+use std::sync::Arc;
+
+use super::client_handle::{ClientHandle, Finished};
+use super::context::etcd_context;
+use super::error::etcd_error;
+use super::future::{FutureHandle, etcd_future};
+use super::guard;
+use crate::capi::status::etcd_status;
+use crate::client::call::{Call, PendingCall};
+use crate::common::error::{Error, Outcome, Result};
+use crate::common::status::Status;
+use crate::ffi::handle::{Counted, Handle};
+use crate::rt::context::Context;
+use crate::types::value::{Kind, Output};
+
+/// A handle on which the application makes calls: a client, or an object that belongs to one.
+pub trait Subject: Handle {
+    /// The name of such an argument in the header.
+    const ARGUMENT: &str;
+
+    type Object;
+
+    /// Returns new references, so that another thread may free the handle during the call.
+    fn share(value: &Self::Value) -> (Arc<ClientHandle>, Self::Object);
+}
+
+/// Runs a function that is no `Call`, unless the client was inherited through fork or poisoned by a panic.
+pub unsafe fn with<H: Subject>(
+    subject: *mut H,
+    context: *const etcd_context,
+    error: *mut *mut etcd_error,
+    body: impl FnOnce(H::Object, Option<&Context>) -> Result<()>,
+) -> etcd_status {
+    guard::fallible(error, || {
+        let (owner, object, context) = arguments(subject, context)?;
+        owner.call(|_| body(object, context.as_ref()))
+    })
+}
+
+/// Runs a blocking call. `prepare` copies the C arguments, and `put` hands the result to C.
+pub unsafe fn run<H: Subject, T: Send + 'static>(
+    subject: *mut H,
+    context: *const etcd_context,
+    error: *mut *mut etcd_error,
+    prepare: impl FnOnce(H::Object) -> Result<Call<T>>,
+    put: impl FnOnce(T, Finished<'_>) -> Result<()>,
+) -> etcd_status {
+    guard::fallible(error, || {
+        let (owner, object, context) = arguments(subject, context)?;
+        owner.call(|client| {
+            let call = prepare(object)?;
+            let finished = Finished { owner: &owner, is_write: call.is_write() };
+            finished.catch(|| put(client.run(call, context.as_ref())?, finished))
+        })
+    })
+}
+
+/// The `put` of a call that has no value.
+pub fn no_value((): (), _: Finished<'_>) -> Result<()> {
+    Ok(())
+}
+
+/// Starts an asynchronous call. Invalid arguments are also reported through the future.
+pub unsafe fn start<H: Subject, T: Output + 'static>(
+    subject: *mut H,
+    context: *const etcd_context,
+    prepare: impl FnOnce(H::Object) -> Result<Call<T>>,
+) -> *mut etcd_future {
+    new_future(T::KIND, subject, context, |owner, object, context| {
+        let call = prepare(object)?;
+        let pending = call.pending(&owner.client, context);
+        owner.client.start(call, &pending).map(|()| pending)
+    })
+}
+
+/// Makes the future of the call that `start` starts.
+pub unsafe fn new_future<H: Subject>(
+    kind: Kind,
+    subject: *mut H,
+    context: *const etcd_context,
+    start: impl FnOnce(&ClientHandle, H::Object, Option<&Context>) -> Result<PendingCall>,
+) -> *mut etcd_future {
+    let started = || {
+        let (owner, object, context) = arguments(subject, context)?;
+        let pending = owner.call(|_| start(&owner, object, context.as_ref()))?;
+        Ok(FutureHandle::new(kind, pending, owner))
+    };
+    // A panic may have happened after the call had started.
+    let failed = |error: Error| match error.status() {
+        Status::Panic => FutureHandle::failed(kind, error.with_outcome(Outcome::MaybeApplied)),
+        _ => FutureHandle::failed(kind, error),
+    };
+    guard::infallible(ptr::null_mut(), || Counted::<etcd_future>::new(started().unwrap_or_else(failed)).give())
+}
+
+unsafe fn arguments<H: Subject>(
+    subject: *mut H,
+    context: *const etcd_context,
+) -> Result<(Arc<ClientHandle>, H::Object, Option<Context>)> {
+    let (owner, object) = H::share(guard::required(H::ARGUMENT, subject.cast_const())?);
+    Ok((owner, object, guard::optional("context", context)?.cloned()))
+}

@@ -1,0 +1,413 @@
+//! The client configuration.
+
+use std::ffi::{c_char, c_int, c_void};
+use std::sync::Arc;
+
+use crate::capi::border::guard;
+use crate::capi::border::queue::{UserData, etcd_drop_fn};
+use crate::capi::status::etcd_status;
+use crate::cluster::config;
+use crate::cluster::config::{Config, Protocol, SelectionMode, Setting};
+use crate::common::error::{Error, Result};
+use crate::common::faults;
+use crate::common::faults::Site;
+use crate::common::log::{Level, Log, Sink};
+use crate::common::secrets::Credentials;
+use crate::ffi::handle::Handle;
+use crate::ffi::{handle, strings};
+use crate::rt::callback;
+use crate::types::kv::range::Namespace;
+
+/// A client configuration. Use it from one thread at a time. etcd_client_new copies it, so the caller always frees it.
+pub struct etcd_config {
+    _opaque: [u8; 0],
+}
+
+impl Handle for etcd_config {
+    type Value = Config;
+    type Storage = handle::Boxed;
+    const TAG: u64 = 0x6563_6f6e_6669_6731;
+}
+
+/// How a client chooses its pinned endpoint, the one that calls try first: ETCD_SELECT_RANDOM or ETCD_SELECT_LEADER.
+pub type etcd_selection_mode = i32;
+
+/// The endpoints are shuffled, and the first one is pinned.
+pub const ETCD_SELECT_RANDOM: etcd_selection_mode = 0;
+/// Like ETCD_SELECT_RANDOM, but a sync pins the leader.
+pub const ETCD_SELECT_LEADER: etcd_selection_mode = 1;
+
+/// A log level, from ETCD_LOG_ERROR to ETCD_LOG_DEBUG. Each level includes the ones before it.
+pub type etcd_log_level = i32;
+
+/// Logs operations that the library could not perform.
+pub const ETCD_LOG_ERROR: etcd_log_level = 1;
+/// Logs endpoint failures.
+pub const ETCD_LOG_WARN: etcd_log_level = 2;
+/// Logs changes to the endpoints.
+pub const ETCD_LOG_INFO: etcd_log_level = 3;
+/// Logs every attempt as a cURL command, without credentials.
+pub const ETCD_LOG_DEBUG: etcd_log_level = 4;
+
+/// The etcd API that a client uses: ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2 or ETCD_PROTOCOL_V3.
+pub type etcd_protocol = i32;
+
+/// Uses v2 if the server offers it, otherwise v3. The first call detects which.
+pub const ETCD_PROTOCOL_AUTO: etcd_protocol = 0;
+/// etcd's v2 API.
+pub const ETCD_PROTOCOL_V2: etcd_protocol = 2;
+/// etcd's v3 API, served by etcd 3.3 and later.
+pub const ETCD_PROTOCOL_V3: etcd_protocol = 3;
+
+/// Receives a log message: one line of UTF-8 without credentials, valid only during the callback. Runs on the calling
+/// thread or on a library thread. Blocking calls inside it return ETCD_ERR_WOULD_DEADLOCK.
+pub type etcd_log_fn =
+    Option<unsafe extern "C" fn(user_data: *mut c_void, level: etcd_log_level, message: *const c_char)>;
+
+pub(crate) unsafe fn change(config: *mut etcd_config, body: impl FnOnce(&mut Config) -> Result<()>) -> etcd_status {
+    guard::status(|| body(guard::required_mut("config", config)?))
+}
+
+/// Like `change`, for a setting that determines the client's destination or identity. A rejected value is recorded so
+/// that `etcd_client_new` fails; a missing argument is not.
+pub(crate) unsafe fn change_critical(
+    config: *mut etcd_config,
+    setting: Setting,
+    is_given: bool,
+    body: impl FnOnce(&mut Config) -> Result<()>,
+) -> etcd_status {
+    let apply = |config: &mut Config| {
+        config.note_tls_intent(setting);
+        if is_given { config.apply(setting, body) } else { body(config) }
+    };
+    change(config, apply)
+}
+
+/// Creates a configuration with default values. The caller frees it with etcd_config_free. Returns NULL only when out
+/// of memory.
+#[unsafe(no_mangle)]
+pub extern "C" fn etcd_config_new() -> *mut etcd_config {
+    guard::infallible(std::ptr::null_mut(), || handle::give(Config::default()))
+}
+
+/// Frees a configuration. NULL is ignored. Clients created from it remain valid.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_free(config: *mut etcd_config) {
+    guard::free(config)
+}
+
+/// Adds an endpoint, or a comma-separated list of endpoints. Without any, a client uses http://127.0.0.1:2379.
+///
+/// The forms are http://host:port, https://host:port, unix:///path/to/socket, and unixs for TLS over a socket. A bare
+/// host:port uses https if another endpoint does, or if any TLS setter is called, with any value, before or after this
+/// call. Otherwise it uses http. An https endpoint never falls back to plain text. A bracketed IPv6 address may name
+/// its interface, as in http://[fe80::1%25eth0]:2379. The relative path of a socket refers to the working directory at
+/// the time of this call, unless the absolute path would be too long for a socket, at about 100 bytes.
+///
+/// A path in the URL is kept as a prefix. The library appends the API path, such as /v2/keys, and etcd_client_new
+/// rejects an endpoint that already contains it. A query is merged into every request, as in the Go client. Keep
+/// secrets out of the query, because it appears in messages and logs. user:password@ never appears there and is sent
+/// only to that endpoint; etcd_config_set_credentials takes precedence over it. Write a comma in a password as %2C.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config or url is NULL, or a URL is invalid: it has a scheme other than http, https, unix
+/// or unixs, no host, neither scheme nor port, or a bad port. None of the URLs is added. If no other endpoint was
+/// added, etcd_client_new fails with the same status and reports the reason.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_add_endpoint(config: *mut etcd_config, url: *const c_char) -> etcd_status {
+    change_critical(config, Setting::Endpoint, !url.is_null(), |config| {
+        config.add_endpoints(strings::text("url", url)?)
+    })
+}
+
+/// Sets the user name and password. Over v2 they are sent with every request as Basic authentication. Over v3 the
+/// client logs in, sends the token with every request and renews it when it expires. A login takes etcd 50 ms or
+/// more, which count towards the deadline of the call that needs it. After a call has given up, the login continues
+/// across later calls. Credentials are sent only to the client's endpoints (configured or found by a sync), never to
+/// other redirect targets, and are never logged. A NULL or empty user name means no credentials.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, a string is not UTF-8, or the user name contains a colon (RFC 7617).
+/// etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_credentials(
+    config: *mut etcd_config,
+    username: *const c_char,
+    password: *const c_char,
+) -> etcd_status {
+    let body = |config: &mut Config| {
+        let username = strings::optional_text("username", username)?;
+        let password = strings::optional_text("password", password)?;
+        let username = username.unwrap_or_default();
+        if username.contains(':') {
+            return Err(Error::invalid_argument("username", "has a colon, which Basic authentication cannot carry"));
+        }
+        config.credentials = (!username.is_empty()).then(|| Credentials::new(username, password.unwrap_or_default()));
+        Ok(())
+    };
+    change_critical(config, Setting::Credentials, true, body)
+}
+
+/// Sets the timeout for calls with a NULL context, in milliseconds. 0 means no timeout. Default: 5000.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is negative.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_request_timeout_ms(config: *mut etcd_config, ms: i64) -> etcd_status {
+    change(config, |config| config::timeout_from_ms("ms", ms).map(|timeout| config.request_timeout = timeout))
+}
+
+/// Sets how long one attempt at one endpoint may take until the response headers arrive, in milliseconds. It covers
+/// connecting, sending and waiting, but not the response body, and restarts at each redirect. A slower attempt is
+/// abandoned. This is the Go client's HeaderTimeoutPerRequest.
+///
+/// 0, the default, means no timeout. In that case, when an attempt exceeds its fair share of the remaining deadline,
+/// the next endpoint is tried in parallel and the first response wins. A write that has been sent waits instead, and
+/// fails with ETCD_ERR_TIMEOUT at the end of the share if its endpoint does not answer a probe either. A write's share
+/// is the deadline divided by the number of endpoints, at most 5 s. Time during which this process was stopped or not
+/// scheduled does not count against an endpoint.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is negative.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_header_timeout_ms(config: *mut etcd_config, ms: i64) -> etcd_status {
+    change(config, |config| config::timeout_from_ms("ms", ms).map(|timeout| config.header_timeout = timeout))
+}
+
+/// Sets the timeout for establishing a connection, in milliseconds, including name resolution, proxy, TLS and the
+/// server's first bytes of HTTP/2. Time during which this process was stopped does not count. 0 means no timeout.
+/// Default: 30000, as in Go's DefaultTransport.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is negative.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_connect_timeout_ms(config: *mut etcd_config, ms: i64) -> etcd_status {
+    change(config, |config| config::timeout_from_ms("ms", ms).map(|timeout| config.connect_timeout = timeout))
+}
+
+/// Sets the age, in milliseconds, below which a connected mirror stays: see etcd_mirror_age_ms. A higher one costs etcd
+/// fewer requests, and changes arrive as fast as before. But a mirror may take that long to leave a member that has
+/// stopped, and the revisions of the client's quiet watchers may lag as much. Default: 5000.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or ms is not from 5000 to 3600000.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_max_mirror_age_ms(config: *mut etcd_config, ms: i64) -> etcd_status {
+    change(config, |config| config.set_max_mirror_age(ms))
+}
+
+/// Sets how the pinned endpoint is chosen. ETCD_SELECT_LEADER takes effect at a sync, as in the Go client. Default:
+/// ETCD_SELECT_RANDOM.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the mode is unknown.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_selection_mode(
+    config: *mut etcd_config,
+    mode: etcd_selection_mode,
+) -> etcd_status {
+    let body = |config: &mut Config| {
+        config.selection_mode = match mode {
+            ETCD_SELECT_RANDOM => SelectionMode::Random,
+            ETCD_SELECT_LEADER => SelectionMode::Leader,
+            unknown => return Err(Error::invalid_argument("mode", format_args!("{unknown} is not a selection mode"))),
+        };
+        Ok(())
+    };
+    change(config, body)
+}
+
+/// Sets the maximum number of redirects to follow per endpoint. 0 follows none. At most 99 are ever followed, as in the
+/// Go client. Default: 10.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or max is negative.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_max_redirects(config: *mut etcd_config, max: i32) -> etcd_status {
+    let body = |config: &mut Config| {
+        let negative = |_| Error::invalid_argument("max", format_args!("{max} is negative"));
+        config.max_redirects = u32::try_from(max).map_err(negative)?;
+        Ok(())
+    };
+    change(config, body)
+}
+
+/// Sets the maximum size of a response body or of one watch event, in bytes. Default: 256 MiB (268435456).
+///
+/// A larger response fails the call with ETCD_ERR_TOO_LARGE: immediately if the server announces its length, otherwise
+/// when the limit is reached. The limit also applies to the memory that the listed entries of a response occupy.
+/// Response headers have separate limits: 64 KiB and 100 headers. A response within the limit that does not fit in
+/// memory fails the call with ETCD_ERR_NO_MEMORY.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or bytes is 0, negative or too large for a size_t.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_max_response_bytes(config: *mut etcd_config, bytes: i64) -> etcd_status {
+    change(config, |config| config.set_max_body(bytes))
+}
+
+/// Sets the URL path that precedes every key, like the Go client's NewKeysAPIWithPrefix. "" means no prefix. Default:
+/// "/v2/keys".
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config or prefix is NULL, or prefix is not UTF-8, is too long, or escapes the root with
+/// "..". Unless the argument was NULL, etcd_client_new then fails and reports the reason, unless a later call replaces
+/// the setting.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_keys_prefix(config: *mut etcd_config, prefix: *const c_char) -> etcd_status {
+    change_critical(config, Setting::KeysPrefix, !prefix.is_null(), |config| {
+        config.set_keys_prefix(strings::text("prefix", prefix)?)
+    })
+}
+
+/// Sets the prefix under which this client stores its keys in etcd v3, such as "/team/app". The key /a is then
+/// /team/app/a for other v3 programs and for `etcdctl get --prefix /team/app/`. This client sees it as /a, and sees
+/// nothing outside the root. With the default, "", the key /a is stored as /a. Clients that share keys need the same
+/// root. The setting has no effect over v2.
+///
+/// A v3 user whose permissions are limited to a prefix needs a root. A write checks every parent directory of its key
+/// up to the root, and is refused (API code 110) if it may not read one. Only a plain set of an existing key works
+/// without that check. `etcdctl role grant-permission ROLE readwrite /team/app/ --prefix=true` grants the permissions
+/// for the root "/team/app".
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config or root is NULL, or root is not UTF-8, is too long, or escapes the top level with
+/// "..". Unless the argument was NULL, etcd_client_new then fails and reports the reason, unless a later call replaces
+/// the setting.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_v3_root(config: *mut etcd_config, root: *const c_char) -> etcd_status {
+    change_critical(config, Setting::V3Root, !root.is_null(), |config| config.set_v3_root(strings::text("root", root)?))
+}
+
+/// Confines the key-value calls (etcd_kv_get and the others) to the keys that begin with `prefix`. The client puts it
+/// before every key, range and comparison, and removes it from the keys that it returns. It may contain any byte, and
+/// no separator is added. The default is empty. It does not apply to the keys calls, which have
+/// etcd_config_set_v3_root.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or prefix is NULL with a nonzero length or longer than 64 KiB.
+/// etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_namespace(
+    config: *mut etcd_config,
+    prefix: *const c_char,
+    prefix_len: usize,
+) -> etcd_status {
+    change_critical(config, Setting::Namespace, true, |config| {
+        config.namespace = Namespace::new(strings::bytes("prefix", prefix, prefix_len)?)?;
+        Ok(())
+    })
+}
+
+/// Sets the HTTP proxy for all endpoints, as http://host:port. NULL means no proxy. user:password@ is sent only to the
+/// proxy. https endpoints use a CONNECT tunnel, so the proxy cannot read the traffic. Loopback addresses, localhost and
+/// Unix sockets are never proxied.
+///
+/// By default, etcd_client_new reads the environment once, as Go does: HTTP_PROXY for http, HTTPS_PROXY for https,
+/// ALL_PROXY, NO_PROXY, and their lower-case forms. An entry of NO_PROXY is a name (which includes its subdomains), a
+/// .name (subdomains only), an address, a network such as 10.0.0.0/8, or *. Names and addresses may have a :port.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or url is not an http URL. etcd_client_new then fails and reports the
+/// reason, unless a later call replaces the setting. This prevents bypassing a proxy by mistake.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_proxy(config: *mut etcd_config, url: *const c_char) -> etcd_status {
+    change_critical(config, Setting::Proxy, true, |config| config.set_proxy(strings::optional_text("url", url)?))
+}
+
+/// Sends log messages up to `level` to `fn`, with `user_data`. A NULL fn disables logging. `drop` may be NULL. It is
+/// called exactly once with user_data, when neither this configuration nor a client created from it can log any more,
+/// or when this call fails. The library never writes to stdout or stderr.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the level is unknown.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_log(
+    config: *mut etcd_config,
+    level: etcd_log_level,
+    r#fn: etcd_log_fn,
+    user_data: *mut c_void,
+    drop: etcd_drop_fn,
+) -> etcd_status {
+    // Created first, so that `drop` is called on every path.
+    let user_data = UserData::new(user_data, drop);
+    let body = |config: &mut Config| {
+        let unknown = || Error::invalid_argument("level", format_args!("{level} is not a log level"));
+        let level = Level::from_number(level).ok_or_else(unknown)?;
+        config.log = match r#fn {
+            None => Log::default(),
+            Some(function) => Log::new(level, sink(function, user_data)),
+        };
+        Ok(())
+    };
+    change(config, body)
+}
+
+type LogFunction = unsafe extern "C" fn(user_data: *mut c_void, level: etcd_log_level, message: *const c_char);
+
+fn sink(function: LogFunction, user_data: UserData) -> Sink {
+    Arc::new(move |level, message| {
+        faults::here(Site::Log, message.as_bytes());
+        let message = strings::c_string(message);
+        // SAFETY: the application registered the function with this user data, which this closure keeps alive.
+        callback::inside(|| unsafe { function(user_data.pointer(), level as i32, message.as_ptr()) });
+    })
+}
+
+/// Selects the etcd API. With the default, ETCD_PROTOCOL_AUTO, the first call detects it and etcd_client_protocol
+/// returns the result.
+///
+/// AUTO selects v2 if the cluster serves it, because an etcd 3.4 or 3.5 that runs with --enable-v2=true does so for its
+/// v2 data. Otherwise it selects v3. v2 and v3 are separate stores that share no keys, so a client never switches
+/// between them. If an upgrade removes v2, calls fail with ETCD_ERR_API_NOT_SERVED until the program creates a new
+/// client. Programs that share keys should use the same protocol: set it explicitly if any of them runs during an
+/// upgrade.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the protocol is unknown.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_protocol(config: *mut etcd_config, protocol: etcd_protocol) -> etcd_status {
+    let body = |config: &mut Config| {
+        config.protocol = match protocol {
+            ETCD_PROTOCOL_AUTO => Protocol::Auto,
+            ETCD_PROTOCOL_V2 => Protocol::V2,
+            ETCD_PROTOCOL_V3 => Protocol::V3,
+            unknown => return Err(Error::invalid_argument("protocol", format_args!("{unknown} is not a protocol"))),
+        };
+        Ok(())
+    };
+    change(config, body)
+}
+
+/// If `on` is non-zero, gets are quorum reads unless their options override it (etcd_get_options_set_quorum). A quorum
+/// read sees every previously acknowledged write, and costs the cluster about as much as a write. Default: 0, as in the
+/// Go client.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_quorum_reads(config: *mut etcd_config, on: c_int) -> etcd_status {
+    change(config, |config| {
+        config.keys.quorum_reads = on != 0;
+        Ok(())
+    })
+}
+
+/// If `on` is non-zero, a non-quorum get is served only by a member that has proved within the last 3 seconds that it
+/// belongs to the cluster's majority. The response therefore includes every write acknowledged more than 3 seconds ago.
+/// One get every 3 seconds waits for this check, which is a quorum read; the others cost nothing extra. A member that
+/// is cut off is skipped. If all members are cut off, the get fails with ETCD_ERR_CLUSTER, and the error's list
+/// contains ETCD_ERR_NO_LEADER.
+///
+/// Default: 0, as in the Go client. A partitioned member then serves its local data.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_refuse_isolated(config: *mut etcd_config, on: c_int) -> etcd_status {
+    change(config, |config| {
+        config.refuse_isolated = on != 0;
+        Ok(())
+    })
+}
+
+/// Sets whether a plain set (no condition, dir or refresh) is retried after it may have reached an endpoint.
+///
+/// With the default, 1, it is retried on another endpoint and once more on the same one, as in the Go client. The first
+/// copy may still be applied later and overwrite newer values, even if only that endpoint's leader froze.
+/// etcd_response_was_resent reports when this is possible.
+///
+/// If `on` is zero, such a set is never retried. When the endpoint does not respond, it fails with the outcome
+/// ETCD_MAYBE_APPLIED, like every other write. etcd_set_options_set_resend overrides this setting for one set.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_resend_sets(config: *mut etcd_config, on: c_int) -> etcd_status {
+    change(config, |config| {
+        config.keys.resend_sets = on != 0;
+        Ok(())
+    })
+}

@@ -1,0 +1,254 @@
+//! The client: creation, closing, and its endpoints, which a sync replaces with those that the cluster advertises.
+//!
+//! Main types: `etcd_client` and `etcd_config`.
+//!
+//! Start reading at `config.rs` and `tls.rs` for the settings. `discovery.rs` finds endpoints in DNS, and
+//! `monitoring.rs` reports on the servers and on the client itself.
+
+pub mod config;
+pub mod discovery;
+pub mod monitoring;
+pub mod tls;
+
+use std::ptr;
+use std::sync::Arc;
+
+use self::config::{ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2, ETCD_PROTOCOL_V3, etcd_config, etcd_protocol};
+use super::border::call::Subject;
+use super::border::client_handle::ClientHandle;
+use super::border::context::etcd_context;
+use super::border::error::etcd_error;
+use super::border::future::etcd_future;
+use super::border::strings::etcd_strings;
+use super::border::{call, guard, strings as string_list};
+use super::status::etcd_status;
+use crate::client::Client;
+use crate::client::call::Call;
+use crate::client::dispatcher::Dispatcher;
+use crate::cluster::config::{Config, Protocol, timeout_from_ms};
+use crate::ffi::handle::Handle;
+use crate::ffi::{handle, out, process};
+
+/// A client for one etcd cluster. May be used from many threads at once. Calls in flight keep it alive.
+pub struct etcd_client {
+    _opaque: [u8; 0],
+}
+
+impl Handle for etcd_client {
+    type Value = Arc<ClientHandle>;
+    type Storage = handle::Boxed;
+    const TAG: u64 = 0x6563_6c69_656e_7431;
+}
+
+impl Subject for etcd_client {
+    const ARGUMENT: &str = "client";
+    type Object = Arc<ClientHandle>;
+
+    fn share(owner: &Arc<ClientHandle>) -> (Arc<ClientHandle>, Arc<ClientHandle>) {
+        (owner.clone(), owner.clone())
+    }
+}
+
+/// Creates a client from a copy of `config`; NULL selects all defaults. Sends no request and starts no thread. The
+/// caller frees the client with etcd_client_free. This call reads the proxy environment variables, so create clients
+/// before starting threads that modify the environment.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, config is not a configuration, or a setter rejected a value that
+/// determines the client's destination or identity, such as a URL, a proxy or a certificate. The error gives the
+/// reason. A NULL endpoint, authority, keys prefix or root is not reported here, nor is one rejected endpoint or
+/// authority among several, so check the status of each setter.
+/// ETCD_ERR_TLS: a CA or client certificate file is unreadable or unusable, or a key does not match its certificate.
+/// The error gives the file and the reason.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_new(
+    config: *const etcd_config,
+    client: *mut *mut etcd_client,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(client, ptr::null_mut());
+    let make = || {
+        guard::present("client", client)?;
+        let config = guard::optional("config", config)?.map_or_else(Config::default, Config::clone);
+        let created = ClientHandle { client: Arc::new(Client::new(config)?), process: process::id() };
+        out::put(client, handle::give(Arc::new(created)));
+        Ok(())
+    };
+    guard::fallible(error, make)
+}
+
+/// Frees a client. NULL is ignored. Never blocks: calls in progress on other threads run to completion. May be called
+/// from any thread. In a forked child, an inherited client is left untouched and its memory is not released.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_free(client: *mut etcd_client) {
+    guard::infallible((), || {
+        if let Some(client) = handle::take(client)
+            && client.is_inherited()
+        {
+            std::mem::forget(client);
+        }
+    });
+}
+
+/// Shuts a client down. Calls in progress return ETCD_ERR_CLOSED within 20 ms, and new calls fail with the same status.
+/// Waits up to `timeout_ms` milliseconds (0 = no limit) until all calls have returned, all connections are closed and
+/// the background thread has exited. The client must still be freed. It is safe to close a client twice, or after a
+/// caught panic.
+///
+/// It also ends the client's sessions, locks and registrations, freed or not, and revokes their leases, except those of
+/// detached sessions. If etcd cannot be reached, it tries until shortly before the timeout, but no longer than the
+/// leases last. They then expire, which is no error.
+///
+/// ETCD_ERR_DEADLINE_EXCEEDED: work was still in progress when the timeout expired. The client is closed anyway.
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, or timeout_ms is negative.
+/// ETCD_ERR_WOULD_DEADLOCK: called inside a library callback.
+/// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_close(
+    client: *mut etcd_client,
+    timeout_ms: i64,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    let close = || {
+        let client = Arc::clone(guard::required("client", client.cast_const())?);
+        client.call_even_if_poisoned(|client| client.close(timeout_from_ms("timeout_ms", timeout_ms)?))
+    };
+    guard::fallible(error, close)
+}
+
+/// Lists the endpoints, without credentials, in the shuffled order in which they are tried. After a sync, the endpoints
+/// that the cluster advertises come first, followed by the remaining configured endpoints as a last resort. The caller
+/// frees the list. Sends no request.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: client or endpoints is NULL.
+/// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_endpoints(
+    client: *mut etcd_client,
+    endpoints: *mut *mut etcd_strings,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(endpoints, ptr::null_mut());
+    call::with(client, ptr::null(), error, |owner, _| {
+        guard::present("endpoints", endpoints)?;
+        string_list::put(endpoints, &owner.client.endpoints())
+    })
+}
+
+/// Replaces the endpoints with a copy of the list, shuffles them and pins the first. On failure the old endpoints are
+/// kept. Calls in flight keep the endpoints that they started with, and the result of a sync in flight is discarded.
+/// Later syncs keep the new endpoints as the last resort.
+///
+/// ETCD_ERR_NO_ENDPOINTS: the list is empty.
+/// ETCD_ERR_INVALID_ARGUMENT: client or endpoints is NULL, or a URL is invalid.
+/// ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_set_endpoints(
+    client: *mut etcd_client,
+    endpoints: *const etcd_strings,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    call::with(client, ptr::null(), error, |owner, _| {
+        owner.client.set_endpoints(string_list::texts("endpoints", endpoints)?.into_iter())
+    })
+}
+
+/// Returns the API that the client uses: ETCD_PROTOCOL_V2 or ETCD_PROTOCOL_V3. Returns ETCD_PROTOCOL_AUTO until a call
+/// has detected the protocol (see etcd_config_set_protocol), and if client is NULL. Once known, the protocol never
+/// changes. Sends no request. May be called from any thread.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_protocol(client: *const etcd_client) -> etcd_protocol {
+    let client = handle::borrow(client);
+    client.map_or(ETCD_PROTOCOL_AUTO, |client| match client.client.protocol() {
+        Protocol::Auto => ETCD_PROTOCOL_AUTO,
+        Protocol::V2 => ETCD_PROTOCOL_V2,
+        Protocol::V3 => ETCD_PROTOCOL_V3,
+    })
+}
+
+/// Replaces the endpoints with the client URLs that the members advertise. Configured endpoints (or those of the last
+/// etcd_client_set_endpoints) that are not advertised are kept after them as a last resort, in case the advertised URLs
+/// are unreachable. URLs that this client cannot or must not use are skipped with a logged warning; a client with only
+/// https endpoints never adopts a plain-text one. A concurrent etcd_client_set_endpoints takes precedence. On failure
+/// the endpoints are unchanged. This call blocks.
+///
+/// An advertised address such as http://localhost:2379 may reach a different etcd from this host. Each connection to an
+/// address known only from the members therefore first checks the cluster id. If it differs, no call is sent there: the
+/// endpoint fails with ETCD_ERR_INVALID_RESPONSE and the next one is tried.
+///
+/// With ETCD_SELECT_RANDOM, nothing changes if the advertised endpoints are the same as before. Otherwise they are
+/// shuffled, and the first at which a cluster member responds is pinned. With ETCD_SELECT_LEADER, calls try the leader
+/// first, until it fails or until the next sync.
+///
+/// ETCD_ERR_NO_ENDPOINTS: no usable client URL is advertised.
+/// ETCD_ERR_NO_LEADER_ENDPOINT: with ETCD_SELECT_LEADER, no leader was found; the error's list gives the reason.
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL.
+/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_CLUSTER, ETCD_ERR_API_NOT_SERVED, ETCD_ERR_MEMBERS,
+/// ETCD_ERR_API, ETCD_ERR_EMPTY_BODY, ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_TOO_LARGE, ETCD_ERR_CLOSED, ETCD_ERR_FORKED,
+/// ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_NO_MEMORY, ETCD_ERR_INTERNAL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_sync(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    call::run(client, context, error, |_| Ok(Call::read(Dispatcher::sync)), call::no_value)
+}
+
+/// Starts etcd_client_sync asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_sync_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+) -> *mut etcd_future {
+    call::start(client, context, |_| Ok(Call::read(Dispatcher::sync)))
+}
+
+/// Syncs immediately and then every `interval_ms` milliseconds on the calling thread, like the Go client's AutoSync. It
+/// returns only with an error: that of the first failed sync, ETCD_ERR_CANCELED or ETCD_ERR_DEADLINE_EXCEEDED when the
+/// context ends, or ETCD_ERR_CLOSED. Each sync is limited by the client's request timeout; a NULL context sets no
+/// overall limit. Between syncs, other calls can use its connections. To keep syncing after failures, use
+/// etcd_client_start_auto_sync.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, or interval_ms is not positive. All others as for etcd_client_sync:
+/// ETCD_ERR_NO_ENDPOINTS, ETCD_ERR_NO_LEADER_ENDPOINT, ETCD_ERR_CLUSTER, ETCD_ERR_API_NOT_SERVED, ETCD_ERR_MEMBERS,
+/// ETCD_ERR_API, ETCD_ERR_EMPTY_BODY, ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_TOO_LARGE, ETCD_ERR_FORKED,
+/// ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_NO_MEMORY, ETCD_ERR_INTERNAL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_auto_sync(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    interval_ms: i64,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    call::with(client, context, error, |owner, context| owner.client.auto_sync(context, interval_ms))
+}
+
+/// Syncs immediately and then every `interval_ms` milliseconds on the background thread, until
+/// etcd_client_stop_auto_sync, etcd_client_close or etcd_client_free. Starts that thread if necessary, and does not
+/// block. A failed sync is logged as a warning and retried sooner than the interval, with increasing delays. Calling
+/// this again replaces the interval and syncs immediately. Ten seconds to a minute is a good interval.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, or interval_ms is not positive.
+/// ETCD_ERR_INTERNAL: no thread could be started.
+/// ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC, ETCD_ERR_NO_MEMORY.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_start_auto_sync(
+    client: *mut etcd_client,
+    interval_ms: i64,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    call::with(client, ptr::null(), error, |owner, _| owner.client.start_auto_sync(interval_ms))
+}
+
+/// Stops the background auto-sync, if one is running. A sync in progress is abandoned, and none starts after this call
+/// returns. The endpoints are unchanged. Does not block.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL.
+/// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_stop_auto_sync(client: *mut etcd_client) -> etcd_status {
+    call::with(client, ptr::null(), ptr::null_mut(), |owner, _| {
+        owner.client.stop_auto_sync();
+        Ok(())
+    })
+}

@@ -1,0 +1,125 @@
+//! TLS settings: trusted authorities and the client certificate.
+
+use std::ffi::{c_char, c_int};
+
+use super::config::{change, change_critical, etcd_config};
+use crate::capi::status::etcd_status;
+use crate::cluster::config::{Config, Setting};
+use crate::ffi::strings;
+
+/// Trusts the certificate authorities in a PEM file. A server's self-signed certificate also counts as an authority.
+/// Once an authority is added, the system's authorities are no longer trusted unless etcd_config_set_system_roots
+/// enables them.
+///
+/// etcd_client_new reads the file, and returns ETCD_ERR_TLS if it cannot. The client reloads a changed file when it
+/// opens a connection, at most once a second. If the new file is unusable, the client logs a warning and keeps the old
+/// contents. A relative path refers to the working directory at the time of this call.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config or path is NULL, or path is empty, is not UTF-8, or is PEM text instead of a path.
+/// If no authority was accepted, etcd_client_new then fails and reports the reason.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_add_ca_file(config: *mut etcd_config, path: *const c_char) -> etcd_status {
+    change_critical(config, Setting::Authority, !path.is_null(), |config| {
+        config.tls.add_ca_file(strings::text("path", path)?)
+    })
+}
+
+/// Like etcd_config_add_ca_file, but takes PEM text and copies it. len may be ETCD_STRLEN.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config or pem is NULL, or the text contains no certificate, contains an unusable one, or
+/// exceeds 16 MiB. If no authority was accepted, etcd_client_new then fails and reports the reason.
+/// ETCD_ERR_NO_MEMORY.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_add_ca_pem(
+    config: *mut etcd_config,
+    pem: *const c_char,
+    len: usize,
+) -> etcd_status {
+    change_critical(config, Setting::Authority, !pem.is_null(), |config| {
+        config.tls.add_ca_pem(strings::bytes("pem", pem, len)?)
+    })
+}
+
+/// Sets whether the system's certificate authorities are trusted (0 = no, non-zero = yes). By default they are trusted
+/// only if no CA was added. They are loaded by the first connection that needs them. SSL_CERT_FILE and SSL_CERT_DIR,
+/// which override their location, are read at the same time; an empty variable counts as unset.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_system_roots(config: *mut etcd_config, on: c_int) -> etcd_status {
+    let body = |config: &mut Config| {
+        config.tls.mark_configured();
+        config.tls.set_system_roots(on != 0);
+        Ok(())
+    };
+    change(config, body)
+}
+
+/// Sets the PEM files of the client certificate, with its intermediates, and of its private key. The certificate is
+/// presented to servers that request one. If key_path is NULL, the key is read from cert_path. If both are NULL, no
+/// certificate is used. The key must be an unencrypted RSA, ECDSA (P-256, P-384, P-521) or Ed25519 key in PKCS#1, SEC1
+/// or PKCS#8 format. etcd_client_new reads the files, and changed files are reloaded as described for
+/// etcd_config_add_ca_file.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL; only cert_path is NULL; or a path is empty, is not UTF-8, or is PEM text
+/// instead of a path. etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_client_cert_files(
+    config: *mut etcd_config,
+    cert_path: *const c_char,
+    key_path: *const c_char,
+) -> etcd_status {
+    let body = |config: &mut Config| {
+        let paths = (strings::optional_text("cert_path", cert_path)?, strings::optional_text("key_path", key_path)?);
+        config.tls.set_client_cert_files(paths.0, paths.1)
+    };
+    change_critical(config, Setting::ClientCertificate, true, body)
+}
+
+/// Like etcd_config_set_client_cert_files, but takes PEM text and copies it. Both lengths may be ETCD_STRLEN. The text
+/// is never logged.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config, cert or key is NULL; cert or key lacks the expected content or exceeds 16 MiB; or
+/// the key is encrypted, has an unsupported type, or does not match the certificate. etcd_client_new then fails and
+/// reports the reason, unless a later call replaces the setting.
+/// ETCD_ERR_NO_MEMORY.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_client_cert_pem(
+    config: *mut etcd_config,
+    cert: *const c_char,
+    cert_len: usize,
+    key: *const c_char,
+    key_len: usize,
+) -> etcd_status {
+    let body = |config: &mut Config| {
+        let (cert, key) = (strings::bytes("cert", cert, cert_len)?, strings::bytes("key", key, key_len)?);
+        config.tls.set_client_cert_pem(cert, key)
+    };
+    change_critical(config, Setting::ClientCertificate, true, body)
+}
+
+/// Sets the DNS name or IP address that server certificates must match, instead of each endpoint's host. A DNS name is
+/// also sent to the server (SNI). NULL or "" selects the endpoint's host, which is "localhost" for unixs.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or name is neither a DNS name nor an IP address. etcd_client_new then
+/// fails and reports the reason, unless a later call replaces the setting.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_server_name(config: *mut etcd_config, name: *const c_char) -> etcd_status {
+    change_critical(config, Setting::ServerName, true, |config| {
+        config.tls.set_server_name(strings::optional_text("name", name)?)
+    })
+}
+
+/// If `on` is non-zero, accepts any server certificate. Use this only for tests: an attacker on the network path can
+/// read and modify all traffic, including credentials. Each such client logs a warning. Default: 0.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_insecure_skip_verify(config: *mut etcd_config, on: c_int) -> etcd_status {
+    let body = |config: &mut Config| {
+        config.tls.mark_configured();
+        config.tls.set_insecure_skip_verify(on != 0);
+        Ok(())
+    };
+    change(config, body)
+}

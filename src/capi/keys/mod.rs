@@ -1,0 +1,405 @@
+//! The calls of the keys API.
+//!
+//! Main types: `ResponseObject` (a response with handles for its nodes) and `WatcherHandle`.
+//!
+//! Start reading at `etcd_keys_get`, which CONTRIBUTING.md follows to the socket. `options.rs` has the options of these
+//! calls, `response.rs` their results, and `watcher.rs` the watches.
+
+pub mod options;
+pub mod response;
+pub mod watcher;
+
+use std::ffi::c_char;
+use std::ptr;
+
+use self::options::{etcd_create_in_order_options, etcd_delete_options, etcd_get_options, etcd_set_options};
+use self::response::etcd_response;
+use super::border::client_handle::Finished;
+use super::border::context::etcd_context;
+use super::border::error::etcd_error;
+use super::border::future::etcd_future;
+use super::border::{call, future, guard};
+use super::client::etcd_client;
+use super::status::etcd_status;
+use crate::client::Client;
+use crate::client::call::Call;
+use crate::client::keys::KeysResult;
+use crate::common::error::Result;
+use crate::ffi::{out, strings};
+use crate::recipes::keep_alive::KeepAlive;
+use crate::types::keys::{CreateInOrderOptions, DeleteOptions, GetOptions, Operation, PrevExist, SetOptions};
+use crate::types::value::Kind;
+
+unsafe fn run(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    response: *mut *mut etcd_response,
+    error: *mut *mut etcd_error,
+    prepare: impl FnOnce(&Client) -> Result<Call<KeysResult>>,
+) -> etcd_status {
+    out::put(response, ptr::null_mut());
+    let put = |result: KeysResult, finished: Finished<'_>| response::put(response, result.into_response()?, finished);
+    call::run(client, context, error, |owner| prepare(&owner.client), put)
+}
+
+unsafe fn get(client: &Client, key: *const c_char, options: *const etcd_get_options) -> Result<Call<KeysResult>> {
+    let defaults = GetOptions::default();
+    let options = guard::optional("options", options)?.unwrap_or(&defaults);
+    client.keys_call(&Operation::Get { key: strings::text("key", key)?, options })
+}
+
+/// Reads a key or lists a directory. `options` and `response` may be NULL. The caller frees the response with
+/// etcd_response_free. A NULL context means the client's request timeout. Any number of threads may call it at once.
+///
+/// A read may be retried on each endpoint until one responds.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: client or key is NULL, or the key is not UTF-8, exceeds 60000 bytes when encoded with its
+/// prefix, or escapes the key space with "..".
+/// ETCD_ERR_API: etcd refused the request; the code is ETCD_API_KEY_NOT_FOUND if the key does not exist.
+/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
+/// ETCD_ERR_CLUSTER: no endpoint returned a usable response.
+/// ETCD_ERR_API_NOT_SERVED: the v2 API is disabled or was removed.
+/// ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_EMPTY_BODY, ETCD_ERR_TOO_LARGE: the response is unusable.
+/// ETCD_ERR_NO_MEMORY: out of memory for the request (nothing was sent) or for the response.
+/// ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_keys_get(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    options: *const etcd_get_options,
+    response: *mut *mut etcd_response,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    run(client, context, response, error, |client| get(client, key, options))
+}
+
+/// Starts etcd_keys_get asynchronously and returns a future immediately. Take the result with
+/// etcd_future_take_response. The caller frees the future with etcd_future_free. All arguments are copied, and the
+/// client may be freed while the call runs. May be called from any thread and inside library callbacks.
+///
+/// Any number of calls may be in flight. They share the background thread and at most 64 connections per endpoint;
+/// further calls are queued. Time in the queue counts against the deadline, and a call that expires there has sent
+/// nothing. A NULL context means the client's request timeout, measured from now, so pass your own context for a burst
+/// that may take longer.
+///
+/// Returns NULL only when out of memory. Invalid arguments, ETCD_ERR_CLOSED and ETCD_ERR_FORKED are reported through
+/// the future.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_keys_get_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    options: *const etcd_get_options,
+) -> *mut etcd_future {
+    call::start(client, context, |owner| get(&owner.client, key, options))
+}
+
+unsafe fn set_with(
+    client: &Client,
+    key: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+    options: &SetOptions,
+) -> Result<Call<KeysResult>> {
+    let (key, value) = (strings::text("key", key)?, strings::bytes("value", value, value_len)?);
+    client.keys_call(&Operation::Set { key, value, options })
+}
+
+unsafe fn set(
+    client: &Client,
+    key: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+    options: *const etcd_set_options,
+) -> Result<Call<KeysResult>> {
+    let defaults = SetOptions::default();
+    let options = guard::optional("options", options)?.unwrap_or(&defaults);
+    set_with(client, key, value, value_len, options)
+}
+
+/// Sets a key to a value, or creates a directory, under the conditions in `options`. `value_len` is the length in
+/// bytes, or ETCD_STRLEN for a NUL-terminated value. `options` and `response` may be NULL. Over v3 the value may
+/// contain any bytes. Over v2 it must be UTF-8, because etcd would silently replace invalid bytes; otherwise the call
+/// writes nothing and fails with ETCD_ERR_INVALID_ARGUMENT.
+///
+/// An unconditional set is retried on each endpoint until one responds, unless etcd_config_set_resend_sets or
+/// etcd_set_options_set_resend disables that. An endpoint that froze or disconnected after receiving the request may
+/// have applied its copy, or may apply it later and overwrite newer values: see etcd_response_was_resent. A set with a
+/// condition (prev_value, prev_index, prev_exist), dir or refresh is retried on another endpoint only if the first
+/// endpoint cannot have applied it. After a failure, etcd_error_outcome reports whether the write was applied.
+///
+/// Statuses as for etcd_keys_get. A write that must not be retried returns the failure of its one endpoint, with the
+/// outcome ETCD_MAYBE_APPLIED: ETCD_ERR_IO, ETCD_ERR_TLS (plain text was sent to a TLS port), ETCD_ERR_TIMEOUT,
+/// ETCD_ERR_HTTP_STATUS, ETCD_ERR_NO_LEADER, ETCD_ERR_INVALID_RESPONSE.
+/// ETCD_ERR_API: the codes include ETCD_API_COMPARE_FAILED, ETCD_API_NODE_EXIST, ETCD_API_KEY_NOT_FOUND,
+/// ETCD_API_NOT_FILE, ETCD_API_NOT_DIR and ETCD_API_ROOT_READ_ONLY. The outcome is ETCD_NOT_APPLIED, unless an earlier
+/// attempt may have been applied. etcd v3 can also report "database space exceeded" after applying the write, so that
+/// error has ETCD_MAYBE_APPLIED.
+/// ETCD_ERR_INVALID_ARGUMENT: over v2, also if the key has more than 4095 levels, because no listing could show it.
+/// ETCD_ERR_UNSUPPORTED: over v3, etcd is older than 3.3 and lacks something that the write needs.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_keys_set(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+    options: *const etcd_set_options,
+    response: *mut *mut etcd_response,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    run(client, context, response, error, |client| set(client, key, value, value_len, options))
+}
+
+/// Starts etcd_keys_set asynchronously; see etcd_keys_get_async. Calls in flight may be applied in any order. If the
+/// order matters, wait for each call before starting the next.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_keys_set_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+    options: *const etcd_set_options,
+) -> *mut etcd_future {
+    call::start(client, context, |owner| set(&owner.client, key, value, value_len, options))
+}
+
+unsafe fn create(
+    client: &Client,
+    key: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+) -> Result<Call<KeysResult>> {
+    let options = SetOptions { prev_exist: PrevExist::NoExist, ..SetOptions::default() };
+    set_with(client, key, value, value_len, &options)
+}
+
+/// Creates a key, or fails with ETCD_API_NODE_EXIST if it exists. Equivalent to etcd_keys_set with ETCD_PREV_NO_EXIST.
+/// The request is retried on another endpoint only if the first endpoint cannot have applied it.
+///
+/// Statuses as for etcd_keys_set.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_keys_create(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+    response: *mut *mut etcd_response,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    run(client, context, response, error, |client| create(client, key, value, value_len))
+}
+
+/// Starts etcd_keys_create asynchronously; see etcd_keys_get_async.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_keys_create_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+) -> *mut etcd_future {
+    call::start(client, context, |owner| create(&owner.client, key, value, value_len))
+}
+
+unsafe fn update(
+    client: &Client,
+    key: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+) -> Result<Call<KeysResult>> {
+    let options = SetOptions { prev_exist: PrevExist::Exist, ..SetOptions::default() };
+    set_with(client, key, value, value_len, &options)
+}
+
+/// Updates a key, or fails with ETCD_API_KEY_NOT_FOUND if it does not exist. Removes the key's TTL. Equivalent to
+/// etcd_keys_set with ETCD_PREV_EXIST. The request is retried on another endpoint only if the first endpoint cannot
+/// have applied it.
+///
+/// Statuses as for etcd_keys_set.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_keys_update(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+    response: *mut *mut etcd_response,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    run(client, context, response, error, |client| update(client, key, value, value_len))
+}
+
+/// Starts etcd_keys_update asynchronously; see etcd_keys_get_async.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_keys_update_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+) -> *mut etcd_future {
+    call::start(client, context, |owner| update(&owner.client, key, value, value_len))
+}
+
+unsafe fn create_in_order(
+    client: &Client,
+    dir: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+    options: *const etcd_create_in_order_options,
+) -> Result<Call<KeysResult>> {
+    let defaults = CreateInOrderOptions::default();
+    let options = guard::optional("options", options)?.unwrap_or(&defaults);
+    let (dir, value) = (strings::text("dir", dir)?, strings::bytes("value", value, value_len)?);
+    client.keys_call(&Operation::CreateInOrder { dir, value, options })
+}
+
+/// Creates a key below `dir`, named after the server's index so that names sort in creation order. The response's node
+/// holds the name. `options` may be NULL. The request is retried on another endpoint only if the first endpoint cannot
+/// have applied it, so the library never creates a duplicate entry.
+///
+/// Statuses as for etcd_keys_set.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_keys_create_in_order(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    dir: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+    options: *const etcd_create_in_order_options,
+    response: *mut *mut etcd_response,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    run(client, context, response, error, |client| create_in_order(client, dir, value, value_len, options))
+}
+
+/// Starts etcd_keys_create_in_order asynchronously; see etcd_keys_get_async.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_keys_create_in_order_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    dir: *const c_char,
+    value: *const c_char,
+    value_len: usize,
+    options: *const etcd_create_in_order_options,
+) -> *mut etcd_future {
+    call::start(client, context, |owner| create_in_order(&owner.client, dir, value, value_len, options))
+}
+
+unsafe fn delete(client: &Client, key: *const c_char, options: *const etcd_delete_options) -> Result<Call<KeysResult>> {
+    let defaults = DeleteOptions::default();
+    let options = guard::optional("options", options)?.unwrap_or(&defaults);
+    client.keys_call(&Operation::Delete { key: strings::text("key", key)?, options })
+}
+
+/// Deletes a key, or a directory if `options` allow it. `options` may be NULL. The request is retried on another
+/// endpoint only if the first endpoint cannot have applied it.
+///
+/// Statuses as for etcd_keys_set.
+/// ETCD_ERR_API: the codes include ETCD_API_KEY_NOT_FOUND, ETCD_API_NOT_FILE (a directory, without dir or recursive),
+/// ETCD_API_DIR_NOT_EMPTY and ETCD_API_COMPARE_FAILED.
+/// ETCD_ERR_INVALID_ARGUMENT: also if prev_value does not fit in the request line (see
+/// etcd_delete_options_set_prev_value).
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_keys_delete(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    options: *const etcd_delete_options,
+    response: *mut *mut etcd_response,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    run(client, context, response, error, |client| delete(client, key, options))
+}
+
+/// Starts etcd_keys_delete asynchronously; see etcd_keys_get_async.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_keys_delete_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    options: *const etcd_delete_options,
+) -> *mut etcd_future {
+    call::start(client, context, |owner| delete(&owner.client, key, options))
+}
+
+/// Takes the result of an asynchronous keys call. `response` may be NULL; otherwise the caller frees it with
+/// etcd_response_free. A result, whether response or error, can be taken only once. The response is parsed on the
+/// calling thread. Never blocks. May be called from any thread and inside callbacks.
+///
+/// Returns the status that the blocking version of the call would return, or one of those below. If the result of a
+/// write cannot be taken, etcd_error_outcome reports that the write may have been applied.
+///
+/// ETCD_ERR_NOT_READY: the call is still running.
+/// ETCD_ERR_ALREADY_TAKEN: the result was already taken.
+/// ETCD_ERR_INVALID_ARGUMENT: future is NULL or does not belong to a keys call; the result is not consumed.
+/// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_future_take_response(
+    future: *mut etcd_future,
+    response: *mut *mut etcd_response,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(response, ptr::null_mut());
+    future::take(future, Some(Kind::Response), error, |value, finished| {
+        response::put(response, value.into_response()?, finished)
+    })
+}
+
+unsafe fn keep_alive(key: *const c_char, prev_value: *const c_char, len: usize, ttl_ms: i64) -> Result<Call<()>> {
+    KeepAlive::new(strings::text("key", key)?, strings::bytes("prev_value", prev_value, len)?, ttl_ms)
+        .map(KeepAlive::into_call)
+}
+
+/// Keeps an existing key alive, over v2 and v3: sets its TTL to `ttl_ms` milliseconds, rounded up to seconds, at once
+/// and then after every third of that time, with a refresh (etcd_set_options_set_refresh). Unless `prev_value` is empty
+/// (NULL, 0), only a key with that value is refreshed, so that the call ends when another program has taken the key.
+/// Failures of endpoints are logged as warnings and retried. Any number of threads may call it at once.
+/// Over v3 a refresh is three requests, and each may need a new connection, so the TTL should last 30 round trips.
+///
+/// It blocks, and returns only with an error; a NULL context sets no limit. It never creates or deletes the key, which
+/// expires `ttl_ms` after the last refresh. The outcome is ETCD_APPLIED if any refresh succeeded. Time counts while the
+/// process is stopped or the machine suspended. If the key may have expired meanwhile, the call returns within 250 ms
+/// after the process runs again.
+///
+/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
+/// ETCD_ERR_API: etcd refused a refresh: ETCD_API_KEY_NOT_FOUND if the key has expired or was deleted,
+/// ETCD_API_COMPARE_FAILED if it has another value.
+/// ETCD_ERR_LEASE_LOST: the key may expire. Nine tenths of the TTL have passed since the last confirmed refresh was
+/// sent, or since the call began.
+/// ETCD_ERR_INVALID_ARGUMENT: client, key or prev_value is invalid as for etcd_keys_set, or ttl_ms is not between 1 ms
+/// and 200 years.
+/// ETCD_ERR_UNSUPPORTED: etcd is older than 2.3, or over v3 as for etcd_keys_set; or the key is a directory on v3.
+/// ETCD_ERR_API_NOT_SERVED, ETCD_ERR_TOO_LARGE, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK,
+/// ETCD_ERR_NO_MEMORY, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_keys_keep_alive(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    prev_value: *const c_char,
+    prev_value_len: usize,
+    ttl_ms: i64,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    call::run(client, context, error, |_| keep_alive(key, prev_value, prev_value_len, ttl_ms), call::no_value)
+}
+
+/// Starts etcd_keys_keep_alive in the background. The future becomes ready when the key is no longer kept alive, and
+/// etcd_future_take says why. To stop, cancel the future or the context, or close the client: freeing them is not
+/// enough. It does not count as a call in flight, and a NULL context sets no limit; otherwise see etcd_keys_get_async.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_keys_keep_alive_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    prev_value: *const c_char,
+    prev_value_len: usize,
+    ttl_ms: i64,
+) -> *mut etcd_future {
+    call::start(client, context, |_| keep_alive(key, prev_value, prev_value_len, ttl_ms))
+}

@@ -1,0 +1,372 @@
+//! Watchers: the changes to a key or tree, in order, by a call or by a callback.
+
+use std::ffi::{c_char, c_int, c_void};
+use std::ptr;
+use std::sync::Arc;
+
+use super::response::{ResponseObject, etcd_response};
+use crate::capi::border::call::Subject;
+use crate::capi::border::client_handle::ClientHandle;
+use crate::capi::border::context::etcd_context;
+use crate::capi::border::error::{ErrorText, etcd_error};
+use crate::capi::border::queue::{UserData, etcd_drop_fn, etcd_queue};
+use crate::capi::border::{call, guard, queue};
+use crate::capi::client::etcd_client;
+use crate::capi::status::etcd_status;
+use crate::client::watcher::Watcher;
+use crate::cluster::config::timeout_from_ms;
+use crate::common::error::{Error, Result};
+use crate::ffi::handle::{Handle, Object};
+use crate::ffi::{handle, out, strings};
+use crate::rt::callback;
+use crate::rt::callback::target::CallbackTarget;
+use crate::types::keys::WatchOptions;
+use crate::types::response::Response;
+
+/// A watch on one key or tree. May be used from many threads at once, but only one at a time can wait for an event. The
+/// client may be freed before the watcher.
+pub struct etcd_watcher {
+    _opaque: [u8; 0],
+}
+
+/// Options for etcd_watcher_new. While one thread modifies them, no other may use them.
+pub struct etcd_watcher_options {
+    _opaque: [u8; 0],
+}
+
+/// A watcher and its client, which checks for forks and panics.
+pub struct WatcherHandle {
+    pub(crate) client: Arc<ClientHandle>,
+    pub(crate) watcher: Arc<Watcher>,
+}
+
+impl Handle for etcd_watcher {
+    type Value = Arc<WatcherHandle>;
+    type Storage = handle::Boxed;
+    const TAG: u64 = 0x6577_6174_6368_6572;
+}
+
+impl Subject for etcd_watcher {
+    const ARGUMENT: &str = "watcher";
+    type Object = Arc<Watcher>;
+
+    fn share(handle: &Arc<WatcherHandle>) -> (Arc<ClientHandle>, Arc<Watcher>) {
+        (handle.client.clone(), handle.watcher.clone())
+    }
+}
+
+impl Handle for etcd_watcher_options {
+    type Value = WatchOptions;
+    type Storage = handle::Boxed;
+    const TAG: u64 = 0x6577_6174_6f70_7473;
+}
+
+unsafe fn change(
+    options: *mut etcd_watcher_options,
+    body: impl FnOnce(&mut WatchOptions) -> crate::common::error::Result<()>,
+) -> etcd_status {
+    guard::status(|| body(guard::required_mut("options", options)?))
+}
+
+/// Creates options with default values. The caller frees them with etcd_watcher_options_free. Returns NULL only when
+/// out of memory.
+#[unsafe(no_mangle)]
+pub extern "C" fn etcd_watcher_options_new() -> *mut etcd_watcher_options {
+    guard::infallible(ptr::null_mut(), || handle::give(WatchOptions::default()))
+}
+
+/// Frees options. NULL is ignored.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_watcher_options_free(options: *mut etcd_watcher_options) {
+    guard::free(options)
+}
+
+/// Starts the watch with the first event after `index`. Pass the etcd_response_index of the get that read the state, or
+/// the etcd_error_api_index of its error if the key did not exist. With 0, the default, the watch starts when etcd
+/// responds to its first request, so it can miss a write made just after etcd_watcher_start.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_watcher_options_set_after_index(
+    options: *mut etcd_watcher_options,
+    index: u64,
+) -> etcd_status {
+    let body = |options: &mut WatchOptions| {
+        options.after_index = index;
+        Ok(())
+    };
+    change(options, body)
+}
+
+/// If `on` is non-zero, also watches everything below the key, except hidden keys (names that begin with _).
+/// Default: 0.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_watcher_options_set_recursive(
+    options: *mut etcd_watcher_options,
+    on: c_int,
+) -> etcd_status {
+    let body = |options: &mut WatchOptions| {
+        options.recursive = on != 0;
+        Ok(())
+    };
+    change(options, body)
+}
+
+/// If `on` is non-zero, etcd_watcher_next returns a full snapshot instead of the error ETCD_API_EVENT_INDEX_CLEARED
+/// when etcd has discarded the next events. (v2 keeps 1000 events for the whole store; v3 keeps all until compaction.)
+/// Default: 0.
+///
+/// The snapshot is a response with the action ETCD_ACTION_RESYNC. Its node is the result of a sorted quorum get of the
+/// key, recursive if the watch is, without hidden keys. The node is NULL if the key does not exist. The snapshot
+/// replaces all earlier state, and the watch continues from its index.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_watcher_options_set_resync(options: *mut etcd_watcher_options, on: c_int) -> etcd_status {
+    let body = |options: &mut WatchOptions| {
+        options.resync = on != 0;
+        Ok(())
+    };
+    change(options, body)
+}
+
+/// If `on` is non-zero, the default, one request streams many events. If 0, the watch sends one request per event, like
+/// the Go client. Use that with a proxy that buffers responses (nginx with proxy_buffering, etcd --proxy on). A watch
+/// detects such a proxy automatically, but that takes a second or more, up to the idle timeout. Has no effect over v3,
+/// where all watches of a client share one stream.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_watcher_options_set_stream(options: *mut etcd_watcher_options, on: c_int) -> etcd_status {
+    let body = |options: &mut WatchOptions| {
+        options.stream = on != 0;
+        Ok(())
+    };
+    change(options, body)
+}
+
+/// Sets the time, in milliseconds, within which a watch leaves a member that is stopped, unreachable or cut off from
+/// the majority, and continues on another without losing events. 0 disables all the checks below, as in the Go client.
+/// Default: 10000.
+///
+/// After two thirds of this time without an event, the client probes the member, once for all watches on it. The probe
+/// is a quorum read of a nonexistent key (/_etcd_client_is_this_member_alive), or /health if the user may not read it.
+/// The member has the remaining time to respond, but at least 500 ms. The first probe is sent no sooner than one second
+/// after the watch started on that member. On a busy store, probes are more frequent, up to five per second. With
+/// authentication enabled, each probe takes etcd a tenth of a second or more, so avoid very short timeouts.
+///
+/// Over v2, an idle watch also checks the history with a non-streaming request when the store's index has advanced. It
+/// therefore loses no event if its connection died silently, if its member stopped behind a URL that several members
+/// share, or if a proxy buffers streams. Up to 64 watches per client check at once; the others take turns. One extra
+/// request per client, a recursive watch of / at a future index, notifies the watches when the store has advanced by
+/// 200 changes. It is omitted if the user lacks permission.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ms is negative.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_watcher_options_set_idle_timeout_ms(
+    options: *mut etcd_watcher_options,
+    ms: i64,
+) -> etcd_status {
+    let body = |options: &mut WatchOptions| {
+        options.idle_timeout = timeout_from_ms("ms", ms)?;
+        Ok(())
+    };
+    change(options, body)
+}
+
+/// Creates a watcher for `key`. `options` are copied and may be NULL. Sends no request: the watch starts with the first
+/// etcd_watcher_next or with etcd_watcher_start. The caller frees the watcher with etcd_watcher_free.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: client, key or watcher is NULL, or the key is invalid (see etcd_keys_get).
+/// ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_watcher_new(
+    client: *mut etcd_client,
+    key: *const c_char,
+    options: *const etcd_watcher_options,
+    watcher: *mut *mut etcd_watcher,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(watcher, ptr::null_mut());
+    let make = || {
+        guard::present("watcher", watcher)?;
+        let client = Arc::clone(guard::required("client", client.cast_const())?);
+        let key = strings::text("key", key)?;
+        let options = guard::optional("options", options)?.cloned().unwrap_or_default();
+        client.call(|core| {
+            let core = Watcher::new(core.clone(), key, options)?;
+            let created = WatcherHandle { client: client.clone(), watcher: Arc::new(core) };
+            out::put(watcher, handle::give(Arc::new(created)));
+            Ok(())
+        })
+    };
+    guard::fallible(error, make)
+}
+
+/// Waits for the next event. `response` may be NULL; otherwise the caller frees it with etcd_response_free. A NULL
+/// context waits indefinitely: the client's request timeout and header timeout do not apply to watches.
+///
+/// An event has an action, the affected node (without a value after a delete) and the previous node. etcd v3 reports
+/// neither the conditions of a write nor the TTL that it set. Over v3 the action is therefore ETCD_ACTION_CREATE for a
+/// new key, ETCD_ACTION_SET for any other write, ETCD_ACTION_DELETE or ETCD_ACTION_EXPIRE.
+///
+/// Events arrive in index order, without duplicates or gaps, whichever member serves them. Between calls they are
+/// buffered up to a limit. A reader that stays too slow gets ETCD_API_EVENT_INDEX_CLEARED (or a resync), never a gap.
+///
+/// An error neither ends the watch nor loses events. The next call resumes at the same position, after a delay of up to
+/// 3 seconds that prevents a busy loop while the cluster is down. Only ETCD_ERR_CLOSED and ETCD_ERR_PANIC are final,
+/// and ETCD_ERR_INTERNAL if it reports that the watch has ended. Some errors recur on every call, because the watch
+/// cannot pass that position: ETCD_ERR_TOO_LARGE and, without resync, ETCD_API_EVENT_INDEX_CLEARED or an event from
+/// another cluster. In those cases, create a new watcher that starts after the position.
+///
+/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended. An event that arrived meanwhile is kept for the
+/// next call.
+/// ETCD_ERR_CLOSED: the watcher was stopped or the client closed, before or during the wait, or the watcher was freed
+/// during the wait. (As with any object, no call may start after the free: stop, join the readers, then free.)
+/// ETCD_ERR_BUSY: another thread is waiting on this watcher, or etcd_watcher_start has registered a callback.
+/// ETCD_ERR_API: etcd refused the request. The code ETCD_API_EVENT_INDEX_CLEARED means that the next events were
+/// discarded: read the current state and watch again from its index.
+/// ETCD_ERR_CLUSTER: every endpoint failed in turn.
+/// ETCD_ERR_INVALID_RESPONSE: the response is not an etcd event, or comes from another cluster.
+/// ETCD_ERR_NO_MEMORY: out of memory for the event; the next call tries it again.
+/// ETCD_ERR_INVALID_ARGUMENT: watcher is NULL.
+/// ETCD_ERR_API_NOT_SERVED, ETCD_ERR_TOO_LARGE, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC,
+/// ETCD_ERR_INTERNAL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_watcher_next(
+    watcher: *mut etcd_watcher,
+    context: *const etcd_context,
+    response: *mut *mut etcd_response,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(response, ptr::null_mut());
+    call::with(watcher, context, error, |watcher, context| {
+        let event = watcher.next(context)?;
+        out::put_with(response, || {
+            ResponseObject::new(event).map(handle::give).map_err(|(error, event)| {
+                watcher.put_back(event);
+                error
+            })
+        })
+    })
+}
+
+/// Stops the watch permanently. An etcd_watcher_next waiting on another thread returns ETCD_ERR_CLOSED immediately, as
+/// do all later ones. After this call returns, the callback of etcd_watcher_start is not called again.
+///
+/// Waits up to `timeout_ms` milliseconds (0 = no limit) for a running call or callback to return. Inside this watcher's
+/// own callback it returns immediately, and that callback is the last. The watcher must still be freed. It is safe to
+/// stop a watcher twice, or after a caught panic.
+///
+/// ETCD_ERR_DEADLINE_EXCEEDED: a call or callback did not return in time. The watcher is stopped anyway.
+/// ETCD_ERR_WOULD_DEADLOCK: a call or callback is running on another thread, and this call was made inside a different
+/// callback, which must not wait. The watcher is stopped anyway.
+/// ETCD_ERR_INVALID_ARGUMENT: watcher is NULL, or timeout_ms is negative.
+/// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_watcher_stop(watcher: *mut etcd_watcher, timeout_ms: i64) -> etcd_status {
+    guard::status(|| {
+        let handle = Arc::clone(guard::required("watcher", watcher.cast_const())?);
+        handle
+            .client
+            .call_even_if_poisoned(|_| handle.watcher.lifecycle.stop(timeout_from_ms("timeout_ms", timeout_ms)?))
+    })
+}
+
+/// Stops the watch and frees the watcher. NULL is ignored. Never blocks: an etcd_watcher_next waiting on another thread
+/// returns ETCD_ERR_CLOSED. May be called from any thread, before or after the client is freed. In a forked child, an
+/// inherited watcher is left untouched.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_watcher_free(watcher: *mut etcd_watcher) {
+    guard::infallible((), || {
+        let Some(handle) = handle::take(watcher) else { return };
+        if handle.client.is_inherited() {
+            std::mem::forget(handle);
+        } else {
+            handle.watcher.lifecycle.end();
+        }
+    });
+}
+
+/// Receives an event or an error, as etcd_watcher_next would return it. Exactly one of the two is not NULL. Both are
+/// valid only during the callback; use etcd_response_clone to keep a response.
+///
+/// The callback may start calls, stop or free this watcher, and free any other object. Blocking calls and
+/// etcd_queue_poll return ETCD_ERR_WOULD_DEADLOCK. The callback must not throw or longjmp. If it forks, the child must
+/// exec or _exit instead of returning.
+pub type etcd_watch_fn =
+    Option<unsafe extern "C" fn(user_data: *mut c_void, response: *const etcd_response, error: *const etcd_error)>;
+
+type WatchFunction =
+    unsafe extern "C" fn(user_data: *mut c_void, response: *const etcd_response, error: *const etcd_error);
+
+/// Starts the watch and calls `fn` with user_data for each event, in order and never concurrently. It runs inside
+/// etcd_queue_poll on `queue`. If queue is NULL, it runs on the client's single callback thread, which this call starts
+/// if necessary. From then on, events can be read only through the callback.
+///
+/// The watch is established only when etcd responds. To miss no change, read first and watch after the index of that
+/// response (etcd_watcher_options_set_after_index). While the callback runs or the queue is not polled, events are
+/// buffered up to a limit, as between calls of etcd_watcher_next.
+///
+/// An error does not end the watch. As with etcd_watcher_next, it resumes at the same position after a delay of up to 3
+/// seconds. A persistent error is reported every time; stop the watcher in that case. A final callback reports
+/// ETCD_ERR_CLOSED if the client was closed, or ETCD_ERR_INTERNAL or ETCD_ERR_PANIC if the watch failed permanently.
+/// There is no final callback after etcd_watcher_stop or etcd_watcher_free.
+///
+/// `drop` may be NULL. It is called once with user_data: after the last callback, on the thread that runs callbacks; or
+/// when this call fails; or when the queue is freed, which ends the watch.
+///
+/// ETCD_ERR_BUSY: the watcher already has a callback, or another thread is waiting for its next event.
+/// ETCD_ERR_CLOSED: the watcher was stopped or the client closed.
+/// ETCD_ERR_INVALID_ARGUMENT: watcher or fn is NULL, or queue is not a queue.
+/// ETCD_ERR_INTERNAL: no thread could be started.
+/// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_watcher_start(
+    watcher: *mut etcd_watcher,
+    queue: *mut etcd_queue,
+    r#fn: etcd_watch_fn,
+    user_data: *mut c_void,
+    drop: etcd_drop_fn,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    let user_data = UserData::new(user_data, drop);
+    let start = || {
+        let handle = Arc::clone(guard::required("watcher", watcher.cast_const())?);
+        let queue = queue::optional(queue);
+        let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
+        handle.client.call(|client| {
+            let place = CallbackTarget::new(queue?, client.callbacks().clone());
+            let owner = Arc::clone(&handle.client);
+            handle.watcher.start(place, move |event| call(&owner, function, &user_data, event))
+        })
+    };
+    guard::fallible(error, start)
+}
+
+/// Runs the callback. Its arguments are marked as borrowed, so freeing them does nothing. Returns the event if there
+/// was no memory to deliver it.
+fn call(
+    client: &ClientHandle,
+    function: WatchFunction,
+    user_data: &UserData,
+    event: Result<Response>,
+) -> Option<Response> {
+    let (mut response, mut error, mut kept) = (None, None, None);
+    match event.and_then(|event| client.catch_panic(|| ResponseObject::new(event))) {
+        Ok(Ok(object)) => response = Some(Object::borrowed::<etcd_response>(object)),
+        Ok(Err((no_memory, event))) => (error, kept) = (Some(borrowed(client.redact(no_memory))), Some(event)),
+        Err(failure) => error = Some(borrowed(client.redact(failure))),
+    }
+    let response = response.as_ref().map_or(ptr::null(), handle::inside::<etcd_response>);
+    let error = error.as_ref().map_or(ptr::null(), handle::inside::<etcd_error>);
+    // SAFETY: the application registered the function with this user data, and both objects outlive the call.
+    callback::call(|| unsafe { function(user_data.pointer(), response, error) });
+    kept
+}
+
+pub(crate) fn borrowed(error: Error) -> Object<ErrorText> {
+    Object::borrowed::<etcd_error>(ErrorText::new(error))
+}

@@ -1,0 +1,415 @@
+//! Native watchers and their options: the changes to a range of keys, revision by revision.
+
+use std::ffi::{c_char, c_int, c_void};
+use std::ptr;
+use std::sync::Arc;
+
+use super::events::{EventsView, etcd_kv_events};
+use super::{arguments, events};
+use crate::capi::border::builder::Builder;
+use crate::capi::border::call::Subject;
+use crate::capi::border::client_handle::ClientHandle;
+use crate::capi::border::context::etcd_context;
+use crate::capi::border::error::etcd_error;
+use crate::capi::border::future::etcd_future;
+use crate::capi::border::queue::{UserData, etcd_drop_fn, etcd_queue};
+use crate::capi::border::{builder, call, guard, queue};
+use crate::capi::client::etcd_client;
+use crate::capi::keys::watcher;
+use crate::capi::status::etcd_status;
+use crate::client::watcher::kv_watcher::KvWatcher;
+use crate::cluster::config::timeout_from_ms;
+use crate::common::error::{Error, Result};
+use crate::ffi::handle::{Handle, Object};
+use crate::ffi::{handle, out, strings};
+use crate::rt::callback;
+use crate::rt::callback::target::CallbackTarget;
+use crate::types::kv::options::WatcherOptions;
+use crate::types::value::Kind;
+
+/// A watch on one key or range of etcd v3. Keeps its client alive. May be used from many threads at once, but only one
+/// call at a time can wait for events. All watchers of a client share one stream.
+pub struct etcd_kv_watcher {
+    _opaque: [u8; 0],
+}
+
+/// Calls clone it, so that a concurrent free only ends their wait.
+#[derive(Clone)]
+pub struct KvWatcherHandle {
+    client: Arc<ClientHandle>,
+    watcher: Arc<KvWatcher>,
+}
+
+impl Handle for etcd_kv_watcher {
+    type Value = KvWatcherHandle;
+    type Storage = handle::Boxed;
+    const TAG: u64 = 0x656b_7677_6174_6368;
+
+    fn is_inherited(watcher: &KvWatcherHandle) -> bool {
+        watcher.client.is_inherited()
+    }
+}
+
+impl Subject for etcd_kv_watcher {
+    const ARGUMENT: &str = "watcher";
+    type Object = Arc<KvWatcher>;
+
+    fn share(handle: &KvWatcherHandle) -> (Arc<ClientHandle>, Arc<KvWatcher>) {
+        (handle.client.clone(), handle.watcher.clone())
+    }
+}
+
+/// Receives a batch or an error, as etcd_kv_watcher_next would return it. Exactly one of the two is not NULL. Both are
+/// valid only during the callback; use etcd_kv_events_clone to keep a batch. The rules of etcd_watch_fn apply.
+pub type etcd_kv_watch_fn =
+    Option<unsafe extern "C" fn(user_data: *mut c_void, events: *const etcd_kv_events, error: *const etcd_error)>;
+
+/// Creates a watcher of `key`, or of the range that `options` describe. Both are copied, and options may be NULL. Sends
+/// nothing: the watch starts with etcd_kv_watcher_ready, the first etcd_kv_watcher_next or etcd_kv_watcher_start. The
+/// caller frees the watcher with etcd_kv_watcher_free. May be called from any thread and inside callbacks.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: client or watcher is NULL, the key is empty without a range, the options contradict each
+/// other, the range is empty, or one of their setters has failed.
+/// ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_watcher_new(
+    client: *mut etcd_client,
+    key: *const c_char,
+    key_len: usize,
+    options: *const etcd_kv_watcher_options,
+    watcher: *mut *mut etcd_kv_watcher,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(watcher, ptr::null_mut());
+    call::with(client, ptr::null(), error, |owner, _| {
+        guard::present("watcher", watcher)?;
+        let (key, options) = (strings::bytes("key", key, key_len)?, builder::optional("options", options)?);
+        let new = KvWatcher::new(owner.client.clone(), key, options.unwrap_or(&WatcherOptions::default()))?;
+        out::put(watcher, handle::give(KvWatcherHandle { client: owner, watcher: Arc::new(new) }));
+        Ok(())
+    })
+}
+
+/// Starts the watch, and waits until etcd has accepted it. After ETCD_OK no later change is missed, so call it before
+/// asking somebody for a change. With _set_state it also reads the state. It takes no batch, and may be called again,
+/// beside etcd_kv_watcher_next, and after etcd_kv_watcher_start. A NULL context means the client's request timeout.
+///
+/// Returns the statuses of etcd_kv_watcher_next, except ETCD_ERR_BUSY. etcd reports a compacted history only after it
+/// has accepted the watch, so ETCD_API_COMPACTED can follow ETCD_OK.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_watcher_ready(
+    watcher: *mut etcd_kv_watcher,
+    context: *const etcd_context,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    call::with(watcher, context, error, |watcher, context| watcher.ready(context))
+}
+
+/// Waits for the next batch. If `events` is NULL, the batch is skipped. The caller frees it with etcd_kv_events_free. A
+/// NULL context waits without a limit.
+///
+/// All changes of one revision come in one batch, in order, none twice and none missing, whichever member sends them.
+/// Between calls about 8 MiB are buffered. A slower reader continues from etcd's history.
+///
+/// Two losses can go unnoticed without _set_state. Before 3.4.36 and 3.5.18, etcd erases the deletes of the revision at
+/// which it compacts: a watch that resumes exactly there has lost its history, but continues if that revision also put
+/// a watched key. And a new cluster looks like the old one if it has the same id and has passed the watcher's revision.
+/// With _set_state, the first is still possible in the revision that follows that of _set_after_revision.
+///
+/// ETCD_API_COMPACTED, ETCD_API_FUTURE_REVISION, ETCD_ERR_CLOSED, ETCD_ERR_FORKED and ETCD_ERR_PANIC are final: every
+/// later call returns the same error. After any other error, call again. The watcher continues at the same position,
+/// after a pause of up to 3 seconds.
+///
+/// ETCD_ERR_API: etcd refused the watch or the login, or the history is lost and the watcher has no _set_state. After
+/// ETCD_API_COMPACTED, etcd_error_api_index is the last revision that is lost, after which a new watch can start.
+/// ETCD_API_FUTURE_REVISION means that the cluster has not reached the watcher's revision, or is another cluster.
+/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. No batch is lost.
+/// ETCD_ERR_CLOSED: the watcher was stopped or the client closed, or the watcher was freed during the wait.
+/// ETCD_ERR_BUSY: another call waits for events, or etcd_kv_watcher_start has registered a callback.
+/// ETCD_ERR_CLUSTER: every endpoint failed in turn while the call waited.
+/// ETCD_ERR_TOO_LARGE: the changes of one revision exceed both 64 MiB and etcd_config_set_max_response_bytes, or a
+/// key-value of the state exceeds the latter.
+/// ETCD_ERR_INVALID_ARGUMENT: watcher is NULL.
+/// ETCD_ERR_API_NOT_SERVED, ETCD_ERR_INVALID_RESPONSE, ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK,
+/// ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_watcher_next(
+    watcher: *mut etcd_kv_watcher,
+    context: *const etcd_context,
+    events: *mut *mut etcd_kv_events,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(events, ptr::null_mut());
+    call::with(watcher, context, error, |watcher, context| {
+        watcher.next(context, &mut |batch| events::put(events, batch))
+    })
+}
+
+/// Starts etcd_kv_watcher_next asynchronously; see etcd_kv_get_async. etcd_future_take_kv_events gives the batch. The
+/// caller frees the future with etcd_future_free. Stopping or freeing the watcher ends the call with ETCD_ERR_CLOSED.
+///
+/// The next call may start once this future is ready, cancelled, or freed without a callback. The batch of a future
+/// that is freed untaken comes with the next call. etcd_kv_watcher_next and a callback always get the oldest untaken
+/// batch; a ready future then has ETCD_ERR_ALREADY_TAKEN.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_watcher_next_async(
+    watcher: *mut etcd_kv_watcher,
+    context: *const etcd_context,
+) -> *mut etcd_future {
+    call::new_future(Kind::KvEvents, watcher, context, |_, watcher, context| watcher.start_next(context))
+}
+
+/// Starts the watch and calls `fn` with user_data for each batch and error, in order and never concurrently. It runs
+/// inside etcd_queue_poll on `queue`, or on the client's callback thread if queue is NULL. Does not wait: a watch from
+/// now on begins some time later, and etcd_kv_watcher_ready waits for that.
+///
+/// A final error (see etcd_kv_watcher_next) is the last callback. There is none after etcd_kv_watcher_stop or
+/// etcd_kv_watcher_free. `drop` may be NULL. It is called once with user_data: after the last callback, on the thread
+/// that runs callbacks; or when this call fails; or when the queue is freed, which ends the watch.
+///
+/// ETCD_ERR_BUSY: the watcher already has a callback, or a call waits for its events.
+/// ETCD_ERR_API: an earlier call has reported that the history is lost.
+/// ETCD_ERR_CLOSED: the watcher was stopped or the client closed.
+/// ETCD_ERR_INVALID_ARGUMENT: watcher or fn is NULL, or queue is not a queue.
+/// ETCD_ERR_INTERNAL: no thread could be started.
+/// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_watcher_start(
+    watcher: *mut etcd_kv_watcher,
+    queue: *mut etcd_queue,
+    r#fn: etcd_kv_watch_fn,
+    user_data: *mut c_void,
+    drop: etcd_drop_fn,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    let user_data = UserData::new(user_data, drop);
+    guard::fallible(error, || {
+        let handle = guard::required("watcher", watcher.cast_const())?.clone();
+        let KvWatcherHandle { client, watcher } = handle.clone();
+        let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
+        let deliver = move |event: Result<()>| {
+            let has_batch = event.is_ok();
+            let result = handle.callback_argument(event).map_err(watcher::borrowed);
+            let events = result.as_ref().ok().and_then(Option::as_ref).map_or(ptr::null(), handle::inside);
+            let error = result.as_ref().err().map_or(ptr::null(), handle::inside);
+            // SAFETY: the application registered the function with this user data, and both objects outlive the call.
+            callback::call(|| unsafe { function(user_data.pointer(), events, error) });
+            (has_batch && result.is_err()).then_some(())
+        };
+        client.call(|client| {
+            watcher.start(CallbackTarget::new(queue::optional(queue)?, client.callbacks().clone()), deliver)
+        })
+    })
+}
+
+impl KvWatcherHandle {
+    /// Takes the batch that `event` announces. It is marked as borrowed, so freeing it does nothing.
+    fn callback_argument(&self, event: Result<()>) -> Result<Option<Object<Arc<EventsView>>>> {
+        let mut view = None;
+        self.client.poison_on_panic(|| {
+            event.and_then(|()| self.watcher.take(&mut |batch| EventsView::new(batch).map(|new| view = Some(new))))
+        })?;
+        Ok(view.map(Object::borrowed::<etcd_kv_events>))
+    }
+}
+
+/// Stops the watch permanently. Waiting and later calls return ETCD_ERR_CLOSED, and the callback is not called again.
+/// Waits up to `timeout_ms` milliseconds (0 = no limit) for a blocking call or a callback to return, except inside this
+/// watcher's own callback. The watcher must still be freed. May be called twice, and from any thread.
+///
+/// ETCD_ERR_DEADLINE_EXCEEDED: a call or callback did not return in time. The watcher is stopped anyway.
+/// ETCD_ERR_WOULD_DEADLOCK: it would have to wait inside another callback. The watcher is stopped anyway.
+/// ETCD_ERR_INVALID_ARGUMENT: watcher is NULL, or timeout_ms is negative.
+/// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_watcher_stop(watcher: *mut etcd_kv_watcher, timeout_ms: i64) -> etcd_status {
+    guard::status(|| {
+        let KvWatcherHandle { client, watcher } = guard::required("watcher", watcher.cast_const())?.clone();
+        client.call_even_if_poisoned(|_| watcher.lifecycle.stop(timeout_from_ms("timeout_ms", timeout_ms)?))
+    })
+}
+
+/// Returns the revision up to which all changes were delivered. Save it to resume later with _set_after_revision. While
+/// the watched keys do not change, it follows the store's revision within a few seconds, unless etcd is busy with the
+/// history of this client's watches. Before 3.4.25 and 3.5.8, a watch that has resumed in the past or had a burst of
+/// events may follow only after its next event or etcd's periodic notification. Up to 3.4.30 and 3.5.12, so may all
+/// watches of the client after one has resumed in the past. It falls only with the state of a replaced cluster.
+/// The batch of a running callback counts inside that callback, and for other threads after it.
+///
+/// Returns 0 if watcher is NULL or was inherited through fork, and while the watch has no position yet. May be called
+/// from any thread, also after the watcher has ended.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_watcher_revision(watcher: *const etcd_kv_watcher) -> i64 {
+    let handle = handle::borrow(watcher).filter(|handle| !handle.client.is_inherited());
+    guard::infallible(0, || handle.map_or(0, |handle| handle.watcher.revision()))
+}
+
+/// Stops the watch and frees the watcher. NULL is ignored. Never blocks: a call that waits on another thread or in a
+/// future returns ETCD_ERR_CLOSED. May be called from any thread and inside callbacks. In a forked child, an inherited
+/// watcher is left untouched.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_watcher_free(watcher: *mut etcd_kv_watcher) {
+    if let Some(handle) = handle::borrow(watcher.cast_const()).filter(|handle| !handle.client.is_inherited()) {
+        guard::infallible((), || handle.watcher.lifecycle.end());
+    }
+    guard::free(watcher)
+}
+
+/// Options for etcd_kv_watcher_new. Many threads may share them while none modifies them. Like etcd_kv_get_options,
+/// they remember the first setter that failed.
+pub struct etcd_kv_watcher_options {
+    _opaque: [u8; 0],
+}
+
+impl Handle for etcd_kv_watcher_options {
+    type Value = Builder<WatcherOptions>;
+    type Storage = handle::Boxed;
+    const TAG: u64 = 0x656b_7677_6174_6f70;
+}
+
+/// Creates options with default values. The caller frees them with etcd_kv_watcher_options_free. Never returns NULL:
+/// without memory, it returns options with which every setter and call fails with ETCD_ERR_NO_MEMORY.
+#[unsafe(no_mangle)]
+pub extern "C" fn etcd_kv_watcher_options_new() -> *mut etcd_kv_watcher_options {
+    builder::new()
+}
+
+/// Frees the options. NULL is ignored. Watchers that were given them are not affected.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_watcher_options_free(options: *mut etcd_kv_watcher_options) {
+    guard::free(options)
+}
+
+/// If `on` is nonzero, watches all keys that begin with the key. An empty key then means all keys. A call refuses options
+/// in which _set_prefix, _set_from_key and _set_range_end contradict each other.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_watcher_options_set_prefix(
+    options: *mut etcd_kv_watcher_options,
+    on: c_int,
+) -> etcd_status {
+    builder::change(options, "etcd_kv_watcher_options_set_prefix", &|options| {
+        options.range.prefix = on != 0;
+        Ok(())
+    })
+}
+
+/// If `on` is nonzero, watches the key and all greater keys, in byte order. An empty key then means all keys.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_watcher_options_set_from_key(
+    options: *mut etcd_kv_watcher_options,
+    on: c_int,
+) -> etcd_status {
+    builder::change(options, "etcd_kv_watcher_options_set_from_key", &|options| {
+        options.range.from_key = on != 0;
+        Ok(())
+    })
+}
+
+/// Watches the keys from the key up to but excluding `range_end`, in byte order. NULL with length 0, the default, means
+/// only the key. NULL with length ETCD_PREFIX is like _set_prefix. One zero byte with length 1 is like _set_from_key.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or range_end does not fit its length.
+/// ETCD_ERR_NO_MEMORY: out of memory for the copy.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_watcher_options_set_range_end(
+    options: *mut etcd_kv_watcher_options,
+    range_end: *const c_char,
+    range_end_len: usize,
+) -> etcd_status {
+    builder::change(options, "etcd_kv_watcher_options_set_range_end", &|options| {
+        options.range.set_end(arguments::range_end(range_end, range_end_len)?)
+    })
+}
+
+/// Starts with the first change after `revision`, such as that of a response, a batch or an earlier watcher. By default
+/// the watch begins when etcd accepts it. A revision that the cluster has not reached counts as lost history.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or revision is 0 (which a failed get gives) or negative.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_watcher_options_set_after_revision(
+    options: *mut etcd_kv_watcher_options,
+    revision: i64,
+) -> etcd_status {
+    builder::change(options, "etcd_kv_watcher_options_set_after_revision", &|options| {
+        options.settings.set_after_revision(revision)
+    })
+}
+
+/// If `on` is nonzero, the first batch is the whole state (etcd_kv_events_is_state), and the changes follow without a
+/// gap. The state comes again in place of an error if the history was compacted, the cluster was replaced, or one
+/// revision is too large. With _set_after_revision it comes only then. It is read page by page, so only memory limits
+/// its size. Default: 0.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_watcher_options_set_state(
+    options: *mut etcd_kv_watcher_options,
+    on: c_int,
+) -> etcd_status {
+    builder::change(options, "etcd_kv_watcher_options_set_state", &|options| {
+        options.settings.state = on != 0;
+        Ok(())
+    })
+}
+
+/// If `on` is nonzero, each change has the key-value before it: see etcd_kv_events_prev_kv. Default: 0.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_watcher_options_set_prev_kv(
+    options: *mut etcd_kv_watcher_options,
+    on: c_int,
+) -> etcd_status {
+    builder::change(options, "etcd_kv_watcher_options_set_prev_kv", &|options| {
+        options.settings.prev_kv = on != 0;
+        Ok(())
+    })
+}
+
+/// If `on` is nonzero, etcd omits the changes that are puts. A state is still whole. Default: 0.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_watcher_options_set_skip_puts(
+    options: *mut etcd_kv_watcher_options,
+    on: c_int,
+) -> etcd_status {
+    builder::change(options, "etcd_kv_watcher_options_set_skip_puts", &|options| {
+        options.settings.skip_puts = on != 0;
+        Ok(())
+    })
+}
+
+/// If `on` is nonzero, etcd omits the changes that are deletes. Default: 0.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_watcher_options_set_skip_deletes(
+    options: *mut etcd_kv_watcher_options,
+    on: c_int,
+) -> etcd_status {
+    builder::change(options, "etcd_kv_watcher_options_set_skip_deletes", &|options| {
+        options.settings.skip_deletes = on != 0;
+        Ok(())
+    })
+}
+
+/// Sets the time, in milliseconds, within which the watch leaves a member that is stopped, unreachable or cut off from
+/// the majority, as etcd_watcher_options_set_idle_timeout_ms does. The shortest timeout of a client's watchers applies
+/// to all. 0 disables the checks. Default: 10000.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ms is negative.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_watcher_options_set_idle_timeout_ms(
+    options: *mut etcd_kv_watcher_options,
+    ms: i64,
+) -> etcd_status {
+    builder::change(options, "etcd_kv_watcher_options_set_idle_timeout_ms", &|options| {
+        options.settings.idle_timeout = timeout_from_ms("ms", ms)?;
+        Ok(())
+    })
+}

@@ -1,0 +1,453 @@
+//! Locks: acquiring, holding and observing them, and fenced writes, which happen only while a lock is held.
+
+use std::ffi::c_char;
+use std::ptr;
+use std::sync::Arc;
+
+use super::session;
+use super::session::etcd_session;
+use crate::capi::border::call::Subject;
+use crate::capi::border::client_handle::{ClientHandle, Finished};
+use crate::capi::border::context::etcd_context;
+use crate::capi::border::error::etcd_error;
+use crate::capi::border::future::etcd_future;
+use crate::capi::border::{builder, call, future, guard};
+use crate::capi::client::etcd_client;
+use crate::capi::kv::response;
+use crate::capi::kv::response::etcd_kv_response;
+use crate::capi::kv::txn::etcd_kv_txn;
+use crate::capi::kv::write_options::{etcd_kv_delete_options, etcd_kv_put_options};
+use crate::capi::status::etcd_status;
+use crate::client::call::Call;
+use crate::common::error::Result;
+use crate::ffi::handle::Handle;
+use crate::ffi::{handle, out, strings};
+use crate::recipes::lock;
+use crate::recipes::lock::{Acquisition, Lock, Mode, OwnedLock, Owner};
+use crate::types::kv::txn::Fence;
+use crate::types::value::Kind;
+
+struct Request {
+    mode: Mode,
+    name: *const c_char,
+    name_len: usize,
+    value: *const c_char,
+    value_len: usize,
+}
+
+impl Request {
+    unsafe fn prepare(&self, owner: Owner) -> Result<Call<OwnedLock>> {
+        let name = strings::bytes("name", self.name, self.name_len)?;
+        Acquisition::prepare(owner, self.mode, name, strings::bytes("value", self.value, self.value_len)?)
+    }
+}
+
+unsafe fn run<H: Subject>(
+    subject: *mut H,
+    context: *const etcd_context,
+    lock: *mut *mut etcd_lock,
+    error: *mut *mut etcd_error,
+    prepare: impl FnOnce(H::Object) -> Result<Call<OwnedLock>>,
+) -> etcd_status {
+    out::put(lock, ptr::null_mut());
+    let prepare = |object| guard::present("lock", lock).and_then(|()| prepare(object));
+    call::run(subject, context, error, prepare, |acquired, finished| put(lock, acquired, finished))
+}
+
+unsafe fn put(output: *mut *mut etcd_lock, lock: OwnedLock, finished: Finished<'_>) -> Result<()> {
+    out::put_with(output, || Ok(handle::give(LockHandle { lock, client: finished.owner.clone() })))
+}
+
+/// Waits until the session holds the lock `name`. Sessions get a lock in the order in which they asked, and threads
+/// that share a session exclude each other too. A leader publishes `value`; a plain lock has NULL with length 0. The
+/// caller frees the lock with etcd_lock_free. A NULL context means no time limit. The context limits this call, not the
+/// lock. Any number of threads may call it at once. A session has one place in the queue: its next thread joins when the
+/// previous one has left.
+///
+/// The keys are those of Go's concurrency package and of etcdctl: the name, a slash, and the lease in hexadecimal. So
+/// the lock "n" also waits for the holders of "n/b". After etcd_session_resume, the call takes over the entry that the
+/// lease already has, with its place and revision, and sets its value.
+///
+/// The locks of a client send up to 32 requests at a time, each with the client's request timeout. If etcd has not
+/// confirmed the entry by then, the call fails with ETCD_ERR_CLUSTER. After that, a waiter keeps its place while
+/// endpoints fail. A call that fails removes its entry. It waits up to 250 ms for that, even past its deadline, and then
+/// leaves it to the background thread.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: session or lock is NULL, or name is empty, ends in a slash or is longer than 64 KiB.
+/// ETCD_ERR_LEASE_LOST: the session has ended, or somebody deleted the waiter's entry.
+/// ETCD_ERR_CLOSED: the session is detached, or it was freed or closed during the call, or the client was closed.
+/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED: the context ended.
+/// ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, and the statuses of etcd_kv_put.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lock_acquire(
+    session: *mut etcd_session,
+    context: *const etcd_context,
+    name: *const c_char,
+    name_len: usize,
+    value: *const c_char,
+    value_len: usize,
+    lock: *mut *mut etcd_lock,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    let request = Request { mode: Mode::Wait, name, name_len, value, value_len };
+    run(session, context, lock, error, |session| request.prepare(Owner::Shared(session)))
+}
+
+/// Starts etcd_lock_acquire asynchronously; see etcd_kv_get_async. A NULL context means no time limit. Take the result
+/// with etcd_future_take_lock. The caller frees the future with etcd_future_free, which releases a lock that was not
+/// taken. Waiters do not delay other asynchronous calls.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lock_acquire_async(
+    session: *mut etcd_session,
+    context: *const etcd_context,
+    name: *const c_char,
+    name_len: usize,
+    value: *const c_char,
+    value_len: usize,
+) -> *mut etcd_future {
+    let request = Request { mode: Mode::Wait, name, name_len, value, value_len };
+    call::start(session, context, |session| request.prepare(Owner::Shared(session)))
+}
+
+/// Like etcd_lock_acquire, but does not wait for a holder. A NULL context means the client's request timeout. If a
+/// resumed session has an entry that is not the first, the call removes it. The caller frees the lock with
+/// etcd_lock_free.
+///
+/// Statuses as for etcd_lock_acquire, and:
+/// ETCD_ERR_LOCKED: another session or thread holds the lock. etcd_error_kv is the holder's key-value, and
+/// etcd_error_api_index the store's revision.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lock_try(
+    session: *mut etcd_session,
+    context: *const etcd_context,
+    name: *const c_char,
+    name_len: usize,
+    value: *const c_char,
+    value_len: usize,
+    lock: *mut *mut etcd_lock,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    let request = Request { mode: Mode::Try, name, name_len, value, value_len };
+    run(session, context, lock, error, |session| request.prepare(Owner::Shared(session)))
+}
+
+/// Starts etcd_lock_try asynchronously; see etcd_lock_acquire_async. A NULL context means the client's request timeout.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lock_try_async(
+    session: *mut etcd_session,
+    context: *const etcd_context,
+    name: *const c_char,
+    name_len: usize,
+    value: *const c_char,
+    value_len: usize,
+) -> *mut etcd_future {
+    let request = Request { mode: Mode::Try, name, name_len, value, value_len };
+    call::start(session, context, |session| request.prepare(Owner::Shared(session)))
+}
+
+/// Like etcd_lock_acquire, with a new session that ends with the lock. `ttl_ms` is its TTL in milliseconds, as for
+/// etcd_session_new; 0 means 60 s. The caller frees the lock with etcd_lock_free.
+///
+/// Statuses as for etcd_lock_acquire, and:
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, or ttl_ms is negative.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_lock(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    name: *const c_char,
+    name_len: usize,
+    value: *const c_char,
+    value_len: usize,
+    ttl_ms: i64,
+    lock: *mut *mut etcd_lock,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    let request = Request { mode: Mode::Wait, name, name_len, value, value_len };
+    run(client, context, lock, error, |owner| request.prepare(Owner::Private { client: owner.client.clone(), ttl_ms }))
+}
+
+/// Like etcd_lock_try, with a new session as in etcd_client_lock. The caller frees the lock with etcd_lock_free.
+///
+/// Statuses as for etcd_client_lock, and ETCD_ERR_LOCKED.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_try_lock(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    name: *const c_char,
+    name_len: usize,
+    value: *const c_char,
+    value_len: usize,
+    ttl_ms: i64,
+    lock: *mut *mut etcd_lock,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    let request = Request { mode: Mode::Try, name, name_len, value, value_len };
+    run(client, context, lock, error, |owner| request.prepare(Owner::Private { client: owner.client.clone(), ttl_ms }))
+}
+
+/// Like etcd_future_take_response, for etcd_lock_acquire_async and etcd_lock_try_async. The caller frees the lock with
+/// etcd_lock_free.
+///
+/// Returns the status of the call, or ETCD_ERR_NOT_READY, ETCD_ERR_ALREADY_TAKEN, ETCD_ERR_FORKED, ETCD_ERR_PANIC, or:
+/// ETCD_ERR_INVALID_ARGUMENT: future or lock is NULL, or the future has another kind of result, which is not consumed.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_future_take_lock(
+    future: *mut etcd_future,
+    lock: *mut *mut etcd_lock,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    if lock.is_null() {
+        return guard::fallible(error, || guard::present("lock", lock));
+    }
+    out::put(lock, ptr::null_mut());
+    future::take(future, Some(Kind::Lock), error, |value, finished| put(lock, value.into_object()?, finished))
+}
+
+/// A lock that was acquired, and may have been released or lost since. Keeps its session renewed and its client alive.
+/// May be used from many threads at once.
+pub struct etcd_lock {
+    _opaque: [u8; 0],
+}
+
+pub struct LockHandle {
+    pub(crate) lock: OwnedLock,
+    pub(crate) client: Arc<ClientHandle>,
+}
+
+impl Handle for etcd_lock {
+    type Value = LockHandle;
+    type Storage = handle::Boxed;
+    const TAG: u64 = 0x656c_6f63_6b31_3131;
+
+    fn is_inherited(lock: &LockHandle) -> bool {
+        lock.client.is_inherited()
+    }
+}
+
+impl Subject for etcd_lock {
+    const ARGUMENT: &str = "lock";
+    type Object = Arc<Lock>;
+
+    fn share(handle: &LockHandle) -> (Arc<ClientHandle>, Arc<Lock>) {
+        (handle.client.clone(), handle.lock.0.clone())
+    }
+}
+
+/// Releases the lock. It is given up whatever the call returns: if etcd cannot be reached, the background thread
+/// removes its key as soon as it can. The caller still frees the lock. A NULL context means the client's request
+/// timeout, which also limits each request under another context. Do not pass the lock's own context, which this call
+/// ends.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: lock is NULL.
+/// ETCD_ERR_LEASE_LOST: the lock had been lost or released before.
+/// ETCD_ERR_CLOSED: the session is detached; or during the call the lock was freed, or its session or client closed.
+/// ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC, and the statuses of etcd_kv_put.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lock_release(
+    lock: *mut etcd_lock,
+    context: *const etcd_context,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    call::run(lock, context, error, Lock::release, call::no_value)
+}
+
+/// Starts etcd_lock_release asynchronously; see etcd_kv_get_async. The lock is given up when this function returns.
+/// Take the status with etcd_future_take. Freeing the lock ends the call with ETCD_ERR_CLOSED, but not the removal of
+/// its key.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lock_release_async(
+    lock: *mut etcd_lock,
+    context: *const etcd_context,
+) -> *mut etcd_future {
+    call::start(lock, context, Lock::release)
+}
+
+/// Publishes another value, if the lock is still held in the store. The lock keeps its revision. A NULL context means
+/// the client's request timeout.
+///
+/// Statuses as for etcd_lock_release, and:
+/// ETCD_ERR_INVALID_ARGUMENT: value is NULL with a nonzero length.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lock_set_value(
+    lock: *mut etcd_lock,
+    context: *const etcd_context,
+    value: *const c_char,
+    value_len: usize,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    call::run(lock, context, error, |lock| lock.set_value(strings::bytes("value", value, value_len)?), call::no_value)
+}
+
+/// Starts etcd_lock_set_value asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lock_set_value_async(
+    lock: *mut etcd_lock,
+    context: *const etcd_context,
+    value: *const c_char,
+    value_len: usize,
+) -> *mut etcd_future {
+    call::start(lock, context, |lock| lock.set_value(strings::bytes("value", value, value_len)?))
+}
+
+/// Returns ETCD_OK while the lock is held. Sends nothing. When the session's time runs out, it reports the loss before
+/// etcd can give the lock to another. If somebody deletes the key or revokes the lease, it reports the loss when that
+/// event arrives. If a restore of the cluster takes the lock away, it reports that after the client has reconnected.
+///
+/// ETCD_ERR_LEASE_LOST: the lock was lost or released, or its session or client was closed.
+/// ETCD_ERR_CLOSED: the session is detached.
+/// ETCD_ERR_INVALID_ARGUMENT: lock is NULL.
+/// ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lock_status(lock: *const etcd_lock) -> etcd_status {
+    guard::status(|| {
+        let LockHandle { lock, client } = guard::required("lock", lock)?;
+        client.call(|_| lock.0.hold().check())
+    })
+}
+
+/// Returns the lock's key without the client's namespace, or NULL if lock is NULL. It is NUL-terminated and borrowed
+/// from the lock. `len` may be NULL, and receives its length. Change the key only with etcd_lock_set_value: a plain put
+/// detaches its lease, and it would then block the lock after a crash.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lock_key(lock: *const etcd_lock, len: *mut usize) -> *const c_char {
+    let key = handle::borrow(lock).map(|handle| handle.lock.0.key());
+    out::put(len, key.map_or(0, <[u8]>::len));
+    key.map_or(ptr::null(), |key| key.as_ptr().cast())
+}
+
+/// Returns the create revision of the lock's key, or 0 if lock is NULL. It rises from holder to holder, so other
+/// systems can use it as a fencing token.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lock_revision(lock: *const etcd_lock) -> i64 {
+    handle::borrow(lock).map_or(0, |handle| handle.lock.0.revision())
+}
+
+/// Creates a context that ends with the lock or with `parent`, which may be NULL. The caller frees it with
+/// etcd_context_free. Returns NULL only when out of memory.
+///
+/// Its status becomes ETCD_ERR_LEASE_LOST when the lock is lost or its key deleted, and at once if lock is NULL. It
+/// becomes ETCD_ERR_CANCELED when the lock is released or freed, its session closed or detached, or its client closed.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lock_context(lock: *const etcd_lock, parent: *const etcd_context) -> *mut etcd_context {
+    session::hold_context(handle::borrow(lock).map(|handle| (&*handle.client, handle.lock.0.hold())), parent)
+}
+
+/// Frees a lock. If it is still held, the background thread releases it; call etcd_client_close before the process
+/// exits to wait for that. Calls on the lock end with ETCD_ERR_CLOSED. NULL is ignored. May be called from any thread.
+/// In a forked child, and after etcd_session_detach, it releases nothing.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lock_free(lock: *mut etcd_lock) {
+    guard::free(lock)
+}
+
+/// Reads who holds the lock `name`. The response has the holder's key-value, or none if nobody holds the lock. Its
+/// count includes the waiters. `response` may be NULL. The caller frees it with etcd_kv_response_free. Context and
+/// threads are as for etcd_kv_get.
+///
+/// Statuses as for etcd_kv_get, and:
+/// ETCD_ERR_INVALID_ARGUMENT: name is empty, ends in a slash or is longer than 64 KiB.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lock_holder(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    name: *const c_char,
+    name_len: usize,
+    response: *mut *mut etcd_kv_response,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(response, ptr::null_mut());
+    let prepare = |_| lock::get_holder(strings::bytes("name", name, name_len)?);
+    call::run(client, context, error, prepare, |found, _| response::put(response, *found, false))
+}
+
+/// Starts etcd_lock_holder asynchronously; see etcd_kv_get_async.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lock_holder_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    name: *const c_char,
+    name_len: usize,
+) -> *mut etcd_future {
+    call::start(client, context, |_| lock::get_holder(strings::bytes("name", name, name_len)?))
+}
+
+/// Like etcd_lock_holder, but waits until the holder or its value has changed. `known_revision` is the mod revision of
+/// the key-value in the last response, or 0 at first and after a response without one. So with 0 it waits while nobody
+/// holds the lock. It returns the current state, and may skip states in between. A NULL context means no time limit.
+/// etcd must first answer within the client's request timeout. After that, the call keeps waiting while endpoints fail.
+/// The caller frees the response with etcd_kv_response_free.
+///
+/// Statuses as for etcd_lock_holder, and:
+/// ETCD_ERR_INVALID_ARGUMENT: known_revision is negative.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lock_observe(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    name: *const c_char,
+    name_len: usize,
+    known_revision: i64,
+    response: *mut *mut etcd_kv_response,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(response, ptr::null_mut());
+    let prepare = |_| lock::observe_holder(strings::bytes("name", name, name_len)?, known_revision);
+    call::run(client, context, error, prepare, |found, _| response::put(response, *found, false))
+}
+
+/// Starts etcd_lock_observe asynchronously; see etcd_kv_get_async. A NULL context means no time limit.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_lock_observe_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    name: *const c_char,
+    name_len: usize,
+    known_revision: i64,
+) -> *mut etcd_future {
+    call::start(client, context, |_| lock::observe_holder(strings::bytes("name", name, name_len)?, known_revision))
+}
+
+unsafe fn set(fence: &mut Option<Fence>, lock: *const etcd_lock) -> Result<()> {
+    *fence = Some(guard::required("lock", lock)?.lock.0.fence()?);
+    Ok(())
+}
+
+/// Fences the put: it happens only if `lock` is still held in the store, whatever the client believes. Otherwise the
+/// call returns ETCD_ERR_LEASE_LOST and changes nothing. The options copy the lock's key and revision, and do not keep
+/// it held. A second call replaces the lock. An operation of a transaction refuses this option; use
+/// etcd_kv_txn_set_lock.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options or lock is NULL.
+/// ETCD_ERR_CLOSED: the lock's session is detached. Options that were fenced before still work while its key exists.
+/// ETCD_ERR_NO_MEMORY: out of memory for the copy.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_put_options_set_lock(
+    options: *mut etcd_kv_put_options,
+    lock: *const etcd_lock,
+) -> etcd_status {
+    builder::change(options, "etcd_kv_put_options_set_lock", &|options| set(&mut options.fence, lock))
+}
+
+/// Fences the delete; see etcd_kv_put_options_set_lock.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options or lock is NULL.
+/// ETCD_ERR_CLOSED: the lock's session is detached.
+/// ETCD_ERR_NO_MEMORY: out of memory for the copy.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_delete_options_set_lock(
+    options: *mut etcd_kv_delete_options,
+    lock: *const etcd_lock,
+) -> etcd_status {
+    builder::change(options, "etcd_kv_delete_options_set_lock", &|options| set(&mut options.fence, lock))
+}
+
+/// Fences the whole transaction: neither branch runs unless `lock` is still held in the store. Otherwise like
+/// etcd_kv_put_options_set_lock. May be called at any point while the transaction is built. The fence counts as one
+/// operation against etcd's limit. A fenced transaction cannot be nested.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: txn or lock is NULL.
+/// ETCD_ERR_CLOSED: the lock's session is detached.
+/// ETCD_ERR_NO_MEMORY: out of memory for the copy.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_txn_set_lock(txn: *mut etcd_kv_txn, lock: *const etcd_lock) -> etcd_status {
+    builder::change(txn, "etcd_kv_txn_set_lock", &|txn| set(&mut txn.fence, lock))
+}

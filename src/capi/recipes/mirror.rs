@@ -1,0 +1,203 @@
+//! Mirrors: reads without the network.
+
+use std::ffi::c_char;
+use std::ptr;
+use std::sync::Arc;
+
+use crate::capi::border::call::Subject;
+use crate::capi::border::client_handle::ClientHandle;
+use crate::capi::border::context::etcd_context;
+use crate::capi::border::error::etcd_error;
+use crate::capi::border::{builder, call, guard};
+use crate::capi::client::etcd_client;
+use crate::capi::kv::get_options::etcd_kv_get_options;
+use crate::capi::kv::response;
+use crate::capi::kv::response::etcd_kv_response;
+use crate::capi::status::etcd_status;
+use crate::common::error::Error;
+use crate::common::status::Status;
+use crate::ffi::handle::Handle;
+use crate::ffi::{handle, out, strings};
+use crate::recipes::mirror::Mirror;
+use crate::types::kv::response::LocalResponse;
+
+/// A copy in memory of all keys below a prefix, which follows etcd. Keeps its client alive. May be used from many
+/// threads at once.
+pub struct etcd_mirror {
+    _opaque: [u8; 0],
+}
+
+pub struct MirrorHandle {
+    client: Arc<ClientHandle>,
+    /// Shared with the calls that wait, because the handle may be freed meanwhile.
+    mirror: Arc<Mirror>,
+}
+
+impl Drop for MirrorHandle {
+    fn drop(&mut self) {
+        self.mirror.stop();
+    }
+}
+
+impl Handle for etcd_mirror {
+    type Value = MirrorHandle;
+    type Storage = handle::Boxed;
+    const TAG: u64 = 0x656d_6972_726f_7231;
+
+    fn is_inherited(mirror: &MirrorHandle) -> bool {
+        mirror.client.is_inherited()
+    }
+}
+
+impl Subject for etcd_mirror {
+    const ARGUMENT: &str = "mirror";
+    type Object = Arc<Mirror>;
+
+    fn share(handle: &MirrorHandle) -> (Arc<ClientHandle>, Arc<Mirror>) {
+        (handle.client.clone(), handle.mirror.clone())
+    }
+}
+
+/// Returns `default` for a mirror that cannot be used.
+unsafe fn inspect(mirror: *const etcd_mirror, default: i64, read: fn(&Mirror) -> Option<i64>) -> i64 {
+    let handle = handle::borrow(mirror).filter(|handle| !handle.client.is_inherited());
+    guard::infallible(None, || read(&handle?.mirror)).unwrap_or(default)
+}
+
+/// Creates a mirror of all keys that begin with `prefix`, which is copied. An empty prefix means all keys. The caller
+/// frees the mirror with etcd_mirror_free. Does not block. May be called from any thread and inside callbacks.
+///
+/// In the background, the mirror reads the keys and then watches them. It retries after every failure, and reads all
+/// keys again if the history that it needs was compacted or the cluster was replaced.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: client or mirror is NULL, or prefix is NULL with a length other than 0.
+/// ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_mirror_new(
+    client: *mut etcd_client,
+    prefix: *const c_char,
+    prefix_len: usize,
+    mirror: *mut *mut etcd_mirror,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(mirror, ptr::null_mut());
+    call::with(client, ptr::null(), error, |owner, _| {
+        guard::present("mirror", mirror)?;
+        let new = Mirror::start(owner.client.clone(), strings::bytes("prefix", prefix, prefix_len)?)?;
+        out::put(mirror, handle::give(MirrorHandle { client: owner, mirror: Arc::new(new) }));
+        Ok(())
+    })
+}
+
+/// Waits until the mirror has all changes up to `revision`, also if etcd has not reached it yet. To read your own
+/// write, pass the revision of its response. 0 waits for the first state. -1 asks etcd, and waits until the mirror has
+/// all that was committed before this call. A NULL context means no limit. Failures of endpoints do not end the wait.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: mirror is NULL, or revision is less than -1.
+/// ETCD_ERR_API: etcd refused the mirror, for example with ETCD_API_PERMISSION_DENIED; the mirror keeps trying.
+/// ETCD_API_FUTURE_REVISION means that a cluster with a lower revision has replaced the old one during the wait.
+/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. The message says what keeps the
+/// mirror from etcd.
+/// ETCD_ERR_CLOSED: the mirror was freed, or the client was closed.
+/// ETCD_ERR_API_NOT_SERVED, ETCD_ERR_UNSUPPORTED, ETCD_ERR_TOO_LARGE, ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED,
+/// ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_mirror_wait(
+    mirror: *mut etcd_mirror,
+    context: *const etcd_context,
+    revision: i64,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    call::with(mirror, context, error, |mirror, context| mirror.wait(context, revision))
+}
+
+/// Like etcd_kv_get, but from memory. The key includes the prefix. The response shows all changes up to its revision
+/// and no later ones. `options` and `response` may be NULL. The caller frees the response with etcd_kv_response_free;
+/// it may outlive the mirror. Does not block. May be called from many threads at once and inside callbacks.
+///
+/// While etcd is unreachable, gets succeed with the last known state: see etcd_mirror_age_ms. Keys that are equal in
+/// the field of _set_sort come in ascending order.
+///
+/// ETCD_ERR_NOT_READY: the first state has not arrived; see etcd_mirror_wait.
+/// ETCD_ERR_INVALID_ARGUMENT: mirror is NULL, the key or range is not completely below the prefix, the options have
+/// _set_revision, or etcd_kv_get would refuse the arguments.
+/// ETCD_ERR_TOO_LARGE: the response would have 4 GiB or more.
+/// ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_mirror_get(
+    mirror: *mut etcd_mirror,
+    key: *const c_char,
+    key_len: usize,
+    options: *const etcd_kv_get_options,
+    response: *mut *mut etcd_kv_response,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(response, ptr::null_mut());
+    guard::fallible(error, || {
+        // Borrowed, because all readers would contend for a reference count.
+        let MirrorHandle { client, mirror } = guard::required("mirror", mirror.cast_const())?;
+        if client.is_inherited() {
+            return Err(Error::new(Status::Forked, "the mirror was made before fork(); make a new one in the child"));
+        }
+        match mirror.get(strings::bytes("key", key, key_len)?, builder::optional("options", options)?)? {
+            LocalResponse::Key { revision, found } => response::put_one(response, found, revision),
+            LocalResponse::Range(range) => response::put(response, range, false)?,
+        }
+        Ok(())
+    })
+}
+
+/// Returns the revision up to which the mirror has all changes. It also rises while only other keys change, and falls
+/// only if the cluster is replaced. Returns 0 before the first state, for NULL, and in a forked child.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_mirror_revision(mirror: *const etcd_mirror) -> i64 {
+    inspect(mirror, 0, |mirror| Some(mirror.revision()))
+}
+
+/// Waits until a key of the mirror has changed after `known_revision`. The first state counts as a change, so 0 waits
+/// for that. `revision` may be NULL. It receives the mirror's revision, which is the next call's `known_revision`, or 0
+/// after a failure. A NULL context means no limit. Failures of endpoints do not end the wait.
+///
+/// The state of a replaced cluster is a change for every call that waits, for the next call, and for any call with a
+/// revision that the mirror has not reached since. But the new cluster uses the old numbers again. So where several
+/// threads follow one mirror, each also compares etcd_mirror_replacements before it waits.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: mirror is NULL, or known_revision is negative.
+/// The other statuses are those of etcd_mirror_wait.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_mirror_changed(
+    mirror: *mut etcd_mirror,
+    context: *const etcd_context,
+    known_revision: i64,
+    revision: *mut i64,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(revision, 0);
+    call::with(mirror, context, error, |mirror, context| {
+        mirror.changed(context, known_revision).map(|changed| out::put(revision, changed))
+    })
+}
+
+/// Returns how often the mirror has taken the state of a cluster that was restored or replaced. Revisions from before
+/// and after cannot be compared. Returns 0 for NULL and in a forked child. May be called from any thread.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_mirror_replacements(mirror: *const etcd_mirror) -> i64 {
+    inspect(mirror, 0, |mirror| i64::try_from(mirror.replacements()).ok())
+}
+
+/// Returns the milliseconds since the mirror was last known to have all that the cluster had committed, including any
+/// time for which the machine was suspended. While it is connected, that stays below 5000, or what
+/// etcd_config_set_max_mirror_age_ms says, even if nothing changes. The time that a state or a burst of changes takes to
+/// arrive comes on top. Returns -1 before the first state, for NULL, and in a forked child.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_mirror_age_ms(mirror: *const etcd_mirror) -> i64 {
+    inspect(mirror, -1, |mirror| Some(i64::try_from(mirror.age()?.as_millis()).unwrap_or(i64::MAX)))
+}
+
+/// Frees a mirror and ends its watch. Calls that wait in etcd_mirror_wait or etcd_mirror_changed return
+/// ETCD_ERR_CLOSED; no other call on it may be running. NULL is ignored. May be called from any thread. In a forked
+/// child, an inherited mirror is left untouched.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_mirror_free(mirror: *mut etcd_mirror) {
+    guard::free(mirror)
+}

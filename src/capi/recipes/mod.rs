@@ -1,0 +1,10 @@
+//! Sessions, registrations, locks and mirrors. Each object keeps its client alive.
+//!
+//! Main types: `SessionHandle`, `RegistrationHandle`, `LockHandle` and `MirrorHandle`.
+//!
+//! Start reading at `session.rs`, on which locks are built.
+
+pub mod lock;
+pub mod mirror;
+pub mod registration;
+pub mod session;

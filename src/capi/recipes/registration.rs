@@ -1,0 +1,146 @@
+//! Registrations: a key that stays in etcd while the process lives.
+
+use std::ffi::c_char;
+use std::ptr;
+use std::sync::Arc;
+
+use crate::capi::border::call::Subject;
+use crate::capi::border::client_handle::ClientHandle;
+use crate::capi::border::context::etcd_context;
+use crate::capi::border::error::etcd_error;
+use crate::capi::border::{call, guard};
+use crate::capi::client::etcd_client;
+use crate::capi::status::etcd_status;
+use crate::ffi::handle::Handle;
+use crate::ffi::{handle, out, strings};
+use crate::recipes::registration::Registration;
+use crate::rt::callback;
+
+/// Keeps one key in etcd while the process lives. Keeps its client alive. May be used from many threads at once.
+pub struct etcd_registration {
+    _opaque: [u8; 0],
+}
+
+pub struct RegistrationHandle {
+    client: Arc<ClientHandle>,
+    registration: Arc<Registration>,
+}
+
+impl Handle for etcd_registration {
+    type Value = RegistrationHandle;
+    type Storage = handle::Boxed;
+    const TAG: u64 = 0x6572_6567_6973_7431;
+
+    fn is_inherited(registration: &RegistrationHandle) -> bool {
+        registration.client.is_inherited()
+    }
+}
+
+impl Subject for etcd_registration {
+    const ARGUMENT: &str = "registration";
+    type Object = Arc<Registration>;
+
+    fn share(handle: &RegistrationHandle) -> (Arc<ClientHandle>, Arc<Registration>) {
+        (handle.client.clone(), handle.registration.clone())
+    }
+}
+
+/// Starts to keep `key` in etcd, on the client's background thread, and returns at once. The registration writes the key
+/// with a lease of its own and renews that. It writes the key again after a loss of the lease, a deletion, or a
+/// replacement of the cluster, and keeps trying after any failure. Only a value that is too large for etcd is not sent
+/// again until the next etcd_registration_set_value or etcd_registration_wait. The user needs the rights to read and
+/// write the key.
+///
+/// The first write replaces whatever is there. If another program overwrites the key later, the registration ends and
+/// leaves the key alone.
+///
+/// `ttl_ms` is how many milliseconds the key may outlast the process; see etcd_session_new. Key and value are copied. The
+/// caller frees the registration with etcd_registration_free. May be called from any thread and inside callbacks.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: client or registration is NULL, key is NULL or empty, or ttl_ms is negative.
+/// ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC, ETCD_ERR_INTERNAL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_registration_new(
+    client: *mut etcd_client,
+    key: *const c_char,
+    key_len: usize,
+    value: *const c_char,
+    value_len: usize,
+    ttl_ms: i64,
+    registration: *mut *mut etcd_registration,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(registration, ptr::null_mut());
+    call::with(client, ptr::null(), error, |owner, _| {
+        guard::present("registration", registration)?;
+        let (key, value) = (strings::bytes("key", key, key_len)?, strings::bytes("value", value, value_len)?);
+        let new = Registration::start(&owner.client, key, value, ttl_ms)?;
+        out::put(registration, handle::give(RegistrationHandle { client: owner, registration: new }));
+        Ok(())
+    })
+}
+
+/// Waits until etcd confirms that it has the key with the latest value. Each call asks etcd anew. Failures of endpoints
+/// do not end the wait. A NULL context means the client's request timeout.
+///
+/// ETCD_ERR_API: etcd refused the lease or the write. The registration keeps trying.
+/// ETCD_ERR_CONDITION: another program has overwritten the key; etcd_error_kv has what it wrote.
+/// ETCD_ERR_CANCELED, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_LEASE_LOST: the context ended. The error names the last failure.
+/// ETCD_ERR_CLOSED: the registration was closed or freed, or its client was closed.
+/// ETCD_ERR_INVALID_ARGUMENT: registration is NULL.
+/// ETCD_ERR_FORKED, ETCD_ERR_WOULD_DEADLOCK, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_registration_wait(
+    registration: *mut etcd_registration,
+    context: *const etcd_context,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    call::with(registration, context, error, |registration, context| registration.wait(context))
+}
+
+/// Changes the value, which is copied and written in the background. Of values that follow each other quickly, only the
+/// last may be written. Never blocks; etcd_registration_wait waits for the write.
+///
+/// ETCD_ERR_CONDITION: another program has overwritten the key.
+/// ETCD_ERR_INVALID_ARGUMENT: registration is NULL, or value is NULL with a length other than 0.
+/// ETCD_ERR_NO_MEMORY, ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_registration_set_value(
+    registration: *mut etcd_registration,
+    value: *const c_char,
+    value_len: usize,
+) -> etcd_status {
+    call::with(registration, ptr::null(), ptr::null_mut(), |registration, _| {
+        registration.set_value(strings::bytes("value", value, value_len)?)
+    })
+}
+
+/// Ends the registration and deletes its key. If a request fails, the registration has still ended, and the library
+/// deletes the key in the background. The registration must still be freed. A NULL context means the client's request
+/// timeout. The other statuses are those of etcd_lease_grant.
+///
+/// ETCD_ERR_CONDITION: another program has overwritten the key, which stays; etcd_error_kv has what it wrote.
+/// ETCD_ERR_CLOSED: the registration or its client was closed before, or it was freed during the call.
+/// ETCD_ERR_INVALID_ARGUMENT: registration is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_registration_close(
+    registration: *mut etcd_registration,
+    context: *const etcd_context,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    // A call that may not block must leave the registration as it is.
+    let prepare = |registration| callback::check_may_block().and_then(|()| Registration::close(registration));
+    call::run(registration, context, error, prepare, call::no_value)
+}
+
+/// Frees a registration. Its key is deleted in the background, unless another program has overwritten it;
+/// etcd_client_close waits for that. Calls that wait on the registration return ETCD_ERR_CLOSED.
+///
+/// NULL is ignored. Never blocks. May be called from any thread. In a forked child, an inherited registration is left
+/// untouched.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_registration_free(registration: *mut etcd_registration) {
+    let own = handle::borrow(registration.cast_const()).filter(|handle| !handle.client.is_inherited());
+    guard::infallible((), || own.into_iter().for_each(|handle| handle.registration.end_calls()));
+    guard::free(registration)
+}

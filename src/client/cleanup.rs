@@ -1,0 +1,133 @@
+//! Removes from etcd, in the background, what the application has given up: a lease, or a key that it holds. A cleanup
+//! keeps the client alive, and continues while the client closes.
+
+use std::pin::pin;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use tokio::sync::Semaphore;
+
+use super::Client;
+use super::dispatcher::Dispatcher;
+use crate::cluster::caller::Boxed;
+use crate::common::backoff::Backoff;
+use crate::common::error::Result;
+use crate::common::log::Level;
+use crate::common::status::Status;
+use crate::rt::clock;
+use crate::rt::clock::CHECK_INTERVAL;
+use crate::rt::context::Context;
+use crate::rt::future::first;
+use crate::rt::hold::End;
+use crate::rt::wait_group::WaitGroup;
+use crate::types::lease::LeaseCall;
+use crate::v3::lease::{Lease, is_not_found};
+
+const PAUSES: Backoff = Backoff::between(Duration::from_millis(20), Duration::from_secs(2));
+
+const STEP_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// Enough for etcd to write many at once, and few enough to leave room for the application's calls.
+const MAX_STEPS: usize = 128;
+
+/// The most that closing keeps of its timeout for stopping the threads.
+const STOP_TIME: Duration = Duration::from_millis(200);
+
+/// One try of a cleanup. It must be safe to repeat.
+pub type Step = Box<dyn FnMut(Dispatcher) -> Boxed<()> + Send>;
+
+pub struct Cleanups {
+    running: Arc<WaitGroup>,
+    steps: Semaphore,
+}
+
+impl Default for Cleanups {
+    fn default() -> Cleanups {
+        Cleanups { running: Arc::default(), steps: Semaphore::new(MAX_STEPS) }
+    }
+}
+
+/// Repeats `step` until it succeeds or the lease has ended in etcd.
+pub fn start(client: &Arc<Client>, lease: &Arc<Lease>, step: Step) {
+    if lease.is_gone() {
+        return;
+    }
+    // etcd keeps a lease longer after an election, so an expired one gets a try too. Closing does not wait for that.
+    let running = (!lease.time_to_live().is_zero()).then(|| client.cleanups.running.enter_owned());
+    let (owner, lease) = (client.clone(), lease.clone());
+    // Without a background thread nothing renews the lease either, so it expires.
+    let _ = client.spawn(|pool| async move {
+        let time_limit = async {
+            if running.is_none() {
+                clock::sleep(STEP_TIMEOUT).await;
+            }
+            while !lease.time_to_live().is_zero() {
+                clock::sleep(lease.time_to_live().min(CHECK_INTERVAL)).await;
+            }
+        };
+        first(pin!(repeat(&owner, owner.background_dispatcher(pool), step)), pin!(time_limit)).await;
+    });
+}
+
+async fn repeat(client: &Client, dispatcher: Dispatcher, mut step: Step) {
+    let mut pauses = PAUSES;
+    loop {
+        // The slot is kept during the pause, so that many cleanups do not flood a cluster that is down.
+        let _slot = client.cleanups.steps.acquire().await;
+        if step(dispatcher.with_context(Some(Context::for_cleanup(STEP_TIMEOUT)))).await.is_ok() {
+            return;
+        }
+        clock::sleep(pauses.next_pause()).await;
+    }
+}
+
+/// Revokes a lease in the background, unless that has been started before.
+pub fn revoke(client: &Arc<Client>, lease: &Arc<Lease>) {
+    // Entered before the claim, so that a thread that closes the client and loses the claim still waits.
+    let _starting = client.cleanups.running.enter();
+    if lease.claim_revocation() {
+        let revoked = lease.clone();
+        start(client, lease, Box::new(move |dispatcher| revoke_once(dispatcher, revoked.clone())));
+    }
+}
+
+fn revoke_once(dispatcher: Dispatcher, lease: Arc<Lease>) -> Boxed<()> {
+    Box::pin(async move {
+        match discard(&dispatcher, &lease).await {
+            // Another try would be refused too.
+            Err(error) if error.status() == Status::Api => {
+                let text = format!("lease {:x} stays until it expires: {}", lease.id, error.message());
+                dispatcher.cluster().config.log.write(Level::Warn, &text);
+                Ok(())
+            }
+            result => result,
+        }
+    })
+}
+
+/// Revokes a lease that may be gone already.
+pub async fn discard(dispatcher: &Dispatcher, lease: &Lease) -> Result<()> {
+    match dispatcher.lease(LeaseCall::Discard(lease.id)).await {
+        Err(error) if !is_not_found(&error) => return Err(error),
+        _ => lease.set_gone(),
+    }
+    Ok(())
+}
+
+/// Ends all sessions of a client that closes, and starts to revoke those that are not detached.
+pub fn release_all(client: &Arc<Client>) {
+    let _starting = client.cleanups.running.enter();
+    let mut leases = client.state.v3.leases.close();
+    // All end before the first is revoked, or a waiter of this client could still win a lock that has become free.
+    leases.retain(|lease| lease.hold.end(End::Released) != Some(End::Detached));
+    leases.iter().for_each(|lease| revoke(client, lease));
+}
+
+/// Waits for the cleanups, but returns early enough to stop the client's threads by `until`.
+pub fn wait(client: &Client, until: Option<Instant>) {
+    let until = until.map(|until| until - (until.saturating_duration_since(clock::read()) / 4).min(STOP_TIME));
+    if client.cleanups.running.wait_for_zero(until) > 0 {
+        let text = "etcd did not answer before the client closed, so its leases stay until they expire";
+        client.cluster.config.log.write(Level::Warn, text);
+    }
+}

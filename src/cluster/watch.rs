@@ -1,0 +1,380 @@
+//! What v2 and v3 watches share: where to resume, how to report errors, and when to change endpoints. The reconnect
+//! loops are in `v2/watch/follower.rs` and `v3/watch/keeper.rs`.
+//!
+//! No event is lost as long as every new request starts at `Position::wait_index`. Only responses to the watch itself
+//! advance it: a store index seen on another connection does not show what a dead connection has missed.
+
+use std::pin::pin;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use super::Cluster;
+use super::endpoint::{Endpoint, Symptom};
+use super::ring::Endpoints;
+use super::unavailable::{cluster_unavailable, timeout_as_outage};
+use crate::common::backoff::Backoff;
+use crate::common::error::{Error, Result};
+use crate::common::status::Status;
+use crate::rt::clock;
+use crate::rt::event_queue::EventQueue;
+use crate::rt::future::first;
+use crate::types::keys::DEFAULT_IDLE_TIMEOUT;
+use crate::types::response::Response;
+
+/// etcd v2 keeps 1000 events for the whole store. An idle watch that lags by more than this checks the history, which
+/// advances its position.
+const MAX_LAG: u64 = 250;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Position {
+    /// Every event before this index was delivered or does not concern the watch. For a watch that starts at the
+    /// present, None until the store's index is known.
+    next: Option<u64>,
+    /// The lowest index that the current request may still deliver. A late event can be below `next` if a history check
+    /// found nothing before it arrived.
+    lowest: u64,
+    /// The store's index when the current request was registered.
+    registered: u64,
+    /// Set if part of the history was discarded before it was checked. Checks continue from this index, to detect a
+    /// dead connection.
+    after_gap: Option<u64>,
+    /// The highest index in any response to this watch. The store cannot go below it.
+    highest: u64,
+}
+
+/// Where the server found an event.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum EventSource {
+    /// In the history. A stream delivers nothing after such an event.
+    History,
+    /// It happened while the request waited.
+    Live,
+}
+
+/// The server returned an event from before the requested position.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct StaleEvent {
+    pub wanted: u64,
+}
+
+impl Position {
+    /// The position after `index`. 0 starts at the present.
+    pub fn after(index: u64) -> Position {
+        let next = index.checked_add(1).filter(|_| index > 0);
+        Position { next, lowest: next.unwrap_or(0), registered: 0, after_gap: None, highest: 0 }
+    }
+
+    /// The `waitIndex` of the next request. 0 starts at the present.
+    pub fn wait_index(&self) -> u64 {
+        self.next.unwrap_or(0)
+    }
+
+    /// Records that a request was registered at store index `index` (0 if the server reported none).
+    pub fn on_registered(&mut self, index: u64) {
+        self.highest = self.highest.max(index);
+        self.registered = index;
+        self.after_gap = None;
+        // A watch that starts at the present skips the history, so it receives every event after this index.
+        if self.next.is_none() && index > 0 {
+            self.next = index.checked_add(1);
+        }
+        self.lowest = self.wait_index();
+    }
+
+    /// Whether a member's `index` (0 if unknown) is so far below the highest one seen that the store seems to have been
+    /// recreated.
+    pub fn is_ahead_of(&self, index: u64) -> bool {
+        // A recreated store counts from the start. A lagging member is never that far behind.
+        index > 0 && index < self.highest / 2
+    }
+
+    /// Like `is_ahead_of`, for an index that a quorum has confirmed. Such an index cannot lag, so any decrease counts.
+    pub fn is_ahead_of_quorum(&self, index: u64) -> bool {
+        index > 0 && index < self.highest
+    }
+
+    /// Whether the event at `index` was already delivered, so that the current request must not return it.
+    pub fn is_past(&self, index: u64) -> bool {
+        index < self.lowest
+    }
+
+    /// Advances the position past the event at `index`.
+    pub fn on_event(&mut self, index: u64) -> Result<EventSource, StaleEvent> {
+        if self.is_past(index) {
+            return Err(StaleEvent { wanted: self.lowest });
+        }
+        self.next = index.checked_add(1);
+        self.lowest = index.saturating_add(1);
+        self.highest = self.highest.max(index);
+        // Events arrive in order, so the gap held none.
+        self.after_gap = None;
+        Ok(if index <= self.registered { EventSource::History } else { EventSource::Live })
+    }
+
+    /// The index after which the current request, or its parallel stream, delivers live events.
+    pub fn live_after(&self) -> u64 {
+        self.registered
+    }
+
+    /// Records that the watch has no undelivered event before `index`.
+    pub fn skip_to(&mut self, index: u64) {
+        self.next = self.next.max(Some(index));
+    }
+
+    /// Whether the known history may hold events after the position.
+    pub fn has_history_to_read(&self) -> bool {
+        self.next.is_some_and(|next| next <= self.registered)
+    }
+
+    /// The next indexes to read from the history, at most `limit` of them.
+    pub fn history_to_read(&self, limit: u64) -> std::ops::RangeInclusive<u64> {
+        let next = self.next.unwrap_or(u64::MAX);
+        next..=self.registered.min(next.saturating_add(limit.saturating_sub(1)))
+    }
+
+    /// The index at which a history check starts, or 0 if it is not known yet.
+    pub fn check_from(&self) -> u64 {
+        self.after_gap.unwrap_or(self.wait_index())
+    }
+
+    /// Whether to check the history for a missed event, now that the store has reached `index`. `is_due` means that the
+    /// last check was long ago.
+    pub fn needs_history_check(&self, index: u64, is_due: bool) -> bool {
+        let from = self.check_from();
+        from > 0 && (is_due && index > self.registered && index >= from || index.saturating_sub(from) > MAX_LAG)
+    }
+
+    /// Records that the history has no event for the watch from `check_from` up to and including `index`.
+    pub fn skip_through(&mut self, index: u64) {
+        let next = index.saturating_add(1);
+        match &mut self.after_gap {
+            Some(from) => *from = next.max(*from),
+            None => self.next = self.next.max(Some(next)),
+        }
+    }
+
+    /// Records that the history at `check_from` was discarded and the store has reached `index`. Only the current
+    /// request can still deliver the events in between.
+    pub fn on_history_lost(&mut self, index: u64) {
+        self.after_gap = Some(index.saturating_add(1).max(self.check_from()));
+    }
+
+    /// Whether there may be events that only the current request can deliver.
+    pub fn has_gap(&self) -> bool {
+        self.after_gap.is_some()
+    }
+
+    /// Restarts the position after a snapshot at `index` has been delivered.
+    pub fn on_snapshot(&mut self, index: u64) {
+        let next = index.checked_add(1);
+        *self = Position { next, lowest: self.lowest, registered: index, after_gap: None, highest: index };
+    }
+}
+
+/// The delay between failed requests.
+pub const RETRY_BACKOFF: Backoff = Backoff::between(Duration::from_millis(50), Duration::from_secs(3));
+
+/// A reader that returns during an outage cuts the backoff to this length.
+const SHORTENED_PAUSE: Duration = Duration::from_millis(200);
+
+/// Reports the error if the reader needs it, then waits until the watch may retry. Returns whether it was reported.
+pub async fn report(events: &Events, backoff: &mut Backoff, error: Error) -> bool {
+    let error = timeout_as_outage(error);
+    // An outage is not reported while no reader waits, because the cluster may recover before the next read.
+    if error.status() == Status::Cluster && !events.is_awaited() {
+        let pause = backoff.next_pause();
+        // Always sleep a little, so that a polling reader cannot cause a busy loop.
+        clock::sleep(pause.min(SHORTENED_PAUSE)).await;
+        let mut pause = pin!(clock::sleep(pause.saturating_sub(SHORTENED_PAUSE)));
+        first(pause.as_mut(), pin!(events.awaited())).await;
+        return false;
+    }
+    events.add(Err(error), 0).await;
+    // Retry only after the reader has taken the error and asked for the next event.
+    events.emptied().await;
+    clock::sleep(backoff.next_pause()).await;
+    true
+}
+
+/// After this time an endpoint may be back. A timeout counts for longer, because it takes long to repeat.
+const FAILURE_LASTS: Duration = Duration::from_secs(1);
+const TIMEOUT_LASTS: Duration = Duration::from_secs(10);
+
+/// Endpoints that take long to fail make every failure old, so a second chance is given only once in this time.
+const SECOND_CHANCE_LASTS: Duration = Duration::from_secs(60);
+
+/// The failures since a member last delivered data or passed a check.
+#[derive(Default)]
+pub struct Failures {
+    list: Vec<(Error, Instant)>,
+    second_chance_at: Option<Instant>,
+    /// How often the watch has gone on only because a name has more addresses.
+    other_addresses_tried: usize,
+}
+
+impl Failures {
+    pub fn clear(&mut self) {
+        *self = Failures::default();
+    }
+
+    /// Records an error, replacing any earlier one from the same endpoint.
+    pub fn record(&mut self, error: Error) {
+        self.list.retain(|(failure, _)| failure.endpoint() != error.endpoint());
+        self.list.push((error, clock::read()));
+    }
+
+    /// Marks the endpoint as failed and moves the pin past it. Returns an error only once every endpoint has failed.
+    pub fn fail_over(&mut self, cluster: &Cluster, error: Error, endpoint: &Arc<Endpoint>) -> Result<()> {
+        let endpoints = cluster.ring.current();
+        // Keep the symptom that a member check may already have recorded.
+        if endpoint.health().is_healthy() {
+            endpoint.health().record_failure(Symptom::of(&error, Duration::ZERO));
+        }
+        endpoints.pin_after(endpoint);
+        self.record(error.at(endpoint.url()));
+        if self.list.len() < endpoints.list().len()
+            || self.tries_other_address(&endpoints)
+            || self.gives_second_chance()
+        {
+            return Ok(());
+        }
+        Err(cluster_unavailable(std::mem::take(self).list.into_iter().map(|(error, _)| error).collect()))
+    }
+
+    fn tries_other_address(&mut self, endpoints: &Endpoints) -> bool {
+        let others = endpoints.list().iter().map(|endpoint| endpoint.address_count().saturating_sub(1)).sum();
+        let has_one = self.other_addresses_tried < others;
+        self.other_addresses_tried += usize::from(has_one);
+        has_one
+    }
+
+    /// Whether the watch must try again before it says that no endpoint answers.
+    fn gives_second_chance(&mut self) -> bool {
+        let is_old = |(error, at): &(Error, Instant)| {
+            clock::since(*at) >= if error.status() == Status::Timeout { TIMEOUT_LASTS } else { FAILURE_LASTS }
+        };
+        let had_one = self.second_chance_at.is_some_and(|at| clock::since(at) < SECOND_CHANCE_LASTS);
+        let gives_one = !had_one && self.list.iter().any(is_old);
+        if gives_one {
+            self.second_chance_at = Some(clock::read());
+        }
+        gives_one
+    }
+}
+
+/// Enough for a round trip to a distant member plus its quorum read.
+pub const MIN_CHECK_TIMEOUT: Duration = Duration::from_millis(500);
+
+/// The part of the idle timeout that remains after the watch has been silent for `silent_part` of it.
+pub fn check_timeout(idle_timeout: Option<Duration>, silent_part: f64) -> Duration {
+    idle_timeout.unwrap_or(DEFAULT_IDLE_TIMEOUT).mul_f64(1.0 - silent_part).max(MIN_CHECK_TIMEOUT)
+}
+
+pub type Events = EventQueue<Result<Response>>;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_watch_from_now_on_starts_behind_the_index_of_the_first_answer() {
+        let mut position = Position::after(0);
+        assert_eq!(position.wait_index(), 0);
+        position.on_registered(41);
+        assert_eq!((position.wait_index(), position.has_history_to_read()), (42, false));
+        position.on_registered(50);
+        assert_eq!(position.wait_index(), 42, "a second request must not skip 42 to 50");
+    }
+
+    #[test]
+    fn a_watch_after_an_index_starts_behind_it_as_in_go() {
+        assert_eq!(Position::after(19).wait_index(), 20);
+    }
+
+    #[test]
+    fn an_event_from_the_history_is_told_from_a_live_one() {
+        let mut position = Position::after(10);
+        position.on_registered(20);
+        assert_eq!(position.on_event(15), Ok(EventSource::History));
+        assert!(position.has_history_to_read());
+        assert_eq!(position.on_event(20), Ok(EventSource::History));
+        assert!(!position.has_history_to_read());
+        assert_eq!(position.on_event(21), Ok(EventSource::Live));
+        assert_eq!(position.wait_index(), 22);
+    }
+
+    #[test]
+    fn the_history_to_read_ends_where_the_store_was() {
+        let mut position = Position::after(10);
+        position.on_registered(20);
+        assert_eq!(position.history_to_read(4), 11..=14);
+        assert_eq!(position.history_to_read(400), 11..=20);
+        position.on_event(20).expect("in front");
+        assert!(position.history_to_read(4).is_empty() && Position::after(0).history_to_read(4).is_empty());
+    }
+
+    #[test]
+    fn an_event_from_before_the_position_is_refused_and_the_position_stays() {
+        let mut position = Position::after(10);
+        assert_eq!(position.on_event(10), Err(StaleEvent { wanted: 11 }));
+        assert_eq!(position.wait_index(), 11);
+    }
+
+    #[test]
+    fn a_store_that_has_gone_back_is_noticed_and_what_the_caller_asked_for_is_no_proof_of_it() {
+        let mut position = Position::after(1000);
+        position.on_registered(50);
+        assert!(!position.is_ahead_of(50), "the caller may wait for the future");
+        position.on_event(1001).expect("in front");
+        assert!(position.is_ahead_of(499) && !position.is_ahead_of(1000) && !position.is_ahead_of(0));
+        assert!(
+            position.is_ahead_of_quorum(1000) && !position.is_ahead_of_quorum(1001) && !position.is_ahead_of_quorum(0)
+        );
+        position.on_snapshot(7);
+        assert!(!position.is_ahead_of(7), "a new beginning");
+    }
+
+    #[test]
+    fn what_the_store_does_elsewhere_moves_nothing_but_a_look_into_the_history_does() {
+        let mut position = Position::after(10);
+        position.on_registered(20);
+        assert!(!position.needs_history_check(20, true), "nothing has happened since then");
+        assert!(position.needs_history_check(21, true) && !position.needs_history_check(21, false));
+        assert!(position.needs_history_check(400, false), "or the history forgets the place");
+        assert_eq!(position.wait_index(), 11);
+        position.skip_through(400);
+        assert_eq!((position.wait_index(), position.needs_history_check(400, true)), (401, false));
+        position.skip_through(50);
+        assert_eq!(position.wait_index(), 401, "a member that lags behind does not move it back");
+    }
+
+    #[test]
+    fn a_late_event_from_the_history_is_still_taken() {
+        let mut position = Position::after(10);
+        position.on_registered(20);
+        position.skip_through(20);
+        assert_eq!(position.wait_index(), 21);
+        assert_eq!(position.on_event(12), Ok(EventSource::History));
+        assert_eq!((position.wait_index(), position.is_past(12), position.is_past(13)), (13, true, false));
+    }
+
+    #[test]
+    fn where_the_history_was_forgotten_a_new_request_does_not_pass_over_it_and_an_event_closes_the_gap() {
+        let mut position = Position::after(10);
+        position.on_registered(20);
+        position.on_history_lost(5000);
+        position.skip_through(5500);
+        assert_eq!((position.wait_index(), position.check_from(), position.has_gap()), (11, 5501, true));
+        position.on_event(6000).expect("in front");
+        assert_eq!((position.wait_index(), position.check_from(), position.has_gap()), (6001, 6001, false));
+    }
+
+    #[test]
+    fn the_last_index_of_all_does_no_harm() {
+        let mut position = Position::after(u64::MAX);
+        position.on_registered(u64::MAX);
+        position.skip_through(u64::MAX);
+        position.on_history_lost(u64::MAX);
+        assert!(position.on_event(u64::MAX).is_ok());
+    }
+}

@@ -1,0 +1,184 @@
+//! The state that a client keeps between keys calls on v3.
+//!
+//! In-order creates take turns in each directory, because concurrent ones conflict and all but one would have to retry.
+//! Recent plain sets predict whether the next one overwrites a key.
+//!
+//! A lease whose last key was deleted is not revoked, because watches use it to distinguish a delete from an expiry.
+//! Until it expires, the next key with the same TTL can reuse it, so a lock that is taken and released all day needs
+//! only one lease.
+
+use std::collections::HashMap;
+use std::pin::pin;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
+use std::time::{Duration, Instant};
+
+use tokio::sync::{Mutex as AsyncMutex, OwnedMutexGuard};
+
+use super::lease::Lease;
+use super::tree_key::TreeKey;
+use crate::common::mutex::Mutex;
+use crate::rt::clock;
+use crate::types::keys::Ttl;
+
+#[derive(Default)]
+pub struct State {
+    pub directory_locks: DirectoryLocks,
+    pub overwrite_hint: OverwriteHint,
+    pub spare_leases: SpareLeases,
+    /// Set once etcd has refused to show this user keys without a leading slash.
+    pub is_outside_forbidden: AtomicBool,
+}
+
+/// If a lock does not change hands for this long, its holder is waiting for a silent member. Waiters then proceed
+/// without it, since it only saves time.
+const MAX_HOLD_TIME: Duration = Duration::from_secs(2);
+
+/// Above this many locks, the unused ones are dropped.
+const MAX_UNUSED: usize = 64;
+
+#[derive(Default)]
+pub struct DirectoryLocks(Mutex<HashMap<String, Arc<LockQueue>>>);
+
+#[derive(Default)]
+struct LockQueue {
+    mutex: Arc<AsyncMutex<()>>,
+    /// How often the lock has been acquired.
+    count: AtomicU64,
+}
+
+impl DirectoryLocks {
+    /// Locks the directory. Returns None if the current holder exceeds `MAX_HOLD_TIME`.
+    pub async fn lock(&self, directory: &TreeKey) -> Option<OwnedMutexGuard<()>> {
+        let queue = self.queue_for(directory);
+        let mut locking = pin!(queue.mutex.clone().lock_owned());
+        loop {
+            let before = queue.count.load(Ordering::Relaxed);
+            match clock::timeout(MAX_HOLD_TIME, locking.as_mut()).await {
+                Ok(guard) => {
+                    queue.count.fetch_add(1, Ordering::Relaxed);
+                    return Some(guard);
+                }
+                Err(_) if queue.count.load(Ordering::Relaxed) == before => return None,
+                Err(_) => {}
+            }
+        }
+    }
+
+    fn queue_for(&self, directory: &TreeKey) -> Arc<LockQueue> {
+        let mut queues = self.0.lock();
+        if queues.len() > MAX_UNUSED {
+            queues.retain(|_, queue| Arc::strong_count(queue) > 1 || Arc::strong_count(&queue.mutex) > 1);
+        }
+        queues.entry(directory.key().to_owned()).or_default().clone()
+    }
+}
+
+/// A wrong prediction costs an extra request; a right one makes the request a quarter cheaper.
+const THRESHOLD: u32 = 8;
+
+/// The number of consecutive sets that found their key, capped at about `THRESHOLD`.
+#[derive(Debug, Default)]
+pub struct OverwriteHint(AtomicU32);
+
+impl OverwriteHint {
+    /// Whether the key probably exists.
+    pub fn is_likely(&self) -> bool {
+        self.0.load(Ordering::Relaxed) >= THRESHOLD
+    }
+
+    /// Writes the counter only if it changes, because all threads of a client read it.
+    pub fn record(&self, existed: bool) {
+        match existed {
+            true if !self.is_likely() => drop(self.0.fetch_add(1, Ordering::Relaxed)),
+            false if self.0.load(Ordering::Relaxed) != 0 => self.0.store(0, Ordering::Relaxed),
+            _ => {}
+        }
+    }
+}
+
+/// Further leases are left to expire.
+const MAX_SPARES: usize = 1024;
+
+#[derive(Debug, Default)]
+pub struct SpareLeases(Mutex<Vec<Spare>>);
+
+#[derive(Debug, Clone, Copy)]
+struct Spare {
+    lease: Lease,
+    expires_at: Instant,
+}
+
+impl SpareLeases {
+    /// Keeps an unused lease that expires after `remaining`.
+    pub fn keep(&self, lease: Lease, remaining: Duration) {
+        let now = clock::read();
+        let Some(expires_at) = now.checked_add(remaining) else { return };
+        let mut spares = self.0.lock();
+        if spares.len() >= MAX_SPARES {
+            spares.retain(|spare| spare.expires_at > now);
+        }
+        if spares.len() < MAX_SPARES {
+            spares.push(Spare { lease, expires_at });
+        }
+    }
+
+    /// Takes the newest lease with this TTL, so that the older ones expire.
+    pub fn take(&self, ttl: Ttl) -> Option<Lease> {
+        let now = clock::read();
+        let mut spares = self.0.lock();
+        let fits = |spare: &Spare| u64::try_from(spare.lease.ttl).ok() == Some(ttl.seconds()) && spare.expires_at > now;
+        let position = spares.iter().rposition(fits)?;
+        Some(spares.remove(position).lease)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::types::keys::KeysSettings;
+
+    #[test]
+    fn one_at_a_time_has_the_turn_in_a_directory_and_others_go_on_elsewhere() {
+        let tree_key = |key: &str| TreeKey::new("dir", &KeysSettings::default(), key).expect("a place");
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().expect("a runtime");
+        runtime.block_on(async {
+            let locks = DirectoryLocks::default();
+            let queue = tree_key("/a");
+            let first = locks.lock(&queue).await.expect("the first one");
+            for number in 0..200 {
+                let other = tree_key(&format!("/{number}"));
+                assert!(locks.lock(&other).await.is_some());
+            }
+            let mut second = pin!(locks.lock(&queue));
+            assert!(clock::timeout(Duration::from_millis(10), second.as_mut()).await.is_err(), "it has to wait");
+            drop(first);
+            assert!(second.await.is_some());
+        });
+    }
+
+    #[test]
+    fn a_key_is_expected_after_several_that_were_there_and_not_after_one_that_was_not() {
+        let hint = OverwriteHint::default();
+        (1..THRESHOLD).for_each(|_| hint.record(true));
+        assert!(!hint.is_likely());
+        (0..2).for_each(|_| hint.record(true));
+        assert!(hint.is_likely());
+        hint.record(false);
+        assert!(!hint.is_likely());
+    }
+
+    #[test]
+    fn a_lease_is_taken_once_for_the_same_ttl_and_never_after_its_end() {
+        let spares = SpareLeases::default();
+        let minute = Ttl::from_ms(60_000).expect("a TTL");
+        let keep = |id, ttl, remaining| spares.keep(Lease { id, ttl, is_spare: false }, Duration::from_secs(remaining));
+        keep(1, 60, 30);
+        keep(2, 90, 30);
+        keep(3, 60, 0);
+        assert_eq!(spares.take(minute).map(|lease| lease.id), Some(1));
+        assert!(spares.take(minute).is_none());
+        (0..5000).for_each(|id| keep(id, 60, 60));
+        assert_eq!(spares.0.lock().len(), MAX_SPARES);
+    }
+}

@@ -1,0 +1,240 @@
+//! The addresses of a host name, which may each lead to another member. A client stays at one until it fails there.
+//!
+//! Names are resolved on short-lived threads, because getaddrinfo has neither cancellation nor a deadline. A call that
+//! gives up does not wait for the thread.
+
+use std::collections::HashMap;
+use std::io;
+use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
+use std::pin::pin;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::task::Poll;
+use std::time::Duration;
+
+use tokio::sync::oneshot;
+
+use crate::common::faults::Site;
+use crate::common::mutex::Mutex;
+use crate::common::{faults, simulation};
+use crate::ffi::panics;
+use crate::rt::future::BoxFuture;
+use crate::rt::{clock, thread};
+
+/// How long an address has to itself before the next one is tried beside it, as in RFC 8305.
+const HEAD_START: Duration = Duration::from_millis(250);
+
+#[derive(Debug, Default)]
+pub struct Addresses {
+    /// The one in use comes first, and the one that has failed last comes last.
+    order: Mutex<Vec<SocketAddr>>,
+    /// How often the address in use was left.
+    moves: AtomicU64,
+    /// Takes the place of a lookup.
+    pub fixed: Option<SocketAddr>,
+}
+
+/// The address that was in use when a connection or an attempt began.
+#[derive(Debug, Clone)]
+pub struct Route {
+    addresses: Arc<Addresses>,
+    moves: u64,
+}
+
+impl Addresses {
+    /// For a request that is meant for this one address of a name.
+    pub fn only(address: SocketAddr) -> Arc<Addresses> {
+        Arc::new(Addresses { fixed: Some(address), ..Addresses::default() })
+    }
+
+    /// How many the last lookup has found.
+    pub fn count(&self) -> usize {
+        self.order.lock().len()
+    }
+
+    pub fn route(self: &Arc<Self>) -> Route {
+        Route { addresses: self.clone(), moves: self.moves.load(Ordering::Relaxed) }
+    }
+
+    /// Takes the result of a lookup, and returns it in the order in which to try it.
+    pub fn arrange(&self, resolved: &[SocketAddr]) -> Vec<SocketAddr> {
+        let mut order = self.order.lock();
+        order.retain(|known| resolved.contains(known));
+        let mut position = order.len().min(1);
+        for address in resolved {
+            if !order.contains(address) {
+                order.insert(position, *address);
+                position += 1;
+            }
+        }
+        order.clone()
+    }
+
+    /// Records the address that has won a race. Those before it have failed, or are slower.
+    pub fn prefer(&self, winner: SocketAddr) {
+        let mut order = self.order.lock();
+        let position = order.iter().position(|address| *address == winner);
+        order.rotate_left(position.unwrap_or(0));
+    }
+}
+
+impl Route {
+    /// Makes new connections prefer the next address. A hundred calls that fail together move on by one.
+    pub fn leave(&self) {
+        let mut order = self.addresses.order.lock();
+        if order.len() > 1 && !self.is_left() {
+            order.rotate_left(1);
+            self.addresses.moves.fetch_add(1, Ordering::Relaxed);
+        }
+    }
+
+    /// Whether a connection on this route should get no more calls.
+    pub fn is_left(&self) -> bool {
+        self.addresses.moves.load(Ordering::Relaxed) != self.moves
+    }
+}
+
+/// Starts each future when the one before has failed or has had its head start. Returns the first success, or else all
+/// errors in the order of their arrival.
+pub async fn race<'a, T, E>(futures: Vec<BoxFuture<'a, Result<T, E>>>) -> Result<T, Vec<E>> {
+    let (mut untried, mut running, mut errors) = (futures.into_iter(), Vec::new(), Vec::new());
+    loop {
+        running.extend(untried.next());
+        if running.is_empty() {
+            return Err(errors);
+        }
+        let is_last = untried.len() == 0;
+        let mut head_start = pin!(clock::sleep_until(clock::now() + HEAD_START));
+        let finished = std::future::poll_fn(|context| {
+            for (position, future) in running.iter_mut().enumerate() {
+                if let Poll::Ready(result) = future.as_mut().poll(context) {
+                    return Poll::Ready(Some((position, result)));
+                }
+            }
+            if is_last { Poll::Pending } else { head_start.as_mut().poll(context).map(|()| None) }
+        });
+        match finished.await {
+            Some((_, Ok(value))) => return Ok(value),
+            Some((position, Err(error))) => {
+                drop(running.remove(position));
+                errors.push(error);
+            }
+            None => {}
+        }
+    }
+}
+
+/// An `io::Error` cannot be cloned, and several calls may wait for the same name.
+type Resolved = Result<Vec<SocketAddr>, Arc<io::Error>>;
+type PendingLookups = Arc<Mutex<HashMap<(String, u16), Vec<oneshot::Sender<Resolved>>>>>;
+
+#[derive(Debug, Default)]
+pub struct Resolver {
+    pending: PendingLookups,
+}
+
+impl Resolver {
+    pub async fn resolve(&self, host: &str, port: u16) -> Resolved {
+        if let Ok(address) = host.parse::<IpAddr>() {
+            return Ok(vec![SocketAddr::new(address, port)]);
+        }
+        if let Some(simulation) = simulation::current() {
+            return simulation.resolve(host, port).map_err(Arc::new);
+        }
+        let receiver = self.join_lookup(host, port).map_err(Arc::new)?;
+        receiver.await.unwrap_or_else(|_| Err(Arc::new(io::Error::other("the lookup was abandoned"))))
+    }
+
+    /// Joins the running lookup of this name, or starts one.
+    fn join_lookup(&self, host: &str, port: u16) -> io::Result<oneshot::Receiver<Resolved>> {
+        let (sender, receiver) = oneshot::channel();
+        let name = (host.to_owned(), port);
+        let mut pending = self.pending.lock();
+        if let Some(waiters) = pending.get_mut(&name) {
+            waiters.push(sender);
+            return Ok(receiver);
+        }
+        let shared = self.pending.clone();
+        let thread_copy = name.clone();
+        thread::spawn("etcd-dns", move || look_up(&thread_copy, &shared))?;
+        pending.insert(name, vec![sender]);
+        Ok(receiver)
+    }
+}
+
+fn look_up(name: &(String, u16), pending: &PendingLookups) {
+    let resolve = || {
+        faults::here(Site::Lookup, name.0.as_bytes());
+        (name.0.as_str(), name.1).to_socket_addrs().map(Iterator::collect)
+    };
+    // The waiters must get a result even after a panic.
+    let resolved = panics::catch(resolve).unwrap_or_else(|panic| Err(io::Error::other(panic))).map_err(Arc::new);
+    let waiters = pending.lock().remove(name);
+    for waiter in waiters.unwrap_or_default() {
+        let _ = waiter.send(resolved.clone());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn at(ports: &[u16]) -> Vec<SocketAddr> {
+        ports.iter().map(|port| SocketAddr::from(([127, 0, 0, 1], *port))).collect()
+    }
+
+    #[test]
+    fn calls_that_fail_together_move_on_by_one() {
+        let addresses = Arc::<Addresses>::default();
+        assert_eq!(addresses.arrange(&at(&[1, 2, 3])), at(&[1, 2, 3]));
+        let routes = [addresses.route(), addresses.route()];
+        routes.iter().for_each(Route::leave);
+        assert_eq!(addresses.arrange(&at(&[1, 2, 3])), at(&[2, 3, 1]));
+        assert!(routes[1].is_left() && !addresses.route().is_left());
+    }
+
+    #[test]
+    fn a_new_address_comes_after_the_one_in_use_and_before_those_that_have_failed() {
+        let addresses = Arc::<Addresses>::default();
+        addresses.arrange(&at(&[1, 2, 3]));
+        addresses.prefer(at(&[3])[0]);
+        assert_eq!(addresses.arrange(&at(&[4, 1, 4, 3, 5])), at(&[3, 4, 5, 1]));
+    }
+
+    #[test]
+    fn the_only_address_is_never_left() {
+        let addresses = Arc::<Addresses>::default();
+        addresses.arrange(&at(&[1]));
+        let route = addresses.route();
+        route.leave();
+        assert!(!route.is_left());
+    }
+
+    fn block_on<T>(future: impl Future<Output = T>) -> T {
+        tokio::runtime::Builder::new_current_thread().build().expect("a runtime").block_on(future)
+    }
+
+    #[test]
+    fn addresses_are_not_looked_up() {
+        let resolved = block_on(Resolver::default().resolve("::1", 2379)).expect("an address");
+        assert_eq!(resolved, ["[::1]:2379".parse().expect("an address")]);
+    }
+
+    #[cfg(target_os = "linux")]
+    #[test]
+    fn an_address_may_have_the_interface_that_leads_there() {
+        let resolved = block_on(Resolver::default().resolve("fe80::1%lo", 2379)).expect("an address");
+        assert_eq!(resolved, ["[fe80::1%1]:2379".parse().expect("an address")]);
+    }
+
+    #[test]
+    fn localhost_is_a_loopback_address() {
+        let resolved = block_on(Resolver::default().resolve("localhost", 2379)).expect("a name");
+        assert!(!resolved.is_empty() && resolved.iter().all(|address| address.ip().is_loopback()));
+    }
+
+    #[test]
+    fn a_name_that_does_not_exist_is_an_error() {
+        assert!(block_on(Resolver::default().resolve("no-such-host.invalid", 2379)).is_err());
+    }
+}

@@ -1,0 +1,135 @@
+//! Keeps a key of the keys API alive, by refreshing its TTL on the background thread.
+
+use std::pin::Pin;
+use std::time::Duration;
+
+use crate::client::call::Call;
+use crate::client::dispatcher::Dispatcher;
+use crate::cluster::call::unless_interrupted;
+use crate::common::backoff::Backoff;
+use crate::common::error::{Error, Outcome, Result};
+use crate::common::log::Level;
+use crate::common::memory;
+use crate::common::status::Status;
+use crate::rt::clock;
+use crate::rt::clock::CHECK_INTERVAL;
+use crate::rt::context::within;
+use crate::rt::future::{First, first};
+use crate::rt::hold::Hold;
+use crate::types::keys::{Operation, PREV_VALUE_LABEL, PrevExist, SetOptions, Ttl};
+
+const FIRST_RETRY: Duration = Duration::from_millis(50);
+const LONGEST_RETRY: Duration = Duration::from_secs(1);
+
+pub struct KeepAlive {
+    key: String,
+    options: SetOptions,
+    ttl: Duration,
+}
+
+impl KeepAlive {
+    /// An empty `prev_value` matches any value, because v2 cannot compare with the empty one.
+    pub fn new(key: &str, prev_value: &[u8], ttl_ms: i64) -> Result<KeepAlive> {
+        let ttl = Ttl::from_ms(ttl_ms).map_err(|_| {
+            Error::invalid_argument("ttl_ms", format_args!("{ttl_ms} is not between 1 ms and 200 years"))
+        })?;
+        let options = SetOptions {
+            prev_value: Some(memory::copy_bytes(prev_value, PREV_VALUE_LABEL)?).filter(|value| !value.is_empty()),
+            prev_exist: PrevExist::Exist,
+            ttl: Some(ttl),
+            refresh: true,
+            no_value_on_success: true,
+            ..SetOptions::default()
+        };
+        Ok(KeepAlive { key: memory::copy(key, "a key")?, options, ttl: Duration::from_secs(ttl.seconds()) })
+    }
+
+    /// It runs on the background thread, so that it does not occupy a lane between refreshes.
+    pub fn into_call(self) -> Call<()> {
+        let call = Call::write(|mut dispatcher| {
+            // Over v2, refreshes that are due together would otherwise open a connection each.
+            dispatcher.caller.pool = dispatcher.caller.pool.bounded();
+            self.run(dispatcher)
+        });
+        call.unlimited()
+    }
+
+    /// Ends only with an error.
+    async fn run(self, dispatcher: Dispatcher) -> Result<()> {
+        let (context, cluster) = (dispatcher.caller.context.as_ref(), dispatcher.cluster());
+        let interval = self.ttl / 3;
+        // The last tenth is a margin for clocks that run at different rates.
+        let lifetime = self.ttl / 10 * 9;
+        let timeout = cluster.config.request_timeout.unwrap_or(Duration::MAX);
+        let mut retries = Backoff::between(FIRST_RETRY, LONGEST_RETRY.min(interval / 2));
+        // By `uptime`, because the TTL runs on during a suspend.
+        let (mut confirmed_at, mut due_at) = (clock::uptime(), Duration::ZERO);
+        let (mut outcome, mut last_failure) = (Outcome::NotApplied, None);
+        let mut patience = interval;
+        loop {
+            let pause = dispatcher.state.uptime_timers.sleep_until(due_at);
+            unless_interrupted(context, &cluster.closed, pause).await.map_err(|error| error.with_outcome(outcome))?;
+            let (sent_at, lost_at) = (clock::uptime(), confirmed_at + lifetime);
+            if lost_at <= sent_at {
+                return Err(unconfirmed(confirmed_at, last_failure).with_outcome(outcome));
+            }
+            // It ends before the timeout only after a suspend.
+            let key = Hold::until(lost_at + CHECK_INTERVAL);
+            let limited = within(Some(&key.context(context)), Some(timeout.min(lost_at - sent_at)));
+            match self.refresh_hedged(dispatcher.with_context(limited), patience).await {
+                Ok(sent_at) => {
+                    (confirmed_at, outcome, last_failure) = (sent_at, Outcome::Applied, None);
+                    retries.reset();
+                    due_at = sent_at + interval;
+                    patience = interval.max(clock::uptime().saturating_sub(sent_at) * 5 / 4);
+                }
+                Err(error) if is_transient(error.status()) => {
+                    cluster.config.log.write(Level::Warn, &format!("a keep-alive could not refresh its key: {error}"));
+                    (outcome, last_failure) = (outcome.max(error.outcome()), Some(error));
+                    due_at = lost_at.min(clock::uptime() + retries.next_pause());
+                }
+                Err(error) if error.status() == Status::LeaseLost && key.ended().is_some() => {
+                    outcome = outcome.max(error.outcome());
+                }
+                Err(error) => return Err(error.with_outcome(outcome)),
+            }
+        }
+    }
+
+    /// Starts a second refresh if the first takes longer than `patience`. A silent connection needs the second, and a
+    /// long link the first. Returns when the one that has succeeded was sent.
+    async fn refresh_hedged(&self, dispatcher: Dispatcher, patience: Duration) -> Result<Duration> {
+        let mut earlier = self.refresh(dispatcher.clone());
+        if let Ok(result) = clock::timeout(patience, earlier.as_mut()).await {
+            return result;
+        }
+        let (First::Left(result) | First::Right(result)) =
+            first(earlier.as_mut(), self.refresh(dispatcher).as_mut()).await;
+        result.map_err(|error| error.with_outcome(Outcome::MaybeApplied))
+    }
+
+    /// Boxed, so that the task is small while it waits.
+    fn refresh(&self, dispatcher: Dispatcher) -> Pin<Box<impl Future<Output = Result<Duration>>>> {
+        Box::pin(async move {
+            let (operation, sent_at) =
+                (Operation::Set { key: &self.key, value: b"", options: &self.options }, clock::uptime());
+            dispatcher.keys(operation.try_to_owned()?).await.map(|_| sent_at)
+        })
+    }
+}
+
+/// Whether the endpoints have failed, not the request. Refreshing twice is harmless, so the outcome does not matter.
+fn is_transient(status: Status) -> bool {
+    use Status::*;
+    matches!(
+        status,
+        DeadlineExceeded | Cluster | Tls | Io | Timeout | HttpStatus | NoLeader | InvalidResponse | EmptyBody
+    )
+}
+
+fn unconfirmed(confirmed_at: Duration, last_failure: Option<Error>) -> Error {
+    let ms = clock::uptime().saturating_sub(confirmed_at).as_millis();
+    let why = last_failure.as_ref().map_or("this process did not run", Error::message);
+    let text = format!("no refresh was confirmed for {ms} ms, so the key may expire and must be set again: {why}");
+    Error::new(Status::LeaseLost, text).with_list(last_failure.map(|error| error.list().to_vec()).unwrap_or_default())
+}

@@ -1,0 +1,235 @@
+//! Acquires a lock: takes the slot's turn, creates an entry, and waits until no older one is left.
+
+use std::pin::pin;
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::sync::OwnedSemaphorePermit;
+
+use super::entry::{Entry, Stored};
+use super::requests::{Change, Changes, Place, found, read_place, send_limited, wait};
+use super::{Lock, OwnedLock, entry_deleted};
+use crate::client::Client;
+use crate::client::call::Call;
+use crate::client::dispatcher::Dispatcher;
+use crate::common::error::{Error, Outcome, Result, ServerError};
+use crate::common::key_value::KeyValue;
+use crate::common::memory;
+use crate::common::mutex::Mutex;
+use crate::common::simulation::{Branch, reach};
+use crate::common::status::Status;
+use crate::recipes::request::{is_refusal, with_timeout};
+use crate::recipes::session::{Session, Source};
+use crate::rt::clock;
+use crate::rt::context::within;
+use crate::rt::future::{First, first};
+use crate::rt::hold::End;
+use crate::types::kv::KvCall;
+use crate::types::kv::response::KvResponse;
+use crate::v3::lock_queue::{EntryKey, LockKey, LockQueue, Mode};
+use crate::v3::refusal_code::RefusalCode;
+use crate::v3::wire::decode::index;
+
+/// How long a call that gives up waits for the removal of its entry, even past its deadline.
+const REMOVAL_WAIT: Duration = Duration::from_millis(250);
+
+/// How often a try looks for a holder while another thread of its session is entering or leaving the queue.
+const TRY_INTERVAL: Duration = Duration::from_millis(20);
+
+/// The session of a lock.
+pub enum Owner {
+    Shared(Arc<Session>),
+    /// A new session, which ends with the lock.
+    Private {
+        client: Arc<Client>,
+        ttl_ms: i64,
+    },
+}
+
+pub struct Acquisition {
+    owner: Owner,
+    mode: Mode,
+    queue: LockQueue,
+    value: Vec<u8>,
+}
+
+impl Acquisition {
+    pub fn prepare(owner: Owner, mode: Mode, name: &[u8], value: &[u8]) -> Result<Call<OwnedLock>> {
+        let queue = LockQueue::new(name)?;
+        if let Owner::Shared(session) = &owner {
+            session.hold().check()?;
+        }
+        let acquisition = Acquisition { owner, mode, queue, value: memory::copy_bytes(value, "a value")? };
+        let call = Call::write(|dispatcher| acquisition.run(dispatcher));
+        Ok(if mode == Mode::Wait { call.unlimited() } else { call.on_background_thread() })
+    }
+
+    async fn run(self, dispatcher: Dispatcher) -> Result<OwnedLock> {
+        let Acquisition { owner, mode, queue, value } = self;
+        let (session, owns_session) = match owner {
+            Owner::Shared(session) => (session, false),
+            Owner::Private { client, ttl_ms } => {
+                // Boxed, as is the clean-up, so that a waiter is small.
+                let open = |dispatcher| Box::pin(Session::open(client, dispatcher, Source::Grant { ttl_ms }));
+                (with_timeout(&dispatcher, open).await?, true)
+            }
+        };
+        let context = session.handle_hold().kept_context(dispatcher.caller.context.as_ref());
+        let dispatcher = dispatcher.with_context(Some(context));
+        let slot = dispatcher.state.locks.slot(EntryKey::new(queue, session.lease()));
+        let turn = take_turn(&dispatcher, &slot, mode).await.map_err(|error| explain(&session, error))?;
+        let mut entry = Entry::new(session.clone(), owns_session, slot.clone(), turn);
+        let handle = session.hold().child();
+        let hold = handle.child();
+        slot.set_user(&hold);
+
+        let candidate = Candidate { dispatcher: &dispatcher, session: &session, slot: &slot, mode };
+        match candidate.win(&mut entry, &value).await {
+            Ok(Win { revision, has_waited, deletion }) => {
+                let entry = Mutex::new(Some(entry));
+                let lock = Arc::new(Lock { session, owns_session, slot, revision, has_waited, handle, hold, entry });
+                lock.watch_entry(&dispatcher, deletion);
+                Ok(OwnedLock(lock))
+            }
+            Err(error) => {
+                handle.end(End::Released);
+                let error = explain(&session, error);
+                Box::pin(give_up(&dispatcher, entry, owns_session.then_some(&session))).await;
+                Err(error)
+            }
+        }
+    }
+}
+
+async fn take_turn(dispatcher: &Dispatcher, slot: &LockKey, mode: Mode) -> Result<OwnedSemaphorePermit> {
+    let mut turn = slot.turn.clone().try_acquire_owned().ok();
+    let mut next_turn = pin!(slot.turn.clone().acquire_owned());
+    loop {
+        if let Some(turn) = turn {
+            return Ok(turn);
+        }
+        if mode == Mode::Try && slot.is_in_use() {
+            let KvResponse { buffer, root } =
+                *send_limited(dispatcher, &KvCall::Single(slot.key.queue.get_holder()?)).await?;
+            if let Some(&entry) = root.entries.first() {
+                return Err(locked(Some(KeyValue { buffer, entry }), root.revision));
+            }
+        }
+        let waiting = async {
+            if mode == Mode::Wait {
+                turn = next_turn.as_mut().await.ok();
+            } else if let First::Left(permit) = first(next_turn.as_mut(), pin!(clock::sleep(TRY_INTERVAL))).await {
+                turn = permit.ok();
+            }
+        };
+        wait(dispatcher, Box::pin(waiting)).await?;
+    }
+}
+
+struct Candidate<'a> {
+    dispatcher: &'a Dispatcher,
+    session: &'a Session,
+    slot: &'a LockKey,
+    mode: Mode,
+}
+
+struct Win {
+    /// The create revision of the entry.
+    revision: i64,
+    has_waited: bool,
+    deletion: Box<Changes>,
+}
+
+impl Candidate<'_> {
+    async fn win(&self, entry: &mut Entry, value: &[u8]) -> Result<Win> {
+        let asked_at = clock::uptime();
+        let (revision, mut place) = self.enqueue(entry, value).await?;
+        // An entry that was taken over may have waited earlier.
+        let has_waited = place.predecessor.is_some() || place.seen != revision;
+        let mut deletion = Changes::deletions(self.dispatcher, self.slot.key.bytes(), place.seen)?.asked_at(asked_at);
+        // Each waiter watches only its predecessor, so that a release wakes one of them.
+        while let Some(KeyValue { buffer, entry: predecessor }) = place.predecessor.clone() {
+            let key = predecessor.key.of(&buffer);
+            let mut departure = Changes::deletions(self.dispatcher, key, 0)?;
+            while place.predecessor.as_ref().is_some_and(|found| found.entry.key.of(&found.buffer) == key) {
+                let seen = place.seen;
+                // Both watches report a reconnect, and one read of the queue is enough.
+                let deleted = async { while deletion.after(seen).await == Change::Reconnected {} };
+                let either = async { _ = first(pin!(deleted), pin!(departure.after(seen))).await };
+                wait(self.dispatcher, Box::pin(either)).await.map_err(while_waiting)?;
+                place = self.read_place(revision).await?;
+            }
+        }
+        // The answer may be older than the end of the session.
+        self.session.handle_hold().check()?;
+        Ok(Win { revision, has_waited, deletion })
+    }
+
+    /// Creates the entry or takes it over. Returns its create revision and its place.
+    async fn enqueue(&self, entry: &mut Entry, value: &[u8]) -> Result<(i64, Place)> {
+        let (dispatcher, key) = (self.dispatcher, &self.slot.key);
+        let result = send_limited(dispatcher, &KvCall::Commit(&key.enqueue(self.mode, value)?)).await;
+        if result.as_ref().is_err_and(|error| error.outcome() != Outcome::NotApplied) {
+            entry.expect_late_arrival(dispatcher);
+        }
+        let response = result?;
+        if response.root.succeeded {
+            entry.stored = Stored::CreatedAt(response.root.revision);
+            return Ok((
+                response.root.revision,
+                Place { seen: response.root.revision, predecessor: found(&response, 0) },
+            ));
+        }
+        let other = found(&response, 0);
+        let Some(existing) = found(&response, 1) else { return Err(locked(other, response.root.revision)) };
+        reach(Branch::LockEntryIsTakenOver);
+        let revision = existing.entry.create_revision;
+        entry.stored = Stored::CreatedAt(revision);
+        if self.mode == Mode::Try && other.as_ref().is_some_and(|holder| holder.entry.create_revision < revision) {
+            return Err(locked(other, response.root.revision));
+        }
+        if existing.entry.value.of(&existing.buffer) != value || existing.entry.lease != self.session.lease() {
+            send_limited(dispatcher, &KvCall::Commit(&key.set_value(revision, value)?)).await?;
+        }
+        Ok((revision, self.read_place(revision).await?))
+    }
+
+    /// The same request proves that the own entry still exists, and with it the lease.
+    async fn read_place(&self, revision: i64) -> Result<Place> {
+        read_place(self.dispatcher, &self.slot.key, revision).await?.ok_or_else(entry_deleted)
+    }
+}
+
+/// Removes the entry, or revokes the lock's own session. What takes too long continues in the background.
+async fn give_up(dispatcher: &Dispatcher, entry: Entry, own_session: Option<&Arc<Session>>) {
+    let dispatcher = dispatcher.with_context(within(None, Some(REMOVAL_WAIT)));
+    let closing = own_session.and_then(|session| session.close().ok());
+    let removed = entry.remove();
+    _ = match closing {
+        Some(closing) => closing.revoke(dispatcher).await,
+        None => wait(&dispatcher, Box::pin(removed.cancelled())).await,
+    };
+}
+
+fn explain(session: &Session, error: Error) -> Error {
+    if is_refusal(&error, RefusalCode::LeaseNotFound) {
+        session.hold().end(End::Lost);
+    }
+    match session.handle_hold().ended() {
+        None => error,
+        Some(End::Lost) => End::Lost.error().with_outcome(error.outcome()),
+        Some(_) => Error::new(Status::Closed, "the session was freed, closed or detached during the call")
+            .with_outcome(error.outcome()),
+    }
+}
+
+fn while_waiting(error: Error) -> Error {
+    error.with_message(format!("{error}, while somebody else held the lock; etcd_lock_holder tells who"))
+}
+
+#[cold]
+fn locked(holder: Option<KeyValue>, revision: i64) -> Error {
+    let text = "somebody else holds the lock; etcd_error_kv has the holder's key, and etcd_lock_acquire waits for it";
+    let server = ServerError { index: index(revision), ..ServerError::default() };
+    Error::new(Status::Locked, text).with_server(server).with_key_value(holder)
+}

@@ -1,0 +1,277 @@
+//! An acquisition's entry in the queue, and its removal. The session would renew a forgotten entry for ever, and nobody
+//! else would get that lock. That also holds for an entry that was given up, and that a restore of the cluster has
+//! brought back.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::sync::OwnedSemaphorePermit;
+use tokio_util::sync::CancellationToken;
+
+use super::requests::{Changes, RETRY_PAUSES, permit, send, until_answered, wait};
+use crate::client::dispatcher::Dispatcher;
+use crate::cluster::caller::Boxed;
+use crate::common::error::{Outcome, Result};
+use crate::common::log::Level;
+use crate::common::simulation::{Branch, reach};
+use crate::recipes::request;
+use crate::recipes::request::is_refusal;
+use crate::recipes::session::{FormerKeys, Session};
+use crate::rt::clock;
+use crate::rt::hold::{End, Hold};
+use crate::types::kv::KvCall;
+use crate::types::kv::operation::Operation;
+use crate::types::kv::options::WatchSettings;
+use crate::types::kv::range::KeyRange;
+use crate::types::lease::{LeaseCall, LeaseInfo};
+use crate::types::value::Value;
+use crate::v3::lock_queue::{EntryKey, LockKey};
+use crate::v3::refusal_code::RefusalCode;
+
+/// What is known about the entry in etcd.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Stored {
+    No,
+    Maybe,
+    CreatedAt(i64),
+}
+
+/// Has the slot's turn. Dropping it removes the entry in the background, and passes the turn on after that.
+pub struct Entry {
+    pub stored: Stored,
+    session: Arc<Session>,
+    /// Whether the session ends with the entry.
+    owns_session: bool,
+    slot: Arc<LockKey>,
+    turn: Option<OwnedSemaphorePermit>,
+    removed: CancellationToken,
+}
+
+impl Entry {
+    pub fn new(session: Arc<Session>, owns_session: bool, slot: Arc<LockKey>, turn: OwnedSemaphorePermit) -> Entry {
+        Entry { stored: Stored::No, session, owns_session, slot, turn: Some(turn), removed: CancellationToken::new() }
+    }
+
+    /// Starts the removal. The token is cancelled when that has ended.
+    pub fn remove(self) -> CancellationToken {
+        self.removed.clone()
+    }
+
+    /// For an entry that is gone already, or is to stay.
+    pub fn forget(mut self) {
+        self.remember_key();
+        self.stored = Stored::No;
+    }
+
+    /// Records that the request to create the entry got no answer. etcd has no way to withdraw it, and it can arrive
+    /// after the removal. So a task watches the key until the entry has appeared or the session has ended.
+    pub fn expect_late_arrival(&mut self, dispatcher: &Dispatcher) {
+        reach(Branch::LockEntryMayArriveLate);
+        self.stored = Stored::Maybe;
+        if let Some(hold) = self.slot.add_unanswered(self.session.hold()) {
+            let (remover, background) = (self.remover(), dispatcher.with_context(None));
+            let task = async move { drop(remover.remove_late_entries(background).await) };
+            let while_needed = dispatcher.with_context(Some(hold.kept_context(None)));
+            crate::recipes::lock::spawn(
+                dispatcher,
+                Box::pin(async move { _ = wait(&while_needed, Box::pin(task)).await }),
+            );
+        }
+    }
+
+    fn remover(&self) -> Remover {
+        // In a resumed session, an entry may be older than the unanswered request.
+        Remover { settles: !self.session.is_resumed(), ..Remover::new(self.slot.clone(), self.session.hold().clone()) }
+    }
+
+    fn remember_key(&self) {
+        if self.stored != Stored::No && !self.owns_session {
+            remember(&self.session, self.slot.key.bytes());
+        }
+    }
+}
+
+impl Drop for Entry {
+    fn drop(&mut self) {
+        self.remember_key();
+        let until_removed = (self.turn.take(), self.removed.clone().drop_guard());
+        // The entry of a closed session goes with its lease, and that of a detached one stays for its next process.
+        if self.stored != Stored::No && matches!(self.session.hold().ended(), None | Some(End::Lost)) {
+            let (remover, stored) = (self.remover(), self.stored);
+            self.session.clean_up(Box::new(move |dispatcher| {
+                let _captured = &until_removed;
+                remover.clone().remove(dispatcher, stored)
+            }));
+        }
+    }
+}
+
+/// Holds no `Session`, which would keep the lease renewed.
+#[derive(Clone)]
+pub struct Remover {
+    slot: Arc<LockKey>,
+    session: Hold,
+    /// Whether an entry of unknown revision is that of an unanswered request.
+    settles: bool,
+}
+
+impl Remover {
+    pub fn new(slot: Arc<LockKey>, session: Hold) -> Remover {
+        Remover { slot, session, settles: false }
+    }
+
+    /// One try. The caller keeps the slot's turn until a try has succeeded.
+    fn remove(self, dispatcher: Dispatcher, stored: Stored) -> Boxed<()> {
+        Box::pin(async move {
+            let (key, dispatcher) = (&self.slot.key, dispatcher.with_shared_deadline());
+            let revision = match stored {
+                Stored::No => return Ok(()),
+                Stored::CreatedAt(revision) => revision,
+                Stored::Maybe => match create_revision(&dispatcher, key).await? {
+                    // After a detach, the entry may be that of the process that resumed the session.
+                    Some(revision) if self.session.ended() != Some(End::Detached) => revision,
+                    _ => return Ok(()),
+                },
+            };
+            delete(&dispatcher, key, revision, &self.session).await?;
+            if stored == Stored::Maybe && self.settles {
+                self.slot.settle_unanswered();
+            }
+            Ok(())
+        })
+    }
+
+    /// Removes whatever entry there is, however often that fails. The caller has the slot's turn.
+    async fn remove_any(&self, dispatcher: &Dispatcher) -> Result<()> {
+        let mut pauses = RETRY_PAUSES;
+        while self.clone().remove(dispatcher.clone(), Stored::Maybe).await.is_err() {
+            wait(dispatcher, Box::pin(clock::sleep(pauses.next_pause()))).await?;
+        }
+        Ok(())
+    }
+
+    async fn remove_late_entries(self, dispatcher: Dispatcher) -> Result<()> {
+        let settings = WatchSettings { skip_deletes: true, ..WatchSettings::default() };
+        let mut puts = Changes::new(&dispatcher, KeyRange::single(self.slot.key.bytes())?, settings)?;
+        loop {
+            puts.after(0).await;
+            let _turn = self.slot.turn.acquire().await;
+            self.remove_any(&dispatcher).await?;
+        }
+    }
+
+    /// Removes the entry once no acquisition of the session uses its key.
+    pub async fn remove_restored(&self, dispatcher: &Dispatcher) -> Result<()> {
+        let Ok(only_one) = self.slot.restore_check.try_acquire() else { return Ok(()) };
+        let removal = async {
+            let _turn = self.slot.turn.acquire().await;
+            drop(only_one);
+            reach(Branch::LockEntryIsRestored);
+            let _permit = dispatcher.state.locks.requests.acquire().await;
+            drop(self.remove_any(dispatcher).await);
+        };
+        wait(dispatcher, Box::pin(removal)).await
+    }
+}
+
+async fn create_revision(dispatcher: &Dispatcher, key: &EntryKey) -> Result<Option<i64>> {
+    Ok(send(dispatcher, &KvCall::Single(key.get()?)).await?.root.entries.first().map(|entry| entry.create_revision))
+}
+
+/// Deletes the entry of this create revision. Returns false if it was gone before. The caller has the slot's turn.
+pub async fn delete(dispatcher: &Dispatcher, key: &EntryKey, revision: i64, session: &Hold) -> Result<bool> {
+    match send(dispatcher, &KvCall::Commit(&key.delete(revision)?)).await {
+        // When their store is full, older servers refuse every transaction, and may have applied it all the same.
+        Err(error) if is_refusal(&error, RefusalCode::NoSpace) => {}
+        result => return Ok(result?.root.succeeded),
+    }
+    if create_revision(dispatcher, key).await? == Some(revision) {
+        let plain_delete = KvCall::Single(Operation::delete(key.bytes(), None)?);
+        let mut unanswered = LoseOnDrop(Some(session));
+        let result = send(dispatcher, &plain_delete).await;
+        unanswered.0.take_if(|_| result.as_ref().err().is_none_or(|error| error.outcome() == Outcome::NotApplied));
+        result?;
+    }
+    Ok(true)
+}
+
+/// A plain delete that has no answer can still arrive and remove the session's next entry, so there must be none.
+struct LoseOnDrop<'a>(Option<&'a Hold>);
+
+impl Drop for LoseOnDrop<'_> {
+    fn drop(&mut self) {
+        if let Some(session) = self.0 {
+            session.end(End::Lost);
+        }
+    }
+}
+
+/// A session that ends with its lock needs no watch. Nothing is missed, because the first start counts as a reconnect.
+const START_DELAY: Duration = Duration::from_secs(1);
+
+/// Records that a session gives up an entry. From the first one on, a task looks for them after each reconnect.
+pub fn remember(session: &Session, key: &[u8]) {
+    if session.hold().ended().is_some() || !session.former_keys().add(key) {
+        return;
+    }
+    let (client, hold) = (session.client(), session.hold());
+    // Without a background thread nothing renews the session either.
+    _ = client.spawn(|pool| {
+        let dispatcher = client.background_dispatcher(pool).with_context(Some(hold.kept_context(None)));
+        let search =
+            Search { dispatcher, lease: session.lease(), hold: hold.clone(), keys: session.former_keys().clone() };
+        let watched = key.to_vec();
+        async move { drop(search.run(&watched).await) }
+    });
+}
+
+/// Holds no `Session`, which would keep the lease renewed.
+struct Search {
+    dispatcher: Dispatcher,
+    lease: i64,
+    hold: Hold,
+    keys: Arc<FormerKeys>,
+}
+
+impl Search {
+    /// Only the starts of the watch matter, so any key serves that the user may read.
+    async fn run(&self, watched: &[u8]) -> Result<()> {
+        let dispatcher = &self.dispatcher;
+        let settings = WatchSettings { skip_puts: true, skip_deletes: true, ..WatchSettings::default() };
+        wait(dispatcher, Box::pin(clock::sleep(START_DELAY))).await?;
+        let mut starts = Changes::new(dispatcher, KeyRange::single(watched)?, settings)?;
+        loop {
+            wait(dispatcher, Box::pin(async { _ = starts.after(0).await })).await?;
+            match until_answered(dispatcher, &|| Box::pin(self.read_lease())).await {
+                Ok(info) => {
+                    let LeaseInfo { keys, .. } = info.into_object()?;
+                    let keys =
+                        keys.iter().filter_map(|key| key.strip_suffix(b"\0")).filter(|key| self.keys.contains(key));
+                    keys.filter_map(|key| EntryKey::parse(key, self.lease)).for_each(|key| self.remove(key));
+                }
+                Err(error) if is_refusal(&error, RefusalCode::PermissionDenied) => {
+                    let text =
+                        format!("a session cannot look for lock entries that a restore has brought back: {error}");
+                    dispatcher.cluster().config.log.write(Level::Warn, &text);
+                }
+                Err(_) => {}
+            }
+        }
+    }
+
+    async fn read_lease(&self) -> Result<Value> {
+        let _permit = permit(&self.dispatcher).await?;
+        let get = LeaseCall::Get { id: self.lease, with_keys: true };
+        request::with_timeout(&self.dispatcher, |dispatcher| dispatcher.lease(get)).await
+    }
+
+    /// In a task of its own, because the session may hold that lock again.
+    fn remove(&self, key: EntryKey) {
+        let dispatcher = self.dispatcher.clone();
+        let remover = Remover::new(dispatcher.state.locks.slot(key), self.hold.clone());
+        crate::recipes::lock::spawn(
+            &self.dispatcher,
+            Box::pin(async move { drop(remover.remove_restored(&dispatcher).await) }),
+        );
+    }
+}

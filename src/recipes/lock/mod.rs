@@ -1,0 +1,288 @@
+//! Locks and leaders, on top of sessions and watches. `v3/lock_queue.rs` has their keys and requests. This file has the
+//! lock that was acquired, and the calls of those who only look at its holder.
+//!
+//! Main types: `Acquisition` (a call that asks for a lock), `Lock` (one that was acquired) and `Entry` (its key in
+//! etcd, which is removed when it is dropped).
+//!
+//! Start reading at `acquire.rs`, then `entry.rs`. `requests.rs` sends and watches for both.
+
+mod acquire;
+mod entry;
+mod requests;
+
+use std::sync::Arc;
+
+pub use self::acquire::{Acquisition, Owner};
+use self::entry::{Entry, Stored};
+use self::requests::{Change, Changes, read_place, read_until_answered, send, send_limited, wait};
+use super::request::with_timeout;
+use super::session::Session;
+use crate::client::call::Call;
+use crate::client::dispatcher::Dispatcher;
+use crate::common::error::{Error, Result};
+use crate::common::mutex::Mutex;
+use crate::common::status::Status;
+use crate::rt;
+use crate::rt::future::BoxFuture;
+use crate::rt::hold::{End, Hold};
+use crate::types::kv::KvCall;
+use crate::types::kv::options::{WatchSettings, non_negative};
+use crate::types::kv::range::KeyRange;
+use crate::types::kv::response::KvResponse;
+use crate::types::kv::txn::Fence;
+use crate::types::value::{Kind, Output, Value};
+pub use crate::v3::lock_queue::Mode;
+use crate::v3::lock_queue::{LockKey, LockQueue};
+
+pub struct Lock {
+    session: Arc<Session>,
+    owns_session: bool,
+    slot: Arc<LockKey>,
+    /// The create revision of the entry.
+    revision: i64,
+    /// Whether an older entry may have existed beside this one. A restore can then bring that back.
+    has_waited: bool,
+    /// Ends with the session, or when the lock is freed. That interrupts the calls on the lock.
+    handle: Hold,
+    /// Ends with `handle`, or when the lock is released or its entry deleted.
+    hold: Hold,
+    entry: Mutex<Option<Entry>>,
+}
+
+enum Loss {
+    Deleted,
+    /// A restore has brought an older entry back.
+    Displaced,
+}
+
+/// The application's reference. Dropping it releases the lock in the background.
+pub struct OwnedLock(pub Arc<Lock>);
+
+impl Output for OwnedLock {
+    const KIND: Kind = Kind::Lock;
+}
+
+impl From<OwnedLock> for Value {
+    fn from(lock: OwnedLock) -> Value {
+        Value::Object(Box::new(lock))
+    }
+}
+
+impl Drop for OwnedLock {
+    fn drop(&mut self) {
+        self.0.handle.end(End::Released);
+        self.0.remove_in_background();
+    }
+}
+
+impl Lock {
+    /// Without the namespace. A NUL follows it.
+    pub fn key(&self) -> &[u8] {
+        self.slot.key.bytes()
+    }
+
+    pub fn revision(&self) -> i64 {
+        self.revision
+    }
+
+    pub fn hold(&self) -> &Hold {
+        &self.hold
+    }
+
+    pub fn fence(&self) -> Result<Fence> {
+        // The entry may belong to the process that has resumed the session, and etcd cannot tell the two apart.
+        if self.session.hold().ended() == Some(End::Detached) {
+            return Err(End::Detached.error());
+        }
+        let fence = Fence::new(&self.session.client().cluster().config.namespace, self.key(), self.revision)?;
+        if self.has_waited { fence.first_in_queue() } else { Ok(fence) }
+    }
+
+    /// Gives the lock up at once. The call removes the entry; if it fails or never runs, the background thread does.
+    pub fn release(self: Arc<Lock>) -> Result<Call<()>> {
+        let mut entry = self.entry.lock();
+        if let Some(end) = self.hold.end(End::Released) {
+            drop(entry);
+            if end == End::Lost {
+                self.remove_in_background();
+            }
+            return Err(end.error());
+        }
+        let release = Release { lock: self.clone(), entry: entry.take() };
+        Ok(Call::write(|dispatcher| release.run(dispatcher.with_shared_deadline())).native())
+    }
+
+    pub fn set_value(self: Arc<Lock>, value: &[u8]) -> Result<Call<()>> {
+        self.hold.check()?;
+        let txn = self.slot.key.set_value(self.revision, value)?;
+        let call = Call::write(|dispatcher| async move {
+            let result = send(&self.until_freed(&dispatcher.with_shared_deadline()), &KvCall::Commit(&txn)).await;
+            if result.map_err(|error| self.explain(error))?.root.succeeded {
+                return Ok(());
+            }
+            self.lose(Loss::Deleted);
+            Err(entry_deleted())
+        });
+        Ok(call.native())
+    }
+
+    fn until_freed(&self, dispatcher: &Dispatcher) -> Dispatcher {
+        dispatcher.with_context(Some(self.handle.context(dispatcher.caller.context.as_ref())))
+    }
+
+    /// For the error of a request under `until_freed`.
+    fn explain(&self, error: Error) -> Error {
+        if error.status() != Status::Canceled || matches!(self.handle.ended(), None | Some(End::Lost)) {
+            return error;
+        }
+        let text = "the lock was freed, or its session closed or detached, during the call";
+        Error::new(Status::Closed, text).with_outcome(error.outcome())
+    }
+
+    /// Ends the lock when the store says that it is lost, and frees the slot when the session ends.
+    fn watch_entry(self: &Arc<Lock>, dispatcher: &Dispatcher, mut deletion: Box<Changes>) {
+        let (lock, held) = (self.clone(), dispatcher.with_context(Some(self.hold.kept_context(None))));
+        spawn(
+            dispatcher,
+            Box::pin(async move {
+                if let Ok(loss) = lock.wait_for_loss(&held, &mut deletion).await {
+                    lock.lose(loss);
+                }
+                if lock.session.hold().ended().is_some() {
+                    // Removing the entry now would take away the holder's time to stop its work.
+                    lock.forget_entry();
+                }
+            }),
+        );
+    }
+
+    async fn wait_for_loss(&self, dispatcher: &Dispatcher, deletion: &mut Changes) -> Result<Loss> {
+        let mut change = Change::Possible;
+        loop {
+            wait(dispatcher, Box::pin(async { change = deletion.after(self.revision).await })).await?;
+            if change == Change::Certain {
+                return Ok(Loss::Deleted);
+            }
+            if let Ok(Some(loss)) = Box::pin(self.read_loss(dispatcher)).await {
+                return Ok(loss);
+            }
+        }
+    }
+
+    async fn read_loss(&self, dispatcher: &Dispatcher) -> Result<Option<Loss>> {
+        if self.has_waited {
+            let place = read_place(dispatcher, &self.slot.key, self.revision).await?;
+            return Ok(place.map_or(Some(Loss::Deleted), |place| place.predecessor.map(|_| Loss::Displaced)));
+        }
+        let response = read_until_answered(dispatcher, &KvCall::Single(self.slot.key.get()?)).await?;
+        let exists = response.root.entries.first().is_some_and(|entry| entry.create_revision == self.revision);
+        Ok((!exists).then_some(Loss::Deleted))
+    }
+
+    fn lose(&self, loss: Loss) {
+        if self.hold.end(End::Lost).is_none() {
+            if self.owns_session {
+                // Calls in progress must report the loss, and not the closing of the session.
+                self.handle.end(End::Lost);
+            }
+            self.close_own_session();
+            match loss {
+                Loss::Deleted => self.forget_entry(),
+                Loss::Displaced => drop(self.entry.lock().take()),
+            }
+        }
+    }
+
+    fn remove_in_background(&self) {
+        self.close_own_session();
+        drop(self.entry.lock().take());
+        // etcd may still have a lease that counts as lost here, for a whole TTL after an election.
+        if !self.owns_session
+            && self.session.hold().ended() == Some(End::Lost)
+            && let Ok(turn) = self.slot.turn.clone().try_acquire_owned()
+        {
+            let mut entry = Entry::new(self.session.clone(), false, self.slot.clone(), turn);
+            entry.stored = Stored::CreatedAt(self.revision);
+            entry.remove();
+        }
+    }
+
+    fn close_own_session(&self) {
+        if self.owns_session {
+            drop(self.session.close());
+        }
+    }
+
+    fn forget_entry(&self) {
+        // Under the mutex, so that a thread that finds no entry also finds the turn passed on.
+        self.entry.lock().take().into_iter().for_each(Entry::forget);
+    }
+}
+
+struct Release {
+    lock: Arc<Lock>,
+    entry: Option<Entry>,
+}
+
+impl Release {
+    async fn run(mut self, dispatcher: Dispatcher) -> Result<()> {
+        let lock = &self.lock;
+        let deleted =
+            entry::delete(&lock.until_freed(&dispatcher), &lock.slot.key, lock.revision, lock.session.hold()).await;
+        let was_held = deleted.map_err(|error| lock.explain(error))?;
+        self.entry.take().into_iter().for_each(Entry::forget);
+        if lock.owns_session
+            && let Ok(closing) = lock.session.close()
+        {
+            // The lock is free already, and a failed revocation continues in the background.
+            _ = with_timeout(&dispatcher, |dispatcher| closing.revoke(dispatcher)).await;
+        }
+        if was_held { Ok(()) } else { Err(entry_deleted()) }
+    }
+}
+
+impl Drop for Release {
+    fn drop(&mut self) {
+        self.lock.close_own_session();
+    }
+}
+
+/// Starts a task beside a call that runs on the background thread.
+fn spawn(dispatcher: &Dispatcher, task: BoxFuture<'static, ()>) {
+    rt::spawn(dispatcher.cluster().poison.guard(task));
+}
+
+#[cold]
+fn entry_deleted() -> Error {
+    Error::new(Status::LeaseLost, "the lock's key was deleted, or its lease has ended; acquire the lock again")
+}
+
+pub fn get_holder(name: &[u8]) -> Result<Call<Box<KvResponse>>> {
+    let queue = LockQueue::new(name)?;
+    Ok(Call::read(|dispatcher| async move { send(&dispatcher, &KvCall::Single(queue.get_holder()?)).await }).native())
+}
+
+pub fn observe_holder(name: &[u8], known_revision: i64) -> Result<Call<Box<KvResponse>>> {
+    let (queue, known_revision) = (LockQueue::new(name)?, non_negative("known_revision", known_revision)?);
+    Ok(Call::read(move |dispatcher| wait_for_change(dispatcher, queue, known_revision)).unlimited())
+}
+
+async fn wait_for_change(dispatcher: Dispatcher, queue: LockQueue, known_revision: i64) -> Result<Box<KvResponse>> {
+    let is_known =
+        |response: &KvResponse| response.root.entries.first().map_or(0, |holder| holder.mod_revision) == known_revision;
+    let get = KvCall::Single(queue.get_holder()?);
+    let mut response = send_limited(&dispatcher, &get).await?;
+    if is_known(&response) {
+        // While there is a holder, waiters that come and go change nothing.
+        let range = match response.root.entries.first() {
+            Some(holder) => KeyRange::single(holder.key.of(&response.buffer))?,
+            None => queue.range()?,
+        };
+        let mut changes = Changes::new(&dispatcher, range, WatchSettings::default())?;
+        while is_known(&response) {
+            wait(&dispatcher, Box::pin(async { _ = changes.after(response.root.revision).await })).await?;
+            response = read_until_answered(&dispatcher, &get).await?;
+        }
+    }
+    Ok(response)
+}

@@ -1,0 +1,187 @@
+//! The requests of locks, and the watch that tells them when to read again. Both outlast outages. The futures are
+//! boxed, so that a waiter is small.
+
+use std::time::Duration;
+
+use tokio::sync::SemaphorePermit;
+
+use crate::client::dispatcher::Dispatcher;
+use crate::cluster::call::unless_interrupted;
+use crate::common::backoff::Backoff;
+use crate::common::error::Result;
+use crate::common::key_value::KeyValue;
+use crate::common::status::Status;
+use crate::recipes::request::{Reconnects, is_outage, with_timeout};
+use crate::rt::clock;
+use crate::rt::future::BoxFuture;
+use crate::types::kv::KvCall;
+use crate::types::kv::options::WatchSettings;
+use crate::types::kv::range::KeyRange;
+use crate::types::kv::response::KvResponse;
+use crate::v3::kv::KvRequest;
+use crate::v3::lock_queue::EntryKey;
+use crate::v3::watch::kv_watch::{KvWatch, Update};
+use crate::v3::{Api, kv};
+
+pub const RETRY_PAUSES: Backoff = Backoff::between(Duration::from_millis(50), Duration::from_secs(1));
+
+type Reply<'a> = BoxFuture<'a, Result<Box<KvResponse>>>;
+
+/// Every request of a lock passes here, and gets the request timeout.
+pub fn send<'a>(dispatcher: &'a Dispatcher, call: &'a KvCall<'_>) -> Reply<'a> {
+    Box::pin(async move {
+        let request = &KvRequest::new(call, &dispatcher.caller.config().namespace)?;
+        with_timeout(dispatcher, |dispatcher| async move { kv::run(&dispatcher.into_v3(), request).await }).await
+    })
+}
+
+/// For work that has no place in the client's admission, and of which thousands can become due at once.
+pub fn send_limited<'a>(dispatcher: &'a Dispatcher, call: &'a KvCall<'_>) -> Reply<'a> {
+    Box::pin(async move {
+        let _permit = permit(dispatcher).await?;
+        send(dispatcher, call).await
+    })
+}
+
+pub async fn permit(dispatcher: &Dispatcher) -> Result<Option<SemaphorePermit<'_>>> {
+    let mut permit = None;
+    wait(dispatcher, Box::pin(async { permit = dispatcher.state.locks.requests.acquire().await.ok() })).await?;
+    Ok(permit)
+}
+
+/// So that a waiter keeps its place during an outage.
+pub fn read_until_answered<'a>(dispatcher: &'a Dispatcher, call: &'a KvCall<'_>) -> Reply<'a> {
+    Box::pin(async move { until_answered(dispatcher, &|| send_limited(dispatcher, call)).await })
+}
+
+/// Repeats a request until etcd answers or the call is interrupted.
+pub async fn until_answered<'a, T>(
+    dispatcher: &Dispatcher,
+    send: &(dyn Fn() -> BoxFuture<'a, Result<T>> + Sync + 'a),
+) -> Result<T> {
+    let mut pauses = RETRY_PAUSES;
+    loop {
+        match send().await {
+            Err(error) if is_outage(&error) => {}
+            result => return result,
+        }
+        wait(dispatcher, Box::pin(clock::sleep(pauses.next_pause()))).await?;
+    }
+}
+
+/// Where an entry stands in its queue.
+pub struct Place {
+    /// The store's revision.
+    pub seen: i64,
+    pub predecessor: Option<KeyValue>,
+}
+
+/// Returns None if the entry is gone. This is a plain get, because older servers refuse every transaction when their
+/// store is full.
+pub async fn read_place(dispatcher: &Dispatcher, key: &EntryKey, revision: i64) -> Result<Option<Place>> {
+    let get = KvCall::Single(key.queue.get_last(2, revision)?);
+    let KvResponse { buffer, root } = *read_until_answered(dispatcher, &get).await?;
+    let exists =
+        root.entries.first().is_some_and(|own| own.create_revision == revision && own.key.of(&buffer) == key.bytes());
+    let predecessor = root.entries.get(1).map(|&entry| KeyValue { buffer, entry });
+    Ok(exists.then_some(Place { seen: root.revision, predecessor }))
+}
+
+/// Waits for `future`, unless the call's context ends or the client is closed first.
+pub fn wait<'a>(dispatcher: &'a Dispatcher, future: BoxFuture<'a, ()>) -> BoxFuture<'a, Result<()>> {
+    Box::pin(async {
+        // After a panic, every new watch may end at once, and its reader would spin.
+        dispatcher.cluster().poison.check()?;
+        unless_interrupted(dispatcher.caller.context.as_ref(), &dispatcher.cluster().closed, future).await
+    })
+}
+
+/// The key-value that an operation of a transaction found.
+pub fn found(response: &KvResponse, operation: usize) -> Option<KeyValue> {
+    let entry = *response.root.parts.get(operation)?.entries.first()?;
+    Some(KeyValue { buffer: response.buffer.clone(), entry })
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Change {
+    /// etcd has sent an event.
+    Certain,
+    /// The watch may have missed one.
+    Possible,
+    /// The watch has started again, perhaps on a cluster that was restored.
+    Reconnected,
+}
+
+pub struct Changes {
+    api: Api,
+    range: KeyRange<'static>,
+    settings: WatchSettings,
+    follower: KvWatch,
+    /// Whether the watch begins at a revision that etcd has not told yet.
+    is_starting: bool,
+    reconnects: Reconnects,
+}
+
+impl Changes {
+    /// Without `after_revision` the watch begins now, which may cost the reader a second read. In return events come at
+    /// once: etcd serves a watch that begins in the past from a timer of 100 ms.
+    pub fn new(dispatcher: &Dispatcher, range: KeyRange<'_>, settings: WatchSettings) -> Result<Box<Changes>> {
+        let api = dispatcher.v3().with_context(None);
+        let follower = KvWatch::new(&api, &range, settings)?;
+        let range = range.try_to_owned()?;
+        let is_starting = settings.after_revision == 0;
+        let reconnects = Reconnects::since(clock::uptime());
+        Ok(Box::new(Changes { api, range, settings, follower, is_starting, reconnects }))
+    }
+
+    pub fn deletions(dispatcher: &Dispatcher, key: &[u8], after_revision: i64) -> Result<Box<Changes>> {
+        let settings = WatchSettings { after_revision, skip_puts: true, ..WatchSettings::default() };
+        Changes::new(dispatcher, KeyRange::single(key)?, settings)
+    }
+
+    /// For a watch that continues from a request, which was sent at this uptime.
+    pub fn asked_at(mut self: Box<Changes>, uptime: Duration) -> Box<Changes> {
+        self.reconnects = Reconnects::since(uptime);
+        self
+    }
+
+    /// Waits until a read that saw `revision` may be out of date. Safe to cancel.
+    pub fn after(&mut self, revision: i64) -> BoxFuture<'_, Change> {
+        Box::pin(async move {
+            loop {
+                match self.follower.next().await {
+                    Ok(Update::Events(events)) if events.iter().any(|event| event.entry.mod_revision > revision) => {
+                        return Change::Certain;
+                    }
+                    // A lower revision can be that of a cluster that was restored from an older copy.
+                    Ok(Update::Events(_)) => return Change::Possible,
+                    Ok(Update::Created(start)) => {
+                        let has_reconnected = self.reconnects.on_created();
+                        if std::mem::take(&mut self.is_starting) && start != revision {
+                            return Change::Possible;
+                        }
+                        if has_reconnected {
+                            return Change::Reconnected;
+                        }
+                    }
+                    Ok(_) => {}
+                    Err(error) if error.status() == Status::Cluster => {}
+                    // If etcd refuses the watch, the read reports why.
+                    Err(_) => {
+                        self.restart_if_ended();
+                        return Change::Possible;
+                    }
+                }
+            }
+        })
+    }
+
+    fn restart_if_ended(&mut self) {
+        let from_now = WatchSettings { after_revision: 0, ..self.settings };
+        if self.follower.has_ended()
+            && let Ok(follower) = KvWatch::new(&self.api, &self.range, from_now)
+        {
+            (self.follower, self.is_starting) = (follower, true);
+        }
+    }
+}

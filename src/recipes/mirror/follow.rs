@@ -1,0 +1,312 @@
+//! Keeps a mirror current. A batch of its watch changes a private copy of the tree, which readers get when it is
+//! complete.
+//!
+//! Writes outside the prefix raise the store's revision without an event. The watch learns of them some seconds later,
+//! and through etcd's gRPC proxy never. But if no key of the prefix is newer than the mirror, and there are as many as
+//! it has, then they are the same keys. That *confirmation* runs only on demand: of a caller, or of a watch that cannot
+//! confirm the mirror.
+
+use std::ops::ControlFlow;
+use std::pin::pin;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicI64, Ordering};
+use std::time::Duration;
+
+use tokio::sync::Notify;
+
+use super::replica::Replica;
+use super::snapshot::{Link, Snapshot, Snapshots};
+use super::tree::{BYTES_PER_CHANGE, Copier, Tree, announce_allocation};
+use crate::common::error::{Error, Result};
+use crate::common::simulation::{Branch, reach};
+use crate::common::status::Status;
+use crate::rt::clock;
+use crate::rt::context::within;
+use crate::rt::future::{First, first};
+use crate::types::keys::DEFAULT_IDLE_TIMEOUT;
+use crate::types::kv::KvCall;
+use crate::types::kv::events::Events;
+use crate::types::kv::operation::{Action, Operand, Operation, Relation};
+use crate::types::kv::options::{Query, Reports, WatchSettings};
+use crate::types::kv::response::Part;
+use crate::types::kv::txn::Txn;
+use crate::v3::kv::KvRequest;
+use crate::v3::watch::commits::Moment;
+use crate::v3::watch::kv_watch::{KvWatch, Update};
+use crate::v3::watch::reads::permit;
+use crate::v3::{Api, kv};
+
+const PAUSE_WITHOUT_MEMORY: Duration = Duration::from_secs(1);
+
+/// About a millisecond of work, after which the other tasks of the thread get a turn.
+const EVENTS_PER_TURN: usize = 2048;
+
+pub async fn run(replica: &Replica, api: &Api) {
+    let snapshots = &replica.snapshots;
+    let idle_timeout = Some(api.config().max_mirror_age.max(DEFAULT_IDLE_TIMEOUT));
+    let settings = WatchSettings { state: true, idle_timeout, reports: Reports::Currency, ..WatchSettings::default() };
+    loop {
+        match KvWatch::new(api, &replica.range(), settings) {
+            Ok(mut follower) => {
+                if follow(replica, &mut follower).await.is_break() {
+                    return;
+                }
+            }
+            Err(error) => {
+                report(snapshots, error);
+                clock::sleep(PAUSE_WITHOUT_MEMORY).await;
+            }
+        }
+    }
+}
+
+/// Returns `Continue` if a new follower has to read the state again.
+async fn follow(replica: &Replica, follower: &mut KvWatch) -> ControlFlow<()> {
+    let (snapshots, mut is_replaced) = (&replica.snapshots, false);
+    while !follower.has_ended() {
+        match follower.next().await {
+            Ok(Update::Events(events)) => {
+                while let Err(error) = apply(snapshots, &events, is_replaced, follower.state_read_at()).await {
+                    report(snapshots, error);
+                    clock::sleep(PAUSE_WITHOUT_MEMORY).await;
+                }
+                is_replaced = false;
+            }
+            Ok(Update::Interrupted) => snapshots.publish(&|next| next.link = Link::Connecting),
+            Ok(Update::Replaced) => {
+                is_replaced = true;
+                snapshots.publish(&|next| next.link = Link::Connecting);
+            }
+            // The follower has checked the history only up to its own position. An older copy of the cluster may lack
+            // the revisions that were confirmed beyond it, and use their numbers again.
+            Ok(Update::Created(position)) if position < snapshots.latest().revision => {
+                reach(Branch::MirrorIsAheadOfItsWatch);
+                snapshots.publish(&|next| next.link = Link::Connecting);
+                return ControlFlow::Continue(());
+            }
+            Ok(Update::Created(revision) | Update::Progress(revision)) => snapshots.publish(&|next| {
+                next.set_commits(follower.commits());
+                (next.revision, next.link) = (next.revision.max(revision), Link::Following);
+            }),
+            Ok(Update::Unconfirmed(at)) => {
+                let latest = snapshots.latest();
+                if latest.compared > follower.position() {
+                    follower.skip_history();
+                }
+                if latest.current_at() < Some(at) {
+                    replica.demand.raise(0);
+                }
+            }
+            Err(error) => report(snapshots, error),
+        }
+    }
+    ControlFlow::Break(())
+}
+
+fn report(snapshots: &Snapshots, error: Error) {
+    let ends_waits = matches!(
+        error.status(),
+        Status::Api | Status::ApiNotServed | Status::Unsupported | Status::TooLarge | Status::NoMemory
+    );
+    let error = Arc::new(error);
+    snapshots.publish(&|next| {
+        next.link = Link::Failed(error.clone());
+        if ends_waits {
+            next.add_refusal(&error);
+        }
+    });
+}
+
+/// The other arguments apply to a state: whether it is known to be of another history, and when its read began.
+async fn apply(snapshots: &Snapshots, events: &Events, is_replaced: bool, read_at: Moment) -> Result<()> {
+    let base = snapshots.latest();
+    let (tree, mut last_change, contradicts) = changed_tree(&base, events).await?;
+    let is_new_history =
+        events.is_state && (is_replaced || contradicts || base.revision == 0 || events.revision < base.revision);
+    if events.is_state && (is_new_history || last_change > base.revision || tree.len() != base.tree.len()) {
+        // A state does not say when keys were deleted.
+        last_change = events.revision;
+    }
+    snapshots.publish(&|next| {
+        if events.is_state {
+            (next.confirmed_at, next.commits) = (next.confirmed_at.max(Some(read_at)), None);
+        }
+        if is_new_history {
+            next.replacements += usize::from(next.revision != 0);
+            (next.revision, next.compared, next.last_change) = (0, 0, 0);
+        }
+        // A comparison may have overtaken the batch.
+        if events.revision >= next.compared {
+            (next.tree, next.revision) = (tree.clone(), next.revision.max(events.revision));
+        }
+        next.last_change = next.last_change.max(last_change);
+        next.link = if events.is_state { Link::Connecting } else { Link::Following };
+    });
+    Ok(())
+}
+
+/// Returns the tree after the batch, the highest mod revision in the batch, and whether it is a state with a key that
+/// the mirror should have had and lacks.
+async fn changed_tree(base: &Snapshot, events: &Events) -> Result<(Tree, i64, bool)> {
+    let mut tree = if events.is_state { Tree::default() } else { base.tree.clone() };
+    let (mut copier, mut newest, mut contradicts) = (Copier::default(), 0, false);
+    for (done, event) in (1..).zip(events.iter()) {
+        newest = event.entry.mod_revision.max(newest);
+        if events.is_state && event.entry.mod_revision <= base.revision {
+            let known = base.tree.get(event.key()).map(|known| (known.entry().mod_revision, known.value()));
+            contradicts |= known != Some((event.entry.mod_revision, event.value()));
+        }
+        // A comparison can skip the whole life of a key, whose events arrive afterwards.
+        if events.is_state || event.entry.mod_revision > base.compared {
+            announce_allocation(if events.is_state { 0 } else { BYTES_PER_CHANGE })?;
+            tree.set(event.key(), if event.is_delete { None } else { Some(copier.copy(event.buffer, event.entry)?) });
+        }
+        if done % EVENTS_PER_TURN == 0 {
+            tokio::task::yield_now().await;
+        }
+    }
+    Ok((tree, newest.min(events.revision), contradicts))
+}
+
+/// etcd reads every key for a comparison, so the watch first gets several times as long as that would take.
+const GRACE: Duration = Duration::from_millis(2);
+const GRACE_PER_KEY: Duration = Duration::from_micros(10);
+const MAX_DOUBLED_GRACE: Duration = Duration::from_secs(3);
+
+/// The client's request timeout may be unlimited, and a read that hangs would prevent all later ones.
+const READ_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Stands for the absence of a demand.
+const NO_REVISION: i64 = i64::MAX;
+
+/// The lowest revision that callers wait for. They repeat their demand for as long as they wait.
+pub struct Demand {
+    revision: AtomicI64,
+    raised: Notify,
+}
+
+impl Default for Demand {
+    fn default() -> Demand {
+        Demand { revision: AtomicI64::new(NO_REVISION), raised: Notify::new() }
+    }
+}
+
+impl Demand {
+    /// Asks for a confirmation, provided that the store has reached `revision`.
+    pub fn raise(&self, revision: i64) {
+        self.revision.fetch_min(revision, Ordering::AcqRel);
+        self.raised.notify_one();
+    }
+}
+
+pub async fn confirm_on_demand(replica: &Replica, api: &Api) {
+    loop {
+        replica.demand.raised.notified().await;
+        let wanted = replica.demand.revision.swap(NO_REVISION, Ordering::AcqRel);
+        let latest = replica.snapshots.latest();
+        let result = if matches!(latest.link, Link::Following) && wanted != NO_REVISION {
+            // Reads that still wait for their turn are pointless once the watch has broken.
+            let has_broken = |snapshot: &Snapshot| !is_same_history(snapshot, &latest);
+            let (confirming, broken) =
+                (confirm(replica, api, &latest, wanted), replica.snapshots.wait_for(&has_broken));
+            match first(pin!(broken), Box::pin(confirming).as_mut()).await {
+                First::Left(_) => Ok(()),
+                First::Right(result) => result,
+            }
+        } else if latest.is_refused() && wanted != NO_REVISION {
+            // The watch pauses for seconds, and a caller should learn sooner whether etcd still refuses.
+            read(api, &KvCall::Single(count(replica))).await.map(drop)
+        } else {
+            Ok(())
+        };
+        if let Some(refusal) = result.err().filter(|error| error.status() == Status::Api).map(Arc::new) {
+            replica.snapshots.publish(&|next| next.add_refusal(&refusal));
+        }
+    }
+}
+
+async fn confirm(replica: &Replica, api: &Api, before: &Snapshot, wanted: i64) -> Result<()> {
+    let (snapshots, count, asked_at) = (&replica.snapshots, count(replica), Moment::now());
+    let store = read(api, &KvCall::Single(count.on_same_key(count.action))).await?.revision;
+    // A store that is behind the mirror has been replaced, which the watch will find out.
+    if store < wanted.max(before.revision) {
+        return Ok(());
+    }
+    let is_decided = |snapshot: &Snapshot| snapshot.revision >= store;
+    let mut grace = GRACE + GRACE_PER_KEY * u32::try_from(before.tree.len()).unwrap_or(u32::MAX);
+    while clock::timeout(grace, snapshots.wait_for(&is_decided)).await.is_err() {
+        let compared = snapshots.latest();
+        // A failure decides nothing, because the watch may still catch up.
+        if let Ok(Some(revision)) = unchanged_until(replica, api, &compared).await {
+            reach(Branch::MirrorIsConfirmedByComparison);
+            snapshots.publish(&|next| {
+                if is_same_history(next, before) && next.last_change == compared.last_change {
+                    (next.revision, next.compared) = (next.revision.max(revision), next.compared.max(revision));
+                }
+            });
+        }
+        grace = grace.max(MAX_DOUBLED_GRACE.min(grace * 2));
+    }
+    snapshots.publish(&|next| {
+        if is_same_history(next, before) {
+            next.confirmed_at = next.confirmed_at.max(Some(asked_at));
+        }
+    });
+    Ok(())
+}
+
+/// Whether the mirror still follows the stream that it did before.
+fn is_same_history(snapshot: &Snapshot, before: &Snapshot) -> bool {
+    let stream = |snapshot: &Snapshot| snapshot.commits.as_ref().map(Arc::as_ptr);
+    matches!(snapshot.link, Link::Following)
+        && snapshot.replacements == before.replacements
+        && stream(snapshot) == stream(before)
+}
+
+/// Returns the store's revision if its keys are those of the snapshot.
+async fn unchanged_until(replica: &Replica, api: &Api, snapshot: &Snapshot) -> Result<Option<i64>> {
+    let is_not_newer = Action::Compare(Relation::Less, Operand::ModRevision(snapshot.revision.saturating_add(1)));
+    let mut txn = Txn::default();
+    txn.add(&Operation { action: is_not_newer, ..count(replica) })?;
+    txn.add(&count(replica))?;
+    let response = read(api, &KvCall::Commit(&txn)).await?;
+    let is_as_large = response.parts.first().is_some_and(|part| part.count == snapshot.tree.len() as i64);
+    Ok((response.succeeded && is_as_large).then_some(response.revision))
+}
+
+fn count(replica: &Replica) -> Operation<'_> {
+    let action = Action::Get(Query { count_only: true, ..Query::default() });
+    Operation { action, range: replica.range(), value: b"" }
+}
+
+async fn read(api: &Api, call: &KvCall<'_>) -> Result<Part> {
+    let _permit = permit(api).await;
+    let request = KvRequest::new(call, &api.config().namespace)?;
+    let api = api.with_context(within(None, Some(READ_TIMEOUT)));
+    Ok(Box::pin(kv::run(&api, &request)).await?.root)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::common::key_value::{Entry, Span};
+    use crate::rt::park::wait_until;
+    use crate::types::kv::events::Chunk;
+
+    #[test]
+    fn only_events_that_a_comparison_has_overtaken_leave_the_keys_unchanged() {
+        let snapshots = Snapshots::default();
+        snapshots.publish(&|next| (next.revision, next.compared) = (9, 7));
+        let put = |mod_revision| {
+            let entries = vec![Entry { key: Span { start: 0, len: 1 }, mod_revision, ..Entry::default() }];
+            let chunk = Chunk { buffer: "k\0".into(), entries, deletes: vec![false], ..Chunk::default() };
+            let events = Events { is_state: false, revision: mod_revision, chunks: vec![chunk] };
+            wait_until(apply(&snapshots, &events, false, Moment::now()), None).unwrap().unwrap();
+            let latest = snapshots.latest();
+            (latest.revision, latest.last_change, latest.tree.len())
+        };
+        assert_eq!(put(7), (9, 7, 0));
+        assert_eq!(put(8), (9, 8, 1), "only a report of progress had passed it");
+        assert_eq!(put(10), (10, 10, 1));
+    }
+}

@@ -1,0 +1,184 @@
+//! Mirrors: a local copy of the keys below a prefix. One task keeps it current, and any number of threads read it. This
+//! file has its lifetime and the calls that wait.
+//!
+//! Main types: `Mirror` (the application's side), `Replica` (what the task and the readers share), `Snapshot` (its
+//! state at one moment) and `Tree`.
+//!
+//! Start reading at `replica.rs` and `snapshot.rs`. `follow.rs` keeps the copy current.
+
+mod follow;
+pub mod replica;
+pub mod snapshot;
+mod tree;
+
+use std::pin::pin;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::{Duration, Instant};
+
+use tokio_util::sync::CancellationToken;
+
+use self::replica::Replica;
+use self::snapshot::{Link, Snapshot};
+use crate::client::Client;
+use crate::common::backoff::Backoff;
+use crate::common::error::{Error, Result};
+use crate::common::status::Status;
+use crate::rt::context::Context;
+use crate::rt::future::{First, first};
+use crate::rt::{callback, clock, park};
+use crate::types::kv::options::{GetOptions, non_negative};
+use crate::types::kv::response::LocalResponse;
+use crate::v3::refusal_code::RefusalCode;
+use crate::v3::watch::commits::Moment;
+
+/// Stands for the revision that etcd has now.
+const CURRENT: i64 = -1;
+
+/// The pauses before a waiting call demands a confirmation. The event of a write usually arrives during the first.
+const DEMAND_BACKOFF: Backoff = Backoff::between(Duration::from_millis(10), Duration::from_millis(500));
+
+pub struct Mirror {
+    client: Arc<Client>,
+    replica: Arc<Replica>,
+    /// Cancelled when the mirror is freed, the client is closed or the task ends.
+    stopped: CancellationToken,
+    /// The replacements of the cluster for which `changed` has returned.
+    known_replacements: AtomicUsize,
+}
+
+impl Mirror {
+    /// Starts the task that keeps the mirror current.
+    pub fn start(client: Arc<Client>, prefix: &[u8]) -> Result<Mirror> {
+        client.ensure_open()?;
+        let replica = Arc::new(Replica::new(prefix)?);
+        let stopped = client.cluster.closed.token().child_token();
+        client.spawn(|pool| {
+            let api = client.background_dispatcher(pool).into_v3();
+            let (replica, stopped, poison) = (replica.clone(), stopped.clone(), client.shared_poison());
+            async move {
+                first(pin!(stopped.cancelled()), pin!(poison.guard(Box::pin(replica.run(&api))))).await;
+                stopped.cancel();
+            }
+        })?;
+        Ok(Mirror { client, replica, stopped, known_replacements: AtomicUsize::new(0) })
+    }
+
+    /// Ends the task and the waiting calls, without waiting for them.
+    pub fn stop(&self) {
+        self.stopped.cancel();
+    }
+
+    pub fn get(&self, key: &[u8], options: Option<&GetOptions>) -> Result<LocalResponse> {
+        self.client.poison().check()?;
+        self.client.ensure_open()?;
+        self.replica.get(key, options)
+    }
+
+    pub fn revision(&self) -> i64 {
+        self.replica.snapshots.read(|view| view.snapshot.revision)
+    }
+
+    /// The time since the mirror was last known to be current.
+    pub fn age(&self) -> Option<Duration> {
+        self.replica.snapshots.read(|view| view.snapshot.current_at()).map(Moment::age)
+    }
+
+    pub fn replacements(&self) -> usize {
+        self.replica.snapshots.read(|view| view.snapshot.replacements)
+    }
+
+    pub fn wait(&self, context: Option<&Context>, revision: i64) -> Result<()> {
+        if revision < CURRENT {
+            return Err(Error::invalid_argument("revision", format_args!("is {revision}, but must be at least -1")));
+        }
+        if revision == CURRENT {
+            let now = Some(Moment::now());
+            self.replica.demand.raise(0);
+            return self.block(context, Some(0), &|snapshot| snapshot.current_at() >= now).map(drop);
+        }
+        let (revision, replacements) = (revision.max(1), self.replica.snapshots.latest().replacements);
+        let is_decided = |snapshot: &Snapshot| snapshot.revision >= revision || snapshot.replacements != replacements;
+        let reached = self.block(context, Some(revision), &is_decided)?.revision;
+        if reached >= revision {
+            return Ok(());
+        }
+        let code = RefusalCode::FutureRevision;
+        let text = format!(
+            "the cluster was replaced by one at revision {reached} while the mirror waited for revision {revision}; {}",
+            code.advice()
+        );
+        Err(Error::new(Status::Api, text).with_api_code(code.number()))
+    }
+
+    /// Waits for a change after `known_revision`, and returns the mirror's revision.
+    pub fn changed(&self, context: Option<&Context>, known_revision: i64) -> Result<i64> {
+        non_negative("known_revision", known_revision)?;
+        let known_replacements = self.known_replacements.load(Ordering::Acquire);
+        let snapshot = self.block(context, None, &|snapshot| {
+            let is_of_former_cluster = snapshot.replacements > 0 && known_revision > snapshot.revision;
+            snapshot.last_change > known_revision || snapshot.replacements > known_replacements || is_of_former_cluster
+        })?;
+        self.known_replacements.fetch_max(snapshot.replacements, Ordering::AcqRel);
+        Ok(snapshot.revision)
+    }
+
+    /// Waits for a snapshot that meets `condition`, or for the next refusal. A confirmation helps if the store has
+    /// reached the revision `wanted`.
+    fn block(
+        &self,
+        context: Option<&Context>,
+        wanted: Option<i64>,
+        condition: &(dyn Fn(&Snapshot) -> bool + Sync),
+    ) -> Result<Arc<Snapshot>> {
+        callback::check_may_block()?;
+        let _running = self.client.enter()?;
+        let (snapshots, started, mut pauses) = (&self.replica.snapshots, clock::read(), DEMAND_BACKOFF);
+        let refusals = snapshots.latest().refusals;
+        let is_over = |snapshot: &Snapshot| condition(snapshot) || snapshot.refusals != refusals;
+        let (mut over, mut interrupted) = (pin!(snapshots.wait_for(&is_over)), pin!(self.interrupted(context)));
+        self.ensure_active(context, started)?;
+        loop {
+            let wanted = wanted.or_else(|| snapshots.latest().is_refused().then_some(0));
+            let demand_at = wanted.map(|_| clock::read() + pauses.next_pause());
+            let until = [demand_at, context.and_then(Context::deadline)].into_iter().flatten().min();
+            if let Some(First::Right(snapshot)) = park::wait_until(first(interrupted.as_mut(), over.as_mut()), until) {
+                return match &snapshot.refusal {
+                    Some(refusal) if !condition(&snapshot) => Err(Error::clone(refusal)),
+                    _ => Ok(snapshot),
+                };
+            }
+            self.ensure_active(context, started)?;
+            if let Some(revision) = wanted {
+                self.replica.demand.raise(revision);
+            }
+        }
+    }
+
+    /// When this completes, `ensure_active` fails.
+    async fn interrupted(&self, context: Option<&Context>) {
+        let Some(context) = context else { return self.stopped.cancelled().await };
+        first(pin!(self.stopped.cancelled()), pin!(context.cancelled())).await;
+    }
+
+    fn ensure_active(&self, context: Option<&Context>, started: Instant) -> Result<()> {
+        // Read first, because the end of the mirror takes precedence over a context that ends with it.
+        let status = context.map_or(Status::Ok, Context::status);
+        let is_stopped = self.stopped.is_cancelled();
+        self.client.poison().check()?;
+        self.client.ensure_open()?;
+        let what = match status {
+            _ if is_stopped => return Err(Error::new(Status::Closed, "the mirror was freed")),
+            Status::Ok => return Ok(()),
+            Status::DeadlineExceeded => "the deadline passed",
+            _ => "the context ended",
+        };
+        let (latest, ms) = (self.replica.snapshots.latest(), clock::since(started).as_millis());
+        let (state, list) = match &latest.link {
+            Link::Connecting => ("is connecting to etcd or reading its keys".to_owned(), Vec::new()),
+            Link::Following => (format!("is at revision {}", latest.revision), Vec::new()),
+            Link::Failed(error) => (format!("cannot follow etcd: {error}"), error.list().to_vec()),
+        };
+        Err(Error::new(status, format!("{what} after {ms} ms of waiting for a mirror that {state}")).with_list(list))
+    }
+}

@@ -1,0 +1,14 @@
+//! What is built on a client's calls and watches: sessions, locks, registrations, mirrors, and keys that are kept
+//! alive. The client knows none of them.
+//!
+//! Main types: `Session` (a lease that renews itself), `Lock`, `Registration` (a key that stays while the process
+//! lives) and `Mirror` (a local copy of a prefix).
+//!
+//! Start reading at `session.rs`, then `lock/acquire.rs`. `request.rs` has what their requests share.
+
+pub mod keep_alive;
+pub mod lock;
+pub mod mirror;
+pub mod registration;
+pub(super) mod request;
+pub mod session;

@@ -1,0 +1,263 @@
+//! The background task of a registration. It writes the key, then waits until the key changes, the session is lost, the
+//! watch reconnects or the application asks, and starts over.
+//!
+//! Every write but the first compares the mod revision, so that it never replaces what another program has written.
+
+use std::pin::pin;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+
+use super::{Registration, closed, overwritten};
+use crate::client::dispatcher::Dispatcher;
+use crate::cluster::call::unless_interrupted;
+use crate::common::backoff::Backoff;
+use crate::common::error::{Error, Outcome, Result};
+use crate::common::key_value::KeyValue;
+use crate::common::log::Level;
+use crate::common::simulation::{Branch, reach};
+use crate::common::status::Status;
+use crate::recipes::request::{Reconnects, is_outage, is_refusal};
+use crate::recipes::session::{Session, Source};
+use crate::rt::clock;
+use crate::rt::context::Context;
+use crate::rt::future::{BoxFuture, first};
+use crate::rt::hold::End;
+use crate::rt::wait_group::OwnedWaitGuard;
+use crate::types::kv::operation::Operation;
+use crate::types::kv::options::{PutOptions, WatchSettings};
+use crate::types::kv::range::KeyRange;
+use crate::v3::lease::is_not_found;
+use crate::v3::refusal_code::RefusalCode;
+use crate::v3::watch::kv_watch::{KvWatch, Update};
+
+/// After refusals. The pauses of an outage are shared.
+const PAUSES: Backoff = Backoff::between(Duration::from_millis(20), Duration::from_secs(10));
+
+/// For a client without a request timeout. Otherwise one silent member could hold up the registration for ever.
+const FALLBACK_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// The current session, and a lost one whose lease may still hold the key.
+const MAX_SESSIONS: usize = 2;
+
+pub struct Task {
+    registration: Arc<Registration>,
+    dispatcher: Dispatcher,
+    /// The key as it was last seen, or None if it was missing.
+    stored: Option<Stored>,
+    /// Watches the key from `stored` on.
+    follower: Option<KvWatch>,
+    reconnects: Reconnects,
+    _running: OwnedWaitGuard,
+}
+
+struct Stored {
+    revision: i64,
+    lease: i64,
+    value: Bytes,
+}
+
+/// However the task ends, no call is left waiting for it.
+impl Drop for Task {
+    fn drop(&mut self) {
+        self.registration.stop();
+    }
+}
+
+impl Task {
+    pub fn new(registration: Arc<Registration>, dispatcher: Dispatcher, running: OwnedWaitGuard) -> Task {
+        let reconnects = Reconnects::since(clock::uptime());
+        Task { registration, dispatcher, stored: None, follower: None, reconnects, _running: running }
+    }
+
+    pub async fn run(mut self) {
+        let (registration, mut pauses) = (self.registration.clone(), PAUSES);
+        let (pacing, closing) = (&registration.client.state.registrations, &registration.client.cluster.closed);
+        while registration.client.ensure_open().is_ok()
+            && let Ok(permit) = unless_interrupted(Some(&registration.active), closing, pacing.permit()).await
+        {
+            let (asked, value) = {
+                let state = registration.state();
+                (state.asked, state.value.clone())
+            };
+            let (context, idle): (Context, BoxFuture<'_, ()>) = match self.ensure_stored(value).await {
+                Ok(context) => {
+                    pauses.reset();
+                    pacing.on_success();
+                    self.confirm(asked);
+                    (context, Box::pin(self.wait_for_change()))
+                }
+                Err(error) => {
+                    let pause: BoxFuture<'_, ()> = if is_outage(&error) {
+                        Box::pin(pacing.wait_in_outage())
+                    } else if is_refusal(&error, RefusalCode::RequestTooLarge) {
+                        // Only another value helps.
+                        Box::pin(std::future::pending())
+                    } else {
+                        Box::pin(clock::sleep(pauses.next_pause()))
+                    };
+                    self.report(asked, error);
+                    (registration.active.clone(), pause)
+                }
+            };
+            drop(permit);
+            registration.answered.notify_waiters();
+            let new_request = async {
+                while registration.state().asked == asked {
+                    registration.asked.notified().await;
+                }
+            };
+            let _ = unless_interrupted(Some(&context), closing, first(pin!(idle), pin!(new_request))).await;
+        }
+    }
+
+    fn confirm(&self, asked: u64) {
+        let mut state = self.registration.state();
+        (state.confirmed, state.failure) = (asked, None);
+        if state.sessions.len() == MAX_SESSIONS {
+            state.sessions.remove(0);
+        }
+    }
+
+    fn report(&self, asked: u64, error: Error) {
+        if !matches!(error.status(), Status::Canceled | Status::Closed) {
+            self.log(&error);
+            self.registration.state().failure = Some((asked, error));
+        }
+    }
+
+    fn log(&self, error: &Error) {
+        self.dispatcher.cluster().config.log.write(Level::Warn, &format!("registration: {}", error.message()));
+    }
+
+    fn dispatcher_for(&self, context: &Context) -> Dispatcher {
+        let timeout = self.dispatcher.cluster().config.request_timeout.unwrap_or(FALLBACK_TIMEOUT);
+        self.dispatcher.with_context(Some(Context::for_call(Some(context), Some(timeout))))
+    }
+
+    /// Makes sure that etcd has the key. Returns a context that ends with its session or with the registration.
+    async fn ensure_stored(&mut self, value: Bytes) -> Result<Context> {
+        let session = self.session().await?;
+        let (lease, context) = (session.lease(), session.hold().kept_context(Some(&self.registration.active)));
+        let dispatcher = self.dispatcher_for(&context);
+        if self.has(lease, &value) {
+            match self.registration.read(&dispatcher).await {
+                // The user may write the key but not read it.
+                Err(error) if error.status() == Status::Api => {}
+                found => self.observe(found?)?,
+            }
+        }
+        while !self.has(lease, &value) {
+            match self.put(&dispatcher, lease, &value).await {
+                Err(error) if error.status() == Status::Condition => self.observe(error.key_value().cloned())?,
+                Err(error) if is_not_found(&error) => {
+                    reach(Branch::RegistrationLosesItsLease);
+                    session.hold().end(End::Lost);
+                    return Err(Error::new(Status::LeaseLost, "its lease has ended, so it takes a new one"));
+                }
+                result => result?,
+            }
+        }
+        self.registration.state().writes.revision = self.revision();
+        Ok(context)
+    }
+
+    fn has(&self, lease: i64, value: &Bytes) -> bool {
+        self.stored.as_ref().is_some_and(|stored| stored.lease == lease && stored.value == value)
+    }
+
+    fn revision(&self) -> i64 {
+        self.stored.as_ref().map_or(0, |stored| stored.revision)
+    }
+
+    /// The current session, or a new one if that was lost.
+    async fn session(&mut self) -> Result<Arc<Session>> {
+        let registration = &self.registration;
+        let current = registration.state().sessions.last().cloned();
+        if let Some(session) = current.filter(|session| session.hold().ended().is_none()) {
+            return Ok(session);
+        }
+        let dispatcher = self.dispatcher_for(&registration.active);
+        let session = Box::pin(Session::open(
+            registration.client.clone(),
+            dispatcher,
+            Source::Grant { ttl_ms: registration.ttl_ms },
+        ))
+        .await?;
+        let mut state = registration.state();
+        state.check_active()?;
+        if state.sessions.len() == MAX_SESSIONS {
+            state.sessions.remove(0);
+        }
+        state.sessions.push(session.clone());
+        Ok(session)
+    }
+
+    async fn put(&mut self, dispatcher: &Dispatcher, lease: i64, value: &Bytes) -> Result<()> {
+        let registration = &self.registration;
+        let prev_revision = (registration.state().writes.revision != 0).then(|| self.revision());
+        let options = PutOptions { lease, prev_revision, ..PutOptions::default() };
+        let put = registration.send(dispatcher, Operation::put(&registration.key, value, Some(&options))?)?;
+        let is_new = registration.state().writes.add(lease, value);
+        let (asked_at, result) = (clock::uptime(), put.await);
+        if is_new && result.as_ref().is_err_and(|error| error.outcome() == Outcome::NotApplied) {
+            registration.state().writes.remove_last();
+        }
+        self.stored = Some(Stored { revision: result?.root.revision, lease, value: value.clone() });
+        (self.follower, self.reconnects) = (None, Reconnects::since(asked_at));
+        Ok(())
+    }
+
+    /// Records what etcd has. Ends the registration and fails if another program has written it.
+    fn observe(&mut self, found: Option<KeyValue>) -> Result<()> {
+        if let Some(foreign) = found.clone().filter(|found| self.registration.state().writes.is_overwritten_by(found)) {
+            let reason = overwritten(foreign);
+            self.log(&reason);
+            self.registration.end(reason)?;
+            return Err(closed());
+        }
+        self.stored = found.map(|KeyValue { buffer, entry }| Stored {
+            revision: entry.mod_revision,
+            lease: entry.lease,
+            value: buffer.slice_ref(entry.value.of(&buffer)),
+        });
+        Ok(())
+    }
+
+    /// Returns when the key may need a write, or the registration has ended.
+    async fn wait_for_change(&mut self) {
+        let events = loop {
+            match self.next_update().await {
+                Ok(Update::Events(events)) => break events,
+                Ok(Update::Created(_)) if self.reconnects.on_created() => return,
+                Ok(_) => {}
+                Err(error) => {
+                    self.log(&error);
+                    if self.follower.as_ref().is_none_or(KvWatch::has_ended) {
+                        self.follower = None;
+                        return clock::sleep(FALLBACK_TIMEOUT).await;
+                    }
+                }
+            }
+        };
+        if events.is_state {
+            self.stored = None;
+        }
+        for event in events.iter() {
+            let found = (!event.is_delete).then(|| KeyValue { buffer: event.buffer.clone(), entry: *event.entry });
+            if self.observe(found).is_err() {
+                return;
+            }
+        }
+    }
+
+    async fn next_update(&mut self) -> Result<Update> {
+        let settings = WatchSettings { after_revision: self.revision(), state: true, ..WatchSettings::default() };
+        let follower = match self.follower.take() {
+            Some(follower) => follower,
+            None => KvWatch::new(&self.dispatcher.v3(), &KeyRange::single(&self.registration.key)?, settings)?,
+        };
+        Box::pin(self.follower.insert(follower).next()).await
+    }
+}

@@ -1,0 +1,319 @@
+//! Sends the requests of one attempt to one endpoint. At most one of them, the main request, may apply the call's
+//! write.
+
+use std::pin::pin;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use http::HeaderValue;
+use prost::Message;
+
+use super::login::Login;
+use super::logins::held_refusal;
+use super::refusal::Elections;
+use super::refusal_code::RefusalKind;
+use super::wire::decode::{Decode, DecodeError};
+use super::wire::{decode, method};
+use super::{Api, login, refusal};
+use crate::cluster::attempt::Failed;
+use crate::cluster::endpoint::Endpoint;
+use crate::common::error::{Effect, Error, Outcome};
+use crate::common::log::Level;
+use crate::common::memory::over_limit_message;
+use crate::common::secrets::Credentials;
+use crate::common::simulation::{Branch, reach};
+use crate::common::status::Status;
+use crate::net::deadline::Budget;
+use crate::net::exchange::Session;
+use crate::net::grpc::call::Call;
+use crate::net::grpc::message::{PREFIX_LEN, encode};
+use crate::net::grpc::request::GrpcRequest;
+use crate::net::grpc::status::{Code, Refusal};
+use crate::net::message::Target;
+use crate::net::progress::Progress;
+use crate::rt::clock;
+use crate::rt::future::{First, first};
+
+/// How often a request is resent with the same token after it raced with a change of users or roles. Such races are
+/// brief.
+const MAX_RACES: u32 = 5;
+
+/// How often a request is resent with a new token.
+pub const MAX_RENEWALS: u32 = 2;
+
+/// Why an attempt ends early.
+#[derive(Debug, Clone)]
+pub enum Interrupted {
+    /// The server refused the request and applied nothing.
+    Refused(Refusal),
+    /// The server refused a write, but may have applied it.
+    MaybeApplied(Refusal),
+    /// The response amounts to an error that every endpoint would return.
+    Answered(Error),
+    /// The endpoint gave no usable response.
+    Failed(Failed),
+}
+
+impl Interrupted {
+    /// Whether the server lacks the method, or a proxy does not let it through.
+    pub fn is_method_barred(&self) -> bool {
+        match self {
+            Interrupted::Refused(refusal) => refusal.code == Code::PERMISSION_DENIED,
+            Interrupted::Failed(Failed::NotSent(error) | Failed::Unknown(error)) => {
+                error.status() == Status::ApiNotServed || error.http_status() == 403
+            }
+            _ => false,
+        }
+    }
+
+    /// Whether the write is certainly not in the store, and never will be.
+    pub fn is_not_applied(&self) -> bool {
+        match self {
+            Interrupted::Refused(_) => true,
+            Interrupted::Answered(error) => {
+                error.outcome() == Outcome::NotApplied && error.status() != Status::InvalidResponse
+            }
+            Interrupted::MaybeApplied(_) | Interrupted::Failed(_) => false,
+        }
+    }
+}
+
+impl From<Error> for Interrupted {
+    fn from(error: Error) -> Interrupted {
+        Interrupted::Answered(error)
+    }
+}
+
+pub type Result<T> = std::result::Result<T, Interrupted>;
+
+/// A request that an early attempt has queued.
+pub struct QueuedRequest {
+    pub call: Call,
+    /// The login whose token it has.
+    pub login: Option<Arc<Login>>,
+}
+
+#[derive(Clone, Copy)]
+pub struct EndpointSession<'a> {
+    pub api: &'a Api,
+    pub endpoint: &'a Endpoint,
+    /// The credentials for this endpoint, if any.
+    pub credentials: Option<&'a Credentials>,
+    pub budget: &'a Budget,
+    /// The progress of the main request.
+    pub progress: &'a Progress,
+}
+
+impl EndpointSession<'_> {
+    /// Sends the call's main request. If it fails midway, `effect` decides whether another endpoint is tried.
+    pub async fn send<A: Decode>(&self, method: &'static str, request: &impl Message, effect: Effect) -> Result<A> {
+        let response = self.send_encoded(method, encode(request)?, effect).await?;
+        self.decode(method, response, effect)
+    }
+
+    /// Like `send`, but takes and returns encoded messages.
+    pub fn send_encoded(
+        &self,
+        method: &'static str,
+        message: Bytes,
+        effect: Effect,
+    ) -> impl Future<Output = Result<Bytes>> {
+        self.send_unless_queued(method, message, effect, None)
+    }
+
+    /// Like `send_encoded`. With `queued`, the first copy is already on its way.
+    pub fn send_unless_queued(
+        &self,
+        method: &'static str,
+        message: Bytes,
+        effect: Effect,
+        queued: Option<QueuedRequest>,
+    ) -> impl Future<Output = Result<Bytes>> {
+        self.send_logged_in(method, message, effect, queued, self.api.config().max_body)
+    }
+
+    /// Like `send_encoded`, for a read whose response may have at most `max_response` bytes.
+    pub async fn send_limited(&self, method: &'static str, message: Bytes, max_response: usize) -> Result<Bytes> {
+        self.send_logged_in(method, message, Effect::Read, None, max_response.min(self.api.config().max_body)).await
+    }
+
+    /// Sends a request that precedes or follows the main one. It never counts as having applied the call.
+    pub async fn send_auxiliary<A: Decode>(&self, method: &'static str, request: &impl Message) -> Result<A> {
+        // Here, so that the progress of the call shows the login.
+        self.login(None).await?;
+        let auxiliary = EndpointSession { progress: &Progress::default(), ..*self };
+        let response = auxiliary.send_encoded(method, encode(request)?, Effect::Read).await.map_err(as_not_sent)?;
+        self.progress.mark_prepared(clock::now());
+        self.decode(method, response, Effect::Read)
+    }
+
+    /// Like `send_auxiliary`, but with the given token or none. Never logs in.
+    pub async fn send_with_token<A: Decode>(
+        &self,
+        method: &'static str,
+        request: &impl Message,
+        token: Option<HeaderValue>,
+    ) -> Result<A> {
+        let is_costly = method == method::AUTHENTICATE;
+        let request = GrpcRequest { is_costly, ..GrpcRequest::read(method, encode(request)?, token) };
+        let auxiliary = EndpointSession { progress: &Progress::default(), ..*self };
+        let response = auxiliary.send_request(&request, None, self.api.config().max_body).await.map_err(as_not_sent)?;
+        self.decode(method, response, Effect::Read)
+    }
+
+    fn decode<A: Decode>(&self, method: &str, response: Bytes, effect: Effect) -> Result<A> {
+        Ok(decode(self.endpoint.url(), method, response, effect, self.api.config().max_body)?)
+    }
+
+    /// Resends a request that was refused for an outdated login, since it had no effect. Not generic, so that it is
+    /// compiled once.
+    async fn send_logged_in(
+        &self,
+        method: &'static str,
+        message: Bytes,
+        effect: Effect,
+        queued: Option<QueuedRequest>,
+        max_response: usize,
+    ) -> Result<Bytes> {
+        let log = &self.api.config().log;
+        if log.is_enabled(Level::Debug) {
+            let bytes = message.len();
+            log.write(Level::Debug, &format!("gRPC {} with {bytes} bytes", grpc_target(self.endpoint, method).url()));
+        }
+        let (mut call, mut login) = match queued {
+            Some(QueuedRequest { call, login }) => (Some(call), login),
+            None => (None, self.login(None).await?),
+        };
+        let (mut races, mut renewals) = (0, 0);
+        loop {
+            let token = login.as_ref().and_then(|login| login.token()).cloned();
+            let is_streaming = method == method::LEASE_KEEP_ALIVE;
+            let request = GrpcRequest { effect, is_streaming, ..GrpcRequest::read(method, message.clone(), token) };
+            let ended = {
+                let response = pin!(self.send_request(&request, call.take(), max_response));
+                first(response, pin!(self.until_held(login.as_ref()))).await
+            };
+            let response = match ended {
+                First::Left(response) => response,
+                First::Right(()) => Err(self.give_up_held(&request)),
+            };
+            if !matches!(response, Err(Interrupted::Failed(_))) {
+                login.iter().for_each(|login| login.silence.end());
+            }
+            match (response, &login) {
+                (Err(Interrupted::Refused(refusal)), Some(_))
+                    if races < MAX_RACES && login::is_auth_revision_old(&refusal) =>
+                {
+                    races += 1;
+                }
+                (Err(Interrupted::Refused(refusal)), Some(outdated))
+                    if renewals < MAX_RENEWALS && outdated.is_outdated(&refusal) =>
+                {
+                    reach(Branch::TokenIsRenewed);
+                    renewals += 1;
+                    login = self.login(Some(outdated)).await?;
+                }
+                (response, _) => return response,
+            }
+        }
+    }
+
+    /// The former cluster may have applied the request, and a restored one may have inherited that. Of the writes that
+    /// must not be repeated, only a grant does no harm twice.
+    #[cold]
+    fn give_up_held(&self, request: &GrpcRequest) -> Interrupted {
+        let refusal = held_refusal();
+        if !request.effect.may_resend() && request.method != method::LEASE_GRANT {
+            let url = self.endpoint.url();
+            return Interrupted::Failed(Failed::Unknown(
+                Error::new(Status::Timeout, format!("{url}: {}", refusal.message)).at(url),
+            ));
+        }
+        if request.effect.is_write() {
+            self.progress.start_resend();
+        }
+        Interrupted::Refused(refusal)
+    }
+
+    async fn send_request(
+        &self,
+        request: &GrpcRequest,
+        mut queued: Option<Call>,
+        max_response: usize,
+    ) -> Result<Bytes> {
+        let session = Session { max_body: max_response, ..self.api.caller.session() };
+        let (target, mut elections) = (grpc_target(self.endpoint, request.method), Elections::default());
+        let response = loop {
+            match session.send_grpc(request, queued.take(), &target, self.budget, self.progress).await {
+                Ok(Err(refusal)) if elections.allow_resend(&refusal) => {}
+                response => break response,
+            }
+        };
+        match response {
+            Ok(Ok(response)) => Ok(response),
+            Ok(Err(refusal)) => {
+                let request_size = request.message.len().saturating_sub(PREFIX_LEN);
+                Err(self.interruption(refusal::compare_size(refusal, request_size), request.effect))
+            }
+            Err(failure) => {
+                let explained = Box::pin(session.connector.explain_failure(failure, self.endpoint.origin())).await;
+                Err(Interrupted::Failed(Failed::classify(explained, request.effect)))
+            }
+        }
+    }
+
+    /// What a refusal means for the attempt.
+    pub fn interruption(&self, refusal: Refusal, effect: Effect) -> Interrupted {
+        let refusal = refusal::restore_code(refusal);
+        match refusal::classify(&refusal) {
+            RefusalKind::MaybeApplied if effect.is_write() => Interrupted::MaybeApplied(refusal),
+            RefusalKind::Refused | RefusalKind::MaybeApplied => Interrupted::Refused(refusal),
+            RefusalKind::NotStarted => Interrupted::Failed(Failed::NotSent(refusal::failure(refusal, self.endpoint))),
+            RefusalKind::Undecided => Interrupted::Failed(Failed::Pending(refusal::failure(refusal, self.endpoint))),
+            RefusalKind::Unknown => Interrupted::Failed(Failed::Unknown(refusal::failure(refusal, self.endpoint))),
+        }
+    }
+}
+
+/// The target of a gRPC method at an endpoint.
+pub fn grpc_target(endpoint: &Endpoint, method: &'static str) -> Target {
+    endpoint.request_target(method.to_owned())
+}
+
+/// Decodes a response whose lists may take up to `limit` bytes.
+pub fn decode<A: Decode>(
+    endpoint: &str,
+    method: &str,
+    response: Bytes,
+    effect: Effect,
+    limit: usize,
+) -> std::result::Result<A, Error> {
+    decode::read(response, limit).map_err(|why| decode_error(endpoint, method, why, effect, limit))
+}
+
+#[cold]
+pub fn decode_error(endpoint: &str, method: &str, why: DecodeError, effect: Effect, limit: usize) -> Error {
+    let error = match why {
+        DecodeError::Malformed(why) => {
+            let text =
+                format!("the answer of {endpoint} to {method} makes no sense ({why}); is it an etcd client port?");
+            Error::new(Status::InvalidResponse, text)
+        }
+        DecodeError::TooLarge => {
+            let text = format!("what the answer of {endpoint} to {method} lists is {}", over_limit_message(limit));
+            Error::new(Status::TooLarge, text)
+        }
+        DecodeError::Failed(error) => error,
+    };
+    error.at(endpoint).with_outcome(effect.outcome_if_unanswered())
+}
+
+/// Marks the failure of an auxiliary request as not sent, because that request cannot have applied the call.
+fn as_not_sent(interrupted: Interrupted) -> Interrupted {
+    match interrupted {
+        Interrupted::Failed(Failed::Unknown(error) | Failed::Pending(error)) => {
+            Interrupted::Failed(Failed::NotSent(error))
+        }
+        other => other,
+    }
+}

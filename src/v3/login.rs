@@ -1,0 +1,74 @@
+//! A login on etcd v3. A user name and password are exchanged for a token, which is sent with each request until the
+//! server rejects it. `logins.rs` shares it among all calls, streams and tasks of a client, and `login_exchange.rs`
+//! asks for it.
+
+use std::time::Instant;
+
+use http::HeaderValue;
+
+use crate::common::silence::Silence;
+use crate::net::grpc::status::{Code, Refusal};
+
+/// The result of a login.
+#[derive(Debug, Default)]
+pub struct Login {
+    /// None if auth is disabled.
+    pub token: Option<HeaderValue>,
+    /// The entry of the Raft log that the token names. A JSON web token names none.
+    pub log_index: Option<u64>,
+    /// A cluster that was slow to give the token is busy, so until then its silence says nothing about the token.
+    pub trusted_until: Option<Instant>,
+    /// Whoever gets a response to a request with the token ends it.
+    pub silence: Silence,
+}
+
+impl Login {
+    pub fn token(&self) -> Option<&HeaderValue> {
+        self.token.as_ref()
+    }
+
+    /// Whether a new login may resolve the refusal. If so, the refused request had no effect.
+    pub fn is_outdated(&self, refusal: &Refusal) -> bool {
+        let contains = |part: &str| refusal.message.contains(part);
+        match refusal.code {
+            Code::UNAUTHENTICATED => true,
+            _ if contains("invalid auth token") || is_auth_revision_old(refusal) => true,
+            // Auth was enabled after the login. With a client certificate, the request may have run as another user.
+            Code::PERMISSION_DENIED => self.token.is_none(),
+            _ => self.token.is_none() && (contains("user name is empty") || contains("auth: permission denied")),
+        }
+    }
+}
+
+/// Whether users or roles changed while the request was in flight, or after its token was signed.
+pub fn is_auth_revision_old(refusal: &Refusal) -> bool {
+    let contains = |part: &str| refusal.message.contains(part);
+    contains("revision of auth store is old") || contains("revision in header is old")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn refusal(code: Code, message: &str) -> Refusal {
+        Refusal::new(code, &format!("etcdserver: {message}"))
+    }
+
+    #[test]
+    fn another_login_is_tried_where_it_can_help() {
+        let [without_token, with_token] =
+            [None, Some(HeaderValue::from_static("token"))].map(|token| Login { token, ..Login::default() });
+        for (code, message, helps_without, helps_with) in [
+            (Code::UNAUTHENTICATED, "invalid auth token", true, true),
+            (Code::INVALID_ARGUMENT, "revision of auth store is old", true, true),
+            (Code::INVALID_ARGUMENT, "user name is empty", true, false),
+            (Code::PERMISSION_DENIED, "permission denied", true, false),
+            (Code::INVALID_ARGUMENT, "authentication failed, invalid user ID or password", false, false),
+            (Code::FAILED_PRECONDITION, "user name not found", false, false),
+        ] {
+            let refusal = refusal(code, message);
+            let helps = (without_token.is_outdated(&refusal), with_token.is_outdated(&refusal));
+            assert_eq!(helps, (helps_without, helps_with), "{message}");
+        }
+    }
+}

@@ -1,0 +1,180 @@
+//! One request for a token. It runs as a task of its own: etcd takes 50 ms or more to check a password, and goes on with
+//! that for a caller who has left, so calls with shorter deadlines would otherwise keep it busy and never succeed.
+
+use std::pin::pin;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
+use std::time::{Duration, Instant};
+
+use http::HeaderValue;
+
+use super::endpoint_call::{EndpointSession, Interrupted, Result};
+use super::login::Login;
+use super::wire::messages::{AuthenticateRequest, AuthenticateResponse};
+use super::wire::method;
+use crate::cluster::attempt::Failed;
+use crate::common::error::{Error, one_line};
+use crate::common::log::Level;
+use crate::common::secrets::Credentials;
+use crate::common::silence::Silence;
+use crate::common::simulation::{Branch, reach};
+use crate::common::status::Status;
+use crate::net::deadline::{Budget, MAX_WAIT};
+use crate::net::grpc::status::Refusal;
+use crate::net::progress::Progress;
+use crate::net::url::Origin;
+use crate::rt;
+use crate::rt::clock;
+use crate::rt::future::{First, first};
+
+/// After its time limit an exchange is overdue, and the next one gets twice as much. Every concurrent login of any
+/// client adds a tenth of a second.
+const FIRST_LIMIT: Duration = Duration::from_secs(5);
+const MAX_LIMIT: Duration = Duration::from_secs(40);
+
+/// How long an overdue exchange goes on. At a busy member it is still ahead of the next one, and if all clients gave up
+/// their oldest, none would ever get a token.
+const OVERTIME: Duration = MAX_WAIT;
+
+/// A task on a lane stands still between calls. An exchange shows that it runs at these intervals, and is replaced
+/// after callers have waited for `MAX_STANDSTILL` without such a sign.
+pub(super) const HEARTBEAT: Duration = Duration::from_millis(250);
+const MAX_STANDSTILL: Duration = Duration::from_millis(750);
+
+#[derive(Debug)]
+pub(super) struct Exchange {
+    pub credentials: Credentials,
+    pub origin: Arc<Origin>,
+    /// The login that it replaces.
+    pub outdated: Option<Arc<Login>>,
+    limit: Duration,
+    is_overdue: AtomicBool,
+    standstill: Silence,
+    failure: OnceLock<Interrupted>,
+}
+
+impl Exchange {
+    /// `previous` is the last exchange at this server, if no login has succeeded since.
+    pub fn new(
+        credentials: &Credentials,
+        origin: &Arc<Origin>,
+        outdated: Option<Arc<Login>>,
+        previous: Option<&Exchange>,
+    ) -> Exchange {
+        let overdue = previous.filter(|previous| previous.is_overdue());
+        Exchange {
+            credentials: credentials.clone(),
+            origin: origin.clone(),
+            outdated,
+            limit: overdue.map_or(FIRST_LIMIT, |overdue| (2 * overdue.limit).min(MAX_LIMIT)),
+            is_overdue: AtomicBool::new(false),
+            standstill: Silence::default(),
+            failure: OnceLock::new(),
+        }
+    }
+
+    pub fn is_overdue(&self) -> bool {
+        self.is_overdue.load(Ordering::Relaxed)
+    }
+
+    pub fn failure(&self) -> Option<&Interrupted> {
+        self.failure.get()
+    }
+
+    pub fn is_worth_waiting_for(&self, now: Instant) -> bool {
+        self.failure().is_none() && !self.is_overdue() && !self.standstill.has_reached(MAX_STANDSTILL, now, now)
+    }
+
+    /// Starts the task, at the endpoint of `caller`.
+    #[cold]
+    pub fn start(self: Arc<Exchange>, caller: &EndpointSession<'_>) {
+        let (mut api, endpoint) = (caller.api.clone(), caller.endpoint.clone());
+        api.caller = api.caller.unbounded();
+        let budget = Budget { connect_timeout: caller.budget.connect_timeout, ..Budget::for_one_member(self.limit) };
+        rt::spawn(caller.api.cluster().poison.guard(async move {
+            let (budget, progress) = (&budget, &Progress::default());
+            let session = EndpointSession { api: &api, endpoint: &endpoint, credentials: None, budget, progress };
+            let (mut request, mut supervision) = (Box::pin(self.send(&session)), pin!(self.supervise(&session)));
+            let mut running = pin!(first(request.as_mut(), supervision.as_mut()));
+            let ended = std::future::poll_fn(|context| {
+                self.standstill.end();
+                running.as_mut().poll(context)
+            });
+            match ended.await {
+                First::Left(Ok(login)) => api.state.logins.store(&self, login),
+                First::Left(Err(failure)) => _ = self.failure.set(failure),
+                First::Right(()) => {}
+            }
+            api.state.logins.changed.notify_waiters();
+        }));
+    }
+
+    /// Marks the exchange as overdue in time. Completes when it is of no more use.
+    async fn supervise(&self, session: &EndpointSession<'_>) {
+        let logins = &session.api.state.logins;
+        let mut replaced = pin!(async {
+            while logins.other_than(&self.credentials, self.outdated.as_ref()).is_none() {
+                clock::sleep(HEARTBEAT).await;
+            }
+        });
+        if clock::timeout(self.limit, replaced.as_mut()).await.is_err() {
+            reach(Branch::LoginIsOverdue);
+            self.is_overdue.store(true, Ordering::Relaxed);
+            logins.changed.notify_waiters();
+            _ = clock::timeout(OVERTIME, replaced).await;
+        }
+    }
+
+    async fn send(&self, session: &EndpointSession<'_>) -> Result<Login> {
+        let (url, started) = (session.endpoint.url(), clock::read());
+        session.api.config().log.write(Level::Debug, &format!("logs in at {url}"));
+        let (name, password) = (self.credentials.username().to_owned(), self.credentials.password().to_owned());
+        let request = AuthenticateRequest { name, password };
+        let response: AuthenticateResponse = match session.send_with_token(method::AUTHENTICATE, &request, None).await {
+            Err(Interrupted::Refused(refusal)) if refusal.message.contains("authentication is not enabled") => {
+                return Ok(Login::default());
+            }
+            Err(Interrupted::Refused(refusal)) if refusal.message.contains("authentication failed") => {
+                let refusal = self.name_user(refusal, session);
+                session.api.state.logins.store_wrong_password(self, &refusal);
+                return Err(Interrupted::Refused(refusal));
+            }
+            response => response?,
+        };
+        let login = Login::with_token(&response.token, clock::since(started)).ok_or_else(|| {
+            Error::new(Status::InvalidResponse, format!("{url} has given a token that cannot be sent")).at(url)
+        })?;
+        session.api.cluster().secrets.add_temporary(&response.token);
+        Ok(login)
+    }
+
+    /// Names the user whose login failed, which etcd does not. A name taken from a URL stays hidden.
+    fn name_user(&self, refusal: Refusal, session: &EndpointSession<'_>) -> Refusal {
+        let user = match session.api.config().credentials {
+            Some(_) => format!("for '{}'", one_line(self.credentials.username())),
+            None => "in the endpoint's URL".to_owned(),
+        };
+        Refusal { explanation: Some(format!("wrong user name or password {user}")), ..refusal }
+    }
+
+    /// The failure for a caller that does not wait for the next exchange.
+    pub fn timed_out(&self, url: &str) -> Interrupted {
+        let text = format!("{url}: no answer to a login after {} ms", self.limit.as_millis());
+        Interrupted::Failed(Failed::NotSent(Error::new(Status::Timeout, text).at(url)))
+    }
+}
+
+impl Login {
+    /// `took` is how long etcd needed for it. None if the token cannot be sent.
+    pub(super) fn with_token(text: &str, took: Duration) -> Option<Login> {
+        let mut token = HeaderValue::from_str(text).ok()?;
+        // Keeps the token out of debug output and HTTP/2's header tables.
+        token.set_sensitive(true);
+        Some(Login {
+            token: Some(token),
+            log_index: text.split_once('.').and_then(|(_, index)| index.parse().ok()),
+            trusted_until: Some(clock::now() + (2 * took).min(MAX_LIMIT)),
+            silence: Silence::default(),
+        })
+    }
+}

@@ -1,0 +1,224 @@
+//! Questions to a server about itself.
+//!
+//! Its version and health are for members that serve only gRPC because `--listen-client-http-urls` moved HTTP
+//! elsewhere. A check of one member does not log in: etcd checks permissions after the read, so a refusal proves as
+//! much as a response. The cluster id comes from a watch, whose response has it even without a login; the member list
+//! needs one when auth is enabled.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use prost::encoding::decode_varint;
+
+use super::endpoint_call::{EndpointSession, Interrupted, decode, grpc_target};
+use super::login::Login;
+use super::procedure::{Procedure, ProcedureFuture};
+use super::refusal::Elections;
+use super::refusal_code::RefusalKind;
+use super::watch::requests::{FIRST_ID, MIN_RESPONSE_LIMIT, probe};
+use super::wire::messages::{RangeRequest, RangeResponse, StatusRequest, StatusResponse};
+use super::wire::{decode, method};
+use super::{Api, refusal};
+use crate::cluster::attempt::Failed;
+use crate::cluster::endpoint::Endpoint;
+use crate::common::error::{Effect, Error, Result};
+use crate::common::status::Status;
+use crate::net::cluster_id::ClusterId;
+use crate::net::deadline::Budget;
+use crate::net::grpc::call::{Call, Next};
+use crate::net::grpc::channel::Channel;
+use crate::net::grpc::error::ConnectionError;
+use crate::net::grpc::message::{MessageBuffer, encode};
+use crate::net::grpc::request::GrpcRequest;
+use crate::net::grpc::status::{Code, Refusal};
+use crate::net::message::Failure;
+use crate::net::progress::Progress;
+use crate::rt::clock;
+use crate::types::maintenance::ServerVersion;
+use crate::types::value::Value;
+
+pub struct Version;
+
+impl Procedure for Version {
+    fn has_v2_codes(&self) -> bool {
+        true
+    }
+
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+        Box::pin(async move {
+            let status: StatusResponse = session.send_auxiliary(method::STATUS, &StatusRequest {}).await?;
+            // The storage version follows the cluster version.
+            Ok(Value::Version(ServerVersion { server: status.version, cluster: status.storage_version }))
+        })
+    }
+}
+
+/// Checks what `/health` checks: there is a leader and a quorum read succeeds. A refusal proves as much as a response.
+pub struct Health;
+
+impl Procedure for Health {
+    fn has_v2_codes(&self) -> bool {
+        true
+    }
+
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+        Box::pin(async move {
+            let status =
+                session.send_with_token::<StatusResponse>(method::STATUS, &StatusRequest {}, session.last_token());
+            match status.await {
+                Ok(status) if status.leader == 0 => return Ok(Value::Flag(false)),
+                Ok(_) | Err(Interrupted::Refused(_)) => {}
+                Err(interrupted) => return Err(interrupted),
+            }
+            let request = probe_read(false);
+            match session.send_with_token::<RangeResponse>(method::RANGE, &request, session.last_token()).await {
+                Ok(_) | Err(Interrupted::Refused(_)) => Ok(Value::Flag(true)),
+                Err(Interrupted::Failed(Failed::NotSent(error)))
+                    if matches!(error.status(), Status::NoLeader | Status::HttpStatus) =>
+                {
+                    Ok(Value::Flag(false))
+                }
+                Err(interrupted) => Err(interrupted),
+            }
+        })
+    }
+}
+
+/// Reads the cluster's revision through the quorum, as a `u64`. It is 0 if the user may not read it.
+pub struct Revision;
+
+impl Procedure for Revision {
+    fn needs_quorum(&self) -> bool {
+        true
+    }
+
+    fn has_v2_codes(&self) -> bool {
+        true
+    }
+
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+        Box::pin(async move {
+            let request = probe_read(false);
+            let revision = match session.send::<RangeResponse>(method::RANGE, &request, Effect::Read).await {
+                Ok(response) => decode::index(response.header.unwrap_or_default().revision),
+                Err(Interrupted::Refused(_)) => 0,
+                Err(interrupted) => return Err(interrupted),
+            };
+            Ok(Value::Object(Box::new(revision)))
+        })
+    }
+}
+
+pub struct ServesV3;
+
+impl Procedure for ServesV3 {
+    fn has_v2_codes(&self) -> bool {
+        true
+    }
+
+    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+        Box::pin(async move {
+            let request = probe_read(true);
+            let mut result = session.send_auxiliary::<RangeResponse>(method::RANGE, &request).await;
+            // kine lacks serializable reads. etcd gets one first, because it needs no quorum.
+            if let Err(Interrupted::Failed(Failed::NotSent(error))) = &result
+                && Code(error.grpc_code()) == Code::UNIMPLEMENTED
+            {
+                let plain = RangeRequest { key: request.key, ..Default::default() };
+                result = session.send_auxiliary(method::RANGE, &plain).await;
+            }
+            match result {
+                // A refusal, such as for a missing permission, also proves that v3 is served.
+                Ok(_) | Err(Interrupted::Refused(_)) => Ok(Value::Nothing),
+                Err(interrupted) => Err(interrupted),
+            }
+        })
+    }
+}
+
+/// A key for probes. No key that the library writes begins like this.
+pub const ABSENT_KEY: &str = "\0etcd_client";
+
+/// The cheapest read. Unless it is `serializable`, it needs the quorum.
+pub fn probe_read(serializable: bool) -> RangeRequest {
+    RangeRequest { key: ABSENT_KEY.into(), serializable, keys_only: true, ..Default::default() }
+}
+
+/// Returns the member's revision after a quorum read, or 0 if it reports none.
+pub async fn read_with_quorum(api: &Api, endpoint: &Endpoint, timeout: Duration) -> Result<u64> {
+    match read(api, endpoint, probe_request(false, last_login(api, endpoint).as_deref())?, timeout).await? {
+        Ok(response) => {
+            let header = response.header.unwrap_or_default();
+            Ok(u64::try_from(header.revision).unwrap_or(0))
+        }
+        Err(refusal) if refusal::classify(&refusal) == RefusalKind::Refused => Ok(0),
+        Err(refusal) => Err(refusal::failure(refusal, endpoint)),
+    }
+}
+
+/// Checks that the member responds to a read that needs no other member.
+pub async fn is_alive(api: &Api, endpoint: &Endpoint, timeout: Duration) -> Result<()> {
+    let request = probe_request(true, last_login(api, endpoint).as_deref())?;
+    read(api, endpoint, request, timeout).await.map(|_| ())
+}
+
+/// A read of an absent key. It needs the quorum unless it is `serializable`.
+pub fn probe_request(serializable: bool, login: Option<&Login>) -> Result<GrpcRequest> {
+    let token = login.and_then(|login| login.token().cloned());
+    Ok(GrpcRequest::read(method::RANGE, encode(&probe_read(serializable))?, token))
+}
+
+fn last_login(api: &Api, endpoint: &Endpoint) -> Option<Arc<Login>> {
+    api.config().credentials_at(endpoint).and_then(|credentials| api.state.logins.last(credentials))
+}
+
+async fn read(
+    api: &Api,
+    endpoint: &Endpoint,
+    request: GrpcRequest,
+    timeout: Duration,
+) -> Result<Result<RangeResponse, Refusal>> {
+    let budget = Budget::for_one_member(timeout);
+    let session = api.caller.session();
+    let (target, progress, url) = (grpc_target(endpoint, method::RANGE), Progress::default(), endpoint.url());
+    let sending = async {
+        let mut elections = Elections::default();
+        loop {
+            match session.send_grpc(&request, None, &target, &budget, &progress).await {
+                Ok(Err(refusal)) if elections.allow_resend(&refusal) => {}
+                result => return result,
+            }
+        }
+    };
+    let result = clock::timeout(timeout, sending).await.map_err(|_| {
+        let text = format!("{url} did not answer within {} ms", timeout.as_millis());
+        Error::new(Status::Timeout, text).at(url)
+    })?;
+    match result {
+        Ok(Ok(response)) => Ok(Ok(decode(url, method::RANGE, response, Effect::Read, api.config().max_body)?)),
+        Ok(Err(refusal)) => Ok(Err(refusal)),
+        Err(Failure::NotSent(error) | Failure::Unknown(error)) => Err(error),
+    }
+}
+
+/// Returns None if the server reports no id.
+pub async fn fetch_cluster_id(channel: Arc<Channel>) -> Result<Option<ClusterId>, ConnectionError> {
+    let message = encode(&probe(FIRST_ID, ABSENT_KEY.into()))?;
+    let request = GrpcRequest { is_streaming: true, ..GrpcRequest::read(method::WATCH, message, None) };
+    let mut call = Call::start(channel, request, MIN_RESPONSE_LIMIT);
+    // The call is dropped after the first message, which ends it.
+    match call.next(&mut MessageBuffer::default(), MIN_RESPONSE_LIMIT).await? {
+        Next::Message(message) => Ok(cluster_id_in(&message)),
+        Next::End(_) => Ok(None),
+    }
+}
+
+/// Every response begins with its header, and that with the id.
+pub fn cluster_id_in(message: &[u8]) -> Option<ClusterId> {
+    const HEADER_TAG: u8 = 0x0a;
+    const CLUSTER_ID_TAG: u8 = 0x08;
+    let mut rest = message.strip_prefix(&[HEADER_TAG])?;
+    let length = usize::try_from(decode_varint(&mut rest).ok()?).ok()?;
+    let mut id = rest.get(..length)?.strip_prefix(&[CLUSTER_ID_TAG])?;
+    ClusterId::new(decode_varint(&mut id).ok()?)
+}
