@@ -11,12 +11,12 @@ use tokio::sync::{Notify, Semaphore, SemaphorePermit};
 
 use crate::common::backoff::Backoff;
 use crate::common::mutex::Mutex;
-use crate::net::permits::SLOTS_PER_ORIGIN;
+use crate::net::permits::PERMITS_PER_ORIGIN;
 use crate::rt::clock;
 use crate::rt::future::first;
 use crate::rt::lane::admission::AnsweredBy;
 
-/// Native calls share a connection, so that more of them can run than there are slots for connections.
+/// Native calls share a connection, so that more of them can run than there are permits for connections.
 const MAX_NATIVE_CALLS: usize = 256;
 
 /// Where a call waits for admission.
@@ -39,7 +39,7 @@ struct Limit {
 }
 
 impl Limit {
-    /// Calls that need a quorum leave some slots free, because a member can still serve plain reads without one.
+    /// Calls that need a quorum leave some permits free, because a member can still serve plain reads without one.
     fn new(calls: usize) -> Limit {
         Limit { calls: Semaphore::new(calls), quorum_calls: Semaphore::new(calls - calls / 8) }
     }
@@ -53,7 +53,7 @@ pub struct Admitted<'a> {
 
 impl Default for AsyncAdmission {
     fn default() -> AsyncAdmission {
-        AsyncAdmission { general: Limit::new(SLOTS_PER_ORIGIN), native: Limit::new(MAX_NATIVE_CALLS) }
+        AsyncAdmission { general: Limit::new(PERMITS_PER_ORIGIN), native: Limit::new(MAX_NATIVE_CALLS) }
     }
 }
 
@@ -68,7 +68,7 @@ impl AsyncAdmission {
         Some(Admitted { _call: Some(limit.calls.try_acquire().ok()?), _quorum_call: quorum_calls })
     }
 
-    /// Waits for a slot. Calls are admitted in order of arrival.
+    /// Waits for a permit. Calls are admitted in order of arrival.
     pub async fn admit(&self, queue: Queue) -> Admitted<'_> {
         let (limit, answered_by) = self.limit(queue);
         // `acquire` cannot fail, because these semaphores are never closed.

@@ -160,8 +160,8 @@ impl Client {
                     Admission::Queued(queue) => Some(admit(&cluster, &state.admission, &context, queue).await?),
                     Admission::Background | Admission::Unlimited => None,
                 };
-                let needs_slot = matches!(call.admission, Admission::Queued(Queue::General(_)));
-                let caller = Caller::new(cluster, if needs_slot { pool } else { pool.unbounded() }, Some(context));
+                let needs_permit = matches!(call.admission, Admission::Queued(Queue::General(_)));
+                let caller = Caller::new(cluster, if needs_permit { pool } else { pool.unbounded() }, Some(context));
                 (call.body)(Dispatcher { caller, state: state.clone() }).await.map(Into::into)
             };
             panics::then(admitted_call, move |result| {

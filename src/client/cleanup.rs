@@ -72,8 +72,8 @@ pub fn start(client: &Arc<Client>, lease: &Arc<Lease>, step: Step) {
 async fn repeat(client: &Client, dispatcher: Dispatcher, mut step: Step) {
     let mut pauses = PAUSES;
     loop {
-        // The slot is kept during the pause, so that many cleanups do not flood a cluster that is down.
-        let _slot = client.cleanups.steps.acquire().await;
+        // The permit is kept during the pause, so that many cleanups do not flood a cluster that is down.
+        let _permit = client.cleanups.steps.acquire().await;
         if step(dispatcher.with_context(Some(Context::for_cleanup(STEP_TIMEOUT)))).await.is_ok() {
             return;
         }

@@ -11,7 +11,7 @@ use super::config::Config;
 use super::ring::Endpoints;
 use crate::common::error::Result;
 use crate::common::status::Status;
-use crate::net::exchange::Session;
+use crate::net::exchange::Sender;
 use crate::net::pool::Pool;
 use crate::rt::clock;
 use crate::rt::context::{Closing, Context, within};
@@ -54,19 +54,19 @@ impl Caller {
         self.cluster.closed.is_closed() || self.context.as_ref().is_some_and(|context| context.has_ended(now))
     }
 
-    /// A background caller whose requests do not wait for a slot: for watches and member checks.
+    /// A background caller whose requests do not wait for a permit: for watches and member checks.
     pub fn unbounded(&self) -> Caller {
         Caller { cluster: self.cluster.clone(), pool: self.pool.unbounded(), context: None, is_background: true }
     }
 
-    /// A background caller whose requests wait for a slot.
+    /// A background caller whose requests wait for a permit.
     pub fn bounded(&self) -> Caller {
         Caller { cluster: self.cluster.clone(), pool: self.pool.bounded(), context: None, is_background: true }
     }
 
     /// Sends requests over this caller's connections.
-    pub fn session(&self) -> Session<'_> {
-        Session {
+    pub fn sender(&self) -> Sender<'_> {
+        Sender {
             connector: &self.cluster.connector,
             pool: &self.pool,
             own_cluster: &self.cluster,

@@ -44,7 +44,7 @@ pub trait Probe: Send + Sync {
     ) -> BoxFuture<'a, Result<(), Error>>;
 }
 
-/// Checks that the member answers, without waiting for a slot that its unanswered requests may hold.
+/// Checks that the member answers, without waiting for a permit that its unanswered requests may hold.
 pub async fn is_alive(caller: &Caller, endpoint: &Endpoint, timeout: Duration) -> Result<(), Error> {
     caller.cluster.probe.is_alive(&caller.unbounded(), endpoint, timeout).await
 }
@@ -122,7 +122,7 @@ const RECHECK_TIMEOUT: Duration = Duration::from_secs(3);
 pub fn start_due_checks(caller: &Caller, endpoints: &Endpoints) {
     for endpoint in endpoints.list() {
         if endpoint.health().claim_check() {
-            // The check must not wait for a slot that the endpoint's unanswered requests may hold.
+            // The check must not wait for a permit that the endpoint's unanswered requests may hold.
             rt::spawn(caller.cluster.poison.guard(recheck(caller.unbounded(), endpoint.clone())));
         }
     }

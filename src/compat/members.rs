@@ -20,7 +20,7 @@ use crate::types::member;
 use crate::types::member::Member;
 use crate::types::value::Value;
 use crate::v3::Api;
-use crate::v3::endpoint_call::{EndpointSession, Interrupted};
+use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::wire::messages::{
@@ -137,14 +137,14 @@ impl Procedure for List {
         Status::Members
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let (of_quorum, own) =
                 (MemberListRequest { linearizable: true }, MemberListRequest { linearizable: false });
-            let read = |request| session.send::<MemberListResponse>(method::MEMBER_LIST, request, Effect::Read);
+            let read = |request| attempt.send::<MemberListResponse>(method::MEMBER_LIST, request, Effect::Read);
             // The first request stays, because it may only be waiting for a connection.
             let delayed = async {
-                clock::sleep(quorum_timeout(session.budget)).await;
+                clock::sleep(quorum_timeout(attempt.budget)).await;
                 read(&own).await
             };
             let (First::Left(result) | First::Right(result)) = first(pin!(read(&of_quorum)), pin!(delayed)).await;
@@ -163,8 +163,8 @@ fn quorum_timeout(budget: &Budget) -> Duration {
 }
 
 /// Whether the member itself said that it could not decide.
-fn may_lack_quorum(interrupted: &Interrupted) -> bool {
-    let Interrupted::Failed(Failed::NotSent(error) | Failed::Unknown(error) | Failed::Pending(error)) = interrupted
+fn may_lack_quorum(attempt_error: &AttemptError) -> bool {
+    let AttemptError::Failed(Failed::NotSent(error) | Failed::Unknown(error) | Failed::Pending(error)) = attempt_error
     else {
         return false;
     };
@@ -179,27 +179,27 @@ impl Procedure for Leader {
         Status::Members
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
-            let status: StatusResponse = match session.send_auxiliary(method::STATUS, &StatusRequest {}).await {
+            let status: StatusResponse = match attempt.send_auxiliary(method::STATUS, &StatusRequest {}).await {
                 // The security releases of March 2026 require the root role for this; later versions do not.
-                Err(Interrupted::Refused(refusal)) if refusal.message.contains("permission denied") => {
-                    return Err(needs_root(refusal, session.endpoint).into());
+                Err(AttemptError::Refused(refusal)) if refusal.message.contains("permission denied") => {
+                    return Err(needs_root(refusal, attempt.endpoint).into());
                 }
                 result => result?,
             };
             if status.leader == 0 {
-                return Err(Interrupted::Failed(Failed::Unknown(no_leader(session.endpoint))));
+                return Err(AttemptError::Failed(Failed::Unknown(no_leader(attempt.endpoint))));
             }
             let request = MemberListRequest { linearizable: false };
-            let list: MemberListResponse = session.send_auxiliary(method::MEMBER_LIST, &request).await?;
+            let list: MemberListResponse = attempt.send_auxiliary(method::MEMBER_LIST, &request).await?;
             // etcd's grpc-proxy lists itself and other proxies instead of the members. They have no ids.
             if list.members.first().is_some_and(|member| member.id == 0) {
-                return Err(without_members(session.endpoint).into());
+                return Err(without_members(attempt.endpoint).into());
             }
             match list.members.into_iter().find(|member| member.id == status.leader) {
                 Some(leader) => Ok(Value::Members(vec![member(leader)])),
-                None => Err(Interrupted::Failed(Failed::Unknown(no_leader(session.endpoint)))),
+                None => Err(AttemptError::Failed(Failed::Unknown(no_leader(attempt.endpoint)))),
             }
         })
     }

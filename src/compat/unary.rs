@@ -11,7 +11,7 @@ use crate::common::status::Status;
 use crate::net::grpc::message::encode;
 use crate::net::grpc::status::Refusal;
 use crate::types::value::Value;
-use crate::v3::endpoint_call::{EndpointSession, Interrupted, decode};
+use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, decode};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::wire::decode::Decode;
@@ -83,12 +83,12 @@ impl Procedure for UnaryProcedure<'_> {
         self.refusals.status
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
-            match session.send_encoded(self.method, self.message.clone(), self.effect).await {
+            match attempt.send_encoded(self.method, self.message.clone(), self.effect).await {
                 Ok(answer) => Ok(Value::Message(answer)),
-                Err(Interrupted::Refused(refusal)) => Err(self.refusals.error(refusal, session.endpoint).into()),
-                Err(interrupted) => Err(interrupted),
+                Err(AttemptError::Refused(refusal)) => Err(self.refusals.error(refusal, attempt.endpoint).into()),
+                Err(attempt_error) => Err(attempt_error),
             }
         })
     }

@@ -204,11 +204,11 @@ impl<H: Handle<Storage = RefCounted>> Deref for Counted<H> {
 pub unsafe fn share_counted<H: Handle<Storage = RefCounted>>(handle: *const H) -> Option<Counted<H>> {
     // SAFETY: the caller passes NULL or a live object.
     unsafe { borrow(handle) }?;
-    let slot = handle.cast::<CountedObject<H::Value>>();
+    let object = handle.cast::<CountedObject<H::Value>>();
     // SAFETY: the tag matches, so the pointer came from `Arc::into_raw` or `as_ptr`, and the object is alive.
     unsafe {
-        Arc::increment_strong_count(slot);
-        Some(Counted(Arc::from_raw(slot)))
+        Arc::increment_strong_count(object);
+        Some(Counted(Arc::from_raw(object)))
     }
 }
 
@@ -219,13 +219,13 @@ pub unsafe fn share_counted<H: Handle<Storage = RefCounted>>(handle: *const H) -
 pub unsafe fn take_counted<H: Handle<Storage = RefCounted>>(handle: *mut H) -> Option<Counted<H>> {
     // SAFETY: the caller passes NULL or a live object.
     unsafe { borrow(handle.cast_const()) }?;
-    let slot = handle.cast_const().cast::<CountedObject<H::Value>>();
+    let object = handle.cast_const().cast::<CountedObject<H::Value>>();
     // SAFETY: the tag matches, so this is a live `Arc`. The flag ensures that C's reference is reclaimed once.
     unsafe {
-        if (*slot).is_freed.swap(true, Ordering::AcqRel) {
+        if (*object).is_freed.swap(true, Ordering::AcqRel) {
             return None;
         }
-        Some(Counted(Arc::from_raw(slot)))
+        Some(Counted(Arc::from_raw(object)))
     }
 }
 

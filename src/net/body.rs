@@ -64,9 +64,9 @@ impl StreamingResponse {
         HttpResponse { http_status: self.http_status, headers, body: Bytes::new() }
     }
 
-    /// Releases the slot when the response turns out to need an unbounded wait. Slots are for short requests.
-    pub fn release_slot(&mut self) {
-        self.connection.hold_slot(None);
+    /// Releases the permit when the response turns out to need an unbounded wait. Permits are for short requests.
+    pub fn release_permit(&mut self) {
+        self.connection.hold_permit(None);
     }
 
     /// Waits for the first piece of the body, or for the end of an empty body.

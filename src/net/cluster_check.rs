@@ -19,7 +19,7 @@ use super::cluster_id::{ClusterId, SharedClusterId};
 use super::connector::Connector;
 use super::deadline::Budget;
 use super::dns::addresses::Addresses;
-use super::exchange::{Session, timeout, within};
+use super::exchange::{Sender, timeout, within};
 use super::grpc::channel::{Channel, Sharing};
 use super::grpc::error::ConnectionError;
 use super::message::{Failure, Request, Target};
@@ -63,7 +63,7 @@ pub enum Asking {
     OverGrpc,
 }
 
-impl Session<'_> {
+impl Sender<'_> {
     /// The cluster that the server must belong to, if any.
     pub fn expected_cluster(&self, target: &Target) -> Option<ClusterId> {
         target.cluster.or_else(|| self.own_cluster.id().get().filter(|_| target.is_for_own_cluster))
@@ -139,8 +139,8 @@ impl Session<'_> {
         Box::pin(async move {
             let request = self.connector.cluster_id_query.http_request();
             let target = Target { path_and_query: request.path.clone(), ..anonymous(target) };
-            let session = Session { long_lived_body: false, ..*self };
-            match session.send(&request, &target, budget, &Progress::default()).await {
+            let sender = Sender { long_lived_body: false, ..*self };
+            match sender.send(&request, &target, budget, &Progress::default()).await {
                 Ok(response) => Ok(ClusterId::from_headers(&response.headers)),
                 Err(Failure::NotSent(error) | Failure::Unknown(error)) => Err(error),
             }
@@ -216,7 +216,7 @@ pub struct Survey {
     asking: Asking,
 }
 
-impl Session<'_> {
+impl Sender<'_> {
     /// Waits until the client follows the cluster `other`, or else returns the id of its own, which still answers.
     pub(super) async fn survey(&self, origin: &Arc<Origin>, other: ClusterId, asking: Asking) -> Option<ClusterId> {
         let surveys = self.own_cluster.surveys();
@@ -262,15 +262,15 @@ impl Survey {
         join_bounded(asking.into_iter(), usize::MAX, Vec::new()).await.map(drop)
     }
 
-    /// Uses a new connection. An old one may be silent, and the calls that wait may hold all slots of their pool.
+    /// Uses a new connection. An old one may be silent, and the calls that wait may hold all permits of their pool.
     async fn ask(&self, connector: &Connector, own_cluster: &dyn OwnCluster, target: Target) -> Result<(), Found> {
         let pool = &Pool::for_lane(Arc::default());
-        let session = Session { connector, pool, own_cluster, max_body: MAX_RESPONSE, long_lived_body: false };
+        let sender = Sender { connector, pool, own_cluster, max_body: MAX_RESPONSE, long_lived_body: false };
         loop {
             let began = clock::read();
             let reported = match self.asking {
-                Asking::OverHttp => session.fetch_cluster_id(&target, &Budget::default()).await.ok().flatten(),
-                Asking::OverGrpc => session.fetch_cluster_id_by_grpc(&target).await,
+                Asking::OverHttp => sender.fetch_cluster_id(&target, &Budget::default()).await.ok().flatten(),
+                Asking::OverGrpc => sender.fetch_cluster_id_by_grpc(&target).await,
             };
             match reported {
                 Some(id) if id == self.own => return Err(Found),

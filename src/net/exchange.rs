@@ -28,7 +28,7 @@ use crate::rt::future::boxed_cold;
 
 /// The resources and limits that all attempts of a call share.
 #[derive(Clone, Copy)]
-pub struct Session<'a> {
+pub struct Sender<'a> {
     pub connector: &'a Connector,
     pub pool: &'a Pool,
     pub own_cluster: &'a dyn OwnCluster,
@@ -37,7 +37,7 @@ pub struct Session<'a> {
     pub long_lived_body: bool,
 }
 
-impl Session<'_> {
+impl Sender<'_> {
     /// Sends a request and reads the whole response.
     pub async fn send(
         &self,
@@ -136,7 +136,7 @@ impl Session<'_> {
         Ok(response)
     }
 
-    /// Takes an idle connection or opens a new one. In a bounded pool, waits for a slot first.
+    /// Takes an idle connection or opens a new one. In a bounded pool, waits for a permit first.
     async fn connection(
         &self,
         peer: &Arc<Origin>,
@@ -145,13 +145,13 @@ impl Session<'_> {
         started: Instant,
     ) -> Result<Box<Connection>, Error> {
         let began = clock::now();
-        let mut slot = None;
+        let mut permit = None;
         if self.pool.is_bounded() {
-            slot = self.slot(peer, target, budget, started).await?;
+            permit = self.permit(peer, target, budget, started).await?;
         }
         suspend_if_expired(budget.deadline).await;
         if let Some(mut connection) = self.pool.take(peer) {
-            connection.hold_slot(slot);
+            connection.hold_permit(permit);
             return Ok(connection);
         }
         let limit = budget.connect_limit(began, started);
@@ -165,19 +165,19 @@ impl Session<'_> {
                 false => connector::proxy_error(&error, &target.origin),
             })?;
         suspend_if_expired(budget.deadline).await;
-        connection.hold_slot(slot);
+        connection.hold_permit(permit);
         Ok(connection)
     }
 
-    /// Waits for a slot in a bounded pool.
-    pub async fn slot(
+    /// Waits for a permit in a bounded pool.
+    pub async fn permit(
         &self,
         peer: &Arc<Origin>,
         target: &Target,
         budget: &Budget,
         started: Instant,
     ) -> Result<Option<Permit>, Error> {
-        let waiting = within(budget.connect_limit(clock::now(), started), self.pool.slot(peer)).await;
+        let waiting = within(budget.connect_limit(clock::now(), started), self.pool.permit(peer)).await;
         waiting.map_err(|limit| timeout(target, limit, started, "waiting for requests before it"))
     }
 

@@ -10,30 +10,30 @@ use super::url::Origin;
 use crate::common::mutex::Mutex;
 
 /// Equal to the number of lanes.
-pub const SLOTS_PER_ORIGIN: usize = 64;
+pub const PERMITS_PER_ORIGIN: usize = 64;
 
 /// Redirects can add any number of origins, so unused entries are dropped once the map is larger than this.
 const MAX_UNUSED_ORIGINS: usize = 64;
 
 #[derive(Default)]
-pub struct Permits(Mutex<HashMap<Arc<Origin>, OriginSlots>>);
+pub struct Permits(Mutex<HashMap<Arc<Origin>, OriginPermits>>);
 
 #[derive(Clone)]
-struct OriginSlots {
-    slots: Arc<Semaphore>,
+struct OriginPermits {
+    permits: Arc<Semaphore>,
     /// Counts the readers: one reference for each, plus this one.
     readers: Arc<()>,
 }
 
-impl Default for OriginSlots {
-    fn default() -> OriginSlots {
-        OriginSlots { slots: Arc::new(Semaphore::new(SLOTS_PER_ORIGIN)), readers: Arc::default() }
+impl Default for OriginPermits {
+    fn default() -> OriginPermits {
+        OriginPermits { permits: Arc::new(Semaphore::new(PERMITS_PER_ORIGIN)), readers: Arc::default() }
     }
 }
 
-impl OriginSlots {
+impl OriginPermits {
     fn is_in_use(&self) -> bool {
-        Arc::strong_count(&self.slots) > 1 || Arc::strong_count(&self.readers) > 1
+        Arc::strong_count(&self.permits) > 1 || Arc::strong_count(&self.readers) > 1
     }
 }
 
@@ -42,30 +42,30 @@ pub struct Permit {
     _permit: OwnedSemaphorePermit,
 }
 
-/// Registers a bulk reader until dropped. Each such reader could use all slots of an origin.
-pub struct SlotShare(Arc<()>);
+/// Registers a bulk reader until dropped. Each such reader could use all permits of an origin.
+pub struct PermitShare(Arc<()>);
 
-impl SlotShare {
-    /// How many slots this reader may request at once. Readers share half of the slots equally. With more, each would
+impl PermitShare {
+    /// How many permits this reader may request at once. Readers share half of the permits equally. With more, each would
     /// wait long and then receive a burst.
     pub fn share(&self) -> usize {
         let readers = Arc::strong_count(&self.0).saturating_sub(1).max(1);
-        (SLOTS_PER_ORIGIN / 2 / readers).max(1)
+        (PERMITS_PER_ORIGIN / 2 / readers).max(1)
     }
 }
 
 impl Permits {
-    /// Waits for a slot in FIFO order. Never returns None, because the semaphore is never closed.
+    /// Waits for a permit in FIFO order. Never returns None, because the semaphore is never closed.
     pub async fn take(&self, origin: &Arc<Origin>) -> Option<Permit> {
-        let slots = self.for_origin(origin).slots;
-        slots.acquire_owned().await.ok().map(|permit| Permit { _permit: permit })
+        let permits = self.for_origin(origin).permits;
+        permits.acquire_owned().await.ok().map(|permit| Permit { _permit: permit })
     }
 
-    pub fn register_reader(&self, origin: &Arc<Origin>) -> SlotShare {
-        SlotShare(self.for_origin(origin).readers)
+    pub fn register_reader(&self, origin: &Arc<Origin>) -> PermitShare {
+        PermitShare(self.for_origin(origin).readers)
     }
 
-    fn for_origin(&self, origin: &Arc<Origin>) -> OriginSlots {
+    fn for_origin(&self, origin: &Arc<Origin>) -> OriginPermits {
         let mut origins = self.0.lock();
         if origins.len() > MAX_UNUSED_ORIGINS {
             origins.retain(|_, entry| entry.is_in_use());
@@ -96,35 +96,35 @@ mod tests {
 
     #[test]
     fn places_are_counted_for_each_origin_and_given_back() {
-        let slots = Permits::default();
+        let permits = Permits::default();
         let mut taken: Vec<_> =
-            (0..SLOTS_PER_ORIGIN).map(|_| poll_once(slots.take(&origin(1))).expect("a place")).collect();
-        assert!(poll_once(slots.take(&origin(1))).is_none(), "one more has to wait");
-        assert!(poll_once(slots.take(&origin(2))).is_some(), "another endpoint has its own");
+            (0..PERMITS_PER_ORIGIN).map(|_| poll_once(permits.take(&origin(1))).expect("a place")).collect();
+        assert!(poll_once(permits.take(&origin(1))).is_none(), "one more has to wait");
+        assert!(poll_once(permits.take(&origin(2))).is_some(), "another endpoint has its own");
         taken.pop();
-        assert!(poll_once(slots.take(&origin(1))).is_some());
+        assert!(poll_once(permits.take(&origin(1))).is_some());
     }
 
     #[test]
     fn readers_share_alike() {
-        let slots = Permits::default();
-        let first = slots.register_reader(&origin(1));
-        assert_eq!(first.share(), SLOTS_PER_ORIGIN / 2);
-        let others: Vec<_> = (0..3).map(|_| slots.register_reader(&origin(1))).collect();
-        let _elsewhere = slots.register_reader(&origin(2));
-        assert_eq!(first.share(), SLOTS_PER_ORIGIN / 8);
+        let permits = Permits::default();
+        let first = permits.register_reader(&origin(1));
+        assert_eq!(first.share(), PERMITS_PER_ORIGIN / 2);
+        let others: Vec<_> = (0..3).map(|_| permits.register_reader(&origin(1))).collect();
+        let _elsewhere = permits.register_reader(&origin(2));
+        assert_eq!(first.share(), PERMITS_PER_ORIGIN / 8);
         drop(others);
-        assert_eq!(first.share(), SLOTS_PER_ORIGIN / 2);
-        let _many: Vec<_> = (0..1000).map(|_| slots.register_reader(&origin(1))).collect();
+        assert_eq!(first.share(), PERMITS_PER_ORIGIN / 2);
+        let _many: Vec<_> = (0..1000).map(|_| permits.register_reader(&origin(1))).collect();
         assert_eq!(first.share(), 1, "everybody gets on");
     }
 
     #[test]
     fn origins_without_use_are_forgotten_and_others_are_not() {
-        let slots = Permits::default();
-        let _taken: Vec<_> = (0..SLOTS_PER_ORIGIN).map(|_| poll_once(slots.take(&origin(1)))).collect();
-        (2..1000).for_each(|port| drop(poll_once(slots.take(&origin(port)))));
-        assert!(slots.0.lock().len() <= MAX_UNUSED_ORIGINS + 2);
-        assert!(poll_once(slots.take(&origin(1))).is_none(), "its places are in use");
+        let permits = Permits::default();
+        let _taken: Vec<_> = (0..PERMITS_PER_ORIGIN).map(|_| poll_once(permits.take(&origin(1)))).collect();
+        (2..1000).for_each(|port| drop(poll_once(permits.take(&origin(port)))));
+        assert!(permits.0.lock().len() <= MAX_UNUSED_ORIGINS + 2);
+        assert!(poll_once(permits.take(&origin(1))).is_none(), "its places are in use");
     }
 }

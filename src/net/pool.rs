@@ -8,7 +8,7 @@ use tokio::runtime::Handle;
 
 use super::grpc::channels::Channels;
 use super::http1::connection::Connection;
-use super::permits::{Permit, Permits, SlotShare};
+use super::permits::{Permit, PermitShare, Permits};
 use super::url::Origin;
 use crate::common::mutex::Mutex;
 use crate::common::simulation;
@@ -26,7 +26,7 @@ const MAX_IDLE_PER_ORIGIN: usize = 64;
 
 pub struct Pool {
     inner: Arc<Inner>,
-    /// Whether requests wait for a slot.
+    /// Whether requests wait for a permit.
     is_bounded: bool,
     /// Made once, because every native asynchronous call needs it.
     unbounded: OnceLock<Arc<Pool>>,
@@ -35,7 +35,7 @@ pub struct Pool {
 struct Inner {
     idle: Mutex<IdleConnections>,
     channels: Arc<Channels>,
-    slots: Permits,
+    permits: Permits,
     idle_timeout: Duration,
     /// Whether a task closes expired connections. It runs only while there are connections.
     uses_reaper: bool,
@@ -83,18 +83,18 @@ impl Resources for Pool {
 
 impl Pool {
     fn new(idle_timeout: Duration, is_shared: bool, channels: Arc<Channels>, poison: Arc<Poison>) -> Pool {
-        let (idle, slots) = (Mutex::default(), Permits::default());
-        let inner = Inner { idle, channels, slots, idle_timeout, uses_reaper: is_shared, poison };
+        let (idle, permits) = (Mutex::default(), Permits::default());
+        let inner = Inner { idle, channels, permits, idle_timeout, uses_reaper: is_shared, poison };
         Pool { inner: Arc::new(inner), is_bounded: is_shared, unbounded: OnceLock::new() }
     }
 
-    /// Returns a view of this pool whose requests need no slot. It is for long-lived requests, and for the checks that
+    /// Returns a view of this pool whose requests need no permit. It is for long-lived requests, and for the checks that
     /// detect a stopped member.
     pub fn unbounded(&self) -> Arc<Pool> {
         self.unbounded.get_or_init(|| self.view(false)).clone()
     }
 
-    /// Returns a view of this pool whose requests wait for a slot.
+    /// Returns a view of this pool whose requests wait for a permit.
     pub fn bounded(&self) -> Arc<Pool> {
         self.view(true)
     }
@@ -107,14 +107,14 @@ impl Pool {
         self.is_bounded
     }
 
-    /// Waits for a slot at `origin`.
-    pub async fn slot(&self, origin: &Arc<Origin>) -> Option<Permit> {
-        self.inner.slots.take(origin).await
+    /// Waits for a permit at `origin`.
+    pub async fn permit(&self, origin: &Arc<Origin>) -> Option<Permit> {
+        self.inner.permits.take(origin).await
     }
 
-    /// Registers a bulk reader, which could use all slots of `origin` and must share them with other readers.
-    pub fn register_reader(&self, origin: &Arc<Origin>) -> SlotShare {
-        self.inner.slots.register_reader(origin)
+    /// Registers a bulk reader, which could use all permits of `origin` and must share them with other readers.
+    pub fn register_reader(&self, origin: &Arc<Origin>) -> PermitShare {
+        self.inner.permits.register_reader(origin)
     }
 
     /// Takes the most recently used connection, which is the least likely to have been closed.

@@ -1,7 +1,7 @@
 //! HTTP proxies: which endpoints are reached through one, and how.
 //!
 //! NO_PROXY is parsed as in Go's http.ProxyFromEnvironment, so that etcd, etcdctl and this library agree. TLS and gRPC
-//! go through a CONNECT tunnel. With TLS, the proxy learns only the server's name and port.
+//! go through a CONNECT tunnel. With TLS, the proxy learns only the server's name.
 
 use std::net::IpAddr;
 use std::sync::Arc;

@@ -19,7 +19,7 @@ use crate::net::body::StreamingResponse;
 use crate::net::cluster_id::ClusterId;
 use crate::net::connector::Connector;
 use crate::net::deadline::Budget;
-use crate::net::exchange::Session;
+use crate::net::exchange::Sender;
 use crate::net::message::{Failure, HttpResponse, Request, Target};
 use crate::net::progress::Progress;
 use crate::net::url::{Address, Origin};
@@ -35,7 +35,7 @@ const DIAGNOSTIC_TIMEOUT: Duration = Duration::from_secs(1);
 /// An attempt over HTTP/1.1, the transport of the v2 API.
 pub struct HttpAttempt<'a> {
     caller: &'a Caller,
-    session: Session<'a>,
+    sender: Sender<'a>,
     request: &'a Request,
     credentials: Option<&'a Credentials>,
     /// The configured endpoints: a redirect to one of them may carry credentials.
@@ -76,7 +76,7 @@ impl<'a> HttpAttempt<'a> {
         let config = caller.config();
         HttpAttempt {
             caller,
-            session: caller.session(),
+            sender: caller.sender(),
             request,
             credentials: config.credentials.as_ref(),
             endpoints,
@@ -91,7 +91,7 @@ impl<'a> HttpAttempt<'a> {
 
     /// Marks the body of a successful response as an open-ended stream of events.
     pub fn with_streaming_body(self) -> HttpAttempt<'a> {
-        HttpAttempt { session: Session { long_lived_body: true, ..self.session }, ..self }
+        HttpAttempt { sender: Sender { long_lived_body: true, ..self.sender }, ..self }
     }
 
     /// Sends the request and follows redirects. Returns once the head of the final response has arrived.
@@ -105,21 +105,20 @@ impl<'a> HttpAttempt<'a> {
         let mut followed = 0;
         loop {
             if self.log.is_enabled(Level::Debug) {
-                self.log.write(Level::Debug, &curl(self.request, &target, self.session.connector));
+                self.log.write(Level::Debug, &curl(self.request, &target, self.sender.connector));
             }
-            let sent = self.session.send_streaming(self.request, &target, budget, progress).await;
+            let sent = self.sender.send_streaming(self.request, &target, budget, progress).await;
             let streaming = match sent {
                 Ok(streaming) => streaming,
                 Err(failure) => {
-                    let explained =
-                        boxed_cold(|| self.session.connector.explain_failure(failure, &target.origin)).await;
+                    let explained = boxed_cold(|| self.sender.connector.explain_failure(failure, &target.origin)).await;
                     return Err(boxed_cold(|| self.classify_send_failure(explained, &target, endpoint, budget)).await);
                 }
             };
             if !redirect::is_redirect(streaming.http_status) {
                 return Ok((streaming, target));
             }
-            let completed = self.session.read_body(streaming, &target, progress).await;
+            let completed = self.sender.read_body(streaming, &target, progress).await;
             let response = completed.map_err(|failure| Failed::classify(failure, self.request.effect))?;
             // A redirect means that this server did not act on the request.
             let next =
@@ -141,7 +140,7 @@ impl<'a> HttpAttempt<'a> {
         budget: &Budget,
         progress: &Progress,
     ) -> Result<HttpResponse, Failed> {
-        let completed = self.session.read_body(streaming, target, progress).await;
+        let completed = self.sender.read_body(streaming, target, progress).await;
         let response = completed.map_err(|failure| Failed::classify(failure, self.request.effect))?;
         if response.http_status < 400 {
             return Ok(response);
@@ -191,11 +190,11 @@ impl<'a> HttpAttempt<'a> {
         let target = Target { path_and_query: endpoint.path_and_query(monitoring::VERSION_PATH, ""), ..target };
         let request = monitoring::version_request();
         if self.log.is_enabled(Level::Debug) {
-            self.log.write(Level::Debug, &curl(&request, &target, self.session.connector));
+            self.log.write(Level::Debug, &curl(&request, &target, self.sender.connector));
         }
         // Separate progress: the refresh itself is unsent, whatever happens to this request.
         let progress = Progress::default();
-        match self.session.send(&request, &target, budget, &progress).await {
+        match self.sender.send(&request, &target, budget, &progress).await {
             Ok(response) => match keys::request::refresh_unsupported(&response, endpoint) {
                 Some(error) => Err(Failed::Final(error)),
                 None => {
@@ -222,11 +221,11 @@ impl<'a> HttpAttempt<'a> {
         let path = if is_endpoint { endpoint.path_and_query(&request.path, "") } else { request.path.to_string() };
         let target = Target { path_and_query: path, ..target.clone() };
         if self.log.is_enabled(Level::Debug) {
-            self.log.write(Level::Debug, &curl(&request, &target, self.session.connector));
+            self.log.write(Level::Debug, &curl(&request, &target, self.sender.connector));
         }
         // Separate progress: the call's own request has its response even if this one is interrupted.
         let progress = Progress::default();
-        let sending = self.session.send(&request, &target, budget, &progress);
+        let sending = self.sender.send(&request, &target, budget, &progress);
         clock::timeout(DIAGNOSTIC_TIMEOUT, sending).await.ok()?.ok()
     }
 
@@ -270,7 +269,7 @@ impl<'a> HttpAttempt<'a> {
         let (Failure::NotSent(error) | Failure::Unknown(error)) = &failure;
         let is_cut_off = error.status() == Status::Io || tls::advice::is_alpn_rejected(error);
         let may_be_grpc = is_cut_off && self.caller.cluster.protocol.get() == Protocol::Auto;
-        if may_be_grpc && self.session.connector.speaks_only_http2(&target.origin).await {
+        if may_be_grpc && self.sender.connector.speaks_only_http2(&target.origin).await {
             return self.not_served(exchange::grpc_only_error(target), endpoint, budget).await;
         }
         match Failed::classify(failure, self.request.effect) {
@@ -291,7 +290,7 @@ impl<'a> HttpAttempt<'a> {
         let others =
             || self.endpoints.list().iter().filter(|other| !other.is_same_endpoint(endpoint)).cloned().collect();
         match protocol == Protocol::Auto
-            && !not_served::is_served_elsewhere(self.session, others(), budget.deadline).await
+            && !not_served::is_served_elsewhere(self.sender, others(), budget.deadline).await
         {
             true => Failed::Final(error),
             false => Failed::NotSent(error),

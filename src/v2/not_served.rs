@@ -16,7 +16,7 @@ use crate::common::error::Error;
 use crate::common::redacted_url;
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
-use crate::net::exchange::Session;
+use crate::net::exchange::Sender;
 use crate::net::http1::headers::Name;
 use crate::net::message::{HttpResponse, Request, Target};
 use crate::net::progress::Progress;
@@ -95,11 +95,11 @@ pub fn major_and_minor(version: &str) -> Option<(u32, u32)> {
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Probes `others` concurrently. Any response counts, except that of a server without the API.
-pub async fn is_served_elsewhere(session: Session<'_>, others: Vec<Arc<Endpoint>>, deadline: Option<Instant>) -> bool {
+pub async fn is_served_elsewhere(sender: Sender<'_>, others: Vec<Arc<Endpoint>>, deadline: Option<Instant>) -> bool {
     let left = deadline.map(|deadline| deadline.saturating_duration_since(clock::read()) / 4);
     let timeout = left.map_or(PROBE_TIMEOUT, |left| left.min(PROBE_TIMEOUT));
     let probe = |endpoint: Arc<Endpoint>| -> Pin<Box<dyn Future<Output = bool> + Send + '_>> {
-        Box::pin(async move { is_served_by(session, &endpoint, timeout).await })
+        Box::pin(async move { is_served_by(sender, &endpoint, timeout).await })
     };
     let mut pending: Vec<_> = others.into_iter().map(probe).collect();
     let first = std::future::poll_fn(|context| {
@@ -116,15 +116,15 @@ pub async fn is_served_elsewhere(session: Session<'_>, others: Vec<Arc<Endpoint>
     clock::timeout(timeout, first).await.unwrap_or(false)
 }
 
-async fn is_served_by(session: Session<'_>, endpoint: &Endpoint, timeout: Duration) -> bool {
+async fn is_served_by(sender: Sender<'_>, endpoint: &Endpoint, timeout: Duration) -> bool {
     let request = members::list_request();
     let target = endpoint.request_target(endpoint.path_and_query(&request.path, &request.query));
     let limit = Some(timeout);
     let budget = Budget { header_timeout: limit, connect_timeout: limit, may_resend: true, ..Budget::default() };
     // Separate progress: this request does not affect the call's outcome.
     let progress = Progress::default();
-    let session = Session { long_lived_body: false, ..session };
-    let response = session.send(&request, &target, &budget, &progress).await;
+    let sender = Sender { long_lived_body: false, ..sender };
+    let response = sender.send(&request, &target, &budget, &progress).await;
     response.is_ok_and(|response| !is_not_served(&response) && !is_grpc_only(&response))
 }
 

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use super::endpoint_call::{EndpointSession, Interrupted, Result};
+use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use super::wire::messages::{StatusRequest, StatusResponse};
 use super::wire::method;
 use crate::common::error::Error;
@@ -63,7 +63,7 @@ impl Releases {
     }
 }
 
-impl EndpointSession<'_> {
+impl EndpointAttempt<'_> {
     /// Fails if the server lacks the feature. One that was too old is asked again, because it may have been upgraded.
     pub async fn require(&self, feature: Feature) -> Result<()> {
         if self.api.state.releases.has(self.endpoint.origin(), feature) {
@@ -84,9 +84,9 @@ impl EndpointSession<'_> {
     pub async fn ask_for_release(&self) -> Result<Option<Release>> {
         let release = match self.send_auxiliary::<StatusResponse>(method::STATUS, &StatusRequest {}).await {
             Ok(status) => Release::parse(&status.version),
-            Err(Interrupted::Refused(refusal)) if refusal.message.contains("permission denied") => None,
-            Err(interrupted) if interrupted.is_method_barred() => None,
-            Err(interrupted) => return Err(interrupted),
+            Err(AttemptError::Refused(refusal)) if refusal.message.contains("permission denied") => None,
+            Err(attempt_error) if attempt_error.is_method_barred() => None,
+            Err(attempt_error) => return Err(attempt_error),
         };
         self.api.state.releases.record(self.endpoint.origin(), release);
         Ok(release)

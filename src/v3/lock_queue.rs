@@ -144,30 +144,30 @@ const MAX_REQUESTS: usize = 32;
 
 /// What the locks of a client share.
 pub struct Locks {
-    slots: Mutex<HashMap<Vec<u8>, Weak<LockKey>>>,
+    lock_keys: Mutex<HashMap<Vec<u8>, Weak<LockKey>>>,
     pub requests: Semaphore,
 }
 
 impl Default for Locks {
     fn default() -> Locks {
-        Locks { slots: Mutex::default(), requests: Semaphore::new(MAX_REQUESTS) }
+        Locks { lock_keys: Mutex::default(), requests: Semaphore::new(MAX_REQUESTS) }
     }
 }
 
 impl Locks {
-    pub fn slot(self: &Arc<Locks>, key: EntryKey) -> Arc<LockKey> {
-        let mut slots = self.slots.lock();
-        slots.get(key.bytes()).and_then(Weak::upgrade).unwrap_or_else(|| {
+    pub fn lock_key(self: &Arc<Locks>, key: EntryKey) -> Arc<LockKey> {
+        let mut lock_keys = self.lock_keys.lock();
+        lock_keys.get(key.bytes()).and_then(Weak::upgrade).unwrap_or_else(|| {
             let turn = Arc::new(Semaphore::new(1));
-            let slot = Arc::new(LockKey {
+            let lock_key = Arc::new(LockKey {
                 key,
                 turn,
                 restore_check: Semaphore::new(1),
                 state: Mutex::default(),
                 locks: self.clone(),
             });
-            slots.insert(slot.key.bytes().to_vec(), Arc::downgrade(&slot));
-            slot
+            lock_keys.insert(lock_key.key.bytes().to_vec(), Arc::downgrade(&lock_key));
+            lock_key
         })
     }
 }
@@ -227,10 +227,10 @@ fn is_active(hold: Option<&Hold>) -> bool {
 
 impl Drop for LockKey {
     fn drop(&mut self) {
-        let mut slots = self.locks.slots.lock();
-        // Another thread may have made a new slot for this key already.
-        if slots.get(self.key.bytes()).is_some_and(|slot| slot.strong_count() == 0) {
-            slots.remove(self.key.bytes());
+        let mut lock_keys = self.locks.lock_keys.lock();
+        // Another thread may have made a new `LockKey` for this key already.
+        if lock_keys.get(self.key.bytes()).is_some_and(|lock_key| lock_key.strong_count() == 0) {
+            lock_keys.remove(self.key.bytes());
         }
     }
 }

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use http::HeaderValue;
 
-use super::endpoint_call::{EndpointSession, Interrupted, Result};
+use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use super::login::Login;
 use super::wire::messages::{AuthenticateRequest, AuthenticateResponse};
 use super::wire::method;
@@ -50,7 +50,7 @@ pub(super) struct Exchange {
     limit: Duration,
     is_overdue: AtomicBool,
     standstill: Silence,
-    failure: OnceLock<Interrupted>,
+    failure: OnceLock<AttemptError>,
 }
 
 impl Exchange {
@@ -77,7 +77,7 @@ impl Exchange {
         self.is_overdue.load(Ordering::Relaxed)
     }
 
-    pub fn failure(&self) -> Option<&Interrupted> {
+    pub fn failure(&self) -> Option<&AttemptError> {
         self.failure.get()
     }
 
@@ -87,14 +87,14 @@ impl Exchange {
 
     /// Starts the task, at the endpoint of `caller`.
     #[cold]
-    pub fn start(self: Arc<Exchange>, caller: &EndpointSession<'_>) {
+    pub fn start(self: Arc<Exchange>, caller: &EndpointAttempt<'_>) {
         let (mut api, endpoint) = (caller.api.clone(), caller.endpoint.clone());
         api.caller = api.caller.unbounded();
         let budget = Budget { connect_timeout: caller.budget.connect_timeout, ..Budget::for_one_member(self.limit) };
         rt::spawn(caller.api.cluster().poison.guard(async move {
             let (budget, progress) = (&budget, &Progress::default());
-            let session = EndpointSession { api: &api, endpoint: &endpoint, credentials: None, budget, progress };
-            let (mut request, mut supervision) = (Box::pin(self.send(&session)), pin!(self.supervise(&session)));
+            let attempt = EndpointAttempt { api: &api, endpoint: &endpoint, credentials: None, budget, progress };
+            let (mut request, mut supervision) = (Box::pin(self.send(&attempt)), pin!(self.supervise(&attempt)));
             let mut running = pin!(first(request.as_mut(), supervision.as_mut()));
             let ended = std::future::poll_fn(|context| {
                 self.standstill.end();
@@ -110,8 +110,8 @@ impl Exchange {
     }
 
     /// Marks the exchange as overdue in time. Completes when it is of no more use.
-    async fn supervise(&self, session: &EndpointSession<'_>) {
-        let logins = &session.api.state.logins;
+    async fn supervise(&self, attempt: &EndpointAttempt<'_>) {
+        let logins = &attempt.api.state.logins;
         let mut replaced = pin!(async {
             while logins.other_than(&self.credentials, self.outdated.as_ref()).is_none() {
                 clock::sleep(HEARTBEAT).await;
@@ -125,32 +125,32 @@ impl Exchange {
         }
     }
 
-    async fn send(&self, session: &EndpointSession<'_>) -> Result<Login> {
-        let (url, started) = (session.endpoint.url(), clock::read());
-        session.api.config().log.write(Level::Debug, &format!("logs in at {url}"));
+    async fn send(&self, attempt: &EndpointAttempt<'_>) -> Result<Login> {
+        let (url, started) = (attempt.endpoint.url(), clock::read());
+        attempt.api.config().log.write(Level::Debug, &format!("logs in at {url}"));
         let (name, password) = (self.credentials.username().to_owned(), self.credentials.password().to_owned());
         let request = AuthenticateRequest { name, password };
-        let response: AuthenticateResponse = match session.send_with_token(method::AUTHENTICATE, &request, None).await {
-            Err(Interrupted::Refused(refusal)) if refusal.message.contains("authentication is not enabled") => {
+        let response: AuthenticateResponse = match attempt.send_with_token(method::AUTHENTICATE, &request, None).await {
+            Err(AttemptError::Refused(refusal)) if refusal.message.contains("authentication is not enabled") => {
                 return Ok(Login::default());
             }
-            Err(Interrupted::Refused(refusal)) if refusal.message.contains("authentication failed") => {
-                let refusal = self.name_user(refusal, session);
-                session.api.state.logins.store_wrong_password(self, &refusal);
-                return Err(Interrupted::Refused(refusal));
+            Err(AttemptError::Refused(refusal)) if refusal.message.contains("authentication failed") => {
+                let refusal = self.name_user(refusal, attempt);
+                attempt.api.state.logins.store_wrong_password(self, &refusal);
+                return Err(AttemptError::Refused(refusal));
             }
             response => response?,
         };
         let login = Login::with_token(&response.token, clock::since(started)).ok_or_else(|| {
             Error::new(Status::InvalidResponse, format!("{url} has given a token that cannot be sent")).at(url)
         })?;
-        session.api.cluster().secrets.add_temporary(&response.token);
+        attempt.api.cluster().secrets.add_temporary(&response.token);
         Ok(login)
     }
 
     /// Names the user whose login failed, which etcd does not. A name taken from a URL stays hidden.
-    fn name_user(&self, refusal: Refusal, session: &EndpointSession<'_>) -> Refusal {
-        let user = match session.api.config().credentials {
+    fn name_user(&self, refusal: Refusal, attempt: &EndpointAttempt<'_>) -> Refusal {
+        let user = match attempt.api.config().credentials {
             Some(_) => format!("for '{}'", one_line(self.credentials.username())),
             None => "in the endpoint's URL".to_owned(),
         };
@@ -158,9 +158,9 @@ impl Exchange {
     }
 
     /// The failure for a caller that does not wait for the next exchange.
-    pub fn timed_out(&self, url: &str) -> Interrupted {
+    pub fn timed_out(&self, url: &str) -> AttemptError {
         let text = format!("{url}: no answer to a login after {} ms", self.limit.as_millis());
-        Interrupted::Failed(Failed::NotSent(Error::new(Status::Timeout, text).at(url)))
+        AttemptError::Failed(Failed::NotSent(Error::new(Status::Timeout, text).at(url)))
     }
 }
 

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use http::HeaderValue;
 use tokio::sync::Notify;
 
-use super::endpoint_call::{EndpointSession, Interrupted, Result, grpc_target};
+use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result, grpc_target};
 use super::login::Login;
 use super::login_exchange::{Exchange, HEARTBEAT};
 use super::probes::probe_read;
@@ -34,7 +34,7 @@ use crate::rt::future::first;
 /// A call without a deadline gives up with the first exchange that becomes overdue after this time.
 const MAX_WAIT: Duration = Duration::from_secs(20);
 
-impl EndpointSession<'_> {
+impl EndpointAttempt<'_> {
     /// Returns the login for requests and streams at this endpoint, logging in if necessary; None if the client has no
     /// credentials. `outdated` is a login that the server has just rejected.
     pub async fn login(&self, outdated: Option<&Arc<Login>>) -> Result<Option<Arc<Login>>> {
@@ -58,7 +58,7 @@ impl EndpointSession<'_> {
         self.progress.set_logging_in(false);
         login.unwrap_or_else(|limit| {
             let target = grpc_target(self.endpoint, method::AUTHENTICATE);
-            Err(Interrupted::Failed(Failed::NotSent(timeout(&target, limit, started, "waiting for the login token"))))
+            Err(AttemptError::Failed(Failed::NotSent(timeout(&target, limit, started, "waiting for the login token"))))
         })
     }
 
@@ -70,7 +70,7 @@ impl EndpointSession<'_> {
             let changed = logins.changed.notified();
             let exchange = match logins.next(credentials, self.endpoint.origin(), outdated, is_background) {
                 Next::Use(login) => return Ok(login),
-                Next::Fail(refusal) => return Err(Interrupted::Refused(refusal)),
+                Next::Fail(refusal) => return Err(AttemptError::Refused(refusal)),
                 Next::Await(exchange) if is_first => earlier.insert(exchange).clone(),
                 Next::Await(exchange) => exchange,
                 Next::Start(exchange) => {
@@ -220,7 +220,7 @@ pub fn held_refusal() -> Refusal {
     Refusal::new(Code::UNAUTHENTICATED, text)
 }
 
-impl EndpointSession<'_> {
+impl EndpointAttempt<'_> {
     /// Completes if etcd holds back the request that is now sent with `login`. The client then has a new login.
     pub async fn until_held(&self, login: Option<&Arc<Login>>) {
         let Some(login) = login.filter(|login| login.log_index.is_some()) else { return std::future::pending().await };
@@ -241,14 +241,14 @@ impl EndpointSession<'_> {
             return Ok(());
         }
         match clock::timeout(MAX_LAG, self.send_auxiliary::<RangeResponse>(method::RANGE, &probe_read(true))).await {
-            Ok(Err(failed @ Interrupted::Failed(_))) if !failed.is_method_barred() => return Err(failed),
+            Ok(Err(failed @ AttemptError::Failed(_))) if !failed.is_method_barred() => return Err(failed),
             // A refusal also shows that the member has got as far as the token.
             Ok(_) => return Ok(()),
             Err(_) => {}
         }
         let (url, seconds) = (self.endpoint.url(), MAX_LAG.as_secs());
         let text = format!("{url} has not answered a read in {seconds} s; it may be cut off from its cluster");
-        Err(Interrupted::Failed(Failed::NotSent(Error::new(Status::Timeout, text).at(url))))
+        Err(AttemptError::Failed(Failed::NotSent(Error::new(Status::Timeout, text).at(url))))
     }
 
     async fn proves_held(&self, login: &Arc<Login>, sent_at: Instant) -> bool {

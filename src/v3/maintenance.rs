@@ -3,7 +3,7 @@
 
 use bytes::Bytes;
 
-use super::endpoint_call::{EndpointSession, Interrupted, decode};
+use super::endpoint_attempt::{AttemptError, EndpointAttempt, decode};
 use super::probes::ServesV3;
 use super::procedure::{Procedure, ProcedureFuture};
 use super::refusal_code::RefusalCode;
@@ -100,9 +100,9 @@ impl Procedure for Request {
         self.method == method::DEFRAGMENT
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
-            session.send_encoded(self.method, self.message.clone(), self.effect).await.map(Value::Message)
+            attempt.send_encoded(self.method, self.message.clone(), self.effect).await.map(Value::Message)
         })
     }
 }
@@ -180,20 +180,20 @@ impl Procedure for MoveLeader {
         Effect::OneShotWrite
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             // Asked first, because a write to a frozen follower would end the call with an unknown outcome.
-            let status: StatusResponse = session.send_auxiliary(method::STATUS, &StatusRequest {}).await?;
+            let status: StatusResponse = attempt.send_auxiliary(method::STATUS, &StatusRequest {}).await?;
             if status.leader == status.header.unwrap_or_default().member_id {
                 let request = encode(&MoveLeaderRequest { target_id: self.target_id })?;
-                match session.send_encoded(method::MOVE_LEADER, request, self.effect()).await {
-                    Err(Interrupted::Refused(refused)) if RefusalCode::of(&refused) == Some(RefusalCode::NotLeader) => {
-                    }
+                match attempt.send_encoded(method::MOVE_LEADER, request, self.effect()).await {
+                    Err(AttemptError::Refused(refused))
+                        if RefusalCode::of(&refused) == Some(RefusalCode::NotLeader) => {}
                     result => return result.map(|_| Value::Nothing),
                 }
             }
             let not_leader = Refusal::new(Code::FAILED_PRECONDITION, "etcdserver: not leader");
-            Err(Interrupted::Failed(Failed::NotSent(refusal::numbered(not_leader, session.endpoint, Status::Api))))
+            Err(AttemptError::Failed(Failed::NotSent(refusal::numbered(not_leader, attempt.endpoint, Status::Api))))
         })
     }
 }

@@ -2,9 +2,9 @@
 //! emulation of v2's calls on top of it is in the compat folder.
 //!
 //! Main types: `Api` (the entry point of every call), `Procedure` (the steps of a call at one endpoint) and
-//! `EndpointCall` (sends a procedure's requests).
+//! `EndpointAttempt` (sends a procedure's requests).
 //!
-//! Start reading at `api.rs`, then `procedure.rs` and `endpoint_call.rs`. `logins.rs` explains how all of them share
+//! Start reading at `api.rs`, then `procedure.rs` and `endpoint_attempt.rs`. `logins.rs` explains how all of them share
 //! one token. `refusal.rs` and `refusal_code.rs` decide whether a refused request may have been applied. `stream.rs`
 //! opens the streams of watches, leases and snapshots. `watch/mod.rs` explains how watches survive a reconnect.
 //! `features.rs` refuses a request that its server is too old for.
@@ -16,7 +16,7 @@
 #![forbid(unsafe_code)]
 
 mod api;
-pub mod endpoint_call;
+pub mod endpoint_attempt;
 pub mod features;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;

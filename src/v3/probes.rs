@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use prost::encoding::decode_varint;
 
-use super::endpoint_call::{EndpointSession, Interrupted, decode, grpc_target};
+use super::endpoint_attempt::{AttemptError, EndpointAttempt, decode, grpc_target};
 use super::login::Login;
 use super::procedure::{Procedure, ProcedureFuture};
 use super::refusal::Elections;
@@ -44,9 +44,9 @@ impl Procedure for Version {
         true
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
-            let status: StatusResponse = session.send_auxiliary(method::STATUS, &StatusRequest {}).await?;
+            let status: StatusResponse = attempt.send_auxiliary(method::STATUS, &StatusRequest {}).await?;
             // The storage version follows the cluster version.
             Ok(Value::Version(ServerVersion { server: status.version, cluster: status.storage_version }))
         })
@@ -61,24 +61,24 @@ impl Procedure for Health {
         true
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let status =
-                session.send_with_token::<StatusResponse>(method::STATUS, &StatusRequest {}, session.last_token());
+                attempt.send_with_token::<StatusResponse>(method::STATUS, &StatusRequest {}, attempt.last_token());
             match status.await {
                 Ok(status) if status.leader == 0 => return Ok(Value::Flag(false)),
-                Ok(_) | Err(Interrupted::Refused(_)) => {}
-                Err(interrupted) => return Err(interrupted),
+                Ok(_) | Err(AttemptError::Refused(_)) => {}
+                Err(attempt_error) => return Err(attempt_error),
             }
             let request = probe_read(false);
-            match session.send_with_token::<RangeResponse>(method::RANGE, &request, session.last_token()).await {
-                Ok(_) | Err(Interrupted::Refused(_)) => Ok(Value::Flag(true)),
-                Err(Interrupted::Failed(Failed::NotSent(error)))
+            match attempt.send_with_token::<RangeResponse>(method::RANGE, &request, attempt.last_token()).await {
+                Ok(_) | Err(AttemptError::Refused(_)) => Ok(Value::Flag(true)),
+                Err(AttemptError::Failed(Failed::NotSent(error)))
                     if matches!(error.status(), Status::NoLeader | Status::HttpStatus) =>
                 {
                     Ok(Value::Flag(false))
                 }
-                Err(interrupted) => Err(interrupted),
+                Err(attempt_error) => Err(attempt_error),
             }
         })
     }
@@ -96,13 +96,13 @@ impl Procedure for Revision {
         true
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let request = probe_read(false);
-            let revision = match session.send::<RangeResponse>(method::RANGE, &request, Effect::Read).await {
+            let revision = match attempt.send::<RangeResponse>(method::RANGE, &request, Effect::Read).await {
                 Ok(response) => decode::index(response.header.unwrap_or_default().revision),
-                Err(Interrupted::Refused(_)) => 0,
-                Err(interrupted) => return Err(interrupted),
+                Err(AttemptError::Refused(_)) => 0,
+                Err(attempt_error) => return Err(attempt_error),
             };
             Ok(Value::Object(Box::new(revision)))
         })
@@ -116,21 +116,21 @@ impl Procedure for ServesV3 {
         true
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let request = probe_read(true);
-            let mut result = session.send_auxiliary::<RangeResponse>(method::RANGE, &request).await;
+            let mut result = attempt.send_auxiliary::<RangeResponse>(method::RANGE, &request).await;
             // kine lacks serializable reads. etcd gets one first, because it needs no quorum.
-            if let Err(Interrupted::Failed(Failed::NotSent(error))) = &result
+            if let Err(AttemptError::Failed(Failed::NotSent(error))) = &result
                 && Code(error.grpc_code()) == Code::UNIMPLEMENTED
             {
                 let plain = RangeRequest { key: request.key, ..Default::default() };
-                result = session.send_auxiliary(method::RANGE, &plain).await;
+                result = attempt.send_auxiliary(method::RANGE, &plain).await;
             }
             match result {
                 // A refusal, such as for a missing permission, also proves that v3 is served.
-                Ok(_) | Err(Interrupted::Refused(_)) => Ok(Value::Nothing),
-                Err(interrupted) => Err(interrupted),
+                Ok(_) | Err(AttemptError::Refused(_)) => Ok(Value::Nothing),
+                Err(attempt_error) => Err(attempt_error),
             }
         })
     }
@@ -179,12 +179,12 @@ async fn read(
     timeout: Duration,
 ) -> Result<Result<RangeResponse, Refusal>> {
     let budget = Budget::for_one_member(timeout);
-    let session = api.caller.session();
+    let attempt = api.caller.sender();
     let (target, progress, url) = (grpc_target(endpoint, method::RANGE), Progress::default(), endpoint.url());
     let sending = async {
         let mut elections = Elections::default();
         loop {
-            match session.send_grpc(&request, None, &target, &budget, &progress).await {
+            match attempt.send_grpc(&request, None, &target, &budget, &progress).await {
                 Ok(Err(refusal)) if elections.allow_resend(&refusal) => {}
                 result => return result,
             }

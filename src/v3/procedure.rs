@@ -3,7 +3,7 @@
 use std::pin::Pin;
 use std::time::Duration;
 
-use super::endpoint_call::{EndpointSession, Interrupted, Result};
+use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use super::refusal_code::RefusalCode;
 use super::{Api, refusal};
 use crate::cluster::attempt::{Attempt, Failed};
@@ -60,7 +60,7 @@ pub trait Procedure: Send + Sync {
         false
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a>;
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a>;
 }
 
 pub struct GrpcAttempt<'a> {
@@ -72,27 +72,27 @@ pub struct GrpcAttempt<'a> {
 
 impl GrpcAttempt<'_> {
     /// Returns the error that ends the call, or else the failure of this endpoint.
-    fn explain(&self, interrupted: Interrupted, endpoint: &Endpoint) -> std::result::Result<Error, Failed> {
+    fn explain(&self, attempt_error: AttemptError, endpoint: &Endpoint) -> std::result::Result<Error, Failed> {
         let (status, is_numbered) = (self.procedure.refusal_status(), !self.procedure.has_v2_codes());
         let convert = if is_numbered { refusal::numbered } else { refusal::refused };
-        match interrupted {
-            Interrupted::Answered(error) => Ok(error),
+        match attempt_error {
+            AttemptError::Answered(error) => Ok(error),
             // "unhealthy cluster" refuses a change of members, which converts it itself. Here it is about the member.
-            Interrupted::Refused(refusal)
+            AttemptError::Refused(refusal)
                 if is_numbered && refusal.code == Code::UNAVAILABLE && RefusalCode::of(&refusal).is_none() =>
             {
                 Err(Failed::NotSent(refusal::failure(refusal, endpoint)))
             }
-            Interrupted::Refused(refusal) => Ok(convert(refusal, endpoint, status)),
-            Interrupted::MaybeApplied(refusal) => {
+            AttemptError::Refused(refusal) => Ok(convert(refusal, endpoint, status)),
+            AttemptError::MaybeApplied(refusal) => {
                 let error = convert(refusal, endpoint, status);
                 let text = format!("{}; this write may be in the store all the same", error.message());
                 Ok(error.with_message(text).with_outcome(Outcome::MaybeApplied))
             }
-            Interrupted::Failed(Failed::NotSent(error)) if is_numbered => {
+            AttemptError::Failed(Failed::NotSent(error)) if is_numbered => {
                 Err(Failed::NotSent(refusal::numbered_failure(error, endpoint, status)))
             }
-            Interrupted::Failed(failed) => Err(failed),
+            AttemptError::Failed(failed) => Err(failed),
         }
     }
 }
@@ -113,16 +113,16 @@ impl Attempt for GrpcAttempt<'_> {
                 .map_err(Failed::NotSent)?;
         }
         let credentials = self.api.config().credentials_at(endpoint).filter(|_| self.with_credentials);
-        let session = EndpointSession { api: self.api, endpoint, credentials, budget, progress };
+        let attempt = EndpointAttempt { api: self.api, endpoint, credentials, budget, progress };
         if budget.deadline.is_none()
             && self.procedure.is_lengthy()
-            && let Err(interrupted) = Box::pin(session.require_token_is_served()).await
+            && let Err(attempt_error) = Box::pin(attempt.require_token_is_served()).await
         {
-            return self.explain(interrupted, endpoint).map(Err);
+            return self.explain(attempt_error, endpoint).map(Err);
         }
-        match self.procedure.run(session).await {
+        match self.procedure.run(attempt).await {
             Ok(value) => Ok(Ok(value)),
-            Err(interrupted) => self.explain(interrupted, endpoint).map(Err),
+            Err(attempt_error) => self.explain(attempt_error, endpoint).map(Err),
         }
     }
 

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use super::endpoint_call;
-use super::endpoint_call::{EndpointSession, Interrupted, decode};
+use super::endpoint_attempt;
+use super::endpoint_attempt::{AttemptError, EndpointAttempt, decode};
 use super::procedure::{Procedure, ProcedureFuture};
 use super::stream::{Purpose, Stream};
 use super::wire::messages::{SnapshotRequest, SnapshotResponse};
@@ -37,25 +37,25 @@ impl Procedure for Snapshot<'_> {
         true
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
-            let max_response = session.api.config().max_body.max(MIN_MESSAGE_LIMIT);
+            let max_response = attempt.api.config().max_body.max(MIN_MESSAGE_LIMIT);
             let purpose =
                 Purpose { method: method::SNAPSHOT, needs_leader: false, max_response, phase: "during a snapshot" };
             let mut outdated = None;
             loop {
-                let mut stream = Stream::open(&session, purpose, outdated.as_ref()).await?;
+                let mut stream = Stream::open(&attempt, purpose, outdated.as_ref()).await?;
                 let mut has_begun = false;
-                match self.receive(&session, &mut stream, max_response, &mut has_begun).await {
-                    Err(Interrupted::Refused(refusal))
+                match self.receive(&attempt, &mut stream, max_response, &mut has_begun).await {
+                    Err(AttemptError::Refused(refusal))
                         if outdated.is_none()
                             && stream.login.as_ref().is_some_and(|login| login.is_outdated(&refusal)) =>
                     {
                         outdated = stream.login;
                     }
                     // Another address would send its database from the start.
-                    Err(Interrupted::Failed(failed)) if has_begun => {
-                        return Err(Interrupted::Failed(Failed::Final(failed.into_error())));
+                    Err(AttemptError::Failed(failed)) if has_begun => {
+                        return Err(AttemptError::Failed(Failed::Final(failed.into_error())));
                     }
                     result => return result.map(|()| Value::Nothing),
                 }
@@ -67,12 +67,12 @@ impl Procedure for Snapshot<'_> {
 impl Snapshot<'_> {
     async fn receive(
         &self,
-        session: &EndpointSession<'_>,
+        attempt: &EndpointAttempt<'_>,
         stream: &mut Stream,
         limit: usize,
         has_begun: &mut bool,
-    ) -> endpoint_call::Result<()> {
-        let broken = |stream: &Stream, error| Interrupted::Failed(Failed::Unknown(stream.explain(session.api, error)));
+    ) -> endpoint_attempt::Result<()> {
+        let broken = |stream: &Stream, error| AttemptError::Failed(Failed::Unknown(stream.explain(attempt.api, error)));
         stream.send(&SnapshotRequest {}).map_err(|error| broken(stream, error))?;
         stream.end_requests();
         loop {
@@ -80,11 +80,11 @@ impl Snapshot<'_> {
             let next = clock::timeout(MAX_WAIT, stream.next()).await.unwrap_or(Err(ConnectionError::Silent(MAX_WAIT)));
             let message = match next.map_err(|error| broken(stream, error))? {
                 Next::Message(message) => message,
-                Next::End(status) => return status.map_err(|refusal| session.interruption(refusal, Effect::Read)),
+                Next::End(status) => return status.map_err(|refusal| attempt.refusal_error(refusal, Effect::Read)),
             };
             let weight = message.len();
             let chunk: SnapshotResponse =
-                decode(session.endpoint.url(), method::SNAPSHOT, message, Effect::Read, limit)?;
+                decode(attempt.endpoint.url(), method::SNAPSHOT, message, Effect::Read, limit)?;
             *has_begun = true;
             self.0.add(Received::Chunk { bytes: chunk.blob, remaining: chunk.remaining_bytes }, weight).await;
         }

@@ -8,7 +8,7 @@ use std::time::Instant;
 use bytes::Bytes;
 use prost::Message;
 
-use super::endpoint_call::{EndpointSession, Interrupted, Result, grpc_target};
+use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result, grpc_target};
 use super::login::Login;
 use super::logins::held_refusal;
 use super::{Api, probes};
@@ -70,20 +70,20 @@ enum Admission {
 impl Stream {
     /// Logs in, and connects to a server of the right cluster. `outdated` is a login that a member has just rejected.
     pub async fn open(
-        session: &EndpointSession<'_>,
+        attempt: &EndpointAttempt<'_>,
         purpose: Purpose,
         outdated: Option<&Arc<Login>>,
     ) -> Result<Stream> {
-        let login = session.login(outdated).await?;
-        let (target, log) = (grpc_target(session.endpoint, purpose.method), &session.api.config().log);
+        let login = attempt.login(outdated).await?;
+        let (target, log) = (grpc_target(attempt.endpoint, purpose.method), &attempt.api.config().log);
         if log.is_enabled(Level::Debug) {
             log.write(Level::Debug, &format!("gRPC {}", target.url()));
         }
-        let connected = Box::pin(session.api.caller.session().own_channel(&target, session.budget)).await;
-        let channel = connected.map_err(|error| Interrupted::Failed(Failed::NotSent(error)))?;
-        session.progress.start_sending(channel.byte_counts());
-        let held = login.clone().map(|login| until_held(session, login));
-        let (caller, admission) = (session.api.caller.clone(), Mutex::new(Admission::Due));
+        let connected = Box::pin(attempt.api.caller.sender().own_channel(&target, attempt.budget)).await;
+        let channel = connected.map_err(|error| AttemptError::Failed(Failed::NotSent(error)))?;
+        attempt.progress.start_sending(channel.byte_counts());
+        let held = login.clone().map(|login| until_held(attempt, login));
+        let (caller, admission) = (attempt.api.caller.clone(), Mutex::new(Admission::Due));
         Ok(Stream {
             caller,
             admission,
@@ -169,20 +169,20 @@ impl Stream {
 
     /// The error for a stream that has broken.
     pub fn explain(&self, api: &Api, error: ConnectionError) -> Error {
-        api.caller.session().explain_grpc_error(error, &self.target, self.purpose.phase)
+        api.caller.sender().explain_grpc_error(error, &self.target, self.purpose.phase)
     }
 }
 
-fn until_held(session: &EndpointSession<'_>, login: Arc<Login>) -> Held {
-    let (api, endpoint, budget) = (session.api.clone(), session.endpoint.clone(), *session.budget);
+fn until_held(attempt: &EndpointAttempt<'_>, login: Arc<Login>) -> Held {
+    let (api, endpoint, budget) = (attempt.api.clone(), attempt.endpoint.clone(), *attempt.budget);
     Box::pin(async move {
         let (credentials, progress) = (api.config().credentials_at(&endpoint), &Progress::default());
-        let session = EndpointSession { api: &api, endpoint: &endpoint, credentials, budget: &budget, progress };
-        session.until_held(Some(&login)).await;
+        let attempt = EndpointAttempt { api: &api, endpoint: &endpoint, credentials, budget: &budget, progress };
+        attempt.until_held(Some(&login)).await;
     })
 }
 
 async fn admit(caller: Caller, target: Target, response: Bytes) -> std::result::Result<Bytes, Error> {
-    caller.session().admit(&target, probes::cluster_id_in(&response), Asking::OverGrpc).await?;
+    caller.sender().admit(&target, probes::cluster_id_in(&response), Asking::OverGrpc).await?;
     Ok(response)
 }

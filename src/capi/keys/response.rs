@@ -1,20 +1,20 @@
 //! The response to a keys call, and its nodes.
 
-use std::ptr;
 use std::ffi::{CString, c_char};
+use std::ptr;
 use std::sync::Arc;
 
 use once_cell::race::OnceBox;
 
-use crate::capi::border::guard;
 use crate::capi::border::client_handle::Finished;
-use crate::common::{faults, memory};
+use crate::capi::border::guard;
 use crate::common::error::{Error, Result};
 use crate::common::faults::Site;
-use crate::ffi::{handle, out};
+use crate::common::{faults, memory};
 use crate::ffi::handle::{Handle, Object};
-use crate::types::response_json;
+use crate::ffi::{handle, out};
 use crate::types::response::{Action, Node, Response};
+use crate::types::response_json;
 
 /// The response to a keys call. Immutable: any number of threads may read it. Strings and nodes are borrowed from it,
 /// and remain valid until it and all its clones are freed.

@@ -11,7 +11,7 @@ use crate::rt::clock;
 use crate::rt::context::Context;
 use crate::types::kv::events::{Events, Receive};
 
-/// Above this many bytes, further batches wait in the watcher's slot on the stream.
+/// Above this many bytes, further batches wait in the watcher's subscription on the stream.
 const MAX_WEIGHT: usize = 256 << 10;
 
 pub enum Reader {

@@ -32,7 +32,7 @@ use crate::rt::future::{First, first};
 use crate::rt::{callback, clock, park};
 use crate::types::keys::WatchOptions;
 use crate::types::response::Response;
-use crate::v2::watch::follower::V2Follower;
+use crate::v2::watch::follower::HttpWatch;
 use crate::v2::watch::opening::WatchedKey;
 
 pub struct Watcher {
@@ -193,7 +193,7 @@ impl WatchTask {
         let WatchTask { dispatcher, key, watched, options, events } = self;
         if dispatcher.cluster().protocol.get() != Protocol::V3 {
             let (caller, state) = (dispatcher.caller.clone(), dispatcher.state.v2_watches.clone());
-            let mut follower = V2Follower::new(caller, state, &key, watched, options.clone(), events.clone());
+            let mut follower = HttpWatch::new(caller, state, &key, watched, options.clone(), events.clone());
             let dispatcher = &dispatcher;
             Box::pin(async move {
                 while let Some(error) = follower.run_until_error().await {

@@ -21,7 +21,7 @@ use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::net::grpc::status::Refusal;
 use crate::types::value::Value;
-use crate::v3::endpoint_call::{EndpointSession, Interrupted};
+use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::wire::decode::Decode;
 use crate::v3::wire::messages::{
@@ -29,7 +29,7 @@ use crate::v3::wire::messages::{
     AuthenticateRequest, AuthenticateResponse,
 };
 use crate::v3::wire::method;
-use crate::v3::{Api, endpoint_call, refusal};
+use crate::v3::{Api, endpoint_attempt, refusal};
 
 /// The name of the user and of the role that have every permission.
 pub const ROOT: &str = "root";
@@ -89,27 +89,27 @@ impl Procedure for IsEnabled {
         Status::Auth
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
-            let status = session.send_with_token::<AuthStatusResponse>(method::AUTH_STATUS, &AuthEmptyRequest {}, None);
+            let status = attempt.send_with_token::<AuthStatusResponse>(method::AUTH_STATUS, &AuthEmptyRequest {}, None);
             match status.await {
                 Ok(response) => Ok(Value::Flag(response.enabled)),
-                Err(Interrupted::Refused(refusal)) if refusal::is_auth_failure(&refusal) => Ok(Value::Flag(true)),
+                Err(AttemptError::Refused(refusal)) if refusal::is_auth_failure(&refusal) => Ok(Value::Flag(true)),
                 // The method does not exist before etcd 3.5.
-                Err(Interrupted::Failed(Failed::NotSent(error))) if error.status() == Status::ApiNotServed => {
-                    refuses_logins(session).await.map(Value::Flag)
+                Err(AttemptError::Failed(Failed::NotSent(error))) if error.status() == Status::ApiNotServed => {
+                    refuses_logins(attempt).await.map(Value::Flag)
                 }
-                Err(interrupted) => Err(interrupted),
+                Err(attempt_error) => Err(attempt_error),
             }
         })
     }
 }
 
 /// Logs in as a user that cannot exist. The reason for the refusal shows whether auth is enabled.
-async fn refuses_logins(session: EndpointSession<'_>) -> endpoint_call::Result<bool> {
+async fn refuses_logins(attempt: EndpointAttempt<'_>) -> endpoint_attempt::Result<bool> {
     let request = AuthenticateRequest::default();
-    match session.send_with_token::<AuthenticateResponse>(method::AUTHENTICATE, &request, None).await {
-        Err(Interrupted::Refused(refusal)) => Ok(!refusal.message.contains("authentication is not enabled")),
+    match attempt.send_with_token::<AuthenticateResponse>(method::AUTHENTICATE, &request, None).await {
+        Err(AttemptError::Refused(refusal)) => Ok(!refusal.message.contains("authentication is not enabled")),
         response => response.map(|_| true),
     }
 }

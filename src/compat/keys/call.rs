@@ -13,7 +13,7 @@ use crate::compat::State;
 use crate::rt::clock;
 use crate::types::response::Builder;
 use crate::types::value::Value;
-use crate::v3::endpoint_call::{EndpointSession, Interrupted, Result};
+use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use crate::v3::features::Feature;
 use crate::v3::wire::decode::index;
 use crate::v3::wire::messages::request_op::Request;
@@ -27,7 +27,7 @@ const PREVIOUS_TTL_TIMEOUT: Duration = Duration::from_millis(500);
 
 #[derive(Clone, Copy)]
 pub struct KeysCall<'a> {
-    pub session: EndpointSession<'a>,
+    pub attempt: EndpointAttempt<'a>,
     pub state: &'a State,
     pub tree_key: &'a TreeKey,
     pub root: &'a str,
@@ -48,30 +48,30 @@ impl KeysCall<'_> {
     /// Sends the call's main transaction.
     pub async fn send_txn(&self, request: &TxnRequest) -> Result<(ResponseHeader, TxnResponse)> {
         if request.success.iter().chain(&request.failure).any(is_too_new_for_old_servers) {
-            Box::pin(self.session.require(Feature::KeysOverV3)).await?;
+            Box::pin(self.attempt.require(Feature::KeysOverV3)).await?;
         }
-        let mut response: TxnResponse = self.session.send(method::TXN, request, self.effect).await?;
+        let mut response: TxnResponse = self.attempt.send(method::TXN, request, self.effect).await?;
         Ok((response.header.take().unwrap_or_default(), response))
     }
 
-    pub fn refuse(&self, store_error: StoreError, header: &ResponseHeader) -> Interrupted {
-        Interrupted::Answered(store_error.at(self.session.endpoint, index(header.revision)))
+    pub fn refuse(&self, store_error: StoreError, header: &ResponseHeader) -> AttemptError {
+        AttemptError::Answered(store_error.at(self.attempt.endpoint, index(header.revision)))
     }
 
     /// Refuses a write or delete of the root. A request is needed only for the store's index.
-    pub async fn refuse_root(&self, store_error: StoreError) -> Interrupted {
+    pub async fn refuse_root(&self, store_error: StoreError) -> AttemptError {
         let request = RangeRequest { key: self.tree_key.directory(), keys_only: true, ..Default::default() };
-        match self.session.send_auxiliary::<RangeResponse>(method::RANGE, &request).await {
+        match self.attempt.send_auxiliary::<RangeResponse>(method::RANGE, &request).await {
             Ok(response) => self.refuse(store_error, &response.header.unwrap_or_default()),
-            Err(interrupted) => interrupted,
+            Err(attempt_error) => attempt_error,
         }
     }
 
     /// Builds the response to an applied write. `new` holds the lifetime of the new node.
     pub async fn report(&self, header: &ResponseHeader, change: Change, new: Lifetimes) -> Result<Value> {
         // The write is in the store even if the response cannot be built.
-        self.build_response(header, change, new).await.map_err(|interrupted| match interrupted {
-            Interrupted::Answered(error) => Interrupted::Answered(error.with_outcome(Outcome::Applied)),
+        self.build_response(header, change, new).await.map_err(|attempt_error| match attempt_error {
+            AttemptError::Answered(error) => AttemptError::Answered(error.with_outcome(Outcome::Applied)),
             other => other,
         })
     }
@@ -114,10 +114,10 @@ impl KeysCall<'_> {
     /// call.
     async fn previous_lifetimes(&self, previous: Option<&KeyValue>, was_removed: bool) -> Lifetimes {
         let Some(previous) = previous.filter(|previous| previous.lease != 0) else { return Lifetimes::default() };
-        self.session.progress.mark_applied();
-        let left = self.session.budget.deadline.map(|deadline| deadline.saturating_duration_since(clock::read()) / 2);
+        self.attempt.progress.mark_applied();
+        let left = self.attempt.budget.deadline.map(|deadline| deadline.saturating_duration_since(clock::read()) / 2);
         let timeout = left.map_or(PREVIOUS_TTL_TIMEOUT, |left| left.min(PREVIOUS_TTL_TIMEOUT));
-        let fetching = Lifetimes::fetch_and_release(self.session, &self.state.spare_leases, previous, was_removed);
+        let fetching = Lifetimes::fetch_and_release(self.attempt, &self.state.spare_leases, previous, was_removed);
         clock::timeout(timeout, fetching).await.ok().and_then(Result::ok).unwrap_or_default()
     }
 }

@@ -10,7 +10,7 @@ use crate::common::memory;
 use crate::common::status::Status;
 use crate::compat::txn::{Responses, has_value, is_empty, is_missing, read, read_first, read_one, was_changed_at};
 use crate::types::keys::{PREV_VALUE_LABEL, PrevExist, SetOptions};
-use crate::v3::endpoint_call::Interrupted;
+use crate::v3::endpoint_attempt::AttemptError;
 use crate::v3::wire::decode;
 use crate::v3::wire::messages::{Compare, KeyValue, RangeRequest, RangeResponse, RequestOp};
 
@@ -84,12 +84,12 @@ pub fn mismatch(file: &KeyValue, value: Option<&[u8]>, index: u64) -> Result<Opt
     Ok(Some(StoreError::compare_failed(cause)))
 }
 
-pub fn directory_ttl_error(tree_key: &TreeKey) -> Interrupted {
+pub fn directory_ttl_error(tree_key: &TreeKey) -> AttemptError {
     let text = format!(
         "directories have no TTL on etcd v3, and {} is one; give the TTL to the keys in it, which a directory outlives",
         tree_key.key()
     );
-    Interrupted::Answered(Error::new(Status::Unsupported, text))
+    AttemptError::Answered(Error::new(Status::Unsupported, text))
 }
 
 /// The kind of node at a key.

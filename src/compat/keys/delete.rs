@@ -9,7 +9,7 @@ use super::tree_key::TreeKey;
 use crate::compat::txn::{Responses, delete, delete_all, exists, is_empty, nested, read_first};
 use crate::types::keys::DeleteOptions;
 use crate::types::value::Value;
-use crate::v3::endpoint_call::Result;
+use crate::v3::endpoint_attempt::Result;
 use crate::v3::wire::messages::{KeyValue, RequestOp, ResponseHeader, TxnRequest};
 
 pub async fn run(call: KeysCall<'_>, options: &DeleteOptions) -> Result<Value> {

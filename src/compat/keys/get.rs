@@ -23,7 +23,7 @@ use crate::compat::txn::{Responses, read, read_first};
 use crate::net::grpc::status::{Code, Refusal};
 use crate::types::response::Builder;
 use crate::types::value::Value;
-use crate::v3::endpoint_call::{Interrupted, Result};
+use crate::v3::endpoint_attempt::{AttemptError, Result};
 use crate::v3::wire::messages::request_op::Request;
 use crate::v3::wire::messages::{KeyValue, RangeRequest, RangeResponse, RequestOp, ResponseHeader, TxnRequest};
 use crate::v3::wire::method;
@@ -43,8 +43,8 @@ pub async fn get(call: KeysCall<'_>, options: &ReadOptions) -> Result<Value> {
     if !call.tree_key.is_root() && !options.is_directory {
         let request =
             RangeRequest { key: call.tree_key.file(), serializable: options.serializable, ..Default::default() };
-        let response: RangeResponse = match call.session.send(method::RANGE, &request, call.effect).await {
-            Err(Interrupted::Refused(refusal)) if refusal.code == Code::PERMISSION_DENIED => {
+        let response: RangeResponse = match call.attempt.send(method::RANGE, &request, call.effect).await {
+            Err(AttemptError::Refused(refusal)) if refusal.code == Code::PERMISSION_DENIED => {
                 return list_without_lookup(call, options, refusal, true).await;
             }
             response => response?,
@@ -55,7 +55,7 @@ pub async fn get(call: KeysCall<'_>, options: &ReadOptions) -> Result<Value> {
     }
     for _ in 1..MAX_TRIES {
         match get_with_lookup(call, options).await {
-            Err(Interrupted::Refused(refusal)) if refusal.message.contains("required revision") => {}
+            Err(AttemptError::Refused(refusal)) if refusal.message.contains("required revision") => {}
             other => return other,
         }
     }
@@ -63,7 +63,7 @@ pub async fn get(call: KeysCall<'_>, options: &ReadOptions) -> Result<Value> {
 }
 
 async fn file_response(call: KeysCall<'_>, header: &ResponseHeader, file: &KeyValue) -> Result<Value> {
-    let lifetimes = Lifetimes::fetch(call.session, std::iter::once(file)).await?;
+    let lifetimes = Lifetimes::fetch(call.attempt, std::iter::once(file)).await?;
     let mut builder = Builder::with_text_capacity(file.key.len().saturating_add(file.value.len()))?;
     let node = Nodes { root: call.root, lifetimes: &lifetimes }.add_file(&mut builder, call.tree_key.key(), file)?;
     builder.set_node(node);
@@ -82,7 +82,7 @@ async fn get_with_lookup(call: KeysCall<'_>, options: &ReadOptions) -> Result<Va
     }
     let mut request = TxnRequest { success: requests, ..Default::default() };
     let mut result = call.send_txn(&request).await;
-    if let Err(Interrupted::Refused(refusal)) = &result
+    if let Err(AttemptError::Refused(refusal)) = &result
         && request.success.len() > lookup_count
         && is_outside_forbidden(call, refusal)
     {
@@ -90,7 +90,7 @@ async fn get_with_lookup(call: KeysCall<'_>, options: &ReadOptions) -> Result<Va
         result = call.send_txn(&request).await;
     }
     let (header, response) = match result {
-        Err(Interrupted::Refused(refusal)) if refusal.code == Code::PERMISSION_DENIED => {
+        Err(AttemptError::Refused(refusal)) if refusal.code == Code::PERMISSION_DENIED => {
             return list_without_lookup(call, options, refusal, false).await;
         }
         response => response?,
@@ -116,14 +116,14 @@ async fn list_without_lookup(
 ) -> Result<Value> {
     let listing = Listing::new(call.tree_key, options.recursive);
     let request = RangeRequest { serializable: options.serializable, ..listing.next_page(0) };
-    let mut page: RangeResponse = match call.session.send(method::RANGE, &request, call.effect).await {
-        Err(Interrupted::Refused(_)) => return Err(Interrupted::Refused(refusal)),
+    let mut page: RangeResponse = match call.attempt.send(method::RANGE, &request, call.effect).await {
+        Err(AttemptError::Refused(_)) => return Err(AttemptError::Refused(refusal)),
         response => response?,
     };
     let header = page.header.take().unwrap_or_default();
     if page.kvs.is_empty() {
         return Err(if can_be_a_file {
-            Interrupted::Refused(refusal)
+            AttemptError::Refused(refusal)
         } else {
             call.refuse(StoreError::not_found(call.tree_key), &header)
         });
@@ -141,11 +141,11 @@ async fn directory_response(
 ) -> Result<Value> {
     while listing.add(page)? {
         let request = RangeRequest { serializable: options.serializable, ..listing.next_page(header.revision) };
-        page = call.session.send(method::RANGE, &request, call.effect).await?;
+        page = call.attempt.send(method::RANGE, &request, call.effect).await?;
     }
     let found = listing.finish(call.root);
-    let lifetimes = Lifetimes::fetch(call.session, found.keys()).await?;
-    let mut builder = Builder::with_text_limit(found.text_length(), call.session.api.config().max_body)?;
+    let lifetimes = Lifetimes::fetch(call.attempt, found.keys()).await?;
+    let mut builder = Builder::with_text_limit(found.text_length(), call.attempt.api.config().max_body)?;
     let node = found.add(&mut builder, Nodes { root: call.root, lifetimes: &lifetimes }, call.tree_key)?;
     builder.set_node(node);
     call.finish(builder, "get", header)
@@ -282,13 +282,13 @@ pub fn refuse_with_outside_hint(
     store_error: StoreError,
     header: &ResponseHeader,
     responses: &mut Responses,
-) -> Interrupted {
+) -> AttemptError {
     let hint = if store_error.is_not_found() { hint(call.tree_key, responses) } else { None };
     match (call.refuse(store_error, header), hint) {
-        (Interrupted::Answered(error), Some(hint)) => {
-            Interrupted::Answered(error.with_message(format!("{}; {hint}", error.message())))
+        (AttemptError::Answered(error), Some(hint)) => {
+            AttemptError::Answered(error.with_message(format!("{}; {hint}", error.message())))
         }
-        (interrupted, _) => interrupted,
+        (attempt_error, _) => attempt_error,
     }
 }
 

@@ -16,7 +16,7 @@ use crate::compat::txn::{Responses, is_missing, put, was_changed_at};
 use crate::rt::clock;
 use crate::types::keys::CreateInOrderOptions;
 use crate::types::value::Value;
-use crate::v3::endpoint_call::Result;
+use crate::v3::endpoint_attempt::Result;
 use crate::v3::wire::messages::{KeyValue, PutRequest, RangeRequest, RangeResponse, ResponseHeader, TxnRequest};
 use crate::v3::wire::method;
 
@@ -33,14 +33,14 @@ struct Snapshot {
 
 pub async fn create(call: KeysCall<'_>, value: &Bytes, options: &CreateInOrderOptions) -> Result<Value> {
     let lease = match options.ttl {
-        Some(ttl) => Some(lease::grant(call.session, &call.state.spare_leases, ttl, Reason::Value).await?),
+        Some(ttl) => Some(lease::grant(call.attempt, &call.state.spare_leases, ttl, Reason::Value).await?),
         None => None,
     };
     let created = create_with_lease(call, value, lease).await;
-    if let (Err(interrupted), Some(lease)) = (&created, lease)
-        && interrupted.is_not_applied()
+    if let (Err(attempt_error), Some(lease)) = (&created, lease)
+        && attempt_error.is_not_applied()
     {
-        lease::release_unused(call.session, &call.state.spare_leases, lease);
+        lease::release_unused(call.attempt, &call.state.spare_leases, lease);
     }
     let (header, node) = created?;
     let change = Change { action: "create", node: Some(node), was_removed: false, previous: None };
@@ -85,7 +85,7 @@ async fn create_with_lease(
 
 async fn fetch_snapshot(call: KeysCall<'_>) -> Result<Snapshot> {
     let request = RangeRequest { key: call.tree_key.directory(), keys_only: true, ..Default::default() };
-    let response: RangeResponse = call.session.send_auxiliary(method::RANGE, &request).await?;
+    let response: RangeResponse = call.attempt.send_auxiliary(method::RANGE, &request).await?;
     let marker_changed_at = changed_at(call.tree_key, &response);
     Ok(Snapshot { revision: response.header.unwrap_or_default().revision, marker_changed_at })
 }

@@ -13,7 +13,7 @@ use crate::rt::{clock, future};
 use crate::types::keys::Ttl;
 use crate::types::response::{Builder, Expiration, Lifetime};
 use crate::v3::Api;
-use crate::v3::endpoint_call::{EndpointSession, Interrupted, Result};
+use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use crate::v3::wire::messages::{
     KeyValue, LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseRevokeRequest,
     LeaseRevokeResponse, LeaseTimeToLiveRequest, LeaseTimeToLiveResponse, ResponseHeader,
@@ -60,32 +60,32 @@ fn new_id(reason: Reason) -> i64 {
     TAG << TAG_SHIFT | random | if reason == Reason::Refresh { REFRESH_BIT } else { 0 }
 }
 
-pub async fn grant(session: EndpointSession<'_>, spares: &SpareLeases, ttl: Ttl, reason: Reason) -> Result<Lease> {
+pub async fn grant(attempt: EndpointAttempt<'_>, spares: &SpareLeases, ttl: Ttl, reason: Reason) -> Result<Lease> {
     if reason == Reason::Value
         && let Some(spare) = spares.take(ttl)
     {
-        match renew(session, spare.id, ttl).await {
+        match renew(attempt, spare.id, ttl).await {
             Ok(Some((lease, _))) => return Ok(Lease { is_spare: true, ..lease }),
-            Ok(None) | Err(Interrupted::Refused(_)) => {}
-            Err(interrupted) => return Err(interrupted),
+            Ok(None) | Err(AttemptError::Refused(_)) => {}
+            Err(attempt_error) => return Err(attempt_error),
         }
     }
     let ttl = i64::try_from(ttl.seconds()).unwrap_or(i64::MAX);
     loop {
         let request = LeaseGrantRequest { ttl, id: new_id(reason) };
-        match session.send_auxiliary::<LeaseGrantResponse>(method::LEASE_GRANT, &request).await {
+        match attempt.send_auxiliary::<LeaseGrantResponse>(method::LEASE_GRANT, &request).await {
             Ok(granted) => return Ok(Lease { id: granted.id, ttl: granted.ttl, is_spare: false }),
             // Two random ids collide about once in 10^12.
-            Err(Interrupted::Refused(refusal)) if refusal.message.contains("lease already exists") => {}
-            Err(interrupted) => return Err(interrupted),
+            Err(AttemptError::Refused(refusal)) if refusal.message.contains("lease already exists") => {}
+            Err(attempt_error) => return Err(attempt_error),
         }
     }
 }
 
 /// Restarts a lease. Returns None if it has expired or has a different TTL.
-pub async fn renew(session: EndpointSession<'_>, id: i64, ttl: Ttl) -> Result<Option<(Lease, ResponseHeader)>> {
+pub async fn renew(attempt: EndpointAttempt<'_>, id: i64, ttl: Ttl) -> Result<Option<(Lease, ResponseHeader)>> {
     let renewed: LeaseKeepAliveResponse =
-        session.send_auxiliary(method::LEASE_KEEP_ALIVE, &LeaseKeepAliveRequest { id }).await?;
+        attempt.send_auxiliary(method::LEASE_KEEP_ALIVE, &LeaseKeepAliveRequest { id }).await?;
     // The response has the granted TTL, which counts from now, or 0 if the lease has expired.
     let has_same_ttl = u64::try_from(renewed.ttl).ok() == Some(ttl.seconds());
     Ok(has_same_ttl.then_some((Lease { id, ttl: renewed.ttl, is_spare: false }, renewed.header.unwrap_or_default())))
@@ -93,13 +93,13 @@ pub async fn renew(session: EndpointSession<'_>, id: i64, ttl: Ttl) -> Result<Op
 
 /// Revokes a lease that a key no longer uses, or keeps it as a spare. It is left alone if `info` shows that other
 /// programs have attached keys to it.
-pub fn release(session: EndpointSession<'_>, spares: &SpareLeases, info: &LeaseTimeToLiveResponse, was_deleted: bool) {
+pub fn release(attempt: EndpointAttempt<'_>, spares: &SpareLeases, info: &LeaseTimeToLiveResponse, was_deleted: bool) {
     let Ok(left @ 1..) = u64::try_from(info.ttl) else { return };
     if !is_ours(info.id) || !info.keys.is_empty() {
         return;
     }
     match was_deleted {
-        false => spawn_revoke(session, info.id),
+        false => spawn_revoke(attempt, info.id),
         true if info.id & REFRESH_BIT != 0 => {}
         true => {
             let lease = Lease { id: info.id, ttl: info.granted_ttl, is_spare: true };
@@ -109,22 +109,22 @@ pub fn release(session: EndpointSession<'_>, spares: &SpareLeases, info: &LeaseT
 }
 
 /// Revokes an empty lease of the library. The call does not wait for the result.
-fn spawn_revoke(session: EndpointSession<'_>, id: i64) {
+fn spawn_revoke(attempt: EndpointAttempt<'_>, id: i64) {
     if is_ours(id) {
-        let revoking = revoke(session.api.with_context(None), session.endpoint.clone(), id);
-        rt::spawn(session.api.cluster().poison.guard(revoking));
+        let revoking = revoke(attempt.api.with_context(None), attempt.endpoint.clone(), id);
+        rt::spawn(attempt.api.cluster().poison.guard(revoking));
     }
 }
 
 /// Releases the lease of a refused write, unless an earlier copy of the request got no response and may have attached
 /// it.
-pub fn release_unused(session: EndpointSession<'_>, spares: &SpareLeases, lease: Lease) {
-    match session.progress.was_sent_before() {
+pub fn release_unused(attempt: EndpointAttempt<'_>, spares: &SpareLeases, lease: Lease) {
+    match attempt.progress.was_sent_before() {
         true => {}
         false if lease.is_spare => {
             spares.keep(lease, Duration::from_secs(u64::try_from(lease.ttl).unwrap_or(0)));
         }
-        false => spawn_revoke(session, lease.id),
+        false => spawn_revoke(attempt, lease.id),
     }
 }
 
@@ -133,10 +133,10 @@ async fn revoke(api: Api, endpoint: Endpoint, id: i64) {
     let progress = Progress::default();
     let credentials = api.config().credentials_at(&endpoint);
     let (api, endpoint) = (&api, &endpoint);
-    let session = EndpointSession { api, endpoint, credentials, budget: &budget, progress: &progress };
+    let attempt = EndpointAttempt { api, endpoint, credentials, budget: &budget, progress: &progress };
     let request = LeaseRevokeRequest { id };
     // The lease expires anyway, so this is not worth a login.
-    let revoking = session.send_with_token::<LeaseRevokeResponse>(method::LEASE_REVOKE, &request, session.last_token());
+    let revoking = attempt.send_with_token::<LeaseRevokeResponse>(method::LEASE_REVOKE, &request, attempt.last_token());
     // If this fails, the lease expires on its own.
     drop(clock::timeout(REVOKE_TIMEOUT, revoking).await);
 }
@@ -173,16 +173,16 @@ impl Lifetimes {
     }
 
     /// Fetches the lifetimes of these keys' leases.
-    pub async fn fetch(session: EndpointSession<'_>, keys: impl Iterator<Item = &KeyValue>) -> Result<Lifetimes> {
+    pub async fn fetch(attempt: EndpointAttempt<'_>, keys: impl Iterator<Item = &KeyValue>) -> Result<Lifetimes> {
         let mut leases = memory::collect(keys.map(|key| key.lease).filter(|lease| *lease != 0), LEASES)?;
         leases.sort_unstable();
         leases.dedup();
         let mut known = match leases.as_slice() {
             [] => Vec::new(),
-            [lease] => vec![fetch_one(session, *lease).await?],
+            [lease] => vec![fetch_one(attempt, *lease).await?],
             _ => {
                 let known = memory::vec_with_capacity(leases.len(), LEASES)?;
-                future::join_bounded(leases.into_iter().map(|lease| fetch_one(session, lease)), MAX_CONCURRENT, known)
+                future::join_bounded(leases.into_iter().map(|lease| fetch_one(attempt, lease)), MAX_CONCURRENT, known)
                     .await?
             }
         };
@@ -192,14 +192,14 @@ impl Lifetimes {
 
     /// Fetches the lifetime of the lease that a key had until just now, and releases that lease.
     pub async fn fetch_and_release(
-        session: EndpointSession<'_>,
+        attempt: EndpointAttempt<'_>,
         spares: &SpareLeases,
         key: &KeyValue,
         was_deleted: bool,
     ) -> Result<Lifetimes> {
         let request = LeaseTimeToLiveRequest { id: key.lease, keys: true };
-        let response = session.send_auxiliary(method::LEASE_TIME_TO_LIVE, &request).await?;
-        release(session, spares, &response, was_deleted);
+        let response = attempt.send_auxiliary(method::LEASE_TIME_TO_LIVE, &request).await?;
+        release(attempt, spares, &response, was_deleted);
         Ok(Lifetimes(vec![LeaseLifetime::from_response(key.lease, &response)]))
     }
 
@@ -238,9 +238,9 @@ impl LeaseLifetime {
     }
 }
 
-async fn fetch_one(session: EndpointSession<'_>, lease: i64) -> Result<LeaseLifetime> {
+async fn fetch_one(attempt: EndpointAttempt<'_>, lease: i64) -> Result<LeaseLifetime> {
     let request = LeaseTimeToLiveRequest { id: lease, keys: false };
-    Ok(LeaseLifetime::from_response(lease, &session.send_auxiliary(method::LEASE_TIME_TO_LIVE, &request).await?))
+    Ok(LeaseLifetime::from_response(lease, &attempt.send_auxiliary(method::LEASE_TIME_TO_LIVE, &request).await?))
 }
 
 #[cfg(test)]

@@ -33,7 +33,7 @@ use crate::common::status::Status;
 use crate::types::keys::{KeysSettings, Operation, OwnedOperation};
 use crate::types::value::Value;
 use crate::v3::Api;
-use crate::v3::endpoint_call::{EndpointSession, Interrupted, Result as SessionResult};
+use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result as SessionResult};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 
 /// Runs a keys call on v3.
@@ -86,7 +86,7 @@ impl<'s> KeysProcedure<'s> {
                 let read_options = get::ReadOptions {
                     recursive: options.recursive,
                     // A quorum read also ensures that an isolated member does not respond.
-                    serializable: !self.is_quorum_read && !call.session.api.config().refuse_isolated,
+                    serializable: !self.is_quorum_read && !call.attempt.api.config().refuse_isolated,
                     is_directory: key.ends_with('/'),
                 };
                 get::get(call, &read_options).await
@@ -119,35 +119,35 @@ impl Procedure for KeysProcedure<'_> {
         true
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             let call = KeysCall {
-                session,
+                attempt,
                 state: self.state,
                 tree_key: &self.tree_key,
                 root: &self.root,
                 effect: self.effect,
             };
             match self.run_operation(call).await {
-                Err(Interrupted::Refused(refusal)) => {
-                    Err(Interrupted::Answered(match refused::unauthorized(&refusal) {
+                Err(AttemptError::Refused(refusal)) => {
+                    Err(AttemptError::Answered(match refused::unauthorized(&refusal) {
                         // v2 reports this error without an index.
                         Some(store_error) => {
-                            refused::with_permission_hint(store_error.at(session.endpoint, 0), &refusal)
+                            refused::with_permission_hint(store_error.at(attempt.endpoint, 0), &refusal)
                         }
-                        None => refused::with_limit_advice(refusal, session.endpoint, &self.tree_key),
+                        None => refused::with_limit_advice(refusal, attempt.endpoint, &self.tree_key),
                     }))
                 }
-                Err(Interrupted::MaybeApplied(refusal)) => {
-                    let error = refused::with_limit_advice(refusal, session.endpoint, &self.tree_key);
+                Err(AttemptError::MaybeApplied(refusal)) => {
+                    let error = refused::with_limit_advice(refusal, attempt.endpoint, &self.tree_key);
                     let text = format!("{}; this write may be in the store all the same", error.message());
-                    Err(Interrupted::Answered(error.with_message(text).with_outcome(Outcome::MaybeApplied)))
+                    Err(AttemptError::Answered(error.with_message(text).with_outcome(Outcome::MaybeApplied)))
                 }
                 // A malformed response may not be from etcd, so the outcome of the write is unknown.
-                Err(Interrupted::Answered(error))
+                Err(AttemptError::Answered(error))
                     if self.effect.is_write() && error.status() == Status::InvalidResponse =>
                 {
-                    Err(Interrupted::Answered(error.with_outcome(Outcome::MaybeApplied)))
+                    Err(AttemptError::Answered(error.with_outcome(Outcome::MaybeApplied)))
                 }
                 other => other,
             }

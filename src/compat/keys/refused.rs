@@ -12,7 +12,7 @@ use crate::common::memory;
 use crate::common::status::Status;
 use crate::net::grpc::status::Refusal;
 use crate::types::api_code;
-use crate::v3::endpoint_call::{Interrupted, Result};
+use crate::v3::endpoint_attempt::{AttemptError, Result};
 use crate::v3::refusal;
 use crate::v3::refusal::is_auth_failure;
 use crate::v3::wire::messages::{Compare, TxnRequest, TxnResponse};
@@ -142,11 +142,11 @@ impl KeysCall<'_> {
         // A lookup has two operations per directory.
         let compare = memory::collect((0..2 * self.tree_key.depth()).map(|_| Compare::default()), "a request")?;
         match self
-            .session
+            .attempt
             .send_auxiliary::<TxnResponse>(method::TXN, &TxnRequest { compare, ..Default::default() })
             .await
         {
-            Err(Interrupted::Refused(refusal)) if !is_too_deep(&refusal.message) => Ok(()),
+            Err(AttemptError::Refused(refusal)) if !is_too_deep(&refusal.message) => Ok(()),
             response => response.map(drop),
         }
     }

@@ -15,7 +15,7 @@ use crate::compat::txn::{Responses, delete, exists, is_missing, nested, put, was
 use crate::net::grpc::status::Code;
 use crate::types::keys::{SetOptions, Ttl};
 use crate::types::value::Value;
-use crate::v3::endpoint_call::{Interrupted, Result};
+use crate::v3::endpoint_attempt::{AttemptError, Result};
 use crate::v3::lease::is_proven;
 use crate::v3::wire::messages::{Compare, KeyValue, PutRequest, RequestOp, ResponseHeader, TxnRequest, TxnResponse};
 use crate::v3::wire::method;
@@ -66,17 +66,17 @@ impl Write<'_> {
     async fn run(self) -> Result<Value> {
         let lease = match self.options.ttl {
             Some(ttl) => {
-                Some(lease::grant(self.call.session, &self.call.state.spare_leases, ttl, Reason::Value).await?)
+                Some(lease::grant(self.call.attempt, &self.call.state.spare_leases, ttl, Reason::Value).await?)
             }
             None => None,
         };
         let result = self.send(lease).await;
         let was_refused = match &result {
             Ok((_, response)) => !response.succeeded,
-            Err(interrupted) => interrupted.is_not_applied(),
+            Err(attempt_error) => attempt_error.is_not_applied(),
         };
         if let Some(lease) = lease.filter(|_| was_refused) {
-            lease::release_unused(self.call.session, &self.call.state.spare_leases, lease);
+            lease::release_unused(self.call.attempt, &self.call.state.spare_leases, lease);
         }
         let (header, response) = result?;
         let succeeded = response.succeeded;
@@ -99,12 +99,12 @@ impl Write<'_> {
             return Ok(result);
         }
         // Send nothing more if an earlier copy of the request got no response.
-        let may_overwrite = || !expects_the_key && !self.call.session.progress.was_sent_before();
+        let may_overwrite = || !expects_the_key && !self.call.attempt.progress.was_sent_before();
         match self.create_or_overwrite(lease).await {
             // A user without permission for the ancestors may still overwrite an existing key, whatever the hint
             // predicted.
-            Err(Interrupted::Refused(refusal)) if refusal.code == Code::PERMISSION_DENIED && may_overwrite() => {
-                self.overwrite(lease).await?.ok_or(Interrupted::Refused(refusal))
+            Err(AttemptError::Refused(refusal)) if refusal.code == Code::PERMISSION_DENIED && may_overwrite() => {
+                self.overwrite(lease).await?.ok_or(AttemptError::Refused(refusal))
             }
             result => result,
         }
@@ -293,11 +293,11 @@ pub async fn refresh(call: KeysCall<'_>, kind: SetKind, ttl: Ttl, options: &SetO
     loop {
         let (current, file) = fetch_file(call, kind, options).await?;
         let renewed =
-            if lease::is_ours(file.lease) { lease::renew(call.session, file.lease, ttl).await? } else { None };
+            if lease::is_ours(file.lease) { lease::renew(call.attempt, file.lease, ttl).await? } else { None };
         let lease = match renewed {
             // The TTL counts from the start of the call, so the read can be the proof.
             Some((lease, header)) if is_proven(&header, &current) => lease,
-            _ => lease::grant(call.session, &call.state.spare_leases, ttl, Reason::Refresh).await?,
+            _ => lease::grant(call.attempt, &call.state.spare_leases, ttl, Reason::Refresh).await?,
         };
         // Retry if the key has changed since it was read.
         if let Some((header, node)) = attach_lease(call, &file, lease).await? {
@@ -318,7 +318,7 @@ async fn fetch_file(call: KeysCall<'_>, kind: SetKind, options: &SetOptions) -> 
     let tree_key = call.tree_key;
     call.refuse_too_deep().await?;
     let request = TxnRequest { success: conditions::existence_requests(tree_key), ..Default::default() };
-    let mut response: TxnResponse = call.session.send_auxiliary(method::TXN, &request).await?;
+    let mut response: TxnResponse = call.attempt.send_auxiliary(method::TXN, &request).await?;
     let header = response.header.take().unwrap_or_default();
     let store_error = match conditions::found(tree_key, &mut Responses::new(response))? {
         Found::Nothing(store_error) => store_error,
@@ -347,10 +347,10 @@ async fn attach_lease(call: KeysCall<'_>, file: &KeyValue, lease: Lease) -> Resu
     let result = call.send_txn(&request).await;
     let was_refused = match &result {
         Ok((_, response)) => !response.succeeded,
-        Err(interrupted) => interrupted.is_not_applied(),
+        Err(attempt_error) => attempt_error.is_not_applied(),
     };
     if was_refused && lease.id != file.lease {
-        lease::release_unused(call.session, &call.state.spare_leases, lease);
+        lease::release_unused(call.attempt, &call.state.spare_leases, lease);
     }
     let (header, response) = result?;
     let node = KeyValue { mod_revision: header.revision, lease: lease.id, ..file.clone() };

@@ -20,7 +20,7 @@ use crate::types::kv::events::{EVENTS, Event};
 use crate::types::response::{Builder, Node, Response};
 use crate::types::value::Value;
 use crate::v3::Api;
-use crate::v3::endpoint_call::EndpointSession;
+use crate::v3::endpoint_attempt::EndpointAttempt;
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::wire::decode::index;
 use crate::v3::wire::messages::KeyValue;
@@ -195,9 +195,9 @@ impl Procedure for FetchLifetimes<'_> {
         true
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
-            let lifetimes = Lifetimes::fetch(session, self.removed.iter()).await?;
+            let lifetimes = Lifetimes::fetch(attempt, self.removed.iter()).await?;
             *self.result.lock() = lifetimes;
             Ok(Value::Nothing)
         })

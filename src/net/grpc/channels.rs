@@ -18,7 +18,7 @@ use super::channel::{Availability, Channel};
 use crate::common::error::{Error, Result};
 use crate::common::mutex::Mutex;
 use crate::ffi::thread;
-use crate::net::permits::SLOTS_PER_ORIGIN;
+use crate::net::permits::PERMITS_PER_ORIGIN;
 use crate::net::url::Origin;
 use crate::rt::clock;
 use crate::rt::future::{BoxFuture, First, first};
@@ -180,7 +180,7 @@ impl Drop for ConnectGuard<'_> {
 }
 
 /// With this many channels to one origin, a call shares a busy one.
-pub const MAX_BUSY_CHANNELS: usize = SLOTS_PER_ORIGIN;
+pub const MAX_BUSY_CHANNELS: usize = PERMITS_PER_ORIGIN;
 
 /// With this many silent ones, it is the server that is slow and not a connection. A call then shares the newest.
 const MAX_SILENT_CHANNELS: usize = 4;

@@ -20,7 +20,7 @@ use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::cluster_id::ClusterId;
 use crate::net::deadline::Budget;
-use crate::net::exchange::{Session, failure, suspend_if_expired, timeout, within};
+use crate::net::exchange::{Sender, failure, suspend_if_expired, timeout, within};
 use crate::net::message::{Failure, Target};
 use crate::net::progress::Progress;
 use crate::net::socket::Socket;
@@ -40,7 +40,7 @@ const MAX_PROXY_REPEATS: u32 = 12;
 /// The pause before a repeat is this much longer than the one before. The first has none.
 const PROXY_PAUSE_STEP: Duration = Duration::from_millis(2);
 
-impl Session<'_> {
+impl Sender<'_> {
     /// Queues a request if there is a channel that it can use at once. `send_grpc` can take the call over.
     pub fn queue_grpc(
         &self,
@@ -86,9 +86,9 @@ impl Session<'_> {
         if queued.is_none() {
             progress.next_request();
         }
-        let mut _slot = None;
+        let mut _permit = None;
         if self.pool.is_bounded() {
-            _slot = self.slot(&target.origin, target, budget, started).await.map_err(failed)?;
+            _permit = self.permit(&target.origin, target, budget, started).await.map_err(failed)?;
         }
         let (mut tries, mut stale_connections, mut proxy_repeats, mut overtakings) = (0, 0, 0, 0);
         let mut unchecked: Option<Box<Target>> = None;
@@ -238,7 +238,7 @@ impl Drop for TrackedCall<'_> {
     }
 }
 
-impl Session<'_> {
+impl Sender<'_> {
     pub fn explain_grpc_error(&self, cause: ConnectionError, target: &Target, phase: &str) -> Error {
         let origin = target.origin.to_string();
         let error = |status: Status, text: String| Error::new(status, text).at(&origin);
@@ -299,7 +299,7 @@ const MAX_PARALLEL_CONNECT: Duration = Duration::from_millis(50);
 /// A call whose attempt has less time left opens no parallel channel.
 const MIN_TIME_FOR_PARALLEL: Duration = Duration::from_millis(500);
 
-impl Session<'_> {
+impl Sender<'_> {
     /// Returns a channel to a server of the target's cluster.
     pub(super) async fn verified_channel(
         &self,

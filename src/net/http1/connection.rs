@@ -44,7 +44,7 @@ pub struct Connection {
     outgoing: Outgoing,
     idle_since: Instant,
     requests: u64,
-    slot: Option<Permit>,
+    permit: Option<Permit>,
     /// The cluster id that a server reported on this connection, and that server's origin.
     cluster: Option<(ClusterId, Arc<Origin>)>,
     /// Whether the last response was read exactly to its end, which leaves any excess bytes undetected in the socket.
@@ -71,15 +71,15 @@ impl Connection {
             outgoing: Outgoing::default(),
             idle_since: clock::read(),
             requests: 0,
-            slot: None,
+            permit: None,
             cluster: None,
             may_have_unread_bytes: false,
         }
     }
 
-    /// Holds the request's slot until the connection becomes idle.
-    pub fn hold_slot(&mut self, slot: Option<Permit>) {
-        self.slot = slot;
+    /// Holds the request's permit until the connection becomes idle.
+    pub fn hold_permit(&mut self, permit: Option<Permit>) {
+        self.permit = permit;
     }
 
     pub fn byte_counts(&self) -> &Arc<ByteCounts> {
@@ -260,7 +260,7 @@ impl Connection {
 
     /// Marks the connection idle after a complete response. Returns whether it can be reused.
     pub fn mark_idle(&mut self) -> bool {
-        self.slot = None;
+        self.permit = None;
         self.idle_since = clock::now();
         // Unsolicited bytes may have followed the response.
         self.incoming.is_empty() && !self.outgoing.is_pending

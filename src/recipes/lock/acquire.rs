@@ -1,4 +1,4 @@
-//! Acquires a lock: takes the slot's turn, creates an entry, and waits until no older one is left.
+//! Acquires a lock: takes the key's turn, creates an entry, and waits until no older one is left.
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -76,18 +76,19 @@ impl Acquisition {
         };
         let context = session.handle_hold().kept_context(dispatcher.caller.context.as_ref());
         let dispatcher = dispatcher.with_context(Some(context));
-        let slot = dispatcher.state.locks.slot(EntryKey::new(queue, session.lease()));
-        let turn = take_turn(&dispatcher, &slot, mode).await.map_err(|error| explain(&session, error))?;
-        let mut entry = Entry::new(session.clone(), owns_session, slot.clone(), turn);
+        let lock_key = dispatcher.state.locks.lock_key(EntryKey::new(queue, session.lease()));
+        let turn = take_turn(&dispatcher, &lock_key, mode).await.map_err(|error| explain(&session, error))?;
+        let mut entry = Entry::new(session.clone(), owns_session, lock_key.clone(), turn);
         let handle = session.hold().child();
         let hold = handle.child();
-        slot.set_user(&hold);
+        lock_key.set_user(&hold);
 
-        let candidate = Candidate { dispatcher: &dispatcher, session: &session, slot: &slot, mode };
+        let candidate = Candidate { dispatcher: &dispatcher, session: &session, lock_key: &lock_key, mode };
         match candidate.win(&mut entry, &value).await {
             Ok(Win { revision, has_waited, deletion }) => {
                 let entry = Mutex::new(Some(entry));
-                let lock = Arc::new(Lock { session, owns_session, slot, revision, has_waited, handle, hold, entry });
+                let lock =
+                    Arc::new(Lock { session, owns_session, lock_key, revision, has_waited, handle, hold, entry });
                 lock.watch_entry(&dispatcher, deletion);
                 Ok(OwnedLock(lock))
             }
@@ -101,16 +102,16 @@ impl Acquisition {
     }
 }
 
-async fn take_turn(dispatcher: &Dispatcher, slot: &LockKey, mode: Mode) -> Result<OwnedSemaphorePermit> {
-    let mut turn = slot.turn.clone().try_acquire_owned().ok();
-    let mut next_turn = pin!(slot.turn.clone().acquire_owned());
+async fn take_turn(dispatcher: &Dispatcher, lock_key: &LockKey, mode: Mode) -> Result<OwnedSemaphorePermit> {
+    let mut turn = lock_key.turn.clone().try_acquire_owned().ok();
+    let mut next_turn = pin!(lock_key.turn.clone().acquire_owned());
     loop {
         if let Some(turn) = turn {
             return Ok(turn);
         }
-        if mode == Mode::Try && slot.is_in_use() {
+        if mode == Mode::Try && lock_key.is_in_use() {
             let KvResponse { buffer, root } =
-                *send_limited(dispatcher, &KvCall::Single(slot.key.queue.get_holder()?)).await?;
+                *send_limited(dispatcher, &KvCall::Single(lock_key.key.queue.get_holder()?)).await?;
             if let Some(&entry) = root.entries.first() {
                 return Err(locked(Some(KeyValue { buffer, entry }), root.revision));
             }
@@ -129,7 +130,7 @@ async fn take_turn(dispatcher: &Dispatcher, slot: &LockKey, mode: Mode) -> Resul
 struct Candidate<'a> {
     dispatcher: &'a Dispatcher,
     session: &'a Session,
-    slot: &'a LockKey,
+    lock_key: &'a LockKey,
     mode: Mode,
 }
 
@@ -146,7 +147,8 @@ impl Candidate<'_> {
         let (revision, mut place) = self.enqueue(entry, value).await?;
         // An entry that was taken over may have waited earlier.
         let has_waited = place.predecessor.is_some() || place.seen != revision;
-        let mut deletion = Changes::deletions(self.dispatcher, self.slot.key.bytes(), place.seen)?.asked_at(asked_at);
+        let mut deletion =
+            Changes::deletions(self.dispatcher, self.lock_key.key.bytes(), place.seen)?.asked_at(asked_at);
         // Each waiter watches only its predecessor, so that a release wakes one of them.
         while let Some(KeyValue { buffer, entry: predecessor }) = place.predecessor.clone() {
             let key = predecessor.key.of(&buffer);
@@ -167,7 +169,7 @@ impl Candidate<'_> {
 
     /// Creates the entry or takes it over. Returns its create revision and its place.
     async fn enqueue(&self, entry: &mut Entry, value: &[u8]) -> Result<(i64, Place)> {
-        let (dispatcher, key) = (self.dispatcher, &self.slot.key);
+        let (dispatcher, key) = (self.dispatcher, &self.lock_key.key);
         let result = send_limited(dispatcher, &KvCall::Commit(&key.enqueue(self.mode, value)?)).await;
         if result.as_ref().is_err_and(|error| error.outcome() != Outcome::NotApplied) {
             entry.expect_late_arrival(dispatcher);
@@ -196,7 +198,7 @@ impl Candidate<'_> {
 
     /// The same request proves that the own entry still exists, and with it the lease.
     async fn read_place(&self, revision: i64) -> Result<Place> {
-        read_place(self.dispatcher, &self.slot.key, revision).await?.ok_or_else(entry_deleted)
+        read_place(self.dispatcher, &self.lock_key.key, revision).await?.ok_or_else(entry_deleted)
     }
 }
 

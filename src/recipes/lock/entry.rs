@@ -36,20 +36,27 @@ pub enum Stored {
     CreatedAt(i64),
 }
 
-/// Has the slot's turn. Dropping it removes the entry in the background, and passes the turn on after that.
+/// Has the key's turn. Dropping it removes the entry in the background, and passes the turn on after that.
 pub struct Entry {
     pub stored: Stored,
     session: Arc<Session>,
     /// Whether the session ends with the entry.
     owns_session: bool,
-    slot: Arc<LockKey>,
+    lock_key: Arc<LockKey>,
     turn: Option<OwnedSemaphorePermit>,
     removed: CancellationToken,
 }
 
 impl Entry {
-    pub fn new(session: Arc<Session>, owns_session: bool, slot: Arc<LockKey>, turn: OwnedSemaphorePermit) -> Entry {
-        Entry { stored: Stored::No, session, owns_session, slot, turn: Some(turn), removed: CancellationToken::new() }
+    pub fn new(session: Arc<Session>, owns_session: bool, lock_key: Arc<LockKey>, turn: OwnedSemaphorePermit) -> Entry {
+        Entry {
+            stored: Stored::No,
+            session,
+            owns_session,
+            lock_key,
+            turn: Some(turn),
+            removed: CancellationToken::new(),
+        }
     }
 
     /// Starts the removal. The token is cancelled when that has ended.
@@ -68,7 +75,7 @@ impl Entry {
     pub fn expect_late_arrival(&mut self, dispatcher: &Dispatcher) {
         reach(Branch::LockEntryMayArriveLate);
         self.stored = Stored::Maybe;
-        if let Some(hold) = self.slot.add_unanswered(self.session.hold()) {
+        if let Some(hold) = self.lock_key.add_unanswered(self.session.hold()) {
             let (remover, background) = (self.remover(), dispatcher.with_context(None));
             let task = async move { drop(remover.remove_late_entries(background).await) };
             let while_needed = dispatcher.with_context(Some(hold.kept_context(None)));
@@ -81,12 +88,15 @@ impl Entry {
 
     fn remover(&self) -> Remover {
         // In a resumed session, an entry may be older than the unanswered request.
-        Remover { settles: !self.session.is_resumed(), ..Remover::new(self.slot.clone(), self.session.hold().clone()) }
+        Remover {
+            settles: !self.session.is_resumed(),
+            ..Remover::new(self.lock_key.clone(), self.session.hold().clone())
+        }
     }
 
     fn remember_key(&self) {
         if self.stored != Stored::No && !self.owns_session {
-            remember(&self.session, self.slot.key.bytes());
+            remember(&self.session, self.lock_key.key.bytes());
         }
     }
 }
@@ -109,21 +119,21 @@ impl Drop for Entry {
 /// Holds no `Session`, which would keep the lease renewed.
 #[derive(Clone)]
 pub struct Remover {
-    slot: Arc<LockKey>,
+    lock_key: Arc<LockKey>,
     session: Hold,
     /// Whether an entry of unknown revision is that of an unanswered request.
     settles: bool,
 }
 
 impl Remover {
-    pub fn new(slot: Arc<LockKey>, session: Hold) -> Remover {
-        Remover { slot, session, settles: false }
+    pub fn new(lock_key: Arc<LockKey>, session: Hold) -> Remover {
+        Remover { lock_key, session, settles: false }
     }
 
-    /// One try. The caller keeps the slot's turn until a try has succeeded.
+    /// One try. The caller keeps the key's turn until a try has succeeded.
     fn remove(self, dispatcher: Dispatcher, stored: Stored) -> Boxed<()> {
         Box::pin(async move {
-            let (key, dispatcher) = (&self.slot.key, dispatcher.with_shared_deadline());
+            let (key, dispatcher) = (&self.lock_key.key, dispatcher.with_shared_deadline());
             let revision = match stored {
                 Stored::No => return Ok(()),
                 Stored::CreatedAt(revision) => revision,
@@ -135,13 +145,13 @@ impl Remover {
             };
             delete(&dispatcher, key, revision, &self.session).await?;
             if stored == Stored::Maybe && self.settles {
-                self.slot.settle_unanswered();
+                self.lock_key.settle_unanswered();
             }
             Ok(())
         })
     }
 
-    /// Removes whatever entry there is, however often that fails. The caller has the slot's turn.
+    /// Removes whatever entry there is, however often that fails. The caller has the key's turn.
     async fn remove_any(&self, dispatcher: &Dispatcher) -> Result<()> {
         let mut pauses = RETRY_PAUSES;
         while self.clone().remove(dispatcher.clone(), Stored::Maybe).await.is_err() {
@@ -152,19 +162,19 @@ impl Remover {
 
     async fn remove_late_entries(self, dispatcher: Dispatcher) -> Result<()> {
         let settings = WatchSettings { skip_deletes: true, ..WatchSettings::default() };
-        let mut puts = Changes::new(&dispatcher, KeyRange::single(self.slot.key.bytes())?, settings)?;
+        let mut puts = Changes::new(&dispatcher, KeyRange::single(self.lock_key.key.bytes())?, settings)?;
         loop {
             puts.after(0).await;
-            let _turn = self.slot.turn.acquire().await;
+            let _turn = self.lock_key.turn.acquire().await;
             self.remove_any(&dispatcher).await?;
         }
     }
 
     /// Removes the entry once no acquisition of the session uses its key.
     pub async fn remove_restored(&self, dispatcher: &Dispatcher) -> Result<()> {
-        let Ok(only_one) = self.slot.restore_check.try_acquire() else { return Ok(()) };
+        let Ok(only_one) = self.lock_key.restore_check.try_acquire() else { return Ok(()) };
         let removal = async {
-            let _turn = self.slot.turn.acquire().await;
+            let _turn = self.lock_key.turn.acquire().await;
             drop(only_one);
             reach(Branch::LockEntryIsRestored);
             let _permit = dispatcher.state.locks.requests.acquire().await;
@@ -178,7 +188,7 @@ async fn create_revision(dispatcher: &Dispatcher, key: &EntryKey) -> Result<Opti
     Ok(send(dispatcher, &KvCall::Single(key.get()?)).await?.root.entries.first().map(|entry| entry.create_revision))
 }
 
-/// Deletes the entry of this create revision. Returns false if it was gone before. The caller has the slot's turn.
+/// Deletes the entry of this create revision. Returns false if it was gone before. The caller has the key's turn.
 pub async fn delete(dispatcher: &Dispatcher, key: &EntryKey, revision: i64, session: &Hold) -> Result<bool> {
     match send(dispatcher, &KvCall::Commit(&key.delete(revision)?)).await {
         // When their store is full, older servers refuse every transaction, and may have applied it all the same.
@@ -268,7 +278,7 @@ impl Search {
     /// In a task of its own, because the session may hold that lock again.
     fn remove(&self, key: EntryKey) {
         let dispatcher = self.dispatcher.clone();
-        let remover = Remover::new(dispatcher.state.locks.slot(key), self.hold.clone());
+        let remover = Remover::new(dispatcher.state.locks.lock_key(key), self.hold.clone());
         crate::recipes::lock::spawn(
             &self.dispatcher,
             Box::pin(async move { drop(remover.remove_restored(&dispatcher).await) }),

@@ -37,7 +37,7 @@ use crate::v3::lock_queue::{LockKey, LockQueue};
 pub struct Lock {
     session: Arc<Session>,
     owns_session: bool,
-    slot: Arc<LockKey>,
+    lock_key: Arc<LockKey>,
     /// The create revision of the entry.
     revision: i64,
     /// Whether an older entry may have existed beside this one. A restore can then bring that back.
@@ -78,7 +78,7 @@ impl Drop for OwnedLock {
 impl Lock {
     /// Without the namespace. A NUL follows it.
     pub fn key(&self) -> &[u8] {
-        self.slot.key.bytes()
+        self.lock_key.key.bytes()
     }
 
     pub fn revision(&self) -> i64 {
@@ -114,7 +114,7 @@ impl Lock {
 
     pub fn set_value(self: Arc<Lock>, value: &[u8]) -> Result<Call<()>> {
         self.hold.check()?;
-        let txn = self.slot.key.set_value(self.revision, value)?;
+        let txn = self.lock_key.key.set_value(self.revision, value)?;
         let call = Call::write(|dispatcher| async move {
             let result = send(&self.until_freed(&dispatcher.with_shared_deadline()), &KvCall::Commit(&txn)).await;
             if result.map_err(|error| self.explain(error))?.root.succeeded {
@@ -139,7 +139,7 @@ impl Lock {
         Error::new(Status::Closed, text).with_outcome(error.outcome())
     }
 
-    /// Ends the lock when the store says that it is lost, and frees the slot when the session ends.
+    /// Ends the lock when the store says that it is lost, and frees the key when the session ends.
     fn watch_entry(self: &Arc<Lock>, dispatcher: &Dispatcher, mut deletion: Box<Changes>) {
         let (lock, held) = (self.clone(), dispatcher.with_context(Some(self.hold.kept_context(None))));
         spawn(
@@ -171,10 +171,10 @@ impl Lock {
 
     async fn read_loss(&self, dispatcher: &Dispatcher) -> Result<Option<Loss>> {
         if self.has_waited {
-            let place = read_place(dispatcher, &self.slot.key, self.revision).await?;
+            let place = read_place(dispatcher, &self.lock_key.key, self.revision).await?;
             return Ok(place.map_or(Some(Loss::Deleted), |place| place.predecessor.map(|_| Loss::Displaced)));
         }
-        let response = read_until_answered(dispatcher, &KvCall::Single(self.slot.key.get()?)).await?;
+        let response = read_until_answered(dispatcher, &KvCall::Single(self.lock_key.key.get()?)).await?;
         let exists = response.root.entries.first().is_some_and(|entry| entry.create_revision == self.revision);
         Ok((!exists).then_some(Loss::Deleted))
     }
@@ -199,9 +199,9 @@ impl Lock {
         // etcd may still have a lease that counts as lost here, for a whole TTL after an election.
         if !self.owns_session
             && self.session.hold().ended() == Some(End::Lost)
-            && let Ok(turn) = self.slot.turn.clone().try_acquire_owned()
+            && let Ok(turn) = self.lock_key.turn.clone().try_acquire_owned()
         {
-            let mut entry = Entry::new(self.session.clone(), false, self.slot.clone(), turn);
+            let mut entry = Entry::new(self.session.clone(), false, self.lock_key.clone(), turn);
             entry.stored = Stored::CreatedAt(self.revision);
             entry.remove();
         }
@@ -228,7 +228,7 @@ impl Release {
     async fn run(mut self, dispatcher: Dispatcher) -> Result<()> {
         let lock = &self.lock;
         let deleted =
-            entry::delete(&lock.until_freed(&dispatcher), &lock.slot.key, lock.revision, lock.session.hold()).await;
+            entry::delete(&lock.until_freed(&dispatcher), &lock.lock_key.key, lock.revision, lock.session.hold()).await;
         let was_held = deleted.map_err(|error| lock.explain(error))?;
         self.entry.take().into_iter().for_each(Entry::forget);
         if lock.owns_session

@@ -1,6 +1,6 @@
 //! The state of a mirror at one moment, and how readers get the latest one without sharing a cache line.
 //!
-//! A reader locks one of many slots, which caches a reference to the snapshot, and moves on to the next slot if that one
+//! A reader locks one of many views, which caches a reference to the snapshot, and moves on to the next view if that one
 //! is busy. So threads spread out, and neither they nor the writer wait for a read.
 
 use std::cell::Cell;
@@ -16,14 +16,14 @@ use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::v3::watch::commits::{Commits, Moment};
 
-const SLOTS: usize = 64;
+const CACHED_VIEWS: usize = 64;
 
 /// Allocators serve blocks up to this size from a cache of the thread, so a copy is cheaper than a shared reference.
 const MAX_COPIED: usize = 1024;
 
 thread_local! {
-    /// The slot that this thread tries first, in any mirror.
-    static PREFERRED_SLOT: Cell<usize> = const { Cell::new(0) };
+    /// The view that this thread tries first, in any mirror.
+    static PREFERRED_VIEW: Cell<usize> = const { Cell::new(0) };
 }
 
 #[derive(Clone, Default)]
@@ -112,7 +112,7 @@ pub struct Snapshots {
     latest: Mutex<Arc<Snapshot>>,
     /// Changes together with `latest`, under its lock.
     generation: AtomicUsize,
-    slots: Vec<CachedView>,
+    views: Vec<CachedView>,
     published: Notify,
 }
 
@@ -121,7 +121,7 @@ impl Default for Snapshots {
         Snapshots {
             latest: Mutex::default(),
             generation: AtomicUsize::new(0),
-            slots: std::iter::repeat_with(CachedView::default).take(SLOTS).collect(),
+            views: std::iter::repeat_with(CachedView::default).take(CACHED_VIEWS).collect(),
             published: Notify::new(),
         }
     }
@@ -141,17 +141,17 @@ impl Snapshots {
 
     /// Passes the latest snapshot to `reader`.
     pub fn read<T>(&self, reader: impl FnOnce(&mut View) -> T) -> T {
-        let mut slot = PREFERRED_SLOT.with(|preferred| {
-            (0..SLOTS).find_map(|_| {
-                let slot = self.slots.get(preferred.get())?.0.try_lock();
-                if slot.is_none() {
-                    preferred.set((preferred.get() + 1) % SLOTS);
+        let mut cached = PREFERRED_VIEW.with(|preferred| {
+            (0..CACHED_VIEWS).find_map(|_| {
+                let cached = self.views.get(preferred.get())?.0.try_lock();
+                if cached.is_none() {
+                    preferred.set((preferred.get() + 1) % CACHED_VIEWS);
                 }
-                slot
+                cached
             })
         });
         let mut uncached = None;
-        let view = match slot.as_deref_mut().unwrap_or(&mut uncached) {
+        let view = match cached.as_deref_mut().unwrap_or(&mut uncached) {
             Some(view) if view.generation == self.generation.load(Ordering::SeqCst) => view,
             stale => stale.insert(self.new_view()),
         };
@@ -170,8 +170,8 @@ impl Snapshots {
             self.generation.fetch_add(1, Ordering::SeqCst);
         }
         self.published.notify_waiters();
-        // An idle slot must not keep deleted keys in memory. A busy one is cleared the next time.
-        self.slots.iter().filter_map(|slot| slot.0.try_lock()).for_each(|mut view| *view = None);
+        // An idle view must not keep deleted keys in memory. A busy one is cleared the next time.
+        self.views.iter().filter_map(|cached| cached.0.try_lock()).for_each(|mut view| *view = None);
     }
 
     /// Returns the latest snapshot as soon as it meets `condition`.
@@ -191,10 +191,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn unfinished_reads_block_neither_the_writer_nor_more_readers_than_there_are_slots() {
+    fn unfinished_reads_block_neither_the_writer_nor_more_readers_than_there_are_views() {
         fn read_and_publish(snapshots: &Snapshots, revision: i64) {
             snapshots.read(|view| {
-                if revision < 2 * SLOTS as i64 {
+                if revision < 2 * CACHED_VIEWS as i64 {
                     snapshots.publish(&|next| next.revision += 1);
                     read_and_publish(snapshots, revision + 1);
                 }
@@ -203,11 +203,11 @@ mod tests {
         }
         let snapshots = Snapshots::default();
         read_and_publish(&snapshots, 0);
-        assert_eq!(snapshots.read(|view| view.snapshot.revision), 2 * SLOTS as i64);
+        assert_eq!(snapshots.read(|view| view.snapshot.revision), 2 * CACHED_VIEWS as i64);
     }
 
     #[test]
-    fn an_idle_slot_does_not_keep_an_old_snapshot() {
+    fn an_idle_view_does_not_keep_an_old_snapshot() {
         let snapshots = Snapshots::default();
         let old = snapshots.read(|view| Arc::downgrade(&view.snapshot));
         snapshots.publish(&|next| next.revision = 1);

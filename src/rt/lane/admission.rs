@@ -17,15 +17,15 @@ const CPU_PER_CALL: Duration = Duration::from_micros(20);
 /// Lets one call use the processor while others wait for their responses.
 const MIN_CALLS_PER_PROCESSOR: usize = 3;
 
-/// Multiplied by the number of waiters. A waiter that has waited that long gets the next free slot. Until then, the
-/// thread that freed the slot may reuse it, because it is already running and waking another costs as much as a call.
+/// Multiplied by the number of waiters. A waiter that has waited that long gets the next free permit. Until then, the
+/// thread that freed the permit may reuse it, because it is already running and waking another costs as much as a call.
 /// So a waiter is woken about once per `FAIR_WAIT`, however many there are.
 const FAIR_WAIT: Duration = Duration::from_micros(150);
 
 /// The smallest step by which a slower call raises `min_latency`, so that even a tiny value recovers.
 const MIN_DECAY: Duration = Duration::from_nanos(500);
 
-/// A call that has waited this long releases its slot, because it is not using a processor. A lower value would also
+/// A call that has waited this long releases its permit, because it is not using a processor. A lower value would also
 /// catch calls that only wait to be scheduled, and admit more calls when there are already too many.
 #[cfg(unix)]
 pub const SLOW_AFTER: Duration = Duration::from_millis(5);
@@ -36,7 +36,7 @@ const MAX_WAIT: Duration = Duration::from_millis(20);
 /// A call whose deadline is closer than this skips the queue, because a long queue takes tens of milliseconds.
 const URGENT_WITHIN: Duration = Duration::from_millis(50);
 
-/// Returns a call's deadline. It is evaluated, and the clock is read, only when no slot is free.
+/// Returns a call's deadline. It is evaluated, and the clock is read, only when no permit is free.
 pub type Deadline<'a> = &'a dyn Fn() -> Option<Instant>;
 
 /// Whether a call must start immediately.
@@ -45,7 +45,7 @@ fn is_urgent(deadline: Option<Instant>) -> bool {
 }
 
 /// The latency class of a call. Each class has its own limit. Otherwise a few writes that wait for a disk would take
-/// all slots from fast reads.
+/// all permits from fast reads.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AnsweredBy {
     /// One member responds from memory.
@@ -83,7 +83,7 @@ impl Admissions {
 pub struct Admission {
     /// `None` admits every call.
     processors: Option<usize>,
-    /// The slots in use: admitted calls that have neither ended nor become slow.
+    /// The permits in use: admitted calls that have neither ended nor become slow.
     active: usize,
     waiting: VecDeque<(Instant, Arc<Waiter>)>,
     /// An estimate of the lowest latency among recent calls.
@@ -114,7 +114,7 @@ impl Admission {
         Some(waiter)
     }
 
-    /// Releases the slot of a call that has ended or become slow. Returns the waiter that gets the slot, if any.
+    /// Releases the permit of a call that has ended or become slow. Returns the waiter that gets the permit, if any.
     #[must_use]
     pub fn leave(&mut self, now: Instant) -> Option<Arc<Waiter>> {
         let fair_wait = FAIR_WAIT.saturating_mul(u32::try_from(self.waiting.len()).unwrap_or(u32::MAX));

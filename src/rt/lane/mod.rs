@@ -151,16 +151,16 @@ impl<R: Resources> Lanes<R> {
         call: C,
     ) -> Result<F::Output, C> {
         let Some(mut lane) = self.enter(answered_by, deadline) else {
-            self.release_slot(answered_by, clock::read());
+            self.release_permit(answered_by, clock::read());
             return Err(call);
         };
-        let (resources, mut holds_slot) = (lane.resources.clone(), true);
+        let (resources, mut holds_permit) = (lane.resources.clone(), true);
         let on_slow: &mut dyn FnMut(Instant) = &mut |now| {
-            self.release_slot(answered_by, now);
-            holds_slot = false;
+            self.release_permit(answered_by, now);
+            holds_permit = false;
         };
         let output = lane.driver.block_on(|| call(resources), answered_by.and(Some(on_slow)));
-        self.put(lane, answered_by, holds_slot);
+        self.put(lane, answered_by, holds_permit);
         Ok(output)
     }
 
@@ -181,7 +181,7 @@ impl<R: Resources> Lanes<R> {
         self.take(state)
     }
 
-    fn release_slot(&self, answered_by: Option<AnsweredBy>, now: Instant) {
+    fn release_permit(&self, answered_by: Option<AnsweredBy>, now: Instant) {
         let next = answered_by.and_then(|answered_by| self.state().admissions.of(answered_by).leave(now));
         if let Some(next) = next {
             next.admit();
@@ -212,8 +212,8 @@ impl<R: Resources> Lanes<R> {
         lane
     }
 
-    /// Returns a lane to the pool. `holds_slot` is whether the call still holds its admission slot.
-    fn put(&self, mut lane: Box<Lane<R>>, answered_by: Option<AnsweredBy>, holds_slot: bool) {
+    /// Returns a lane to the pool. `holds_permit` is whether the call still holds its admission permit.
+    fn put(&self, mut lane: Box<Lane<R>>, answered_by: Option<AnsweredBy>, holds_permit: bool) {
         let now = lane.driver.now();
         lane.idle_since = now;
         let is_cleanup_due = now.saturating_duration_since(lane.cleaned_at) > CLEANUP_INTERVAL;
@@ -225,7 +225,7 @@ impl<R: Resources> Lanes<R> {
         let next = answered_by.and_then(|answered_by| {
             let admission = state.admissions.of(answered_by);
             admission.record_latency(lane.driver.latency());
-            if holds_slot { admission.leave(now) } else { None }
+            if holds_permit { admission.leave(now) } else { None }
         });
         state.idle.push(lane);
         let closing = if is_cleanup_due { state.take_expired(now) } else { Vec::new() };

@@ -9,7 +9,7 @@ use bytes::Bytes;
 use tokio::task::JoinSet;
 
 use super::event;
-use super::follower::V2Follower;
+use super::follower::HttpWatch;
 use super::silence::HISTORY_WAIT;
 use crate::cluster::caller::Caller;
 use crate::cluster::endpoint::Endpoint;
@@ -28,7 +28,7 @@ use crate::v2::call::WatchReply;
 use crate::v2::{call, failure};
 
 /// etcd sends an event from its history right after the response head. A request without an event after this time
-/// releases its slot and keeps waiting. The timeout does not prove that there is no event.
+/// releases its permit and keeps waiting. The timeout does not prove that there is no event.
 const BODY_TIMEOUT: Duration = Duration::from_millis(100);
 
 /// How many indexes to request next. Doubles while more than half of the requests return distinct events.
@@ -59,7 +59,7 @@ enum Round {
     EndOfHistory(Box<(StreamingResponse, Target)>),
 }
 
-impl V2Follower {
+impl HttpWatch {
     /// Delivers the events between the position and the start of the live stream, which is not read meanwhile. That
     /// range is fixed, however fast the store advances.
     ///
@@ -76,7 +76,7 @@ impl V2Follower {
         Ok(None)
     }
 
-    /// Requests up to `width` indexes concurrently, limited by this watch's share of the endpoint's slots.
+    /// Requests up to `width` indexes concurrently, limited by this watch's share of the endpoint's permits.
     async fn read_round(&mut self, width: usize, endpoint: &Arc<Endpoint>) -> Result<Round> {
         let mut requests = self.spawn_requests(width, endpoint);
         let (count, mut delivered) = (requests.len(), 0);
@@ -110,16 +110,16 @@ impl V2Follower {
         let mut requests = JoinSet::new();
         // Held only until the last response, so a watch that then waits for its reader does not reduce the others'
         // shares.
-        let slots = Arc::new(self.caller.pool.register_reader(endpoint.origin()));
-        for index in self.position.history_to_read(width.min(slots.share()) as u64) {
+        let permits = Arc::new(self.caller.pool.register_reader(endpoint.origin()));
+        for index in self.position.history_to_read(width.min(permits.share()) as u64) {
             let (caller, endpoint) = (self.caller.clone(), endpoint.clone());
             let request = self.watched.request(index, false);
-            let slots = slots.clone();
+            let permits = permits.clone();
             let sending = async move {
-                let _slots = slots;
+                let _permits = permits;
                 faults::here(faults::Site::CatchUp, request.path.as_bytes());
-                let _slot = acquire_slot(&caller, &endpoint).await?;
-                // Boxed, because thousands of watches may be waiting for a slot.
+                let _permit = acquire_permit(&caller, &endpoint).await?;
+                // Boxed, because thousands of watches may be waiting for a permit.
                 let timeout = DEFAULT_IDLE_TIMEOUT;
                 Box::pin(call::send_watch(&caller, &endpoint, &request, timeout, BODY_TIMEOUT)).await
             };
@@ -129,14 +129,14 @@ impl V2Follower {
     }
 }
 
-/// Waits for a request slot at this member, and fails if the member dies. Otherwise each request ahead in the queue
+/// Waits for a request permit at this member, and fails if the member dies. Otherwise each request ahead in the queue
 /// could use up its whole timeout on a stopped member.
-async fn acquire_slot(caller: &Caller, endpoint: &Endpoint) -> Result<Option<Permit>> {
+async fn acquire_permit(caller: &Caller, endpoint: &Endpoint) -> Result<Option<Permit>> {
     let pool = caller.pool.bounded();
-    let mut slot = pin!(pool.slot(endpoint.origin()));
+    let mut permit = pin!(pool.permit(endpoint.origin()));
     loop {
-        match clock::timeout(HISTORY_WAIT, slot.as_mut()).await {
-            Ok(slot) => return Ok(slot),
+        match clock::timeout(HISTORY_WAIT, permit.as_mut()).await {
+            Ok(permit) => return Ok(permit),
             Err(_) => Box::pin(check(caller, endpoint, HISTORY_WAIT, DEFAULT_IDLE_TIMEOUT)).await.result?,
         };
     }

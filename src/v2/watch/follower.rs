@@ -32,7 +32,7 @@ use crate::v2::attempt::HttpAttempt;
 use crate::v2::failure::is_history_cleared;
 use crate::v2::{call, failure, keys};
 
-pub struct V2Follower {
+pub struct HttpWatch {
     pub(super) caller: Caller,
     state: Arc<WatchState>,
     pub(super) key: String,
@@ -82,7 +82,7 @@ enum WatchEnd {
     Unhealthy(Error),
 }
 
-impl V2Follower {
+impl HttpWatch {
     pub fn new(
         caller: Caller,
         state: Arc<WatchState>,
@@ -90,9 +90,9 @@ impl V2Follower {
         watched: WatchedKey,
         options: WatchOptions,
         events: Arc<Events>,
-    ) -> V2Follower {
+    ) -> HttpWatch {
         let position = Position::after(options.after_index);
-        V2Follower {
+        HttpWatch {
             caller,
             state,
             key: key.to_owned(),
@@ -188,7 +188,7 @@ impl V2Follower {
             match caught_up {
                 Ok(None) => {}
                 Ok(Some((mut waiting, target))) => {
-                    waiting.release_slot();
+                    waiting.release_permit();
                     let (head, endpoint) = (waiting.take_head(), watch.endpoint);
                     schedule = self.register(&head, &endpoint)?;
                     watch = OpenWatch { mode: RequestMode::Single, body: waiting, target, head, endpoint };
@@ -225,14 +225,14 @@ impl V2Follower {
         Ok(progressed)
     }
 
-    /// Waits for a slot, then opens the watch. Releases the slot early if opening is slow.
+    /// Waits for a permit, then opens the watch. Releases the permit early if opening is slow.
     async fn open_throttled(&self, mode: RequestMode) -> Result<(OpenResult, Arc<Endpoint>, Vec<Error>)> {
-        let slot = self.state.opening_watches.acquire().await;
+        let permit = self.state.opening_watches.acquire().await;
         let mut opening = Box::pin(self.open(mode));
         match clock::timeout(HISTORY_WAIT, opening.as_mut()).await {
             Ok(opened) => opened,
             Err(_) => {
-                drop(slot);
+                drop(permit);
                 opening.await
             }
         }
@@ -406,7 +406,7 @@ fn invalid_response(endpoint: &Endpoint, what: &str) -> Error {
     Error::new(Status::InvalidResponse, text).at(endpoint.url())
 }
 
-impl V2Follower {
+impl HttpWatch {
     pub(super) async fn handle_refusal(&mut self, error: Error) -> Result<()> {
         if is_history_cleared(&error) && self.options.resync { self.resync(&error).await } else { Err(error) }
     }

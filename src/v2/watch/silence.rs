@@ -142,7 +142,7 @@ impl SilenceMonitor<'_> {
         Ok(self.check_history(endpoint, position, schedule, index, body_timeout).await)
     }
 
-    /// Waits for a slot, then searches the history for a missed event.
+    /// Waits for a permit, then searches the history for a missed event.
     async fn check_history(
         &self,
         endpoint: &Endpoint,
@@ -151,8 +151,8 @@ impl SilenceMonitor<'_> {
         index: u64,
         body_timeout: Duration,
     ) -> Option<Box<Missed>> {
-        // Without a slot in time, the watch returns to checking the member and tries again later.
-        let _slot = clock::timeout(HISTORY_WAIT, self.state.history_checks.acquire()).await.ok()?.ok()?;
+        // Without a permit in time, the watch returns to checking the member and tries again later.
+        let _permit = clock::timeout(HISTORY_WAIT, self.state.history_checks.acquire()).await.ok()?.ok()?;
         let missed = Box::pin(self.search_in_time(endpoint, position, schedule, index, body_timeout)).await;
         if missed.is_some() && position.has_gap() {
             // Only the open connection can still deliver the events in the gap, so give it time in case it is just

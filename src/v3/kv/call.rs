@@ -16,11 +16,11 @@ use crate::common::status::Status;
 use crate::rt::future::boxed_cold;
 use crate::types::kv::response::{KvResponse, Part, PartKind};
 use crate::types::value::Value;
-use crate::v3::endpoint_call::{EndpointSession, QueuedRequest, decode_error};
+use crate::v3::endpoint_attempt::{EndpointAttempt, QueuedRequest, decode_error};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::wire::decode::{DecodeError, index};
 use crate::v3::wire::method;
-use crate::v3::{Api, endpoint_call};
+use crate::v3::{Api, endpoint_attempt};
 
 /// Runs a key-value call at the client's endpoints.
 pub async fn run(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
@@ -65,8 +65,8 @@ impl Procedure for KvRequest {
         self.method() == method::COMPACT
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
-        self.send(session, None)
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
+        self.send(attempt, None)
     }
 }
 
@@ -74,26 +74,26 @@ impl KvRequest {
     /// Runs one attempt. `queued` is this request, if an early attempt has sent it.
     pub(super) fn send<'a>(
         &'a self,
-        session: EndpointSession<'a>,
+        attempt: EndpointAttempt<'a>,
         queued: Option<QueuedRequest>,
     ) -> ProcedureFuture<'a> {
         Box::pin(async move {
             if let Some(feature) = self.needs.filter(|_| queued.is_none()) {
-                boxed_cold(|| session.require(feature)).await?;
+                boxed_cold(|| attempt.require(feature)).await?;
             }
-            let message = session.send_unless_queued(self.method(), self.message.clone(), self.effect, queued).await?;
-            Ok(Value::Kv(Box::new(self.result(message, session.api.config(), session.endpoint.url())?)))
+            let message = attempt.send_unless_queued(self.method(), self.message.clone(), self.effect, queued).await?;
+            Ok(Value::Kv(Box::new(self.result(message, attempt.api.config(), attempt.endpoint.url())?)))
         })
     }
 
     /// Sends a read whose response may have at most `max_response` bytes.
     pub async fn send_limited(
         &self,
-        session: EndpointSession<'_>,
+        attempt: EndpointAttempt<'_>,
         max_response: usize,
-    ) -> endpoint_call::Result<KvResponse> {
-        let message = session.send_limited(self.method(), self.message.clone(), max_response).await?;
-        Ok(self.result(message, session.api.config(), session.endpoint.url())?)
+    ) -> endpoint_attempt::Result<KvResponse> {
+        let message = attempt.send_limited(self.method(), self.message.clone(), max_response).await?;
+        Ok(self.result(message, attempt.api.config(), attempt.endpoint.url())?)
     }
 
     pub(super) fn method(&self) -> &'static str {

@@ -13,7 +13,7 @@ use crate::common::mutex::Mutex;
 use crate::net::grpc::request::GrpcRequest;
 use crate::types::kv::response::KvResponse;
 use crate::v3::Api;
-use crate::v3::endpoint_call::{EndpointSession, QueuedRequest};
+use crate::v3::endpoint_attempt::{EndpointAttempt, QueuedRequest};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 
 pub struct EarlyCall {
@@ -44,7 +44,7 @@ impl EarlyCall {
             effect: request.effect,
             ..GrpcRequest::read(request.method(), request.message.clone(), token)
         };
-        let call = api.caller.session().queue_grpc(request, endpoint.origin(), endpoint.cluster(), attempt.started)?;
+        let call = api.caller.sender().queue_grpc(request, endpoint.origin(), endpoint.cluster(), attempt.started)?;
         Some(EarlyCall { attempt, queued: QueuedRequest { call, login }, is_answered: false })
     }
 
@@ -101,7 +101,7 @@ impl Procedure for Adopted<'_> {
         self.request.may_take_long()
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
-        self.request.send(session, self.queued.lock().take())
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
+        self.request.send(attempt, self.queued.lock().take())
     }
 }

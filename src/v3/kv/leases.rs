@@ -18,7 +18,7 @@ use crate::rt::future::BoxFuture;
 use crate::types::kv::response::{KvResponse, PartKind};
 use crate::types::value::Value;
 use crate::v3::Api;
-use crate::v3::endpoint_call::{EndpointSession, Interrupted};
+use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::wire::messages::{LeaseGrantRequest, LeaseGrantResponse, LeaseRevokeRequest, LeaseRevokeResponse};
@@ -117,22 +117,22 @@ impl Procedure for LeaseCall {
         true
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             match *self {
                 LeaseCall::Grant(NewLease { id, ttl_seconds }) => {
                     let request = LeaseGrantRequest { id, ttl: ttl_seconds };
-                    match session.send_auxiliary::<LeaseGrantResponse>(method::LEASE_GRANT, &request).await {
+                    match attempt.send_auxiliary::<LeaseGrantResponse>(method::LEASE_GRANT, &request).await {
                         // An earlier copy of this request was applied.
-                        Err(Interrupted::Refused(refusal))
+                        Err(AttemptError::Refused(refusal))
                             if RefusalCode::of(&refusal) == Some(RefusalCode::LeaseExists) => {}
                         result => drop(result?),
                     }
                 }
                 LeaseCall::Revoke(id) => {
                     // The lease expires anyway, so this is not worth a login.
-                    let (request, token) = (LeaseRevokeRequest { id }, session.last_token());
-                    session.send_with_token::<LeaseRevokeResponse>(method::LEASE_REVOKE, &request, token).await?;
+                    let (request, token) = (LeaseRevokeRequest { id }, attempt.last_token());
+                    attempt.send_with_token::<LeaseRevokeResponse>(method::LEASE_REVOKE, &request, token).await?;
                 }
             }
             Ok(Value::Nothing)

@@ -18,7 +18,7 @@ use crate::net::progress::Progress;
 use crate::rt::clock;
 use crate::types::lease::{LeaseCall, LeaseInfo, Term};
 use crate::types::value::Value;
-use crate::v3::endpoint_call::{EndpointSession, Interrupted, Result, decode, decode_error};
+use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result, decode, decode_error};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::wire::decode::DecodeError;
@@ -74,10 +74,10 @@ impl Procedure for Traced {
         self.call.needs_quorum()
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
-            let _trace = Trace(session.progress, &self.was_sent);
-            self.call.run(session).await
+            let _trace = Trace(attempt.progress, &self.was_sent);
+            self.call.run(attempt).await
         })
     }
 }
@@ -101,40 +101,40 @@ impl Procedure for LeaseCall {
         !matches!(self, LeaseCall::Get { .. } | LeaseCall::List)
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
             // A login is slow, and must not count against the lease.
-            session.login(None).await?;
+            attempt.login(None).await?;
             let (mut call, mut tries) = (*self, 1..RENEWAL_TRIES);
             loop {
                 let ((method, request), sent_at) = (request(call)?, clock::uptime());
-                match (session.send_encoded(method, request, call.effect()).await, call) {
+                match (attempt.send_encoded(method, request, call.effect()).await, call) {
                     // An earlier copy of the request was applied, at an unknown time.
-                    (Err(Interrupted::Refused(refusal)), LeaseCall::GrantOwn { id, .. })
+                    (Err(AttemptError::Refused(refusal)), LeaseCall::GrantOwn { id, .. })
                         if RefusalCode::of(&refusal) == Some(RefusalCode::LeaseExists) =>
                     {
                         reach(Branch::GrantFindsItsOwnLease);
                         call = LeaseCall::KeepAlive(id);
                     }
                     (Ok(response), LeaseCall::KeepAlive(_)) => {
-                        let term = result(call, &session, method, response.clone(), sent_at)?;
-                        if Box::pin(is_renewal_proven(&session, response)).await? {
+                        let term = result(call, &attempt, method, response.clone(), sent_at)?;
+                        if Box::pin(is_renewal_proven(&attempt, response)).await? {
                             return Ok(term);
                         }
-                        tries.next().ok_or_else(|| proof::unproven(session.endpoint.url()))?;
+                        tries.next().ok_or_else(|| proof::unproven(attempt.endpoint.url()))?;
                     }
                     // A grant passes through Raft, so it is its own proof.
-                    (response, _) => return result(call, &session, method, response?, sent_at),
+                    (response, _) => return result(call, &attempt, method, response?, sent_at),
                 }
             }
         })
     }
 }
 
-async fn is_renewal_proven(session: &EndpointSession<'_>, response: Bytes) -> Result<bool> {
-    let (url, limit) = (session.endpoint.url(), session.api.config().max_body);
+async fn is_renewal_proven(attempt: &EndpointAttempt<'_>, response: Bytes) -> Result<bool> {
+    let (url, limit) = (attempt.endpoint.url(), attempt.api.config().max_body);
     let renewed: LeaseKeepAliveResponse = decode(url, method::LEASE_KEEP_ALIVE, response, Effect::Read, limit)?;
-    Ok(proof::is_proven(&renewed.header.unwrap_or_default(), &proof::current_term(session).await?))
+    Ok(proof::is_proven(&renewed.header.unwrap_or_default(), &proof::current_term(attempt).await?))
 }
 
 fn request(call: LeaseCall) -> Result<(&'static str, Bytes)> {
@@ -153,12 +153,12 @@ fn request(call: LeaseCall) -> Result<(&'static str, Bytes)> {
 
 fn result(
     call: LeaseCall,
-    session: &EndpointSession<'_>,
+    attempt: &EndpointAttempt<'_>,
     method: &str,
     response: Bytes,
     sent_at: Duration,
 ) -> Result<Value> {
-    let (url, effect, limit) = (session.endpoint.url(), call.effect(), session.api.config().max_body);
+    let (url, effect, limit) = (attempt.endpoint.url(), call.effect(), attempt.api.config().max_body);
     let malformed = |why: &str| decode_error(url, method, DecodeError::Malformed(why.to_owned()), effect, limit).into();
     Ok(match call {
         LeaseCall::Grant { .. } | LeaseCall::GrantOwn { .. } => {
@@ -182,7 +182,7 @@ fn result(
             if found.ttl < 0 {
                 return Err(not_found());
             }
-            let keys = keys_below(session.api.config().namespace.prefix(), &found.keys)?;
+            let keys = keys_below(attempt.api.config().namespace.prefix(), &found.keys)?;
             Value::Object(Box::new(LeaseInfo { ttl: ttl(found.ttl), granted_ttl: ttl(found.granted_ttl), keys }))
         }
         LeaseCall::List => {
@@ -193,8 +193,8 @@ fn result(
 }
 
 /// etcd reports a missing lease to some calls by a TTL, and to the others by this refusal.
-fn not_found() -> Interrupted {
-    Interrupted::Refused(Refusal::new(Code::NOT_FOUND, "etcdserver: requested lease not found"))
+fn not_found() -> AttemptError {
+    AttemptError::Refused(Refusal::new(Code::NOT_FOUND, "etcdserver: requested lease not found"))
 }
 
 fn keys_below(namespace: &[u8], keys: &[Bytes]) -> Result<Vec<Vec<u8>>> {

@@ -23,7 +23,7 @@ use crate::rt::clock;
 use crate::rt::clock::CHECK_INTERVAL;
 use crate::rt::future::BoxFuture;
 use crate::types::lease::Term;
-use crate::v3::endpoint_call::{Interrupted, Result};
+use crate::v3::endpoint_attempt::{AttemptError, Result};
 use crate::v3::login::Login;
 use crate::v3::refusal_code::RefusalKind;
 use crate::v3::{Api, refusal};
@@ -259,10 +259,10 @@ impl Keeper {
         }
     }
 
-    fn fail(&mut self, position: usize, why: Interrupted) {
+    fn fail(&mut self, position: usize, why: AttemptError) {
         let Member { endpoint, link } = self.members.remove(position);
         let mut level = Level::Warn;
-        if let (Link::Open { stream, .. }, Interrupted::Refused(refused)) = (&link, &why) {
+        if let (Link::Open { stream, .. }, AttemptError::Refused(refused)) = (&link, &why) {
             if stream.grpc.login.as_ref().is_some_and(|login| login.is_outdated(refused)) {
                 (self.outdated, level) = (stream.grpc.login.clone(), Level::Debug);
             } else if let Some(lease) = stream.oldest_unanswered() {
@@ -270,15 +270,15 @@ impl Keeper {
                 self.api.state.leases.move_to_end(lease);
             }
         }
-        if !matches!(&why, Interrupted::Refused(refused) if refusal::classify(refused) == RefusalKind::Refused) {
+        if !matches!(&why, AttemptError::Refused(refused) if refusal::classify(refused) == RefusalKind::Refused) {
             link.leave_address();
         }
         let error = match why {
-            Interrupted::Refused(refused) | Interrupted::MaybeApplied(refused) => {
+            AttemptError::Refused(refused) | AttemptError::MaybeApplied(refused) => {
                 refusal::numbered(refused, &endpoint, Status::Api)
             }
-            Interrupted::Answered(error) => error,
-            Interrupted::Failed(failed) => failed.into_error(),
+            AttemptError::Answered(error) => error,
+            AttemptError::Failed(failed) => failed.into_error(),
         };
         self.api.config().log.write(level, &format!("keep-alive stream: {}", error.message()));
         self.last_tried.get_or_insert(endpoint);

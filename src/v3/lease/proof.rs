@@ -13,7 +13,7 @@ use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::grpc::message::encode;
 use crate::net::grpc::status::{Code, Refusal};
-use crate::v3::endpoint_call::{EndpointSession, Interrupted, Result, decode};
+use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result, decode};
 use crate::v3::probes::probe_request;
 use crate::v3::refusal;
 use crate::v3::refusal_code::RefusalKind;
@@ -76,7 +76,7 @@ impl TermQuery {
 
     pub fn on_refusal(self, refusal: Refusal) -> Result<Reply> {
         let is_forbidden = refusal::classify(&refusal) == RefusalKind::Refused || refusal.code == Code::UNIMPLEMENTED;
-        self.next().filter(|_| is_forbidden).map(Reply::Ask).ok_or(Interrupted::Refused(refusal))
+        self.next().filter(|_| is_forbidden).map(Reply::Ask).ok_or(AttemptError::Refused(refusal))
     }
 
     /// The query for a user who may not send this one.
@@ -90,15 +90,17 @@ impl TermQuery {
 }
 
 /// Asks for the current term within a call that only reads.
-pub async fn current_term(session: &EndpointSession<'_>) -> Result<ResponseHeader> {
+pub async fn current_term(attempt: &EndpointAttempt<'_>) -> Result<ResponseHeader> {
     let mut query = TermQuery::default();
     loop {
         let (method, request) = query.request()?;
-        let reply = match session.send_encoded(method, request, Effect::Read).await {
-            Ok(response) => query.on_response(session.endpoint.url(), response)?,
-            Err(Interrupted::Refused(refusal)) => query.on_refusal(refusal)?,
-            Err(interrupted) if interrupted.is_method_barred() => query.next().map(Reply::Ask).ok_or(interrupted)?,
-            Err(interrupted) => return Err(interrupted),
+        let reply = match attempt.send_encoded(method, request, Effect::Read).await {
+            Ok(response) => query.on_response(attempt.endpoint.url(), response)?,
+            Err(AttemptError::Refused(refusal)) => query.on_refusal(refusal)?,
+            Err(attempt_error) if attempt_error.is_method_barred() => {
+                query.next().map(Reply::Ask).ok_or(attempt_error)?
+            }
+            Err(attempt_error) => return Err(attempt_error),
         };
         match reply {
             Reply::Current(header) => return Ok(header),
@@ -119,7 +121,7 @@ pub fn is_proven(renewal: &ResponseHeader, current: &ResponseHeader) -> bool {
 }
 
 /// The failure of an endpoint whose renewal is not proven.
-pub fn unproven(url: &str) -> Interrupted {
+pub fn unproven(url: &str) -> AttemptError {
     let text = format!("{url} has renewed a lease under a former leader, so the renewal does not count");
-    Interrupted::Failed(Failed::NotSent(Error::new(Status::NoLeader, text).at(url)))
+    AttemptError::Failed(Failed::NotSent(Error::new(Status::NoLeader, text).at(url)))
 }

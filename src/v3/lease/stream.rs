@@ -23,7 +23,7 @@ use crate::net::progress::Progress;
 use crate::rt::clock;
 use crate::rt::clock::Sleep;
 use crate::types::lease::Term;
-use crate::v3::endpoint_call::{EndpointSession, Interrupted, Result};
+use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use crate::v3::login::Login;
 use crate::v3::stream::{Purpose, Stream};
 use crate::v3::wire::messages::{LeaseKeepAliveRequest, LeaseKeepAliveResponse, ResponseHeader};
@@ -72,9 +72,9 @@ impl Renewals {
         let (credentials, connect_timeout) = (api.config().credentials_at(&endpoint), api.config().connect_timeout);
         let budget = Budget { connect_timeout, may_resend: true, ..Budget::default() };
         let progress = Progress::default();
-        let session =
-            EndpointSession { api: &api, endpoint: &endpoint, credentials, budget: &budget, progress: &progress };
-        let grpc = Stream::open(&session, PURPOSE, outdated.as_ref()).await?;
+        let attempt =
+            EndpointAttempt { api: &api, endpoint: &endpoint, credentials, budget: &budget, progress: &progress };
+        let grpc = Stream::open(&attempt, PURPOSE, outdated.as_ref()).await?;
         let (unanswered, unproven, confirmer) = Default::default();
         Ok(Renewals { grpc, sent: 0, unanswered, unproven, confirmer, refusal: None })
     }
@@ -112,7 +112,7 @@ impl Renewals {
                 });
             }
             if let Some(refusal) = self.refusal.take_if(|_| self.unproven.is_empty()) {
-                return Poll::Ready(Err(Interrupted::Refused(refusal)));
+                return Poll::Ready(Err(AttemptError::Refused(refusal)));
             }
             let next = if self.refusal.is_none() { pin!(self.grpc.next()).poll(context) } else { Poll::Pending };
             let Poll::Ready(next) = next else {
@@ -121,7 +121,7 @@ impl Renewals {
                 continue;
             };
             let response = match self.response(api, next) {
-                Err(Interrupted::Refused(refusal)) => {
+                Err(AttemptError::Refused(refusal)) => {
                     self.refusal = Some(refusal);
                     continue;
                 }
@@ -147,7 +147,7 @@ impl Renewals {
         let broken = |error| self.grpc.explain(api, error);
         let message = match next.map_err(broken)? {
             Next::Message(message) => message,
-            Next::End(Err(refused)) => return Err(Interrupted::Refused(refusal::restore_code(refused))),
+            Next::End(Err(refused)) => return Err(AttemptError::Refused(refusal::restore_code(refused))),
             Next::End(Ok(())) => {
                 return Err(Error::new(Status::Io, format!("{} has ended the stream", self.grpc.target.url())).into());
             }
@@ -247,7 +247,7 @@ fn reply(api: &Api, stream: &Stream, query: TermQuery, result: CallResult) -> Re
     match result.map_err(|error| stream.explain(api, error))?.map_err(refusal::restore_code) {
         Ok(response) => query.on_response(&stream.target.url(), response),
         Err(refused) if stream.login.as_ref().is_some_and(|login| login.is_outdated(&refused)) => {
-            Err(Interrupted::Refused(refused))
+            Err(AttemptError::Refused(refused))
         }
         Err(refused) => query.on_refusal(refused),
     }

@@ -16,7 +16,7 @@ use std::time::Duration;
 
 pub use self::cursor::Cursor;
 use self::cursor::contains;
-use super::endpoint_call::{EndpointSession, Interrupted, decode_error};
+use super::endpoint_attempt::{AttemptError, EndpointAttempt, decode_error};
 use super::kv::KvRequest;
 use super::kv::decode::malformed;
 use super::procedure::{Procedure, ProcedureFuture};
@@ -149,19 +149,19 @@ impl Procedure for PageRequest<'_> {
         self.request.is_plain_read()
     }
 
-    fn run<'a>(&'a self, session: EndpointSession<'a>) -> ProcedureFuture<'a> {
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
         Box::pin(async move {
-            let _arrival = Arrival(session.progress, self.arrived);
-            match self.request.send_limited(session, self.max_response).await {
+            let _arrival = Arrival(attempt.progress, self.arrived);
+            match self.request.send_limited(attempt, self.max_response).await {
                 Ok(response) if !self.is_page(&response) => {
                     let why = malformed("its keys are not the next ones of the range");
-                    let limit = session.api.config().max_body;
-                    Err(decode_error(session.endpoint.url(), method::RANGE, why, Effect::Read, limit).into())
+                    let limit = attempt.api.config().max_body;
+                    Err(decode_error(attempt.endpoint.url(), method::RANGE, why, Effect::Read, limit).into())
                 }
-                Err(Interrupted::Refused(refusal))
+                Err(AttemptError::Refused(refusal))
                     if self.may_lag && RefusalCode::of(&refusal) == Some(RefusalCode::FutureRevision) =>
                 {
-                    Err(Interrupted::Failed(Failed::NotSent(refusal::failure(refusal, session.endpoint))))
+                    Err(AttemptError::Failed(Failed::NotSent(refusal::failure(refusal, attempt.endpoint))))
                 }
                 result => result.map(|response| Value::Kv(Box::new(response))),
             }

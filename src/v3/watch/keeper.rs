@@ -35,7 +35,7 @@ use crate::net::progress::Progress;
 use crate::rt;
 use crate::rt::clock;
 use crate::rt::future::{First, first};
-use crate::v3::endpoint_call::{EndpointSession, Interrupted, MAX_RENEWALS};
+use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, MAX_RENEWALS};
 use crate::v3::login::Login;
 use crate::v3::logins::held_refusal;
 use crate::v3::probes::ABSENT_KEY;
@@ -280,14 +280,14 @@ impl Attempt for StreamAttempt<'_> {
 impl StreamAttempt<'_> {
     async fn open(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<OpenStream, Failed> {
         let credentials = self.api.config().credentials_at(endpoint);
-        let session = EndpointSession { api: self.api, endpoint, credentials, budget, progress };
+        let attempt = EndpointAttempt { api: self.api, endpoint, credentials, budget, progress };
         let max_response = response_limit(self.api.config());
         let purpose =
             Purpose { method: method::WATCH, needs_leader: true, max_response, phase: "in the middle of a watch" };
         let (mut outdated, mut renewals, mut undelivered) = (self.outdated.cloned(), 0, 0);
         loop {
-            let opened = GrpcStream::open(&session, purpose, outdated.as_ref()).await;
-            let stream = opened.map_err(|interrupted| self.not_opened(interrupted, endpoint))?;
+            let opened = GrpcStream::open(&attempt, purpose, outdated.as_ref()).await;
+            let stream = opened.map_err(|attempt_error| self.not_opened(attempt_error, endpoint))?;
             let login = stream.login.clone();
             let mut starting = pin!(self.start_stream(stream, endpoint));
             let mut timer = pin!(self.response_timer());
@@ -298,7 +298,7 @@ impl StreamAttempt<'_> {
             match opened.await? {
                 Start::Open(open) => return Ok(*open),
                 Start::OutdatedLogin(_) if renewals < MAX_RENEWALS => (outdated, renewals) = (login, renewals + 1),
-                Start::OutdatedLogin(refused) => return Err(self.not_opened(Interrupted::Refused(refused), endpoint)),
+                Start::OutdatedLogin(refused) => return Err(self.not_opened(AttemptError::Refused(refused), endpoint)),
                 Start::Undelivered(_) if undelivered < MAX_UNDELIVERED && !budget.has_next_endpoint => undelivered += 1,
                 Start::Undelivered(failed) => return Err(failed),
             }
@@ -324,11 +324,11 @@ impl StreamAttempt<'_> {
     }
 
     /// A login that one endpoint refuses is not tried at another.
-    fn not_opened(&self, interrupted: Interrupted, endpoint: &Endpoint) -> Failed {
-        match interrupted {
-            Interrupted::Failed(failed) => failed,
-            Interrupted::Answered(error) => Failed::Final(error),
-            Interrupted::Refused(refused) | Interrupted::MaybeApplied(refused) => {
+    fn not_opened(&self, attempt_error: AttemptError, endpoint: &Endpoint) -> Failed {
+        match attempt_error {
+            AttemptError::Failed(failed) => failed,
+            AttemptError::Answered(error) => Failed::Final(error),
+            AttemptError::Refused(refused) | AttemptError::MaybeApplied(refused) => {
                 let refused = self.login_refusal.get_or_init(|| refused).clone();
                 Failed::Final(refusal::refused(refused, endpoint, Status::Api))
             }

@@ -24,7 +24,7 @@ use crate::types::maintenance::{Release, ServerVersion};
 use crate::v3::kv::KvRequest;
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::scan::Cursor;
-use crate::v3::{Api, kv, maintenance, probes, scan};
+use crate::v3::{Api, kv, probes, scan};
 
 /// A watcher has no deadline, so a short request timeout does not apply to its reads.
 const MIN_READ_TIMEOUT: Duration = Duration::from_secs(5);

@@ -24,7 +24,7 @@ use crate::common::secrets::Credentials;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
-use crate::net::exchange::Session;
+use crate::net::exchange::Sender;
 use crate::net::grpc::call::Call;
 use crate::net::grpc::message::{PREFIX_LEN, encode};
 use crate::net::grpc::request::GrpcRequest;
@@ -43,7 +43,7 @@ pub const MAX_RENEWALS: u32 = 2;
 
 /// Why an attempt ends early.
 #[derive(Debug, Clone)]
-pub enum Interrupted {
+pub enum AttemptError {
     /// The server refused the request and applied nothing.
     Refused(Refusal),
     /// The server refused a write, but may have applied it.
@@ -54,12 +54,12 @@ pub enum Interrupted {
     Failed(Failed),
 }
 
-impl Interrupted {
+impl AttemptError {
     /// Whether the server lacks the method, or a proxy does not let it through.
     pub fn is_method_barred(&self) -> bool {
         match self {
-            Interrupted::Refused(refusal) => refusal.code == Code::PERMISSION_DENIED,
-            Interrupted::Failed(Failed::NotSent(error) | Failed::Unknown(error)) => {
+            AttemptError::Refused(refusal) => refusal.code == Code::PERMISSION_DENIED,
+            AttemptError::Failed(Failed::NotSent(error) | Failed::Unknown(error)) => {
                 error.status() == Status::ApiNotServed || error.http_status() == 403
             }
             _ => false,
@@ -69,22 +69,22 @@ impl Interrupted {
     /// Whether the write is certainly not in the store, and never will be.
     pub fn is_not_applied(&self) -> bool {
         match self {
-            Interrupted::Refused(_) => true,
-            Interrupted::Answered(error) => {
+            AttemptError::Refused(_) => true,
+            AttemptError::Answered(error) => {
                 error.outcome() == Outcome::NotApplied && error.status() != Status::InvalidResponse
             }
-            Interrupted::MaybeApplied(_) | Interrupted::Failed(_) => false,
+            AttemptError::MaybeApplied(_) | AttemptError::Failed(_) => false,
         }
     }
 }
 
-impl From<Error> for Interrupted {
-    fn from(error: Error) -> Interrupted {
-        Interrupted::Answered(error)
+impl From<Error> for AttemptError {
+    fn from(error: Error) -> AttemptError {
+        AttemptError::Answered(error)
     }
 }
 
-pub type Result<T> = std::result::Result<T, Interrupted>;
+pub type Result<T> = std::result::Result<T, AttemptError>;
 
 /// A request that an early attempt has queued.
 pub struct QueuedRequest {
@@ -94,7 +94,7 @@ pub struct QueuedRequest {
 }
 
 #[derive(Clone, Copy)]
-pub struct EndpointSession<'a> {
+pub struct EndpointAttempt<'a> {
     pub api: &'a Api,
     pub endpoint: &'a Endpoint,
     /// The credentials for this endpoint, if any.
@@ -104,7 +104,7 @@ pub struct EndpointSession<'a> {
     pub progress: &'a Progress,
 }
 
-impl EndpointSession<'_> {
+impl EndpointAttempt<'_> {
     /// Sends the call's main request. If it fails midway, `effect` decides whether another endpoint is tried.
     pub async fn send<A: Decode>(&self, method: &'static str, request: &impl Message, effect: Effect) -> Result<A> {
         let response = self.send_encoded(method, encode(request)?, effect).await?;
@@ -141,7 +141,7 @@ impl EndpointSession<'_> {
     pub async fn send_auxiliary<A: Decode>(&self, method: &'static str, request: &impl Message) -> Result<A> {
         // Here, so that the progress of the call shows the login.
         self.login(None).await?;
-        let auxiliary = EndpointSession { progress: &Progress::default(), ..*self };
+        let auxiliary = EndpointAttempt { progress: &Progress::default(), ..*self };
         let response = auxiliary.send_encoded(method, encode(request)?, Effect::Read).await.map_err(as_not_sent)?;
         self.progress.mark_prepared(clock::now());
         self.decode(method, response, Effect::Read)
@@ -156,7 +156,7 @@ impl EndpointSession<'_> {
     ) -> Result<A> {
         let is_costly = method == method::AUTHENTICATE;
         let request = GrpcRequest { is_costly, ..GrpcRequest::read(method, encode(request)?, token) };
-        let auxiliary = EndpointSession { progress: &Progress::default(), ..*self };
+        let auxiliary = EndpointAttempt { progress: &Progress::default(), ..*self };
         let response = auxiliary.send_request(&request, None, self.api.config().max_body).await.map_err(as_not_sent)?;
         self.decode(method, response, Effect::Read)
     }
@@ -197,16 +197,16 @@ impl EndpointSession<'_> {
                 First::Left(response) => response,
                 First::Right(()) => Err(self.give_up_held(&request)),
             };
-            if !matches!(response, Err(Interrupted::Failed(_))) {
+            if !matches!(response, Err(AttemptError::Failed(_))) {
                 login.iter().for_each(|login| login.silence.end());
             }
             match (response, &login) {
-                (Err(Interrupted::Refused(refusal)), Some(_))
+                (Err(AttemptError::Refused(refusal)), Some(_))
                     if races < MAX_RACES && login::is_auth_revision_old(&refusal) =>
                 {
                     races += 1;
                 }
-                (Err(Interrupted::Refused(refusal)), Some(outdated))
+                (Err(AttemptError::Refused(refusal)), Some(outdated))
                     if renewals < MAX_RENEWALS && outdated.is_outdated(&refusal) =>
                 {
                     reach(Branch::TokenIsRenewed);
@@ -221,18 +221,18 @@ impl EndpointSession<'_> {
     /// The former cluster may have applied the request, and a restored one may have inherited that. Of the writes that
     /// must not be repeated, only a grant does no harm twice.
     #[cold]
-    fn give_up_held(&self, request: &GrpcRequest) -> Interrupted {
+    fn give_up_held(&self, request: &GrpcRequest) -> AttemptError {
         let refusal = held_refusal();
         if !request.effect.may_resend() && request.method != method::LEASE_GRANT {
             let url = self.endpoint.url();
-            return Interrupted::Failed(Failed::Unknown(
+            return AttemptError::Failed(Failed::Unknown(
                 Error::new(Status::Timeout, format!("{url}: {}", refusal.message)).at(url),
             ));
         }
         if request.effect.is_write() {
             self.progress.start_resend();
         }
-        Interrupted::Refused(refusal)
+        AttemptError::Refused(refusal)
     }
 
     async fn send_request(
@@ -241,10 +241,10 @@ impl EndpointSession<'_> {
         mut queued: Option<Call>,
         max_response: usize,
     ) -> Result<Bytes> {
-        let session = Session { max_body: max_response, ..self.api.caller.session() };
+        let sender = Sender { max_body: max_response, ..self.api.caller.sender() };
         let (target, mut elections) = (grpc_target(self.endpoint, request.method), Elections::default());
         let response = loop {
-            match session.send_grpc(request, queued.take(), &target, self.budget, self.progress).await {
+            match sender.send_grpc(request, queued.take(), &target, self.budget, self.progress).await {
                 Ok(Err(refusal)) if elections.allow_resend(&refusal) => {}
                 response => break response,
             }
@@ -253,24 +253,24 @@ impl EndpointSession<'_> {
             Ok(Ok(response)) => Ok(response),
             Ok(Err(refusal)) => {
                 let request_size = request.message.len().saturating_sub(PREFIX_LEN);
-                Err(self.interruption(refusal::compare_size(refusal, request_size), request.effect))
+                Err(self.refusal_error(refusal::compare_size(refusal, request_size), request.effect))
             }
             Err(failure) => {
-                let explained = Box::pin(session.connector.explain_failure(failure, self.endpoint.origin())).await;
-                Err(Interrupted::Failed(Failed::classify(explained, request.effect)))
+                let explained = Box::pin(sender.connector.explain_failure(failure, self.endpoint.origin())).await;
+                Err(AttemptError::Failed(Failed::classify(explained, request.effect)))
             }
         }
     }
 
     /// What a refusal means for the attempt.
-    pub fn interruption(&self, refusal: Refusal, effect: Effect) -> Interrupted {
+    pub fn refusal_error(&self, refusal: Refusal, effect: Effect) -> AttemptError {
         let refusal = refusal::restore_code(refusal);
         match refusal::classify(&refusal) {
-            RefusalKind::MaybeApplied if effect.is_write() => Interrupted::MaybeApplied(refusal),
-            RefusalKind::Refused | RefusalKind::MaybeApplied => Interrupted::Refused(refusal),
-            RefusalKind::NotStarted => Interrupted::Failed(Failed::NotSent(refusal::failure(refusal, self.endpoint))),
-            RefusalKind::Undecided => Interrupted::Failed(Failed::Pending(refusal::failure(refusal, self.endpoint))),
-            RefusalKind::Unknown => Interrupted::Failed(Failed::Unknown(refusal::failure(refusal, self.endpoint))),
+            RefusalKind::MaybeApplied if effect.is_write() => AttemptError::MaybeApplied(refusal),
+            RefusalKind::Refused | RefusalKind::MaybeApplied => AttemptError::Refused(refusal),
+            RefusalKind::NotStarted => AttemptError::Failed(Failed::NotSent(refusal::failure(refusal, self.endpoint))),
+            RefusalKind::Undecided => AttemptError::Failed(Failed::Pending(refusal::failure(refusal, self.endpoint))),
+            RefusalKind::Unknown => AttemptError::Failed(Failed::Unknown(refusal::failure(refusal, self.endpoint))),
         }
     }
 }
@@ -309,10 +309,10 @@ pub fn decode_error(endpoint: &str, method: &str, why: DecodeError, effect: Effe
 }
 
 /// Marks the failure of an auxiliary request as not sent, because that request cannot have applied the call.
-fn as_not_sent(interrupted: Interrupted) -> Interrupted {
-    match interrupted {
-        Interrupted::Failed(Failed::Unknown(error) | Failed::Pending(error)) => {
-            Interrupted::Failed(Failed::NotSent(error))
+fn as_not_sent(attempt_error: AttemptError) -> AttemptError {
+    match attempt_error {
+        AttemptError::Failed(Failed::Unknown(error) | Failed::Pending(error)) => {
+            AttemptError::Failed(Failed::NotSent(error))
         }
         other => other,
     }
