@@ -1,7 +1,7 @@
 //! libetcd_client: the etcd client for native programs, behind the C API of `include/etcd_client.h`.
 //!
 //! Each folder imports only the folders before it: `common`, `ffi`, `rt`, `types`, `net`, `cluster`, `v2`, `v3`,
-//! `compat`, `client`, `capi`. CONTRIBUTING.md says what each one knows, and follows a call through them.
+//! `compat`, `client`, `recipes`, `capi`. CONTRIBUTING.md says what each one knows, and follows a call through them.
 //! Only `capi` and `testing` are public.
 //!
 //! A new native v3 operation starts in `v3`; `v3/mod.rs` lists the steps.

@@ -1,20 +1,22 @@
 //! Checks the structure of `src/`: which folder imports which, what is public, and how each folder introduces itself.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use syn::visit::{self, Visit};
 
 /// Each folder imports only the folders before it.
-const FOLDERS: [&str; 11] = ["common", "ffi", "rt", "types", "net", "cluster", "v2", "v3", "compat", "client", "capi"];
+const FOLDERS: [&str; 12] =
+    ["common", "ffi", "rt", "types", "net", "cluster", "v2", "v3", "compat", "client", "recipes", "capi"];
 
 /// Imports that are forbidden although the order allows them.
-const FORBIDDEN: [(&str, &str); 7] = [
+const FORBIDDEN: [(&str, &str); 8] = [
     ("types", "ffi"),
     ("types", "rt"),
     ("v3", "v2"),
     ("compat", "v2"),
+    ("recipes", "v2"),
     ("capi", "v2"),
     ("capi", "v3"),
     ("capi", "compat"),
@@ -49,30 +51,58 @@ fn rust_files(folder: &Path) -> Vec<PathBuf> {
 /// What one file imports, defines and extends, its unit tests included.
 #[derive(Default)]
 struct Source {
-    /// How many `super`s lead from the current module to the crate's root.
-    depth: usize,
-    imported_folders: BTreeSet<String>,
+    /// The path of the current module, without `crate`.
+    module: Vec<String>,
+    /// Paths within the crate, without `crate`.
+    imports: BTreeSet<Vec<String>>,
+    /// The modules that the file declares. A path may begin with one of them.
+    children: BTreeSet<String>,
     defined_types: BTreeSet<String>,
     extended_types: BTreeSet<String>,
 }
 
 impl Source {
     fn of_file(path: &Path) -> Source {
-        let depth = path.strip_prefix(src()).expect("a file of src").iter().count();
+        let name = path.strip_prefix(src()).expect("a file of src").to_string_lossy();
         // `x_tests.rs` is the module `x::tests`.
-        let is_tests = path.to_string_lossy().ends_with("_tests.rs");
-        Source::parse(&read(path), depth + usize::from(is_tests) - usize::from(path.ends_with("mod.rs")))
+        let name = name.replace("_tests.rs", "/tests.rs");
+        Source::parse(&read(path), name.trim_end_matches(".rs").trim_end_matches("/mod"))
     }
 
-    fn parse(text: &str, depth: usize) -> Source {
-        let mut source = Source { depth, ..Source::default() };
+    fn parse(text: &str, module: &str) -> Source {
+        let mut source = Source { module: module.split('/').map(str::to_owned).collect(), ..Source::default() };
         source.visit_file(&syn::parse_file(text).expect("valid Rust"));
         source
     }
 
+    fn imported_folders(&self) -> BTreeSet<&str> {
+        self.imports.iter().filter_map(|path| Some(path.first()?.as_str())).collect()
+    }
+
+    /// For each import, the file of its longest prefix that is a module.
+    fn imported_files(&self) -> BTreeSet<PathBuf> {
+        let file_of = |path: &Vec<String>| {
+            let modules = (1..=path.len()).rev().map(|len| src().join(path[..len].join("/")));
+            modules.flat_map(|module| [module.with_extension("rs"), module.join("mod.rs")]).find(|file| file.exists())
+        };
+        self.imports.iter().filter_map(file_of).collect()
+    }
+
     fn add_path(&mut self, path: &str) {
-        let from_root = path.strip_prefix("crate::").or(path.strip_prefix(&"super::".repeat(self.depth)));
-        self.imported_folders.extend(from_root.and_then(|path| path.split("::").next()).map(str::to_owned));
+        let mut absolute = self.module.clone();
+        match path.split_once("::") {
+            Some(("crate", _)) => absolute.clear(),
+            Some((first, _)) if ["self", "super"].contains(&first) || self.children.contains(first) => {}
+            _ => return,
+        }
+        for segment in path.split("::") {
+            match segment {
+                "crate" | "self" => {}
+                "super" => drop(absolute.pop()),
+                name => absolute.push(name.to_owned()),
+            }
+        }
+        self.imports.insert(absolute);
     }
 
     fn add_use(&mut self, prefix: &str, tree: &syn::UseTree) {
@@ -88,9 +118,12 @@ impl Source {
 
 impl Visit<'_> for Source {
     fn visit_item(&mut self, item: &syn::Item) {
-        let outer_depth = self.depth;
+        let outer_depth = self.module.len();
         match item {
-            syn::Item::Mod(_) => self.depth += 1,
+            syn::Item::Mod(item) => {
+                self.children.insert(item.ident.to_string());
+                self.module.push(item.ident.to_string());
+            }
             syn::Item::Use(item) => self.add_use("", &item.tree),
             syn::Item::Struct(syn::ItemStruct { ident, .. }) | syn::Item::Enum(syn::ItemEnum { ident, .. }) => {
                 self.defined_types.insert(ident.to_string());
@@ -103,7 +136,7 @@ impl Visit<'_> for Source {
             _ => {}
         }
         visit::visit_item(self, item);
-        self.depth = outer_depth;
+        self.module.truncate(outer_depth);
     }
 
     fn visit_path(&mut self, path: &syn::Path) {
@@ -134,12 +167,49 @@ fn a_folder_imports_only_the_folders_before_it() {
     let mut violations = Vec::new();
     for folder in FOLDERS {
         for file in rust_files(&src().join(folder)) {
-            let imports = Source::of_file(&file).imported_folders;
-            let forbidden = imports.iter().filter(|imported| !may_import(folder, imported));
+            let source = Source::of_file(&file);
+            let forbidden = source.imported_folders().into_iter().filter(|imported| !may_import(folder, imported));
             violations.extend(forbidden.map(|imported| format!("{} must not import {imported}", file.display())));
         }
     }
     assert_none(&violations);
+}
+
+type Imports = BTreeMap<PathBuf, BTreeSet<PathBuf>>;
+
+fn reachable_from<'a>(imports: &'a Imports, start: &'a Path) -> BTreeSet<&'a Path> {
+    let (mut reached, mut pending) = (BTreeSet::new(), vec![start]);
+    while let Some(file) = pending.pop() {
+        let imported = imports.get(file).into_iter().flatten().map(PathBuf::as_path);
+        pending.extend(imported.filter(|next| reached.insert(*next)));
+    }
+    reached
+}
+
+/// The imports that leave a folder, and from which others lead back to the importing file.
+fn circles_across_folders(imports: &Imports) -> Vec<String> {
+    let all = imports.iter().flat_map(|(from, imported)| imported.iter().map(move |to| (from, to)));
+    all.filter(|(from, to)| from.parent() != to.parent() && reachable_from(imports, to).contains(from.as_path()))
+        .map(|(from, to)| format!("{} imports {}, which leads back to it", from.display(), to.display()))
+        .collect()
+}
+
+#[test]
+fn no_import_circle_crosses_a_folder_or_sub_folder() {
+    let files = FOLDERS.iter().flat_map(|folder| rust_files(&src().join(folder)));
+    let imports = files.map(|file| (file.clone(), Source::of_file(&file).imported_files())).collect();
+    assert_none(&circles_across_folders(&imports));
+}
+
+#[test]
+fn a_circle_is_found_only_if_it_leaves_a_folder() {
+    let circle = |files: [&str; 3]| -> Imports {
+        (0..3).map(|at| (files[at].into(), [files[(at + 1) % 3].into()].into())).collect()
+    };
+    assert_eq!(circles_across_folders(&circle(["a/x.rs", "a/y.rs", "a/b/z.rs"])).len(), 2);
+    assert_eq!(circles_across_folders(&circle(["a/x.rs", "a/y.rs", "a/z.rs"])).len(), 0);
+    let source = Source::parse("mod keeper; use super::api::Api; fn f() { keeper::run() }", "v3/watch");
+    assert_eq!(source.imported_files(), ["v3/api.rs", "v3/watch/keeper.rs"].map(|file| src().join(file)).into());
 }
 
 /// A method that another folder adds can be called without importing that folder.
@@ -194,7 +264,7 @@ fn an_import_is_found_however_it_is_written() {
         "fn f(_: Vec<crate::v2::Type>) {}",
         "fn f() { pin!(crate::v2::call::run()); }",
     ] {
-        assert_eq!(Source::parse(text, 2).imported_folders, ["v2".to_owned()].into(), "{text}");
+        assert!(Source::parse(text, "v3/api").imported_folders().contains("v2"), "{text}");
     }
     assert!(may_import("v3", "net") && !may_import("net", "v3") && !may_import("v3", "v2"));
     assert!(!may_import("net", "testing"));

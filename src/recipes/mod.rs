@@ -5,6 +5,7 @@
 //! lives) and `Mirror` (a local copy of a prefix).
 //!
 //! Start reading at `session.rs`, then `lock/acquire.rs`. `request.rs` has what their requests share.
+#![forbid(unsafe_code)]
 
 pub mod keep_alive;
 pub mod lock;

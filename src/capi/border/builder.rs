@@ -34,7 +34,7 @@ fn is_unallocated<H>(pointer: *const H) -> bool {
 pub(crate) unsafe fn change<T, H: Handle<Value = Builder<T>, Storage = Boxed>>(
     pointer: *mut H,
     function: &str,
-    body: &dyn Fn(&mut T) -> Result<()>,
+    body: impl FnOnce(&mut T) -> Result<()>,
 ) -> etcd_status {
     if is_unallocated(pointer) {
         return Status::NoMemory.number();
@@ -44,6 +44,17 @@ pub(crate) unsafe fn change<T, H: Handle<Value = Builder<T>, Storage = Boxed>>(
         Ok(()) => Status::Ok.number(),
         Err(error) => remember(&mut builder.failure, function, error),
     }
+}
+
+/// Like `change`, for a setter that cannot fail.
+pub(crate) unsafe fn set<T, H: Handle<Value = Builder<T>, Storage = Boxed>>(
+    pointer: *mut H,
+    body: impl FnOnce(&mut T),
+) -> etcd_status {
+    change(pointer, "a setter", |value| {
+        body(value);
+        Ok(())
+    })
 }
 
 #[cold]

@@ -44,12 +44,23 @@ pub(crate) unsafe fn required<'a, H: Handle>(argument: &str, pointer: *const H) 
     handle::borrow(pointer).ok_or_else(|| invalid_pointer(argument, pointer.is_null()))
 }
 
-/// Borrows a handle argument mutably. The header allows only one thread at a time to use such an object.
-pub(crate) unsafe fn required_mut<'a, H: Handle<Storage = handle::Boxed>>(
-    argument: &str,
+/// Runs the body of a setter. The header allows only one thread at a time to use such an object.
+pub(crate) unsafe fn change<H: Handle<Storage = handle::Boxed>>(
     pointer: *mut H,
-) -> Result<&'a mut H::Value> {
-    handle::borrow_mut(pointer).ok_or_else(|| invalid_pointer(argument, pointer.is_null()))
+    body: impl FnOnce(&mut H::Value) -> Result<()>,
+) -> etcd_status {
+    status(|| body(handle::borrow_mut(pointer).ok_or_else(|| invalid_pointer("the object", pointer.is_null()))?))
+}
+
+/// Like `change`, for a setter that cannot fail.
+pub(crate) unsafe fn set<H: Handle<Storage = handle::Boxed>>(
+    pointer: *mut H,
+    body: impl FnOnce(&mut H::Value),
+) -> etcd_status {
+    change(pointer, |value| {
+        body(value);
+        Ok(())
+    })
 }
 
 /// Borrows a handle argument that may be NULL.

@@ -71,8 +71,8 @@ pub extern "C" fn etcd_strings_new() -> *mut etcd_strings {
 /// ETCD_ERR_NO_MEMORY: the list is unchanged.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_strings_add(strings: *mut etcd_strings, text: *const c_char) -> etcd_status {
-    guard::status(|| {
-        let (list, text) = (guard::required_mut("strings", strings)?, strings::text("text", text)?);
+    guard::change(strings, |list| {
+        let text = strings::text("text", text)?;
         memory::check_headroom("a list of strings")?;
         memory::reserve(list, 1, "a list of strings")?;
         list.push(strings::large_c_string(text, "a string of a list")?);

@@ -4,6 +4,7 @@ use std::ffi::{c_char, c_int, c_void};
 use std::sync::Arc;
 
 use crate::capi::border::guard;
+use crate::capi::border::guard::change;
 use crate::capi::border::queue::{UserData, etcd_drop_fn};
 use crate::capi::status::etcd_status;
 use crate::cluster::config;
@@ -63,10 +64,6 @@ pub const ETCD_PROTOCOL_V3: etcd_protocol = 3;
 /// thread or on a library thread. Blocking calls inside it return ETCD_ERR_WOULD_DEADLOCK.
 pub type etcd_log_fn =
     Option<unsafe extern "C" fn(user_data: *mut c_void, level: etcd_log_level, message: *const c_char)>;
-
-pub(crate) unsafe fn change(config: *mut etcd_config, body: impl FnOnce(&mut Config) -> Result<()>) -> etcd_status {
-    guard::status(|| body(guard::required_mut("config", config)?))
-}
 
 /// Like `change`, for a setting that determines the client's destination or identity. A rejected value is recorded so
 /// that `etcd_client_new` fails; a missing argument is not.
@@ -371,10 +368,7 @@ pub unsafe extern "C" fn etcd_config_set_protocol(config: *mut etcd_config, prot
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_quorum_reads(config: *mut etcd_config, on: c_int) -> etcd_status {
-    change(config, |config| {
-        config.keys.quorum_reads = on != 0;
-        Ok(())
-    })
+    guard::set(config, |config| config.keys.quorum_reads = on != 0)
 }
 
 /// If `on` is non-zero, a non-quorum get is served only by a member that has proved within the last 3 seconds that it
@@ -388,10 +382,7 @@ pub unsafe extern "C" fn etcd_config_set_quorum_reads(config: *mut etcd_config, 
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_refuse_isolated(config: *mut etcd_config, on: c_int) -> etcd_status {
-    change(config, |config| {
-        config.refuse_isolated = on != 0;
-        Ok(())
-    })
+    guard::set(config, |config| config.refuse_isolated = on != 0)
 }
 
 /// Sets whether a plain set (no condition, dir or refresh) is retried after it may have reached an endpoint.
@@ -406,8 +397,5 @@ pub unsafe extern "C" fn etcd_config_set_refuse_isolated(config: *mut etcd_confi
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_resend_sets(config: *mut etcd_config, on: c_int) -> etcd_status {
-    change(config, |config| {
-        config.keys.resend_sets = on != 0;
-        Ok(())
-    })
+    guard::set(config, |config| config.keys.resend_sets = on != 0)
 }

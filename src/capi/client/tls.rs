@@ -2,7 +2,8 @@
 
 use std::ffi::{c_char, c_int};
 
-use super::config::{change, change_critical, etcd_config};
+use super::config::{change_critical, etcd_config};
+use crate::capi::border::guard::change;
 use crate::capi::status::etcd_status;
 use crate::cluster::config::{Config, Setting};
 use crate::ffi::strings;

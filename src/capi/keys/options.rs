@@ -66,20 +66,6 @@ impl Handle for etcd_create_in_order_options {
     const TAG: u64 = 0x6569_6e6f_6f70_7473;
 }
 
-unsafe fn change<H: Handle<Storage = handle::Boxed>>(options: *mut H, body: impl FnOnce(&mut H::Value)) -> etcd_status {
-    try_change(options, |options| {
-        body(options);
-        Ok(())
-    })
-}
-
-unsafe fn try_change<H: Handle<Storage = handle::Boxed>>(
-    options: *mut H,
-    body: impl FnOnce(&mut H::Value) -> Result<()>,
-) -> etcd_status {
-    guard::status(|| body(guard::required_mut("options", options)?))
-}
-
 unsafe fn prev_value(value: *const c_char, len: usize) -> Result<Option<Vec<u8>>> {
     let value = strings::bytes("value", value, len)?;
     if value.is_empty() {
@@ -109,7 +95,7 @@ pub unsafe extern "C" fn etcd_get_options_free(options: *mut etcd_get_options) {
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_get_options_set_recursive(options: *mut etcd_get_options, on: c_int) -> etcd_status {
-    change(options, |options| options.recursive = on != 0)
+    guard::set(options, |options| options.recursive = on != 0)
 }
 
 /// If `on` is non-zero, the children of every directory are sorted by key. Default: 0.
@@ -117,7 +103,7 @@ pub unsafe extern "C" fn etcd_get_options_set_recursive(options: *mut etcd_get_o
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_get_options_set_sort(options: *mut etcd_get_options, on: c_int) -> etcd_status {
-    change(options, |options| options.sort = on != 0)
+    guard::set(options, |options| options.sort = on != 0)
 }
 
 /// If `on` is non-zero, the get is a quorum read, which sees every previously acknowledged write. Otherwise the member
@@ -127,7 +113,7 @@ pub unsafe extern "C" fn etcd_get_options_set_sort(options: *mut etcd_get_option
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_get_options_set_quorum(options: *mut etcd_get_options, on: c_int) -> etcd_status {
-    change(options, |options| options.quorum = Some(on != 0))
+    guard::set(options, |options| options.quorum = Some(on != 0))
 }
 
 /// Creates options with default values. The caller frees them with etcd_set_options_free. Returns NULL only when out of
@@ -153,7 +139,7 @@ pub unsafe extern "C" fn etcd_set_options_set_prev_value(
     value: *const c_char,
     len: usize,
 ) -> etcd_status {
-    try_change(options, |options| {
+    guard::change(options, |options| {
         options.prev_value = prev_value(value, len)?;
         Ok(())
     })
@@ -164,7 +150,7 @@ pub unsafe extern "C" fn etcd_set_options_set_prev_value(
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_prev_index(options: *mut etcd_set_options, index: u64) -> etcd_status {
-    change(options, |options| options.prev_index = index)
+    guard::set(options, |options| options.prev_index = index)
 }
 
 /// Sets whether the key must exist. Default: ETCD_PREV_IGNORE.
@@ -189,7 +175,7 @@ pub unsafe extern "C" fn etcd_set_options_set_prev_exist(
         };
         Ok(())
     };
-    try_change(options, body)
+    guard::change(options, body)
 }
 
 /// Sets the time to live in milliseconds. It is rounded up, because etcd counts whole seconds. By default the key does
@@ -199,7 +185,7 @@ pub unsafe extern "C" fn etcd_set_options_set_prev_exist(
 /// overflow).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_ttl_ms(options: *mut etcd_set_options, ms: i64) -> etcd_status {
-    try_change(options, |options| {
+    guard::change(options, |options| {
         options.ttl = Some(Ttl::from_ms(ms)?);
         Ok(())
     })
@@ -213,7 +199,7 @@ pub unsafe extern "C" fn etcd_set_options_set_ttl_ms(options: *mut etcd_set_opti
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_resend(options: *mut etcd_set_options, on: c_int) -> etcd_status {
-    change(options, |options| options.resend = Some(on != 0))
+    guard::set(options, |options| options.resend = Some(on != 0))
 }
 
 /// If `on` is non-zero, the set renews the TTL of an existing key, keeps its value and does not notify watchers. The
@@ -223,7 +209,7 @@ pub unsafe extern "C" fn etcd_set_options_set_resend(options: *mut etcd_set_opti
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_refresh(options: *mut etcd_set_options, on: c_int) -> etcd_status {
-    change(options, |options| options.refresh = on != 0)
+    guard::set(options, |options| options.refresh = on != 0)
 }
 
 /// If `on` is non-zero, the set creates a directory, and value and prev_value are not sent. Default: 0.
@@ -231,7 +217,7 @@ pub unsafe extern "C" fn etcd_set_options_set_refresh(options: *mut etcd_set_opt
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_set_options_set_dir(options: *mut etcd_set_options, on: c_int) -> etcd_status {
-    change(options, |options| options.dir = on != 0)
+    guard::set(options, |options| options.dir = on != 0)
 }
 
 /// If `on` is non-zero, a successful response omits the node and the previous node, which saves bandwidth. Default: 0.
@@ -242,7 +228,7 @@ pub unsafe extern "C" fn etcd_set_options_set_no_value_on_success(
     options: *mut etcd_set_options,
     on: c_int,
 ) -> etcd_status {
-    change(options, |options| options.no_value_on_success = on != 0)
+    guard::set(options, |options| options.no_value_on_success = on != 0)
 }
 
 /// Creates options with default values. The caller frees them with etcd_delete_options_free. Returns NULL only when out
@@ -270,7 +256,7 @@ pub unsafe extern "C" fn etcd_delete_options_set_prev_value(
     value: *const c_char,
     len: usize,
 ) -> etcd_status {
-    try_change(options, |options| {
+    guard::change(options, |options| {
         options.prev_value = prev_value(value, len)?;
         Ok(())
     })
@@ -285,7 +271,7 @@ pub unsafe extern "C" fn etcd_delete_options_set_prev_index(
     options: *mut etcd_delete_options,
     index: u64,
 ) -> etcd_status {
-    change(options, |options| options.prev_index = index)
+    guard::set(options, |options| options.prev_index = index)
 }
 
 /// If `on` is non-zero, deletes a directory and everything below it. Default: 0.
@@ -296,7 +282,7 @@ pub unsafe extern "C" fn etcd_delete_options_set_recursive(
     options: *mut etcd_delete_options,
     on: c_int,
 ) -> etcd_status {
-    change(options, |options| options.recursive = on != 0)
+    guard::set(options, |options| options.recursive = on != 0)
 }
 
 /// If `on` is non-zero, deletes an empty directory. Default: 0.
@@ -304,7 +290,7 @@ pub unsafe extern "C" fn etcd_delete_options_set_recursive(
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_delete_options_set_dir(options: *mut etcd_delete_options, on: c_int) -> etcd_status {
-    change(options, |options| options.dir = on != 0)
+    guard::set(options, |options| options.dir = on != 0)
 }
 
 /// Creates options with default values. The caller frees them with etcd_create_in_order_options_free. Returns NULL only
@@ -329,7 +315,7 @@ pub unsafe extern "C" fn etcd_create_in_order_options_set_ttl_ms(
     options: *mut etcd_create_in_order_options,
     ms: i64,
 ) -> etcd_status {
-    try_change(options, |options| {
+    guard::change(options, |options| {
         options.ttl = Some(Ttl::from_ms(ms)?);
         Ok(())
     })

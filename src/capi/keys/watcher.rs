@@ -61,13 +61,6 @@ impl Handle for etcd_watcher_options {
     const TAG: u64 = 0x6577_6174_6f70_7473;
 }
 
-unsafe fn change(
-    options: *mut etcd_watcher_options,
-    body: impl FnOnce(&mut WatchOptions) -> crate::common::error::Result<()>,
-) -> etcd_status {
-    guard::status(|| body(guard::required_mut("options", options)?))
-}
-
 /// Creates options with default values. The caller frees them with etcd_watcher_options_free. Returns NULL only when
 /// out of memory.
 #[unsafe(no_mangle)]
@@ -91,11 +84,7 @@ pub unsafe extern "C" fn etcd_watcher_options_set_after_index(
     options: *mut etcd_watcher_options,
     index: u64,
 ) -> etcd_status {
-    let body = |options: &mut WatchOptions| {
-        options.after_index = index;
-        Ok(())
-    };
-    change(options, body)
+    guard::set(options, |options| options.after_index = index)
 }
 
 /// If `on` is non-zero, also watches everything below the key, except hidden keys (names that begin with _).
@@ -107,11 +96,7 @@ pub unsafe extern "C" fn etcd_watcher_options_set_recursive(
     options: *mut etcd_watcher_options,
     on: c_int,
 ) -> etcd_status {
-    let body = |options: &mut WatchOptions| {
-        options.recursive = on != 0;
-        Ok(())
-    };
-    change(options, body)
+    guard::set(options, |options| options.recursive = on != 0)
 }
 
 /// If `on` is non-zero, etcd_watcher_next returns a full snapshot instead of the error ETCD_API_EVENT_INDEX_CLEARED
@@ -125,11 +110,7 @@ pub unsafe extern "C" fn etcd_watcher_options_set_recursive(
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_options_set_resync(options: *mut etcd_watcher_options, on: c_int) -> etcd_status {
-    let body = |options: &mut WatchOptions| {
-        options.resync = on != 0;
-        Ok(())
-    };
-    change(options, body)
+    guard::set(options, |options| options.resync = on != 0)
 }
 
 /// If `on` is non-zero, the default, one request streams many events. If 0, the watch sends one request per event, like
@@ -140,11 +121,7 @@ pub unsafe extern "C" fn etcd_watcher_options_set_resync(options: *mut etcd_watc
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_watcher_options_set_stream(options: *mut etcd_watcher_options, on: c_int) -> etcd_status {
-    let body = |options: &mut WatchOptions| {
-        options.stream = on != 0;
-        Ok(())
-    };
-    change(options, body)
+    guard::set(options, |options| options.stream = on != 0)
 }
 
 /// Sets the time, in milliseconds, within which a watch leaves a member that is stopped, unreachable or cut off from
@@ -169,11 +146,10 @@ pub unsafe extern "C" fn etcd_watcher_options_set_idle_timeout_ms(
     options: *mut etcd_watcher_options,
     ms: i64,
 ) -> etcd_status {
-    let body = |options: &mut WatchOptions| {
+    guard::change(options, |options| {
         options.idle_timeout = timeout_from_ms("ms", ms)?;
         Ok(())
-    };
-    change(options, body)
+    })
 }
 
 /// Creates a watcher for `key`. `options` are copied and may be NULL. Sends no request: the watch starts with the first

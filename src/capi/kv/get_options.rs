@@ -47,10 +47,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_free(options: *mut etcd_kv_get_opti
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_get_options_set_prefix(options: *mut etcd_kv_get_options, on: c_int) -> etcd_status {
-    builder::change(options, "etcd_kv_get_options_set_prefix", &|options| {
-        options.range.prefix = on != 0;
-        Ok(())
-    })
+    builder::set(options, |options| options.range.prefix = on != 0)
 }
 
 /// If `on` is nonzero, reads the key and all greater keys, in byte order. An empty key then means all keys.
@@ -58,10 +55,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_prefix(options: *mut etcd_kv_ge
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_get_options_set_from_key(options: *mut etcd_kv_get_options, on: c_int) -> etcd_status {
-    builder::change(options, "etcd_kv_get_options_set_from_key", &|options| {
-        options.range.from_key = on != 0;
-        Ok(())
-    })
+    builder::set(options, |options| options.range.from_key = on != 0)
 }
 
 /// Reads the keys from the key up to but excluding `range_end`, in byte order. NULL with length 0, the default, means
@@ -75,7 +69,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_range_end(
     range_end: *const c_char,
     range_end_len: usize,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_get_options_set_range_end", &|options| {
+    builder::change(options, "etcd_kv_get_options_set_range_end", |options| {
         options.range.set_end(arguments::range_end(range_end, range_end_len)?)
     })
 }
@@ -92,7 +86,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_after_key(
     key: *const c_char,
     key_len: usize,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_get_options_set_after_key", &|options| {
+    builder::change(options, "etcd_kv_get_options_set_after_key", |options| {
         options.after_key = memory::copy_bytes(strings::bytes("key", key, key_len)?, "a key")?;
         Ok(())
     })
@@ -103,7 +97,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_after_key(
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or limit is negative.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_get_options_set_limit(options: *mut etcd_kv_get_options, limit: i64) -> etcd_status {
-    builder::change(options, "etcd_kv_get_options_set_limit", &|options| {
+    builder::change(options, "etcd_kv_get_options_set_limit", |options| {
         options.query.limit = non_negative("limit", limit)?;
         Ok(())
     })
@@ -117,7 +111,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_revision(
     options: *mut etcd_kv_get_options,
     revision: i64,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_get_options_set_revision", &|options| {
+    builder::change(options, "etcd_kv_get_options_set_revision", |options| {
         options.query.revision = non_negative("revision", revision)?;
         Ok(())
     })
@@ -133,7 +127,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_sort(
     field: etcd_kv_field,
     descending: c_int,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_get_options_set_sort", &|options| {
+    builder::change(options, "etcd_kv_get_options_set_sort", |options| {
         options.query.sort = Some(Sort { field: arguments::sort_field(field)?, descending: descending != 0 });
         Ok(())
     })
@@ -148,10 +142,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_serializable(
     options: *mut etcd_kv_get_options,
     on: c_int,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_get_options_set_serializable", &|options| {
-        options.query.serializable = on != 0;
-        Ok(())
-    })
+    builder::set(options, |options| options.query.serializable = on != 0)
 }
 
 /// If `on` is nonzero, returns the keys with empty values. etcd 3.7 then also reports their leases as 0.
@@ -162,10 +153,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_keys_only(
     options: *mut etcd_kv_get_options,
     on: c_int,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_get_options_set_keys_only", &|options| {
-        options.query.keys_only = on != 0;
-        Ok(())
-    })
+    builder::set(options, |options| options.query.keys_only = on != 0)
 }
 
 /// If `on` is nonzero, returns no keys, only their number: see etcd_kv_response_count.
@@ -176,10 +164,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_count_only(
     options: *mut etcd_kv_get_options,
     on: c_int,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_get_options_set_count_only", &|options| {
-        options.query.count_only = on != 0;
-        Ok(())
-    })
+    builder::set(options, |options| options.query.count_only = on != 0)
 }
 
 /// Returns only keys whose mod revision is from `min` to `max`, both included. 0 leaves a side open. The count ignores
@@ -192,7 +177,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_mod_revisions(
     min: i64,
     max: i64,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_get_options_set_mod_revisions", &|options| {
+    builder::change(options, "etcd_kv_get_options_set_mod_revisions", |options| {
         options.query.mod_revisions = revisions(min, max)?;
         Ok(())
     })
@@ -208,7 +193,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_create_revisions(
     min: i64,
     max: i64,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_get_options_set_create_revisions", &|options| {
+    builder::change(options, "etcd_kv_get_options_set_create_revisions", |options| {
         options.query.create_revisions = revisions(min, max)?;
         Ok(())
     })

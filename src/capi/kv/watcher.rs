@@ -289,10 +289,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_prefix(
     options: *mut etcd_kv_watcher_options,
     on: c_int,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_watcher_options_set_prefix", &|options| {
-        options.range.prefix = on != 0;
-        Ok(())
-    })
+    builder::set(options, |options| options.range.prefix = on != 0)
 }
 
 /// If `on` is nonzero, watches the key and all greater keys, in byte order. An empty key then means all keys.
@@ -303,10 +300,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_from_key(
     options: *mut etcd_kv_watcher_options,
     on: c_int,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_watcher_options_set_from_key", &|options| {
-        options.range.from_key = on != 0;
-        Ok(())
-    })
+    builder::set(options, |options| options.range.from_key = on != 0)
 }
 
 /// Watches the keys from the key up to but excluding `range_end`, in byte order. NULL with length 0, the default, means
@@ -320,7 +314,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_range_end(
     range_end: *const c_char,
     range_end_len: usize,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_watcher_options_set_range_end", &|options| {
+    builder::change(options, "etcd_kv_watcher_options_set_range_end", |options| {
         options.range.set_end(arguments::range_end(range_end, range_end_len)?)
     })
 }
@@ -334,7 +328,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_after_revision(
     options: *mut etcd_kv_watcher_options,
     revision: i64,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_watcher_options_set_after_revision", &|options| {
+    builder::change(options, "etcd_kv_watcher_options_set_after_revision", |options| {
         options.settings.set_after_revision(revision)
     })
 }
@@ -350,10 +344,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_state(
     options: *mut etcd_kv_watcher_options,
     on: c_int,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_watcher_options_set_state", &|options| {
-        options.settings.state = on != 0;
-        Ok(())
-    })
+    builder::set(options, |options| options.settings.state = on != 0)
 }
 
 /// If `on` is nonzero, each change has the key-value before it: see etcd_kv_events_prev_kv. Default: 0.
@@ -364,10 +355,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_prev_kv(
     options: *mut etcd_kv_watcher_options,
     on: c_int,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_watcher_options_set_prev_kv", &|options| {
-        options.settings.prev_kv = on != 0;
-        Ok(())
-    })
+    builder::set(options, |options| options.settings.prev_kv = on != 0)
 }
 
 /// If `on` is nonzero, etcd omits the changes that are puts. A state is still whole. Default: 0.
@@ -378,10 +366,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_skip_puts(
     options: *mut etcd_kv_watcher_options,
     on: c_int,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_watcher_options_set_skip_puts", &|options| {
-        options.settings.skip_puts = on != 0;
-        Ok(())
-    })
+    builder::set(options, |options| options.settings.skip_puts = on != 0)
 }
 
 /// If `on` is nonzero, etcd omits the changes that are deletes. Default: 0.
@@ -392,10 +377,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_skip_deletes(
     options: *mut etcd_kv_watcher_options,
     on: c_int,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_watcher_options_set_skip_deletes", &|options| {
-        options.settings.skip_deletes = on != 0;
-        Ok(())
-    })
+    builder::set(options, |options| options.settings.skip_deletes = on != 0)
 }
 
 /// Sets the time, in milliseconds, within which the watch leaves a member that is stopped, unreachable or cut off from
@@ -408,7 +390,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_idle_timeout_ms(
     options: *mut etcd_kv_watcher_options,
     ms: i64,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_watcher_options_set_idle_timeout_ms", &|options| {
+    builder::change(options, "etcd_kv_watcher_options_set_idle_timeout_ms", |options| {
         options.settings.idle_timeout = timeout_from_ms("ms", ms)?;
         Ok(())
     })

@@ -45,7 +45,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_free(options: *mut etcd_kv_put_opti
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or lease is 0.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_put_options_set_lease(options: *mut etcd_kv_put_options, lease: i64) -> etcd_status {
-    builder::change(options, "etcd_kv_put_options_set_lease", &|Fenced { options, .. }| options.set_lease(lease))
+    builder::change(options, "etcd_kv_put_options_set_lease", |Fenced { options, .. }| options.set_lease(lease))
 }
 
 /// Makes the key expire after `ttl_ms` milliseconds, rounded up to seconds and to etcd's minimum (2 s by default). Each
@@ -56,7 +56,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_lease(options: *mut etcd_kv_put
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ttl_ms is 0 or negative.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_put_options_set_ttl_ms(options: *mut etcd_kv_put_options, ttl_ms: i64) -> etcd_status {
-    builder::change(options, "etcd_kv_put_options_set_ttl_ms", &|Fenced { options, .. }| options.set_ttl_ms(ttl_ms))
+    builder::change(options, "etcd_kv_put_options_set_ttl_ms", |Fenced { options, .. }| options.set_ttl_ms(ttl_ms))
 }
 
 /// If `on` is nonzero, the response holds the key-value that the put replaced, if there was one.
@@ -64,10 +64,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_ttl_ms(options: *mut etcd_kv_pu
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_put_options_set_prev_kv(options: *mut etcd_kv_put_options, on: c_int) -> etcd_status {
-    builder::change(options, "etcd_kv_put_options_set_prev_kv", &|Fenced { options, .. }| {
-        options.prev_kv = on != 0;
-        Ok(())
-    })
+    builder::set(options, |Fenced { options, .. }| options.prev_kv = on != 0)
 }
 
 /// If `on` is nonzero, the key keeps its value. etcd refuses the put if its value is not empty
@@ -79,10 +76,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_ignore_value(
     options: *mut etcd_kv_put_options,
     on: c_int,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_put_options_set_ignore_value", &|Fenced { options, .. }| {
-        options.ignore_value = on != 0;
-        Ok(())
-    })
+    builder::set(options, |Fenced { options, .. }| options.ignore_value = on != 0)
 }
 
 /// If `on` is nonzero, the key keeps its lease. etcd refuses the put if it also names a lease (ETCD_API_LEASE_PROVIDED)
@@ -94,10 +88,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_ignore_lease(
     options: *mut etcd_kv_put_options,
     on: c_int,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_put_options_set_ignore_lease", &|Fenced { options, .. }| {
-        options.ignore_lease = on != 0;
-        Ok(())
-    })
+    builder::set(options, |Fenced { options, .. }| options.ignore_lease = on != 0)
 }
 
 /// Makes the put conditional: it happens only if the key's mod revision is `revision`. 0 means that the key must not
@@ -110,7 +101,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_prev_revision(
     options: *mut etcd_kv_put_options,
     revision: i64,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_put_options_set_prev_revision", &|Fenced { options, .. }| {
+    builder::change(options, "etcd_kv_put_options_set_prev_revision", |Fenced { options, .. }| {
         options.prev_revision = Some(non_negative("revision", revision)?);
         Ok(())
     })
@@ -154,10 +145,7 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_prefix(
     options: *mut etcd_kv_delete_options,
     on: c_int,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_delete_options_set_prefix", &|Fenced { options, .. }| {
-        options.range.prefix = on != 0;
-        Ok(())
-    })
+    builder::set(options, |Fenced { options, .. }| options.range.prefix = on != 0)
 }
 
 /// If `on` is nonzero, deletes the key and all greater keys, in byte order. An empty key then means all keys.
@@ -168,10 +156,7 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_from_key(
     options: *mut etcd_kv_delete_options,
     on: c_int,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_delete_options_set_from_key", &|Fenced { options, .. }| {
-        options.range.from_key = on != 0;
-        Ok(())
-    })
+    builder::set(options, |Fenced { options, .. }| options.range.from_key = on != 0)
 }
 
 /// Deletes the keys from the key up to but excluding `range_end`, in byte order. NULL with length 0, the default, means
@@ -185,7 +170,7 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_range_end(
     range_end: *const c_char,
     range_end_len: usize,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_delete_options_set_range_end", &|Fenced { options, .. }| {
+    builder::change(options, "etcd_kv_delete_options_set_range_end", |Fenced { options, .. }| {
         options.range.set_end(arguments::range_end(range_end, range_end_len)?)
     })
 }
@@ -198,10 +183,7 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_prev_kv(
     options: *mut etcd_kv_delete_options,
     on: c_int,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_delete_options_set_prev_kv", &|Fenced { options, .. }| {
-        options.prev_kv = on != 0;
-        Ok(())
-    })
+    builder::set(options, |Fenced { options, .. }| options.prev_kv = on != 0)
 }
 
 /// Makes the delete conditional: it happens only if the key's mod revision is `revision`. 0 means that the key must not
@@ -214,7 +196,7 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_prev_revision(
     options: *mut etcd_kv_delete_options,
     revision: i64,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_delete_options_set_prev_revision", &|Fenced { options, .. }| {
+    builder::change(options, "etcd_kv_delete_options_set_prev_revision", |Fenced { options, .. }| {
         options.prev_revision = Some(non_negative("revision", revision)?);
         Ok(())
     })
