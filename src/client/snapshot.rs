@@ -86,7 +86,7 @@ fn next(queue: &EventQueue<Received>) -> Option<Received> {
 }
 
 /// A snapshot ends with the SHA-256 of everything before it. etcd's restore expects it in the file too.
-pub const DIGEST_LEN: usize = digest::SHA256_OUTPUT_LEN;
+const DIGEST_LEN: usize = digest::SHA256_OUTPUT_LEN;
 
 pub struct SnapshotFile {
     file: File,

@@ -11,7 +11,6 @@ use std::task::{Context, Poll};
 use std::time::{Duration, Instant};
 
 use super::call_log::{CallLog, VisitNumber};
-use super::early_attempt::EarlyAttempt;
 use super::endpoint::{Endpoint, Proof};
 use super::failover::{Alive, AttemptResult, Failover, Limits, NextAttempt, OnResult, OnTimeout};
 use super::ring::Round;
@@ -95,7 +94,6 @@ pub trait Attempt: Sync {
 /// Tries endpoints until one responds. Returns the response and that endpoint.
 pub async fn run_attempts<'r, A: Attempt>(
     attempt: &A,
-    early: Option<&EarlyAttempt>,
     round: &mut Round<'r>,
     limits: &Limits,
     call_log: &mut CallLog<'r>,
@@ -116,10 +114,7 @@ pub async fn run_attempts<'r, A: Attempt>(
     };
     let mut alive_check: Option<(VisitNumber, _)> = None;
     let mut failover = Failover::new(attempt, round, limits, call_log, log);
-    let mut next_attempt = match early {
-        Some(early) => failover.adopt(early),
-        None => failover.next_attempt(),
-    };
+    let mut next_attempt = failover.next_attempt();
     loop {
         if let Some(next_attempt) = next_attempt.take() {
             let label =

@@ -9,7 +9,6 @@ use std::time::Instant;
 use super::attempt::{Attempt, run_attempts};
 use super::call_log::CallLog;
 use super::caller::{Caller, interruption};
-use super::early_attempt::EarlyAttempt;
 use super::failover::Limits;
 use super::member_check::start_due_checks;
 use super::ring::{Endpoints, Round};
@@ -46,8 +45,6 @@ pub struct CallInfo<'a> {
     pub is_lengthy: bool,
     /// The text that tests match to inject a panic.
     pub fault_text: &'a [u8],
-    /// The first attempt, if its request has already been queued. It must be at one of the call's endpoints.
-    pub early: Option<&'a EarlyAttempt>,
 }
 
 /// Tries `endpoints` in turn until one responds, the call fails or it is interrupted.
@@ -59,8 +56,7 @@ pub async fn run<A: Attempt>(
 ) -> Result<Answered<A::Response>> {
     let (config, context) = (caller.config(), caller.context.as_ref());
     // Refreshes the cached time, because building a large request can be slow.
-    let now = clock::refresh();
-    let started = info.early.map_or(now, |early| early.started);
+    let started = clock::refresh();
     let deadline = caller.deadline(started);
     let limits = Limits {
         deadline,
@@ -72,15 +68,13 @@ pub async fn run<A: Attempt>(
     let mut call_log = CallLog::new(info.effect);
     let mut interruption = pin!(interruption(context, &caller.cluster.closed, deadline));
     // Checked first, so that a call whose context has already ended sends nothing.
-    if info.early.is_none()
-        && let Poll::Ready(status) = poll_once(interruption.as_mut()).await
-    {
+    if let Poll::Ready(status) = poll_once(interruption.as_mut()).await {
         return Err(interrupted(status, describe_interruption(status, started, context), &round, call_log, false));
     }
     faults::here(Site::Call, info.fault_text);
     start_due_checks(caller, endpoints);
     let result = {
-        let mut attempts = pin!(run_attempts(attempt, info.early, &mut round, &limits, &mut call_log, &config.log));
+        let mut attempts = pin!(run_attempts(attempt, &mut round, &limits, &mut call_log, &config.log));
         std::future::poll_fn(|waker| {
             // Attempts are polled first, so that a ready response wins over a deadline that has just passed.
             if let Poll::Ready(result) = attempts.as_mut().poll(waker) {

@@ -10,7 +10,6 @@ use std::time::{Duration, Instant};
 
 use super::attempt::{Attempt, Failed};
 use super::call_log::{CallLog, VisitNumber, with_configured_url};
-use super::early_attempt::EarlyAttempt;
 use super::endpoint::{Endpoint, MIN_SILENCE, Symptom};
 use super::ring::Round;
 use super::unavailable::cluster_unavailable;
@@ -125,15 +124,6 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         self.received = 0;
         self.start_share(next.0, clock::now(), 1, self.call_log.effect().may_resend());
         Some(next)
-    }
-
-    /// Registers the first attempt, which is already running. Its share counts from its own start.
-    #[cold]
-    pub fn adopt(&mut self, early: &EarlyAttempt) -> Option<NextAttempt<'r>> {
-        let endpoint = self.round.start_at(early.position)?;
-        let (number, endpoint, progress) = self.begin(endpoint, clock::wait_start(early.started));
-        progress.start_queued();
-        Some((number, endpoint, progress))
     }
 
     fn begin(&mut self, endpoint: &'r Arc<Endpoint>, started: Instant) -> NextAttempt<'r> {

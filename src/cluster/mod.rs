@@ -8,7 +8,7 @@
 //! whether a failed write or read is sent again and when to hedge; `attempt.rs` runs those decisions. `call_log.rs`
 //! tracks whether a write may have been applied. `ring.rs` orders the endpoints, `endpoint.rs` marks the failing ones,
 //! and `member_check.rs` detects their recovery. `config.rs` has the default timeouts and the size limit of a response.
-//! `early_attempt.rs` lets a quick call skip all this. `watch.rs` has the parts that v2 and v3 watches share.
+//! `watch.rs` has the parts that v2 and v3 watches share.
 #![forbid(unsafe_code)]
 
 pub mod attempt;
@@ -16,7 +16,6 @@ pub mod call;
 pub mod call_log;
 pub mod caller;
 pub mod config;
-pub mod early_attempt;
 pub mod endpoint;
 pub mod failover;
 pub mod member_check;

@@ -116,12 +116,6 @@ impl<'a> Round<'a> {
         self.endpoints.list.get(position)
     }
 
-    /// Makes the endpoint at `position` the first that was tried, whatever its health and the pin are now.
-    pub fn start_at(&mut self, position: usize) -> Option<&'a Arc<Endpoint>> {
-        (self.start, self.step) = (position, 1);
-        self.endpoints.list.get(position)
-    }
-
     /// All positions in ring order, with the unhealthy ones last. Those already tried stay in front.
     fn order_by_health(&self) -> Vec<usize> {
         let count = self.endpoints.list.len();

@@ -53,7 +53,7 @@ const BORROWED: u64 = 1 << 63;
 /// Overwrites the tag of a freed object, so that a later use or a second free is usually rejected. That check reads
 /// freed memory, which is undefined behaviour, and works only until the allocator reuses or unmaps it. It is a
 /// debugging aid for callers that have already broken the contract; nothing may rely on it.
-pub(super) const FREED: u64 = 0xdead_dead_dead_dead;
+const FREED: u64 = 0xdead_dead_dead_dead;
 
 impl<V> Object<V> {
     /// Creates an object that another one owns, and that C receives as a `const` pointer.

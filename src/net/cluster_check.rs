@@ -172,7 +172,7 @@ impl Sender<'_> {
 }
 
 /// Whichever cluster is there may answer, and must not see the credentials.
-pub(super) fn anonymous(target: &Target) -> Target {
+fn anonymous(target: &Target) -> Target {
     Target { credentials: None, cluster: None, ..target.for_any_cluster() }
 }
 

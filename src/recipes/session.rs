@@ -266,7 +266,7 @@ pub async fn grant(client: &Arc<Client>, dispatcher: &Dispatcher, ttl_ms: i64) -
 }
 
 /// An unanswered copy of a grant would bring back the lease of a session that ends before the copy is applied.
-pub fn revoke_late_copy(client: &Client, lease: Arc<Lease>) {
+fn revoke_late_copy(client: &Client, lease: Arc<Lease>) {
     revoke_later(client, lease.id, move || lease.is_gone());
 }
 

@@ -299,7 +299,7 @@ impl<'a> HttpAttempt<'a> {
 }
 
 /// The request as a cURL command that can be pasted into a shell. Credentials are left out: add `-u`.
-pub fn curl(request: &Request, target: &Target, connector: &Connector) -> String {
+fn curl(request: &Request, target: &Target, connector: &Connector) -> String {
     let mut line = format!("curl -X {}", request.method);
     match &target.origin.address {
         Address::Tcp { .. } => line.push_str(&format!(" {}", quoted(&target.url()))),

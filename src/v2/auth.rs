@@ -165,7 +165,7 @@ pub fn is_enabled(response: &HttpResponse, info: RequestInfo<'_>) -> Result<bool
 }
 
 /// Returns the endpoint that knows the user, or None if there is no such user.
-pub fn user_exists(response: &HttpResponse, info: RequestInfo<'_>) -> Result<Option<String>> {
+fn user_exists(response: &HttpResponse, info: RequestInfo<'_>) -> Result<Option<String>> {
     let exists = || Some(info.endpoint.to_owned());
     match roles_of_user(response, info) {
         Ok(_) => Ok(exists()),
@@ -177,7 +177,7 @@ pub fn user_exists(response: &HttpResponse, info: RequestInfo<'_>) -> Result<Opt
 }
 
 /// True if the user was created (201), false if it already existed (200).
-pub fn user_created(response: &HttpResponse, info: RequestInfo<'_>, user: &str) -> Result<bool> {
+fn user_created(response: &HttpResponse, info: RequestInfo<'_>, user: &str) -> Result<bool> {
     expect_status(response, info, &[200, 201])?;
     expect_name(response, info, "user", user)?;
     Ok(response.http_status == 201)

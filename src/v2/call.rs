@@ -37,7 +37,7 @@ pub async fn run_unboxed(caller: &Caller, destination: Destination, request: &Re
     let Destination { endpoints, with_credentials } = destination;
     let attempt = HttpAttempt::new(caller, request, &endpoints);
     let attempt = if with_credentials { attempt } else { attempt.without_credentials() };
-    let info = CallInfo { effect: request.effect, is_lengthy: false, fault_text: request.path.as_bytes(), early: None };
+    let info = CallInfo { effect: request.effect, is_lengthy: false, fault_text: request.path.as_bytes() };
     call::run(caller, &attempt, info, &endpoints).await
 }
 

@@ -217,7 +217,7 @@ impl Nesting {
 }
 
 /// Appends `string_with_capacity` as a JSON string. Beyond what JSON requires, Go escapes `<`, `>`, `&`, U+2028 and U+2029.
-pub fn push_string(into: &mut String, text: &str) {
+fn push_string(into: &mut String, text: &str) {
     into.push('"');
     for character in text.chars() {
         match character {

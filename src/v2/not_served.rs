@@ -128,7 +128,7 @@ async fn is_served_by(sender: Sender<'_>, endpoint: &Endpoint, timeout: Duration
     response.is_ok_and(|response| !is_not_served(&response) && !is_grpc_only(&response))
 }
 
-pub const PEER_PATH: &str = "/members";
+const PEER_PATH: &str = "/members";
 
 /// Client ports do not serve this path.
 pub fn peer_port_request() -> Request {

@@ -11,7 +11,6 @@ use super::watch::subscriptions::{ReadPermits, Subscriptions};
 use crate::cluster::call::{Answered, CallInfo};
 use crate::cluster::caller::{Caller, Destination};
 use crate::cluster::config::Config;
-use crate::cluster::early_attempt::EarlyAttempt;
 use crate::cluster::{Cluster, call};
 use crate::common::error::{Outcome, Result};
 use crate::rt::context::Context;
@@ -69,26 +68,7 @@ impl Api {
     }
 
     /// Like `run`, but at the given endpoints. Also returns the endpoint that responded.
-    pub fn run_at(
-        &self,
-        destination: &Destination,
-        procedure: &dyn Procedure,
-    ) -> impl Future<Output = Result<Answered<Value>>> {
-        self.run_after(None, destination, procedure)
-    }
-
-    /// Like `run`, for a call whose first attempt is already running.
-    pub async fn continue_early(&self, early: &EarlyAttempt, procedure: &dyn Procedure) -> Result<Value> {
-        let destination = Destination { endpoints: early.endpoints.clone(), with_credentials: true };
-        Ok(self.run_after(Some(early), &destination, procedure).await?.response)
-    }
-
-    async fn run_after(
-        &self,
-        early: Option<&EarlyAttempt>,
-        destination: &Destination,
-        procedure: &dyn Procedure,
-    ) -> Result<Answered<Value>> {
+    pub async fn run_at(&self, destination: &Destination, procedure: &dyn Procedure) -> Result<Answered<Value>> {
         let Destination { endpoints, with_credentials } = destination;
         let with_credentials = *with_credentials;
         let attempt = GrpcAttempt { api: self, procedure, with_credentials };
@@ -96,7 +76,6 @@ impl Api {
             effect: procedure.effect(),
             is_lengthy: procedure.is_lengthy(),
             fault_text: procedure.subject(),
-            early,
         };
         let running = call::run(&self.caller, &attempt, info, endpoints);
         let Answered { response: answer, endpoint, outcome, errors } = Box::pin(running).await?;

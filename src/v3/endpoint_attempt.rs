@@ -2,13 +2,11 @@
 //! write.
 
 use std::pin::pin;
-use std::sync::Arc;
 
 use bytes::Bytes;
 use http::HeaderValue;
 use prost::Message;
 
-use super::login::Login;
 use super::logins::held_refusal;
 use super::refusal::Elections;
 use super::refusal_code::RefusalKind;
@@ -25,7 +23,6 @@ use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::deadline::Budget;
 use crate::net::exchange::Sender;
-use crate::net::grpc::call::Call;
 use crate::net::grpc::message::{PREFIX_LEN, encode};
 use crate::net::grpc::request::GrpcRequest;
 use crate::net::grpc::status::{Code, Refusal};
@@ -86,13 +83,6 @@ impl From<Error> for AttemptError {
 
 pub type Result<T> = std::result::Result<T, AttemptError>;
 
-/// A request that an early attempt has queued.
-pub struct QueuedRequest {
-    pub call: Call,
-    /// The login whose token it has.
-    pub login: Option<Arc<Login>>,
-}
-
 #[derive(Clone, Copy)]
 pub struct EndpointAttempt<'a> {
     pub api: &'a Api,
@@ -118,23 +108,12 @@ impl EndpointAttempt<'_> {
         message: Bytes,
         effect: Effect,
     ) -> impl Future<Output = Result<Bytes>> {
-        self.send_unless_queued(method, message, effect, None)
-    }
-
-    /// Like `send_encoded`. With `queued`, the first copy is already on its way.
-    pub fn send_unless_queued(
-        &self,
-        method: &'static str,
-        message: Bytes,
-        effect: Effect,
-        queued: Option<QueuedRequest>,
-    ) -> impl Future<Output = Result<Bytes>> {
-        self.send_logged_in(method, message, effect, queued, self.api.config().max_body)
+        self.send_logged_in(method, message, effect, self.api.config().max_body)
     }
 
     /// Like `send_encoded`, for a read whose response may have at most `max_response` bytes.
     pub async fn send_limited(&self, method: &'static str, message: Bytes, max_response: usize) -> Result<Bytes> {
-        self.send_logged_in(method, message, Effect::Read, None, max_response.min(self.api.config().max_body)).await
+        self.send_logged_in(method, message, Effect::Read, max_response.min(self.api.config().max_body)).await
     }
 
     /// Sends a request that precedes or follows the main one. It never counts as having applied the call.
@@ -157,7 +136,7 @@ impl EndpointAttempt<'_> {
         let is_costly = method == method::AUTHENTICATE;
         let request = GrpcRequest { is_costly, ..GrpcRequest::read(method, encode(request)?, token) };
         let auxiliary = EndpointAttempt { progress: &Progress::default(), ..*self };
-        let response = auxiliary.send_request(&request, None, self.api.config().max_body).await.map_err(as_not_sent)?;
+        let response = auxiliary.send_request(&request, self.api.config().max_body).await.map_err(as_not_sent)?;
         self.decode(method, response, Effect::Read)
     }
 
@@ -172,7 +151,6 @@ impl EndpointAttempt<'_> {
         method: &'static str,
         message: Bytes,
         effect: Effect,
-        queued: Option<QueuedRequest>,
         max_response: usize,
     ) -> Result<Bytes> {
         let log = &self.api.config().log;
@@ -180,17 +158,14 @@ impl EndpointAttempt<'_> {
             let bytes = message.len();
             log.write(Level::Debug, &format!("gRPC {} with {bytes} bytes", grpc_target(self.endpoint, method).url()));
         }
-        let (mut call, mut login) = match queued {
-            Some(QueuedRequest { call, login }) => (Some(call), login),
-            None => (None, self.login(None).await?),
-        };
+        let mut login = self.login(None).await?;
         let (mut races, mut renewals) = (0, 0);
         loop {
             let token = login.as_ref().and_then(|login| login.token()).cloned();
             let is_streaming = method == method::LEASE_KEEP_ALIVE;
             let request = GrpcRequest { effect, is_streaming, ..GrpcRequest::read(method, message.clone(), token) };
             let ended = {
-                let response = pin!(self.send_request(&request, call.take(), max_response));
+                let response = pin!(self.send_request(&request, max_response));
                 first(response, pin!(self.until_held(login.as_ref()))).await
             };
             let response = match ended {
@@ -235,16 +210,11 @@ impl EndpointAttempt<'_> {
         AttemptError::Refused(refusal)
     }
 
-    async fn send_request(
-        &self,
-        request: &GrpcRequest,
-        mut queued: Option<Call>,
-        max_response: usize,
-    ) -> Result<Bytes> {
+    async fn send_request(&self, request: &GrpcRequest, max_response: usize) -> Result<Bytes> {
         let sender = Sender { max_body: max_response, ..self.api.caller.sender() };
         let (target, mut elections) = (grpc_target(self.endpoint, request.method), Elections::default());
         let response = loop {
-            match sender.send_grpc(request, queued.take(), &target, self.budget, self.progress).await {
+            match sender.send_grpc(request, &target, self.budget, self.progress).await {
                 Ok(Err(refusal)) if elections.allow_resend(&refusal) => {}
                 response => break response,
             }

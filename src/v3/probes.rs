@@ -184,7 +184,7 @@ async fn read(
     let sending = async {
         let mut elections = Elections::default();
         loop {
-            match attempt.send_grpc(&request, None, &target, &budget, &progress).await {
+            match attempt.send_grpc(&request, &target, &budget, &progress).await {
                 Ok(Err(refusal)) if elections.allow_resend(&refusal) => {}
                 result => return result,
             }

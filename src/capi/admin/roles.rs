@@ -35,7 +35,7 @@ pub const ETCD_WRITE: etcd_permission = 1;
 /// Both read and write permission.
 pub const ETCD_READ_WRITE: etcd_permission = 2;
 
-pub(crate) fn to_permission(number: etcd_permission) -> Result<Permission> {
+fn to_permission(number: etcd_permission) -> Result<Permission> {
     match number {
         ETCD_READ => Ok(Permission::Read),
         ETCD_WRITE => Ok(Permission::Write),

@@ -17,7 +17,7 @@ use crate::rt::context::Context;
 use crate::types::value::{Kind, Output};
 
 /// A handle on which the application makes calls: a client, or an object that belongs to one.
-pub trait Subject: Handle {
+pub(crate) trait Subject: Handle {
     /// The name of such an argument in the header.
     const ARGUMENT: &str;
 
@@ -28,7 +28,7 @@ pub trait Subject: Handle {
 }
 
 /// Runs a function that is no `Call`, unless the client was inherited through fork or poisoned by a panic.
-pub unsafe fn with<H: Subject>(
+pub(crate) unsafe fn with<H: Subject>(
     subject: *mut H,
     context: *const etcd_context,
     error: *mut *mut etcd_error,
@@ -41,7 +41,7 @@ pub unsafe fn with<H: Subject>(
 }
 
 /// Runs a blocking call. `prepare` copies the C arguments, and `put` hands the result to C.
-pub unsafe fn run<H: Subject, T: Send + 'static>(
+pub(crate) unsafe fn run<H: Subject, T: Send + 'static>(
     subject: *mut H,
     context: *const etcd_context,
     error: *mut *mut etcd_error,
@@ -59,12 +59,12 @@ pub unsafe fn run<H: Subject, T: Send + 'static>(
 }
 
 /// The `put` of a call that has no value.
-pub fn no_value((): (), _: Finished<'_>) -> Result<()> {
+pub(crate) fn no_value((): (), _: Finished<'_>) -> Result<()> {
     Ok(())
 }
 
 /// Starts an asynchronous call. Invalid arguments are also reported through the future.
-pub unsafe fn start<H: Subject, T: Output + 'static>(
+pub(crate) unsafe fn start<H: Subject, T: Output + 'static>(
     subject: *mut H,
     context: *const etcd_context,
     prepare: impl FnOnce(H::Object) -> Result<Call<T>>,
@@ -77,7 +77,7 @@ pub unsafe fn start<H: Subject, T: Output + 'static>(
 }
 
 /// Makes the future of the call that `start` starts.
-pub unsafe fn new_future<H: Subject>(
+pub(crate) unsafe fn new_future<H: Subject>(
     kind: Kind,
     subject: *mut H,
     context: *const etcd_context,

@@ -9,18 +9,18 @@ use crate::ffi::{panics, process};
 
 /// A client, guarded against use after a fork or a panic.
 pub struct ClientHandle {
-    pub client: Arc<Client>,
+    pub(crate) client: Arc<Client>,
     /// The process that created the client. A forked child must not use the parent's locks and sockets.
-    pub process: u32,
+    pub(crate) process: u32,
 }
 
 impl ClientHandle {
-    pub fn is_inherited(&self) -> bool {
+    pub(crate) fn is_inherited(&self) -> bool {
         self.process != process::id()
     }
 
     /// Runs a call, unless the client was inherited through fork or poisoned by a panic.
-    pub fn call<T>(&self, body: impl FnOnce(&Arc<Client>) -> Result<T>) -> Result<T> {
+    pub(crate) fn call<T>(&self, body: impl FnOnce(&Arc<Client>) -> Result<T>) -> Result<T> {
         self.call_even_if_poisoned(|client| {
             client.poison().check()?;
             body(client)
@@ -28,7 +28,7 @@ impl ClientHandle {
     }
 
     /// Like `call`, for closing and stopping, which must also work after a panic.
-    pub fn call_even_if_poisoned<T>(&self, body: impl FnOnce(&Arc<Client>) -> Result<T>) -> Result<T> {
+    pub(crate) fn call_even_if_poisoned<T>(&self, body: impl FnOnce(&Arc<Client>) -> Result<T>) -> Result<T> {
         if self.is_inherited() {
             return Err(Error::new(Status::Forked, "the client was made before fork(); make a new one in the child"));
         }
@@ -36,12 +36,12 @@ impl ClientHandle {
     }
 
     /// Runs library code outside a C call. A panic poisons the client.
-    pub fn catch_panic<T>(&self, body: impl FnOnce() -> T) -> Result<T> {
+    pub(crate) fn catch_panic<T>(&self, body: impl FnOnce() -> T) -> Result<T> {
         panics::catch(body).inspect_err(|panic| self.client.poison().set(panic))
     }
 
     /// Runs `body`, and poisons the client if it panics or returns a panic error.
-    pub fn poison_on_panic<T>(&self, body: impl FnOnce() -> Result<T>) -> Result<T> {
+    pub(crate) fn poison_on_panic<T>(&self, body: impl FnOnce() -> Result<T>) -> Result<T> {
         let result = panics::catch(body).and_then(|result| result);
         if let Err(error) = &result
             && error.status() == Status::Panic
@@ -52,26 +52,26 @@ impl ClientHandle {
     }
 
     /// Removes secrets from an error before the application sees it.
-    pub fn redact(&self, error: Error) -> Error {
+    pub(crate) fn redact(&self, error: Error) -> Error {
         self.client.redact(error)
     }
 }
 
 /// What is known about a call when its result is handed to C.
 #[derive(Clone, Copy)]
-pub struct Finished<'a> {
-    pub owner: &'a Arc<ClientHandle>,
-    pub is_write: bool,
+pub(crate) struct Finished<'a> {
+    pub(crate) owner: &'a Arc<ClientHandle>,
+    pub(crate) is_write: bool,
 }
 
 impl Finished<'_> {
     /// For a result that cannot be handed over. The call has succeeded, so a write has been applied.
-    pub fn after_success(self, error: Error) -> Error {
+    pub(crate) fn after_success(self, error: Error) -> Error {
         if self.is_write { error.with_outcome(Outcome::Applied) } else { error }
     }
 
     /// Catches a panic, after which the outcome of a write is unknown.
-    pub fn catch(self, body: impl FnOnce() -> Result<()>) -> Result<()> {
+    pub(crate) fn catch(self, body: impl FnOnce() -> Result<()>) -> Result<()> {
         panics::catch(body).and_then(|result| result).map_err(|error| match error.status() {
             Status::Panic if self.is_write => error.with_outcome(Outcome::MaybeApplied),
             _ => error,

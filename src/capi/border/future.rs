@@ -71,13 +71,13 @@ impl Handle for etcd_future {
 }
 
 impl FutureHandle {
-    pub fn new(kind: Kind, call: PendingCall, owner: Arc<ClientHandle>) -> FutureHandle {
+    pub(crate) fn new(kind: Kind, call: PendingCall, owner: Arc<ClientHandle>) -> FutureHandle {
         let callbacks = owner.client.callbacks().clone();
         FutureHandle { kind, call, owner: Some(owner), callbacks, process: process::id() }
     }
 
     /// A completed future for a call that failed to start.
-    pub fn failed(kind: Kind, error: Error) -> FutureHandle {
+    pub(crate) fn failed(kind: Kind, error: Error) -> FutureHandle {
         let call = PendingCall::new(Context::new(None), false);
         call.result.complete(Err(error));
         FutureHandle { kind, call, owner: None, callbacks: CallbackThread::transient(), process: process::id() }
@@ -129,7 +129,7 @@ fn not_ready() -> Error {
 }
 
 /// Takes the result of a future, which must be of the kind `wanted` if that is given. `put` hands it to C.
-pub unsafe fn take(
+pub(crate) unsafe fn take(
     future: *mut etcd_future,
     wanted: Option<Kind>,
     error: *mut *mut etcd_error,

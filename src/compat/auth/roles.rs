@@ -191,7 +191,7 @@ fn without(current: Permission, revoked: Permission) -> Option<Permission> {
     }
 }
 
-pub(super) fn to_v2_permission(permission: Type) -> Permission {
+fn to_v2_permission(permission: Type) -> Permission {
     match permission {
         Type::Read => Permission::Read,
         Type::Write => Permission::Write,
@@ -199,7 +199,7 @@ pub(super) fn to_v2_permission(permission: Type) -> Permission {
     }
 }
 
-pub(super) fn to_v3_permission(permission: Permission) -> Type {
+fn to_v3_permission(permission: Permission) -> Type {
     match permission {
         Permission::Read => Type::Read,
         Permission::Write => Type::Write,

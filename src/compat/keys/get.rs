@@ -255,7 +255,7 @@ impl Listing {
 const MAX_KEY_LENGTH: usize = 256;
 
 /// The reads for the hint. They are appended to the lookup's transaction.
-pub fn outside_requests(call: KeysCall<'_>) -> Vec<RequestOp> {
+fn outside_requests(call: KeysCall<'_>) -> Vec<RequestOp> {
     let key = call.tree_key.without_slash().filter(|key| key.len() <= MAX_KEY_LENGTH && key.matches('/').count() < 16);
     match key {
         Some(key) if !call.state.is_outside_forbidden.load(Ordering::Relaxed) => {
@@ -277,7 +277,7 @@ pub fn is_outside_forbidden(call: KeysCall<'_>, refusal: &Refusal) -> bool {
 }
 
 /// The error of a failed lookup, with a hint if the key exists without its leading slash.
-pub fn refuse_with_outside_hint(
+fn refuse_with_outside_hint(
     call: KeysCall<'_>,
     store_error: StoreError,
     header: &ResponseHeader,

@@ -153,7 +153,7 @@ impl KeysCall<'_> {
 }
 
 /// Whether the server refused a transaction for having too many operations.
-pub fn is_too_deep(refusal: &str) -> bool {
+fn is_too_deep(refusal: &str) -> bool {
     refusal.contains("too many operations in txn")
 }
 

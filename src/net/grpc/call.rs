@@ -37,11 +37,7 @@ pub struct Call {
 impl Call {
     /// Queues the request. From now on, another call may send it. `max_response` limits a unary response.
     pub fn start(channel: Arc<Channel>, request: GrpcRequest, max_response: usize) -> Call {
-        Call::start_at(channel, request, max_response, clock::now())
-    }
-
-    /// Like `start`, for a caller that has just read the clock.
-    pub fn start_at(channel: Arc<Channel>, request: GrpcRequest, max_response: usize, now: Instant) -> Call {
+        let now = clock::now();
         let (id, response_time) = channel.add(Stream::new(request, max_response), now);
         let interval = response_time.saturating_mul(RESPONSE_TIMES_BEFORE_TAKEOVER);
         let interval = interval.clamp(MIN_TAKEOVER_INTERVAL, MAX_TAKEOVER_INTERVAL);
@@ -51,10 +47,6 @@ impl Call {
 
     pub fn channel(&self) -> &Arc<Channel> {
         &self.channel
-    }
-
-    pub fn started_at(&self) -> Instant {
-        self.started_at
     }
 
     /// Waits until the stream has ended or `is_ready`. A unary call is woken only by its end.

@@ -59,15 +59,6 @@ impl Channels {
         self.state.lock().find(origin, is_large_request)
     }
 
-    /// Like `find`, for a call that opens no channel. After None, the next `find` tells what to open.
-    pub fn find_ready(&self, origin: &Arc<Origin>, is_large_request: bool, now: Instant) -> Option<Arc<Channel>> {
-        let demand = Demand { origin, is_large_request, may_open: false, processor: thread::current_processor(), now };
-        match self.state.lock().open.find(demand) {
-            Found::Channel(channel) => Some(channel),
-            Found::Crowded | Found::Nothing => None,
-        }
-    }
-
     /// Returns a channel after `find` had none: that of another call which is connecting, or the result of `connect`.
     /// `can_inherit` says whether the failure of another call would be this one's too.
     pub async fn open(
@@ -180,7 +171,7 @@ impl Drop for ConnectGuard<'_> {
 }
 
 /// With this many channels to one origin, a call shares a busy one.
-pub const MAX_BUSY_CHANNELS: usize = PERMITS_PER_ORIGIN;
+const MAX_BUSY_CHANNELS: usize = PERMITS_PER_ORIGIN;
 
 /// With this many silent ones, it is the server that is slow and not a connection. A call then shares the newest.
 const MAX_SILENT_CHANNELS: usize = 4;

@@ -18,7 +18,6 @@ use crate::common::error::{Effect, Error};
 use crate::common::memory::over_limit_message;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
-use crate::net::cluster_id::ClusterId;
 use crate::net::deadline::Budget;
 use crate::net::exchange::{Sender, failure, suspend_if_expired, timeout, within};
 use crate::net::message::{Failure, Target};
@@ -26,7 +25,6 @@ use crate::net::progress::Progress;
 use crate::net::socket::Socket;
 use crate::net::tls::Alpn;
 use crate::net::transport::Transport;
-use crate::net::url::Origin;
 use crate::rt::future::{BoxFuture, boxed_cold};
 use crate::rt::{clock, lane};
 
@@ -41,23 +39,6 @@ const MAX_PROXY_REPEATS: u32 = 12;
 const PROXY_PAUSE_STEP: Duration = Duration::from_millis(2);
 
 impl Sender<'_> {
-    /// Queues a request if there is a channel that it can use at once. `send_grpc` can take the call over.
-    pub fn queue_grpc(
-        &self,
-        request: GrpcRequest,
-        origin: &Arc<Origin>,
-        cluster: Option<ClusterId>,
-        now: Instant,
-    ) -> Option<Call> {
-        if self.pool.is_bounded() {
-            return None;
-        }
-        let channel = self.pool.channels().find_ready(origin, request.message.len() > MAX_SMALL_REQUEST, now)?;
-        let expected = cluster.or(self.own_cluster.id().get());
-        (expected.is_none() || channel.cluster.get() == expected)
-            .then(|| Call::start_at(channel, request, self.max_body, now))
-    }
-
     /// Takes the result of every request, to learn whether repeats help. In an outage they would only multiply the load.
     fn is_worth_repeating(&self, result: &CallResult, may_repeat: bool, repeats: u32) -> bool {
         let (is_unavailable, is_outage) = (is_unavailable_at_proxy(result), &self.connector.is_proxy_without_members);
@@ -71,21 +52,18 @@ impl Sender<'_> {
         is_unavailable && may_repeat && repeats < MAX_PROXY_REPEATS
     }
 
-    /// Sends a request and reads its single response message. With `queued`, the first copy is already on its way.
+    /// Sends a request and reads its single response message.
     pub async fn send_grpc(
         &self,
         request: &GrpcRequest,
-        mut queued: Option<Call>,
         target: &Target,
         budget: &Budget,
         progress: &Progress,
     ) -> Result<Result<Bytes, Refusal>, Failure> {
-        let started = queued.as_ref().map_or_else(clock::now, Call::started_at);
+        let started = clock::now();
         let is_large = request.message.len() > MAX_SMALL_REQUEST;
         let failed = |error| failure(error, progress);
-        if queued.is_none() {
-            progress.next_request();
-        }
+        progress.next_request();
         let mut _permit = None;
         if self.pool.is_bounded() {
             _permit = self.permit(&target.origin, target, budget, started).await.map_err(failed)?;
@@ -93,22 +71,17 @@ impl Sender<'_> {
         let (mut tries, mut stale_connections, mut proxy_repeats, mut overtakings) = (0, 0, 0, 0);
         let mut unchecked: Option<Box<Target>> = None;
         loop {
-            let call = match queued.take() {
-                Some(call) => call,
-                None => {
-                    let target = unchecked.as_deref().unwrap_or(target);
-                    let channel = match self.pool.channels().find(&target.origin, is_large) {
-                        Found::Channel(channel) if self.is_verified(&channel, target) => channel,
-                        found => {
-                            let opening = || self.verified_channel(found, is_large, target, budget, started);
-                            boxed_cold(opening).await.map_err(failed)?
-                        }
-                    };
-                    suspend_if_expired(budget.deadline).await;
-                    progress.start_queued();
-                    Call::start(channel, request.clone(), self.max_body)
+            let checked = unchecked.as_deref().unwrap_or(target);
+            let channel = match self.pool.channels().find(&checked.origin, is_large) {
+                Found::Channel(channel) if self.is_verified(&channel, checked) => channel,
+                found => {
+                    let opening = || self.verified_channel(found, is_large, checked, budget, started);
+                    boxed_cold(opening).await.map_err(failed)?
                 }
             };
+            suspend_if_expired(budget.deadline).await;
+            progress.start_queued();
+            let call = Call::start(channel, request.clone(), self.max_body);
             let mut tracked = TrackedCall { call, progress, has_head: false };
             if let Some(limit) = budget.header_limit(started)
                 && within(Some(limit), tracked.wait(Until::Head)).await.is_err()

@@ -199,12 +199,6 @@ impl Stream {
             .then(|| size - std::mem::replace(&mut self.receive_window, size))
     }
 
-    /// Whether `take_response` would return a message.
-    pub fn has_complete_message(&self) -> bool {
-        matches!(self.ending, Some(Ok(Ok(()))))
-            && message::framed_length(&self.body, self.max_response) == Ok(Some(self.body.len()))
-    }
-
     /// The result of a unary call that has ended.
     pub fn take_response(&mut self) -> Result<Result<Bytes, Refusal>, ConnectionError> {
         if let Err(refusal) = self.ending.take().ok_or(Malformed::Unfinished)?? {

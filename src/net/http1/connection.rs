@@ -299,7 +299,7 @@ const MAX_TARGET_BYTES: usize = (u16::MAX - 1) as usize;
 const USER_AGENT: &str = concat!("\r\nUser-Agent: libetcd_client/", env!("CARGO_PKG_VERSION"));
 
 /// Appends the request's head to `outgoing`. `via` is the forwarding proxy, if any, which needs the absolute URL.
-pub fn write_head(outgoing: &mut Vec<u8>, request: &Request, target: &Target, via: Option<&Via>) -> Result<()> {
+fn write_head(outgoing: &mut Vec<u8>, request: &Request, target: &Target, via: Option<&Via>) -> Result<()> {
     if target.path_and_query.len() > MAX_TARGET_BYTES {
         let why = format_args!(
             "gives a request that HTTP cannot carry: its target has {} bytes",

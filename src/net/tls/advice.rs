@@ -213,7 +213,7 @@ const SHA1_ALGORITHMS: [&[u8]; 2] = [
     &[0x06, 0x07, 0x2a, 0x86, 0x48, 0xce, 0x3d, 0x04, 0x01],
 ];
 
-pub(super) fn describe_certificate_failure(error: &CertificateError, settings: &TlsSettings) -> String {
+fn describe_certificate_failure(error: &CertificateError, settings: &TlsSettings) -> String {
     match error {
         CertificateError::UnknownIssuer => unknown_authority(settings),
         CertificateError::BadSignature if settings.skip_verify => {

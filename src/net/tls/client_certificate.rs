@@ -49,7 +49,7 @@ const ID_EC_PUBLIC_KEY: [u8; 7] = [0x2a, 0x86, 0x48, 0xce, 0x3d, 0x02, 0x01];
 
 /// Returns the private scalar, or None for other key types. The curve and the public key are optional in a private key
 /// (RFC 5915), so they are taken from the certificate.
-pub(super) fn private_scalar<'a>(key: &'a PrivateKeyDer<'_>) -> Option<&'a [u8]> {
+fn private_scalar<'a>(key: &'a PrivateKeyDer<'_>) -> Option<&'a [u8]> {
     let key = match key {
         PrivateKeyDer::Sec1(key) => key.secret_sec1_der(),
         PrivateKeyDer::Pkcs8(key) => {

@@ -219,7 +219,7 @@ fn resolver(identity: &Arc<CertifiedKey>) -> Arc<dyn ResolvesClientCert> {
 }
 
 /// A configuration that accepts any certificate, for probing whether a port speaks TLS. No request is sent with it.
-pub(super) fn probe_config() -> Option<ClientConfig> {
+fn probe_config() -> Option<ClientConfig> {
     let provider = signatures::provider();
     let builder = ClientConfig::builder_with_provider(provider.clone()).with_safe_default_protocol_versions().ok()?;
     let builder = builder.dangerous().with_custom_certificate_verifier(Arc::new(InsecureVerifier(provider)));

@@ -107,7 +107,7 @@ fn is_encrypted(text: &str) -> bool {
 }
 
 /// Returns None if no known mistake is found.
-pub(super) fn diagnose(text: &[u8]) -> Option<&'static str> {
+fn diagnose(text: &[u8]) -> Option<&'static str> {
     diagnose_utf16(text).or_else(|| diagnose_der(text)).or_else(|| diagnose_lines(&String::from_utf8_lossy(text)))
 }
 

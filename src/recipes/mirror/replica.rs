@@ -86,7 +86,7 @@ impl Replica {
 
 const WHAT: &str = "an answer";
 
-pub fn run_query(tree: &Tree, revision: i64, range: &KeyRange<'_>, query: &Query) -> Result<KvResponse> {
+fn run_query(tree: &Tree, revision: i64, range: &KeyRange<'_>, query: &Query) -> Result<KvResponse> {
     let ranks = ranks(tree, range);
     let count = ranks.len() as i64;
     let (records, more) = if query.count_only { (Vec::new(), false) } else { select(tree, ranks, query)? };
@@ -95,7 +95,7 @@ pub fn run_query(tree: &Tree, revision: i64, range: &KeyRange<'_>, query: &Query
     Ok(KvResponse { buffer: buffer.into(), root })
 }
 
-pub fn has_filters(query: &Query) -> bool {
+fn has_filters(query: &Query) -> bool {
     [query.mod_revisions, query.create_revisions] != [Revisions::default(); 2]
 }
 

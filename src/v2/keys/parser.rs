@@ -277,7 +277,7 @@ enum Field {
     Other,
 }
 
-pub(super) fn parse_expiration(text: &str) -> Result<Expiration, Parse> {
+fn parse_expiration(text: &str) -> Result<Expiration, Parse> {
     if let Some(parsed) = parse_utc(text.as_bytes()) {
         return Ok(parsed);
     }
@@ -288,7 +288,7 @@ pub(super) fn parse_expiration(text: &str) -> Result<Expiration, Parse> {
 
 /// Parses only Go's format, `2014-09-10T09:38:48.123Z`, with zero to nine decimal places. It takes a tenth of the work
 /// of the full RFC 3339 parser, which matters in listings where every child has a TTL.
-pub(super) fn parse_utc(text: &[u8]) -> Option<Expiration> {
+fn parse_utc(text: &[u8]) -> Option<Expiration> {
     let (date_and_time, rest) = text.split_first_chunk::<19>()?;
     let &[y1, y2, y3, y4, b'-', m1, m2, b'-', d1, d2, b'T', h1, h2, b':', i1, i2, b':', s1, s2] = date_and_time else {
         return None;

@@ -254,7 +254,7 @@ impl HttpWatch {
         let limits = Limits { deadline: None, header_timeout: None, connect_timeout, may_hedge: false };
         let mut round = endpoints.round();
         let mut call_log = CallLog::new(Effect::Read);
-        let (opened, endpoint) = run_attempts(&attempt, None, &mut round, &limits, &mut call_log, &config.log).await?;
+        let (opened, endpoint) = run_attempts(&attempt, &mut round, &limits, &mut call_log, &config.log).await?;
         Ok((opened, endpoint, call_log.take_errors(Status::Timeout, "")))
     }
 

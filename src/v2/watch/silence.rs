@@ -33,7 +33,7 @@ pub const HISTORY_WAIT: Duration = Duration::from_secs(1);
 const BUSY_HISTORY_WAIT: Duration = Duration::from_millis(200);
 
 /// The share of the idle timeout that is spent waiting. The remainder is for checking the member and the history.
-pub const SILENCE_SHARE: f64 = 0.65;
+const SILENCE_SHARE: f64 = 0.65;
 
 /// A stream that etcd may have dropped is reopened after this much silence. That is cheap once per 100 events, and
 /// during a burst the next event soon drops out of the history.

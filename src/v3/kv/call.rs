@@ -5,7 +5,6 @@ use std::sync::atomic::Ordering;
 use bytes::Bytes;
 
 use super::decode::{Decoder, malformed};
-use super::early::EarlyCall;
 use super::encode::Layout;
 use super::leases;
 use super::request::{KvRequest, Rewrite};
@@ -16,7 +15,7 @@ use crate::common::status::Status;
 use crate::rt::future::boxed_cold;
 use crate::types::kv::response::{KvResponse, Part, PartKind};
 use crate::types::value::Value;
-use crate::v3::endpoint_attempt::{EndpointAttempt, QueuedRequest, decode_error};
+use crate::v3::endpoint_attempt::{EndpointAttempt, decode_error};
 use crate::v3::procedure::{Procedure, ProcedureFuture};
 use crate::v3::wire::decode::{DecodeError, index};
 use crate::v3::wire::method;
@@ -28,13 +27,7 @@ pub async fn run(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
     if !request.leases.is_empty() {
         return boxed_cold(|| leases::run_with_leases(api, request)).await;
     }
-    let Some(mut early) = EarlyCall::start(api, request) else {
-        return boxed_cold(|| api.run(request)).await?.try_into();
-    };
-    match early.wait(api, request).await {
-        Some(result) => result,
-        None => early.continue_with_failover(api, request).await,
-    }
+    api.run(request).await?.try_into()
 }
 
 pub fn record_native_call(api: &Api) {
@@ -66,26 +59,17 @@ impl Procedure for KvRequest {
     }
 
     fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
-        self.send(attempt, None)
+        Box::pin(async move {
+            if let Some(feature) = self.needs {
+                boxed_cold(|| attempt.require(feature)).await?;
+            }
+            let message = attempt.send_encoded(self.method(), self.message.clone(), self.effect).await?;
+            Ok(Value::Kv(Box::new(self.result(message, attempt.api.config(), attempt.endpoint.url())?)))
+        })
     }
 }
 
 impl KvRequest {
-    /// Runs one attempt. `queued` is this request, if an early attempt has sent it.
-    pub(super) fn send<'a>(
-        &'a self,
-        attempt: EndpointAttempt<'a>,
-        queued: Option<QueuedRequest>,
-    ) -> ProcedureFuture<'a> {
-        Box::pin(async move {
-            if let Some(feature) = self.needs.filter(|_| queued.is_none()) {
-                boxed_cold(|| attempt.require(feature)).await?;
-            }
-            let message = attempt.send_unless_queued(self.method(), self.message.clone(), self.effect, queued).await?;
-            Ok(Value::Kv(Box::new(self.result(message, attempt.api.config(), attempt.endpoint.url())?)))
-        })
-    }
-
     /// Sends a read whose response may have at most `max_response` bytes.
     pub async fn send_limited(
         &self,

@@ -162,7 +162,7 @@ fn read_operation(mut reader: Reader<'_>) -> Result<(PartKind, Reader<'_>)> {
     found.ok_or_else(|| malformed("an operation has no response"))
 }
 
-pub fn read_revision(mut header: Reader<'_>, revision: &mut i64) -> Option<()> {
+fn read_revision(mut header: Reader<'_>, revision: &mut i64) -> Option<()> {
     while !header.is_empty() {
         if let (3, Number(number)) = header.field()? {
             *revision = number;

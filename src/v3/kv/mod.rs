@@ -5,11 +5,9 @@
 //! Start reading at `request.rs`, then `call.rs`, which runs a request. `encode.rs` and `decode.rs` map the messages to
 //! the protobuf fields of `wire/writer.rs` and `wire/reader.rs`. They replace prost here, which would copy each
 //! argument and count a reference for each key and value. `leases.rs` grants and revokes the leases of puts with a TTL.
-//! `early.rs` is the short path that most calls take.
 
 mod call;
 pub mod decode;
-mod early;
 mod encode;
 mod leases;
 mod request;

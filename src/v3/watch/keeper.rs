@@ -203,7 +203,7 @@ impl Keeper {
         let limits = Limits { deadline: None, header_timeout: None, connect_timeout, may_hedge: false };
         let endpoints = self.api.cluster().ring.current();
         let mut call_log = CallLog::new(Effect::Read);
-        let opened = run_attempts(&attempt, None, &mut endpoints.round(), &limits, &mut call_log, &config.log).await?;
+        let opened = run_attempts(&attempt, &mut endpoints.round(), &limits, &mut call_log, &config.log).await?;
         call_log.take_errors(Status::Timeout, "").into_iter().for_each(|error| self.setbacks.failures.record(error));
         Ok(opened)
     }

@@ -1,9 +1,9 @@
 //! The native key-value calls: what they send, and what they make of failures that a real etcd rarely shows.
 
 mod arguments;
-mod early_attempts;
 mod leases;
 mod mirrors;
+mod open_connections;
 mod outcomes;
 mod probes;
 mod server;

@@ -1,4 +1,4 @@
-//! A call on an open connection sends its request before failover starts, and ends as any other call would.
+//! A call on a connection that is open already: its counts, limits and outcomes.
 
 use std::time::{Duration, Instant};
 
@@ -33,7 +33,7 @@ fn a_slow_blocking_write_is_sent_once_and_counted_once() {
     let held = gate.clone();
     let server = ScriptedGrpc::by(move |call| match method(call) {
         "Put" => GrpcReply::silence().wait(&held).followed_by(answer(call)),
-        // Only failover checks whether the member is alive.
+        // The put is answered only after the check whether the member is alive.
         "Probe" => {
             held.open();
             answer(call)
