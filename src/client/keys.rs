@@ -65,7 +65,7 @@ impl Client {
             let request = v2::keys::request::for_cluster(&self.cluster, operation)?;
             Call::new(is_write, |Dispatcher { caller, .. }| async move {
                 let (destination, effect) = (caller.all_endpoints(), request.effect);
-                Ok(KeysResult::Unparsed(v2::call::run_unboxed(&caller, destination, &request).await?, effect))
+                Ok(KeysResult::Unparsed(v2::call::run_at(&caller, destination, &request).await?, effect))
             })
         } else {
             let operation = operation.try_to_owned()?;

@@ -40,7 +40,7 @@ impl Dispatcher {
             endpoint.map_or_else(|| Ok(self.caller.all_endpoints()), |url| self.single_destination(&url))?;
         let dispatcher = self.with_shared_deadline();
         let error =
-            match v2::call::run_at(&dispatcher.caller, destination.clone(), v2::monitoring::health_request()).await {
+            match v2::call::run_at(&dispatcher.caller, destination.clone(), &v2::monitoring::health_request()).await {
                 Ok(answered) => return v2::monitoring::decode_health(&answered),
                 Err(error) => error,
             };
@@ -93,7 +93,7 @@ impl Dispatcher {
         let mut answered = v2::call::run(&dispatcher.caller, v2::monitoring::stats_request(kind)).await?;
         if v2::monitoring::is_not_leader(kind, &answered) {
             let destination = dispatcher.leader_destination().await?;
-            answered = v2::call::run_at(&dispatcher.caller, destination, v2::monitoring::stats_request(kind)).await?;
+            answered = v2::call::run_at(&dispatcher.caller, destination, &v2::monitoring::stats_request(kind)).await?;
             if v2::monitoring::is_not_leader(kind, &answered) {
                 let text = format!("{} is not the leader any more; try again", answered.endpoint);
                 return Err(no_leader(Error::new(Status::NoLeader, text).at(&answered.endpoint)));

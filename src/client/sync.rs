@@ -257,7 +257,7 @@ impl Dispatcher {
             let cluster = answer.header.and_then(|header| ClusterId::new(header.cluster_id));
             return Ok(MemberList { endpoint, client_urls, cluster });
         }
-        let answered = v2::call::run_at(&self.caller, destination, v2::members::list_request()).await?;
+        let answered = v2::call::run_at(&self.caller, destination, &v2::members::list_request()).await?;
         let members = match v2::members::list(&answered.response, request_info(&answered)) {
             Ok(members) => members,
             Err(error) => return Err(answered.annotate(error)),
@@ -272,7 +272,7 @@ impl Dispatcher {
         if protocol == Protocol::V3 {
             return Ok(compat::members::leader(&self.v3(), &destination).await?.client_urls);
         }
-        let answered = v2::call::run_at(&self.caller, destination, v2::members::leader_request()).await?;
+        let answered = v2::call::run_at(&self.caller, destination, &v2::members::leader_request()).await?;
         let leader = v2::members::leader(&answered.response, request_info(&answered));
         leader.map(|leader| leader.client_urls).map_err(|error| answered.annotate(error))
     }

@@ -49,11 +49,6 @@ impl Caller {
         }
     }
 
-    /// Whether the context has ended or the client is closed.
-    pub fn has_ended(&self, now: Instant) -> bool {
-        self.cluster.closed.is_closed() || self.context.as_ref().is_some_and(|context| context.has_ended(now))
-    }
-
     /// A background caller whose requests do not wait for a permit: for watches and member checks.
     pub fn unbounded(&self) -> Caller {
         Caller { cluster: self.cluster.clone(), pool: self.pool.unbounded(), context: None, is_background: true }

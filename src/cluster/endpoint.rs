@@ -353,7 +353,7 @@ mod tests {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().expect("a runtime");
         let (mut round, mut call_log) = (endpoints.round(), CallLog::new(Effect::Read));
         runtime
-            .block_on(run_attempts(&Succeeds, None, &mut round, &limits, &mut call_log, &Log::default()))
+            .block_on(run_attempts(&Succeeds, &mut round, &limits, &mut call_log, &Log::default()))
             .expect("a response");
         assert_eq!(endpoint.health().pause(), None);
     }

@@ -58,11 +58,7 @@ impl Endpoints {
 
     /// The endpoint at which the next call starts.
     pub fn pinned(&self) -> Option<&Arc<Endpoint>> {
-        self.list.get(self.pinned_position())
-    }
-
-    pub fn pinned_position(&self) -> usize {
-        self.pin.load(Ordering::Relaxed)
+        self.list.get(self.pin.load(Ordering::Relaxed))
     }
 
     /// Pins the first endpoint that matches. Returns false if none does.

@@ -17,21 +17,15 @@ thread_local! {
 
 /// Runs `body` and converts a panic to an error.
 pub fn catch<T>(body: impl FnOnce() -> T) -> Result<T, Error> {
-    let (mut body, mut result) = (Some(body), None);
-    run(&mut || result = body.take().map(|body| body()))?;
-    result.ok_or_else(|| Error::new(Status::Internal, "a call has not been made"))
+    silently(|| panic::catch_unwind(AssertUnwindSafe(body))).map_err(|_| last_panic())
 }
 
-/// Not generic, so that all exported functions share one copy.
-#[inline(never)]
-fn run(body: &mut dyn FnMut()) -> Result<(), Error> {
-    silently(|| panic::catch_unwind(AssertUnwindSafe(body))).map_err(|_| {
-        // The thread-local may already be destroyed if the thread is exiting.
-        let last = LAST.try_with(|last| last.borrow_mut().take()).ok().flatten();
-        let place = last.unwrap_or_else(|| "at an unknown place".into());
-        let text = format!("a bug in libetcd_client {}: panic {place}; please report it", env!("CARGO_PKG_VERSION"));
-        Error::new(Status::Panic, text)
-    })
+fn last_panic() -> Error {
+    // The thread-local may already be destroyed if the thread is exiting.
+    let last = LAST.try_with(|last| last.borrow_mut().take()).ok().flatten();
+    let place = last.unwrap_or_else(|| "at an unknown place".into());
+    let text = format!("a bug in libetcd_client {}: panic {place}; please report it", env!("CARGO_PKG_VERSION"));
+    Error::new(Status::Panic, text)
 }
 
 /// Like `catch`, for a future: passes its output, or the panic of a poll, to `last`. Not an async block, which would be

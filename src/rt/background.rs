@@ -14,6 +14,7 @@ use std::task::{Poll, Waker};
 use std::time::Instant;
 
 use tokio::runtime::Builder;
+use tokio::sync::oneshot;
 use tokio_util::sync::CancellationToken;
 
 use super::callback::deferred::Deferring;
@@ -81,17 +82,9 @@ impl<R: Resources> Background<R> {
         call: impl FnOnce(Arc<R>) -> F,
     ) -> Result<T> {
         let (inbox, resources) = self.ensure_started()?;
-        // The token only signals completion, so that it is not compiled once per result type.
-        let ended = CancellationToken::new();
-        let end_on_drop = ended.clone().drop_guard();
-        let result = Arc::new(Mutex::new(None));
-        let task_result = result.clone();
-        inbox.put(Box::pin(panics::then(call(resources), move |result| {
-            *task_result.lock() = Some(result);
-            drop(end_on_drop);
-        })));
-        park::wait_until(ended.cancelled(), None);
-        let result = result.lock().take();
+        let (sender, receiver) = oneshot::channel();
+        inbox.put(Box::pin(panics::then(call(resources), move |result| drop(sender.send(result)))));
+        let result = park::wait_until(receiver, None).and_then(Result::ok);
         result.unwrap_or_else(|| Err(Error::new(Status::Internal, "the internal runtime ended before the call")))
     }
 

@@ -177,15 +177,6 @@ impl Context {
         if self.0.deadline.is_some() && deadline_passed(clock::read()) { Status::DeadlineExceeded } else { Status::Ok }
     }
 
-    /// Like `status`, for a caller that has read the clock and needs no reason.
-    pub fn has_ended(&self, now: Instant) -> bool {
-        if self.is_inherited() {
-            return true;
-        }
-        self.check_holds();
-        self.0.token.is_cancelled() || self.0.deadline.is_some_and(|deadline| deadline <= now)
-    }
-
     fn earliest_cancellation(&self) -> Option<(Instant, Status)> {
         self.with_ancestors().filter_map(|node| node.cancellation.get().copied()).min_by_key(|(at, _)| *at)
     }

@@ -23,17 +23,12 @@ use crate::types::keys::{GetOptions, Operation};
 
 /// Runs the call at the client's endpoints.
 pub fn run(caller: &Caller, request: Request) -> Boxed<Answered> {
-    run_at(caller, caller.all_endpoints(), request)
+    let caller = caller.clone();
+    Box::pin(async move { run_at(&caller, caller.all_endpoints(), &request).await })
 }
 
 /// Runs the call at the given endpoints.
-pub fn run_at(caller: &Caller, destination: Destination, request: Request) -> Boxed<Answered> {
-    let caller = caller.clone();
-    Box::pin(async move { run_unboxed(&caller, destination, &request).await })
-}
-
-/// Like `run_at`, without the allocation: for keys calls.
-pub async fn run_unboxed(caller: &Caller, destination: Destination, request: &Request) -> Result<Answered> {
+pub async fn run_at(caller: &Caller, destination: Destination, request: &Request) -> Result<Answered> {
     let Destination { endpoints, with_credentials } = destination;
     let attempt = HttpAttempt::new(caller, request, &endpoints);
     let attempt = if with_credentials { attempt } else { attempt.without_credentials() };

@@ -69,15 +69,13 @@ impl Api {
 
     /// Like `run`, but at the given endpoints. Also returns the endpoint that responded.
     pub async fn run_at(&self, destination: &Destination, procedure: &dyn Procedure) -> Result<Answered<Value>> {
-        let Destination { endpoints, with_credentials } = destination;
-        let with_credentials = *with_credentials;
-        let attempt = GrpcAttempt { api: self, procedure, with_credentials };
+        let attempt = GrpcAttempt { api: self, procedure, with_credentials: destination.with_credentials };
         let info = CallInfo {
             effect: procedure.effect(),
             is_lengthy: procedure.is_lengthy(),
             fault_text: procedure.subject(),
         };
-        let running = call::run(&self.caller, &attempt, info, endpoints);
+        let running = call::run(&self.caller, &attempt, info, &destination.endpoints);
         let Answered { response: answer, endpoint, outcome, errors } = Box::pin(running).await?;
         match answer {
             Ok(answer) => Ok(Answered { response: answer, endpoint, outcome, errors }),

@@ -102,13 +102,8 @@ impl EndpointAttempt<'_> {
     }
 
     /// Like `send`, but takes and returns encoded messages.
-    pub fn send_encoded(
-        &self,
-        method: &'static str,
-        message: Bytes,
-        effect: Effect,
-    ) -> impl Future<Output = Result<Bytes>> {
-        self.send_logged_in(method, message, effect, self.api.config().max_body)
+    pub async fn send_encoded(&self, method: &'static str, message: Bytes, effect: Effect) -> Result<Bytes> {
+        self.send_logged_in(method, message, effect, self.api.config().max_body).await
     }
 
     /// Like `send_encoded`, for a read whose response may have at most `max_response` bytes.
@@ -144,8 +139,7 @@ impl EndpointAttempt<'_> {
         Ok(decode(self.endpoint.url(), method, response, effect, self.api.config().max_body)?)
     }
 
-    /// Resends a request that was refused for an outdated login, since it had no effect. Not generic, so that it is
-    /// compiled once.
+    /// Resends a request that was refused for an outdated login, since it had no effect.
     async fn send_logged_in(
         &self,
         method: &'static str,

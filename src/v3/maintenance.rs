@@ -24,7 +24,6 @@ use crate::common::memory;
 use crate::common::status::Status;
 use crate::net::grpc::message::encode;
 use crate::net::grpc::status::{Code, Refusal};
-use crate::rt::future::BoxFuture;
 use crate::types::maintenance::{Alarm, KvHash, MemberStatus};
 use crate::types::value::Value;
 
@@ -36,28 +35,25 @@ pub struct Recipient {
 }
 
 impl Recipient {
-    /// Boxed, so that it is compiled once.
-    pub fn run<'a>(&'a self, procedure: &'a dyn Procedure) -> BoxFuture<'a, Result<Answered<Value>>> {
-        Box::pin(async move {
-            let mut destination = self.named.clone().unwrap_or_else(|| self.api.caller.all_endpoints());
-            let mut may_need_token = self.api.config().credentials.is_some();
-            loop {
-                let error = match self.api.run_at(&destination, procedure).await {
-                    Err(error) if self.named.is_some() => unwrap_single_error(error),
-                    result => return result,
-                };
-                let demands_user = is(&error, RefusalCode::UserEmpty) || is(&error, RefusalCode::PermissionDenied);
-                if demands_user && !destination.with_credentials {
-                    self.check_encryption(&destination, &error)?;
-                    destination.with_credentials = true;
-                } else if is(&error, RefusalCode::NotSupportedForLearner) && std::mem::take(&mut may_need_token) {
-                    // A learner refuses logins, but accepts the token of a login at another member.
-                    self.api.run(&ServesV3).await?;
-                } else {
-                    return Err(error);
-                }
+    pub async fn run(&self, procedure: &dyn Procedure) -> Result<Answered<Value>> {
+        let mut destination = self.named.clone().unwrap_or_else(|| self.api.caller.all_endpoints());
+        let mut may_need_token = self.api.config().credentials.is_some();
+        loop {
+            let error = match self.api.run_at(&destination, procedure).await {
+                Err(error) if self.named.is_some() => unwrap_single_error(error),
+                result => return result,
+            };
+            let demands_user = is(&error, RefusalCode::UserEmpty) || is(&error, RefusalCode::PermissionDenied);
+            if demands_user && !destination.with_credentials {
+                self.check_encryption(&destination, &error)?;
+                destination.with_credentials = true;
+            } else if is(&error, RefusalCode::NotSupportedForLearner) && std::mem::take(&mut may_need_token) {
+                // A learner refuses logins, but accepts the token of a login at another member.
+                self.api.run(&ServesV3).await?;
+            } else {
+                return Err(error);
             }
-        })
+        }
     }
 
     /// A client that encrypts everything must not send its password in plain text because of one mistyped URL.

@@ -14,7 +14,6 @@ use crate::common::status::Status;
 use crate::rt;
 use crate::rt::clock;
 use crate::rt::context::within;
-use crate::rt::future::BoxFuture;
 use crate::types::kv::response::{KvResponse, PartKind};
 use crate::types::value::Value;
 use crate::v3::Api;
@@ -76,13 +75,13 @@ pub async fn run_with_leases(api: &Api, request: &KvRequest) -> Result<Box<KvRes
 
 async fn grant_and_send(api: &Api, request: &KvRequest, granted: &mut Vec<i64>) -> Result<Box<KvResponse>> {
     for lease in &request.leases {
-        let result = run(api, &LeaseCall::Grant(*lease)).await;
+        let result = api.run(&LeaseCall::Grant(*lease)).await;
         if result.as_ref().err().is_none_or(was_interrupted_in_flight) {
             granted.push(lease.id);
         }
         result?;
     }
-    run(api, request).await?.try_into()
+    api.run(request).await?.try_into()
 }
 
 fn was_interrupted_in_flight(error: &Error) -> bool {
@@ -93,17 +92,11 @@ fn was_interrupted_in_flight(error: &Error) -> bool {
 async fn revoke(api: &Api, leases: &mut Vec<i64>) {
     while let Some(&id) = leases.last() {
         let api = api.with_context(within(api.caller.context.as_ref(), Some(REVOKE_TIMEOUT)));
-        if run(&api, &LeaseCall::Revoke(id)).await.is_err_and(|error| error.status() != Status::Api) {
+        if api.run(&LeaseCall::Revoke(id)).await.is_err_and(|error| error.status() != Status::Api) {
             return;
         }
         leases.pop();
     }
-}
-
-/// Boxed, so that the failover code is not compiled into each caller.
-#[inline(never)]
-fn run<'a>(api: &'a Api, procedure: &'a dyn Procedure) -> BoxFuture<'a, Result<Value>> {
-    Box::pin(api.run(procedure))
 }
 
 /// Counts as a read: it is safe to repeat, and cannot apply the caller's write.
