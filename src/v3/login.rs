@@ -7,6 +7,7 @@ use std::time::Instant;
 use http::HeaderValue;
 
 use crate::common::silence::Silence;
+use crate::net::cluster_id::ClusterId;
 use crate::net::grpc::status::{Code, Refusal};
 
 /// The result of a login.
@@ -18,6 +19,8 @@ pub struct Login {
     pub log_index: Option<u64>,
     /// A cluster that was slow to give the token is busy, so until then its silence says nothing about the token.
     pub trusted_until: Option<Instant>,
+    /// The client's cluster at that time. The trust does not pass to another.
+    pub cluster: Option<ClusterId>,
     /// Whoever gets a response to a request with the token ends it.
     pub silence: Silence,
 }

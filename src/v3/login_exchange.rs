@@ -145,7 +145,7 @@ impl Exchange {
             Error::new(Status::InvalidResponse, format!("{url} has given a token that cannot be sent")).at(url)
         })?;
         attempt.api.cluster().secrets.add_temporary(&response.token);
-        Ok(login)
+        Ok(Login { cluster: attempt.api.caller.sender().own_cluster.id().get(), ..login })
     }
 
     /// Names the user whose login failed, which etcd does not. A name taken from a URL stays hidden.
@@ -174,7 +174,7 @@ impl Login {
             token: Some(token),
             log_index: text.split_once('.').and_then(|(_, index)| index.parse().ok()),
             trusted_until: Some(clock::now() + (2 * took).min(MAX_LIMIT)),
-            silence: Silence::default(),
+            ..Login::default()
         })
     }
 }

@@ -268,7 +268,8 @@ impl EndpointAttempt<'_> {
 
     fn replace_if_silent(&self, login: &Arc<Login>, sent_at: Instant) {
         let now = clock::now();
-        if login.trusted_until.is_none_or(|until| until <= now)
+        let is_same_cluster = login.cluster == self.api.caller.sender().own_cluster.id().get();
+        if login.trusted_until.is_none_or(|until| until <= now || !is_same_cluster)
             && login.silence.has_reached(MAX_SILENCE, sent_at, now)
             && let Some(credentials) = self.credentials
             && let Next::Start(exchange) =
