@@ -148,6 +148,8 @@ impl Visit<'_> for Source {
     fn visit_macro(&mut self, call: &syn::Macro) {
         let text = call.tokens.to_string().replace(" :: ", "::");
         text.split(|c: char| !c.is_alphanumeric() && !"_:".contains(c)).for_each(|word| self.add_path(word));
+        self.defined_types
+            .extend(text.split(" enum ").skip(1).filter_map(|rest| rest.split(' ').next()).map(str::to_owned));
         visit::visit_macro(self, call);
     }
 }

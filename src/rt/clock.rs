@@ -147,7 +147,7 @@ impl Future for Sleep {
 }
 
 /// A timer that fires at least this late indicates a stall.
-const MIN_STALL: Duration = Duration::from_millis(500);
+pub(super) const MIN_STALL: Duration = Duration::from_millis(500);
 
 thread_local! {
     /// When this thread last resumed after a stall.
@@ -174,7 +174,7 @@ pub fn wait_start(sent_at: Instant) -> Instant {
 const SLICES: u32 = 4;
 
 /// Shorter slices would be dominated by ordinary timer latency.
-const MIN_SLICE: Duration = Duration::from_millis(50);
+pub(super) const MIN_SLICE: Duration = Duration::from_millis(50);
 
 /// A timeout that does not blame a server for this process's stalls.
 ///
@@ -281,62 +281,9 @@ impl UptimeTimers {
 
 #[cfg(test)]
 mod tests {
-    use std::thread;
-
     use super::*;
 
     const LIMIT: Duration = Duration::from_millis(200);
-
-    /// Runs `call` on a runtime like the background thread's, then on a lane.
-    fn on_each<F: Future<Output = ()>>(call: impl Fn() -> F) {
-        tokio::runtime::Builder::new_current_thread().enable_time().build().expect("a runtime").block_on(call());
-        #[cfg(unix)]
-        crate::rt::lane::driver::Driver::new().expect("a driver").block_on(&call, Some(&mut |_| {}));
-    }
-
-    #[test]
-    fn patience_begins_again_after_a_standstill() {
-        on_each(|| async {
-            let began = Instant::now();
-            let mut timer = pin!(start_timeout(LIMIT));
-            let mut polls = 0;
-            std::future::poll_fn(|context| {
-                polls += 1;
-                if polls == 2 {
-                    thread::sleep(MIN_STALL + LIMIT);
-                }
-                timer.as_mut().poll(context)
-            })
-            .await;
-            assert!(began.elapsed() >= MIN_STALL + 2 * LIMIT, "{:?}", began.elapsed());
-            assert!(wait_start(began) > began + MIN_STALL);
-        });
-    }
-
-    #[test]
-    fn patience_ends_though_every_part_of_it_is_a_standstill() {
-        on_each(|| async {
-            let mut timer = pin!(start_timeout(MIN_SLICE));
-            std::future::poll_fn(|context| {
-                thread::sleep(MIN_STALL + MIN_SLICE);
-                timer.as_mut().poll(context)
-            })
-            .await;
-        });
-    }
-
-    #[test]
-    fn patience_ends_and_that_without_end_does_not() {
-        on_each(|| async {
-            for limit in [Duration::ZERO, LIMIT / 100, LIMIT / 5, LIMIT] {
-                let began = Instant::now();
-                assert_eq!(timeout(limit, std::future::pending::<()>()).await, Err(Elapsed));
-                assert!(began.elapsed() >= limit, "{limit:?}: {:?}", began.elapsed());
-            }
-            assert_eq!(timeout(Duration::MAX, async { 7 }).await, Ok(7));
-            assert_eq!(timeout(LIMIT, timeout(Duration::MAX, std::future::pending::<()>())).await, Err(Elapsed));
-        });
-    }
 
     #[test]
     fn a_time_comes_though_what_is_polled_before_it_uses_up_every_turn() {

@@ -287,7 +287,13 @@ impl<R: Resources> Drop for Lanes<R> {
 
 #[cfg(test)]
 mod tests {
+    use std::pin::pin;
+    use std::thread;
+
     use super::*;
+    use crate::rt::clock::{Elapsed, MIN_SLICE, MIN_STALL, start_timeout, timeout, wait_start};
+
+    const LIMIT: Duration = Duration::from_millis(200);
 
     #[test]
     fn the_lane_used_last_is_used_next_and_lanes_are_capped() {
@@ -331,5 +337,56 @@ mod tests {
         lanes.put(lane, Some(AnsweredBy::Member), false);
         let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
         runtime.block_on(async move { drop(lanes) });
+    }
+
+    /// Runs `call` on a runtime like the background thread's, then on a lane.
+    fn on_each<F: Future<Output = ()>>(call: impl Fn() -> F) {
+        tokio::runtime::Builder::new_current_thread().enable_time().build().expect("a runtime").block_on(call());
+        #[cfg(unix)]
+        Driver::new().expect("a driver").block_on(&call, Some(&mut |_| {}));
+    }
+
+    #[test]
+    fn patience_begins_again_after_a_standstill() {
+        on_each(|| async {
+            let began = Instant::now();
+            let mut timer = pin!(start_timeout(LIMIT));
+            let mut polls = 0;
+            std::future::poll_fn(|context| {
+                polls += 1;
+                if polls == 2 {
+                    thread::sleep(MIN_STALL + LIMIT);
+                }
+                timer.as_mut().poll(context)
+            })
+            .await;
+            assert!(began.elapsed() >= MIN_STALL + 2 * LIMIT, "{:?}", began.elapsed());
+            assert!(wait_start(began) > began + MIN_STALL);
+        });
+    }
+
+    #[test]
+    fn patience_ends_though_every_part_of_it_is_a_standstill() {
+        on_each(|| async {
+            let mut timer = pin!(start_timeout(MIN_SLICE));
+            std::future::poll_fn(|context| {
+                thread::sleep(MIN_STALL + MIN_SLICE);
+                timer.as_mut().poll(context)
+            })
+            .await;
+        });
+    }
+
+    #[test]
+    fn patience_ends_and_that_without_end_does_not() {
+        on_each(|| async {
+            for limit in [Duration::ZERO, LIMIT / 100, LIMIT / 5, LIMIT] {
+                let began = Instant::now();
+                assert_eq!(timeout(limit, std::future::pending::<()>()).await, Err(Elapsed));
+                assert!(began.elapsed() >= limit, "{limit:?}: {:?}", began.elapsed());
+            }
+            assert_eq!(timeout(Duration::MAX, async { 7 }).await, Ok(7));
+            assert_eq!(timeout(LIMIT, timeout(Duration::MAX, std::future::pending::<()>())).await, Err(Elapsed));
+        });
     }
 }
