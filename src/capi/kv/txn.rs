@@ -184,5 +184,5 @@ pub unsafe extern "C" fn etcd_kv_txn_txn(txn: *mut etcd_kv_txn, nested: *const e
 /// ETCD_ERR_NO_MEMORY: the transaction could not grow.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_txn_else(txn: *mut etcd_kv_txn) -> etcd_status {
-    builder::change(txn, "etcd_kv_txn_else", &Txn::start_else)
+    builder::change(txn, "etcd_kv_txn_else", Txn::start_else)
 }
