@@ -298,6 +298,9 @@ impl StreamAttempt<'_> {
             match opened.await? {
                 Start::Open(open) => return Ok(*open),
                 Start::OutdatedLogin(_) if renewals < MAX_RENEWALS => (outdated, renewals) = (login, renewals + 1),
+                Start::OutdatedLogin(refused) if budget.has_next_endpoint => {
+                    return Err(Failed::NotSent(refusal::failure(refused, endpoint)));
+                }
                 Start::OutdatedLogin(refused) => return Err(self.not_opened(AttemptError::Refused(refused), endpoint)),
                 Start::Undelivered(_) if undelivered < MAX_UNDELIVERED && !budget.has_next_endpoint => undelivered += 1,
                 Start::Undelivered(failed) => return Err(failed),

@@ -167,8 +167,10 @@ impl KvWatch {
             self.continuity = Continuity::new();
             return match Box::pin(self.history.read_state()).await {
                 Ok(state) => Ok(Some(self.on_events(state))),
-                // The revision of the first page was gone before the last page.
-                Err(error) if has_code(&error, RefusalCode::Compacted) => {
+                // The revision of the first page was gone before the last page, by a compaction or with its cluster.
+                Err(error)
+                    if has_code(&error, RefusalCode::Compacted) || has_code(&error, RefusalCode::FutureRevision) =>
+                {
                     self.pause(true);
                     Ok(None)
                 }

@@ -231,3 +231,18 @@ fn a_watcher_whose_new_tokens_are_all_refused_reports_that() {
         assert_eq!(times_of(world, Login).len(), 3);
     });
 }
+
+#[test]
+fn a_watcher_leaves_a_member_that_refuses_all_new_tokens() {
+    simulate(Setup { has_users: true, ..Setup::default() }, |world| {
+        let etcd = world.etcd.clone();
+        treat(world, move |member, asked| {
+            if (member, asked) == (0, WatchProbe) {
+                etcd.expire_tokens();
+            }
+            Serve
+        });
+        let watcher = client_of(world, &[0, 1]).kv().watch("k", &KvWatch::default()).expect("a watcher");
+        watcher.ready().expect("a watch");
+    });
+}

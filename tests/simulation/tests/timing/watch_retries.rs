@@ -182,3 +182,17 @@ fn a_stream_that_the_only_endpoint_has_given_to_a_silent_member_is_overtaken_by_
         });
     }
 }
+
+#[test]
+fn a_state_is_read_again_if_its_revision_is_gone_with_the_cluster() {
+    on_cluster(|world| {
+        as_other_client(world, |client| (0..40).for_each(|n| drop(client.kv().put(format!("k{n}"), "v"))));
+        let mut reads = 0;
+        treat(world, move |_, asked| {
+            reads += u32::from(asked == Read);
+            if asked == Read && reads == 2 { Refuse(Refusal::FUTURE_REVISION) } else { Serve }
+        });
+        let watcher = client_of(world, &[1]).kv().watch("k", &KvWatch::prefix().with_state()).expect("a watcher");
+        assert_eq!(watcher.result().expect("no error").events.len(), 40);
+    });
+}
