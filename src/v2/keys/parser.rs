@@ -15,7 +15,7 @@ use crate::common::faults::Site;
 use crate::common::{faults, memory};
 use crate::rt::thread;
 use crate::types::response::{Builder, Children, Expiration, Node, Span};
-use crate::v2::json::{ReadError, Value};
+use crate::v2::json::{Nesting, ReadError, Value};
 
 /// Maximum directory nesting. The client neither reads nor creates deeper trees.
 pub(super) const MAX_DEPTH: usize = 4096;
@@ -55,7 +55,8 @@ fn parse_text(text: &str, is_deep: bool) -> Result<(Builder, bool), ParseError> 
     let builder = Builder::for_document(text.len()).map_err(ParseError::Failed)?;
     // serde_json unescapes any string but a key, value or action into its own buffer, which grows to the longest one.
     if text.len() > memory::LARGE && text.contains('\\') {
-        memory::check_available(text.len().saturating_mul(2), "an answer with escapes").map_err(ParseError::Failed)?;
+        memory::check_available(longest_other_string(text).saturating_mul(2), "an answer with escapes")
+            .map_err(ParseError::Failed)?;
     }
     let mut state = ParseState { builder, failed: None };
     let mut json = serde_json::Deserializer::from_str(text);
@@ -69,6 +70,18 @@ fn parse_text(text: &str, is_deep: bool) -> Result<(Builder, bool), ParseError> 
         (Err(_), Some(failed)) => Err(ParseError::Failed(failed)),
         (Err(error), None) => Err(ParseError::Malformed(error.to_string())),
     }
+}
+
+/// The length of the longest string that is not the value of a node.
+fn longest_other_string(text: &str) -> usize {
+    let (mut nesting, mut start, mut longest) = (Nesting::default(), 0, 0);
+    for (at, _) in text.bytes().enumerate().filter(|(_, byte)| nesting.depth_after(*byte).is_some()) {
+        if at - start > longest && !text.get(..start).is_some_and(|before| before.ends_with(r#""value":"#)) {
+            longest = at - start;
+        }
+        start = at + 1;
+    }
+    longest.max(text.len() - start)
 }
 
 /// The state that the visitors share.
@@ -385,6 +398,15 @@ mod tests {
             if let Some(parsed) = parse_utc(text.as_bytes()) {
                 assert_eq!(Some(parsed), parse_with_time_crate(&text), "{text}");
             }
+        }
+    }
+
+    #[test]
+    fn only_strings_that_serde_json_may_unescape_need_spare_memory() {
+        let long = r#"a\"b"#.repeat(25);
+        assert_eq!(longest_other_string(&format!(r#"{{"value":"{long}"}}"#)), r#""value"#.len());
+        for other in [r#"{"ttl":"LONG"}"#, r#"{"LONG":1}"#, r#"{"node":"LONG"#] {
+            assert_eq!(longest_other_string(&other.replace("LONG", &long)), 1 + long.len(), "{other}");
         }
     }
 }
