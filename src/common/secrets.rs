@@ -58,7 +58,7 @@ impl Secrets {
         }
     }
 
-    /// Returns `string_with_capacity` with its secrets replaced, or `None` if it contains none.
+    /// Returns `text` with its secrets replaced, or `None` if it contains none.
     pub fn redact(&self, text: &str) -> Option<String> {
         let index = self.index();
         if index.fragments.is_empty() {

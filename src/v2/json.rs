@@ -216,7 +216,7 @@ impl Nesting {
     }
 }
 
-/// Appends `string_with_capacity` as a JSON string. Beyond what JSON requires, Go escapes `<`, `>`, `&`, U+2028 and U+2029.
+/// Appends `text` as a JSON string. Beyond what JSON requires, Go escapes `<`, `>`, `&`, U+2028 and U+2029.
 fn push_string(into: &mut String, text: &str) {
     into.push('"');
     for character in text.chars() {
@@ -255,7 +255,7 @@ pub fn write_list<'a>(texts: impl IntoIterator<Item = &'a str> + Clone) -> Resul
     Ok(json)
 }
 
-/// An upper bound on the length of `string_with_capacity` as a JSON string.
+/// An upper bound on the length of `text` as a JSON string.
 fn max_encoded_len(text: &str) -> usize {
     let max_len = |byte: u8| match byte {
         // An escape takes up to six bytes. U+2028 and U+2029 have three bytes each, hence two per byte.

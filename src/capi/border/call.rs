@@ -13,6 +13,7 @@ use crate::client::call::{Call, PendingCall};
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::ffi::handle::{Counted, Handle};
+use crate::ffi::panics;
 use crate::rt::context::Context;
 use crate::types::value::{Kind, Output};
 
@@ -51,7 +52,7 @@ pub(crate) unsafe fn run<H: Subject, T: Send + 'static>(
     guard::fallible(error, || {
         let (owner, object, context) = arguments(subject, context)?;
         owner.call(|client| {
-            let call = prepare(object)?;
+            let call = panics::catch(|| prepare(object)).map_err(after_panic)??;
             let finished = Finished { owner: &owner, is_write: call.is_write() };
             finished.catch(|| put(client.run(call, context.as_ref())?, finished))
         })
@@ -88,12 +89,13 @@ pub(crate) unsafe fn new_future<H: Subject>(
         let pending = owner.call(|_| start(&owner, object, context.as_ref()))?;
         Ok(FutureHandle::new(kind, pending, owner))
     };
-    // A panic may have happened after the call had started.
-    let failed = |error: Error| match error.status() {
-        Status::Panic => FutureHandle::failed(kind, error.with_outcome(Outcome::MaybeApplied)),
-        _ => FutureHandle::failed(kind, error),
-    };
+    let failed = |error| FutureHandle::failed(kind, after_panic(error));
     guard::infallible(ptr::null_mut(), || Counted::<etcd_future>::new(started().unwrap_or_else(failed)).give())
+}
+
+/// A panic may have happened after the call had started, and a release starts when it is prepared.
+fn after_panic(error: Error) -> Error {
+    if error.status() == Status::Panic { error.with_outcome(Outcome::MaybeApplied) } else { error }
 }
 
 unsafe fn arguments<H: Subject>(

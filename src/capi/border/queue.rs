@@ -1,7 +1,5 @@
 //! Queues of callbacks that the application runs on its own threads, and the `user_data` that goes with a callback.
 
-#[cfg(windows)]
-use std::ffi::c_void;
 use std::ffi::c_void;
 use std::ptr;
 use std::sync::Arc;

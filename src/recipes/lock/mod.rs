@@ -139,7 +139,7 @@ impl Lock {
         Error::new(Status::Closed, text).with_outcome(error.outcome())
     }
 
-    /// Ends the lock when the store says that it is lost, and frees the key when the session ends.
+    /// Ends the lock when the store says that it is lost, and passes on the turn when the session ends.
     fn watch_entry(self: &Arc<Lock>, dispatcher: &Dispatcher, mut deletion: Box<Changes>) {
         let (lock, held) = (self.clone(), dispatcher.with_context(Some(self.hold.kept_context(None))));
         spawn(
