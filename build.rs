@@ -51,18 +51,28 @@ fn write_cmake_version(root: &Path) -> Result<()> {
 fn generate_header(root: &Path) -> Result<()> {
     let mut config = cbindgen::Config::from_file(root.join("cbindgen.toml"))?;
     config.header = Some(opening(root)?);
-    let with_config = cbindgen::Builder::new().with_config(config);
-    let bindings = SECTIONS
-        .iter()
-        .fold(with_config, |builder, section| builder.with_src(root.join(format!("src/capi/{section}.rs"))));
-    let bindings = bindings.generate()?;
-    let generated = Path::new(&env::var("OUT_DIR").unwrap_or_default()).join("etcd_client.h");
+    let out_dir = env::var("OUT_DIR")?;
+    let (source, generated) = (Path::new(&out_dir).join("sections.rs"), Path::new(&out_dir).join("etcd_client.h"));
+    fs::write(&source, joined_sections(root)?)?;
+    let bindings = cbindgen::Builder::new().with_config(config).with_src(source).generate()?;
     bindings.write_to_file(&generated);
     println!("cargo:rustc-env=ETCD_GENERATED_HEADER={}", generated.display());
     if env::var_os("ETCD_CLIENT_WRITE_HEADER").is_some() {
         fs::copy(&generated, root.join("include/etcd_client.h"))?;
     }
     Ok(())
+}
+
+/// One text without declarations of modules, which cbindgen would follow in another order.
+fn joined_sections(root: &Path) -> Result<String> {
+    let mut joined = String::new();
+    for section in SECTIONS {
+        let text = fs::read_to_string(root.join(format!("src/capi/{section}.rs")))?;
+        joined.extend(
+            text.split_inclusive('\n').filter(|line| !line.starts_with("//!") && !line.starts_with("pub mod ")),
+        );
+    }
+    Ok(joined)
 }
 
 /// The files of src/capi in the header's order.
