@@ -75,6 +75,15 @@ impl Continuity {
         }
     }
 
+    /// Whether the number of keys shows that the pages of a state are from two histories. `check` finds smaller
+    /// differences, but only after the state has been delivered.
+    pub async fn is_mixed(&self, history: &History, state: &Events) -> bool {
+        let count = Query { revision: state.revision, count_only: true, ..Query::default() };
+        state.chunks.len() > 1
+            && self.began_at.age() >= MIN_RESTORE_TIME
+            && matches!(history.get_range(count).await, Ok(Some(found)) if found.root.count != state.len() as i64)
+    }
+
     pub fn on_events(&mut self, events: &Events, settings: &WatchSettings) {
         self.may_miss_deletes = false;
         if self.accepted.is_none() {

@@ -165,17 +165,16 @@ impl KvWatch {
         self.register_at = clock::read();
         if self.settings.state && self.position() == 0 {
             self.continuity = Continuity::new();
-            return match Box::pin(self.history.read_state()).await {
-                Ok(state) => Ok(Some(self.on_events(state))),
+            match Box::pin(self.history.read_state()).await {
+                Ok(state) if Box::pin(self.continuity.is_mixed(&self.history, &state)).await => {}
+                Ok(state) => return Ok(Some(self.on_events(state))),
                 // The revision of the first page was gone before the last page, by a compaction or with its cluster.
-                Err(error)
-                    if has_code(&error, RefusalCode::Compacted) || has_code(&error, RefusalCode::FutureRevision) =>
-                {
-                    self.pause(true);
-                    Ok(None)
-                }
-                Err(error) => Err(error),
-            };
+                Err(error) if has_code(&error, RefusalCode::Compacted) => {}
+                Err(error) if has_code(&error, RefusalCode::FutureRevision) => {}
+                Err(error) => return Err(error),
+            }
+            self.pause(true);
+            return Ok(None);
         }
         let History { api, range } = &self.history;
         let (key, end) = api.config().namespace.in_store(range)?;

@@ -28,6 +28,7 @@ macro_rules! schedules {
 }
 
 schedules! {
+    a_state_of_two_clusters_is_seen_before_its_check,
     a_slow_login_excuses_the_silence_of_the_next_cluster,
     a_scan_of_a_former_cluster_waits_for_a_dead_member,
     the_pages_of_a_state_come_from_two_clusters,

@@ -163,7 +163,8 @@ fn a_state_arrives_in_smaller_pages_if_large_ones_time_out() {
         let state = watcher.result().expect("no outage");
         assert_eq!((now(), state.is_state, state.events.len()), (ms(5000), true, 40));
         // The first request is small anyway. The large one is sent twice within the timeout, and a small one follows.
-        assert_eq!(times_of(world, Read), [0, 0, 2500, 5000].map(ms));
+        // That has taken long enough for a restore, so the keys are counted.
+        assert_eq!(times_of(world, Read), [0, 0, 2500, 5000, 5000].map(ms));
     });
 }
 
