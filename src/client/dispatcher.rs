@@ -69,9 +69,7 @@ impl Dispatcher {
     pub fn v3(&self) -> v3::Api {
         self.clone().into_v3()
     }
-}
 
-impl Dispatcher {
     /// Runs a call over the API that the cluster serves. If it serves both, v2 is used, because an operator enables v2
     /// for the data stored there.
     ///

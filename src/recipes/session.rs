@@ -28,13 +28,10 @@ use crate::types::value::{Kind, Output, Value};
 use crate::v3::kv::NewLease;
 use crate::v3::lease::{Keeper, Lease, is_not_found, run_traced};
 
-/// Where the lease of a session comes from.
+/// Where the lease of a session comes from. A TTL of 0 selects the default.
 #[derive(Clone, Copy)]
 pub enum Source {
-    /// A TTL of 0 selects the default.
-    Grant {
-        ttl_ms: i64,
-    },
+    Grant { ttl_ms: i64 },
     Resume(i64),
 }
 

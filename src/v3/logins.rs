@@ -34,6 +34,15 @@ use crate::rt::future::first;
 /// A call without a deadline gives up with the first exchange that becomes overdue after this time.
 const MAX_WAIT: Duration = Duration::from_secs(20);
 
+/// The pauses of background work after a wrong password, whose check costs etcd as much as that of a right one.
+const PAUSES: Backoff = Backoff::between(Duration::from_millis(500), Duration::from_secs(5));
+
+/// How long a token may go without any response. It is also the least time between two logins for that reason.
+const MAX_SILENCE: Duration = Duration::from_secs(2);
+
+/// How long a member gets to catch up with a token, before a request without a time limit.
+const MAX_LAG: Duration = Duration::from_secs(30);
+
 impl EndpointAttempt<'_> {
     /// Returns the login for requests and streams at this endpoint, logging in if necessary; None if the client has no
     /// credentials. `outdated` is a login that the server has just rejected.
@@ -95,10 +104,65 @@ impl EndpointAttempt<'_> {
             }
         }
     }
-}
 
-/// The pauses of background work after a wrong password, whose check costs etcd as much as that of a right one.
-const PAUSES: Backoff = Backoff::between(Duration::from_millis(500), Duration::from_secs(5));
+    /// Completes if etcd holds back the request that is now sent with `login`. The client then has a new login.
+    pub async fn until_held(&self, login: Option<&Arc<Login>>) {
+        let Some(login) = login.filter(|login| login.log_index.is_some()) else { return std::future::pending().await };
+        let sent_at = clock::now();
+        // The silence adds up across requests, each of which may have a shorter deadline.
+        self.replace_if_silent(login, sent_at);
+        clock::sleep_until(sent_at + MAX_SILENCE).await;
+        if !Box::pin(self.proves_held(login, sent_at)).await {
+            std::future::pending::<()>().await;
+        }
+        reach(Branch::TokenIsOfFormerCluster);
+    }
+
+    /// Precedes a request that has no time limit. A member that is cut off may never get as far as the token either, and
+    /// would look like one that is working.
+    pub async fn require_token_is_served(&self) -> Result<()> {
+        if self.login(None).await?.is_none_or(|login| login.log_index.is_none()) {
+            return Ok(());
+        }
+        match clock::timeout(MAX_LAG, self.send_auxiliary::<RangeResponse>(method::RANGE, &probe_read(true))).await {
+            Ok(Err(failed @ AttemptError::Failed(_))) if !failed.is_method_barred() => return Err(failed),
+            // A refusal also shows that the member has got as far as the token.
+            Ok(_) => return Ok(()),
+            Err(_) => {}
+        }
+        let (url, seconds) = (self.endpoint.url(), MAX_LAG.as_secs());
+        let text = format!("{url} has not answered a read in {seconds} s; it may be cut off from its cluster");
+        Err(AttemptError::Failed(Failed::NotSent(Error::new(Status::Timeout, text).at(url))))
+    }
+
+    async fn proves_held(&self, login: &Arc<Login>, sent_at: Instant) -> bool {
+        let (logins, Some(credentials)) = (&self.api.state.logins, self.credentials) else { return false };
+        loop {
+            let changed = logins.changed.notified();
+            if self.progress.received() > 0 {
+                return false;
+            }
+            if let Some(new) = logins.other_than(credentials, Some(login)) {
+                return new.log_index < login.log_index;
+            }
+            self.replace_if_silent(login, sent_at);
+            first(pin!(changed), pin!(clock::sleep(MAX_SILENCE))).await;
+        }
+    }
+
+    fn replace_if_silent(&self, login: &Arc<Login>, sent_at: Instant) {
+        let now = clock::now();
+        let is_same_cluster = login.cluster == self.api.caller.sender().own_cluster.id().get();
+        if login.trusted_until.is_none_or(|until| until <= now || !is_same_cluster)
+            && login.silence.has_reached(MAX_SILENCE, sent_at, now)
+            && let Some(credentials) = self.credentials
+            && let Next::Start(exchange) =
+                self.api.state.logins.next(credentials, self.endpoint.origin(), Some(login), true)
+        {
+            exchange.start(self);
+        }
+    }
+}
 
 #[derive(Debug, Default)]
 pub struct Logins {
@@ -207,77 +271,11 @@ fn is_same(login: &Arc<Login>, other: Option<&Arc<Login>>) -> bool {
     other.is_some_and(|other| Arc::ptr_eq(login, other))
 }
 
-/// How long a token may go without any response. It is also the least time between two logins for that reason.
-const MAX_SILENCE: Duration = Duration::from_secs(2);
-
-/// How long a member gets to catch up with a token, before a request without a time limit.
-const MAX_LAG: Duration = Duration::from_secs(30);
-
 /// What etcd would answer if it got as far as the token.
 pub fn held_refusal() -> Refusal {
     let text = "no answer with the token of a former cluster; the cluster was restored or rebuilt, and the client has \
                 logged in again";
     Refusal::new(Code::UNAUTHENTICATED, text)
-}
-
-impl EndpointAttempt<'_> {
-    /// Completes if etcd holds back the request that is now sent with `login`. The client then has a new login.
-    pub async fn until_held(&self, login: Option<&Arc<Login>>) {
-        let Some(login) = login.filter(|login| login.log_index.is_some()) else { return std::future::pending().await };
-        let sent_at = clock::now();
-        // The silence adds up across requests, each of which may have a shorter deadline.
-        self.replace_if_silent(login, sent_at);
-        clock::sleep_until(sent_at + MAX_SILENCE).await;
-        if !Box::pin(self.proves_held(login, sent_at)).await {
-            std::future::pending::<()>().await;
-        }
-        reach(Branch::TokenIsOfFormerCluster);
-    }
-
-    /// Precedes a request that has no time limit. A member that is cut off may never get as far as the token either, and
-    /// would look like one that is working.
-    pub async fn require_token_is_served(&self) -> Result<()> {
-        if self.login(None).await?.is_none_or(|login| login.log_index.is_none()) {
-            return Ok(());
-        }
-        match clock::timeout(MAX_LAG, self.send_auxiliary::<RangeResponse>(method::RANGE, &probe_read(true))).await {
-            Ok(Err(failed @ AttemptError::Failed(_))) if !failed.is_method_barred() => return Err(failed),
-            // A refusal also shows that the member has got as far as the token.
-            Ok(_) => return Ok(()),
-            Err(_) => {}
-        }
-        let (url, seconds) = (self.endpoint.url(), MAX_LAG.as_secs());
-        let text = format!("{url} has not answered a read in {seconds} s; it may be cut off from its cluster");
-        Err(AttemptError::Failed(Failed::NotSent(Error::new(Status::Timeout, text).at(url))))
-    }
-
-    async fn proves_held(&self, login: &Arc<Login>, sent_at: Instant) -> bool {
-        let (logins, Some(credentials)) = (&self.api.state.logins, self.credentials) else { return false };
-        loop {
-            let changed = logins.changed.notified();
-            if self.progress.received() > 0 {
-                return false;
-            }
-            if let Some(new) = logins.other_than(credentials, Some(login)) {
-                return new.log_index < login.log_index;
-            }
-            self.replace_if_silent(login, sent_at);
-            first(pin!(changed), pin!(clock::sleep(MAX_SILENCE))).await;
-        }
-    }
-
-    fn replace_if_silent(&self, login: &Arc<Login>, sent_at: Instant) {
-        let now = clock::now();
-        let is_same_cluster = login.cluster == self.api.caller.sender().own_cluster.id().get();
-        if login.trusted_until.is_none_or(|until| until <= now || !is_same_cluster)
-            && login.silence.has_reached(MAX_SILENCE, sent_at, now)
-            && let Some(credentials) = self.credentials
-            && let Next::Start(exchange) =
-                self.api.state.logins.next(credentials, self.endpoint.origin(), Some(login), true)
-        {
-            exchange.start(self);
-        }
-    }
 }
 
 #[cfg(test)]

@@ -19,7 +19,9 @@ use crate::rt::clock;
 /// How long a call relies on other threads before it looks at the socket itself. This is the delay that a stuck thread
 /// can cause. It starts at a multiple of the channel's response time and doubles, so that slow responses cost few wakeups.
 const MIN_TAKEOVER_INTERVAL: Duration = Duration::from_millis(10);
+
 const MAX_TAKEOVER_INTERVAL: Duration = Duration::from_millis(100);
+
 const RESPONSE_TIMES_BEFORE_TAKEOVER: u32 = 4;
 
 pub type CallResult = Result<Result<Bytes, Refusal>, ConnectionError>;
@@ -110,26 +112,7 @@ impl Call {
     pub(super) fn with_connection<T>(&self, access: impl FnOnce(&mut Connection, u32) -> T) -> T {
         self.channel.with_connection(|connection| access(connection, self.id))
     }
-}
 
-impl Drop for Call {
-    fn drop(&mut self) {
-        self.leave();
-    }
-}
-
-// The tests use a scripted server, which needs Unix.
-#[cfg(test)]
-#[cfg(unix)]
-#[path = "call_tests.rs"]
-mod tests;
-
-pub enum Next {
-    Message(Bytes),
-    End(Result<(), Refusal>),
-}
-
-impl Call {
     /// Queues another message. It is sent during the next wait for a response, which also reports any failure.
     pub fn send_message(&self, message: Bytes) {
         self.with_connection(|connection, id| connection.send_more(id, Some(message)));
@@ -180,4 +163,21 @@ impl Call {
             Next::End(Ok(())) => Err(Malformed::Unfinished.into()),
         }
     }
+}
+
+impl Drop for Call {
+    fn drop(&mut self) {
+        self.leave();
+    }
+}
+
+// The tests use a scripted server, which needs Unix.
+#[cfg(test)]
+#[cfg(unix)]
+#[path = "call_tests.rs"]
+mod tests;
+
+pub enum Next {
+    Message(Bytes),
+    End(Result<(), Refusal>),
 }

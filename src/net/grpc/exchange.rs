@@ -38,6 +38,16 @@ const MAX_PROXY_REPEATS: u32 = 12;
 /// The pause before a repeat is this much longer than the one before. The first has none.
 const PROXY_PAUSE_STEP: Duration = Duration::from_millis(2);
 
+/// How many connections a request tries in all. Other calls may take a connection's last stream first, which is no
+/// fault of the server, so this limit is generous.
+pub(super) const MAX_TRIES: usize = 100;
+
+/// How long a call tries to open a parallel channel. Where connecting is slower, the network decides a call's time.
+const MAX_PARALLEL_CONNECT: Duration = Duration::from_millis(50);
+
+/// A call whose attempt has less time left opens no parallel channel.
+const MIN_TIME_FOR_PARALLEL: Duration = Duration::from_millis(500);
+
 impl Sender<'_> {
     /// Takes the result of every request, to learn whether repeats help. In an outage they would only multiply the load.
     fn is_worth_repeating(&self, result: &CallResult, may_repeat: bool, repeats: u32) -> bool {
@@ -134,84 +144,7 @@ impl Sender<'_> {
             }
         }
     }
-}
 
-/// Whether something before etcd has said "unavailable". It may send the next request to another member.
-pub fn is_unavailable_at_proxy(result: &CallResult) -> bool {
-    match result {
-        Ok(Ok(_)) => false,
-        Ok(Err(refusal)) => refusal.code == Code::UNAVAILABLE && !refusal.message.contains("etcdserver: "),
-        // These are what gRPC maps to UNAVAILABLE.
-        Err(error) => matches!(error, ConnectionError::HttpStatus(429 | 502..=504)),
-    }
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Until {
-    Head,
-    End,
-}
-
-/// A call that keeps its attempt's `Progress` up to date, even when it is dropped.
-struct TrackedCall<'a> {
-    call: Call,
-    progress: &'a Progress,
-    has_head: bool,
-}
-
-impl TrackedCall<'_> {
-    fn wait(&mut self, until: Until) -> impl Future<Output = ()> {
-        std::future::poll_fn(move |context| {
-            let mut received = 0;
-            let polled = self.call.poll_until(context, &mut |stream: &Stream| {
-                (self.has_head, received) = (stream.has_head, stream.body.len());
-                stream.has_head && until == Until::Head
-            });
-            if self.has_head && polled.is_pending() {
-                self.progress.set_received(received);
-            }
-            polled
-        })
-    }
-
-    async fn response(&mut self, is_streaming: bool, max_size: usize) -> CallResult {
-        if is_streaming {
-            self.wait(Until::Head).await;
-            return boxed_cold(|| self.call.first_message(max_size)).await;
-        }
-        self.wait(Until::End).await;
-        self.call.take_response()
-    }
-
-    /// Returns whether the request goes to the same server again, on another connection. A stale connection says
-    /// nothing about the server's health. A request that may have been processed is sent again only if that is harmless.
-    fn prepare_retry(mut self, request: &GrpcRequest, cause: &ConnectionError) -> bool {
-        if !self.call.may_be_stale(cause) {
-            return false;
-        }
-        if !self.call.close() {
-            reach(Branch::UntakenRequestIsResent);
-            return true;
-        }
-        let may_resend = request.effect.may_resend() && !self.progress.was_sent_before();
-        let is_resent = may_resend && matches!(cause, ConnectionError::Socket(_) | ConnectionError::Silent(_));
-        if is_resent {
-            self.progress.start_resend();
-        }
-        is_resent
-    }
-}
-
-impl Drop for TrackedCall<'_> {
-    fn drop(&mut self) {
-        if !self.call.close() {
-            // This copy had no effect, though an earlier one may have had.
-            self.progress.next_request();
-        }
-    }
-}
-
-impl Sender<'_> {
     pub fn explain_grpc_error(&self, cause: ConnectionError, target: &Target, phase: &str) -> Error {
         let origin = target.origin.to_string();
         let error = |status: Status, text: String| Error::new(status, text).at(&origin);
@@ -260,19 +193,7 @@ impl Sender<'_> {
             ConnectionError::Failed(failed) => failed.at(&origin),
         }
     }
-}
 
-/// How many connections a request tries in all. Other calls may take a connection's last stream first, which is no
-/// fault of the server, so this limit is generous.
-pub(super) const MAX_TRIES: usize = 100;
-
-/// How long a call tries to open a parallel channel. Where connecting is slower, the network decides a call's time.
-const MAX_PARALLEL_CONNECT: Duration = Duration::from_millis(50);
-
-/// A call whose attempt has less time left opens no parallel channel.
-const MIN_TIME_FOR_PARALLEL: Duration = Duration::from_millis(500);
-
-impl Sender<'_> {
     /// Returns a channel to a server of the target's cluster.
     pub(super) async fn verified_channel(
         &self,
@@ -414,5 +335,80 @@ impl Sender<'_> {
         let exchanged = exchanged.unwrap_or(Err(ConnectionError::Silent(SILENCE_LIMIT)));
         exchanged.map_err(|error| self.explain_grpc_error(error, target, "before the answer"))?;
         Ok(channel)
+    }
+}
+
+/// Whether something before etcd has said "unavailable". It may send the next request to another member.
+pub fn is_unavailable_at_proxy(result: &CallResult) -> bool {
+    match result {
+        Ok(Ok(_)) => false,
+        Ok(Err(refusal)) => refusal.code == Code::UNAVAILABLE && !refusal.message.contains("etcdserver: "),
+        // These are what gRPC maps to UNAVAILABLE.
+        Err(error) => matches!(error, ConnectionError::HttpStatus(429 | 502..=504)),
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Until {
+    Head,
+    End,
+}
+
+/// A call that keeps its attempt's `Progress` up to date, even when it is dropped.
+struct TrackedCall<'a> {
+    call: Call,
+    progress: &'a Progress,
+    has_head: bool,
+}
+
+impl TrackedCall<'_> {
+    fn wait(&mut self, until: Until) -> impl Future<Output = ()> {
+        std::future::poll_fn(move |context| {
+            let mut received = 0;
+            let polled = self.call.poll_until(context, &mut |stream: &Stream| {
+                (self.has_head, received) = (stream.has_head, stream.body.len());
+                stream.has_head && until == Until::Head
+            });
+            if self.has_head && polled.is_pending() {
+                self.progress.set_received(received);
+            }
+            polled
+        })
+    }
+
+    async fn response(&mut self, is_streaming: bool, max_size: usize) -> CallResult {
+        if is_streaming {
+            self.wait(Until::Head).await;
+            return boxed_cold(|| self.call.first_message(max_size)).await;
+        }
+        self.wait(Until::End).await;
+        self.call.take_response()
+    }
+
+    /// Returns whether the request goes to the same server again, on another connection. A stale connection says
+    /// nothing about the server's health. A request that may have been processed is sent again only if that is harmless.
+    fn prepare_retry(mut self, request: &GrpcRequest, cause: &ConnectionError) -> bool {
+        if !self.call.may_be_stale(cause) {
+            return false;
+        }
+        if !self.call.close() {
+            reach(Branch::UntakenRequestIsResent);
+            return true;
+        }
+        let may_resend = request.effect.may_resend() && !self.progress.was_sent_before();
+        let is_resent = may_resend && matches!(cause, ConnectionError::Socket(_) | ConnectionError::Silent(_));
+        if is_resent {
+            self.progress.start_resend();
+        }
+        is_resent
+    }
+}
+
+impl Drop for TrackedCall<'_> {
+    fn drop(&mut self) {
+        if !self.call.close() {
+            // This copy had no effect, though an earlier one may have had.
+            self.progress.next_request();
+        }
     }
 }

@@ -32,6 +32,9 @@ use crate::v2::attempt::HttpAttempt;
 use crate::v2::failure::is_history_cleared;
 use crate::v2::{call, failure, keys};
 
+/// After this many consecutive history events, hundreds more may follow.
+const CATCH_UP_THRESHOLD: u32 = 2;
+
 pub struct HttpWatch {
     pub(super) caller: Caller,
     state: Arc<WatchState>,
@@ -49,9 +52,6 @@ pub struct HttpWatch {
     failures: Failures,
     pub(super) backoff: Backoff,
 }
-
-/// After this many consecutive history events, hundreds more may follow.
-const CATCH_UP_THRESHOLD: u32 = 2;
 
 /// The kind of watch request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -399,14 +399,7 @@ impl HttpWatch {
         self.caller.config().log.write(Level::Warn, &format!("watch of {}: {}", self.key, error.message()));
         self.failures.fail_over(&self.caller.cluster, error, endpoint)
     }
-}
 
-fn invalid_response(endpoint: &Endpoint, what: &str) -> Error {
-    let text = format!("{} answered with {what}", endpoint.url());
-    Error::new(Status::InvalidResponse, text).at(endpoint.url())
-}
-
-impl HttpWatch {
     pub(super) async fn handle_refusal(&mut self, error: Error) -> Result<()> {
         if is_history_cleared(&error) && self.options.resync { self.resync(&error).await } else { Err(error) }
     }
@@ -447,4 +440,9 @@ impl HttpWatch {
         self.events.add(Ok(state), weight).await;
         Ok(())
     }
+}
+
+fn invalid_response(endpoint: &Endpoint, what: &str) -> Error {
+    let text = format!("{} answered with {what}", endpoint.url());
+    Error::new(Status::InvalidResponse, text).at(endpoint.url())
 }
