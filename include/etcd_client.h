@@ -1848,7 +1848,7 @@ ETCD_API uint64_t etcd_error_api_index(const struct etcd_error *error);
 
 /**
  * Returns whether the write was applied: ETCD_NOT_APPLIED, ETCD_MAYBE_APPLIED or ETCD_APPLIED. Returns
- * ETCD_NOT_APPLIED for a read and if error is NULL.
+ * ETCD_NOT_APPLIED for a read and if error is NULL. After ETCD_ERR_PANIC, a read too may give ETCD_MAYBE_APPLIED.
  */
 ETCD_API etcd_outcome etcd_error_outcome(const struct etcd_error *error);
 

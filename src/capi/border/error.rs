@@ -138,7 +138,7 @@ pub unsafe extern "C" fn etcd_error_api_index(error: *const etcd_error) -> u64 {
 }
 
 /// Returns whether the write was applied: ETCD_NOT_APPLIED, ETCD_MAYBE_APPLIED or ETCD_APPLIED. Returns
-/// ETCD_NOT_APPLIED for a read and if error is NULL.
+/// ETCD_NOT_APPLIED for a read and if error is NULL. After ETCD_ERR_PANIC, a read too may give ETCD_MAYBE_APPLIED.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_outcome(error: *const etcd_error) -> etcd_outcome {
     read(error, Outcome::NotApplied as i32, |text| Some(text.error.outcome() as i32))

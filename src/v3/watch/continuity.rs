@@ -75,20 +75,18 @@ impl Continuity {
         }
     }
 
-    /// Whether the number of keys shows that the pages of a state are from two histories. `check` finds smaller
-    /// differences, but only after the state has been delivered.
-    pub async fn is_mixed(&self, history: &History, state: &Events) -> bool {
+    /// Returns false if the number of keys shows that the pages of a state are from two histories. An empty page leaves
+    /// no chunk, so one chunk can be too. `check` finds smaller differences, after the state has been delivered.
+    pub async fn check_state(&mut self, history: &History, state: &Events) -> bool {
+        self.read_at = Moment::now();
         let count = Query { revision: state.revision, count_only: true, ..Query::default() };
-        state.chunks.len() > 1
-            && self.began_at.age() >= MIN_RESTORE_TIME
-            && matches!(history.get_range(count).await, Ok(Some(found)) if found.root.count != state.len() as i64)
+        state.chunks.is_empty()
+            || self.began_at.age() < MIN_RESTORE_TIME
+            || !matches!(history.get_range(count).await, Ok(Some(found)) if found.root.count != state.len() as i64)
     }
 
     pub fn on_events(&mut self, events: &Events, settings: &WatchSettings) {
         self.may_miss_deletes = false;
-        if self.accepted.is_none() {
-            self.read_at = Moment::now();
-        }
         if settings.state && !rereads(settings) {
             self.summary.get_or_insert_default().record(events, settings.skip_puts || settings.skip_deletes);
         }

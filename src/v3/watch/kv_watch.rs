@@ -166,7 +166,7 @@ impl KvWatch {
         if self.settings.state && self.position() == 0 {
             self.continuity = Continuity::new();
             match Box::pin(self.history.read_state()).await {
-                Ok(state) if Box::pin(self.continuity.is_mixed(&self.history, &state)).await => {}
+                Ok(state) if !Box::pin(self.continuity.check_state(&self.history, &state)).await => {}
                 Ok(state) => return Ok(Some(self.on_events(state))),
                 // The revision of the first page was gone before the last page, by a compaction or with its cluster.
                 Err(error) if has_code(&error, RefusalCode::Compacted) => {}

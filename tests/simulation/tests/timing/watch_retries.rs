@@ -10,6 +10,7 @@ use etcd_test_simulation::etcd::messages::RangeRequest;
 use etcd_test_simulation::machine::now;
 use etcd_test_simulation::network::{self, Host};
 use etcd_test_simulation::world::{Setup, World, simulate, sleep};
+use prost::Message;
 
 use crate::fixture::Asked::*;
 use crate::fixture::*;
@@ -195,5 +196,38 @@ fn a_state_is_read_again_if_its_revision_is_gone_with_the_cluster() {
         });
         let watcher = client_of(world, &[1]).kv().watch("k", &KvWatch::prefix().with_state()).expect("a watcher");
         assert_eq!(watcher.result().expect("no error").events.len(), 40);
+    });
+}
+
+#[test]
+fn a_state_is_read_again_if_its_later_pages_are_from_a_cluster_without_keys() {
+    on_cluster(|world| {
+        as_other_client(world, |client| (0..40).for_each(|n| drop(client.kv().put(format!("k{n}"), "v"))));
+        let no_keys = RangeRequest { key: "absent".into(), ..RangeRequest::default() }.encode_to_vec();
+        let mut reads = 0;
+        treat(world, move |_, asked| {
+            reads += u32::from(asked == Read);
+            match (asked, reads) {
+                (Read, 1) => ServeAfter(ms(600)),
+                (Read, 2) => ServeInstead(no_keys.clone().into()),
+                _ => Serve,
+            }
+        });
+        let watcher = client_of(world, &[1]).kv().watch("k", &KvWatch::prefix().with_state()).expect("a watcher");
+        assert_eq!(watcher.result().expect("no error").events.len(), 40);
+    });
+}
+
+#[test]
+fn a_large_state_is_compared_if_its_count_has_left_time_for_a_restore() {
+    on_cluster(|world| {
+        as_other_client(world, |client| (0..50_001).for_each(|n| drop(client.kv().put(format!("k{n}"), "v"))));
+        world.etcd.intercept(|request| if Asked::of(request) == Read { ServeAfter(ms(600)) } else { Serve });
+        let watcher = client_of(world, &[1]).kv().watch("k", &KvWatch::prefix().with_state()).expect("a watcher");
+        assert_eq!(watcher.result().expect("no error").events.len(), 50_001);
+        watcher.next_within(10_000).expect_err("no event");
+        let requests = world.etcd.requests();
+        let mut reads = requests.iter().filter(|request| Asked::of(request) == Read).map(decode::<RangeRequest>);
+        assert!(reads.any(|read| read.min_mod_revision > 0), "no read has asked for newer keys");
     });
 }
