@@ -28,6 +28,7 @@ macro_rules! schedules {
 }
 
 schedules! {
+    the_state_of_a_restored_cluster_is_slow_to_arrive,
     a_state_of_two_clusters_is_seen_before_its_check,
     a_slow_login_excuses_the_silence_of_the_next_cluster,
     a_scan_of_a_former_cluster_waits_for_a_dead_member,

@@ -15,7 +15,7 @@ use crate::schedule::{Keys, LOAD_ENDS_AT};
 /// The header promises an age below this while a mirror is connected.
 const MAX_AGE_MS: i64 = 5000;
 
-/// How long a mirror may stay old after its first state, while nothing is wrong.
+/// How long a mirror may stay old after its first state of a cluster, while nothing is wrong.
 const MAX_CATCHING_UP: Duration = Duration::from_secs(20);
 
 struct Mirrored<'a> {
@@ -31,14 +31,20 @@ pub(super) fn run(program: &Program, keys: Keys, renews_ms: Option<u64>) {
     while let Ok(mirror) = program.client.kv().mirror(keys.prefix()) {
         let mirrored = Mirrored { program, keys, range: KeyRange::prefix(keys.prefix()), mirror };
         let renews_at = renews_ms.map(|ms| machine::now() + Duration::from_millis(program.below(2 * ms)));
-        // A first state is as old as its download has taken.
+        // The first state of each cluster is as old as its download has taken.
+        let (mut cluster, mut replaced_at) = (program.etcd().current(), Duration::ZERO);
         let (mut has_caught_up, mut catching_up) = (false, (machine::now(), None));
         while program.pause(pause_ms) && renews_at.is_none_or(|at| machine::now() < at) {
             mirrored.check_age();
+            if cluster != program.etcd().current() {
+                (cluster, replaced_at) = (program.etcd().current(), machine::now());
+                (has_caught_up, catching_up.1) = (false, None);
+            }
             if mirrored.mirror.age_ms() < 0 || !program.trouble().has_stayed(catching_up.1) {
                 catching_up = (machine::now(), program.trouble().calm());
             }
-            has_caught_up |= (0..MAX_AGE_MS / 2).contains(&mirrored.mirror.age_ms())
+            let cluster_age_ms = (machine::now() - replaced_at).as_millis() as i64;
+            has_caught_up |= (0..cluster_age_ms.min(MAX_AGE_MS / 2)).contains(&mirrored.mirror.age_ms())
                 || machine::now() > catching_up.0 + MAX_CATCHING_UP;
             if has_caught_up && program.trouble().calm().is_some() && mirrored.mirror.age_ms() >= MAX_AGE_MS {
                 program.report_late(Check::MirrorBehind, "its age has reached 5 s while nothing was wrong");
