@@ -34,7 +34,7 @@ PRELUDE = r"""
 set -e -o pipefail
 setup() { "$REAL_ETCDCTL" "$@" >/dev/null; }
 lease() { "$REAL_ETCDCTL" lease grant 600 | cut -d ' ' -f 2; }
-member() { "$REAL_ETCDCTL" member list | grep ", $1" | cut -d , -f 1; }
+member() { setup get settled; "$REAL_ETCDCTL" member list | grep ", $1" | cut -d , -f 1; }
 until_line() { mkfifo "fifo$$"; "${@:2}" >"fifo$$" & exec 3<"fifo$$"; head -n "$1" <&3; kill $!; wait $!; }
 """
 

@@ -58,27 +58,33 @@ fn a_member_is_added_updated_and_removed() {
         let members = client.members_list(None).expect("a list");
         members.into_iter().find(is_it)
     };
-    let adding = || client.members_add(None, &first).ok().or_else(|| listed(&|member| member.peer_urls == [&*first]));
+    // Old etcd can drop a member change that directly follows another, so a write comes between them.
+    let settled = || {
+        Oracle::new(cluster[0].endpoint()).set("/settled", "");
+        &client
+    };
+    let adding =
+        || settled().members_add(None, &first).ok().or_else(|| listed(&|member| member.peer_urls == [&*first]));
     let added = wait_for("it is added", adding);
     assert_eq!((&*added.name, added.client_urls.len(), &added.peer_urls), ("", 0, &vec![first.clone()]));
     let listed = |id: &str| listed(&|member| member.id == id);
     wait_until("the new member is listed", || listed(&added.id).as_ref() == Some(&added));
 
-    client.members_update(None, &added.id, &[&second]).expect("updated");
+    settled().members_update(None, &added.id, &[&second]).expect("updated");
     wait_until("its new URL is listed", || {
         listed(&added.id).is_some_and(|member| member.peer_urls == [second.as_str()])
     });
-    assert_conflict(client.members_update(None, &added.id, &[&taken]).expect_err("taken"));
+    assert_conflict(settled().members_update(None, &added.id, &[&taken]).expect_err("taken"));
 
-    client.members_remove(None, &added.id).expect("removed");
+    settled().members_remove(None, &added.id).expect("removed");
     wait_until("it is gone", || listed(&added.id).is_none());
     let mut strangers = vec!["abc", "no-such-id", "leader"];
     match without_v2::remembers_removed_members() {
-        true => client.members_remove(None, &added.id).expect("410 is a success"),
+        true => settled().members_remove(None, &added.id).expect("410 is a success"),
         false => strangers.push(&added.id),
     }
     for id in strangers {
-        let results = [client.members_remove(None, id), client.members_update(None, id, &[&second])];
+        let results = [settled().members_remove(None, id), settled().members_update(None, id, &[&second])];
         for failure in results.map(|result| result.expect_err(id)) {
             assert_eq!((failure.status, failure.http_status), (ETCD_ERR_MEMBERS, 404), "{failure:?}");
             assert_eq!(failure.api_message, Some(format!("No such member: {id}")));

@@ -12,6 +12,13 @@
 using namespace std::chrono_literals;
 using namespace std::string_view_literals;
 
+// Old etcd can drop a member change that directly follows another, so a write comes between them.
+static const etcd::client& settled(const etcd::client& client)
+{
+    CHECK_SUCCESS(client.set("/administration/settled", ""), "a write between two changes");
+    return client;
+}
+
 static void members_are_listed_and_changed(const etcd::client& client)
 {
     const auto members = client.members_list();
@@ -27,14 +34,14 @@ static void members_are_listed_and_changed(const etcd::client& client)
     // A second member that never starts would take the only one its quorum, so what is asked for here is refused.
     const std::string peer(member.peer_urls()[0]);
     CHECK_FAILURE(etcd::status::members, client.members_add(peer), "a peer URL that exists cannot be added");
-    CHECK_FAILURE(etcd::status::members, client.members_add_async(peer).await(), "nor by a future");
-    const auto removed = client.members_remove("1234");
+    CHECK_FAILURE(etcd::status::members, settled(client).members_add_async(peer).await(), "nor by a future");
+    const auto removed = settled(client).members_remove("1234");
     CHECK_FAILURE(etcd::status::members, removed, "nor can a member be removed that there is not");
     CHECK(!removed.error().api_message().empty(), "as etcd says in words");
-    CHECK_FAILURE(etcd::status::members, client.members_remove_async("1234").await(), "nor by a future");
-    CHECK_SUCCESS(client.members_update(member.id(), etcd::strings::from(member.peer_urls())), "its own peer URLs can be set");
-    CHECK_FAILURE(etcd::status::members, client.members_update("1234", {"http://127.0.0.1:1"}), "nor changed");
-    CHECK_FAILURE(etcd::status::members, client.members_update_async("1234", {"http://127.0.0.1:1"}).await(),
+    CHECK_FAILURE(etcd::status::members, settled(client).members_remove_async("1234").await(), "nor by a future");
+    CHECK_SUCCESS(settled(client).members_update(member.id(), etcd::strings::from(member.peer_urls())), "its own peer URLs can be set");
+    CHECK_FAILURE(etcd::status::members, settled(client).members_update("1234", {"http://127.0.0.1:1"}), "nor changed");
+    CHECK_FAILURE(etcd::status::members, settled(client).members_update_async("1234", {"http://127.0.0.1:1"}).await(),
                   "nor by a future");
 }
 

@@ -52,6 +52,13 @@ static void check_list(etcd_strings *list, const char *joined, const char *what)
     etcd_strings_free(list);
 }
 
+/* Old etcd can drop a member change that directly follows another, so a write comes between them. */
+static etcd_client *settled(etcd_client *client)
+{
+    FINE(etcd_keys_set(client, NULL, "/administration/settled", "", 0, NULL, NULL, &error));
+    return client;
+}
+
 static void test_members(etcd_client *client)
 {
     etcd_members *members = NULL;
@@ -69,11 +76,11 @@ static void test_members(etcd_client *client)
 
     REFUSED(ETCD_ERR_MEMBERS, 409, "peerURL exists",
             etcd_members_add(client, NULL, etcd_strings_get(etcd_member_peer_urls(member), 0), NULL, &error));
-    FINE(etcd_members_update(client, NULL, etcd_member_id(member), etcd_member_peer_urls(member), &error));
+    FINE(etcd_members_update(settled(client), NULL, etcd_member_id(member), etcd_member_peer_urls(member), &error));
     CHECK(etcd_strings_add((etcd_strings *)etcd_member_peer_urls(member), "x") == ETCD_ERR_INVALID_ARGUMENT, "a member's list is not ours to change");
     urls = list_of("http://127.0.0.1:1", NULL);
-    REFUSED(ETCD_ERR_MEMBERS, 404, "etcd_members_list", etcd_members_update(client, NULL, "abc", urls, &error));
-    REFUSED(ETCD_ERR_MEMBERS, 404, "etcd_members_list", etcd_members_remove(client, NULL, "abc", &error));
+    REFUSED(ETCD_ERR_MEMBERS, 404, "etcd_members_list", etcd_members_update(settled(client), NULL, "abc", urls, &error));
+    REFUSED(ETCD_ERR_MEMBERS, 404, "etcd_members_list", etcd_members_remove(settled(client), NULL, "abc", &error));
     CHECK_STATUS(ETCD_ERR_INVALID_ARGUMENT, etcd_members_remove(client, NULL, "../auth/users/root", &error), &error, "an id that is a path");
     CHECK_STATUS(ETCD_ERR_INVALID_ARGUMENT, etcd_members_add(client, NULL, "127.0.0.1:2380", NULL, &error), &error, "a URL without scheme");
     etcd_strings_free(urls);

@@ -5,7 +5,7 @@ use etcd_test_support::waiting::wait_until;
 use etcd_test_support::{EtcdServer, Oracle, Relay};
 use serde_json::Value;
 
-use crate::admin::{OWN_ID, OWN_PEER_URL};
+use crate::admin::{Admin, OWN_ID, OWN_PEER_URL};
 use crate::answer::{Answer, Class};
 use crate::differences::{Counts, Refused};
 use crate::go_client::GoClient;
@@ -156,6 +156,14 @@ impl Pair {
     }
 
     fn both(&mut self, operation: &Operation) -> [Answer; 2] {
+        if let Operation::Admin(Admin::MembersAdd { .. } | Admin::MembersRemove { .. } | Admin::MembersUpdate { .. }) =
+            operation
+        {
+            // Old etcd can drop a member change that directly follows another. Its health check passes Raft between them.
+            for side in [&self.ours, &self.gos] {
+                Oracle::new(side.etcd.endpoint()).get("/health");
+            }
+        }
         let ours = self.ours.named(operation).run(&self.client);
         [ours, self.go.ask(&[self.gos.proxy.endpoint()], &self.gos.named(operation))]
     }

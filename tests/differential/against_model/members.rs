@@ -23,14 +23,19 @@ fn a_learner_is_added_changed_and_removed() {
             let others: Vec<_> = others.into_iter().map(|member| Member { id: 0, ..member }).collect();
             (header, is_sorted, voters.len(), others)
         };
+        // Old etcd can drop a member change that directly follows another, so a write comes between them.
+        let settled = || {
+            wire.put("settled", "", 0);
+            &wire
+        };
         let add = |peer_urls: &[String]| {
             let request = MemberAddRequest { peer_urls: peer_urls.to_vec(), is_learner: true };
-            let added = wire.call::<MemberAddResponse>("Cluster/MemberAdd", &request);
+            let added = settled().call::<MemberAddResponse>("Cluster/MemberAdd", &request);
             server.note(&request, added.clone().map(|added| describe(added.header, added.members)));
             added.ok().and_then(|added| added.member)
         };
         let remove = |id| {
-            let removed = wire.call::<MemberRemoveResponse>("Cluster/MemberRemove", &MemberRemoveRequest { id });
+            let removed = settled().call::<MemberRemoveResponse>("Cluster/MemberRemove", &MemberRemoveRequest { id });
             server.note(("remove", id), removed.map(|removed| describe(removed.header, removed.members)));
         };
 
@@ -39,16 +44,17 @@ fn a_learner_is_added_changed_and_removed() {
         add(&second);
         server.note("the members", list().map(|listed| describe(listed.header, listed.members)));
         for id in [learner, voter.id, UNKNOWN_ID] {
-            wire.compare::<AuthDoneResponse>("Cluster/MemberPromote", &MemberPromoteRequest { id });
+            settled().compare::<AuthDoneResponse>("Cluster/MemberPromote", &MemberPromoteRequest { id });
         }
         remove(UNKNOWN_ID);
         for (id, urls) in [(learner, &first), (learner, &third), (learner, &voter.peer_urls), (UNKNOWN_ID, &second)] {
             let request = MemberUpdateRequest { id, peer_urls: urls.clone() };
-            let updated = wire.call::<MemberUpdateResponse>("Cluster/MemberUpdate", &request).map(|mut updated| {
-                // 3.4.23 and 3.5.5 forget in an update that the member is a learner. The model does not copy that bug.
-                updated.members.iter_mut().for_each(|member| member.is_learner = false);
-                describe(updated.header, updated.members)
-            });
+            let updated =
+                settled().call::<MemberUpdateResponse>("Cluster/MemberUpdate", &request).map(|mut updated| {
+                    // 3.4.23 and 3.5.5 forget in an update that the member is a learner. The model does not copy that bug.
+                    updated.members.iter_mut().for_each(|member| member.is_learner = false);
+                    describe(updated.header, updated.members)
+                });
             server.note(&request, updated);
         }
         remove(learner);
