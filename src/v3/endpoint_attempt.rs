@@ -128,9 +128,11 @@ impl EndpointAttempt<'_> {
         request: &impl Message,
         token: Option<HeaderValue>,
     ) -> Result<A> {
-        let is_costly = method == method::AUTHENTICATE;
-        let request = GrpcRequest { is_costly, ..GrpcRequest::read(method, encode(request)?, token) };
-        let auxiliary = EndpointAttempt { progress: &Progress::default(), ..*self };
+        let is_login = method == method::AUTHENTICATE;
+        let request = GrpcRequest { is_costly: is_login, ..GrpcRequest::read(method, encode(request)?, token) };
+        // A login is the main request of an attempt of its own.
+        let auxiliary =
+            EndpointAttempt { progress: if is_login { self.progress } else { &Progress::default() }, ..*self };
         let response = auxiliary.send_request(&request, self.api.config().max_body).await.map_err(as_not_sent)?;
         self.decode(method, response, Effect::Read)
     }

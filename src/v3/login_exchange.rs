@@ -126,11 +126,17 @@ impl Exchange {
     }
 
     async fn send(&self, attempt: &EndpointAttempt<'_>) -> Result<Login> {
-        let (url, started) = (attempt.endpoint.url(), clock::read());
+        let (url, mut sent_at) = (attempt.endpoint.url(), clock::read());
         attempt.api.config().log.write(Level::Debug, &format!("logs in at {url}"));
         let (name, password) = (self.credentials.username().to_owned(), self.credentials.password().to_owned());
         let request = AuthenticateRequest { name, password };
-        let response: AuthenticateResponse = match attempt.send_with_token(method::AUTHENTICATE, &request, None).await {
+        let mut sending = pin!(attempt.send_with_token(method::AUTHENTICATE, &request, None));
+        // The wait for a connection does not show that etcd is busy.
+        let answered = std::future::poll_fn(|context| {
+            sent_at = if attempt.progress.is_sent() { sent_at } else { clock::read() };
+            sending.as_mut().poll(context)
+        });
+        let response: AuthenticateResponse = match answered.await {
             Err(AttemptError::Refused(refusal)) if refusal.message.contains("authentication is not enabled") => {
                 return Ok(Login::default());
             }
@@ -141,7 +147,7 @@ impl Exchange {
             }
             response => response?,
         };
-        let login = Login::with_token(&response.token, clock::since(started)).ok_or_else(|| {
+        let login = Login::with_token(&response.token, clock::since(sent_at)).ok_or_else(|| {
             Error::new(Status::InvalidResponse, format!("{url} has given a token that cannot be sent")).at(url)
         })?;
         attempt.api.cluster().secrets.add_temporary(&response.token);

@@ -268,21 +268,24 @@ pub fn observe_holder(name: &[u8], known_revision: i64) -> Result<Call<Box<KvRes
 }
 
 async fn wait_for_change(dispatcher: Dispatcher, queue: LockQueue, known_revision: i64) -> Result<Box<KvResponse>> {
-    let is_known =
-        |response: &KvResponse| response.root.entries.first().map_or(0, |holder| holder.mod_revision) == known_revision;
-    let get = KvCall::Single(queue.get_holder()?);
-    let mut response = send_limited(&dispatcher, &get).await?;
-    if is_known(&response) {
-        // While there is a holder, waiters that come and go change nothing.
-        let range = match response.root.entries.first() {
-            Some(holder) => KeyRange::single(holder.key.of(&response.buffer))?,
-            None => queue.range()?,
-        };
-        let mut changes = Changes::new(&dispatcher, range, WatchSettings::default())?;
-        while is_known(&response) {
-            wait(&dispatcher, Box::pin(async { _ = changes.after(response.root.revision).await })).await?;
-            response = read_until_answered(&dispatcher, &get).await?;
-        }
+    // After a restore, another holder can have the same revision.
+    fn holder(response: &KvResponse) -> Option<(&[u8], i64)> {
+        response.root.entries.first().map(|holder| (holder.key.of(&response.buffer), holder.mod_revision))
     }
-    Ok(response)
+    let get = KvCall::Single(queue.get_holder()?);
+    let first = send_limited(&dispatcher, &get).await?;
+    if holder(&first).map_or(0, |(_, revision)| revision) != known_revision {
+        return Ok(first);
+    }
+    // While there is a holder, waiters that come and go change nothing.
+    let range = holder(&first).map_or_else(|| queue.range(), |(key, _)| KeyRange::single(key))?;
+    let (mut changes, mut seen) = (Changes::new(&dispatcher, range, WatchSettings::default())?, first.root.revision);
+    loop {
+        wait(&dispatcher, Box::pin(async { _ = changes.after(seen).await })).await?;
+        let response = read_until_answered(&dispatcher, &get).await?;
+        if holder(&response) != holder(&first) {
+            return Ok(response);
+        }
+        seen = response.root.revision;
+    }
 }

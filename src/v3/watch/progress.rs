@@ -36,6 +36,9 @@ const REVIEW_AFTER: Duration = Duration::from_millis(1250);
 /// The time that a mirror has after a review to confirm itself by reads, before it would be too old.
 const TIME_FOR_OWN_READS: Duration = Duration::from_secs(1);
 
+/// Those reads may need a new connection. On a slow link a round begins earlier for that, by at most as much again.
+const ROUND_TRIPS_FOR_OWN_READS: u32 = 5;
+
 /// Several of etcd's passes through its history, after which a new watch has usually caught up.
 const FOLLOW_UP_AFTER: Duration = Duration::from_millis(400);
 
@@ -46,6 +49,8 @@ pub struct Reporting {
     /// The most that any watcher of the stream wants.
     pub reports: Reports,
     currency_interval: Duration,
+    /// How long the last quorum read took.
+    round_trip: Duration,
     opened_at: Instant,
     /// When the last round began.
     began_at: Option<Moment>,
@@ -71,6 +76,7 @@ impl Reporting {
         Reporting {
             reports: Reports::Changes,
             currency_interval: max_mirror_age.saturating_sub(REVIEW_AFTER + TIME_FOR_OWN_READS),
+            round_trip: Duration::ZERO,
             opened_at: clock::read(),
             began_at: None,
             quorum_read: None,
@@ -93,7 +99,9 @@ impl Reporting {
             Reports::Progress => PROGRESS_INTERVAL,
             // After a reconnect the mirrors are already old.
             Reports::Currency if self.began_at.is_none() => FOLLOW_UP_AFTER,
-            Reports::Currency => self.currency_interval,
+            Reports::Currency => self
+                .currency_interval
+                .saturating_sub(TIME_FOR_OWN_READS.min(ROUND_TRIPS_FOR_OWN_READS * self.round_trip)),
         }
     }
 
@@ -155,7 +163,8 @@ impl Reporting {
     ) -> Poll<Result<Finding, ConnectionError>> {
         let Some((read, seen)) = &mut self.quorum_read else { return Poll::Pending };
         let (response, seen) = (ready!(read.poll(context, &stream.open.grpc)), *seen);
-        self.quorum_read = None;
+        (self.quorum_read, self.round_trip) =
+            (None, self.began_at.map_or(Duration::ZERO, |at| clock::since(at.instant)));
         let finding = match response? {
             Ok(message) => match header_of(message).filter(|header| stream.is_own_cluster(header.cluster_id)) {
                 Some(header) if index(header.revision) < seen => return Poll::Ready(Ok(Finding::OlderHistory)),

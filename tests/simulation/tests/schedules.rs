@@ -28,6 +28,9 @@ macro_rules! schedules {
 }
 
 schedules! {
+    a_mirror_on_a_slow_link_has_no_time_for_its_own_reads,
+    a_login_that_waited_for_a_connection_excuses_a_long_silence,
+    an_observer_takes_the_holder_of_a_rebuilt_cluster_for_the_known_one,
     the_state_of_a_restored_cluster_is_slow_to_arrive,
     a_state_of_two_clusters_is_seen_before_its_check,
     a_slow_login_excuses_the_silence_of_the_next_cluster,

@@ -46,7 +46,9 @@ pub(super) fn run(program: &Program, keys: Keys, renews_ms: Option<u64>) {
             let cluster_age_ms = (machine::now() - replaced_at).as_millis() as i64;
             has_caught_up |= (0..cluster_age_ms.min(MAX_AGE_MS / 2)).contains(&mirrored.mirror.age_ms())
                 || machine::now() > catching_up.0 + MAX_CATCHING_UP;
-            if has_caught_up && program.trouble().calm().is_some() && mirrored.mirror.age_ms() >= MAX_AGE_MS {
+            // A stream that has lost only its requests is left when its events pause, however late that is.
+            let max_age_ms = if program.trouble().has_silent_connections() { 2 * MAX_AGE_MS } else { MAX_AGE_MS };
+            if has_caught_up && program.trouble().calm().is_some() && mirrored.mirror.age_ms() >= max_age_ms {
                 program.report_late(Check::MirrorBehind, "its age has reached 5 s while nothing was wrong");
             }
             mirrored.wait_now_and_then();
