@@ -87,10 +87,11 @@ impl AsyncAdmission {
     }
 }
 
-const MAX_REQUESTS: usize = 64;
+const MAX_REGISTRATION_REQUESTS: usize = 64;
 
 const OUTAGE_PAUSES: Backoff = Backoff::between(Duration::from_millis(20), Duration::from_secs(4));
 
+/// What the registrations of a client share.
 pub struct Pacing {
     requests: Semaphore,
     /// Held by the registration that tries next in an outage.
@@ -102,7 +103,7 @@ pub struct Pacing {
 impl Default for Pacing {
     fn default() -> Pacing {
         Pacing {
-            requests: Semaphore::new(MAX_REQUESTS),
+            requests: Semaphore::new(MAX_REGISTRATION_REQUESTS),
             next_try: Semaphore::new(1),
             pauses: Mutex::new(OUTAGE_PAUSES),
             recovered: Notify::new(),

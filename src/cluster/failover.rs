@@ -117,20 +117,17 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     /// Registers an attempt at the next untried endpoint, or else at another address of one that has failed.
     pub fn next_attempt(&mut self) -> Option<NextAttempt<'r>> {
         if let Some(endpoint) = self.round.next_endpoint() {
-            return Some(self.begin(endpoint, clock::now()));
+            let started = clock::now();
+            let (number, progress) = self.call_log.begin(endpoint, started);
+            self.received = 0;
+            self.start_share(number, started, self.round.left().saturating_add(1), self.call_log.effect().may_resend());
+            return Some((number, endpoint, progress));
         }
         let next = self.call_log.begin_at_other_address()?;
         reach(Branch::CallTriesOtherAddress);
         self.received = 0;
         self.start_share(next.0, clock::now(), 1, self.call_log.effect().may_resend());
         Some(next)
-    }
-
-    fn begin(&mut self, endpoint: &'r Arc<Endpoint>, started: Instant) -> NextAttempt<'r> {
-        let (number, progress) = self.call_log.begin(endpoint, started);
-        self.received = 0;
-        self.start_share(number, started, self.round.left().saturating_add(1), self.call_log.effect().may_resend());
-        (number, endpoint, progress)
     }
 
     /// Registers a second attempt at a pending endpoint, because etcd may have lost the first request.

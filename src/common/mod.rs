@@ -1,5 +1,5 @@
-//! Building blocks for all other folders: errors, fallible allocation, percent-encoding, logging and the redaction of
-//! secrets. Nothing here does I/O or imports another folder.
+//! Building blocks for all other folders: errors, fallible allocation, the mutex, percent-encoding, logging and the
+//! redaction of secrets. Nothing here does I/O or imports another folder.
 //!
 //! Main types: `Error` (a failure, with its endpoint and the outcome of a write), `Status` (the code that C sees) and
 //! `Log` (the application's log hook).

@@ -9,7 +9,7 @@ use base64::Engine as _;
 
 use super::error::one_line;
 use super::memory;
-use super::mutex::{Mutex, MutexGuard};
+use super::mutex::Mutex;
 
 /// Any run of this many bytes of a secret is redacted, because a truncated response may end with part of one. Shorter
 /// runs would match ordinary words.
@@ -38,14 +38,14 @@ struct FragmentIndex {
 impl Secrets {
     /// Registers credentials for the lifetime of the client.
     pub fn add_credentials(&self, credentials: &Credentials) {
-        let mut index = self.index();
+        let mut index = self.0.lock();
         index.add(&fragments(credentials.password()));
         index.add(&fragments(credentials.basic().trim_start_matches("Basic ")));
     }
 
     /// Registers a secret until `MAX_RECENT` newer ones have been added.
     pub fn add_temporary(&self, secret: &str) {
-        let (mut index, fragments) = (self.index(), fragments(secret));
+        let (mut index, fragments) = (self.0.lock(), fragments(secret));
         if fragments.is_empty() || index.recent.contains(&fragments) {
             return;
         }
@@ -60,7 +60,7 @@ impl Secrets {
 
     /// Returns `text` with its secrets replaced, or `None` if it contains none.
     pub fn redact(&self, text: &str) -> Option<String> {
-        let index = self.index();
+        let index = self.0.lock();
         if index.fragments.is_empty() {
             return None;
         }
@@ -84,10 +84,6 @@ impl Secrets {
             }
         }
         Some(redacted)
-    }
-
-    fn index(&self) -> MutexGuard<'_, FragmentIndex> {
-        self.0.lock()
     }
 }
 

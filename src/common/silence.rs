@@ -13,14 +13,10 @@ pub struct Silence {
 }
 
 impl Silence {
-    pub fn has_begun(&self) -> bool {
-        self.has_begun.load(Ordering::Relaxed)
-    }
-
     /// Records a response.
     pub fn end(&self) {
         // Read first, so that the threads of a client do not all write to one cache line.
-        if self.has_begun() {
+        if self.has_begun.load(Ordering::Relaxed) {
             self.has_begun.store(false, Ordering::Relaxed);
         }
     }

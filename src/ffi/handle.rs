@@ -149,7 +149,7 @@ pub unsafe fn take<H: Handle<Storage = Boxed>>(handle: *mut H) -> Option<H::Valu
     Some(object.value)
 }
 
-/// A counted reference to such an object.
+/// A counted reference to an object that C and the library share.
 pub struct Counted<H: Handle<Storage = RefCounted>>(Arc<CountedObject<H::Value>>);
 
 /// Starts with an `Object`, so that `handle::borrow` can read it.

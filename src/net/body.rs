@@ -113,7 +113,10 @@ impl StreamingResponse {
     pub async fn complete(mut self, pool: &Pool, target: &Target, max_body: usize) -> Result<HttpResponse, Error> {
         let body = self.read_to_end(target, max_body).await?;
         let (http_status, headers) = (self.http_status, std::mem::take(&mut self.headers));
-        self.return_to_pool(pool, target);
+        // The member may be cut off from its cluster, and a balancer may give a new connection another one.
+        if http_status != 500 {
+            self.return_to_pool(pool, target);
+        }
         Ok(HttpResponse { http_status, headers, body })
     }
 

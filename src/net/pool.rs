@@ -77,7 +77,7 @@ impl Resources for Pool {
     }
 
     fn close_idle(&self, now: Instant) {
-        self.inner.close_expired(&mut self.inner.idle(), now);
+        self.inner.close_expired(&mut self.inner.idle.lock(), now);
     }
 }
 
@@ -119,13 +119,13 @@ impl Pool {
 
     /// Takes the most recently used connection, which is the least likely to have been closed.
     pub fn take(&self, origin: &Arc<Origin>) -> Option<Box<Connection>> {
-        let mut idle = self.inner.idle();
+        let mut idle = self.inner.idle.lock();
         let connections = idle.get_mut(origin)?;
         std::iter::from_fn(|| connections.pop()).find(|connection| !connection.is_left())
     }
 
     pub fn put(&self, origin: &Arc<Origin>, connection: Box<Connection>) {
-        let mut idle = self.inner.idle();
+        let mut idle = self.inner.idle.lock();
         match idle.get_mut(origin) {
             Some(connections) if connections.len() < MAX_IDLE_PER_ORIGIN => connections.push(connection),
             Some(_) => {}
@@ -140,7 +140,7 @@ impl Pool {
 
     /// Makes sure that a channel which was just opened expires.
     pub fn start_reaper(&self) {
-        self.start_reaper_for(&mut self.inner.idle());
+        self.start_reaper_for(&mut self.inner.idle.lock());
     }
 
     fn start_reaper_for(&self, idle: &mut IdleConnections) {
@@ -153,10 +153,6 @@ impl Pool {
 }
 
 impl Inner {
-    fn idle(&self) -> std::sync::MutexGuard<'_, IdleConnections> {
-        self.idle.lock()
-    }
-
     /// Returns when the next connection expires.
     fn close_expired(&self, idle: &mut IdleConnections, now: Instant) -> Option<Instant> {
         let connections = idle.close_expired(now, self.idle_timeout);
@@ -171,7 +167,7 @@ async fn reap_idle(pool: Weak<Inner>) {
     loop {
         let next = {
             let Some(pool) = pool.upgrade() else { return };
-            let mut idle = pool.idle();
+            let mut idle = pool.idle.lock();
             let next = pool.close_expired(&mut idle, clock::read());
             idle.has_reaper = next.is_some();
             next
@@ -207,10 +203,10 @@ mod tests {
                 accepted.set_nonblocking(true).expect("nonblocking");
                 let mut accepted = TcpStream::from_std(accepted).expect("a stream");
                 pool.put(&origin, connection);
-                assert!(pool.inner.idle().has_reaper, "round {round}");
+                assert!(pool.inner.idle.lock().has_reaper, "round {round}");
                 assert_eq!(accepted.read(&mut [0]).await.expect("an end"), 0);
                 tokio::task::yield_now().await;
-                assert!(!pool.inner.idle().has_reaper, "a pool without connections needs no task");
+                assert!(!pool.inner.idle.lock().has_reaper, "a pool without connections needs no task");
             }
         });
     }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::transport::ByteCounts;
-use crate::common::mutex::{Mutex, MutexGuard};
+use crate::common::mutex::Mutex;
 
 #[derive(Debug, Default)]
 pub struct Progress(Mutex<AttemptState>);
@@ -52,7 +52,7 @@ impl AttemptState {
 
 impl Progress {
     pub fn describe(&self) -> &'static str {
-        match self.state().phase {
+        match self.0.lock().phase {
             Phase::Connecting => "waiting for the connection",
             Phase::Login => "waiting for the login token",
             Phase::Head => "waiting for the answer",
@@ -62,30 +62,30 @@ impl Progress {
 
     /// Whether a byte of the request may have reached the server.
     pub fn is_sent(&self) -> bool {
-        self.state().is_sent()
+        self.0.lock().is_sent()
     }
 
     /// The number of response bytes received.
     pub fn received(&self) -> u64 {
-        self.state().mark.as_ref().map_or(0, |mark| match mark {
+        self.0.lock().mark.as_ref().map_or(0, |mark| match mark {
             Mark::Exclusive { byte_counts, read, .. } => byte_counts.read().saturating_sub(*read),
             Mark::Shared { received } => *received,
         })
     }
 
     pub fn was_sent_before(&self) -> bool {
-        self.state().sent_before
+        self.0.lock().sent_before
     }
 
     /// Starts another request of the same attempt.
     pub fn next_request(&self) {
-        let mut state = self.state();
+        let mut state = self.0.lock();
         (state.phase, state.mark) = (Phase::Connecting, None);
     }
 
     /// Records whether the next request waits for a login.
     pub fn set_logging_in(&self, is_logging_in: bool) {
-        self.state().phase = if is_logging_in { Phase::Login } else { Phase::Connecting };
+        self.0.lock().phase = if is_logging_in { Phase::Login } else { Phase::Connecting };
     }
 
     /// Records that the request is about to be sent on the connection with these counters.
@@ -95,50 +95,46 @@ impl Progress {
             written: byte_counts.written(),
             read: byte_counts.read(),
         };
-        let mut state = self.state();
+        let mut state = self.0.lock();
         (state.phase, state.mark) = (Phase::Head, Some(mark));
     }
 
     /// Records that the request is about to be queued on a shared connection.
     pub fn start_queued(&self) {
-        let mut state = self.state();
+        let mut state = self.0.lock();
         (state.phase, state.mark) = (Phase::Head, Some(Mark::Shared { received: 0 }));
     }
 
     /// Records how much of the response has arrived on a shared connection.
     pub fn set_received(&self, bytes: usize) {
-        let mut state = self.state();
+        let mut state = self.0.lock();
         (state.phase, state.mark) = (Phase::Body, Some(Mark::Shared { received: bytes as u64 }));
     }
 
     /// Records that the server has applied the operation, so no other endpoint may repeat it. Further requests only
     /// fetch details of the result.
     pub fn mark_applied(&self) {
-        self.state().was_applied = true;
+        self.0.lock().was_applied = true;
     }
 
     /// Records the response to a request that prepares the main one.
     pub fn mark_prepared(&self, now: Instant) {
-        self.state().prepared_at = Some(now);
+        self.0.lock().prepared_at = Some(now);
     }
 
     /// When the last such response has arrived, if one has since the last call of this.
     pub fn take_prepared_at(&self) -> Option<Instant> {
-        self.state().prepared_at.take()
+        self.0.lock().prepared_at.take()
     }
 
     /// Records that the response head has arrived.
     pub fn start_reading(&self) {
-        self.state().phase = Phase::Body;
+        self.0.lock().phase = Phase::Body;
     }
 
     /// Records that the request starts again on another connection.
     pub fn start_resend(&self) {
-        let mut state = self.state();
+        let mut state = self.0.lock();
         *state = AttemptState { sent_before: state.is_sent(), ..AttemptState::default() };
-    }
-
-    fn state(&self) -> MutexGuard<'_, AttemptState> {
-        self.0.lock()
     }
 }

@@ -106,10 +106,10 @@ impl Socket {
     /// arrives in place of the first response. The server has not read the request in that case.
     fn classify_tls_error(&self, error: io::Error) -> io::Error {
         let Stream::Tls(stream) = &self.stream else { return error };
-        let sender = stream.get_ref().1;
-        let is_first = self.byte_counts.read() == 0 && sender.tls13_tickets_received() == 0;
+        let session = stream.get_ref().1;
+        let is_first = self.byte_counts.read() == 0 && session.tls13_tickets_received() == 0;
         if is_first
-            && sender.protocol_version() == Some(ProtocolVersion::TLSv1_3)
+            && session.protocol_version() == Some(ProtocolVersion::TLSv1_3)
             && advice::from_io_error(&error).is_some_and(advice::is_client_rejected)
         {
             self.byte_counts.mark_unsent();
@@ -142,17 +142,17 @@ enum UnexpectedInput {
 
 /// Processes TLS's own records, such as session tickets, which may arrive at any time.
 fn drain_tls_records(stream: &mut TlsStream<Transport>) -> Result<(), UnexpectedInput> {
-    let (transport, sender) = stream.get_mut();
+    let (transport, session) = stream.get_mut();
     for _ in 0..MAX_IDLE_READS {
         // Records may have been buffered with the end of the previous response.
-        let state = sender.process_new_packets().map_err(UnexpectedInput::Refused)?;
+        let state = session.process_new_packets().map_err(UnexpectedInput::Refused)?;
         if state.plaintext_bytes_to_read() > 0 {
             return Err(UnexpectedInput::Data);
         }
         if state.peer_has_closed() {
             return Err(UnexpectedInput::End);
         }
-        match sender.read_tls(&mut Unbuffered(transport)) {
+        match session.read_tls(&mut Unbuffered(transport)) {
             Err(error) if error.kind() == io::ErrorKind::WouldBlock => return Ok(()),
             Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
             Ok(0) | Err(_) => return Err(UnexpectedInput::End),

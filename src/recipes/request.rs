@@ -11,6 +11,7 @@ use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::context::{Context, within};
 use crate::v3::refusal_code::RefusalCode;
+use crate::v3::watch::continuity::MIN_RESTORE_TIME;
 
 /// Gives a request the client's request timeout, however long its call may wait for a lock.
 pub async fn with_timeout<T, F: Future<Output = Result<T>>>(
@@ -33,20 +34,13 @@ pub async fn with_timeout<T, F: Future<Output = Result<T>>>(
 /// Whether the cluster has failed, and not the request.
 pub fn is_outage(error: &Error) -> bool {
     match error.status() {
-        Status::Api => is_refusal(error, RefusalCode::TooManyRequests),
+        Status::Api => RefusalCode::TooManyRequests.is_in(error),
         status => {
             status == Status::DeadlineExceeded
                 || (Status::Cluster.number()..Status::Api.number()).contains(&status.number())
         }
     }
 }
-
-pub fn is_refusal(error: &Error, code: RefusalCode) -> bool {
-    error.server().is_some_and(|server| server.code == code.number())
-}
-
-/// No cluster is replaced faster.
-const MIN_RESTORE_TIME: Duration = Duration::from_millis(500);
 
 pub struct Reconnects {
     /// Until the first start: the uptime before the request from which the watch continues.

@@ -25,7 +25,7 @@ use super::resources::Resources;
 use super::spawn::spawn_boxed;
 use super::thread::JoinableThread;
 use crate::common::error::{Error, Result};
-use crate::common::mutex::{Mutex, MutexGuard};
+use crate::common::mutex::Mutex;
 use crate::common::simulation;
 use crate::common::status::Status;
 use crate::ffi::panics;
@@ -66,7 +66,7 @@ impl<R: Resources> Background<R> {
         if !self.has_started.load(Ordering::Relaxed) {
             return;
         }
-        if let Some(worker) = &self.state().worker
+        if let Some(worker) = &self.state.lock().worker
             && let Some(task) = task()
         {
             worker.inbox.put(Box::pin(self.poison.guard(task)));
@@ -84,7 +84,8 @@ impl<R: Resources> Background<R> {
         let (inbox, resources) = self.ensure_started()?;
         let (sender, receiver) = oneshot::channel();
         inbox.put(Box::pin(panics::then(call(resources), move |result| drop(sender.send(result)))));
-        let result = park::wait_until(receiver, None).and_then(Result::ok);
+        // Inside a task of a Rust host, tokio would stop waking this thread once that task's budget is spent.
+        let result = park::wait_until(tokio::task::coop::unconstrained(receiver), None).and_then(Result::ok);
         result.unwrap_or_else(|| Err(Error::new(Status::Internal, "the internal runtime ended before the call")))
     }
 
@@ -96,7 +97,7 @@ impl<R: Resources> Background<R> {
     }
 
     fn ensure_started(&self) -> Result<(Arc<Inbox>, Arc<R>)> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         if state.is_stopped {
             return Err(Error::new(Status::Closed, "the client was closed"));
         }
@@ -111,7 +112,7 @@ impl<R: Resources> Background<R> {
 
     /// Stops the thread permanently and returns whether it exited by `until`. Several threads may call this at once.
     pub fn stop(&self, until: Option<Instant>) -> bool {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.is_stopped = true;
         let Some(worker) = &state.worker else { return true };
         worker.stop.cancel();
@@ -119,14 +120,10 @@ impl<R: Resources> Background<R> {
         drop(state);
         let has_ended = thread.join_until(until);
         if has_ended {
-            let worker = self.state().worker.take();
+            let worker = self.state.lock().worker.take();
             drop(worker);
         }
         has_ended
-    }
-
-    fn state(&self) -> MutexGuard<'_, ThreadState<R>> {
-        self.state.lock()
     }
 }
 
@@ -204,7 +201,7 @@ impl Drop for CloseOnDrop {
 pub type BoxedTask = Pin<Box<dyn Future<Output = ()> + Send>>;
 
 #[derive(Default)]
-pub struct Inbox(Mutex<InboxState>);
+struct Inbox(Mutex<InboxState>);
 
 #[derive(Default)]
 struct InboxState {
@@ -218,7 +215,7 @@ struct InboxState {
 impl Inbox {
     /// Queues `task`. If the inbox is closed, the task is dropped, and its destructors can report that.
     pub fn put(&self, task: BoxedTask) {
-        let mut state = self.state();
+        let mut state = self.0.lock();
         if state.is_closed {
             drop(state);
             return drop(task);
@@ -234,7 +231,7 @@ impl Inbox {
     /// Waits for a task, then returns all queued tasks.
     pub async fn take(&self) -> Vec<BoxedTask> {
         std::future::poll_fn(|context| {
-            let mut state = self.state();
+            let mut state = self.0.lock();
             if state.tasks.is_empty() {
                 state.waker = Some(context.waker().clone());
                 return Poll::Pending;
@@ -246,15 +243,11 @@ impl Inbox {
 
     /// Drops the queued tasks and all that arrive later.
     pub fn close(&self) {
-        let mut state = self.state();
+        let mut state = self.0.lock();
         state.is_closed = true;
         let dropped = (std::mem::take(&mut state.tasks), state.waker.take());
         drop(state);
         drop(dropped);
-    }
-
-    fn state(&self) -> MutexGuard<'_, InboxState> {
-        self.0.lock()
     }
 }
 
@@ -324,6 +317,13 @@ mod tests {
         let meanwhile = steps.recv().expect("ten steps");
         assert!(meanwhile < 5000, "{meanwhile} have begun before its tenth step");
         assert!(background.stop(None));
+    }
+
+    #[test]
+    fn calls_from_one_task_of_another_runtime_outlast_its_budget() {
+        let background = Background::<()>::new(Arc::default());
+        let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
+        runtime.block_on(async { (0..200).for_each(|_| background.run(|_| async {}).expect("a result")) });
     }
 
     #[test]

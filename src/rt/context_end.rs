@@ -14,7 +14,7 @@ use super::callback::thread::{CallbackThread, Reservation};
 use super::context::Context;
 use super::{callback, clock, park, thread};
 use crate::common::error::{Error, Result};
-use crate::common::mutex::{Mutex, MutexGuard};
+use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::ffi::process::PerProcess;
 
@@ -75,10 +75,10 @@ pub fn listen(context: &Context, queue: Option<Arc<HostQueue>>, callback: Box<dy
         drop((cancelled, alarm));
         callback(reason(ended.status()));
     });
-    *lock(&listener.0) = Some(Delivery { job, target, _thread: thread });
+    *listener.0.lock() = Some(Delivery { job, target, _thread: thread });
     // A wakeup before this point found nothing to deliver.
     match context.status() {
-        Status::Ok => lock(&context.listeners_or_default().0).push(listener),
+        Status::Ok => context.listeners_or_default().0.lock().push(listener),
         _ => listener.wake(),
     }
     Ok(())
@@ -87,7 +87,7 @@ pub fn listen(context: &Context, queue: Option<Arc<HostQueue>>, callback: Box<dy
 /// Drops the callbacks of a context that the application frees, unless it has ended.
 pub fn discard_listeners(context: &Context) {
     let Some(listeners) = context.listeners().filter(|_| context.status() == Status::Ok) else { return };
-    let listeners = mem::take(&mut *lock(&listeners.0));
+    let listeners = mem::take(&mut *listeners.0.lock());
     // Take all of them first, because dropping one runs application code, which may cancel a parent.
     let deliveries: Vec<Delivery> = listeners.iter().filter_map(|listener| listener.take()).collect();
     drop(deliveries);
@@ -95,7 +95,7 @@ pub fn discard_listeners(context: &Context) {
 
 impl Listener {
     fn take(&self) -> Option<Delivery> {
-        lock(&self.0).take()
+        self.0.lock().take()
     }
 }
 
@@ -123,10 +123,6 @@ fn has_ended(context: &Context) -> Result<bool> {
 
 fn reason(status: Status) -> Error {
     Error::new(status, status.text().to_string_lossy())
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock()
 }
 
 static ALARMS: PerProcess<Alarms> = PerProcess::new();

@@ -11,7 +11,6 @@ pub fn spawn(task: impl Future<Output = ()> + Send + 'static) {
     spawn_boxed(Box::pin(task));
 }
 
-/// Not generic, so that it is compiled only once.
 #[expect(clippy::disallowed_methods, reason = "this is the wrapper that other code must use")]
 pub(super) fn spawn_boxed(task: Pin<Box<dyn Future<Output = ()> + Send>>) {
     if let Some(simulation) = simulation::current() {

@@ -7,7 +7,7 @@ use super::endpoint_attempt::{AttemptError, EndpointAttempt, Result};
 use super::wire::messages::{StatusRequest, StatusResponse};
 use super::wire::method;
 use crate::common::error::Error;
-use crate::common::mutex::{Mutex, MutexGuard};
+use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::net::url::Origin;
 use crate::types::maintenance::Release;
@@ -46,20 +46,16 @@ impl Releases {
     /// Whether the server is known to have the feature. Every etcd that lacks one tells its version to any user.
     pub fn has(&self, origin: &Arc<Origin>, feature: Feature) -> bool {
         let is_enough = |release: Release| release >= feature.since();
-        self.list().iter().any(|(server, release)| server == origin && release.is_none_or(is_enough))
+        self.0.lock().iter().any(|(server, release)| server == origin && release.is_none_or(is_enough))
     }
 
     fn record(&self, origin: &Arc<Origin>, release: Option<Release>) {
         /// Only a client whose endpoints keep changing gets this far.
         const MAX_SERVERS: usize = 64;
-        let mut list = self.list();
+        let mut list = self.0.lock();
         list.retain(|(server, _)| server != origin);
         list.truncate(MAX_SERVERS - 1);
         list.insert(0, (origin.clone(), release));
-    }
-
-    fn list(&self) -> MutexGuard<'_, Vec<(Arc<Origin>, Option<Release>)>> {
-        self.0.lock()
     }
 }
 

@@ -43,11 +43,11 @@ impl Recipient {
                 Err(error) if self.named.is_some() => unwrap_single_error(error),
                 result => return result,
             };
-            let demands_user = is(&error, RefusalCode::UserEmpty) || is(&error, RefusalCode::PermissionDenied);
+            let demands_user = RefusalCode::UserEmpty.is_in(&error) || RefusalCode::PermissionDenied.is_in(&error);
             if demands_user && !destination.with_credentials {
                 self.check_encryption(&destination, &error)?;
                 destination.with_credentials = true;
-            } else if is(&error, RefusalCode::NotSupportedForLearner) && std::mem::take(&mut may_need_token) {
+            } else if RefusalCode::NotSupportedForLearner.is_in(&error) && std::mem::take(&mut may_need_token) {
                 // A learner refuses logins, but accepts the token of a login at another member.
                 self.api.run(&ServesV3).await?;
             } else {
@@ -71,10 +71,6 @@ impl Recipient {
         let Answered { response, endpoint, .. } = self.run(&Request { method, message, effect }).await?;
         decode(&endpoint, method, response.try_into()?, effect, self.api.config().max_body)
     }
-}
-
-fn is(error: &Error, code: RefusalCode) -> bool {
-    error.server().is_some_and(|server| server.code == code.number())
 }
 
 struct Request {

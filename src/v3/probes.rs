@@ -179,12 +179,12 @@ async fn read(
     timeout: Duration,
 ) -> Result<Result<RangeResponse, Refusal>> {
     let budget = Budget::for_one_member(timeout);
-    let attempt = api.caller.sender();
+    let sender = api.caller.sender();
     let (target, progress, url) = (grpc_target(endpoint, method::RANGE), Progress::default(), endpoint.url());
     let sending = async {
         let mut elections = Elections::default();
         loop {
-            match attempt.send_grpc(&request, &target, &budget, &progress).await {
+            match sender.send_grpc(&request, &target, &budget, &progress).await {
                 Ok(Err(refusal)) if elections.allow_resend(&refusal) => {}
                 result => return result,
             }

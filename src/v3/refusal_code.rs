@@ -1,6 +1,7 @@
 //! Every refusal that etcd can send: its text, its gRPC codes, its kind, the number that names it in every version, and
 //! the advice for it.
 
+use crate::common::error::Error;
 use crate::net::grpc::status::{Code, Refusal};
 
 /// The etcd versions that the entries of `KnownRefusal::codes` belong to.
@@ -213,6 +214,10 @@ refusals! {
 }
 
 impl RefusalCode {
+    pub fn is_in(self, error: &Error) -> bool {
+        error.server().is_some_and(|server| server.code == self.number())
+    }
+
     /// The text decides, because the gRPC code of a refusal differs between versions and behind a proxy.
     pub fn of(refusal: &Refusal) -> Option<RefusalCode> {
         match (find(&refusal.message), refusal.code) {

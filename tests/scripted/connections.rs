@@ -48,6 +48,16 @@ fn a_connection_that_the_server_closes_with_its_answer_is_not_used_again(protoco
     assert_eq!(member.calls(), OPERATIONS.len());
 }
 
+#[on_both_protocols]
+fn a_connection_to_a_member_that_cannot_reach_its_cluster_is_not_used_again(protocol: Protocol) {
+    let member = protocol.member(IsUndecided);
+    let client = protocol.client_of([&member]);
+    for calls in 1..=3 {
+        client.get("/k").expect_err("timed out");
+        assert_eq!(member.connections(), calls);
+    }
+}
+
 #[test]
 fn a_close_that_is_announced_is_believed() {
     let server = ScriptedServer::always(success().closing());

@@ -82,7 +82,7 @@ async fn delete_unconditionally(call: KeysCall<'_>, options: &DeleteOptions) -> 
     Err(call.refuse(store_error, &header))
 }
 
-/// The first responses are those that `lookup::found` reads.
+/// The first responses are those that `conditions::found` reads.
 fn delete_recursively(tree_key: &TreeKey) -> Vec<RequestOp> {
     let mut requests = conditions::existence_requests(tree_key);
     requests.push(delete_all(tree_key.directory(), tree_key.end()));

@@ -128,7 +128,7 @@ impl Channels {
 impl State {
     fn find(&mut self, origin: &Arc<Origin>, is_large_request: bool) -> Found {
         let (processor, now) = (thread::current_processor(), clock::now());
-        self.open.find(Demand { origin, is_large_request, may_open: true, processor, now })
+        self.open.find(Demand { origin, is_large_request, processor, now })
     }
 
     /// Like `find`, for a call that opens no parallel channel.
@@ -202,8 +202,6 @@ struct Entry {
 pub struct Demand<'a> {
     pub origin: &'a Arc<Origin>,
     pub is_large_request: bool,
-    /// Whether the call acts on `Found::Crowded`. Otherwise the next call gets it too.
-    pub may_open: bool,
     pub processor: usize,
     pub now: Instant,
 }
@@ -253,16 +251,13 @@ impl ChannelList {
     }
 
     /// Chooses among channels that all have calls. `free` has their positions.
-    fn share(&mut self, free: &[usize], Demand { processor, may_open, .. }: Demand<'_>) -> Found {
+    fn share(&mut self, free: &[usize], Demand { processor, .. }: Demand<'_>) -> Found {
         if let Some(oldest) = free.first().and_then(|position| self.0.get_mut(*position))
             && oldest.processor != processor
         {
             let changes = if free.len() < MAX_CHOICES { oldest.processor_changes + 1 } else { 0 };
-            let is_crowded = changes >= MIN_PROCESSOR_CHANGES && changes.is_power_of_two();
-            if may_open || !is_crowded {
-                (oldest.processor, oldest.processor_changes) = (processor, changes);
-            }
-            if is_crowded {
+            (oldest.processor, oldest.processor_changes) = (processor, changes);
+            if changes >= MIN_PROCESSOR_CHANGES && changes.is_power_of_two() {
                 return Found::Crowded;
             }
         }

@@ -37,20 +37,20 @@ impl Fixture<'_> {
         channel
     }
 
-    fn find(&mut self, processor: usize, may_open: bool, now: Instant) -> Found {
-        self.list.find(Demand { origin: &self.origin, is_large_request: false, may_open, processor, now })
+    fn find(&mut self, processor: usize, now: Instant) -> Found {
+        self.list.find(Demand { origin: &self.origin, is_large_request: false, processor, now })
     }
 
     /// The position of the channel that a call on this processor gets.
     fn choice(&mut self, processor: usize) -> Option<usize> {
-        let Found::Channel(channel) = self.find(processor, true, Instant::now()) else { return None };
+        let Found::Channel(channel) = self.find(processor, Instant::now()) else { return None };
         self.list.0.iter().position(|entry| Arc::ptr_eq(&entry.channel, &channel))
     }
 
     /// Which of so many calls, from the processors in turn, are asked to open a channel.
     fn asked_to_open(&mut self, calls: usize, processors: usize) -> Vec<usize> {
         let now = Instant::now();
-        (1..=calls).filter(|call| matches!(self.find(call % processors, true, now), Found::Crowded)).collect()
+        (1..=calls).filter(|call| matches!(self.find(call % processors, now), Found::Crowded)).collect()
     }
 }
 
@@ -62,16 +62,6 @@ fn only_calls_that_meet_from_different_processors_open_channels_and_ever_more_ra
         assert_eq!(fixture.asked_to_open(2000, 2), [128, 256, 512, 1024]);
         drop(in_use);
         assert_eq!(fixture.asked_to_open(5000, 2), NONE);
-    });
-}
-
-#[test]
-fn a_call_that_cannot_open_leaves_that_to_the_next() {
-    Fixture::run(async |mut fixture| {
-        let _in_use = fixture.add(false).await;
-        assert_eq!(fixture.asked_to_open(127, 2), NONE);
-        let found = [false, true, true].map(|may_open| fixture.find(0, may_open, Instant::now()));
-        assert!(matches!(found, [Found::Crowded, Found::Crowded, Found::Channel(_)]));
     });
 }
 
@@ -106,11 +96,11 @@ fn a_silent_channel_takes_the_unused_ones_with_it() {
                 silent.retire();
             }
             let later = Instant::now() + Duration::from_secs(1);
-            assert!(matches!(fixture.find(0, true, later), Found::Nothing));
+            assert!(matches!(fixture.find(0, later), Found::Nothing));
             // The next attempt's channel stays, however long the silence lasts.
             while Instant::now() <= silent.suspect_since(later).expect("silence") {}
             fixture.add(false).await;
-            assert!(matches!(fixture.find(0, true, later), Found::Channel(_)));
+            assert!(matches!(fixture.find(0, later), Found::Channel(_)));
         });
     }
 }

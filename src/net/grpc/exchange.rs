@@ -110,8 +110,13 @@ impl Sender<'_> {
             }
             let cause = match result {
                 Ok(response) => {
-                    if let Ok(message) = &response {
-                        self.learn_from_response(tracked.call.channel(), target, message);
+                    match &response {
+                        Ok(message) => self.learn_from_response(tracked.call.channel(), target, message),
+                        // The member may be cut off from its cluster, and a balancer may give a new connection another one.
+                        Err(refusal) if refusal.message.contains("request timed out") => {
+                            tracked.call.channel().retire()
+                        }
+                        Err(_) => {}
                     }
                     // Any complete response ends this request. Later failures do not concern it.
                     progress.next_request();

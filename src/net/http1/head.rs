@@ -95,7 +95,7 @@ fn parse(bytes: &[u8]) -> Result<Parsed, ConnectionError> {
             _ => ranges.record(bytes, header.name, header.value),
         }
     }
-    if framing_headers.has_transfer_encoding() && !is_http_11 {
+    if framing_headers.has_transfer_encoding && !is_http_11 {
         return Err(ConnectionError::Malformed("unexpected transfer-encoding parsed"));
     }
     let may_be_reused = http_status != 101 && !connection.close && (is_http_11 || connection.keep_alive);
@@ -263,10 +263,6 @@ impl FramingHeaders {
             FramingHeaders { length: Some(length), .. } => Some(Framing::Length(*length)),
             _ => Some(Framing::UntilClose),
         }
-    }
-
-    pub fn has_transfer_encoding(&self) -> bool {
-        self.has_transfer_encoding
     }
 }
 

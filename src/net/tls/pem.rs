@@ -206,19 +206,13 @@ fn diagnose_content(text: &str) -> Option<&'static str> {
     }
 }
 
-/// Far larger than any certificate bundle. Keeps an endless file from exhausting memory.
-const MAX_FILE_BYTES: u64 = MAX_BYTES as u64;
-
+/// The limit keeps an endless file from exhausting memory.
 pub(super) fn read_file(path: &Path) -> Result<Vec<u8>, String> {
     let shown = path.display();
     let mut text = Vec::new();
-    let read = File::open(path).and_then(|file| file.take(MAX_FILE_BYTES + 1).read_to_end(&mut text));
+    let read = File::open(path).and_then(|file| file.take(MAX_BYTES as u64 + 1).read_to_end(&mut text));
     read.map_err(|error| format!("cannot read {shown}: {error}"))?;
-    if text.len() as u64 > MAX_FILE_BYTES {
-        Err(format!("{shown} is larger than {MAX_FILE_BYTES} bytes"))
-    } else {
-        Ok(text)
-    }
+    if text.len() > MAX_BYTES { Err(format!("{shown} is larger than {MAX_BYTES} bytes")) } else { Ok(text) }
 }
 
 /// The metadata that reveals a change of content: modification time, size, device and inode. Symbolic links are

@@ -18,7 +18,7 @@ use crate::common::memory;
 use crate::common::mutex::Mutex;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
-use crate::recipes::request::{is_refusal, with_timeout};
+use crate::recipes::request::with_timeout;
 use crate::recipes::session::{Session, Source};
 use crate::rt::clock;
 use crate::rt::context::within;
@@ -143,7 +143,7 @@ struct Win {
 
 impl Candidate<'_> {
     async fn win(&self, entry: &mut Entry, value: &[u8]) -> Result<Win> {
-        let asked_at = clock::uptime();
+        let mut asked_at = clock::uptime();
         let (revision, mut place) = self.enqueue(entry, value).await?;
         // An entry that was taken over may have waited earlier.
         let has_waited = place.predecessor.is_some() || place.seen != revision;
@@ -152,13 +152,14 @@ impl Candidate<'_> {
         // Each waiter watches only its predecessor, so that a release wakes one of them.
         while let Some(KeyValue { buffer, entry: predecessor }) = place.predecessor.clone() {
             let key = predecessor.key.of(&buffer);
-            let mut departure = Changes::deletions(self.dispatcher, key, 0)?;
+            let mut departure = Changes::deletions(self.dispatcher, key, 0)?.asked_at(asked_at);
             while place.predecessor.as_ref().is_some_and(|found| found.entry.key.of(&found.buffer) == key) {
                 let seen = place.seen;
                 // Both watches report a reconnect, and one read of the queue is enough.
                 let deleted = async { while deletion.after(seen).await == Change::Reconnected {} };
                 let either = async { _ = first(pin!(deleted), pin!(departure.after(seen))).await };
                 wait(self.dispatcher, Box::pin(either)).await.map_err(while_waiting)?;
+                asked_at = clock::uptime();
                 place = self.read_place(revision).await?;
             }
         }
@@ -214,7 +215,7 @@ async fn give_up(dispatcher: &Dispatcher, entry: Entry, own_session: Option<&Arc
 }
 
 fn explain(session: &Session, error: Error) -> Error {
-    if is_refusal(&error, RefusalCode::LeaseNotFound) {
+    if RefusalCode::LeaseNotFound.is_in(&error) {
         session.hold().end(End::Lost);
     }
     match session.handle_hold().ended() {

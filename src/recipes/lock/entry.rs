@@ -15,7 +15,6 @@ use crate::common::error::{Outcome, Result};
 use crate::common::log::Level;
 use crate::common::simulation::{Branch, reach};
 use crate::recipes::request;
-use crate::recipes::request::is_refusal;
 use crate::recipes::session::{FormerKeys, Session};
 use crate::rt::clock;
 use crate::rt::hold::{End, Hold};
@@ -79,10 +78,7 @@ impl Entry {
             let (remover, background) = (self.remover(), dispatcher.with_context(None));
             let task = async move { drop(remover.remove_late_entries(background).await) };
             let while_needed = dispatcher.with_context(Some(hold.kept_context(None)));
-            crate::recipes::lock::spawn(
-                dispatcher,
-                Box::pin(async move { _ = wait(&while_needed, Box::pin(task)).await }),
-            );
+            super::spawn(dispatcher, Box::pin(async move { _ = wait(&while_needed, Box::pin(task)).await }));
         }
     }
 
@@ -192,7 +188,7 @@ async fn create_revision(dispatcher: &Dispatcher, key: &EntryKey) -> Result<Opti
 pub async fn delete(dispatcher: &Dispatcher, key: &EntryKey, revision: i64, session: &Hold) -> Result<bool> {
     match send(dispatcher, &KvCall::Commit(&key.delete(revision)?)).await {
         // When their store is full, older servers refuse every transaction, and may have applied it all the same.
-        Err(error) if is_refusal(&error, RefusalCode::NoSpace) => {}
+        Err(error) if RefusalCode::NoSpace.is_in(&error) => {}
         result => return Ok(result?.root.succeeded),
     }
     if create_revision(dispatcher, key).await? == Some(revision) {
@@ -259,7 +255,7 @@ impl Search {
                         keys.iter().filter_map(|key| key.strip_suffix(b"\0")).filter(|key| self.keys.contains(key));
                     keys.filter_map(|key| EntryKey::parse(key, self.lease)).for_each(|key| self.remove(key));
                 }
-                Err(error) if is_refusal(&error, RefusalCode::PermissionDenied) => {
+                Err(error) if RefusalCode::PermissionDenied.is_in(&error) => {
                     let text =
                         format!("a session cannot look for lock entries that a restore has brought back: {error}");
                     dispatcher.cluster().config.log.write(Level::Warn, &text);
@@ -279,9 +275,6 @@ impl Search {
     fn remove(&self, key: EntryKey) {
         let dispatcher = self.dispatcher.clone();
         let remover = Remover::new(dispatcher.state.locks.lock_key(key), self.hold.clone());
-        crate::recipes::lock::spawn(
-            &self.dispatcher,
-            Box::pin(async move { drop(remover.remove_restored(&dispatcher).await) }),
-        );
+        super::spawn(&self.dispatcher, Box::pin(async move { drop(remover.remove_restored(&dispatcher).await) }));
     }
 }

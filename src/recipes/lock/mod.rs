@@ -23,6 +23,7 @@ use crate::common::error::{Error, Result};
 use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::rt;
+use crate::rt::clock;
 use crate::rt::future::BoxFuture;
 use crate::rt::hold::{End, Hold};
 use crate::types::kv::KvCall;
@@ -268,18 +269,20 @@ pub fn observe_holder(name: &[u8], known_revision: i64) -> Result<Call<Box<KvRes
 }
 
 async fn wait_for_change(dispatcher: Dispatcher, queue: LockQueue, known_revision: i64) -> Result<Box<KvResponse>> {
-    // After a restore, another holder can have the same revision.
-    fn holder(response: &KvResponse) -> Option<(&[u8], i64)> {
-        response.root.entries.first().map(|holder| (holder.key.of(&response.buffer), holder.mod_revision))
+    // After a restore, another holder or value can have the same revision.
+    fn holder(response: &KvResponse) -> Option<(&[u8], &[u8], i64)> {
+        let KvResponse { buffer, root } = response;
+        root.entries.first().map(|holder| (holder.key.of(buffer), holder.value.of(buffer), holder.mod_revision))
     }
-    let get = KvCall::Single(queue.get_holder()?);
+    let (get, asked_at) = (KvCall::Single(queue.get_holder()?), clock::uptime());
     let first = send_limited(&dispatcher, &get).await?;
-    if holder(&first).map_or(0, |(_, revision)| revision) != known_revision {
+    if holder(&first).map_or(0, |(.., revision)| revision) != known_revision {
         return Ok(first);
     }
     // While there is a holder, waiters that come and go change nothing.
-    let range = holder(&first).map_or_else(|| queue.range(), |(key, _)| KeyRange::single(key))?;
-    let (mut changes, mut seen) = (Changes::new(&dispatcher, range, WatchSettings::default())?, first.root.revision);
+    let range = holder(&first).map_or_else(|| queue.range(), |(key, ..)| KeyRange::single(key))?;
+    let mut changes = Changes::new(&dispatcher, range, WatchSettings::default())?.asked_at(asked_at);
+    let mut seen = first.root.revision;
     loop {
         wait(&dispatcher, Box::pin(async { _ = changes.after(seen).await })).await?;
         let response = read_until_answered(&dispatcher, &get).await?;

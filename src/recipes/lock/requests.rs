@@ -116,7 +116,7 @@ pub struct Changes {
     api: Api,
     range: KeyRange<'static>,
     settings: WatchSettings,
-    follower: KvWatch,
+    watch: KvWatch,
     /// Whether the watch begins at a revision that etcd has not told yet.
     is_starting: bool,
     reconnects: Reconnects,
@@ -127,11 +127,11 @@ impl Changes {
     /// once: etcd serves a watch that begins in the past from a timer of 100 ms.
     pub fn new(dispatcher: &Dispatcher, range: KeyRange<'_>, settings: WatchSettings) -> Result<Box<Changes>> {
         let api = dispatcher.v3().with_context(None);
-        let follower = KvWatch::new(&api, &range, settings)?;
+        let watch = KvWatch::new(&api, &range, settings)?;
         let range = range.try_to_owned()?;
         let is_starting = settings.after_revision == 0;
         let reconnects = Reconnects::since(clock::uptime());
-        Ok(Box::new(Changes { api, range, settings, follower, is_starting, reconnects }))
+        Ok(Box::new(Changes { api, range, settings, watch, is_starting, reconnects }))
     }
 
     pub fn deletions(dispatcher: &Dispatcher, key: &[u8], after_revision: i64) -> Result<Box<Changes>> {
@@ -149,7 +149,7 @@ impl Changes {
     pub fn after(&mut self, revision: i64) -> BoxFuture<'_, Change> {
         Box::pin(async move {
             loop {
-                match self.follower.next().await {
+                match self.watch.next().await {
                     Ok(Update::Events(events)) if events.iter().any(|event| event.entry.mod_revision > revision) => {
                         return Change::Certain;
                     }
@@ -178,10 +178,10 @@ impl Changes {
 
     fn restart_if_ended(&mut self) {
         let from_now = WatchSettings { after_revision: 0, ..self.settings };
-        if self.follower.has_ended()
-            && let Ok(follower) = KvWatch::new(&self.api, &self.range, from_now)
+        if self.watch.has_ended()
+            && let Ok(watch) = KvWatch::new(&self.api, &self.range, from_now)
         {
-            (self.follower, self.is_starting) = (follower, true);
+            (self.watch, self.is_starting) = (watch, true);
         }
     }
 }

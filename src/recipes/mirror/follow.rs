@@ -47,8 +47,8 @@ pub async fn run(replica: &Replica, api: &Api) {
     let settings = WatchSettings { state: true, idle_timeout, reports: Reports::Currency, ..WatchSettings::default() };
     loop {
         match KvWatch::new(api, &replica.range(), settings) {
-            Ok(mut follower) => {
-                if follow(replica, &mut follower).await.is_break() {
+            Ok(mut watch) => {
+                if follow(replica, &mut watch).await.is_break() {
                     return;
                 }
             }
@@ -60,13 +60,13 @@ pub async fn run(replica: &Replica, api: &Api) {
     }
 }
 
-/// Returns `Continue` if a new follower has to read the state again.
-async fn follow(replica: &Replica, follower: &mut KvWatch) -> ControlFlow<()> {
+/// Returns `Continue` if a new watch has to read the state again.
+async fn follow(replica: &Replica, watch: &mut KvWatch) -> ControlFlow<()> {
     let (snapshots, mut is_replaced) = (&replica.snapshots, false);
-    while !follower.has_ended() {
-        match follower.next().await {
+    while !watch.has_ended() {
+        match watch.next().await {
             Ok(Update::Events(events)) => {
-                while let Err(error) = apply(snapshots, &events, is_replaced, follower.state_read_at()).await {
+                while let Err(error) = apply(snapshots, &events, is_replaced, watch.state_read_at()).await {
                     report(snapshots, error);
                     clock::sleep(PAUSE_WITHOUT_MEMORY).await;
                 }
@@ -77,7 +77,7 @@ async fn follow(replica: &Replica, follower: &mut KvWatch) -> ControlFlow<()> {
                 is_replaced = true;
                 snapshots.publish(&|next| next.link = Link::Connecting);
             }
-            // The follower has checked the history only up to its own position. An older copy of the cluster may lack
+            // The watch has checked the history only up to its own position. An older copy of the cluster may lack
             // the revisions that were confirmed beyond it, and use their numbers again.
             Ok(Update::Created(position)) if position < snapshots.latest().revision => {
                 reach(Branch::MirrorIsAheadOfItsWatch);
@@ -85,13 +85,13 @@ async fn follow(replica: &Replica, follower: &mut KvWatch) -> ControlFlow<()> {
                 return ControlFlow::Continue(());
             }
             Ok(Update::Created(revision) | Update::Progress(revision)) => snapshots.publish(&|next| {
-                next.set_commits(follower.commits());
+                next.set_commits(watch.commits());
                 (next.revision, next.link) = (next.revision.max(revision), Link::Following);
             }),
             Ok(Update::Unconfirmed(at)) => {
                 let latest = snapshots.latest();
-                if latest.compared > follower.position() {
-                    follower.skip_history();
+                if latest.compared > watch.position() {
+                    watch.skip_history();
                 }
                 if latest.current_at() < Some(at) {
                     replica.demand.raise(0);

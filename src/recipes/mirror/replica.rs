@@ -136,8 +136,7 @@ fn passes(record: &Record, query: &Query) -> bool {
     is_within(entry.mod_revision, query.mod_revisions) && is_within(entry.create_revision, query.create_revisions)
 }
 
-/// Ties ascend by key, as etcd leaves them in short lists. Not inlined, because a sort compares in many places.
-#[inline(never)]
+/// Ties ascend by key, as etcd leaves them in short lists.
 fn compare(left: &Record, right: &Record, sort: Sort) -> Ordering {
     let (first, second) = if sort.descending { (right, left) } else { (left, right) };
     let order = match sort.field {

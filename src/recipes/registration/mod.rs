@@ -26,7 +26,7 @@ use crate::cluster::caller::Boxed;
 use crate::common::error::{Error, Outcome, Result, ServerError};
 use crate::common::key_value::KeyValue;
 use crate::common::memory;
-use crate::common::mutex::{Mutex, MutexGuard};
+use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::rt::context::Context;
 use crate::rt::future::first;
@@ -102,7 +102,7 @@ impl Registration {
     /// Has the task look at the key. Returns the number of this request.
     fn ask(&self, value: Option<Bytes>) -> Result<u64> {
         self.client.ensure_open()?;
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.check_active()?;
         if let Some(value) = value {
             state.value = value;
@@ -119,7 +119,7 @@ impl Registration {
         let (context, request) = (self.client.call_context(context), self.ask(None)?);
         loop {
             let (answered, status) = (pin!(self.answered.notified()), context.status());
-            let state = self.state();
+            let state = self.state.lock();
             state.check_active()?;
             match &state.failure {
                 _ if state.confirmed >= request => return Ok(()),
@@ -151,10 +151,10 @@ impl Registration {
             Err(error) if error.status() == Status::Api => None,
             found => found.map_err(unfinished)?,
         };
-        if let Some(foreign) = found.filter(|found| self.state().writes.is_overwritten_by(found)) {
+        if let Some(foreign) = found.filter(|found| self.state.lock().writes.is_overwritten_by(found)) {
             let error = overwritten(foreign);
             leave_key(&sessions, &error);
-            self.state().end = Some(error.clone());
+            self.state.lock().end = Some(error.clone());
             return Err(error);
         }
         for session in &sessions {
@@ -176,7 +176,7 @@ impl Registration {
 
     /// Returns the sessions, or the reason of an earlier end.
     fn end(&self, reason: Error) -> Result<Vec<Arc<Session>>> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.check_active()?;
         let sessions = mem::take(&mut state.sessions);
         leave_key(&sessions, &reason);
@@ -195,10 +195,6 @@ impl Registration {
     fn send(&self, dispatcher: &Dispatcher, operation: Operation<'_>) -> Result<Boxed<Box<KvResponse>>> {
         let (api, request) = (dispatcher.v3(), self.client.kv_request(&KvCall::Single(operation))?);
         Ok(Box::pin(async move { kv::run(&api, &request).await }))
-    }
-
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock()
     }
 }
 

@@ -18,7 +18,7 @@ use crate::common::key_value::KeyValue;
 use crate::common::log::Level;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
-use crate::recipes::request::{Reconnects, is_outage, is_refusal};
+use crate::recipes::request::{Reconnects, is_outage};
 use crate::recipes::session::{Session, Source};
 use crate::rt::clock;
 use crate::rt::context::Context;
@@ -47,7 +47,7 @@ pub struct Task {
     /// The key as it was last seen, or None if it was missing.
     stored: Option<Stored>,
     /// Watches the key from `stored` on.
-    follower: Option<KvWatch>,
+    watch: Option<KvWatch>,
     reconnects: Reconnects,
     _running: OwnedWaitGuard,
 }
@@ -68,7 +68,7 @@ impl Drop for Task {
 impl Task {
     pub fn new(registration: Arc<Registration>, dispatcher: Dispatcher, running: OwnedWaitGuard) -> Task {
         let reconnects = Reconnects::since(clock::uptime());
-        Task { registration, dispatcher, stored: None, follower: None, reconnects, _running: running }
+        Task { registration, dispatcher, stored: None, watch: None, reconnects, _running: running }
     }
 
     pub async fn run(mut self) {
@@ -78,7 +78,7 @@ impl Task {
             && let Ok(permit) = unless_interrupted(Some(&registration.active), closing, pacing.permit()).await
         {
             let (asked, value) = {
-                let state = registration.state();
+                let state = registration.state.lock();
                 (state.asked, state.value.clone())
             };
             let (context, idle): (Context, BoxFuture<'_, ()>) = match self.ensure_stored(value).await {
@@ -91,7 +91,7 @@ impl Task {
                 Err(error) => {
                     let pause: BoxFuture<'_, ()> = if is_outage(&error) {
                         Box::pin(pacing.wait_in_outage())
-                    } else if is_refusal(&error, RefusalCode::RequestTooLarge) {
+                    } else if RefusalCode::RequestTooLarge.is_in(&error) {
                         // Only another value helps.
                         Box::pin(std::future::pending())
                     } else {
@@ -104,7 +104,7 @@ impl Task {
             drop(permit);
             registration.answered.notify_waiters();
             let new_request = async {
-                while registration.state().asked == asked {
+                while registration.state.lock().asked == asked {
                     registration.asked.notified().await;
                 }
             };
@@ -113,7 +113,7 @@ impl Task {
     }
 
     fn confirm(&self, asked: u64) {
-        let mut state = self.registration.state();
+        let mut state = self.registration.state.lock();
         (state.confirmed, state.failure) = (asked, None);
         if state.sessions.len() == MAX_SESSIONS {
             state.sessions.remove(0);
@@ -123,7 +123,7 @@ impl Task {
     fn report(&self, asked: u64, error: Error) {
         if !matches!(error.status(), Status::Canceled | Status::Closed) {
             self.log(&error);
-            self.registration.state().failure = Some((asked, error));
+            self.registration.state.lock().failure = Some((asked, error));
         }
     }
 
@@ -159,7 +159,7 @@ impl Task {
                 result => result?,
             }
         }
-        self.registration.state().writes.revision = self.revision();
+        self.registration.state.lock().writes.revision = self.revision();
         Ok(context)
     }
 
@@ -174,7 +174,7 @@ impl Task {
     /// The current session, or a new one if that was lost.
     async fn session(&mut self) -> Result<Arc<Session>> {
         let registration = &self.registration;
-        let current = registration.state().sessions.last().cloned();
+        let current = registration.state.lock().sessions.last().cloned();
         if let Some(session) = current.filter(|session| session.hold().ended().is_none()) {
             return Ok(session);
         }
@@ -185,7 +185,7 @@ impl Task {
             Source::Grant { ttl_ms: registration.ttl_ms },
         ))
         .await?;
-        let mut state = registration.state();
+        let mut state = registration.state.lock();
         state.check_active()?;
         if state.sessions.len() == MAX_SESSIONS {
             state.sessions.remove(0);
@@ -196,22 +196,24 @@ impl Task {
 
     async fn put(&mut self, dispatcher: &Dispatcher, lease: i64, value: &Bytes) -> Result<()> {
         let registration = &self.registration;
-        let prev_revision = (registration.state().writes.revision != 0).then(|| self.revision());
+        let prev_revision = (registration.state.lock().writes.revision != 0).then(|| self.revision());
         let options = PutOptions { lease, prev_revision, ..PutOptions::default() };
         let put = registration.send(dispatcher, Operation::put(&registration.key, value, Some(&options))?)?;
-        let is_new = registration.state().writes.add(lease, value);
+        let is_new = registration.state.lock().writes.add(lease, value);
         let (asked_at, result) = (clock::uptime(), put.await);
         if is_new && result.as_ref().is_err_and(|error| error.outcome() == Outcome::NotApplied) {
-            registration.state().writes.remove_last();
+            registration.state.lock().writes.remove_last();
         }
         self.stored = Some(Stored { revision: result?.root.revision, lease, value: value.clone() });
-        (self.follower, self.reconnects) = (None, Reconnects::since(asked_at));
+        (self.watch, self.reconnects) = (None, Reconnects::since(asked_at));
         Ok(())
     }
 
     /// Records what etcd has. Ends the registration and fails if another program has written it.
     fn observe(&mut self, found: Option<KeyValue>) -> Result<()> {
-        if let Some(foreign) = found.clone().filter(|found| self.registration.state().writes.is_overwritten_by(found)) {
+        if let Some(foreign) =
+            found.clone().filter(|found| self.registration.state.lock().writes.is_overwritten_by(found))
+        {
             let reason = overwritten(foreign);
             self.log(&reason);
             self.registration.end(reason)?;
@@ -234,8 +236,8 @@ impl Task {
                 Ok(_) => {}
                 Err(error) => {
                     self.log(&error);
-                    if self.follower.as_ref().is_none_or(KvWatch::has_ended) {
-                        self.follower = None;
+                    if self.watch.as_ref().is_none_or(KvWatch::has_ended) {
+                        self.watch = None;
                         return clock::sleep(FALLBACK_TIMEOUT).await;
                     }
                 }
@@ -254,10 +256,10 @@ impl Task {
 
     async fn next_update(&mut self) -> Result<Update> {
         let settings = WatchSettings { after_revision: self.revision(), state: true, ..WatchSettings::default() };
-        let follower = match self.follower.take() {
-            Some(follower) => follower,
+        let watch = match self.watch.take() {
+            Some(watch) => watch,
             None => KvWatch::new(&self.dispatcher.v3(), &KeyRange::single(&self.registration.key)?, settings)?,
         };
-        Box::pin(self.follower.insert(follower).next()).await
+        Box::pin(self.watch.insert(watch).next()).await
     }
 }

@@ -6,7 +6,7 @@
 //!
 //! Start reading at `target.rs`. `queue.rs` decides when an event loop's descriptor is readable and when a poll
 //! returns. `thread.rs` starts and stops the callback thread. `task.rs` runs a future as a series of jobs, which is how
-//! watch events reach a callback.
+//! watch events reach a callback. `deferred.rs` wakes other threads once for a batch of results.
 
 pub mod deferred;
 pub mod queue;

@@ -167,13 +167,13 @@ impl<R: Resources> Lanes<R> {
     /// Waits for admission, then takes a lane. Locks only once if there is no wait, because a thread that blocks on a
     /// lock loses its time slice.
     fn enter(&self, answered_by: Option<AnsweredBy>, deadline: Deadline<'_>) -> Option<Box<Lane<R>>> {
-        let mut state = self.state();
+        let mut state = self.0.lock();
         if let Some(answered_by) = answered_by
             && let Some(waiter) = state.admissions.of(answered_by).enter(deadline)
         {
             drop(state);
             let is_admitted = waiter.wait(deadline());
-            state = self.state();
+            state = self.0.lock();
             if !is_admitted {
                 state.admissions.of(answered_by).force_admit(&waiter);
             }
@@ -182,7 +182,7 @@ impl<R: Resources> Lanes<R> {
     }
 
     fn release_permit(&self, answered_by: Option<AnsweredBy>, now: Instant) {
-        let next = answered_by.and_then(|answered_by| self.state().admissions.of(answered_by).leave(now));
+        let next = answered_by.and_then(|answered_by| self.0.lock().admissions.of(answered_by).leave(now));
         if let Some(next) = next {
             next.admit();
         }
@@ -204,7 +204,7 @@ impl<R: Resources> Lanes<R> {
         state.shared = Arc::downgrade(&shared);
         drop(state);
         let lane = Lane::new(shared);
-        let mut state = self.state();
+        let mut state = self.0.lock();
         match &lane {
             Some(lane) => state.wakers.extend(lane.driver.waker().cloned()),
             None => state.open = state.open.saturating_sub(1),
@@ -221,7 +221,7 @@ impl<R: Resources> Lanes<R> {
             lane.cleaned_at = now;
             lane.resources.close_idle(now);
         }
-        let mut state = self.state();
+        let mut state = self.0.lock();
         let next = answered_by.and_then(|answered_by| {
             let admission = state.admissions.of(answered_by);
             admission.record_latency(lane.driver.latency());
@@ -238,18 +238,18 @@ impl<R: Resources> Lanes<R> {
 
     /// Wakes every lane, so that its call checks whether the client is closed.
     pub fn wake_all(&self) {
-        self.state().wakers.iter().for_each(Waker::wake_by_ref);
+        self.0.lock().wakers.iter().for_each(Waker::wake_by_ref);
     }
 
     /// Returns true if there are idle lanes and no `reap_idle` task. The caller must then start that task.
     pub fn claim_reaper(&self) -> bool {
-        let mut state = self.state();
+        let mut state = self.0.lock();
         !state.idle.is_empty() && !std::mem::replace(&mut state.has_reaper, true)
     }
 
     /// Closes expired lanes and returns when the next one expires. `None` ends the `reap_idle` task.
     fn close_expired(&self, now: Instant) -> Option<Instant> {
-        let mut state = self.state();
+        let mut state = self.0.lock();
         let closing = state.take_expired(now);
         let next = state.idle.first().and_then(|lane| lane.idle_since.checked_add(MAX_IDLE));
         state.has_reaper = next.is_some();
@@ -258,13 +258,9 @@ impl<R: Resources> Lanes<R> {
         next
     }
 
-    fn state(&self) -> MutexGuard<'_, LanePool<R>> {
-        self.0.lock()
-    }
-
     /// Closes the idle lanes with their connections.
     pub fn clear(&self) {
-        let mut state = self.state();
+        let mut state = self.0.lock();
         let closing = std::mem::take(&mut state.idle);
         state.unregister(&closing);
         drop(state);
@@ -298,25 +294,25 @@ mod tests {
     #[test]
     fn the_lane_used_last_is_used_next_and_lanes_are_capped() {
         let lanes = Lanes::<()>::default();
-        let taken: Vec<_> = std::iter::from_fn(|| lanes.take(lanes.state())).collect();
+        let taken: Vec<_> = std::iter::from_fn(|| lanes.take(lanes.0.lock())).collect();
         assert_eq!(taken.len(), MAX_LANES);
         let last = taken.last().map(|lane| Arc::as_ptr(&lane.resources));
         taken.into_iter().for_each(|lane| lanes.put(lane, Some(AnsweredBy::Member), false));
-        assert_eq!(lanes.take(lanes.state()).map(|lane| Arc::as_ptr(&lane.resources)), last);
+        assert_eq!(lanes.take(lanes.0.lock()).map(|lane| Arc::as_ptr(&lane.resources)), last);
     }
 
     #[test]
     fn lanes_that_rest_for_too_long_are_closed_and_looked_after_by_one_task() {
         let lanes = Lanes::<()>::default();
         assert!(!lanes.claim_reaper(), "there is none");
-        let taken: Vec<_> = (0..3).filter_map(|_| lanes.take(lanes.state())).collect();
+        let taken: Vec<_> = (0..3).filter_map(|_| lanes.take(lanes.0.lock())).collect();
         taken.into_iter().for_each(|lane| lanes.put(lane, Some(AnsweredBy::Member), false));
         assert!(lanes.claim_reaper() && !lanes.claim_reaper(), "one task is enough");
         let now = Instant::now();
         assert!(lanes.close_expired(now).is_some_and(|next| next > now));
         assert_eq!(lanes.close_expired(now + MAX_IDLE), None);
         assert_eq!(lanes.0.lock().open, 0);
-        lanes.put(lanes.take(lanes.state()).expect("a lane"), Some(AnsweredBy::Member), false);
+        lanes.put(lanes.take(lanes.0.lock()).expect("a lane"), Some(AnsweredBy::Member), false);
         assert!(lanes.claim_reaper(), "the task before has ended");
     }
 
@@ -324,16 +320,16 @@ mod tests {
     #[test]
     fn a_call_that_ends_before_it_waits_says_nothing_about_answers() {
         let lanes = Lanes::<()>::default();
-        let before = format!("{:?}", lanes.state().admissions);
+        let before = format!("{:?}", lanes.0.lock().admissions);
         let called = lanes.run(Some(AnsweredBy::Member), &|| None, |_| async { clock::refresh() });
         assert!(called.is_ok());
-        assert_eq!(format!("{:?}", lanes.state().admissions), before);
+        assert_eq!(format!("{:?}", lanes.0.lock().admissions), before);
     }
 
     #[test]
     fn lanes_can_be_dropped_inside_another_runtime() {
         let lanes = Lanes::<()>::default();
-        let lane = lanes.take(lanes.state()).expect("a lane");
+        let lane = lanes.take(lanes.0.lock()).expect("a lane");
         lanes.put(lane, Some(AnsweredBy::Member), false);
         let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
         runtime.block_on(async move { drop(lanes) });

@@ -11,7 +11,7 @@ use bytes::Bytes;
 use crate::common::error::Result;
 use crate::common::key_value::{Entry, KeyValue};
 use crate::common::memory;
-use crate::common::mutex::{Mutex, MutexGuard};
+use crate::common::mutex::Mutex;
 
 pub struct KvResponse {
     /// Holds the keys and values of all parts.
@@ -77,20 +77,16 @@ pub struct PageClaim(Option<Arc<Pages>>);
 
 impl Pages {
     pub fn has_unclaimed(&self) -> bool {
-        let state = self.state();
+        let state = self.0.lock();
         state.pages.len() > state.claims
     }
 
     /// Adds a page, if there is a new one, and claims one.
     pub fn claim(self: &Arc<Pages>, new: Option<KvResponse>) -> PageClaim {
-        let mut state = self.state();
+        let mut state = self.0.lock();
         state.pages.extend(new);
         state.claims += 1;
         PageClaim(Some(self.clone()))
-    }
-
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.0.lock()
     }
 }
 
@@ -98,7 +94,7 @@ impl PageClaim {
     /// Passes the page to `receive`, unless the scan has ended. The page stays if `receive` fails.
     pub fn take(mut self, receive: &dyn Fn(&KvResponse) -> Result<()>) -> Result<()> {
         let Some(pages) = self.0.take() else { return Ok(()) };
-        let mut state = pages.state();
+        let mut state = pages.0.lock();
         state.claims -= 1;
         state.pages.front().map_or(Ok(()), receive)?;
         state.pages.pop_front();
@@ -109,7 +105,7 @@ impl PageClaim {
 impl Drop for PageClaim {
     fn drop(&mut self) {
         if let Some(pages) = &self.0 {
-            pages.state().claims -= 1;
+            pages.0.lock().claims -= 1;
         }
     }
 }

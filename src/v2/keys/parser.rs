@@ -1,5 +1,4 @@
-//! Parses the body of a keys response straight into a `Builder`, in one pass and without an allocation per string. An
-//! expiration is in RFC 3339, with `Z` from etcd 2 and 3 and with an offset in old data.
+//! Parses the body of a keys response straight into a `Builder`, in one pass and without an allocation per string.
 
 use std::fmt;
 
@@ -72,7 +71,7 @@ fn parse_text(text: &str, is_deep: bool) -> Result<(Builder, bool), ParseError> 
     }
 }
 
-/// The length of the longest string that is not the value of a node.
+/// The length of the longest string that is not the value of a node. Keys and actions are short, so they count too.
 fn longest_other_string(text: &str) -> usize {
     let (mut nesting, mut start, mut longest) = (Nesting::default(), 0, 0);
     for (at, _) in text.bytes().enumerate().filter(|(_, byte)| nesting.depth_after(*byte).is_some()) {

@@ -16,7 +16,7 @@ use super::opening::WatchedKey;
 use crate::cluster::caller::Caller;
 use crate::cluster::watch::RETRY_BACKOFF;
 use crate::common::error::Effect;
-use crate::common::mutex::{Mutex, MutexGuard};
+use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::rt::clock;
 use crate::rt::future::{First, first};
@@ -70,7 +70,7 @@ enum PollError {
 impl StoreIndex {
     /// Subscribes to the store index, which is `index` now. A task polls it for as long as there are subscribers.
     pub fn subscribe(self: &Arc<Self>, caller: &Caller, index: u64) -> Option<Receiver<u64>> {
-        let mut current = self.lock();
+        let mut current = self.0.lock();
         if let Some(sender) = current.upgrade() {
             return Some(sender.subscribe());
         }
@@ -80,10 +80,6 @@ impl StoreIndex {
         *current = Arc::downgrade(&sender);
         drop(runtime.spawn(caller.cluster.poison.guard(poll_while_subscribed(self.clone(), caller.clone(), sender))));
         Some(receiver)
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Weak<Sender<u64>>> {
-        self.0.lock()
     }
 }
 
@@ -105,7 +101,7 @@ async fn poll_while_subscribed(store_index: Arc<StoreIndex>, caller: Caller, sen
             First::Right(()) => {}
         }
         // Checked under the lock, so that no watch subscribes to a task that is exiting.
-        let mut current = store_index.lock();
+        let mut current = store_index.0.lock();
         if sender.receiver_count() == 0 {
             *current = Weak::new();
             return;

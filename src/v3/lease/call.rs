@@ -38,7 +38,6 @@ const RENEWAL_TRIES: usize = 3;
 const KEYS: &str = "the keys of a lease";
 
 /// Runs a call at the client's endpoints. Boxed, so that the failover code is not compiled into each caller.
-#[inline(never)]
 pub fn run(api: Api, call: LeaseCall) -> Boxed<Value> {
     kv::record_native_call(&api);
     Box::pin(async move { api.run(&call).await })

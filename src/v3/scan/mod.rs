@@ -104,7 +104,7 @@ fn is_too_large(error: &Error) -> bool {
 }
 
 fn is_future_revision(error: &Error) -> bool {
-    error.server().is_some_and(|server| server.code == RefusalCode::FutureRevision.number())
+    RefusalCode::FutureRevision.is_in(error)
 }
 
 /// A get that checks the order of its keys, and passes over a member that has not reached the scan's revision.

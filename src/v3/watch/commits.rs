@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-use crate::common::mutex::{Mutex, MutexGuard};
+use crate::common::mutex::Mutex;
 use crate::rt::clock;
 
 /// A mirror that is further behind than this many reads is confirmed by reads of its own.
@@ -33,7 +33,7 @@ pub struct Commits(Mutex<VecDeque<(i64, Moment)>>);
 impl Commits {
     /// `revision` is that of a linearizable read which was sent at this time.
     pub fn record(&self, revision: i64, sent_at: Moment) {
-        let mut commits = self.lock();
+        let mut commits = self.0.lock();
         commits.retain(|(earlier, _)| *earlier < revision);
         if commits.len() == MAX_COMMITS {
             commits.pop_front();
@@ -43,10 +43,6 @@ impl Commits {
 
     /// The last time at which the changes up to `revision` were all that the cluster had committed.
     pub fn current_at(&self, revision: i64) -> Option<Moment> {
-        self.lock().iter().rfind(|(committed, _)| *committed <= revision).map(|(_, at)| *at)
-    }
-
-    fn lock(&self) -> MutexGuard<'_, VecDeque<(i64, Moment)>> {
-        self.0.lock()
+        self.0.lock().iter().rfind(|(committed, _)| *committed <= revision).map(|(_, at)| *at)
     }
 }

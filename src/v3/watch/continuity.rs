@@ -25,7 +25,7 @@ use crate::v3::wire::decode::index;
 const MANY_KEYS: i64 = 50_000;
 
 /// No cluster is replaced faster.
-const MIN_RESTORE_TIME: Duration = Duration::from_millis(500);
+pub const MIN_RESTORE_TIME: Duration = Duration::from_millis(500);
 
 /// How many deleted keys a `Summary` remembers. A missing earlier delete shows in the number of keys, unless another
 /// difference cancels it out.
@@ -76,7 +76,7 @@ impl Continuity {
     }
 
     /// Returns false if the number of keys shows that the pages of a state are from two histories. An empty page leaves
-    /// no chunk, so one chunk can be too. `check` finds smaller differences, after the state has been delivered.
+    /// no chunk, so even a state of one chunk can be mixed. `check` finds smaller differences, after the delivery.
     pub async fn check_state(&mut self, history: &History, state: &Events) -> bool {
         self.read_at = Moment::now();
         let count = Query { revision: state.revision, count_only: true, ..Query::default() };
@@ -162,7 +162,7 @@ impl Continuity {
                     return Ok(Some(Lost::OtherCluster));
                 }
                 Ok(Comparison::Impossible) => return Ok(compacted),
-                Err(error) if error.status() == Status::Cluster && summary.count() > Some(MANY_KEYS) => {
+                Err(error) if error.status() == Status::Cluster && summary.count > Some(MANY_KEYS) => {
                     // A state that no watch has followed yet would only lead to the same comparison again.
                     if self.accepted.is_some() {
                         return Ok(compacted);
@@ -329,10 +329,6 @@ impl Summary {
             };
             Some(Summary { count: Some(found.root.count), newest_put, deleted: VecDeque::new() })
         }))
-    }
-
-    fn count(&self) -> Option<i64> {
-        self.count
     }
 
     /// Resets the summary if there is no memory to copy a key.

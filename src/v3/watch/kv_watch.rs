@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use super::commits::{Commits, Moment};
 use super::continuity::{Continuity, Creation, Lost, loss_by_compaction};
 use super::keeper::register;
-use super::reads::{History, has_code};
+use super::reads::History;
 use super::stream_loop::STABLE_AFTER;
 use super::subscription::{Subscription, SubscriptionEnd, SubscriptionUpdate};
 use crate::cluster::watch::RETRY_BACKOFF;
@@ -169,8 +169,8 @@ impl KvWatch {
                 Ok(state) if !Box::pin(self.continuity.check_state(&self.history, &state)).await => {}
                 Ok(state) => return Ok(Some(self.on_events(state))),
                 // The revision of the first page was gone before the last page, by a compaction or with its cluster.
-                Err(error) if has_code(&error, RefusalCode::Compacted) => {}
-                Err(error) if has_code(&error, RefusalCode::FutureRevision) => {}
+                Err(error) if RefusalCode::Compacted.is_in(&error) => {}
+                Err(error) if RefusalCode::FutureRevision.is_in(&error) => {}
                 Err(error) => return Err(error),
             }
             self.pause(true);

@@ -36,7 +36,7 @@
 
 mod checks;
 pub mod commits;
-mod continuity;
+pub mod continuity;
 mod events;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;

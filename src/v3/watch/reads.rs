@@ -7,7 +7,7 @@ use std::time::Duration;
 use tokio::sync::SemaphorePermit;
 
 use crate::cluster::unavailable::timeout_as_outage;
-use crate::common::error::{Error, Result};
+use crate::common::error::Result;
 use crate::common::memory;
 use crate::common::simulation::{Branch, reach};
 use crate::rt::clock;
@@ -173,13 +173,9 @@ fn operation<'a>(key: &'a [u8], end: &'a [u8], query: Query) -> Operation<'a> {
     Operation { action: Action::Get(query), range: KeyRange { key: key.into(), end: end.into() }, value: b"" }
 }
 
-pub fn has_code(error: &Error, code: RefusalCode) -> bool {
-    error.server().is_some_and(|server| server.code == code.number())
-}
-
 fn unless_compacted(result: Result<Box<KvResponse>>) -> Result<Option<Box<KvResponse>>> {
     match result {
-        Err(error) if has_code(&error, RefusalCode::Compacted) => Ok(None),
+        Err(error) if RefusalCode::Compacted.is_in(&error) => Ok(None),
         result => result.map(Some),
     }
 }

@@ -73,7 +73,7 @@ fn directly(call: &dyn Fn()) {
     call();
 }
 
-/// Inside a foreign runtime, calls run on the background thread.
+/// On Windows, calls then run on the background thread.
 fn in_a_foreign_runtime(call: &dyn Fn()) {
     tokio::runtime::Builder::new_current_thread().build().expect("a runtime").block_on(async { call() });
 }
@@ -84,7 +84,7 @@ fn in_a_call_on_the_callers_lane() {
 }
 
 #[test]
-fn in_a_call_on_the_internal_runtime() {
+fn in_a_call_inside_a_foreign_runtime() {
     strikes_calls(Site::Call, "src/cluster/call.rs", "internal", in_a_foreign_runtime);
 }
 

@@ -28,6 +28,7 @@ macro_rules! schedules {
 }
 
 schedules! {
+    each_login_goes_to_an_isolated_member_behind_a_balancer,
     a_mirror_on_a_slow_link_has_no_time_for_its_own_reads,
     a_login_that_waited_for_a_connection_excuses_a_long_silence,
     an_observer_takes_the_holder_of_a_rebuilt_cluster_for_the_known_one,

@@ -49,7 +49,7 @@ pub(super) fn run(program: &Program, keys: Keys, renews_ms: Option<u64>) {
             // A stream that has lost only its requests is left when its events pause, however late that is.
             let max_age_ms = if program.trouble().has_silent_connections() { 2 * MAX_AGE_MS } else { MAX_AGE_MS };
             if has_caught_up && program.trouble().calm().is_some() && mirrored.mirror.age_ms() >= max_age_ms {
-                program.report_late(Check::MirrorBehind, "its age has reached 5 s while nothing was wrong");
+                program.report_late(Check::MirrorBehind, "its age has reached its bound while nothing was wrong");
             }
             mirrored.wait_now_and_then();
         }
