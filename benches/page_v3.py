@@ -47,16 +47,19 @@ def marked(text: str, is_met: bool) -> str:
 
 def ratio_text(data: Data, cell: Cell) -> str:
     middle, low, high = ratio(data, cell)
-    return marked(f"{middle:.2f} ({low:.2f}-{high:.2f})", cell["program"] in PEERS or meets_ratio(data, cell))
+    return f"{middle:.2f} ({low:.2f}-{high:.2f})"
 
 
-def p99_text(data: Data, cell: Cell) -> str:
-    return marked(short(median(cell, "p99_us") / 1000), cell["program"] in PEERS or meets_p99(data, cell))
+def p99_text(cell: Cell) -> str:
+    return short(median(cell, "p99_us") / 1000)
+
+
+def mean_ratio(data: Data, program: str) -> float:
+    return statistics.geometric_mean(ratio(data, cell)[0] for cell in data.find(program=program))
 
 
 def verdict(data: Data, program: str) -> str:
-    cells = data.find(program=program)
-    mean = statistics.geometric_mean(ratio(data, cell)[0] for cell in cells)
+    cells, mean = data.find(program=program), mean_ratio(data, program)
     return (f"The geometric mean of the ratios is {marked(f'{mean:.2f}', mean >= MEAN_TARGET)}. Of {len(cells)} cells, "
             f"{sum(meets_ratio(data, cell) for cell in cells)} meet the target for the ratio, "
             f"and {sum(meets_p99(data, cell) for cell in cells)} that for p99.")
@@ -68,7 +71,7 @@ def comparison(data: Data, cells: list[Cell], at_once: str) -> list[str]:
     for cell in cells:
         clients = [cell, *peers_of(data, cell)]
         rows.append([cell["view"], WORKLOADS[cell["workload"]], str(cell["at_once"]), ratio_text(data, cell),
-                     *(short(median(client, "calls_per_second")) for client in clients), *(p99_text(data, client) for client in clients)])
+                     *(short(median(client, "calls_per_second")) for client in clients), *(p99_text(client) for client in clients)])
     return table(["", "call", at_once, "ratio (lowest-highest)", "calls/s: library", *names, "p99 in ms: library", *names], rows)
 
 
@@ -85,15 +88,16 @@ def ratios(data: Data) -> list[str]:
     rows = []
     for view, workload in data.groups("view", "workload"):
         blocking, futures = (data.find(view=view, workload=workload, program=name) for name in ("kv", "futures"))
-        texts = [marked(f"{ratio(data, cell)[0]:.2f}", meets_ratio(data, cell)) for cell in [*blocking, *futures]]
+        texts = [f"{ratio(data, cell)[0]:.2f}" for cell in [*blocking, *futures]]
         rows.append([view, WORKLOADS[workload], *texts, *([] if futures else [""])])
     return table(["", "call", *(f"{count} thread{'s' * (count > 1)}" for count in counts), "64 futures"], rows)
 
 
 def summary(data: Data) -> list[str]:
-    return [f"The targets for blocking calls are {CELL_TARGET} times the calls per second of the faster peer in each cell, {MEAN_TARGET} times "
-            "on average, and a p99 no higher than either peer's.", verdict(data, "kv"),
-            f"The target for futures is {FUTURES_TARGET} times Go with as many goroutines.", "", *ratios(data)]
+    cells = data.find(program="kv")
+    return ["The table has the calls per second as multiples of the faster peer's, and for futures of Go's with as many goroutines.",
+            f"For blocking calls the geometric mean is {mean_ratio(data, 'kv'):.2f}. In {sum(meets_p99(data, cell) for cell in cells)} of "
+            f"{len(cells)} cells, their p99 is no higher than either peer's.", "", *ratios(data)]
 
 
 def section(data: Data) -> list[str]:
@@ -109,7 +113,9 @@ def details(data: Data) -> list[str]:
     rows = [["", "", "ratio", "p99 ms", *figures]]
     for view, workload, at_once in data.groups("view", "workload", "at_once"):
         for place, cell in enumerate(data.find(view=view, workload=workload, at_once=at_once)):
-            rows.append(["" if place else f"{view} {workload}:{at_once}", cell["program"], ratio_text(data, cell), p99_text(data, cell),
+            is_peer = cell["program"] in PEERS
+            rows.append(["" if place else f"{view} {workload}:{at_once}", cell["program"],
+                         marked(ratio_text(data, cell), is_peer or meets_ratio(data, cell)), marked(p99_text(cell), is_peer or meets_p99(data, cell)),
                          *(short(median(cell, name)) for name in figures.values())])
     widths = [max(map(len, column)) for column in zip(*rows)]
     lines = ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
