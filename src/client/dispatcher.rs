@@ -136,6 +136,8 @@ impl Dispatcher {
             Some(error) if !is_v2_refusal(error) => return Ok(Protocol::Auto),
             _ => return Ok(protocol.decide(Protocol::V2)),
         };
+        // Each of many first calls would otherwise leave a connection at every endpoint.
+        self.caller.pool.clear();
         if protocol.get() != Protocol::Auto {
             return Ok(protocol.get());
         }
@@ -143,11 +145,12 @@ impl Dispatcher {
             Err(error) if !is_v3_refusal(&error) => return Err(neither_api_served(not_served, error)),
             _ => {}
         }
-        let settled = protocol.decide(Protocol::V3);
         self.restore_health(not_served);
-        let text = format!("this client speaks etcd v3 from now on: {}", not_served.message());
-        self.cluster().config.log.write(Level::Info, &text);
-        Ok(settled)
+        if protocol.get() == Protocol::Auto {
+            let text = format!("this client speaks etcd v3 from now on: {}", not_served.message());
+            self.cluster().config.log.write(Level::Info, &text);
+        }
+        Ok(protocol.decide(Protocol::V3))
     }
 
     /// Marks the endpoints that only refused v2 as healthy, so that calls can start there immediately.

@@ -134,6 +134,11 @@ impl Pool {
         self.start_reaper_for(&mut idle);
     }
 
+    /// Closes the idle connections of HTTP/1.1.
+    pub fn clear(&self) {
+        self.inner.idle.lock().by_origin.clear();
+    }
+
     pub fn channels(&self) -> &Channels {
         &self.inner.channels
     }

@@ -223,7 +223,7 @@ async fn detect_protocol(dispatcher: &Dispatcher, error: Error) -> Option<Error>
     match dispatcher.cluster().protocol.get() {
         Protocol::Auto => {}
         // Another call or watch has detected v3 meanwhile.
-        Protocol::V3 if error.status() == Status::ApiNotServed => return None,
+        Protocol::V3 if error.status() == Status::ApiNotServed => {}
         Protocol::V2 | Protocol::V3 => return Some(error),
     }
     let dispatcher =

@@ -28,6 +28,7 @@ macro_rules! schedules {
 }
 
 schedules! {
+    first_watchers_leave_their_v2_connections_open,
     each_login_goes_to_an_isolated_member_behind_a_balancer,
     a_mirror_on_a_slow_link_has_no_time_for_its_own_reads,
     a_login_that_waited_for_a_connection_excuses_a_long_silence,

@@ -49,7 +49,14 @@ pub fn check(etcd: &Etcd, judge: &Judge, schedule: &Schedule, effort: Effort, tr
             4 * effort.calls + (clients + effort.long_lived) * (4 * seconds + 10 * trouble),
         ),
         (Check::Logins, logins, 2 * effort.failed_calls + clients * (4 + 2 * trouble)),
-        (Check::Bytes, bytes, 3 * effort.bytes + 400 * requests.len() as u64 + stored * effort.long_lived * faults),
+        // A request that a proxy refuses never reaches etcd.
+        (
+            Check::Bytes,
+            bytes,
+            3 * effort.bytes
+                + 400 * (requests.len() as u64 + effort.failed_calls)
+                + stored * effort.long_lived * faults,
+        ),
     ];
     for (check, cost, limit) in costs {
         if cost > limit {
