@@ -28,6 +28,7 @@ macro_rules! schedules {
 }
 
 schedules! {
+    two_rebuilt_clusters_have_the_same_last_put,
     first_watchers_leave_their_v2_connections_open,
     each_login_goes_to_an_isolated_member_behind_a_balancer,
     a_mirror_on_a_slow_link_has_no_time_for_its_own_reads,

@@ -70,6 +70,8 @@ pub enum Exception {
     LockOfReplacedCluster,
     /// A watcher without a state cannot notice a cluster of the same id that has passed its revision.
     WatcherOfReplacedCluster,
+    /// A mirror takes a history with the same id, equally many keys and the same last put for its own.
+    HistoriesLookAlike,
     /// A saved revision does not say which cluster it belongs to, so the program starts over.
     RevisionOfReplacedCluster,
     /// The pages of a scan can come from two clusters.

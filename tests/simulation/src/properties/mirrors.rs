@@ -5,7 +5,7 @@ use std::time::Duration;
 use etcd_test_harness::KvResponse;
 
 use super::watches::{is_state, stored_summary, told_summary};
-use super::{Check, Judge, histories};
+use super::{Check, Exception, Judge, histories};
 use crate::etcd::{Cluster, Etcd, KeyRange};
 
 /// All that a mirror had at one moment.
@@ -24,12 +24,34 @@ impl Sample<'_> {
     pub fn check_content(&self, etcd: &Etcd, judge: &Judge) -> bool {
         let revision = self.response.revision;
         let is_right = histories(&etcd.clusters()).rev().any(|cluster| self.is_state_of(cluster, revision));
-        if !is_right {
+        if !is_right && self.may_have_missed_a_replacement(etcd) {
+            judge.except(Exception::HistoriesLookAlike);
+        } else if !is_right {
             let (told, stored) =
                 (told_summary(&self.response.kvs), stored_summary(etcd.store().range(self.range, revision)));
             judge.report(Check::MirrorContent, format_args!("at {revision} it has {told}, and etcd {stored}"));
         }
         is_right
+    }
+
+    /// Whether two clusters of one id had other keys at some revision, but equally many and the same last put.
+    fn may_have_missed_a_replacement(&self, etcd: &Etcd) -> bool {
+        let state = |cluster: &Cluster, revision| {
+            let keys = cluster.state.store.range(self.range, revision);
+            let mut keys: Vec<_> = keys.map(|kv| (kv.mod_revision, kv.key.clone(), kv.value.clone())).collect();
+            keys.sort();
+            keys
+        };
+        let look_alike = |old: &Cluster, new: &Cluster| {
+            old.state.store.all_changes().iter().any(|change| {
+                let [old, new] = [old, new].map(|cluster| state(cluster, change.mod_revision));
+                old != new && old.len() == new.len() && old.last() == new.last()
+            })
+        };
+        let clusters = etcd.clusters();
+        histories(&clusters)
+            .zip(histories(&clusters).skip(1))
+            .any(|(old, new)| old.id == new.id && look_alike(old, new))
     }
 
     /// Whether it has all that was committed at that time, by the cluster of that time or a later one.
