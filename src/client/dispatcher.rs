@@ -137,7 +137,7 @@ impl Dispatcher {
             _ => return Ok(protocol.decide(Protocol::V2)),
         };
         // Each of many first calls would otherwise leave a connection at every endpoint.
-        self.caller.pool.clear();
+        self.caller.pool.close_idle_http1();
         if protocol.get() != Protocol::Auto {
             return Ok(protocol.get());
         }

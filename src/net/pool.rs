@@ -134,8 +134,8 @@ impl Pool {
         self.start_reaper_for(&mut idle);
     }
 
-    /// Closes the idle connections of HTTP/1.1.
-    pub fn clear(&self) {
+    /// Channels stay open.
+    pub fn close_idle_http1(&self) {
         self.inner.idle.lock().by_origin.clear();
     }
 

@@ -214,6 +214,7 @@ refusals! {
 }
 
 impl RefusalCode {
+    /// Whether the error is this refusal.
     pub fn is_in(self, error: &Error) -> bool {
         error.server().is_some_and(|server| server.code == self.number())
     }
