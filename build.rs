@@ -85,7 +85,9 @@ const SECTIONS: &[&str] = &[
     "border/context",
     "border/error",
     "client/mod",
+    "client/environment",
     "client/monitoring",
+    "client/hook",
     "client/discovery",
     "keys/options",
     "keys/mod",
@@ -114,6 +116,7 @@ const SECTIONS: &[&str] = &[
     "recipes/registration",
     "recipes/lock",
     "recipes/mirror",
+    "recipes/stm",
 ];
 
 /// The text before the declarations: the rules, the example, the version macros.

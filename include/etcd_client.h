@@ -554,9 +554,21 @@
 #define ETCD_API_CORRUPT 1052
 
 /**
+ * The cluster refuses a change of members, because some are down or have met only a moment ago. Nothing was changed: try
+ * again in a few seconds.
+ */
+#define ETCD_API_UNHEALTHY_CLUSTER 1053
+
+/**
  * A list of raised alarms. Immutable: any number of threads may read it.
  */
 typedef struct etcd_alarms etcd_alarms;
+
+/**
+ * One call, as its hook sees it. Both functions of the hook get the same pointer, which is valid only while they run.
+ * Every accessor accepts NULL and then returns NULL or 0.
+ */
+typedef struct etcd_call etcd_call;
 
 /**
  * A client for one etcd cluster. May be used from many threads at once. Calls in flight keep it alive.
@@ -608,6 +620,11 @@ typedef struct etcd_get_options etcd_get_options;
 typedef struct etcd_kv etcd_kv;
 
 /**
+ * What the function of etcd_kv_update wants done with its key. It is valid only during that function.
+ */
+typedef struct etcd_kv_change etcd_kv_change;
+
+/**
  * Options for etcd_kv_delete and etcd_kv_txn_delete. Setters copy their arguments. Many threads may share the options
  * while none modifies them.
  *
@@ -652,6 +669,15 @@ typedef struct etcd_kv_response etcd_kv_response;
  * Use it from one thread at a time.
  */
 typedef struct etcd_kv_scan etcd_kv_scan;
+
+/**
+ * The reads and writes of a function that changes keys depending on their values, like the STM of Go's client. All
+ * reads see one revision, and the writes wait for the commit. Keeps its client alive. May be used from many threads
+ * at once; its calls run one after another.
+ *
+ * It remembers the first function that failed on it. The commit then writes nothing, and returns that error.
+ */
+typedef struct etcd_kv_stm etcd_kv_stm;
 
 /**
  * A transaction for etcd_kv_commit. Build it in the order in which it runs: comparisons, the operations to run if all
@@ -783,7 +809,7 @@ typedef struct etcd_watcher_options etcd_watcher_options;
 typedef int32_t etcd_status;
 
 /**
- * How a client chooses its pinned endpoint, the one that calls try first: ETCD_SELECT_RANDOM or ETCD_SELECT_LEADER.
+ * How a client chooses its pinned endpoint, the one that calls try first.
  */
 typedef int32_t etcd_selection_mode;
 
@@ -833,6 +859,12 @@ typedef int32_t etcd_outcome;
  * ETCD_ERR_WOULD_DEADLOCK. The callback must not throw or longjmp.
  */
 typedef void (*etcd_reachability_fn)(void *user_data, bool reachable, const struct etcd_error *reason);
+
+/**
+ * Runs before or after a call. It may start asynchronous calls, which get no hook. Blocking calls return
+ * ETCD_ERR_WOULD_DEADLOCK. It must not throw or longjmp.
+ */
+typedef void (*etcd_hook_fn)(void *user_data, struct etcd_call *call);
 
 /**
  * Whether a key must exist before it is set: ETCD_PREV_IGNORE, ETCD_PREV_EXIST or ETCD_PREV_NO_EXIST.
@@ -903,6 +935,21 @@ typedef void (*etcd_kv_watch_fn)(void *user_data, const struct etcd_kv_events *e
  * A kind of change to a key in etcd v3.
  */
 typedef int32_t etcd_event_type;
+
+/**
+ * Decides on the new state of a key, with etcd_kv_change_put or etcd_kv_change_delete. Without either, the key stays as
+ * it is. `current` is borrowed, and is NULL if the key does not exist. Returns ETCD_OK, or another status to give up.
+ *
+ * It runs on the calling thread, and may block and make calls. It may run many times, so it should have no other
+ * effect. It must not throw or longjmp.
+ */
+typedef etcd_status (*etcd_kv_update_fn)(void *user_data, const struct etcd_kv *current, struct etcd_kv_change *change);
+
+/**
+ * Reads and writes through `stm`, which is borrowed, and passes `context` to its reads. Otherwise like
+ * etcd_kv_update_fn. It does not commit. If a read fails, it returns that status.
+ */
+typedef etcd_status (*etcd_kv_transact_fn)(void *user_data, struct etcd_kv_stm *stm, const struct etcd_context *context);
 
 /**
  * Success.
@@ -1179,6 +1226,11 @@ typedef int32_t etcd_event_type;
  * Like ETCD_SELECT_RANDOM, but a sync pins the leader.
  */
 #define ETCD_SELECT_LEADER 1
+
+/**
+ * Like ETCD_SELECT_RANDOM, but the client measures the endpoints beside its calls, and pins one that is clearly faster.
+ */
+#define ETCD_SELECT_NEAREST 2
 
 /**
  * Logs operations that the library could not perform.
@@ -1495,6 +1547,9 @@ ETCD_API etcd_status etcd_config_set_max_mirror_age_ms(struct etcd_config *confi
  * Sets how the pinned endpoint is chosen. ETCD_SELECT_LEADER takes effect at a sync, as in the Go client. Default:
  * ETCD_SELECT_RANDOM.
  *
+ * With ETCD_SELECT_NEAREST, each endpoint gets a small request beside the first 20 calls, and later beside one call a
+ * second. No call waits for those. An endpoint is pinned when it was faster by 15 % and 2 ms several times in a row.
+ *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the mode is unknown.
  */
 ETCD_API etcd_status etcd_config_set_selection_mode(struct etcd_config *config, etcd_selection_mode mode);
@@ -1556,6 +1611,50 @@ ETCD_API etcd_status etcd_config_set_v3_root(struct etcd_config *config, const c
  * etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
  */
 ETCD_API etcd_status etcd_config_set_namespace(struct etcd_config *config, const char *prefix, size_t prefix_len);
+
+/**
+ * Gives the writes of etcd_kv_put, etcd_kv_delete, etcd_kv_commit, etcd_kv_update and etcd_kv_transact receipts, so that
+ * each is applied once or not at all, and the call knows which. NULL with length 0, the default, means no receipts.
+ *
+ * A receipt is a small key below `prefix` followed by "etcd-receipt/", inside the namespace. The client has about one for
+ * each write in flight, on leases of 60 seconds, and its user needs the right to read and write there. A write also
+ * advances its receipt, so it is safe to send again, and the client does that until the deadline. A lost response is
+ * rebuilt from etcd's history; if that fails, the error has the outcome ETCD_APPLIED. ETCD_MAYBE_APPLIED remains for a
+ * call that is cancelled or reaches no quorum in time, for a receipt that has expired or was deleted, after a restore,
+ * and for a delete in a full store, which has no receipt.
+ *
+ * Every such write then makes a revision, even if it changes nothing else. A delete of a range leaves out the receipts,
+ * and a write of only receipts is refused. A receipt counts as one of a transaction's operations, or two beside
+ * comparisons, and transactions nest at most 16 levels deep.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or prefix is empty, NULL with a nonzero length, or longer than 64 KiB.
+ * etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+ */
+ETCD_API
+etcd_status etcd_config_set_receipts(struct etcd_config *config,
+                                     const char *prefix,
+                                     size_t prefix_len);
+
+/**
+ * If `on` is non-zero, a call that no endpoint has taken tries again until its context ends, as when the program starts
+ * before etcd. Its error is then that of the context, and lists the last failure of each endpoint. This is safe for
+ * writes too, because nothing was sent. The waits of a watcher also go on through an outage. Without a deadline, a
+ * call waits until it is cancelled.
+ *
+ * A call still fails at once if it names one member, or if every endpoint has a wrong certificate or is not etcd.
+ * Default: 0, with which it fails with ETCD_ERR_CLUSTER when each endpoint has failed once.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+ */
+ETCD_API etcd_status etcd_config_set_wait_for_ready(struct etcd_config *config, int on);
+
+/**
+ * If `on` is non-zero, the metrics of calls in etcd_client_metrics have the label "operation", with the names of
+ * etcd_call_operation. The library's own calls count as "background". Default: 0.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+ */
+ETCD_API etcd_status etcd_config_set_operation_label(struct etcd_config *config, int on);
 
 /**
  * Sets the HTTP proxy for all endpoints, as http://host:port. NULL means no proxy. user:password@ is sent only to the
@@ -1937,7 +2036,7 @@ ETCD_API void etcd_client_free(struct etcd_client *client);
  *
  * It also ends the client's sessions, locks and registrations, freed or not, and revokes their leases, except those of
  * detached sessions. If etcd cannot be reached, it tries until shortly before the timeout, but no longer than the
- * leases last. They then expire, which is no error.
+ * leases last. They then expire, which is no error. The same goes for its receipts, for at most a second.
  *
  * ETCD_ERR_DEADLINE_EXCEEDED: work was still in progress when the timeout expired. The client is closed anyway.
  * ETCD_ERR_INVALID_ARGUMENT: client is NULL, or timeout_ms is negative.
@@ -1974,6 +2073,22 @@ etcd_status etcd_client_set_endpoints(struct etcd_client *client,
                                       struct etcd_error **error);
 
 /**
+ * Replaces the user name and password of a running client, with the rules of etcd_config_set_credentials. They take
+ * precedence over those in the URL of an endpoint. Sessions, locks and watchers go on, and use the new ones when they
+ * next log in; until then their streams belong to the former user. Sends nothing, so a wrong password shows in the next
+ * call. May be called from any thread and inside callbacks.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client is NULL, a string is not UTF-8, or the user name contains a colon. Nothing was
+ * changed.
+ * ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_client_set_credentials(struct etcd_client *client,
+                                        const char *username,
+                                        const char *password,
+                                        struct etcd_error **error);
+
+/**
  * Returns the API that the client uses: ETCD_PROTOCOL_V2 or ETCD_PROTOCOL_V3. Returns ETCD_PROTOCOL_AUTO until a call
  * has detected the protocol (see etcd_config_set_protocol), and if client is NULL. Once known, the protocol never
  * changes. Sends no request. May be called from any thread.
@@ -1991,9 +2106,9 @@ ETCD_API etcd_protocol etcd_client_protocol(const struct etcd_client *client);
  * address known only from the members therefore first checks the cluster id. If it differs, no call is sent there: the
  * endpoint fails with ETCD_ERR_INVALID_RESPONSE and the next one is tried.
  *
- * With ETCD_SELECT_RANDOM, nothing changes if the advertised endpoints are the same as before. Otherwise they are
- * shuffled, and the first at which a cluster member responds is pinned. With ETCD_SELECT_LEADER, calls try the leader
- * first, until it fails or until the next sync.
+ * With ETCD_SELECT_RANDOM and ETCD_SELECT_NEAREST, nothing changes if the advertised endpoints are the same as before.
+ * Otherwise they are shuffled, and the first at which a cluster member responds is pinned. With ETCD_SELECT_LEADER,
+ * calls try the leader first, until it fails or until the next sync.
  *
  * ETCD_ERR_NO_ENDPOINTS: no usable client URL is advertised.
  * ETCD_ERR_NO_LEADER_ENDPOINT: with ETCD_SELECT_LEADER, no leader was found; the error's list gives the reason.
@@ -2053,6 +2168,49 @@ etcd_status etcd_client_start_auto_sync(struct etcd_client *client,
  * ETCD_ERR_FORKED, ETCD_ERR_PANIC.
  */
 ETCD_API etcd_status etcd_client_stop_auto_sync(struct etcd_client *client);
+
+/**
+ * Applies the environment variables with which etcdctl connects. Each replaces its setting, but a CA is added. One that
+ * is unset or empty changes nothing. Call it before starting threads that modify the environment.
+ *
+ * ETCDCTL_ENDPOINTS, or else ETCD_ENDPOINTS, has URLs with commas or spaces between them. ETCDCTL_CACERT, ETCDCTL_CERT
+ * and ETCDCTL_KEY name files. ETCDCTL_USER is NAME:PASSWORD, or a name for ETCDCTL_PASSWORD. ETCDCTL_DIAL_TIMEOUT and
+ * ETCDCTL_COMMAND_TIMEOUT, such as 500ms or 1m30s, are the connect timeout and the request timeout.
+ * ETCDCTL_INSECURE_SKIP_TLS_VERIFY and ETCDCTL_INSECURE_TRANSPORT are true or false. With ETCDCTL_DISCOVERY_SRV, and
+ * ETCDCTL_DISCOVERY_SRV_NAME and ETCDCTL_INSECURE_DISCOVERY, the call blocks to look up the endpoints in DNS. Values
+ * are read as by etcd_env_variable.
+ *
+ * `flags` may be NULL. Its entries are a program's own flags with the names of etcdctl's, such as "--cacert=ca.pem".
+ * Each replaces its variable, and its value is taken as it is.
+ *
+ * After a failure the error names the variable or flag, and etcd_client_new fails too, unless a later call succeeds.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, a value is invalid, or a flag is unknown.
+ * ETCD_ERR_TLS: a file is unreadable or unusable.
+ * ETCD_ERR_DNS, ETCD_ERR_DEADLINE_EXCEEDED, ETCD_ERR_WOULD_DEADLOCK: the lookup has failed.
+ */
+ETCD_API
+etcd_status etcd_config_read_env(struct etcd_config *config,
+                                 const struct etcd_strings *flags,
+                                 struct etcd_error **error);
+
+/**
+ * Creates a client from the defaults and the variables of etcd_config_read_env. The caller frees it with
+ * etcd_client_free.
+ *
+ * Statuses as for etcd_config_read_env and etcd_client_new.
+ */
+ETCD_API etcd_status etcd_client_from_env(struct etcd_client **client, struct etcd_error **error);
+
+/**
+ * Gets an environment variable without what an env file can leave in it: spaces and line ends around it, one pair of
+ * quotes, and a comment that begins with " #". A password loses only its quotes and its line end; that is a variable
+ * whose name ends in _PASSWORD, or in _USER if it has a colon. `value` receives NULL if the variable is unset or empty.
+ * The caller frees it with etcd_string_free.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: name or value is NULL, name is empty or has an equals sign, or the variable is not UTF-8.
+ */
+ETCD_API etcd_status etcd_env_variable(const char *name, char **value, struct etcd_error **error);
 
 /**
  * Gets the versions of the responding server and its cluster. The caller frees the result with
@@ -2229,6 +2387,75 @@ etcd_status etcd_client_on_reachability(struct etcd_client *client,
                                         void *user_data,
                                         etcd_drop_fn drop,
                                         struct etcd_error **error);
+
+/**
+ * Calls `before` and `after` around each call that sends requests and has valid arguments, for tracing. Either may be
+ * NULL. Watchers, mirrors, snapshots and the library's own background work have no hook. etcd_kv_update and
+ * etcd_kv_transact have one for each read and commit.
+ *
+ * Both run on the application's threads, so several may run at once. `before` runs on the thread that makes the call.
+ * So does `after` for a blocking call. For an asynchronous call it runs inside the function that takes the result, or
+ * else where the future is freed or its callback has run.
+ *
+ * `drop` may be NULL. It is called exactly once with user_data, when neither this configuration nor a client created
+ * from it can call the hook any more, or when this call fails.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+ */
+ETCD_API
+etcd_status etcd_config_set_hook(struct etcd_config *config,
+                                 etcd_hook_fn before,
+                                 etcd_hook_fn after,
+                                 void *user_data,
+                                 etcd_drop_fn drop);
+
+/**
+ * Returns the name of the call's function without "etcd_" and "_async", such as "kv_put". The string is static.
+ */
+ETCD_API const char *etcd_call_operation(const struct etcd_call *call);
+
+/**
+ * Returns the URL of the endpoint that answered, or else of the last one that was tried. It is borrowed, and has no
+ * credentials. Returns NULL before the call, and if no endpoint was tried.
+ */
+ETCD_API const char *etcd_call_endpoint(const struct etcd_call *call);
+
+/**
+ * Returns the number of attempts at an endpoint: 0 before the call, and 1 if its only request needed no failover. Each
+ * further request of the call adds its own, such as the grant of a lease.
+ */
+ETCD_API int64_t etcd_call_attempts(const struct etcd_call *call);
+
+/**
+ * Returns the status of the call. Returns ETCD_ERR_NOT_READY before the call, and if its future was freed before it
+ * ended. Returns ETCD_ERR_INVALID_ARGUMENT if call is NULL.
+ */
+ETCD_API etcd_status etcd_call_status(const struct etcd_call *call);
+
+/**
+ * Returns the error of the call, which is borrowed. Returns NULL before the call, and after a success.
+ */
+ETCD_API const struct etcd_error *etcd_call_error(const struct etcd_call *call);
+
+/**
+ * Sends the header "traceparent" of W3C Trace Context with the call's requests, over v2 and v3. The text is copied.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: call or traceparent is NULL, the call has ended, or the text is not of the form
+ * "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01".
+ */
+ETCD_API etcd_status etcd_call_set_traceparent(struct etcd_call *call, const char *traceparent);
+
+/**
+ * Keeps a pointer for etcd_call_data, such as to a span. The library never dereferences or frees it.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: call is NULL.
+ */
+ETCD_API etcd_status etcd_call_set_data(struct etcd_call *call, void *data);
+
+/**
+ * Returns the pointer of etcd_call_set_data, or NULL.
+ */
+ETCD_API void *etcd_call_data(const struct etcd_call *call);
 
 /**
  * Looks up endpoints in the SRV records of `domain`, for use with etcd_config_add_endpoint or
@@ -3070,8 +3297,8 @@ struct etcd_future *etcd_members_add_async(struct etcd_client *client,
  * etcd_members_promote. This call always speaks v3.
  *
  * Statuses as for etcd_members_add.
- * ETCD_ERR_MEMBERS: also ETCD_API_TOO_MANY_LEARNERS. In its first seconds a cluster refuses with "unhealthy cluster" and
- * ETCD_NOT_APPLIED: try again.
+ * ETCD_ERR_MEMBERS: also ETCD_API_TOO_MANY_LEARNERS. In its first seconds a cluster refuses with
+ * ETCD_API_UNHEALTHY_CLUSTER: try again.
  * ETCD_ERR_UNSUPPORTED: etcd is older than 3.4, and has added a voting member instead (ETCD_APPLIED).
  */
 ETCD_API
@@ -3080,6 +3307,30 @@ etcd_status etcd_members_add_learner(struct etcd_client *client,
                                      const char *peer_url,
                                      struct etcd_members **added,
                                      struct etcd_error **error);
+
+/**
+ * Like etcd_members_add, for a member with several peer URLs. If `learner` is nonzero, like etcd_members_add_learner.
+ *
+ * Statuses as for etcd_members_add_learner.
+ * ETCD_ERR_INVALID_ARGUMENT: also if peer_urls is NULL or empty.
+ */
+ETCD_API
+etcd_status etcd_members_add_with_urls(struct etcd_client *client,
+                                       const struct etcd_context *context,
+                                       const struct etcd_strings *peer_urls,
+                                       int learner,
+                                       struct etcd_members **added,
+                                       struct etcd_error **error);
+
+/**
+ * Starts etcd_members_add_with_urls asynchronously; see etcd_keys_get_async. Take the result with
+ * etcd_future_take_members.
+ */
+ETCD_API
+struct etcd_future *etcd_members_add_with_urls_async(struct etcd_client *client,
+                                                     const struct etcd_context *context,
+                                                     const struct etcd_strings *peer_urls,
+                                                     int learner);
 
 /**
  * Makes a learner a voting member. This call always speaks v3.
@@ -4428,6 +4679,24 @@ etcd_status etcd_kv_txn_if_range(struct etcd_kv_txn *txn,
                                  int64_t number);
 
 /**
+ * Like etcd_kv_txn_if_value, but the comparison must hold for every key of a range. For a range without keys it never
+ * holds. `range_end` is as in etcd_kv_txn_if_range.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, key and range_end are both empty, value is NULL with a nonzero
+ * length, compare is unknown, or an operation or else was added before.
+ * ETCD_ERR_NO_MEMORY: the transaction could not grow.
+ */
+ETCD_API
+etcd_status etcd_kv_txn_if_range_value(struct etcd_kv_txn *txn,
+                                       const char *key,
+                                       size_t key_len,
+                                       const char *range_end,
+                                       size_t range_end_len,
+                                       etcd_compare compare,
+                                       const char *value,
+                                       size_t value_len);
+
+/**
  * Adds a get to the current branch. `options` may be NULL. It sees the writes that precede it in the transaction.
  *
  * ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, or etcd_kv_get would refuse the arguments.
@@ -4537,8 +4806,8 @@ struct etcd_future *etcd_kv_get_async(struct etcd_client *client,
  * becomes permanent, whatever lease it had. The revision of the response is the key's new mod revision. Context,
  * options, response and threads are as for etcd_kv_get.
  *
- * A write that may have reached etcd is never sent again. After a failure, etcd_error_outcome says whether it was
- * applied.
+ * A write that may have reached etcd is never sent again, unless etcd_config_set_receipts has made that safe. After a
+ * failure, etcd_error_outcome says whether it was applied.
  *
  * Statuses as for etcd_kv_get, and:
  * ETCD_ERR_CONDITION: _set_prev_revision found another state, which etcd_error_kv returns. Nothing was changed.
@@ -4603,8 +4872,8 @@ struct etcd_future *etcd_kv_delete_async(struct etcd_client *client,
  * etcd_kv_response_succeeded says which branch ran, and etcd_kv_response_part returns the responses of its operations.
  * Context, response and threads are as for etcd_kv_get.
  *
- * A transaction without a put or delete in any branch is a read, and may be retried. Any other is never sent again
- * once it may have reached etcd.
+ * A transaction without a put or delete in any branch is a read, and may be retried. Any other is a write, as for
+ * etcd_kv_put.
  *
  * Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
  * ETCD_ERR_INVALID_ARGUMENT: txn is NULL, or one of its builder calls has failed.
@@ -4659,6 +4928,24 @@ etcd_status etcd_future_take_kv_response(struct etcd_future *future,
  * the mod revision that the write gave. For a page of a scan, it is the revision that the whole scan shows.
  */
 ETCD_API int64_t etcd_kv_response_revision(const struct etcd_kv_response *response);
+
+/**
+ * Returns the id of the cluster that has sent the response. Returns 0 for a response from a mirror, and if the server
+ * does not tell.
+ */
+ETCD_API uint64_t etcd_kv_response_cluster_id(const struct etcd_kv_response *response);
+
+/**
+ * Returns the id of the member that has sent the response, or 0 as etcd_kv_response_cluster_id does. etcd_member_id has
+ * the same number in hexadecimal.
+ */
+ETCD_API uint64_t etcd_kv_response_member_id(const struct etcd_kv_response *response);
+
+/**
+ * Returns the Raft term of the member that has sent the response, or 0 as etcd_kv_response_cluster_id does. It rises
+ * with each election.
+ */
+ETCD_API uint64_t etcd_kv_response_raft_term(const struct etcd_kv_response *response);
 
 /**
  * Returns whether all comparisons of a transaction held. Returns true for the response of any other operation.
@@ -5164,10 +5451,21 @@ etcd_status etcd_kv_watcher_options_set_after_revision(struct etcd_kv_watcher_op
                                                        int64_t revision);
 
 /**
+ * Starts with the changes of `revision` itself, as etcdctl's --rev does. 1 means the whole history. If the cluster has
+ * not reached the revision, the watch waits for it, and etcd_kv_watcher_revision is the one before it meanwhile. That
+ * does not hold up the client's other watchers. A call refuses this option together with _set_after_revision.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: options is NULL, or revision is 0 or negative.
+ */
+ETCD_API
+etcd_status etcd_kv_watcher_options_set_start_revision(struct etcd_kv_watcher_options *options,
+                                                       int64_t revision);
+
+/**
  * If `on` is nonzero, the first batch is the whole state (etcd_kv_events_is_state), and the changes follow without a
  * gap. The state comes again in place of an error if the history was compacted, the cluster was replaced, or one
- * revision is too large. With _set_after_revision it comes only then. It is read page by page, so only memory limits
- * its size. Default: 0.
+ * revision is too large. With _set_after_revision or _set_start_revision it comes only then. It is read page by page,
+ * so only memory limits its size. Default: 0.
  *
  * ETCD_ERR_INVALID_ARGUMENT: options is NULL.
  */
@@ -5893,6 +6191,160 @@ ETCD_API int64_t etcd_mirror_age_ms(const struct etcd_mirror *mirror);
  * child, an inherited mirror is left untouched.
  */
 ETCD_API void etcd_mirror_free(struct etcd_mirror *mirror);
+
+/**
+ * Reads a key, lets `fn` decide on its new state, and writes that unless somebody has changed the key meanwhile. After
+ * such a conflict it pauses for a random time and starts again, until the context ends. A NULL context means the
+ * client's request timeout for all of that. The key keeps its lease. Any number of threads may call it at once.
+ *
+ * `lock` may be NULL. Otherwise it fences the write, as etcd_kv_put_options_set_lock does. `response` may be NULL. It
+ * is that of etcd_kv_stm_commit, and the caller frees it with etcd_kv_response_free.
+ *
+ * A write with the outcome ETCD_MAYBE_APPLIED is reported and never repeated. With etcd_config_set_receipts, the call
+ * finds out what happened and goes on.
+ *
+ * Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
+ * ETCD_ERR_INVALID_ARGUMENT: fn is NULL, lock is not a lock, or fn has returned a number that is no status.
+ * ETCD_ERR_DEADLINE_EXCEEDED: also if there were conflicts until the deadline.
+ * Any status that fn returns. Nothing was written.
+ */
+ETCD_API
+etcd_status etcd_kv_update(struct etcd_client *client,
+                           const struct etcd_context *context,
+                           const char *key,
+                           size_t key_len,
+                           const struct etcd_lock *lock,
+                           etcd_kv_update_fn fn,
+                           void *user_data,
+                           struct etcd_kv_response **response,
+                           struct etcd_error **error);
+
+/**
+ * Stores `value` in the key of etcd_kv_update. The value is copied. A later change replaces this one.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: change is NULL, or value is NULL with a nonzero length.
+ * ETCD_ERR_NO_MEMORY: out of memory for the copy.
+ */
+ETCD_API etcd_status etcd_kv_change_put(struct etcd_kv_change *change, const char *value, size_t value_len);
+
+/**
+ * Deletes the key of etcd_kv_update.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: change is NULL.
+ * ETCD_ERR_NO_MEMORY: out of memory for a copy of the key.
+ */
+ETCD_API etcd_status etcd_kv_change_delete(struct etcd_kv_change *change);
+
+/**
+ * Like etcd_kv_update, for several keys: `fn` reads and writes with etcd_kv_stm_get, etcd_kv_stm_put and
+ * etcd_kv_stm_delete. Its writes are applied together, if none of the keys that it has read has changed.
+ *
+ * Statuses as for etcd_kv_update and etcd_kv_stm_commit.
+ */
+ETCD_API
+etcd_status etcd_kv_transact(struct etcd_client *client,
+                             const struct etcd_context *context,
+                             const struct etcd_lock *lock,
+                             etcd_kv_transact_fn fn,
+                             void *user_data,
+                             struct etcd_kv_response **response,
+                             struct etcd_error **error);
+
+/**
+ * Creates an STM for a program that runs the loop of etcd_kv_transact itself, as on an event loop: read, write, and
+ * commit, and all that again while the status is ETCD_ERR_CONDITION. `lock` may be NULL; otherwise it fences the
+ * commit. Sends nothing. The caller frees it with etcd_kv_stm_free. May be called from any thread and inside callbacks.
+ *
+ * Pass the same context to all its calls. NULL means the client's request timeout, measured from now.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: client or stm is NULL, or lock is not a lock.
+ * ETCD_ERR_CLOSED: the client is closed, or the lock's session is detached.
+ * ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+ */
+ETCD_API
+etcd_status etcd_kv_stm_new(struct etcd_client *client,
+                            const struct etcd_lock *lock,
+                            struct etcd_kv_stm **stm,
+                            struct etcd_error **error);
+
+/**
+ * Frees an STM, and discards the writes that were not committed. NULL and a borrowed one are ignored. Calls in flight
+ * continue. May be called from any thread. In a forked child, an inherited one is left untouched.
+ */
+ETCD_API void etcd_kv_stm_free(struct etcd_kv_stm *stm);
+
+/**
+ * Reads one key. The first read is linearizable, and all others see its revision. After a put or delete of the key it
+ * returns that state, whose revisions, version and lease are 0. A missing key gives a response without key-values. The
+ * caller frees the response with etcd_kv_response_free. The read is repeated during an election.
+ *
+ * Statuses as for etcd_kv_get, and:
+ * ETCD_ERR_CONDITION: that revision was compacted. Go on to etcd_kv_stm_commit, which begins the next run.
+ * ETCD_ERR_INVALID_ARGUMENT: stm is NULL or was committed.
+ */
+ETCD_API
+etcd_status etcd_kv_stm_get(struct etcd_kv_stm *stm,
+                            const struct etcd_context *context,
+                            const char *key,
+                            size_t key_len,
+                            struct etcd_kv_response **response,
+                            struct etcd_error **error);
+
+/**
+ * Starts etcd_kv_stm_get asynchronously; see etcd_kv_get_async.
+ */
+ETCD_API
+struct etcd_future *etcd_kv_stm_get_async(struct etcd_kv_stm *stm,
+                                          const struct etcd_context *context,
+                                          const char *key,
+                                          size_t key_len);
+
+/**
+ * Sets the value of a key at the commit. Both are copied. Sends nothing. The key keeps its lease, unless `options` has
+ * _set_lease or _set_ttl_ms, or the key was deleted before in this run. To keep it, the commit reads the key if the
+ * function has not. `options` may be NULL.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: stm is NULL or was committed, etcd_kv_put would refuse the arguments, or the options have
+ * _set_prev_kv, _set_ignore_value, _set_prev_revision or _set_lock.
+ * ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED, ETCD_ERR_PANIC, and the status of an earlier failure.
+ */
+ETCD_API
+etcd_status etcd_kv_stm_put(struct etcd_kv_stm *stm,
+                            const char *key,
+                            size_t key_len,
+                            const char *value,
+                            size_t value_len,
+                            const struct etcd_kv_put_options *options);
+
+/**
+ * Deletes a key at the commit. Sends nothing.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: stm is NULL or was committed, or the key is empty.
+ * ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED, ETCD_ERR_PANIC, and the status of an earlier failure.
+ */
+ETCD_API etcd_status etcd_kv_stm_delete(struct etcd_kv_stm *stm, const char *key, size_t key_len);
+
+/**
+ * Applies the writes in one transaction, if none of the keys that were read has changed. `response` may be NULL, and
+ * the caller frees it with etcd_kv_response_free. Its revision is that of the writes. Without writes nothing is sent,
+ * no lock is checked, and the revision is that of the reads.
+ *
+ * Statuses as for etcd_kv_commit, and:
+ * ETCD_ERR_CONDITION: a conflict. Nothing was changed, the call has paused, and the STM is empty for the next run. Any
+ * other status ends the STM.
+ * ETCD_ERR_API: ETCD_API_TOO_MANY_OPS if more keys were read, or more written, than etcd allows (by default 128).
+ * ETCD_ERR_INVALID_ARGUMENT: stm is NULL or was committed.
+ */
+ETCD_API
+etcd_status etcd_kv_stm_commit(struct etcd_kv_stm *stm,
+                               const struct etcd_context *context,
+                               struct etcd_kv_response **response,
+                               struct etcd_error **error);
+
+/**
+ * Starts etcd_kv_stm_commit asynchronously; see etcd_kv_get_async.
+ */
+ETCD_API struct etcd_future *etcd_kv_stm_commit_async(struct etcd_kv_stm *stm, const struct etcd_context *context);
 
 #ifdef __cplusplus
 }  // extern "C"

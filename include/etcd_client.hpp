@@ -214,6 +214,7 @@ enum class api_code : std::int32_t {
     permission_denied = ETCD_API_PERMISSION_DENIED,
     invalid_auth_token = ETCD_API_INVALID_AUTH_TOKEN,
     corrupt = ETCD_API_CORRUPT,
+    unhealthy_cluster = ETCD_API_UNHEALTHY_CLUSTER,
 };
 
 /// Whether a write was applied.
@@ -255,6 +256,7 @@ enum class permission : etcd_permission {
 enum class selection_mode : etcd_selection_mode {
     random = ETCD_SELECT_RANDOM,
     leader = ETCD_SELECT_LEADER,
+    nearest = ETCD_SELECT_NEAREST,
 };
 
 /// A log level. Each includes the ones before it.

@@ -27,16 +27,20 @@ SECTIONS = [
     Section(
         "etcd_config_new", "Configuration", "endpoints, credentials, time limits and the log of a client",
         "etcd_config|etcd_config_(new|free|add_endpoint|set_(credentials|.*timeout_ms|selection_mode|max_.*|keys_prefix|v3_root|proxy|log"
-        "|protocol|namespace))|etcd_selection_mode|ETCD_SELECT_.*|etcd_log_.*|ETCD_LOG_.*|etcd_protocol|ETCD_PROTOCOL_.*"
+        "|protocol|namespace|wait_for_ready))|etcd_selection_mode|ETCD_SELECT_.*|etcd_log_.*|ETCD_LOG_.*|etcd_protocol|ETCD_PROTOCOL_.*"
         "|etcd_drop_fn",
+    ),
+    Section(
+        "etcd_config_read_env", "The environment", "settings from etcdctl's variables",
+        "etcd_config_read_env|etcd_client_from_env|etcd_env_variable",
     ),
     Section(
         "etcd_config_add_ca_file", "TLS", "certificates and the authorities that are trusted",
         "etcd_config_(add_ca_.*|set_system_roots|set_client_cert_.*|set_server_name|set_insecure_skip_verify)",
     ),
     Section(
-        "etcd_config_set_quorum_reads", "Consistency", "how old an answer may be, and whether a set is sent again",
-        "etcd_config_set_(quorum_reads|refuse_isolated|resend_sets)",
+        "etcd_config_set_quorum_reads", "Consistency", "how old an answer may be, and whether a write is sent again",
+        "etcd_config_set_(quorum_reads|refuse_isolated|resend_sets|receipts)",
     ),
     Section("etcd_context_new", "Contexts", "cancel calls and limit their time", "etcd_context|etcd_context_.*"),
     Section(
@@ -45,7 +49,7 @@ SECTIONS = [
     ),
     Section(
         "etcd_client_new", "Clients", "make, close and free a client of an etcd cluster",
-        "etcd_client|etcd_client_(new|free|close|protocol|endpoints|set_endpoints)",
+        "etcd_client|etcd_client_(new|free|close|protocol|endpoints|set_endpoints|set_credentials)",
     ),
     Section(
         "etcd_client_sync", "Endpoints of the cluster", "find the endpoints of a cluster, and keep them up to date",
@@ -57,8 +61,9 @@ SECTIONS = [
     ),
     Section(
         "etcd_client_metrics", "Metrics", "a client's counters, and whether it reaches its cluster",
-        "etcd_client_(metrics|on_reachability)|etcd_reachability_fn",
+        "etcd_client_(metrics|on_reachability)|etcd_reachability_fn|etcd_config_set_operation_label",
     ),
+    Section("etcd_config_set_hook", "Hooks", "trace each call", "etcd_config_set_hook|etcd_hook_fn|etcd_call|etcd_call_.*"),
     Section(
         "etcd_keys_get", "Reading keys", "read a key or list a directory", "etcd_keys_get|etcd_get_options.*",
     ),
@@ -93,6 +98,10 @@ SECTIONS = [
     Section(
         "etcd_kv_commit", "Key-value: transactions", "compare, read and write several keys atomically",
         "etcd_kv_commit|etcd_kv_txn.*|etcd_kv_field|ETCD_KV_.*|etcd_compare|ETCD_(EQUAL|NOT_EQUAL|GREATER|LESS)",
+    ),
+    Section(
+        "etcd_kv_update", "Key-value: updates", "change keys depending on their values",
+        "etcd_kv_(update|transact|change|stm)(?!.*_async).*",
     ),
     Section("etcd_mirror_new", "Key-value: mirrors", "read from a local copy of a prefix", "etcd_mirror.*"),
     Section("etcd_kv_scan_new", "Key-value: scans", "read a large range page by page", "etcd_kv_scan(?!.*_async).*"),

@@ -105,3 +105,6 @@ pub const ETCD_API_PERMISSION_DENIED: i32 = 1050;
 pub const ETCD_API_INVALID_AUTH_TOKEN: i32 = 1051;
 /// The data of the members differ, and the cluster has raised its alarm.
 pub const ETCD_API_CORRUPT: i32 = 1052;
+/// The cluster refuses a change of members, because some are down or have met only a moment ago. Nothing was changed: try
+/// again in a few seconds.
+pub const ETCD_API_UNHEALTHY_CLUSTER: i32 = 1053;

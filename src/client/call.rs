@@ -1,6 +1,7 @@
 //! `Call`: one operation of the application with its arguments, and the two ways to run it. `Client::run` blocks, and
 //! `Client::start` completes a future.
 
+use std::ffi::CStr;
 use std::sync::Arc;
 
 use super::Client;
@@ -10,6 +11,7 @@ use crate::cluster::Cluster;
 use crate::cluster::call::unless_interrupted;
 use crate::cluster::caller::{Boxed, Caller};
 use crate::cluster::config::Protocol;
+use crate::cluster::trace::{AfterCall, Trace};
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::ffi::panics;
@@ -25,6 +27,7 @@ pub struct Call<T> {
     body: Box<dyn FnOnce(Dispatcher) -> Boxed<T> + Send>,
     is_write: bool,
     admission: Admission,
+    trace: Option<Arc<Trace>>,
 }
 
 /// What a call waits for before it runs.
@@ -44,7 +47,7 @@ impl<T> Call<T> {
         body: impl FnOnce(Dispatcher) -> F + Send + 'static,
     ) -> Call<T> {
         let admission = Admission::Queued(Queue::General(AnsweredBy::Cluster));
-        Call { body: Box::new(|dispatcher| Box::pin(body(dispatcher))), is_write, admission }
+        Call { body: Box::new(|dispatcher| Box::pin(body(dispatcher))), is_write, admission, trace: None }
     }
 
     pub fn read<F: Future<Output = Result<T>> + Send + 'static>(
@@ -80,6 +83,11 @@ impl<T> Call<T> {
 
     pub fn is_write(&self) -> bool {
         self.is_write
+    }
+
+    fn begin(self, mut dispatcher: Dispatcher) -> Boxed<T> {
+        dispatcher.caller.trace = self.trace;
+        (self.body)(dispatcher)
     }
 
     /// The context under which the call runs on the background thread.
@@ -118,6 +126,16 @@ impl PendingCall {
 }
 
 impl Client {
+    /// Names a call for the metrics, and runs the first half of the hook. Returns the second half, if there is a hook.
+    pub fn trace<T>(&self, operation: &'static CStr, call: &mut Call<T>) -> Option<AfterCall> {
+        let config = &self.cluster.config;
+        if config.hook.is_none() && !config.has_operation_label {
+            return None;
+        }
+        let trace = call.trace.insert(Arc::new(Trace::new(operation)));
+        config.hook.as_ref().map(|before| before(trace))
+    }
+
     /// Runs a call to completion. The calling thread drives the sockets itself, on a lane. If no lane is available or
     /// this thread cannot drive one, the background thread runs the call.
     pub fn run<T: Send + 'static>(&self, call: Call<T>, context: Option<&Context>) -> Result<T> {
@@ -125,9 +143,9 @@ impl Client {
         let _running = self.enter()?;
         let Admission::Queued(queue) = call.admission else {
             let context = call.context(self, context);
-            return self.background.run(|pool| (call.body)(self.dispatcher(pool.unbounded(), Some(context))))?;
+            return self.background.run(|pool| call.begin(self.dispatcher(pool.unbounded(), Some(context))))?;
         };
-        let body = |pool| (call.body)(self.dispatcher(pool, context.cloned()));
+        let body = |pool| call.begin(self.dispatcher(pool, context.cloned()));
         if !lane::can_run_here() {
             return self.background.run(body)?;
         }
@@ -162,7 +180,7 @@ impl Client {
                 };
                 let needs_permit = matches!(call.admission, Admission::Queued(Queue::General(_)));
                 let caller = Caller::new(cluster, if needs_permit { pool } else { pool.unbounded() }, Some(context));
-                (call.body)(Dispatcher { caller, state: state.clone() }).await.map(Into::into)
+                call.begin(Dispatcher { caller, state: state.clone() }).await.map(Into::into)
             };
             panics::then(admitted_call, move |result| {
                 let result = result.unwrap_or_else(|panic| {

@@ -20,7 +20,7 @@ use crate::rt::context::Context;
 use crate::rt::future::first;
 use crate::rt::hold::End;
 use crate::rt::wait_group::WaitGroup;
-use crate::types::lease::LeaseCall;
+use crate::types::lease::{LeaseCall, Term};
 use crate::v3::lease::{Lease, is_not_found};
 
 const PAUSES: Backoff = Backoff::between(Duration::from_millis(20), Duration::from_secs(2));
@@ -32,6 +32,9 @@ const MAX_STEPS: usize = 128;
 
 /// The most that closing keeps of its timeout for stopping the threads.
 const STOP_TIME: Duration = Duration::from_millis(200);
+
+/// Receipts keep nobody waiting, so their removal gets little time.
+const RECEIPTS_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// One try of a cleanup. It must be safe to repeat.
 pub type Step = Box<dyn FnMut(Dispatcher) -> Boxed<()> + Send>;
@@ -114,13 +117,16 @@ pub async fn discard(dispatcher: &Dispatcher, lease: &Lease) -> Result<()> {
     Ok(())
 }
 
-/// Ends all sessions of a client that closes, and starts to revoke those that are not detached.
+/// Ends all sessions of a client that closes, and starts to revoke those that are not detached, and its receipts.
 pub fn release_all(client: &Arc<Client>) {
     let _starting = client.cleanups.running.enter();
     let mut leases = client.state.v3.leases.close();
     // All end before the first is revoked, or a waiter of this client could still win a lock that has become free.
     leases.retain(|lease| lease.hold.end(End::Released) != Some(End::Detached));
     leases.iter().for_each(|lease| revoke(client, lease));
+    for id in client.state.v3.receipts.take_leases() {
+        revoke(client, &Lease::new(Term { id, ttl: RECEIPTS_TIMEOUT, sent_at: clock::uptime() }));
+    }
 }
 
 /// Waits for the cleanups, but returns early enough to stop the client's threads by `until`.

@@ -28,8 +28,13 @@ impl Client {
         KvRequest::new(call, &self.cluster.config.namespace)
     }
 
+    /// For the application's own writes. Locks and registrations can repeat theirs anyway.
+    pub fn request_with_receipt(&self, call: &KvCall<'_>) -> Result<KvRequest> {
+        self.kv_request(call)?.with_receipt(self.cluster.receipt_range.as_ref())
+    }
+
     pub fn kv_call(&self, call: &KvCall<'_>) -> Result<Call<Box<KvResponse>>> {
-        let request = self.kv_request(call)?;
+        let request = self.request_with_receipt(call)?;
         let answered_by = if request.is_serializable { AnsweredBy::Member } else { AnsweredBy::Cluster };
         let call =
             Call::new(

@@ -17,19 +17,18 @@ impl Dispatcher {
         .await
     }
 
-    pub async fn members_add(self, peer_url: String) -> Result<Member> {
-        // Arguments are validated in the same way for both protocols.
-        let (request, peer_urls) =
-            (members::add_request(&peer_url)?, member::canonical_peer_urls("peer_url", [&*peer_url])?);
+    /// `argument` names the URLs in an error.
+    pub async fn members_add(self, argument: &str, peer_urls: Vec<String>, is_learner: bool) -> Result<Member> {
+        let peer_urls = member::canonical_peer_urls(argument, peer_urls.iter().map(String::as_str))?;
+        if is_learner {
+            return compat::members::add(self.into_native(), peer_urls, true).await;
+        }
+        let request = members::add_request(&peer_urls)?;
         self.dispatch(
             |caller| run_and_decode(caller, request, members::added),
             |api| Box::pin(compat::members::add(api, peer_urls, false)),
         )
         .await
-    }
-
-    pub async fn members_add_learner(self, peer_url: String) -> Result<Member> {
-        compat::members::add(self.into_native(), member::canonical_peer_urls("peer_url", [&*peer_url])?, true).await
     }
 
     pub async fn members_promote(self, id: String) -> Result<()> {

@@ -8,7 +8,7 @@
 //! Start reading at `call.rs`, which has the two ways to run a call. `admission.rs` limits how many run at once, and
 //! `dispatcher.rs` chooses between v2 and v3. `Client::close` is the shutdown, and `cleanup.rs` removes from etcd what
 //! the application has given up. `sync.rs` and `auto_sync.rs` update the endpoints from the member list, and
-//! `discovery.rs` finds them in DNS. Watches begin in `watcher/mod.rs`.
+//! `discovery.rs` finds them in DNS. `environment.rs` reads etcdctl's variables. Watches begin in `watcher/mod.rs`.
 #![forbid(unsafe_code)]
 
 pub mod admission;
@@ -18,6 +18,7 @@ pub mod call;
 pub(super) mod cleanup;
 pub mod discovery;
 pub mod dispatcher;
+pub mod environment;
 pub mod keys;
 pub mod kv;
 mod maintenance;
@@ -36,9 +37,9 @@ use self::auto_sync::AutoSync;
 use self::cleanup::Cleanups;
 use self::dispatcher::{CallState, Dispatcher};
 use self::probe::{ClusterIdProbe, MemberProbe};
-use crate::cluster::Cluster;
 use crate::cluster::caller::Caller;
 use crate::cluster::config::{Config, Protocol};
+use crate::cluster::{Cluster, config};
 use crate::common::error;
 use crate::common::error::{Error, Result};
 use crate::common::log::Level;
@@ -161,6 +162,18 @@ impl Client {
             .config
             .log
             .write(Level::Info, &format!("endpoints are now {}", error::short_list(&self.endpoints(), ", ")));
+        Ok(())
+    }
+
+    /// Later requests and streams use these credentials. Open streams go on.
+    pub fn set_credentials(&self, username: &str, password: &str) -> Result<()> {
+        self.ensure_open()?;
+        let new = config::credentials(username, password)?;
+        if let Some(former) =
+            self.cluster.replace_credentials(new.clone()).filter(|former| Some(former) != new.as_ref())
+        {
+            self.state.v3.logins.forget(&former);
+        }
         Ok(())
     }
 

@@ -43,8 +43,8 @@ impl Dispatcher {
         let advertised = Advertised::new(&list, &started.configured, current.list(), &cluster.config.log)?;
         let unchanged = advertised.is_same_as(current.preferred());
         let endpoints = match cluster.config.selection_mode {
-            SelectionMode::Random if unchanged => return Ok(()),
-            SelectionMode::Random => Arc::new(advertised.shuffled()),
+            SelectionMode::Random | SelectionMode::Nearest if unchanged => return Ok(()),
+            SelectionMode::Random | SelectionMode::Nearest => Arc::new(advertised.shuffled()),
             SelectionMode::Leader => {
                 let endpoints = Arc::new(advertised.in_order());
                 self.pin_leader(protocol, &endpoints).await?;

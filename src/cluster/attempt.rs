@@ -81,6 +81,11 @@ pub trait Attempt: Sync {
         false
     }
 
+    /// Whether the caller tries another protocol after this failure of all endpoints, so that waiting would be wrong.
+    fn has_fallback(&self, _error: &Error) -> bool {
+        false
+    }
+
     /// Checks whether a slow endpoint is still alive, within the given timeout.
     fn is_alive<'a>(
         &'a self,
@@ -165,7 +170,11 @@ pub async fn run_attempts<'r, A: Attempt>(
                     attempts.cancel(|other| other == number);
                 }
             }
-            Event::AllFailed => return Err(failover.all_failed()),
+            Event::AllFailed => {
+                let pause = failover.on_all_failed()?;
+                boxed_cold(|| clock::sleep(pause)).await;
+                (alive_check, next_attempt) = (None, failover.next_attempt());
+            }
         }
     }
 }

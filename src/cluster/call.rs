@@ -4,18 +4,21 @@
 use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::task::Poll;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use super::attempt::{Attempt, run_attempts};
 use super::call_log::CallLog;
 use super::caller::{Caller, interruption};
+use super::config::SelectionMode;
+use super::endpoint::Endpoint;
 use super::failover::Limits;
 use super::member_check::start_due_checks;
+use super::nearest::Race;
 use super::ring::{Endpoints, Round};
 use crate::common::error::{Effect, Error, Outcome, Result};
 use crate::common::faults;
 use crate::common::faults::Site;
-use crate::common::metrics::Metrics;
+use crate::common::metrics::CallRecord;
 use crate::common::status::Status;
 use crate::net::message::HttpResponse;
 use crate::rt::clock;
@@ -63,6 +66,8 @@ pub async fn run<A: Attempt>(
         header_timeout: config.header_timeout.filter(|_| !info.is_lengthy),
         connect_timeout: config.connect_timeout,
         may_hedge: !info.is_lengthy,
+        // A call that names a member wants to know about that one now.
+        waits_for_ready: caller.waits_for_ready() && std::ptr::eq(endpoints, &*caller.cluster.ring.current()),
     };
     let mut round = endpoints.round();
     let mut call_log = CallLog::new(info.effect);
@@ -73,6 +78,7 @@ pub async fn run<A: Attempt>(
     }
     faults::here(Site::Call, info.fault_text);
     start_due_checks(caller, endpoints);
+    let race = (config.selection_mode == SelectionMode::Nearest).then(|| Race::start(caller, endpoints)).flatten();
     let result = {
         let mut attempts = pin!(run_attempts(attempt, &mut round, &limits, &mut call_log, &config.log));
         std::future::poll_fn(|waker| {
@@ -84,7 +90,11 @@ pub async fn run<A: Attempt>(
         })
         .await
     };
-    record_metrics(&caller.cluster.metrics, started, &call_log, matches!(result, Ok(Ok(_))));
+    let answered = if let Ok(Ok((_, endpoint))) = &result { Some(endpoint) } else { None };
+    record(caller, started, &call_log, answered);
+    if let Some(race) = race {
+        race.finish(caller, endpoints, answered.filter(|_| call_log.attempts() == 1));
+    }
     match result {
         Ok(Ok((answer, endpoint))) => {
             let outcome = call_log.outcome();
@@ -108,15 +118,24 @@ pub async fn run<A: Attempt>(
     }
 }
 
-fn record_metrics(metrics: &Metrics, started: Instant, call_log: &CallLog<'_>, is_answered: bool) {
-    metrics.call_duration.observe(clock::now().saturating_duration_since(started));
-    metrics.attempts.add(call_log.attempts().into());
-    if call_log.attempts() > 1 {
-        metrics.failovers.add(call_log.failovers());
+/// Adds the call to the metrics and to its trace.
+fn record(caller: &Caller, started: Instant, call_log: &CallLog<'_>, answered: Option<&Arc<Endpoint>>) {
+    let call = CallRecord {
+        duration: clock::now().saturating_duration_since(started),
+        attempts: call_log.attempts().into(),
+        failovers: call_log.failovers(),
+        has_failed: answered.is_none(),
+    };
+    caller.cluster.metrics.record_call(caller.trace.as_ref().map(|trace| trace.operation), &call);
+    if let Some(trace) = &caller.trace {
+        trace.record(call_log.attempts(), answered.or(call_log.last_tried()).map(|endpoint| endpoint.shared_url()));
     }
-    if !is_answered {
-        metrics.failed_calls.add(1);
-    }
+}
+
+/// Waits before a call tries again. If it is interrupted meanwhile, its error also tells of `failure`.
+pub async fn pause_after(caller: &Caller, failure: Error, pause: Duration) -> Result<()> {
+    let paused = unless_interrupted(caller.context.as_ref(), &caller.cluster.closed, clock::sleep(pause)).await;
+    paused.map_err(|interruption| interrupted_after_failure(interruption.status(), interruption.message(), failure))
 }
 
 /// Runs a future that is not itself a call, unless the context ends or the client is closed first.
@@ -178,6 +197,9 @@ fn interrupted(
     }
     let entry = if status == Status::DeadlineExceeded { Status::Timeout } else { status };
     let list = call_log.take_errors(entry, &why);
+    if let Some(failure) = call_log.last_round.take().filter(|_| outcome == Outcome::NotApplied) {
+        return interrupted_after_failure(status, &why, failure);
+    }
     let Some((endpoint, activity)) = newest else {
         return Error::new(status, format!("{why}; nothing was sent")).with_outcome(outcome).with_list(list);
     };

@@ -22,6 +22,9 @@ pub struct CallLog<'a> {
     /// Counted apart from `visits`, which `take_errors` empties.
     endpoints_tried: u32,
     resends: u32,
+    last_tried: Option<&'a Arc<Endpoint>>,
+    /// Why all endpoints have failed, if the call has then waited for the cluster.
+    pub last_round: Option<Error>,
 }
 
 /// The call's attempts at one endpoint: one for each address of its name, and another if the request was resent while
@@ -45,7 +48,8 @@ pub struct VisitNumber(usize);
 
 impl<'a> CallLog<'a> {
     pub fn new(effect: Effect) -> CallLog<'a> {
-        CallLog { effect, visits: SmallVec::new(), outcome: Outcome::NotApplied, endpoints_tried: 0, resends: 0 }
+        let (visits, endpoints_tried, resends, last_tried, last_round) = Default::default();
+        CallLog { effect, visits, outcome: Outcome::NotApplied, endpoints_tried, resends, last_tried, last_round }
     }
 
     pub fn effect(&self) -> Effect {
@@ -53,7 +57,11 @@ impl<'a> CallLog<'a> {
     }
 
     pub fn attempts(&self) -> u32 {
-        self.endpoints_tried + self.resends
+        self.endpoints_tried.saturating_add(self.resends)
+    }
+
+    pub fn last_tried(&self) -> Option<&'a Arc<Endpoint>> {
+        self.last_tried
     }
 
     pub fn failovers(&self) -> u64 {
@@ -71,7 +79,7 @@ impl<'a> CallLog<'a> {
 
     pub fn begin(&mut self, endpoint: &'a Arc<Endpoint>, started: Instant) -> (VisitNumber, Arc<Progress>) {
         let progress = Arc::new(Progress::default());
-        self.endpoints_tried += 1;
+        (self.endpoints_tried, self.last_tried) = (self.endpoints_tried.saturating_add(1), Some(endpoint));
         self.visits.push(Visit {
             endpoint,
             started,

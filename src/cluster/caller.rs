@@ -9,6 +9,7 @@ use std::time::Instant;
 use super::Cluster;
 use super::config::Config;
 use super::ring::Endpoints;
+use super::trace::Trace;
 use crate::common::error::Result;
 use crate::common::status::Status;
 use crate::net::exchange::Sender;
@@ -29,16 +30,26 @@ pub struct Caller {
     pub context: Option<Context>,
     /// Whether the library repeats this work by itself, and no call of the application depends on one try.
     pub is_background: bool,
+    pub trace: Option<Arc<Trace>>,
 }
 
 impl Caller {
     /// For a call of the application.
     pub fn new(cluster: Arc<Cluster>, pool: Arc<Pool>, context: Option<Context>) -> Caller {
-        Caller { cluster, pool, context, is_background: false }
+        Caller { cluster, pool, context, is_background: false, trace: None }
     }
 
     pub fn config(&self) -> &Config {
         &self.cluster.config
+    }
+
+    /// Background work repeats its requests by itself.
+    pub fn waits_for_ready(&self) -> bool {
+        self.config().waits_for_ready && !self.is_background
+    }
+
+    pub fn traceparent(&self) -> Option<Arc<String>> {
+        self.trace.as_ref()?.traceparent()
     }
 
     /// The deadline of a call that began at `started`.
@@ -51,12 +62,12 @@ impl Caller {
 
     /// A background caller whose requests do not wait for a permit: for watches and member checks.
     pub fn unbounded(&self) -> Caller {
-        Caller { cluster: self.cluster.clone(), pool: self.pool.unbounded(), context: None, is_background: true }
+        Caller { is_background: true, ..Caller::new(self.cluster.clone(), self.pool.unbounded(), None) }
     }
 
     /// A background caller whose requests wait for a permit.
     pub fn bounded(&self) -> Caller {
-        Caller { cluster: self.cluster.clone(), pool: self.pool.bounded(), context: None, is_background: true }
+        Caller { is_background: true, ..Caller::new(self.cluster.clone(), self.pool.bounded(), None) }
     }
 
     /// Sends requests over this caller's connections.

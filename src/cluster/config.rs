@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicU8, Ordering};
 use std::time::Duration;
 
 use super::endpoint::Endpoint;
+use super::trace::Hook;
 use crate::common::error::{Error, Result};
 use crate::common::log::Log;
 use crate::common::secrets::Credentials;
@@ -14,7 +15,7 @@ use crate::net::tls::TlsSettings;
 use crate::net::url::Url;
 use crate::types::key_path;
 use crate::types::keys::KeysSettings;
-use crate::types::kv::range::Namespace;
+use crate::types::kv::range::{Namespace, ReceiptPrefix};
 
 /// Keeps a broken server from exhausting memory. etcd's own responses are far smaller.
 const DEFAULT_MAX_BODY: usize = 256 << 20;
@@ -26,6 +27,7 @@ pub enum SelectionMode {
     #[default]
     Random,
     Leader,
+    Nearest,
 }
 
 /// A setting that decides where the client connects or how it authenticates. If its value is rejected, the client must
@@ -41,13 +43,15 @@ pub enum Setting {
     KeysPrefix,
     V3Root,
     Namespace,
+    Receipts,
+    Environment,
 }
 
 impl Setting {
-    /// The prefix of an error about this setting. An error about an endpoint's URL needs none.
+    /// The prefix of an error about this setting. An error about a URL or a variable needs none.
     fn error_prefix(self) -> &'static str {
         match self {
-            Setting::Endpoint => "",
+            Setting::Endpoint | Setting::Environment => "",
             Setting::Credentials => "user name and password: ",
             Setting::Authority => "certificate authority: ",
             Setting::ClientCertificate => "client certificate: ",
@@ -56,6 +60,7 @@ impl Setting {
             Setting::KeysPrefix => "keys prefix: ",
             Setting::V3Root => "v3 root: ",
             Setting::Namespace => "namespace: ",
+            Setting::Receipts => "receipts: ",
         }
     }
 }
@@ -65,6 +70,7 @@ pub struct Config {
     pub endpoints: Vec<Url>,
     /// The settings whose latest value was rejected.
     rejected: Vec<(Setting, Error)>,
+    /// The cluster takes them, because they can change later: see `Cluster::credentials`.
     pub credentials: Option<Credentials>,
     /// Applies to calls without a context. None means no limit.
     pub request_timeout: Option<Duration>,
@@ -75,6 +81,12 @@ pub struct Config {
     pub max_redirects: u32,
     pub keys: KeysSettings,
     pub namespace: Namespace,
+    pub receipts: Option<ReceiptPrefix>,
+    /// Whether a call that no endpoint has taken tries again until its deadline.
+    pub waits_for_ready: bool,
+    pub hook: Option<Hook>,
+    /// Whether the metrics count each operation apart.
+    pub has_operation_label: bool,
     pub proxy: ProxySetting,
     pub tls: TlsSettings,
     pub protocol: Protocol,
@@ -100,6 +112,10 @@ impl Default for Config {
             max_redirects: 10,
             keys: KeysSettings::default(),
             namespace: Namespace::default(),
+            receipts: None,
+            waits_for_ready: false,
+            hook: None,
+            has_operation_label: false,
             proxy: ProxySetting::Environment,
             tls: TlsSettings::default(),
             protocol: Protocol::Auto,
@@ -180,9 +196,9 @@ impl Config {
         Ok(())
     }
 
-    /// The credentials for an endpoint. The configured ones take precedence over those in its URL.
-    pub fn credentials_at<'a>(&'a self, endpoint: &'a Endpoint) -> Option<&'a Credentials> {
-        self.credentials.as_ref().or(endpoint.own_credentials())
+    pub fn set_credentials(&mut self, username: &str, password: &str) -> Result<()> {
+        self.credentials = credentials(username, password)?;
+        Ok(())
     }
 
     pub fn set_max_body(&mut self, bytes: i64) -> Result<()> {
@@ -210,6 +226,14 @@ impl Config {
         self.keys.root = key_path::root("root", root)?;
         Ok(())
     }
+}
+
+/// An empty user name means none.
+pub fn credentials(username: &str, password: &str) -> Result<Option<Credentials>> {
+    if username.contains(':') {
+        return Err(Error::invalid_argument("username", "has a colon, which Basic authentication cannot carry"));
+    }
+    Ok((!username.is_empty()).then(|| Credentials::new(username, password)))
 }
 
 fn parse_endpoints(argument: &str, urls: &str) -> Result<Vec<Url>> {

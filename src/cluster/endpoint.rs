@@ -79,6 +79,7 @@ impl Endpoint {
             cluster: self.cluster,
             is_for_own_cluster: self.is_for_own_cluster,
             addresses: self.addresses.clone(),
+            traceparent: None,
         }
     }
 }
@@ -349,7 +350,13 @@ mod tests {
         endpoint.health().record_failure(Symptom::Refusing);
         endpoint.health().end_pause();
         let endpoints = Endpoints::in_order(vec![endpoint.clone()], Vec::new());
-        let limits = Limits { deadline: None, header_timeout: None, connect_timeout: None, may_hedge: false };
+        let limits = Limits {
+            deadline: None,
+            header_timeout: None,
+            connect_timeout: None,
+            may_hedge: false,
+            waits_for_ready: false,
+        };
         let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().expect("a runtime");
         let (mut round, mut call_log) = (endpoints.round(), CallLog::new(Effect::Read));
         runtime

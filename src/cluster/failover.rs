@@ -12,9 +12,10 @@ use super::attempt::{Attempt, Failed};
 use super::call_log::{CallLog, VisitNumber, with_configured_url};
 use super::endpoint::{Endpoint, MIN_SILENCE, Symptom};
 use super::ring::Round;
-use super::unavailable::cluster_unavailable;
+use super::unavailable::{cluster_unavailable, may_be_starting};
 use crate::common::error::{Error, Result};
 use crate::common::log::{Level, Log};
+use crate::common::random;
 use crate::common::simulation::{Branch, reach};
 use crate::common::status::Status;
 use crate::net::deadline::{Budget, MAX_SHARE, MAX_WAIT, MIN_RETRY_TIME, fair_share};
@@ -27,6 +28,10 @@ const MIN_PROGRESS_BYTES: u64 = 64 << 10;
 /// How long a slow member has to respond to a liveness check.
 const ALIVE_CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// A call that waits for its cluster pauses for a quarter of the time that it has waited, within these limits.
+const MIN_READY_PAUSE: Duration = Duration::from_millis(20);
+const MAX_READY_PAUSE: Duration = Duration::from_millis(500);
+
 /// The time limits of a call.
 #[derive(Debug, Clone, Copy)]
 pub struct Limits {
@@ -35,6 +40,8 @@ pub struct Limits {
     pub connect_timeout: Option<Duration>,
     /// Whether a slow endpoint is hedged. False for watches, which are expected to wait.
     pub may_hedge: bool,
+    /// Whether a call that no endpoint has taken begins another round.
+    pub waits_for_ready: bool,
 }
 
 /// An attempt to start.
@@ -88,6 +95,8 @@ pub struct Failover<'a, 'r, A> {
     alive_check: Option<ScheduledCheck>,
     /// The endpoint that has passed the last check, the bytes received from it, and since when these are unchanged.
     quiet: Option<(VisitNumber, u64, Instant)>,
+    /// When the first round had failed.
+    waiting_since: Option<Instant>,
 }
 
 #[derive(Clone, Copy)]
@@ -105,8 +114,21 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         call_log: &'a mut CallLog<'r>,
         log: &'a Log,
     ) -> Failover<'a, 'r, A> {
-        let (newest, share, share_length, alive_check, quiet) = Default::default();
-        Failover { attempt, round, limits, call_log, log, newest, received: 0, share, share_length, alive_check, quiet }
+        let (newest, share, share_length, alive_check, quiet, waiting_since) = Default::default();
+        Failover {
+            attempt,
+            round,
+            limits,
+            call_log,
+            log,
+            newest,
+            received: 0,
+            share,
+            share_length,
+            alive_check,
+            quiet,
+            waiting_since,
+        }
     }
 
     /// When `on_timeout` is next due.
@@ -381,10 +403,19 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         Err(Error::new(Status::Timeout, text))
     }
 
-    pub fn all_failed(&mut self) -> Error {
+    /// Ends a round in which every endpoint has failed. Returns the pause before the next one, or the call's error.
+    pub fn on_all_failed(&mut self) -> Result<Duration> {
         self.round.pin_after_start();
         let outcome = self.call_log.outcome();
-        cluster_unavailable(self.take_errors()).with_outcome(outcome)
+        let error = cluster_unavailable(self.take_errors()).with_outcome(outcome);
+        if !self.limits.waits_for_ready || !may_be_starting(&error) || self.attempt.has_fallback(&error) {
+            return Err(error);
+        }
+        let waited = clock::now().saturating_duration_since(*self.waiting_since.get_or_insert(clock::now()));
+        self.call_log.last_round = Some(error);
+        self.round.restart();
+        (self.newest, self.share, self.alive_check, self.quiet) = Default::default();
+        Ok((waited / 4).clamp(MIN_READY_PAUSE, MAX_READY_PAUSE).mul_f64(0.5 + random::generator().f64() / 2.0))
     }
 
     /// The error for a write that must not be resent: that of the endpoint which has it, with all errors in its list.

@@ -8,7 +8,8 @@
 //! whether a failed write or read is sent again and when to hedge; `attempt.rs` runs those decisions. `call_log.rs`
 //! tracks whether a write may have been applied. `ring.rs` orders the endpoints, `endpoint.rs` marks the failing ones,
 //! and `member_check.rs` detects their recovery. `config.rs` has the default timeouts and the size limit of a response.
-//! `watch.rs` has the parts that v2 and v3 watches share.
+//! `nearest.rs` and `standings.rs` find the fastest endpoint. `trace.rs` has what a hook learns about a call. `watch.rs`
+//! has the parts that v2 and v3 watches share.
 #![forbid(unsafe_code)]
 
 pub mod attempt;
@@ -19,12 +20,15 @@ pub mod config;
 pub mod endpoint;
 pub mod failover;
 pub mod member_check;
+mod nearest;
 pub mod ring;
+mod standings;
+pub mod trace;
 pub mod unavailable;
 pub mod watch;
 
-use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, PoisonError, RwLock};
 
 use self::config::{Config, Decision};
 use self::endpoint::Endpoint;
@@ -33,7 +37,7 @@ use self::ring::Ring;
 use crate::common::error::Result;
 use crate::common::log::Log;
 use crate::common::metrics::Metrics;
-use crate::common::secrets::Secrets;
+use crate::common::secrets::{Credentials, Secrets};
 use crate::net::cluster_check::{ClusterIdQuery, OwnCluster, Survey, Surveys};
 use crate::net::cluster_id::SharedClusterId;
 use crate::net::connector::Connector;
@@ -45,10 +49,14 @@ use crate::rt;
 use crate::rt::clock;
 use crate::rt::context::Closing;
 use crate::rt::poison::Poison;
+use crate::types::kv::range::ReceiptRange;
 
 /// The state that all calls of a client share, whichever protocol they use.
 pub struct Cluster {
     pub config: Config,
+    credentials: RwLock<Option<Credentials>>,
+    /// None unless writes have receipts.
+    pub receipt_range: Option<ReceiptRange>,
     pub protocol: Decision,
     /// Set once a server has reported a version that supports TTL refresh. Before etcd 2.3 a refresh empties the key.
     pub supports_refresh: AtomicBool,
@@ -84,8 +92,10 @@ impl Cluster {
         config.log = with_clock_update(config.log.redacted(&secrets));
         let ring = Ring::new(config.endpoints.iter().cloned().map(Endpoint::new).map(Arc::new).collect())?;
         let tls = Tls::new(config.tls.clone(), config.log.clone())?;
-        let metrics = Arc::<Metrics>::default();
+        let metrics = Arc::new(Metrics::new(config.has_operation_label));
         Ok(Cluster {
+            credentials: RwLock::new(config.credentials.take()),
+            receipt_range: config.receipts.as_ref().map(|prefix| prefix.in_store(&config.namespace)).transpose()?,
             protocol: Decision::new(config.protocol),
             supports_refresh: AtomicBool::new(false),
             ring,
@@ -99,6 +109,22 @@ impl Cluster {
             probe,
             config,
         })
+    }
+
+    /// Those that the application has set last.
+    pub fn credentials(&self) -> Option<Credentials> {
+        self.credentials.read().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// The credentials for an endpoint. Those that were set take precedence over those in its URL.
+    pub fn credentials_at(&self, endpoint: &Endpoint) -> Option<Credentials> {
+        self.credentials().or_else(|| endpoint.own_credentials().cloned())
+    }
+
+    /// Returns the former ones.
+    pub fn replace_credentials(&self, new: Option<Credentials>) -> Option<Credentials> {
+        new.iter().for_each(|new| self.secrets.add_credentials(new));
+        std::mem::replace(&mut *self.credentials.write().unwrap_or_else(PoisonError::into_inner), new)
     }
 }
 

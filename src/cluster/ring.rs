@@ -4,7 +4,9 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
 
 use super::endpoint::Endpoint;
+use super::standings::Standings;
 use crate::common::error::{Error, Result};
+use crate::common::mutex::Mutex;
 use crate::common::random;
 use crate::common::status::Status;
 
@@ -18,6 +20,7 @@ pub struct Endpoints {
     list: Vec<Arc<Endpoint>>,
     preferred: usize,
     pin: AtomicUsize,
+    standings: Mutex<Standings>,
 }
 
 impl Endpoints {
@@ -34,7 +37,11 @@ impl Endpoints {
         let count = preferred.len();
         let mut list = preferred;
         list.extend(last_resort);
-        Endpoints { list, preferred: count, pin: AtomicUsize::new(0) }
+        Endpoints { list, preferred: count, pin: AtomicUsize::new(0), standings: Mutex::default() }
+    }
+
+    pub(super) fn standings(&self) -> &Mutex<Standings> {
+        &self.standings
     }
 
     pub fn list(&self) -> &[Arc<Endpoint>] {
@@ -48,7 +55,7 @@ impl Endpoints {
         let _ = self.pin.compare_exchange(position, next, Ordering::Relaxed, Ordering::Relaxed);
     }
 
-    fn position_of(&self, endpoint: &Arc<Endpoint>) -> Option<usize> {
+    pub(super) fn position_of(&self, endpoint: &Arc<Endpoint>) -> Option<usize> {
         self.list.iter().position(|listed| Arc::ptr_eq(listed, endpoint))
     }
 
@@ -124,6 +131,10 @@ impl<'a> Round<'a> {
             untried.sort_by_cached_key(|position| !is_healthy(position));
         }
         order
+    }
+
+    pub fn restart(&mut self) {
+        *self = self.endpoints.round();
     }
 
     /// How many endpoints have not been tried.

@@ -1,7 +1,7 @@
 //! Builds the error for a call that failed at every endpoint.
 
 use crate::common::error;
-use crate::common::error::Error;
+use crate::common::error::{Error, Outcome};
 use crate::common::status::Status;
 
 /// Returns API_NOT_SERVED if every responding endpoint reported it. That matters more than other endpoints being down.
@@ -33,6 +33,14 @@ pub fn cluster_unavailable(list: Vec<Error>) -> Error {
     let verb = if count == 1 { "did not answer" } else { "answered" };
     let text = format!("etcd cluster is unavailable or misconfigured: {endpoints} {verb}: {}", summarize(&list));
     Error::new(Status::Cluster, text).with_list(list)
+}
+
+/// Whether no endpoint has taken the call, and one of them has failed as a member does that is not up yet. A wrong
+/// certificate or a server that is not etcd stays as it is.
+pub fn may_be_starting(error: &Error) -> bool {
+    use Status::{Connect, Dns, HttpStatus, Io, NoLeader, Timeout};
+    let may_pass = |error: &Error| matches!(error.status(), Connect | Dns | Io | Timeout | HttpStatus | NoLeader);
+    error.status() == Status::Cluster && error.outcome() == Outcome::NotApplied && error.list().iter().any(may_pass)
 }
 
 /// Converts the timeout of a watcher's own read, which the reader would take for the end of its context.

@@ -135,6 +135,13 @@ impl Error {
         self
     }
 
+    /// The one way to lower the outcome: for a write whose receipt shows that no copy has run, or can.
+    pub fn not_applied(mut self) -> Error {
+        self.0.outcome = Outcome::NotApplied;
+        self.0.list = std::mem::take(&mut self.0.list).into_iter().map(Error::not_applied).collect();
+        self
+    }
+
     pub fn with_list(mut self, list: Vec<Error>) -> Error {
         self.0.list = list;
         self

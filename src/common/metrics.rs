@@ -1,10 +1,13 @@
 //! A client's counters, and their text in the exposition format of Prometheus.
 
+use std::collections::BTreeMap;
+use std::ffi::CStr;
 use std::fmt::{self, Write};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use super::error::{Error, Result};
+use super::mutex::Mutex;
 
 /// The upper bounds of a histogram's buckets, in microseconds.
 const BOUNDS: [u64; 14] = [
@@ -17,14 +20,29 @@ const MAX_PREFIX_LEN: usize = 200;
 
 #[derive(Debug, Default)]
 pub struct Metrics {
-    pub call_duration: Histogram,
-    pub failed_calls: Counter,
-    pub attempts: Counter,
-    pub failovers: Counter,
+    calls: Calls,
+    /// Counts in place of `calls`, if the application has asked for the label.
+    calls_by_operation: Option<Mutex<BTreeMap<&'static CStr, Calls>>>,
     pub connections: Counter,
     pub watch_reconnects: Counter,
     pub watch_lag: Histogram,
     pub lost_leases: Counter,
+}
+
+#[derive(Debug, Default)]
+struct Calls {
+    duration: Histogram,
+    failed: Counter,
+    attempts: Counter,
+    failovers: Counter,
+}
+
+/// One call to the cluster that has ended.
+pub struct CallRecord {
+    pub duration: Duration,
+    pub attempts: u64,
+    pub failovers: u64,
+    pub has_failed: bool,
 }
 
 #[derive(Debug, Default)]
@@ -56,21 +74,46 @@ impl Histogram {
         self.micros.add(micros);
     }
 
-    /// Returns the number of observations that it has written.
-    fn write(&self, text: &mut String, name: &str, help: &str) -> Result<u64, fmt::Error> {
-        writeln!(text, "# HELP {name} {help}\n# TYPE {name} histogram")?;
-        let mut count = 0;
+    /// `label` is empty or like `operation="kv_get"`. Returns the number of observations that it has written.
+    fn write(&self, text: &mut String, name: &str, label: &str) -> Result<u64, fmt::Error> {
+        let (mut count, comma) = (0, if label.is_empty() { "" } else { "," });
         for (position, bucket) in self.buckets.iter().enumerate() {
             count += bucket.get();
             let bound = BOUNDS.get(position).map_or_else(|| "+Inf".to_owned(), |bound| seconds(*bound));
-            writeln!(text, "{name}_bucket{{le=\"{bound}\"}} {count}")?;
+            writeln!(text, "{name}_bucket{{{label}{comma}le=\"{bound}\"}} {count}")?;
         }
-        writeln!(text, "{name}_sum {}\n{name}_count {count}", seconds(self.micros.get()))?;
+        let label = in_braces(label);
+        writeln!(text, "{name}_sum{label} {}\n{name}_count{label} {count}", seconds(self.micros.get()))?;
         Ok(count)
     }
 }
 
+impl Calls {
+    fn add(&self, call: &CallRecord) {
+        self.duration.observe(call.duration);
+        self.attempts.add(call.attempts);
+        if call.failovers > 0 {
+            self.failovers.add(call.failovers);
+        }
+        if call.has_failed {
+            self.failed.add(1);
+        }
+    }
+}
+
 impl Metrics {
+    pub fn new(has_operation_label: bool) -> Metrics {
+        Metrics { calls_by_operation: has_operation_label.then(Mutex::default), ..Metrics::default() }
+    }
+
+    /// `operation` is None for the library's own calls.
+    pub fn record_call(&self, operation: Option<&'static CStr>, call: &CallRecord) {
+        match &self.calls_by_operation {
+            None => self.calls.add(call),
+            Some(by_operation) => by_operation.lock().entry(operation.unwrap_or(c"background")).or_default().add(call),
+        }
+    }
+
     /// Every name begins with `prefix` and an underscore.
     pub fn to_text(&self, prefix: &str) -> Result<String> {
         let is_name = prefix.starts_with(|first: char| !first.is_ascii_digit())
@@ -81,29 +124,58 @@ impl Metrics {
         }
         let mut text = String::new();
         // Writing to a string cannot fail.
-        let _ = self.write(&mut text, prefix);
+        let _ = match &self.calls_by_operation {
+            None => self.write(&mut text, prefix, &[(String::new(), &self.calls)]),
+            Some(by_operation) => {
+                let by_operation = by_operation.lock();
+                let label = |operation: &CStr| format!("operation=\"{}\"", operation.to_string_lossy());
+                self.write(
+                    &mut text,
+                    prefix,
+                    &Vec::from_iter(by_operation.iter().map(|(name, calls)| (label(name), calls))),
+                )
+            }
+        };
         Ok(text)
     }
 
-    fn write(&self, text: &mut String, prefix: &str) -> fmt::Result {
+    fn write(&self, text: &mut String, prefix: &str, calls: &[(String, &Calls)]) -> fmt::Result {
         let name = format!("{prefix}_call_duration_seconds");
-        let calls = self.call_duration.write(text, &name, "Time of a call, with all its attempts.")?;
+        write_heading(text, &name, "histogram", "Time of a call, with all its attempts.")?;
+        let mut counts = Vec::new();
+        for (label, calls) in calls {
+            counts.push((label.as_str(), calls.duration.write(text, &name, label)?));
+        }
         let name = format!("{prefix}_watch_lag_seconds");
-        self.watch_lag.write(text, &name, "Time that a batch of events waited for the application.")?;
-        for (name, value, help) in [
-            ("calls", calls, "Calls to the cluster that have ended."),
-            ("failed_calls", self.failed_calls.get(), "Calls that ended without a response from etcd."),
-            ("attempts", self.attempts.get(), "Attempts of calls at an endpoint."),
-            ("failovers", self.failovers.get(), "Times that a call went on to another endpoint."),
-            ("connections", self.connections.get(), "Connections opened."),
-            ("watch_reconnects", self.watch_reconnects.get(), "Watch connections that broke or were given up."),
-            ("lost_leases", self.lost_leases.get(), "Leases of sessions, locks and registrations that were lost."),
+        write_heading(text, &name, "histogram", "Time that a batch of events waited for the application.")?;
+        self.watch_lag.write(text, &name, "")?;
+        let each = |counter: fn(&Calls) -> &Counter| {
+            calls.iter().map(|(label, calls)| (label.as_str(), counter(calls).get())).collect()
+        };
+        let one = |counter: &Counter| vec![("", counter.get())];
+        for (name, values, help) in [
+            ("calls", counts, "Calls to the cluster that have ended."),
+            ("failed_calls", each(|calls| &calls.failed), "Calls that ended without a response from etcd."),
+            ("attempts", each(|calls| &calls.attempts), "Attempts of calls at an endpoint."),
+            ("failovers", each(|calls| &calls.failovers), "Times that a call went on to another endpoint."),
+            ("connections", one(&self.connections), "Connections opened."),
+            ("watch_reconnects", one(&self.watch_reconnects), "Watch connections that broke or were given up."),
+            ("lost_leases", one(&self.lost_leases), "Leases of sessions, locks and registrations that were lost."),
         ] {
             let name = format!("{prefix}_{name}_total");
-            writeln!(text, "# HELP {name} {help}\n# TYPE {name} counter\n{name} {value}")?;
+            write_heading(text, &name, "counter", help)?;
+            values.iter().try_for_each(|(label, value)| writeln!(text, "{name}{} {value}", in_braces(label)))?;
         }
         Ok(())
     }
+}
+
+fn write_heading(text: &mut String, name: &str, kind: &str, help: &str) -> fmt::Result {
+    writeln!(text, "# HELP {name} {help}\n# TYPE {name} {kind}")
+}
+
+fn in_braces(label: &str) -> String {
+    if label.is_empty() { String::new() } else { format!("{{{label}}}") }
 }
 
 fn seconds(micros: u64) -> String {
@@ -121,7 +193,7 @@ mod tests {
         for micros in [500, 501, 10_000_000, 20_000_000] {
             histogram.observe(Duration::from_micros(micros));
         }
-        assert_eq!(histogram.write(&mut text, "h", "Help."), Ok(4));
+        assert_eq!(histogram.write(&mut text, "h", ""), Ok(4));
         for (bound, count) in [("0.0005", 1), ("0.001", 2), ("5", 2), ("10", 3), ("+Inf", 4)] {
             assert!(text.contains(&format!("h_bucket{{le=\"{bound}\"}} {count}\n")), "{text}");
         }

@@ -130,4 +130,9 @@ branches! {
     LockEntryIsTakenOver,
     LockEntryIsRestored,
     RegistrationLosesItsLease,
+    ResponseIsRebuilt,
+    ReceiptShowsOtherWrite,
+    ReceiptIsLost,
+    WriteIsSettled,
+    UpdateMeetsConflict,
 }

@@ -79,13 +79,23 @@ pub struct Target {
     pub is_for_own_cluster: bool,
     /// None unless the origin is an endpoint with a host name.
     pub addresses: Option<Arc<Addresses>>,
+    pub traceparent: Option<Arc<String>>,
 }
 
 impl Target {
     /// A server of which nothing is known or expected.
     pub fn new(origin: Arc<Origin>, host_header: Arc<str>, path_and_query: String) -> Target {
-        let (credentials, cluster, addresses) = (None, None, None);
-        Target { origin, host_header, path_and_query, credentials, cluster, is_for_own_cluster: false, addresses }
+        let (credentials, cluster, addresses, traceparent) = Default::default();
+        Target {
+            origin,
+            host_header,
+            path_and_query,
+            credentials,
+            cluster,
+            is_for_own_cluster: false,
+            addresses,
+            traceparent,
+        }
     }
 
     /// Without the demand for the client's own cluster. That for an advertised address remains.

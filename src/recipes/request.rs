@@ -13,14 +13,16 @@ use crate::rt::context::{Context, within};
 use crate::v3::refusal_code::RefusalCode;
 use crate::v3::watch::continuity::MIN_RESTORE_TIME;
 
-/// Gives a request the client's request timeout, however long its call may wait for a lock.
+/// Gives a request the client's request timeout, however long its call may wait for a lock. A call that waits for its
+/// cluster to start needs all its time.
 pub async fn with_timeout<T, F: Future<Output = Result<T>>>(
     dispatcher: &Dispatcher,
     send: impl FnOnce(Dispatcher) -> F,
 ) -> Result<T> {
     let context = dispatcher.caller.context.as_ref();
     let left = context.and_then(Context::deadline).map(|deadline| deadline.saturating_duration_since(clock::read()));
-    let timeout = dispatcher.caller.config().request_timeout.filter(|timeout| left.is_none_or(|left| *timeout < left));
+    let timeout = dispatcher.caller.config().request_timeout.filter(|_| !dispatcher.caller.waits_for_ready());
+    let timeout = timeout.filter(|timeout| left.is_none_or(|left| *timeout < left));
     send(dispatcher.with_context(within(context, timeout))).await.map_err(|error| match context {
         // The caller must not take this timeout for the end of its context.
         Some(context) if context.status() == Status::Ok => {

@@ -37,7 +37,7 @@ pub struct HttpAttempt<'a> {
     caller: &'a Caller,
     sender: Sender<'a>,
     request: &'a Request,
-    credentials: Option<&'a Credentials>,
+    credentials: Option<Credentials>,
     /// The configured endpoints: a redirect to one of them may carry credentials.
     endpoints: &'a Endpoints,
     log: &'a Log,
@@ -66,6 +66,13 @@ impl Attempt for HttpAttempt<'_> {
         if needs_quorum && has_index { Proof::Quorum } else { Proof::Alive }
     }
 
+    /// Only calls that concern no keys fall back to gRPC.
+    fn has_fallback(&self, error: &Error) -> bool {
+        self.caller.cluster.protocol.get() != Protocol::V2
+            && !self.request.path.starts_with(&*self.caller.config().keys.prefix)
+            && not_served::may_be_grpc_only(error)
+    }
+
     async fn is_alive(&self, endpoint: &Endpoint, timeout: Duration) -> Result<(), Error> {
         member_check::is_alive(self.caller, endpoint, timeout).await
     }
@@ -78,7 +85,7 @@ impl<'a> HttpAttempt<'a> {
             caller,
             sender: caller.sender(),
             request,
-            credentials: config.credentials.as_ref(),
+            credentials: caller.cluster.credentials(),
             endpoints,
             log: &config.log,
         }
@@ -126,7 +133,8 @@ impl<'a> HttpAttempt<'a> {
                     self.credentials_for(origin)
                 });
             let next = next.map_err(Failed::NotSent)?;
-            target = Target { cluster: self.expected_cluster(&next.origin, &target, &response), ..next };
+            let cluster = self.expected_cluster(&next.origin, &target, &response);
+            target = Target { cluster, traceparent: target.traceparent, ..next };
             followed += 1;
         }
     }
@@ -150,11 +158,11 @@ impl<'a> HttpAttempt<'a> {
 
     fn first_target(&self, endpoint: &Endpoint) -> Target {
         let target = endpoint.request_target(endpoint.path_and_query(&self.request.path, &self.request.query));
-        Target { credentials: self.credentials_of(endpoint), ..target }
+        Target { credentials: self.credentials_of(endpoint), traceparent: self.caller.traceparent(), ..target }
     }
 
     fn credentials_of(&self, endpoint: &Endpoint) -> Option<Credentials> {
-        self.credentials.or(endpoint.own_credentials()).cloned()
+        self.credentials.as_ref().or(endpoint.own_credentials()).cloned()
     }
 
     fn credentials_for(&self, origin: &Origin) -> Option<Credentials> {

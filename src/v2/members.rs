@@ -22,9 +22,9 @@ pub fn leader_request() -> Request {
     Request::get("/v2/members/leader")
 }
 
-pub fn add_request(peer_url: &str) -> Result<Request> {
-    let urls = member::canonical_peer_urls("peer_url", [peer_url])?;
-    write(Method::POST, PATH.into(), Some(&urls))
+/// The URLs are those of `member::canonical_peer_urls`.
+pub fn add_request(peer_urls: &[String]) -> Result<Request> {
+    write(Method::POST, PATH.into(), Some(peer_urls))
 }
 
 pub fn remove_request(id: &str) -> Result<Request> {

@@ -7,6 +7,7 @@ use super::features::Releases;
 use super::lease::registry::Leases;
 use super::logins::Logins;
 use super::procedure::{GrpcAttempt, Procedure};
+use super::receipts::pool::Receipts;
 use super::watch::subscriptions::{ReadPermits, Subscriptions};
 use crate::cluster::call::{Answered, CallInfo};
 use crate::cluster::caller::{Caller, Destination};
@@ -23,6 +24,7 @@ pub struct State {
     pub releases: Releases,
     /// The leases that share the client's keep-alive stream.
     pub leases: Leases,
+    pub receipts: Receipts,
     /// The watchers that share the client's watch stream.
     pub watches: Subscriptions,
     pub watch_reads: ReadPermits,

@@ -159,7 +159,9 @@ impl EndpointAttempt<'_> {
         loop {
             let token = login.as_ref().and_then(|login| login.token()).cloned();
             let is_streaming = method == method::LEASE_KEEP_ALIVE;
-            let request = GrpcRequest { effect, is_streaming, ..GrpcRequest::read(method, message.clone(), token) };
+            let traceparent = self.api.caller.traceparent();
+            let request =
+                GrpcRequest { effect, is_streaming, traceparent, ..GrpcRequest::read(method, message.clone(), token) };
             let ended = {
                 let response = pin!(self.send_request(&request, max_response));
                 first(response, pin!(self.until_held(login.as_ref()))).await

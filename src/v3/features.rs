@@ -45,8 +45,11 @@ pub struct Releases(Mutex<Vec<(Arc<Origin>, Option<Release>)>>);
 impl Releases {
     /// Whether the server is known to have the feature. Every etcd that lacks one tells its version to any user.
     pub fn has(&self, origin: &Arc<Origin>, feature: Feature) -> bool {
-        let is_enough = |release: Release| release >= feature.since();
-        self.0.lock().iter().any(|(server, release)| server == origin && release.is_none_or(is_enough))
+        self.get(origin).is_some_and(|release| release.is_none_or(|release| release >= feature.since()))
+    }
+
+    fn get(&self, origin: &Arc<Origin>) -> Option<Option<Release>> {
+        self.0.lock().iter().find(|(server, _)| server == origin).map(|(_, release)| *release)
     }
 
     fn record(&self, origin: &Arc<Origin>, release: Option<Release>) {
@@ -73,6 +76,17 @@ impl EndpointAttempt<'_> {
             "{what} needs etcd {major}.{minor} or newer, and {url} is etcd {release}; nothing was changed; upgrade etcd"
         );
         Err(Error::new(Status::Unsupported, text).at(url).into())
+    }
+
+    /// Whether the server is known to check the permissions of the operations in a nested transaction.
+    pub async fn checks_nested_permissions(&self) -> Result<bool> {
+        let release = match self.api.state.releases.get(self.endpoint.origin()) {
+            Some(release) => release,
+            None => self.ask_for_release().await?,
+        };
+        Ok(release.is_some_and(|release| {
+            !matches!(release.0, [..=2, ..] | [3, ..=3, _] | [3, 4, ..42] | [3, 5, ..28] | [3, 6, ..9])
+        }))
     }
 
     /// Asks the server for its release, and remembers it. None if it does not tell: newer servers may want the role

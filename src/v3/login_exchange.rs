@@ -156,9 +156,9 @@ impl Exchange {
 
     /// Names the user whose login failed, which etcd does not. A name taken from a URL stays hidden.
     fn name_user(&self, refusal: Refusal, attempt: &EndpointAttempt<'_>) -> Refusal {
-        let user = match attempt.api.config().credentials {
-            Some(_) => format!("for '{}'", one_line(self.credentials.username())),
-            None => "in the endpoint's URL".to_owned(),
+        let user = match attempt.endpoint.own_credentials() == Some(&self.credentials) {
+            false => format!("for '{}'", one_line(self.credentials.username())),
+            true => "in the endpoint's URL".to_owned(),
         };
         Refusal { explanation: Some(format!("wrong user name or password {user}")), ..refusal }
     }

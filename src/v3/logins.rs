@@ -197,6 +197,11 @@ impl Logins {
         self.users.lock().iter().find(|user| user.credentials == *credentials)?.last.clone()
     }
 
+    /// For credentials that the application has replaced. A call that still has them logs in again.
+    pub fn forget(&self, credentials: &Credentials) {
+        self.users.lock().retain(|user| user.credentials != *credentials);
+    }
+
     /// The latest login, unless that is `outdated`.
     pub(super) fn other_than(&self, credentials: &Credentials, outdated: Option<&Arc<Login>>) -> Option<Arc<Login>> {
         self.last(credentials).filter(|last| !is_same(last, outdated))

@@ -37,7 +37,7 @@ pub struct Recipient {
 impl Recipient {
     pub async fn run(&self, procedure: &dyn Procedure) -> Result<Answered<Value>> {
         let mut destination = self.named.clone().unwrap_or_else(|| self.api.caller.all_endpoints());
-        let mut may_need_token = self.api.config().credentials.is_some();
+        let mut may_need_token = self.api.cluster().credentials().is_some();
         loop {
             let error = match self.api.run_at(&destination, procedure).await {
                 Err(error) if self.named.is_some() => unwrap_single_error(error),

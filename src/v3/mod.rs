@@ -7,7 +7,8 @@
 //! Start reading at `api.rs`, then `procedure.rs` and `endpoint_attempt.rs`. `logins.rs` explains how all of them share
 //! one token. `refusal.rs` and `refusal_code.rs` decide whether a refused request may have been applied. `stream.rs`
 //! opens the streams of watches, leases and snapshots. `watch/mod.rs` explains how watches survive a reconnect.
-//! `features.rs` refuses a request that its server is too old for.
+//! `features.rs` refuses a request that its server is too old for. `receipts/` makes writes safe to repeat, and
+//! `retries.rs` repeats them.
 //!
 //! A new native operation goes here, not in compat. Write it as a `Procedure` in a file named after its etcd service;
 //! `maintenance.rs` has examples. Add its path to `wire/method.rs`, its messages to `wire/etcd.proto` (`make messages`
@@ -29,8 +30,10 @@ mod logins;
 pub mod maintenance;
 pub mod probes;
 pub mod procedure;
+pub mod receipts;
 pub mod refusal;
 pub mod refusal_code;
+pub mod retries;
 pub mod scan;
 pub mod snapshot;
 pub mod stream;

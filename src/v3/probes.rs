@@ -169,7 +169,7 @@ pub fn probe_request(serializable: bool, login: Option<&Login>) -> Result<GrpcRe
 }
 
 fn last_login(api: &Api, endpoint: &Endpoint) -> Option<Arc<Login>> {
-    api.config().credentials_at(endpoint).and_then(|credentials| api.state.logins.last(credentials))
+    api.state.logins.last(&api.cluster().credentials_at(endpoint)?)
 }
 
 async fn read(

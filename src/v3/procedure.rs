@@ -79,7 +79,9 @@ impl GrpcAttempt<'_> {
             AttemptError::Answered(error) => Ok(error),
             // "unhealthy cluster" refuses a change of members, which converts it itself. Here it is about the member.
             AttemptError::Refused(refusal)
-                if is_numbered && refusal.code == Code::UNAVAILABLE && RefusalCode::of(&refusal).is_none() =>
+                if is_numbered
+                    && refusal.code == Code::UNAVAILABLE
+                    && RefusalCode::of(&refusal).is_none_or(|code| code == RefusalCode::UnhealthyCluster) =>
             {
                 Err(Failed::NotSent(refusal::failure(refusal, endpoint)))
             }
@@ -112,8 +114,8 @@ impl Attempt for GrpcAttempt<'_> {
                 .await
                 .map_err(Failed::NotSent)?;
         }
-        let credentials = self.api.config().credentials_at(endpoint).filter(|_| self.with_credentials);
-        let attempt = EndpointAttempt { api: self.api, endpoint, credentials, budget, progress };
+        let credentials = self.api.cluster().credentials_at(endpoint).filter(|_| self.with_credentials);
+        let attempt = EndpointAttempt { api: self.api, endpoint, credentials: credentials.as_ref(), budget, progress };
         if budget.deadline.is_none()
             && self.procedure.is_lengthy()
             && let Err(attempt_error) = Box::pin(attempt.require_token_is_served()).await

@@ -81,8 +81,6 @@ refusals! {
         "etcdserver: server stopped", [14; 4], Unknown;
         "raft: stopped", [2; 4], Unknown;
         "not a primary lessor", [2; 4], NotStarted;
-        // Every member refuses a change of members that would cost the cluster its quorum.
-        "etcdserver: unhealthy cluster", [14; 4], Refused;
     }
 
     // Any request.
@@ -136,6 +134,9 @@ refusals! {
     MemberNotEnoughStarted = 1029:
         "etcdserver: re-configuration failed due to not enough started members", [2; 4], Refused
         => "start the members that are down, then try again";
+    // Every member refuses a change of members that would cost the cluster its quorum.
+    UnhealthyCluster = 1053: "etcdserver: unhealthy cluster", [14; 4], Refused
+        => "start the members that are down, and try again in some seconds";
     MemberExists = 1027: "etcdserver: member ID already exist", [9; 4], Refused
         => "etcd_members_list shows which member has it";
     PeerUrlExists = 1028: "etcdserver: Peer URLs already exists", [9; 4], Refused

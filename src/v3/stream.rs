@@ -176,7 +176,8 @@ impl Stream {
 fn until_held(attempt: &EndpointAttempt<'_>, login: Arc<Login>) -> Held {
     let (api, endpoint, budget) = (attempt.api.clone(), attempt.endpoint.clone(), *attempt.budget);
     Box::pin(async move {
-        let (credentials, progress) = (api.config().credentials_at(&endpoint), &Progress::default());
+        let (credentials, progress) = (api.cluster().credentials_at(&endpoint), &Progress::default());
+        let credentials = credentials.as_ref();
         let attempt = EndpointAttempt { api: &api, endpoint: &endpoint, credentials, budget: &budget, progress };
         attempt.until_held(Some(&login)).await;
     })

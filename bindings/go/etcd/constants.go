@@ -134,4 +134,5 @@ const (
 	PermissionDenied          Code = C.ETCD_API_PERMISSION_DENIED
 	InvalidAuthToken          Code = C.ETCD_API_INVALID_AUTH_TOKEN
 	Corrupt                   Code = C.ETCD_API_CORRUPT
+	UnhealthyCluster          Code = C.ETCD_API_UNHEALTHY_CLUSTER
 )

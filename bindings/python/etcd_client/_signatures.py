@@ -8,10 +8,13 @@ from typing import Any
 LogFn = CFUNCTYPE(None, c_void_p, c_int32, c_char_p)
 ContextFn = CFUNCTYPE(None, c_void_p, c_void_p)
 ReachabilityFn = CFUNCTYPE(None, c_void_p, c_bool, c_void_p)
+HookFn = CFUNCTYPE(None, c_void_p, c_void_p)
 WatchFn = CFUNCTYPE(None, c_void_p, c_void_p, c_void_p)
 SnapshotFn = CFUNCTYPE(None, c_void_p, c_uint64, c_uint64)
 FutureFn = CFUNCTYPE(None, c_void_p, c_void_p)
 KvWatchFn = CFUNCTYPE(None, c_void_p, c_void_p, c_void_p)
+KvUpdateFn = CFUNCTYPE(c_int32, c_void_p, c_void_p, c_void_p)
+KvTransactFn = CFUNCTYPE(c_int32, c_void_p, c_void_p, c_void_p)
 
 # Result and arguments of every function: what ctypes is not told is an int to it, and a pointer does not fit into one.
 SIGNATURES: dict[str, tuple[Any, ...]] = {
@@ -34,6 +37,9 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_config_set_keys_prefix": (c_int32, c_void_p, c_char_p),
     "etcd_config_set_v3_root": (c_int32, c_void_p, c_char_p),
     "etcd_config_set_namespace": (c_int32, c_void_p, c_char_p, c_size_t),
+    "etcd_config_set_receipts": (c_int32, c_void_p, c_char_p, c_size_t),
+    "etcd_config_set_wait_for_ready": (c_int32, c_void_p, c_int),
+    "etcd_config_set_operation_label": (c_int32, c_void_p, c_int),
     "etcd_config_set_proxy": (c_int32, c_void_p, c_char_p),
     "etcd_config_set_log": (c_int32, c_void_p, c_int32, LogFn, c_void_p, c_void_p),
     "etcd_config_set_protocol": (c_int32, c_void_p, c_int32),
@@ -80,12 +86,16 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_client_close": (c_int32, c_void_p, c_int64, c_void_p),
     "etcd_client_endpoints": (c_int32, c_void_p, c_void_p, c_void_p),
     "etcd_client_set_endpoints": (c_int32, c_void_p, c_void_p, c_void_p),
+    "etcd_client_set_credentials": (c_int32, c_void_p, c_char_p, c_char_p, c_void_p),
     "etcd_client_protocol": (c_int32, c_void_p),
     "etcd_client_sync": (c_int32, c_void_p, c_void_p, c_void_p),
     "etcd_client_sync_async": (c_void_p, c_void_p, c_void_p),
     "etcd_client_auto_sync": (c_int32, c_void_p, c_void_p, c_int64, c_void_p),
     "etcd_client_start_auto_sync": (c_int32, c_void_p, c_int64, c_void_p),
     "etcd_client_stop_auto_sync": (c_int32, c_void_p),
+    "etcd_config_read_env": (c_int32, c_void_p, c_void_p, c_void_p),
+    "etcd_client_from_env": (c_int32, c_void_p, c_void_p),
+    "etcd_env_variable": (c_int32, c_char_p, c_void_p, c_void_p),
     "etcd_client_version": (c_int32, c_void_p, c_void_p, c_void_p, c_void_p),
     "etcd_client_version_async": (c_void_p, c_void_p, c_void_p),
     "etcd_future_take_version": (c_int32, c_void_p, c_void_p, c_void_p),
@@ -100,6 +110,15 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_future_take_string": (c_int32, c_void_p, c_void_p, c_void_p, c_void_p),
     "etcd_client_metrics": (c_int32, c_void_p, c_char_p, c_void_p, c_void_p, c_void_p),
     "etcd_client_on_reachability": (c_int32, c_void_p, c_void_p, c_int64, c_void_p, ReachabilityFn, c_void_p, c_void_p, c_void_p),
+    "etcd_config_set_hook": (c_int32, c_void_p, HookFn, HookFn, c_void_p, c_void_p),
+    "etcd_call_operation": (c_char_p, c_void_p),
+    "etcd_call_endpoint": (c_char_p, c_void_p),
+    "etcd_call_attempts": (c_int64, c_void_p),
+    "etcd_call_status": (c_int32, c_void_p),
+    "etcd_call_error": (c_void_p, c_void_p),
+    "etcd_call_set_traceparent": (c_int32, c_void_p, c_char_p),
+    "etcd_call_set_data": (c_int32, c_void_p, c_void_p),
+    "etcd_call_data": (c_void_p, c_void_p),
     "etcd_discover_srv": (c_int32, c_void_p, c_char_p, c_char_p, c_void_p, c_void_p),
     "etcd_discover_srv_at": (c_int32, c_void_p, c_void_p, c_char_p, c_char_p, c_void_p, c_void_p),
     "etcd_get_options_new": (c_void_p,),
@@ -178,6 +197,8 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_members_add": (c_int32, c_void_p, c_void_p, c_char_p, c_void_p, c_void_p),
     "etcd_members_add_async": (c_void_p, c_void_p, c_void_p, c_char_p),
     "etcd_members_add_learner": (c_int32, c_void_p, c_void_p, c_char_p, c_void_p, c_void_p),
+    "etcd_members_add_with_urls": (c_int32, c_void_p, c_void_p, c_void_p, c_int, c_void_p, c_void_p),
+    "etcd_members_add_with_urls_async": (c_void_p, c_void_p, c_void_p, c_void_p, c_int),
     "etcd_members_promote": (c_int32, c_void_p, c_void_p, c_char_p, c_void_p),
     "etcd_members_remove": (c_int32, c_void_p, c_void_p, c_char_p, c_void_p),
     "etcd_members_remove_async": (c_void_p, c_void_p, c_void_p, c_char_p),
@@ -317,6 +338,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_kv_txn_if": (c_int32, c_void_p, c_char_p, c_size_t, c_int32, c_int32, c_int64),
     "etcd_kv_txn_if_value": (c_int32, c_void_p, c_char_p, c_size_t, c_int32, c_char_p, c_size_t),
     "etcd_kv_txn_if_range": (c_int32, c_void_p, c_char_p, c_size_t, c_char_p, c_size_t, c_int32, c_int32, c_int64),
+    "etcd_kv_txn_if_range_value": (c_int32, c_void_p, c_char_p, c_size_t, c_char_p, c_size_t, c_int32, c_char_p, c_size_t),
     "etcd_kv_txn_get": (c_int32, c_void_p, c_char_p, c_size_t, c_void_p),
     "etcd_kv_txn_put": (c_int32, c_void_p, c_char_p, c_size_t, c_char_p, c_size_t, c_void_p),
     "etcd_kv_txn_delete": (c_int32, c_void_p, c_char_p, c_size_t, c_void_p),
@@ -333,6 +355,9 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_kv_compact": (c_int32, c_void_p, c_void_p, c_int64, c_int, c_void_p),
     "etcd_future_take_kv_response": (c_int32, c_void_p, c_void_p, c_void_p),
     "etcd_kv_response_revision": (c_int64, c_void_p),
+    "etcd_kv_response_cluster_id": (c_uint64, c_void_p),
+    "etcd_kv_response_member_id": (c_uint64, c_void_p),
+    "etcd_kv_response_raft_term": (c_uint64, c_void_p),
     "etcd_kv_response_succeeded": (c_bool, c_void_p),
     "etcd_kv_response_len": (c_size_t, c_void_p),
     "etcd_kv_response_get": (c_void_p, c_void_p, c_size_t),
@@ -384,6 +409,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_kv_watcher_options_set_from_key": (c_int32, c_void_p, c_int),
     "etcd_kv_watcher_options_set_range_end": (c_int32, c_void_p, c_char_p, c_size_t),
     "etcd_kv_watcher_options_set_after_revision": (c_int32, c_void_p, c_int64),
+    "etcd_kv_watcher_options_set_start_revision": (c_int32, c_void_p, c_int64),
     "etcd_kv_watcher_options_set_state": (c_int32, c_void_p, c_int),
     "etcd_kv_watcher_options_set_prev_kv": (c_int32, c_void_p, c_int),
     "etcd_kv_watcher_options_set_skip_puts": (c_int32, c_void_p, c_int),
@@ -448,6 +474,18 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "etcd_mirror_replacements": (c_int64, c_void_p),
     "etcd_mirror_age_ms": (c_int64, c_void_p),
     "etcd_mirror_free": (None, c_void_p),
+    "etcd_kv_update": (c_int32, c_void_p, c_void_p, c_char_p, c_size_t, c_void_p, KvUpdateFn, c_void_p, c_void_p, c_void_p),
+    "etcd_kv_change_put": (c_int32, c_void_p, c_char_p, c_size_t),
+    "etcd_kv_change_delete": (c_int32, c_void_p),
+    "etcd_kv_transact": (c_int32, c_void_p, c_void_p, c_void_p, KvTransactFn, c_void_p, c_void_p, c_void_p),
+    "etcd_kv_stm_new": (c_int32, c_void_p, c_void_p, c_void_p, c_void_p),
+    "etcd_kv_stm_free": (None, c_void_p),
+    "etcd_kv_stm_get": (c_int32, c_void_p, c_void_p, c_char_p, c_size_t, c_void_p, c_void_p),
+    "etcd_kv_stm_get_async": (c_void_p, c_void_p, c_void_p, c_char_p, c_size_t),
+    "etcd_kv_stm_put": (c_int32, c_void_p, c_char_p, c_size_t, c_char_p, c_size_t, c_void_p),
+    "etcd_kv_stm_delete": (c_int32, c_void_p, c_char_p, c_size_t),
+    "etcd_kv_stm_commit": (c_int32, c_void_p, c_void_p, c_void_p, c_void_p),
+    "etcd_kv_stm_commit_async": (c_void_p, c_void_p, c_void_p),
 }
 if sys.platform == "win32":
     SIGNATURES["etcd_queue_handle"] = (c_void_p, c_void_p)

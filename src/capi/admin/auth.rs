@@ -35,7 +35,7 @@ pub unsafe extern "C" fn etcd_auth_enable(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(client, context, error, |_| Ok(Call::write(Dispatcher::auth_enable)), call::no_value)
+    call::run(c"auth_enable", client, context, error, |_| Ok(Call::write(Dispatcher::auth_enable)), call::no_value)
 }
 
 /// Starts etcd_auth_enable asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -44,7 +44,7 @@ pub unsafe extern "C" fn etcd_auth_enable_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| Ok(Call::write(Dispatcher::auth_enable)))
+    call::start(c"auth_enable", client, context, |_| Ok(Call::write(Dispatcher::auth_enable)))
 }
 
 /// Disables authentication, so that all requests are permitted. Users and roles are kept. While authentication is
@@ -58,7 +58,7 @@ pub unsafe extern "C" fn etcd_auth_disable(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(client, context, error, |_| Ok(Call::write(Dispatcher::auth_disable)), call::no_value)
+    call::run(c"auth_disable", client, context, error, |_| Ok(Call::write(Dispatcher::auth_disable)), call::no_value)
 }
 
 /// Starts etcd_auth_disable asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -67,7 +67,7 @@ pub unsafe extern "C" fn etcd_auth_disable_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| Ok(Call::write(Dispatcher::auth_disable)))
+    call::start(c"auth_disable", client, context, |_| Ok(Call::write(Dispatcher::auth_disable)))
 }
 
 /// Reports whether authentication is enabled. Requires no user. `enabled` is set to false on failure. This is a read,
@@ -90,7 +90,7 @@ pub unsafe extern "C" fn etcd_auth_status(
 ) -> etcd_status {
     out::put(enabled, false);
     let prepare = |_| guard::present("enabled", enabled).map(|()| Call::read(Dispatcher::auth_status));
-    call::run(client, context, error, prepare, |flag, _| out::put_with(enabled, || Ok(flag)))
+    call::run(c"auth_status", client, context, error, prepare, |flag, _| out::put_with(enabled, || Ok(flag)))
 }
 
 /// Starts etcd_auth_status asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_bool.
@@ -99,7 +99,7 @@ pub unsafe extern "C" fn etcd_auth_status_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| Ok(Call::read(Dispatcher::auth_status)))
+    call::start(c"auth_status", client, context, |_| Ok(Call::read(Dispatcher::auth_status)))
 }
 
 /// Gets the revision of the users and roles of v3, which rises with each change to them. `revision` may be NULL, and is
@@ -116,6 +116,7 @@ pub unsafe extern "C" fn etcd_auth_revision(
 ) -> etcd_status {
     out::put(revision, 0);
     call::run(
+        c"auth_revision",
         client,
         context,
         error,
@@ -152,7 +153,7 @@ pub unsafe extern "C" fn etcd_auth_user_add(
     password: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(client, context, error, |_| add(user, password), call::no_value)
+    call::run(c"auth_user_add", client, context, error, |_| add(user, password), call::no_value)
 }
 
 /// Starts etcd_auth_user_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -163,7 +164,7 @@ pub unsafe extern "C" fn etcd_auth_user_add_async(
     user: *const c_char,
     password: *const c_char,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| add(user, password))
+    call::start(c"auth_user_add", client, context, |_| add(user, password))
 }
 
 /// Adds a user who has no password. A client acts as this user if it has no credentials, the common name of its
@@ -183,7 +184,7 @@ pub unsafe extern "C" fn etcd_auth_user_add_without_password(
         let user = strings::owned_text("user", user)?;
         Ok(Call::write(|dispatcher| dispatcher.auth_user_add_without_password(user)))
     };
-    call::run(client, context, error, prepare, call::no_value)
+    call::run(c"auth_user_add_without_password", client, context, error, prepare, call::no_value)
 }
 
 unsafe fn change_password(user: *const c_char, password: *const c_char) -> Result<Call<()>> {
@@ -206,7 +207,7 @@ pub unsafe extern "C" fn etcd_auth_user_change_password(
     password: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(client, context, error, |_| change_password(user, password), call::no_value)
+    call::run(c"auth_user_change_password", client, context, error, |_| change_password(user, password), call::no_value)
 }
 
 /// Starts etcd_auth_user_change_password asynchronously; see etcd_keys_get_async. Take the result with
@@ -218,7 +219,7 @@ pub unsafe extern "C" fn etcd_auth_user_change_password_async(
     user: *const c_char,
     password: *const c_char,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| change_password(user, password))
+    call::start(c"auth_user_change_password", client, context, |_| change_password(user, password))
 }
 
 unsafe fn remove(user: *const c_char) -> Result<Call<()>> {
@@ -237,7 +238,7 @@ pub unsafe extern "C" fn etcd_auth_user_remove(
     user: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(client, context, error, |_| remove(user), call::no_value)
+    call::run(c"auth_user_remove", client, context, error, |_| remove(user), call::no_value)
 }
 
 /// Starts etcd_auth_user_remove asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -247,7 +248,7 @@ pub unsafe extern "C" fn etcd_auth_user_remove_async(
     context: *const etcd_context,
     user: *const c_char,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| remove(user))
+    call::start(c"auth_user_remove", client, context, |_| remove(user))
 }
 
 unsafe fn get(user: *const c_char) -> Result<Call<Vec<String>>> {
@@ -272,7 +273,7 @@ pub unsafe extern "C" fn etcd_auth_user_get(
 ) -> etcd_status {
     out::put(roles, ptr::null_mut());
     let prepare = |_| guard::present("roles", roles).and_then(|()| get(user));
-    call::run(client, context, error, prepare, |names, _| string_list::put(roles, &names))
+    call::run(c"auth_user_get", client, context, error, prepare, |names, _| string_list::put(roles, &names))
 }
 
 /// Starts etcd_auth_user_get asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_strings.
@@ -282,7 +283,7 @@ pub unsafe extern "C" fn etcd_auth_user_get_async(
     context: *const etcd_context,
     user: *const c_char,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| get(user))
+    call::start(c"auth_user_get", client, context, |_| get(user))
 }
 
 /// Lists the names of all users. The caller frees the list with etcd_strings_free.
@@ -299,7 +300,7 @@ pub unsafe extern "C" fn etcd_auth_user_list(
 ) -> etcd_status {
     out::put(users, ptr::null_mut());
     let prepare = |_| guard::present("users", users).map(|()| Call::read(Dispatcher::auth_user_list));
-    call::run(client, context, error, prepare, |names, _| string_list::put(users, &names))
+    call::run(c"auth_user_list", client, context, error, prepare, |names, _| string_list::put(users, &names))
 }
 
 /// Starts etcd_auth_user_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_strings.
@@ -308,7 +309,7 @@ pub unsafe extern "C" fn etcd_auth_user_list_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| Ok(Call::read(Dispatcher::auth_user_list)))
+    call::start(c"auth_user_list", client, context, |_| Ok(Call::read(Dispatcher::auth_user_list)))
 }
 
 unsafe fn grant(user: *const c_char, roles: *const etcd_strings) -> Result<Call<()>> {
@@ -332,7 +333,7 @@ pub unsafe extern "C" fn etcd_auth_user_grant(
     roles: *const etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(client, context, error, |_| grant(user, roles), call::no_value)
+    call::run(c"auth_user_grant", client, context, error, |_| grant(user, roles), call::no_value)
 }
 
 /// Starts etcd_auth_user_grant asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -343,7 +344,7 @@ pub unsafe extern "C" fn etcd_auth_user_grant_async(
     user: *const c_char,
     roles: *const etcd_strings,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| grant(user, roles))
+    call::start(c"auth_user_grant", client, context, |_| grant(user, roles))
 }
 
 unsafe fn revoke(user: *const c_char, roles: *const etcd_strings) -> Result<Call<()>> {
@@ -366,7 +367,7 @@ pub unsafe extern "C" fn etcd_auth_user_revoke(
     roles: *const etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(client, context, error, |_| revoke(user, roles), call::no_value)
+    call::run(c"auth_user_revoke", client, context, error, |_| revoke(user, roles), call::no_value)
 }
 
 /// Starts etcd_auth_user_revoke asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -377,7 +378,7 @@ pub unsafe extern "C" fn etcd_auth_user_revoke_async(
     user: *const c_char,
     roles: *const etcd_strings,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| revoke(user, roles))
+    call::start(c"auth_user_revoke", client, context, |_| revoke(user, roles))
 }
 
 /// Like etcd_future_take_response, for etcd_auth_user_get_async, etcd_auth_user_list_async and

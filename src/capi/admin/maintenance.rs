@@ -54,7 +54,9 @@ pub unsafe extern "C" fn etcd_maintenance_status(
         let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
         Ok(Call::read(|dispatcher| dispatcher.member_status(endpoint)))
     };
-    call::run(client, context, error, prepare, |reported, _| out::put_with(status, || member_status::give(reported)))
+    call::run(c"maintenance_status", client, context, error, prepare, |reported, _| {
+        out::put_with(status, || member_status::give(reported))
+    })
 }
 
 /// Rewrites one member's database, which returns the space that compaction has freed to the file system. The member
@@ -76,7 +78,7 @@ pub unsafe extern "C" fn etcd_maintenance_defragment(
         let endpoint = strings::owned_text("endpoint", endpoint)?;
         Ok(Call::write(|dispatcher| dispatcher.defragment(endpoint)))
     };
-    call::run(client, context, error, prepare, call::no_value)
+    call::run(c"maintenance_defragment", client, context, error, prepare, call::no_value)
 }
 
 /// Hashes one member's keys and their history up to `revision`; 0 means the newest. `hash_revision` receives the
@@ -105,7 +107,7 @@ pub unsafe extern "C" fn etcd_maintenance_hash_kv(
         let endpoint = strings::optional_text("endpoint", endpoint)?.map(str::to_owned);
         Ok(Call::read(move |dispatcher| dispatcher.hash_kv(endpoint, revision)))
     };
-    call::run(client, context, error, prepare, |hashed, _| {
+    call::run(c"maintenance_hash_kv", client, context, error, prepare, |hashed, _| {
         out::put(hash, hashed.hash);
         out::put(hash_revision, hashed.revision);
         out::put(compact_revision, hashed.compact_revision);
@@ -131,7 +133,7 @@ pub unsafe extern "C" fn etcd_maintenance_move_leader(
         let member_id = strings::owned_text("member_id", member_id)?;
         Ok(Call::write(|dispatcher| dispatcher.move_leader(member_id)))
     };
-    call::run(client, context, error, prepare, call::no_value)
+    call::run(c"maintenance_move_leader", client, context, error, prepare, call::no_value)
 }
 
 /// Saves one member's database in the file `path`, for `etcdutl snapshot restore`. The namespace does not apply. Memory
@@ -210,6 +212,7 @@ pub unsafe extern "C" fn etcd_maintenance_alarms(
 ) -> etcd_status {
     out::put(alarms, ptr::null_mut());
     call::run(
+        c"maintenance_alarms",
         client,
         context,
         error,
@@ -241,7 +244,7 @@ pub unsafe extern "C" fn etcd_maintenance_disarm(
         };
         Ok(Call::write(move |dispatcher| dispatcher.disarm(member_id, kind)))
     };
-    call::run(client, context, error, prepare, call::no_value)
+    call::run(c"maintenance_disarm", client, context, error, prepare, call::no_value)
 }
 
 /// Returns the number of alarms, or 0 if alarms is NULL.

@@ -1,6 +1,6 @@
 //! Cluster membership. Each call blocks until the response arrives, the context ends or the client closes.
 
-use std::ffi::{CString, c_char};
+use std::ffi::{CString, c_char, c_int};
 use std::ptr;
 
 use crate::capi::border::client_handle::Finished;
@@ -99,7 +99,7 @@ pub unsafe extern "C" fn etcd_members_list(
 ) -> etcd_status {
     out::put(members, ptr::null_mut());
     let prepare = |_| guard::present("members", members).map(|()| Call::read(Dispatcher::members_list));
-    call::run(client, context, error, prepare, |list, finished| put(members, &list, finished))
+    call::run(c"members_list", client, context, error, prepare, |list, finished| put(members, &list, finished))
 }
 
 /// Starts etcd_members_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
@@ -108,12 +108,12 @@ pub unsafe extern "C" fn etcd_members_list_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| Ok(Call::read(Dispatcher::members_list)))
+    call::start(c"members_list", client, context, |_| Ok(Call::read(Dispatcher::members_list)))
 }
 
-unsafe fn add(peer_url: *const c_char) -> Result<Call<Member>> {
+unsafe fn add(peer_url: *const c_char, is_learner: bool) -> Result<Call<Member>> {
     let peer_url = strings::owned_text("peer_url", peer_url)?;
-    Ok(Call::write(|dispatcher| dispatcher.members_add(peer_url)))
+    Ok(Call::write(move |dispatcher| dispatcher.members_add("peer_url", vec![peer_url], is_learner)))
 }
 
 /// Adds a member with the given peer URL, such as "http://10.0.0.4:2380". If `added` is not NULL, it receives a list
@@ -141,7 +141,14 @@ pub unsafe extern "C" fn etcd_members_add(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(added, ptr::null_mut());
-    call::run(client, context, error, |_| add(peer_url), |member, finished| put(added, &[member], finished))
+    call::run(
+        c"members_add",
+        client,
+        context,
+        error,
+        |_| add(peer_url, false),
+        |member, finished| put(added, &[member], finished),
+    )
 }
 
 /// Starts etcd_members_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
@@ -151,15 +158,15 @@ pub unsafe extern "C" fn etcd_members_add_async(
     context: *const etcd_context,
     peer_url: *const c_char,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| add(peer_url))
+    call::start(c"members_add", client, context, |_| add(peer_url, false))
 }
 
 /// Like etcd_members_add, but adds a learner: it receives the data, and does not count towards the quorum until
 /// etcd_members_promote. This call always speaks v3.
 ///
 /// Statuses as for etcd_members_add.
-/// ETCD_ERR_MEMBERS: also ETCD_API_TOO_MANY_LEARNERS. In its first seconds a cluster refuses with "unhealthy cluster" and
-/// ETCD_NOT_APPLIED: try again.
+/// ETCD_ERR_MEMBERS: also ETCD_API_TOO_MANY_LEARNERS. In its first seconds a cluster refuses with
+/// ETCD_API_UNHEALTHY_CLUSTER: try again.
 /// ETCD_ERR_UNSUPPORTED: etcd is older than 3.4, and has added a voting member instead (ETCD_APPLIED).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_members_add_learner(
@@ -170,11 +177,51 @@ pub unsafe extern "C" fn etcd_members_add_learner(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(added, ptr::null_mut());
-    let prepare = |_| {
-        let peer_url = strings::owned_text("peer_url", peer_url)?;
-        Ok(Call::write(|dispatcher| dispatcher.members_add_learner(peer_url)))
-    };
-    call::run(client, context, error, prepare, |member, finished| put(added, &[member], finished))
+    call::run(
+        c"members_add_learner",
+        client,
+        context,
+        error,
+        |_| add(peer_url, true),
+        |member, finished| put(added, &[member], finished),
+    )
+}
+
+unsafe fn add_with_urls(peer_urls: *const etcd_strings, learner: c_int) -> Result<Call<Member>> {
+    let peer_urls = string_list::owned("peer_urls", peer_urls)?;
+    Ok(Call::write(move |dispatcher| dispatcher.members_add("peer_urls", peer_urls, learner != 0)))
+}
+
+/// Like etcd_members_add, for a member with several peer URLs. If `learner` is nonzero, like etcd_members_add_learner.
+///
+/// Statuses as for etcd_members_add_learner.
+/// ETCD_ERR_INVALID_ARGUMENT: also if peer_urls is NULL or empty.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_members_add_with_urls(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    peer_urls: *const etcd_strings,
+    learner: c_int,
+    added: *mut *mut etcd_members,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(added, ptr::null_mut());
+    let prepare = |_| add_with_urls(peer_urls, learner);
+    call::run(c"members_add_with_urls", client, context, error, prepare, |member, finished| {
+        put(added, &[member], finished)
+    })
+}
+
+/// Starts etcd_members_add_with_urls asynchronously; see etcd_keys_get_async. Take the result with
+/// etcd_future_take_members.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_members_add_with_urls_async(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    peer_urls: *const etcd_strings,
+    learner: c_int,
+) -> *mut etcd_future {
+    call::start(c"members_add_with_urls", client, context, |_| add_with_urls(peer_urls, learner))
 }
 
 /// Makes a learner a voting member. This call always speaks v3.
@@ -194,7 +241,7 @@ pub unsafe extern "C" fn etcd_members_promote(
         let member_id = strings::owned_text("member_id", member_id)?;
         Ok(Call::write(|dispatcher| dispatcher.members_promote(member_id)))
     };
-    call::run(client, context, error, prepare, call::no_value)
+    call::run(c"members_promote", client, context, error, prepare, call::no_value)
 }
 
 unsafe fn remove(member_id: *const c_char) -> Result<Call<()>> {
@@ -216,7 +263,7 @@ pub unsafe extern "C" fn etcd_members_remove(
     member_id: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(client, context, error, |_| remove(member_id), call::no_value)
+    call::run(c"members_remove", client, context, error, |_| remove(member_id), call::no_value)
 }
 
 /// Starts etcd_members_remove asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -226,7 +273,7 @@ pub unsafe extern "C" fn etcd_members_remove_async(
     context: *const etcd_context,
     member_id: *const c_char,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| remove(member_id))
+    call::start(c"members_remove", client, context, |_| remove(member_id))
 }
 
 unsafe fn update(member_id: *const c_char, peer_urls: *const etcd_strings) -> Result<Call<()>> {
@@ -250,7 +297,7 @@ pub unsafe extern "C" fn etcd_members_update(
     peer_urls: *const etcd_strings,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(client, context, error, |_| update(member_id, peer_urls), call::no_value)
+    call::run(c"members_update", client, context, error, |_| update(member_id, peer_urls), call::no_value)
 }
 
 /// Starts etcd_members_update asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -261,7 +308,7 @@ pub unsafe extern "C" fn etcd_members_update_async(
     member_id: *const c_char,
     peer_urls: *const etcd_strings,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| update(member_id, peer_urls))
+    call::start(c"members_update", client, context, |_| update(member_id, peer_urls))
 }
 
 /// Gets the cluster's leader, as a list with one member. The caller frees it with etcd_members_free.
@@ -280,7 +327,7 @@ pub unsafe extern "C" fn etcd_members_leader(
 ) -> etcd_status {
     out::put(leader, ptr::null_mut());
     let prepare = |_| guard::present("leader", leader).map(|()| Call::read(Dispatcher::members_leader));
-    call::run(client, context, error, prepare, |member, finished| put(leader, &[member], finished))
+    call::run(c"members_leader", client, context, error, prepare, |member, finished| put(leader, &[member], finished))
 }
 
 /// Starts etcd_members_leader asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_members.
@@ -289,7 +336,7 @@ pub unsafe extern "C" fn etcd_members_leader_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| Ok(Call::read(Dispatcher::members_leader)))
+    call::start(c"members_leader", client, context, |_| Ok(Call::read(Dispatcher::members_leader)))
 }
 
 /// Like etcd_future_take_response, for etcd_members_list_async, etcd_members_add_async and etcd_members_leader_async.

@@ -62,7 +62,7 @@ pub unsafe extern "C" fn etcd_auth_role_add(
     role: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(client, context, error, |_| add(role), call::no_value)
+    call::run(c"auth_role_add", client, context, error, |_| add(role), call::no_value)
 }
 
 /// Starts etcd_auth_role_add asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -72,7 +72,7 @@ pub unsafe extern "C" fn etcd_auth_role_add_async(
     context: *const etcd_context,
     role: *const c_char,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| add(role))
+    call::start(c"auth_role_add", client, context, |_| add(role))
 }
 
 unsafe fn remove(role: *const c_char) -> Result<Call<()>> {
@@ -93,7 +93,7 @@ pub unsafe extern "C" fn etcd_auth_role_remove(
     role: *const c_char,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(client, context, error, |_| remove(role), call::no_value)
+    call::run(c"auth_role_remove", client, context, error, |_| remove(role), call::no_value)
 }
 
 /// Starts etcd_auth_role_remove asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -103,7 +103,7 @@ pub unsafe extern "C" fn etcd_auth_role_remove_async(
     context: *const etcd_context,
     role: *const c_char,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| remove(role))
+    call::start(c"auth_role_remove", client, context, |_| remove(role))
 }
 
 unsafe fn put_prefixes(prefixes: &RolePrefixes, outputs: [*mut *mut etcd_strings; 2]) -> Result<()> {
@@ -137,6 +137,7 @@ pub unsafe extern "C" fn etcd_auth_role_get(
     out::put(read_prefixes, ptr::null_mut());
     out::put(write_prefixes, ptr::null_mut());
     call::run(
+        c"auth_role_get",
         client,
         context,
         error,
@@ -152,7 +153,7 @@ pub unsafe extern "C" fn etcd_auth_role_get_async(
     context: *const etcd_context,
     role: *const c_char,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| get(role))
+    call::start(c"auth_role_get", client, context, |_| get(role))
 }
 
 /// Lists the names of all roles, including the built-in role root. The caller frees the list with etcd_strings_free.
@@ -169,7 +170,7 @@ pub unsafe extern "C" fn etcd_auth_role_list(
 ) -> etcd_status {
     out::put(roles, ptr::null_mut());
     let prepare = |_| guard::present("roles", roles).map(|()| Call::read(Dispatcher::auth_role_list));
-    call::run(client, context, error, prepare, |names, _| string_list::put(roles, &names))
+    call::run(c"auth_role_list", client, context, error, prepare, |names, _| string_list::put(roles, &names))
 }
 
 /// Starts etcd_auth_role_list asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_strings.
@@ -178,7 +179,7 @@ pub unsafe extern "C" fn etcd_auth_role_list_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| Ok(Call::read(Dispatcher::auth_role_list)))
+    call::start(c"auth_role_list", client, context, |_| Ok(Call::read(Dispatcher::auth_role_list)))
 }
 
 unsafe fn grant(role: *const c_char, prefixes: *const etcd_strings, permission: etcd_permission) -> Result<Call<()>> {
@@ -208,7 +209,7 @@ pub unsafe extern "C" fn etcd_auth_role_grant_kv(
     permission: etcd_permission,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(client, context, error, |_| grant(role, prefixes, permission), call::no_value)
+    call::run(c"auth_role_grant_kv", client, context, error, |_| grant(role, prefixes, permission), call::no_value)
 }
 
 /// Starts etcd_auth_role_grant_kv asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -220,7 +221,7 @@ pub unsafe extern "C" fn etcd_auth_role_grant_kv_async(
     prefixes: *const etcd_strings,
     permission: etcd_permission,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| grant(role, prefixes, permission))
+    call::start(c"auth_role_grant_kv", client, context, |_| grant(role, prefixes, permission))
 }
 
 unsafe fn revoke(role: *const c_char, prefixes: *const etcd_strings, permission: etcd_permission) -> Result<Call<()>> {
@@ -245,7 +246,7 @@ pub unsafe extern "C" fn etcd_auth_role_revoke_kv(
     permission: etcd_permission,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(client, context, error, |_| revoke(role, prefixes, permission), call::no_value)
+    call::run(c"auth_role_revoke_kv", client, context, error, |_| revoke(role, prefixes, permission), call::no_value)
 }
 
 /// Starts etcd_auth_role_revoke_kv asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -257,7 +258,7 @@ pub unsafe extern "C" fn etcd_auth_role_revoke_kv_async(
     prefixes: *const etcd_strings,
     permission: etcd_permission,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| revoke(role, prefixes, permission))
+    call::start(c"auth_role_revoke_kv", client, context, |_| revoke(role, prefixes, permission))
 }
 
 /// Like etcd_future_take_response, for etcd_auth_role_get_async. Either output may be NULL. The caller frees both lists
@@ -375,7 +376,7 @@ pub unsafe extern "C" fn etcd_auth_role_grant_range(
         let granted = RangePermission { key, range_end, permission: to_permission(permission)? };
         Ok(Call::write(|dispatcher| dispatcher.auth_role_grant_range(role, granted)))
     };
-    call::run(client, context, error, prepare, call::no_value)
+    call::run(c"auth_role_grant_range", client, context, error, prepare, call::no_value)
 }
 
 /// Revokes a role's permission on exactly this range.
@@ -398,7 +399,7 @@ pub unsafe extern "C" fn etcd_auth_role_revoke_range(
         let (key, range_end) = owned_range(key, key_len, range_end, range_end_len)?;
         Ok(Call::write(|dispatcher| dispatcher.auth_role_revoke_range(role, key, range_end)))
     };
-    call::run(client, context, error, prepare, call::no_value)
+    call::run(c"auth_role_revoke_range", client, context, error, prepare, call::no_value)
 }
 
 /// Lists the ranges of a role, ordered by key. If `ranges` is not NULL, the caller frees the list with etcd_ranges_free.
@@ -420,7 +421,9 @@ pub unsafe extern "C" fn etcd_auth_role_ranges(
         let role = strings::owned_text("role", role)?;
         Ok(Call::read(|dispatcher| dispatcher.auth_role_ranges(role)))
     };
-    call::run(client, context, error, prepare, |granted, _| out::put_with(ranges, || give(&granted)))
+    call::run(c"auth_role_ranges", client, context, error, prepare, |granted, _| {
+        out::put_with(ranges, || give(&granted))
+    })
 }
 
 /// Returns the number of ranges.

@@ -1,5 +1,6 @@
 //! Takes a call across the border: looks up its handle and context, catches panics, and then blocks or makes a future.
 
+use std::ffi::CStr;
 use std::ptr;
 use std::sync::Arc;
 
@@ -10,6 +11,7 @@ use super::future::{FutureHandle, etcd_future};
 use super::guard;
 use crate::capi::status::etcd_status;
 use crate::client::call::{Call, PendingCall};
+use crate::cluster::trace::AfterCall;
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::ffi::handle::{Counted, Handle};
@@ -41,8 +43,10 @@ pub(crate) unsafe fn with<H: Subject>(
     })
 }
 
-/// Runs a blocking call. `prepare` copies the C arguments, and `put` hands the result to C.
+/// Runs a blocking call. `operation` is its name for hooks and metrics, `prepare` copies the C arguments, and `put` hands
+/// the result to C.
 pub(crate) unsafe fn run<H: Subject, T: Send + 'static>(
+    operation: &'static CStr,
     subject: *mut H,
     context: *const etcd_context,
     error: *mut *mut etcd_error,
@@ -51,10 +55,10 @@ pub(crate) unsafe fn run<H: Subject, T: Send + 'static>(
 ) -> etcd_status {
     guard::fallible(error, || {
         let (owner, object, context) = arguments(subject, context)?;
-        owner.call(|client| {
+        owner.call(|_| {
             let call = panics::catch(|| prepare(object)).map_err(after_panic)??;
             let finished = Finished { owner: &owner, is_write: call.is_write() };
-            finished.catch(|| put(client.run(call, context.as_ref())?, finished))
+            finished.catch(|| put(owner.run(operation, call, context.as_ref())?, finished))
         })
     })
 }
@@ -66,14 +70,22 @@ pub(crate) fn no_value((): (), _: Finished<'_>) -> Result<()> {
 
 /// Starts an asynchronous call. Invalid arguments are also reported through the future.
 pub(crate) unsafe fn start<H: Subject, T: Output + 'static>(
+    operation: &'static CStr,
     subject: *mut H,
     context: *const etcd_context,
     prepare: impl FnOnce(H::Object) -> Result<Call<T>>,
 ) -> *mut etcd_future {
     new_future(T::KIND, subject, context, |owner, object, context| {
-        let call = prepare(object)?;
+        let mut call = prepare(object)?;
+        let after = owner.client.trace(operation, &mut call);
         let pending = call.pending(&owner.client, context);
-        owner.client.start(call, &pending).map(|()| pending)
+        match owner.client.start(call, &pending) {
+            Ok(()) => Ok((pending, after)),
+            Err(error) => {
+                after.into_iter().for_each(|after| after(Some(owner.redact(error.clone()))));
+                Err(error)
+            }
+        }
     })
 }
 
@@ -82,12 +94,12 @@ pub(crate) unsafe fn new_future<H: Subject>(
     kind: Kind,
     subject: *mut H,
     context: *const etcd_context,
-    start: impl FnOnce(&ClientHandle, H::Object, Option<&Context>) -> Result<PendingCall>,
+    start: impl FnOnce(&ClientHandle, H::Object, Option<&Context>) -> Result<(PendingCall, Option<AfterCall>)>,
 ) -> *mut etcd_future {
     let started = || {
         let (owner, object, context) = arguments(subject, context)?;
-        let pending = owner.call(|_| start(&owner, object, context.as_ref()))?;
-        Ok(FutureHandle::new(kind, pending, owner))
+        let (pending, after) = owner.call(|_| start(&owner, object, context.as_ref()))?;
+        Ok(FutureHandle::new(kind, pending, after, owner))
     };
     let failed = |error| FutureHandle::failed(kind, after_panic(error));
     guard::infallible(ptr::null_mut(), || Counted::<etcd_future>::new(started().unwrap_or_else(failed)).give())

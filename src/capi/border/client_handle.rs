@@ -1,11 +1,14 @@
 //! The client as C holds it: guarded against forks and panics.
 
+use std::ffi::CStr;
 use std::sync::Arc;
 
 use crate::client::Client;
+use crate::client::call::Call;
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::status::Status;
 use crate::ffi::{panics, process};
+use crate::rt::context::Context;
 
 /// A client, guarded against use after a fork or a panic.
 pub struct ClientHandle {
@@ -25,6 +28,21 @@ impl ClientHandle {
             client.poison().check()?;
             body(client)
         })
+    }
+
+    /// Runs a blocking call between the two halves of the hook.
+    pub(crate) fn run<T: Send + 'static>(
+        &self,
+        operation: &'static CStr,
+        mut call: Call<T>,
+        context: Option<&Context>,
+    ) -> Result<T> {
+        let after = self.client.trace(operation, &mut call);
+        let result = self.client.run(call, context);
+        if let Some(after) = after {
+            after(result.as_ref().err().map(|error| self.redact(error.clone())));
+        }
+        result
     }
 
     /// Like `call`, for closing and stopping, which must also work after a panic.

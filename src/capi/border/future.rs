@@ -9,7 +9,9 @@ use super::queue::{UserData, etcd_drop_fn, etcd_queue};
 use super::{guard, queue};
 use crate::capi::status::etcd_status;
 use crate::client::call::PendingCall;
+use crate::cluster::trace::AfterCall;
 use crate::common::error::{Error, Result};
+use crate::common::mutex::Mutex;
 use crate::common::status::Status;
 use crate::ffi::handle::{Counted, Handle};
 use crate::ffi::{handle, process};
@@ -58,6 +60,8 @@ fn take_function(kind: Kind) -> &'static str {
 pub struct FutureHandle {
     kind: Kind,
     call: PendingCall,
+    /// The second half of the hook, until it has run.
+    after: Option<Mutex<Option<AfterCall>>>,
     /// None if the call failed to start.
     owner: Option<Arc<ClientHandle>>,
     callbacks: Arc<CallbackThread>,
@@ -71,16 +75,29 @@ impl Handle for etcd_future {
 }
 
 impl FutureHandle {
-    pub(crate) fn new(kind: Kind, call: PendingCall, owner: Arc<ClientHandle>) -> FutureHandle {
+    pub(crate) fn new(
+        kind: Kind,
+        call: PendingCall,
+        after: Option<AfterCall>,
+        owner: Arc<ClientHandle>,
+    ) -> FutureHandle {
         let callbacks = owner.client.callbacks().clone();
-        FutureHandle { kind, call, owner: Some(owner), callbacks, process: process::id() }
+        let after = after.map(|after| Mutex::new(Some(after)));
+        FutureHandle { kind, call, after, owner: Some(owner), callbacks, process: process::id() }
     }
 
     /// A completed future for a call that failed to start.
     pub(crate) fn failed(kind: Kind, error: Error) -> FutureHandle {
         let call = PendingCall::new(Context::new(None), false);
         call.result.complete(Err(error));
-        FutureHandle { kind, call, owner: None, callbacks: CallbackThread::transient(), process: process::id() }
+        FutureHandle {
+            kind,
+            call,
+            after: None,
+            owner: None,
+            callbacks: CallbackThread::transient(),
+            process: process::id(),
+        }
     }
 
     fn is_inherited(&self) -> bool {
@@ -117,9 +134,31 @@ impl FutureHandle {
             return Err(with_outcome(Error::invalid_argument("future", why)));
         }
         match self.call.result.take() {
-            Taken::Result(result) => result,
+            Taken::Result(result) => {
+                self.end_hook(result.as_ref().err());
+                result
+            }
             Taken::NotReady => Err(with_outcome(not_ready())),
             Taken::Already => Err(with_outcome(Error::new(Status::AlreadyTaken, "the result was already taken"))),
+        }
+    }
+
+    fn end_hook(&self, error: Option<&Error>) {
+        let after = self.after.as_ref().and_then(|after| after.lock().take());
+        if let Some((after, owner)) = after.zip(self.owner.as_ref()) {
+            after(error.map(|error| owner.redact(error.clone())));
+        }
+    }
+}
+
+/// A hook also hears the end of a call whose result nobody takes.
+impl Drop for FutureHandle {
+    fn drop(&mut self) {
+        if self.after.is_some()
+            && let Err(untaken) = self.take_value(None)
+            && !self.is_inherited()
+        {
+            self.end_hook(Some(&untaken));
         }
     }
 }

@@ -49,7 +49,15 @@ pub(crate) unsafe fn change<H: Handle<Storage = handle::Boxed>>(
     pointer: *mut H,
     body: impl FnOnce(&mut H::Value) -> Result<()>,
 ) -> etcd_status {
-    status(|| body(handle::borrow_mut(pointer).ok_or_else(|| invalid_pointer("the object", pointer.is_null()))?))
+    status(|| body(required_mut("the object", pointer)?))
+}
+
+/// Like `required`, for an object that the call modifies.
+pub(crate) unsafe fn required_mut<'a, H: Handle<Storage = handle::Boxed>>(
+    argument: &str,
+    pointer: *mut H,
+) -> Result<&'a mut H::Value> {
+    handle::borrow_mut(pointer).ok_or_else(|| invalid_pointer(argument, pointer.is_null()))
 }
 
 /// Like `change`, for a setter that cannot fail.

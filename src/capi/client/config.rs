@@ -13,11 +13,10 @@ use crate::common::error::{Error, Result};
 use crate::common::faults;
 use crate::common::faults::Site;
 use crate::common::log::{Level, Log, Sink};
-use crate::common::secrets::Credentials;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, strings};
 use crate::rt::callback;
-use crate::types::kv::range::Namespace;
+use crate::types::kv::range::{Namespace, ReceiptPrefix};
 
 /// A client configuration. Use it from one thread at a time. etcd_client_new copies it, so the caller always frees it.
 pub struct etcd_config {
@@ -30,13 +29,15 @@ impl Handle for etcd_config {
     const TAG: u64 = 0x6563_6f6e_6669_6731;
 }
 
-/// How a client chooses its pinned endpoint, the one that calls try first: ETCD_SELECT_RANDOM or ETCD_SELECT_LEADER.
+/// How a client chooses its pinned endpoint, the one that calls try first.
 pub type etcd_selection_mode = i32;
 
 /// The endpoints are shuffled, and the first one is pinned.
 pub const ETCD_SELECT_RANDOM: etcd_selection_mode = 0;
 /// Like ETCD_SELECT_RANDOM, but a sync pins the leader.
 pub const ETCD_SELECT_LEADER: etcd_selection_mode = 1;
+/// Like ETCD_SELECT_RANDOM, but the client measures the endpoints beside its calls, and pins one that is clearly faster.
+pub const ETCD_SELECT_NEAREST: etcd_selection_mode = 2;
 
 /// A log level, from ETCD_LOG_ERROR to ETCD_LOG_DEBUG. Each level includes the ones before it.
 pub type etcd_log_level = i32;
@@ -131,14 +132,8 @@ pub unsafe extern "C" fn etcd_config_set_credentials(
     password: *const c_char,
 ) -> etcd_status {
     let body = |config: &mut Config| {
-        let username = strings::optional_text("username", username)?;
-        let password = strings::optional_text("password", password)?;
-        let username = username.unwrap_or_default();
-        if username.contains(':') {
-            return Err(Error::invalid_argument("username", "has a colon, which Basic authentication cannot carry"));
-        }
-        config.credentials = (!username.is_empty()).then(|| Credentials::new(username, password.unwrap_or_default()));
-        Ok(())
+        let username = strings::optional_text("username", username)?.unwrap_or_default();
+        config.set_credentials(username, strings::optional_text("password", password)?.unwrap_or_default())
     };
     change_critical(config, Setting::Credentials, true, body)
 }
@@ -190,6 +185,9 @@ pub unsafe extern "C" fn etcd_config_set_max_mirror_age_ms(config: *mut etcd_con
 /// Sets how the pinned endpoint is chosen. ETCD_SELECT_LEADER takes effect at a sync, as in the Go client. Default:
 /// ETCD_SELECT_RANDOM.
 ///
+/// With ETCD_SELECT_NEAREST, each endpoint gets a small request beside the first 20 calls, and later beside one call a
+/// second. No call waits for those. An endpoint is pinned when it was faster by 15 % and 2 ms several times in a row.
+///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the mode is unknown.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_selection_mode(
@@ -200,6 +198,7 @@ pub unsafe extern "C" fn etcd_config_set_selection_mode(
         config.selection_mode = match mode {
             ETCD_SELECT_RANDOM => SelectionMode::Random,
             ETCD_SELECT_LEADER => SelectionMode::Leader,
+            ETCD_SELECT_NEAREST => SelectionMode::Nearest,
             unknown => return Err(Error::invalid_argument("mode", format_args!("{unknown} is not a selection mode"))),
         };
         Ok(())
@@ -282,6 +281,58 @@ pub unsafe extern "C" fn etcd_config_set_namespace(
         config.namespace = Namespace::new(strings::bytes("prefix", prefix, prefix_len)?)?;
         Ok(())
     })
+}
+
+/// Gives the writes of etcd_kv_put, etcd_kv_delete, etcd_kv_commit, etcd_kv_update and etcd_kv_transact receipts, so that
+/// each is applied once or not at all, and the call knows which. NULL with length 0, the default, means no receipts.
+///
+/// A receipt is a small key below `prefix` followed by "etcd-receipt/", inside the namespace. The client has about one for
+/// each write in flight, on leases of 60 seconds, and its user needs the right to read and write there. A write also
+/// advances its receipt, so it is safe to send again, and the client does that until the deadline. A lost response is
+/// rebuilt from etcd's history; if that fails, the error has the outcome ETCD_APPLIED. ETCD_MAYBE_APPLIED remains for a
+/// call that is cancelled or reaches no quorum in time, for a receipt that has expired or was deleted, after a restore,
+/// and for a delete in a full store, which has no receipt.
+///
+/// Every such write then makes a revision, even if it changes nothing else. A delete of a range leaves out the receipts,
+/// and a write of only receipts is refused. A receipt counts as one of a transaction's operations, or two beside
+/// comparisons, and transactions nest at most 16 levels deep.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or prefix is empty, NULL with a nonzero length, or longer than 64 KiB.
+/// etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_receipts(
+    config: *mut etcd_config,
+    prefix: *const c_char,
+    prefix_len: usize,
+) -> etcd_status {
+    change_critical(config, Setting::Receipts, true, |config| {
+        let bytes = strings::bytes("prefix", prefix, prefix_len)?;
+        config.receipts = (!prefix.is_null()).then(|| ReceiptPrefix::new(bytes)).transpose()?;
+        Ok(())
+    })
+}
+
+/// If `on` is non-zero, a call that no endpoint has taken tries again until its context ends, as when the program starts
+/// before etcd. Its error is then that of the context, and lists the last failure of each endpoint. This is safe for
+/// writes too, because nothing was sent. The waits of a watcher also go on through an outage. Without a deadline, a
+/// call waits until it is cancelled.
+///
+/// A call still fails at once if it names one member, or if every endpoint has a wrong certificate or is not etcd.
+/// Default: 0, with which it fails with ETCD_ERR_CLUSTER when each endpoint has failed once.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_wait_for_ready(config: *mut etcd_config, on: c_int) -> etcd_status {
+    guard::set(config, |config| config.waits_for_ready = on != 0)
+}
+
+/// If `on` is non-zero, the metrics of calls in etcd_client_metrics have the label "operation", with the names of
+/// etcd_call_operation. The library's own calls count as "background". Default: 0.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: config is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_config_set_operation_label(config: *mut etcd_config, on: c_int) -> etcd_status {
+    guard::set(config, |config| config.has_operation_label = on != 0)
 }
 
 /// Sets the HTTP proxy for all endpoints, as http://host:port. NULL means no proxy. user:password@ is sent only to the

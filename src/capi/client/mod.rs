@@ -2,14 +2,17 @@
 //!
 //! Main types: `etcd_client` and `etcd_config`.
 //!
-//! Start reading at `config.rs` and `tls.rs` for the settings. `discovery.rs` finds endpoints in DNS, and
-//! `monitoring.rs` reports on the servers and on the client itself.
+//! Start reading at `config.rs`, `tls.rs` and `environment.rs` for the settings. `discovery.rs` finds endpoints in DNS.
+//! `monitoring.rs` reports on the servers and on the client itself, and `hook.rs` on each call.
 
 pub mod config;
 pub mod discovery;
+pub mod environment;
+pub mod hook;
 pub mod monitoring;
 pub mod tls;
 
+use std::ffi::c_char;
 use std::ptr;
 use std::sync::Arc;
 
@@ -26,8 +29,9 @@ use crate::client::Client;
 use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
 use crate::cluster::config::{Config, Protocol, timeout_from_ms};
+use crate::common::error::Result;
 use crate::ffi::handle::Handle;
-use crate::ffi::{handle, out, process};
+use crate::ffi::{handle, out, process, strings};
 
 /// A client for one etcd cluster. May be used from many threads at once. Calls in flight keep it alive.
 pub struct etcd_client {
@@ -68,12 +72,15 @@ pub unsafe extern "C" fn etcd_client_new(
     out::put(client, ptr::null_mut());
     let make = || {
         guard::present("client", client)?;
-        let config = guard::optional("config", config)?.map_or_else(Config::default, Config::clone);
-        let created = ClientHandle { client: Arc::new(Client::new(config)?), process: process::id() };
-        out::put(client, handle::give(Arc::new(created)));
-        Ok(())
+        put_client(client, guard::optional("config", config)?.map_or_else(Config::default, Config::clone))
     };
     guard::fallible(error, make)
+}
+
+unsafe fn put_client(output: *mut *mut etcd_client, config: Config) -> Result<()> {
+    let created = ClientHandle { client: Arc::new(Client::new(config)?), process: process::id() };
+    out::put(output, handle::give(Arc::new(created)));
+    Ok(())
 }
 
 /// Frees a client. NULL is ignored. Never blocks: calls in progress on other threads run to completion. May be called
@@ -96,7 +103,7 @@ pub unsafe extern "C" fn etcd_client_free(client: *mut etcd_client) {
 ///
 /// It also ends the client's sessions, locks and registrations, freed or not, and revokes their leases, except those of
 /// detached sessions. If etcd cannot be reached, it tries until shortly before the timeout, but no longer than the
-/// leases last. They then expire, which is no error.
+/// leases last. They then expire, which is no error. The same goes for its receipts, for at most a second.
 ///
 /// ETCD_ERR_DEADLINE_EXCEEDED: work was still in progress when the timeout expired. The client is closed anyway.
 /// ETCD_ERR_INVALID_ARGUMENT: client is NULL, or timeout_ms is negative.
@@ -152,6 +159,27 @@ pub unsafe extern "C" fn etcd_client_set_endpoints(
     })
 }
 
+/// Replaces the user name and password of a running client, with the rules of etcd_config_set_credentials. They take
+/// precedence over those in the URL of an endpoint. Sessions, locks and watchers go on, and use the new ones when they
+/// next log in; until then their streams belong to the former user. Sends nothing, so a wrong password shows in the next
+/// call. May be called from any thread and inside callbacks.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: client is NULL, a string is not UTF-8, or the user name contains a colon. Nothing was
+/// changed.
+/// ETCD_ERR_CLOSED, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_set_credentials(
+    client: *mut etcd_client,
+    username: *const c_char,
+    password: *const c_char,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    call::with(client, ptr::null(), error, |owner, _| {
+        let username = strings::optional_text("username", username)?.unwrap_or_default();
+        owner.client.set_credentials(username, strings::optional_text("password", password)?.unwrap_or_default())
+    })
+}
+
 /// Returns the API that the client uses: ETCD_PROTOCOL_V2 or ETCD_PROTOCOL_V3. Returns ETCD_PROTOCOL_AUTO until a call
 /// has detected the protocol (see etcd_config_set_protocol), and if client is NULL. Once known, the protocol never
 /// changes. Sends no request. May be called from any thread.
@@ -175,9 +203,9 @@ pub unsafe extern "C" fn etcd_client_protocol(client: *const etcd_client) -> etc
 /// address known only from the members therefore first checks the cluster id. If it differs, no call is sent there: the
 /// endpoint fails with ETCD_ERR_INVALID_RESPONSE and the next one is tried.
 ///
-/// With ETCD_SELECT_RANDOM, nothing changes if the advertised endpoints are the same as before. Otherwise they are
-/// shuffled, and the first at which a cluster member responds is pinned. With ETCD_SELECT_LEADER, calls try the leader
-/// first, until it fails or until the next sync.
+/// With ETCD_SELECT_RANDOM and ETCD_SELECT_NEAREST, nothing changes if the advertised endpoints are the same as before.
+/// Otherwise they are shuffled, and the first at which a cluster member responds is pinned. With ETCD_SELECT_LEADER,
+/// calls try the leader first, until it fails or until the next sync.
 ///
 /// ETCD_ERR_NO_ENDPOINTS: no usable client URL is advertised.
 /// ETCD_ERR_NO_LEADER_ENDPOINT: with ETCD_SELECT_LEADER, no leader was found; the error's list gives the reason.
@@ -191,7 +219,7 @@ pub unsafe extern "C" fn etcd_client_sync(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(client, context, error, |_| Ok(Call::read(Dispatcher::sync)), call::no_value)
+    call::run(c"client_sync", client, context, error, |_| Ok(Call::read(Dispatcher::sync)), call::no_value)
 }
 
 /// Starts etcd_client_sync asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take.
@@ -200,7 +228,7 @@ pub unsafe extern "C" fn etcd_client_sync_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| Ok(Call::read(Dispatcher::sync)))
+    call::start(c"client_sync", client, context, |_| Ok(Call::read(Dispatcher::sync)))
 }
 
 /// Syncs immediately and then every `interval_ms` milliseconds on the calling thread, like the Go client's AutoSync. It

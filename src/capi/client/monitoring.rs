@@ -60,7 +60,7 @@ pub unsafe extern "C" fn etcd_client_version(
 ) -> etcd_status {
     out::put(version, ptr::null_mut());
     let prepare = |_| guard::present("version", version).map(|()| Call::read(Dispatcher::version));
-    call::run(client, context, error, prepare, |reported, _| put_version(version, &reported))
+    call::run(c"client_version", client, context, error, prepare, |reported, _| put_version(version, &reported))
 }
 
 /// Starts etcd_client_version asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_version.
@@ -69,7 +69,7 @@ pub unsafe extern "C" fn etcd_client_version_async(
     client: *mut etcd_client,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| Ok(Call::read(Dispatcher::version)))
+    call::start(c"client_version", client, context, |_| Ok(Call::read(Dispatcher::version)))
 }
 
 /// Like etcd_future_take_response, for etcd_client_version_async. `version` may be NULL. The caller frees it with
@@ -135,7 +135,7 @@ pub unsafe extern "C" fn etcd_client_health(
 ) -> etcd_status {
     out::put(healthy, false);
     let prepare = |_| guard::present("healthy", healthy).and_then(|()| health(endpoint));
-    call::run(client, context, error, prepare, |flag, _| out::put_with(healthy, || Ok(flag)))
+    call::run(c"client_health", client, context, error, prepare, |flag, _| out::put_with(healthy, || Ok(flag)))
 }
 
 /// Starts etcd_client_health asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_bool.
@@ -145,7 +145,7 @@ pub unsafe extern "C" fn etcd_client_health_async(
     context: *const etcd_context,
     endpoint: *const c_char,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| health(endpoint))
+    call::start(c"client_health", client, context, |_| health(endpoint))
 }
 
 /// Like etcd_future_take_response, for etcd_auth_status_async and etcd_client_health_async. `value` may be NULL, and is
@@ -199,7 +199,7 @@ pub unsafe extern "C" fn etcd_client_stats(
     out::put(json, ptr::null_mut());
     out::put(len, 0);
     let prepare = |_| guard::present("json", json).and_then(|()| stats(kind));
-    call::run(client, context, error, prepare, |text, _| put_stats(json, len, &text))
+    call::run(c"client_stats", client, context, error, prepare, |text, _| put_stats(json, len, &text))
 }
 
 /// Starts etcd_client_stats asynchronously; see etcd_keys_get_async. Take the result with etcd_future_take_string.
@@ -209,7 +209,7 @@ pub unsafe extern "C" fn etcd_client_stats_async(
     context: *const etcd_context,
     kind: *const c_char,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| stats(kind))
+    call::start(c"client_stats", client, context, |_| stats(kind))
 }
 
 /// Like etcd_future_take_response, for etcd_client_stats_async. The caller frees `text` with etcd_string_free. `len`

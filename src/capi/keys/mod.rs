@@ -9,7 +9,7 @@ pub mod options;
 pub mod response;
 pub mod watcher;
 
-use std::ffi::c_char;
+use std::ffi::{CStr, c_char};
 use std::ptr;
 
 use self::options::{etcd_create_in_order_options, etcd_delete_options, etcd_get_options, etcd_set_options};
@@ -31,6 +31,7 @@ use crate::types::keys::{CreateInOrderOptions, DeleteOptions, GetOptions, Operat
 use crate::types::value::Kind;
 
 unsafe fn run(
+    operation: &'static CStr,
     client: *mut etcd_client,
     context: *const etcd_context,
     response: *mut *mut etcd_response,
@@ -39,7 +40,7 @@ unsafe fn run(
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
     let put = |result: KeysResult, finished: Finished<'_>| response::put(response, result.into_response()?, finished);
-    call::run(client, context, error, |owner| prepare(&owner.client), put)
+    call::run(operation, client, context, error, |owner| prepare(&owner.client), put)
 }
 
 unsafe fn get(client: &Client, key: *const c_char, options: *const etcd_get_options) -> Result<Call<KeysResult>> {
@@ -71,7 +72,7 @@ pub unsafe extern "C" fn etcd_keys_get(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    run(client, context, response, error, |client| get(client, key, options))
+    run(c"keys_get", client, context, response, error, |client| get(client, key, options))
 }
 
 /// Starts etcd_keys_get asynchronously and returns a future immediately. Take the result with
@@ -92,7 +93,7 @@ pub unsafe extern "C" fn etcd_keys_get_async(
     key: *const c_char,
     options: *const etcd_get_options,
 ) -> *mut etcd_future {
-    call::start(client, context, |owner| get(&owner.client, key, options))
+    call::start(c"keys_get", client, context, |owner| get(&owner.client, key, options))
 }
 
 unsafe fn set_with(
@@ -149,7 +150,7 @@ pub unsafe extern "C" fn etcd_keys_set(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    run(client, context, response, error, |client| set(client, key, value, value_len, options))
+    run(c"keys_set", client, context, response, error, |client| set(client, key, value, value_len, options))
 }
 
 /// Starts etcd_keys_set asynchronously; see etcd_keys_get_async. Calls in flight may be applied in any order. If the
@@ -163,7 +164,7 @@ pub unsafe extern "C" fn etcd_keys_set_async(
     value_len: usize,
     options: *const etcd_set_options,
 ) -> *mut etcd_future {
-    call::start(client, context, |owner| set(&owner.client, key, value, value_len, options))
+    call::start(c"keys_set", client, context, |owner| set(&owner.client, key, value, value_len, options))
 }
 
 unsafe fn create(
@@ -190,7 +191,7 @@ pub unsafe extern "C" fn etcd_keys_create(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    run(client, context, response, error, |client| create(client, key, value, value_len))
+    run(c"keys_create", client, context, response, error, |client| create(client, key, value, value_len))
 }
 
 /// Starts etcd_keys_create asynchronously; see etcd_keys_get_async.
@@ -202,7 +203,7 @@ pub unsafe extern "C" fn etcd_keys_create_async(
     value: *const c_char,
     value_len: usize,
 ) -> *mut etcd_future {
-    call::start(client, context, |owner| create(&owner.client, key, value, value_len))
+    call::start(c"keys_create", client, context, |owner| create(&owner.client, key, value, value_len))
 }
 
 unsafe fn update(
@@ -230,7 +231,7 @@ pub unsafe extern "C" fn etcd_keys_update(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    run(client, context, response, error, |client| update(client, key, value, value_len))
+    run(c"keys_update", client, context, response, error, |client| update(client, key, value, value_len))
 }
 
 /// Starts etcd_keys_update asynchronously; see etcd_keys_get_async.
@@ -242,7 +243,7 @@ pub unsafe extern "C" fn etcd_keys_update_async(
     value: *const c_char,
     value_len: usize,
 ) -> *mut etcd_future {
-    call::start(client, context, |owner| update(&owner.client, key, value, value_len))
+    call::start(c"keys_update", client, context, |owner| update(&owner.client, key, value, value_len))
 }
 
 unsafe fn create_in_order(
@@ -274,7 +275,9 @@ pub unsafe extern "C" fn etcd_keys_create_in_order(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    run(client, context, response, error, |client| create_in_order(client, dir, value, value_len, options))
+    run(c"keys_create_in_order", client, context, response, error, |client| {
+        create_in_order(client, dir, value, value_len, options)
+    })
 }
 
 /// Starts etcd_keys_create_in_order asynchronously; see etcd_keys_get_async.
@@ -287,7 +290,9 @@ pub unsafe extern "C" fn etcd_keys_create_in_order_async(
     value_len: usize,
     options: *const etcd_create_in_order_options,
 ) -> *mut etcd_future {
-    call::start(client, context, |owner| create_in_order(&owner.client, dir, value, value_len, options))
+    call::start(c"keys_create_in_order", client, context, |owner| {
+        create_in_order(&owner.client, dir, value, value_len, options)
+    })
 }
 
 unsafe fn delete(client: &Client, key: *const c_char, options: *const etcd_delete_options) -> Result<Call<KeysResult>> {
@@ -313,7 +318,7 @@ pub unsafe extern "C" fn etcd_keys_delete(
     response: *mut *mut etcd_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    run(client, context, response, error, |client| delete(client, key, options))
+    run(c"keys_delete", client, context, response, error, |client| delete(client, key, options))
 }
 
 /// Starts etcd_keys_delete asynchronously; see etcd_keys_get_async.
@@ -324,7 +329,7 @@ pub unsafe extern "C" fn etcd_keys_delete_async(
     key: *const c_char,
     options: *const etcd_delete_options,
 ) -> *mut etcd_future {
-    call::start(client, context, |owner| delete(&owner.client, key, options))
+    call::start(c"keys_delete", client, context, |owner| delete(&owner.client, key, options))
 }
 
 /// Takes the result of an asynchronous keys call. `response` may be NULL; otherwise the caller frees it with
@@ -386,7 +391,14 @@ pub unsafe extern "C" fn etcd_keys_keep_alive(
     ttl_ms: i64,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(client, context, error, |_| keep_alive(key, prev_value, prev_value_len, ttl_ms), call::no_value)
+    call::run(
+        c"keys_keep_alive",
+        client,
+        context,
+        error,
+        |_| keep_alive(key, prev_value, prev_value_len, ttl_ms),
+        call::no_value,
+    )
 }
 
 /// Starts etcd_keys_keep_alive in the background. The future becomes ready when the key is no longer kept alive, and
@@ -401,5 +413,5 @@ pub unsafe extern "C" fn etcd_keys_keep_alive_async(
     prev_value_len: usize,
     ttl_ms: i64,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| keep_alive(key, prev_value, prev_value_len, ttl_ms))
+    call::start(c"keys_keep_alive", client, context, |_| keep_alive(key, prev_value, prev_value_len, ttl_ms))
 }

@@ -53,7 +53,14 @@ pub unsafe extern "C" fn etcd_lease_grant(
 ) -> etcd_status {
     out::put(lease, 0);
     out::put(granted_ttl_ms, 0);
-    call::run(client, context, error, |_| grant(ttl_ms, id_or_0), |term, _| put_term(term, lease, granted_ttl_ms))
+    call::run(
+        c"lease_grant",
+        client,
+        context,
+        error,
+        |_| grant(ttl_ms, id_or_0),
+        |term, _| put_term(term, lease, granted_ttl_ms),
+    )
 }
 
 /// Starts etcd_lease_grant asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_lease. The
@@ -65,7 +72,7 @@ pub unsafe extern "C" fn etcd_lease_grant_async(
     ttl_ms: i64,
     id_or_0: i64,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| grant(ttl_ms, id_or_0))
+    call::start(c"lease_grant", client, context, |_| grant(ttl_ms, id_or_0))
 }
 
 fn revoke(lease: i64) -> Call<()> {
@@ -82,7 +89,7 @@ pub unsafe extern "C" fn etcd_lease_revoke(
     lease: i64,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(client, context, error, |_| Ok(revoke(lease)), call::no_value)
+    call::run(c"lease_revoke", client, context, error, |_| Ok(revoke(lease)), call::no_value)
 }
 
 /// Starts etcd_lease_revoke asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take. The caller
@@ -93,7 +100,7 @@ pub unsafe extern "C" fn etcd_lease_revoke_async(
     context: *const etcd_context,
     lease: i64,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| Ok(revoke(lease)))
+    call::start(c"lease_revoke", client, context, |_| Ok(revoke(lease)))
 }
 
 fn keep_alive(lease: i64) -> Call<Term> {
@@ -115,7 +122,14 @@ pub unsafe extern "C" fn etcd_lease_keep_alive(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(ttl_ms, 0);
-    call::run(client, context, error, |_| Ok(keep_alive(lease)), |term, _| put_term(term, ptr::null_mut(), ttl_ms))
+    call::run(
+        c"lease_keep_alive",
+        client,
+        context,
+        error,
+        |_| Ok(keep_alive(lease)),
+        |term, _| put_term(term, ptr::null_mut(), ttl_ms),
+    )
 }
 
 /// Starts etcd_lease_keep_alive asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_lease. The
@@ -126,7 +140,7 @@ pub unsafe extern "C" fn etcd_lease_keep_alive_async(
     context: *const etcd_context,
     lease: i64,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| Ok(keep_alive(lease)))
+    call::start(c"lease_keep_alive", client, context, |_| Ok(keep_alive(lease)))
 }
 
 /// Reads how long a lease lasts. If `keys` is not 0, also lists those of its keys that are in the client's namespace.
@@ -146,7 +160,9 @@ pub unsafe extern "C" fn etcd_lease_get(
 ) -> etcd_status {
     out::put(info, ptr::null_mut());
     let prepare = |_| Ok(lease_call(LeaseCall::Get { id: lease, with_keys: keys != 0 }, Ok));
-    call::run(client, context, error, prepare, |found, _| out::put_with(info, || found.into_object().map(handle::give)))
+    call::run(c"lease_get", client, context, error, prepare, |found, _| {
+        out::put_with(info, || found.into_object().map(handle::give))
+    })
 }
 
 /// Lists the leases of the cluster as one member knows them, so the list can lag behind. `leases` may be NULL;
@@ -163,7 +179,7 @@ pub unsafe extern "C" fn etcd_lease_list(
 ) -> etcd_status {
     out::put(leases, ptr::null_mut());
     let prepare = |_| Ok(lease_call(LeaseCall::List, Ok));
-    call::run(client, context, error, prepare, |listed, _| {
+    call::run(c"lease_list", client, context, error, prepare, |listed, _| {
         out::put_with(leases, || listed.into_object().map(handle::give))
     })
 }

@@ -15,7 +15,7 @@ pub mod txn;
 pub mod watcher;
 pub mod write_options;
 
-use std::ffi::{c_char, c_int};
+use std::ffi::{CStr, c_char, c_int};
 use std::ptr;
 
 use self::get_options::etcd_kv_get_options;
@@ -37,6 +37,7 @@ use crate::types::kv::response::KvResponse;
 use crate::types::value::{Kind, Value};
 
 unsafe fn run<'a>(
+    operation: &'static CStr,
     client: *mut etcd_client,
     context: *const etcd_context,
     response: *mut *mut etcd_kv_response,
@@ -45,15 +46,16 @@ unsafe fn run<'a>(
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
     let put = |result: Box<KvResponse>, finished: Finished<'_>| response::put(response, *result, finished.is_write);
-    call::run(client, context, error, |owner| owner.client.kv_call(&arguments()?), put)
+    call::run(operation, client, context, error, |owner| owner.client.kv_call(&arguments()?), put)
 }
 
 unsafe fn start<'a>(
+    operation: &'static CStr,
     client: *mut etcd_client,
     context: *const etcd_context,
     arguments: impl FnOnce() -> Result<KvCall<'a>>,
 ) -> *mut etcd_future {
-    call::start(client, context, |owner| owner.client.kv_call(&arguments()?))
+    call::start(operation, client, context, |owner| owner.client.kv_call(&arguments()?))
 }
 
 /// Reads a key, or with options a range of keys. A key may contain any byte. A missing key is not an error: the
@@ -83,7 +85,7 @@ pub unsafe extern "C" fn etcd_kv_get(
     response: *mut *mut etcd_kv_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    run(client, context, response, error, || arguments::get(key, key_len, options).map(KvCall::Single))
+    run(c"kv_get", client, context, response, error, || arguments::get(key, key_len, options).map(KvCall::Single))
 }
 
 /// Starts etcd_kv_get asynchronously and returns a future immediately. Take the result with
@@ -103,15 +105,15 @@ pub unsafe extern "C" fn etcd_kv_get_async(
     key_len: usize,
     options: *const etcd_kv_get_options,
 ) -> *mut etcd_future {
-    start(client, context, || arguments::get(key, key_len, options).map(KvCall::Single))
+    start(c"kv_get", client, context, || arguments::get(key, key_len, options).map(KvCall::Single))
 }
 
 /// Sets the value of a key. Both may contain any byte. Without _set_lease, _set_ttl_ms or _set_ignore_lease the key
 /// becomes permanent, whatever lease it had. The revision of the response is the key's new mod revision. Context,
 /// options, response and threads are as for etcd_kv_get.
 ///
-/// A write that may have reached etcd is never sent again. After a failure, etcd_error_outcome says whether it was
-/// applied.
+/// A write that may have reached etcd is never sent again, unless etcd_config_set_receipts has made that safe. After a
+/// failure, etcd_error_outcome says whether it was applied.
 ///
 /// Statuses as for etcd_kv_get, and:
 /// ETCD_ERR_CONDITION: _set_prev_revision found another state, which etcd_error_kv returns. Nothing was changed.
@@ -132,7 +134,7 @@ pub unsafe extern "C" fn etcd_kv_put(
     response: *mut *mut etcd_kv_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    run(client, context, response, error, || arguments::put(key, key_len, value, value_len, options))
+    run(c"kv_put", client, context, response, error, || arguments::put(key, key_len, value, value_len, options))
 }
 
 /// Starts etcd_kv_put asynchronously; see etcd_kv_get_async. Calls in flight may be applied in any order. If the order
@@ -147,7 +149,7 @@ pub unsafe extern "C" fn etcd_kv_put_async(
     value_len: usize,
     options: *const etcd_kv_put_options,
 ) -> *mut etcd_future {
-    start(client, context, || arguments::put(key, key_len, value, value_len, options))
+    start(c"kv_put", client, context, || arguments::put(key, key_len, value, value_len, options))
 }
 
 /// Deletes a key, or with options a range of keys. A missing key is not an error; etcd_kv_response_count returns the
@@ -165,7 +167,7 @@ pub unsafe extern "C" fn etcd_kv_delete(
     response: *mut *mut etcd_kv_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    run(client, context, response, error, || arguments::delete(key, key_len, options))
+    run(c"kv_delete", client, context, response, error, || arguments::delete(key, key_len, options))
 }
 
 /// Starts etcd_kv_delete asynchronously; see etcd_kv_get_async.
@@ -177,15 +179,15 @@ pub unsafe extern "C" fn etcd_kv_delete_async(
     key_len: usize,
     options: *const etcd_kv_delete_options,
 ) -> *mut etcd_future {
-    start(client, context, || arguments::delete(key, key_len, options))
+    start(c"kv_delete", client, context, || arguments::delete(key, key_len, options))
 }
 
 /// Runs a transaction atomically; all its writes get one revision. A comparison that does not hold is not an error:
 /// etcd_kv_response_succeeded says which branch ran, and etcd_kv_response_part returns the responses of its operations.
 /// Context, response and threads are as for etcd_kv_get.
 ///
-/// A transaction without a put or delete in any branch is a read, and may be retried. Any other is never sent again
-/// once it may have reached etcd.
+/// A transaction without a put or delete in any branch is a read, and may be retried. Any other is a write, as for
+/// etcd_kv_put.
 ///
 /// Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
 /// ETCD_ERR_INVALID_ARGUMENT: txn is NULL, or one of its builder calls has failed.
@@ -199,7 +201,7 @@ pub unsafe extern "C" fn etcd_kv_commit(
     response: *mut *mut etcd_kv_response,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    run(client, context, response, error, || builder::required("txn", txn).map(KvCall::Commit))
+    run(c"kv_commit", client, context, response, error, || builder::required("txn", txn).map(KvCall::Commit))
 }
 
 /// Starts etcd_kv_commit asynchronously; see etcd_kv_get_async. The transaction may be changed or freed as soon as this
@@ -210,7 +212,7 @@ pub unsafe extern "C" fn etcd_kv_commit_async(
     context: *const etcd_context,
     txn: *const etcd_kv_txn,
 ) -> *mut etcd_future {
-    start(client, context, || builder::required("txn", txn).map(KvCall::Commit))
+    start(c"kv_commit", client, context, || builder::required("txn", txn).map(KvCall::Commit))
 }
 
 /// Discards the history before `revision`, in the whole store and not only in the client's namespace. If `physical` is
@@ -228,7 +230,7 @@ pub unsafe extern "C" fn etcd_kv_compact(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let arguments = || Ok(KvCall::Compact { revision: non_negative("revision", revision)?, physical: physical != 0 });
-    run(client, context, ptr::null_mut(), error, arguments)
+    run(c"kv_compact", client, context, ptr::null_mut(), error, arguments)
 }
 
 /// Like etcd_future_take_response, for etcd_kv_get_async and the other key-value calls. `response` may be NULL. The

@@ -16,7 +16,7 @@ use crate::common::memory;
 use crate::common::memory::SmallAllocations;
 use crate::ffi::handle::{Handle, Object};
 use crate::ffi::{handle, out};
-use crate::types::kv::response::{KvResponse, Packed, PageClaim, Part, PartKind};
+use crate::types::kv::response::{KvResponse, Packed, PageClaim, Part, PartKind, Responder};
 
 const WHAT: &str = "an answer";
 
@@ -35,6 +35,7 @@ impl Handle for etcd_kv_response {
 /// A response or a part of one, with handles for its key-values and its own parts.
 pub struct PartView {
     buffer: Bytes,
+    responder: Responder,
     revision: i64,
     count: i64,
     more: bool,
@@ -45,18 +46,19 @@ pub struct PartView {
 }
 
 impl PartView {
-    fn new(buffer: Bytes, part: &Part, allocations: &mut SmallAllocations) -> Result<Arc<PartView>> {
+    fn new(response: &KvResponse, part: &Part, allocations: &mut SmallAllocations) -> Result<Arc<PartView>> {
         let mut parts = memory::vec_with_capacity(part.parts.len(), WHAT)?;
         for part in &part.parts {
             allocations.add(size_of::<PartView>() + part.entries.len() * size_of::<Object<EntryView>>(), WHAT)?;
-            parts.push(Object::borrowed::<etcd_kv_response>(PartView::new(buffer.clone(), part, allocations)?));
+            parts.push(Object::borrowed::<etcd_kv_response>(PartView::new(response, part, allocations)?));
         }
-        PartView::with_parts(buffer, part, parts)
+        PartView::with_parts(response, part, parts)
     }
 
     /// Not inlined, so that the frames of the recursion stay small.
     #[inline(never)]
-    fn with_parts(buffer: Bytes, part: &Part, parts: Vec<Object<Arc<PartView>>>) -> Result<Arc<PartView>> {
+    fn with_parts(response: &KvResponse, part: &Part, parts: Vec<Object<Arc<PartView>>>) -> Result<Arc<PartView>> {
+        let (buffer, responder) = (response.buffer.clone(), response.responder);
         let entries = if let [only] = part.entries.as_slice() {
             SmallVec::from_buf([key_value::view(&buffer, *only)])
         } else {
@@ -65,7 +67,17 @@ impl PartView {
             entries.into()
         };
         let Part { revision, count, more, succeeded, .. } = *part;
-        Ok(Arc::new(PartView { buffer, revision, count, more, succeeded, entries, parts, packed: OnceBox::new() }))
+        Ok(Arc::new(PartView {
+            buffer,
+            responder,
+            revision,
+            count,
+            more,
+            succeeded,
+            entries,
+            parts,
+            packed: OnceBox::new(),
+        }))
     }
 
     fn packed(&self) -> Option<&Packed> {
@@ -83,7 +95,7 @@ pub(crate) unsafe fn put(output: *mut *mut etcd_kv_response, response: KvRespons
             (true, PartKind::Txn) => Outcome::MaybeApplied,
             (true, _) => Outcome::Applied,
         };
-        let view = PartView::new(response.buffer, &response.root, &mut SmallAllocations::default());
+        let view = PartView::new(&response, &response.root, &mut SmallAllocations::default());
         out::put(output, handle::give(view.map_err(|error| error.with_outcome(outcome))?));
     }
     Ok(())
@@ -98,8 +110,8 @@ pub(crate) unsafe fn put_one(output: *mut *mut etcd_kv_response, found: Option<K
         Some(KeyValue { buffer, entry }) => (1, SmallVec::from_buf([key_value::view(&buffer, entry)]), buffer),
         None => Default::default(),
     };
-    let (parts, packed) = Default::default();
-    let view = PartView { buffer, revision, count, more: false, succeeded: true, entries, parts, packed };
+    let (parts, packed, responder) = Default::default();
+    let view = PartView { buffer, responder, revision, count, more: false, succeeded: true, entries, parts, packed };
     out::put(output, handle::give(Arc::new(view)));
 }
 
@@ -107,7 +119,7 @@ pub(crate) unsafe fn put_one(output: *mut *mut etcd_kv_response, found: Option<K
 pub(crate) unsafe fn put_page(output: *mut *mut etcd_kv_response, claim: PageClaim) -> Result<()> {
     claim.take(&|page| {
         if !output.is_null() {
-            let view = PartView::new(page.buffer.clone(), &page.root, &mut SmallAllocations::default())?;
+            let view = PartView::new(page, &page.root, &mut SmallAllocations::default())?;
             out::put(output, handle::give(view));
         }
         Ok(())
@@ -119,6 +131,27 @@ pub(crate) unsafe fn put_page(output: *mut *mut etcd_kv_response, claim: PageCla
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_response_revision(response: *const etcd_kv_response) -> i64 {
     handle::borrow(response).map_or(0, |view| view.revision)
+}
+
+/// Returns the id of the cluster that has sent the response. Returns 0 for a response from a mirror, and if the server
+/// does not tell.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_response_cluster_id(response: *const etcd_kv_response) -> u64 {
+    handle::borrow(response).map_or(0, |view| view.responder.cluster_id)
+}
+
+/// Returns the id of the member that has sent the response, or 0 as etcd_kv_response_cluster_id does. etcd_member_id has
+/// the same number in hexadecimal.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_response_member_id(response: *const etcd_kv_response) -> u64 {
+    handle::borrow(response).map_or(0, |view| view.responder.member_id)
+}
+
+/// Returns the Raft term of the member that has sent the response, or 0 as etcd_kv_response_cluster_id does. It rises
+/// with each election.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_response_raft_term(response: *const etcd_kv_response) -> u64 {
+    handle::borrow(response).map_or(0, |view| view.responder.raft_term)
 }
 
 /// Returns whether all comparisons of a transaction held. Returns true for the response of any other operation.

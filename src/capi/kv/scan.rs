@@ -107,7 +107,7 @@ pub unsafe extern "C" fn etcd_kv_scan_next(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(page, ptr::null_mut());
-    call::run(scan, context, error, |scan| Ok(scan.next()), |claim, _| response::put_page(page, claim))
+    call::run(c"kv_scan_next", scan, context, error, |scan| Ok(scan.next()), |claim, _| response::put_page(page, claim))
 }
 
 /// Starts etcd_kv_scan_next asynchronously; see etcd_kv_get_async. etcd_future_take_kv_response gives the page, or
@@ -120,7 +120,7 @@ pub unsafe extern "C" fn etcd_kv_scan_next_async(
     scan: *mut etcd_kv_scan,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(scan, context, |scan| Ok(scan.next()))
+    call::start(c"kv_scan_next", scan, context, |scan| Ok(scan.next()))
 }
 
 /// Frees a scan, also before its end. A call that runs in a future continues, and its page can still be taken. NULL is

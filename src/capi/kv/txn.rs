@@ -114,6 +114,31 @@ pub unsafe extern "C" fn etcd_kv_txn_if_range(
     })
 }
 
+/// Like etcd_kv_txn_if_value, but the comparison must hold for every key of a range. For a range without keys it never
+/// holds. `range_end` is as in etcd_kv_txn_if_range.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, key and range_end are both empty, value is NULL with a nonzero
+/// length, compare is unknown, or an operation or else was added before.
+/// ETCD_ERR_NO_MEMORY: the transaction could not grow.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_txn_if_range_value(
+    txn: *mut etcd_kv_txn,
+    key: *const c_char,
+    key_len: usize,
+    range_end: *const c_char,
+    range_end_len: usize,
+    compare: etcd_compare,
+    value: *const c_char,
+    value_len: usize,
+) -> etcd_status {
+    builder::change(txn, "etcd_kv_txn_if_range_value", |txn| {
+        let end = arguments::range_end(range_end, range_end_len)?;
+        let range = KeyRange::new(strings::bytes("key", key, key_len)?, end)?;
+        let value = strings::bytes("value", value, value_len)?;
+        txn.add(&Operation { action: Action::Compare(relation(compare)?, Operand::Value), range, value })
+    })
+}
+
 /// Adds a get to the current branch. `options` may be NULL. It sees the writes that precede it in the transaction.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: txn is NULL or too large, or etcd_kv_get would refuse the arguments.

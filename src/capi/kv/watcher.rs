@@ -156,7 +156,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_next_async(
     watcher: *mut etcd_kv_watcher,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::new_future(Kind::KvEvents, watcher, context, |_, watcher, context| watcher.start_next(context))
+    call::new_future(Kind::KvEvents, watcher, context, |_, watcher, context| Ok((watcher.start_next(context)?, None)))
 }
 
 /// Starts the watch and calls `fn` with user_data for each batch and error, in order and never concurrently. It runs
@@ -333,10 +333,25 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_after_revision(
     })
 }
 
+/// Starts with the changes of `revision` itself, as etcdctl's --rev does. 1 means the whole history. If the cluster has
+/// not reached the revision, the watch waits for it, and etcd_kv_watcher_revision is the one before it meanwhile. That
+/// does not hold up the client's other watchers. A call refuses this option together with _set_after_revision.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or revision is 0 or negative.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_watcher_options_set_start_revision(
+    options: *mut etcd_kv_watcher_options,
+    revision: i64,
+) -> etcd_status {
+    builder::change(options, "etcd_kv_watcher_options_set_start_revision", |options| {
+        options.settings.set_start_revision(revision)
+    })
+}
+
 /// If `on` is nonzero, the first batch is the whole state (etcd_kv_events_is_state), and the changes follow without a
 /// gap. The state comes again in place of an error if the history was compacted, the cluster was replaced, or one
-/// revision is too large. With _set_after_revision it comes only then. It is read page by page, so only memory limits
-/// its size. Default: 0.
+/// revision is too large. With _set_after_revision or _set_start_revision it comes only then. It is read page by page,
+/// so only memory limits its size. Default: 0.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL.
 #[unsafe(no_mangle)]

@@ -1,6 +1,6 @@
 //! Locks: acquiring, holding and observing them, and fenced writes, which happen only while a lock is held.
 
-use std::ffi::c_char;
+use std::ffi::{CStr, c_char};
 use std::ptr;
 use std::sync::Arc;
 
@@ -43,6 +43,7 @@ impl Request {
 }
 
 unsafe fn run<H: Subject>(
+    operation: &'static CStr,
     subject: *mut H,
     context: *const etcd_context,
     lock: *mut *mut etcd_lock,
@@ -51,7 +52,7 @@ unsafe fn run<H: Subject>(
 ) -> etcd_status {
     out::put(lock, ptr::null_mut());
     let prepare = |object| guard::present("lock", lock).and_then(|()| prepare(object));
-    call::run(subject, context, error, prepare, |acquired, finished| put(lock, acquired, finished))
+    call::run(operation, subject, context, error, prepare, |acquired, finished| put(lock, acquired, finished))
 }
 
 unsafe fn put(output: *mut *mut etcd_lock, lock: OwnedLock, finished: Finished<'_>) -> Result<()> {
@@ -90,7 +91,7 @@ pub unsafe extern "C" fn etcd_lock_acquire(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let request = Request { mode: Mode::Wait, name, name_len, value, value_len };
-    run(session, context, lock, error, |session| request.prepare(Owner::Shared(session)))
+    run(c"lock_acquire", session, context, lock, error, |session| request.prepare(Owner::Shared(session)))
 }
 
 /// Starts etcd_lock_acquire asynchronously; see etcd_kv_get_async. A NULL context means no time limit. Take the result
@@ -106,7 +107,7 @@ pub unsafe extern "C" fn etcd_lock_acquire_async(
     value_len: usize,
 ) -> *mut etcd_future {
     let request = Request { mode: Mode::Wait, name, name_len, value, value_len };
-    call::start(session, context, |session| request.prepare(Owner::Shared(session)))
+    call::start(c"lock_acquire", session, context, |session| request.prepare(Owner::Shared(session)))
 }
 
 /// Like etcd_lock_acquire, but does not wait for a holder. A NULL context means the client's request timeout. If a
@@ -128,7 +129,7 @@ pub unsafe extern "C" fn etcd_lock_try(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let request = Request { mode: Mode::Try, name, name_len, value, value_len };
-    run(session, context, lock, error, |session| request.prepare(Owner::Shared(session)))
+    run(c"lock_try", session, context, lock, error, |session| request.prepare(Owner::Shared(session)))
 }
 
 /// Starts etcd_lock_try asynchronously; see etcd_lock_acquire_async. A NULL context means the client's request timeout.
@@ -142,7 +143,7 @@ pub unsafe extern "C" fn etcd_lock_try_async(
     value_len: usize,
 ) -> *mut etcd_future {
     let request = Request { mode: Mode::Try, name, name_len, value, value_len };
-    call::start(session, context, |session| request.prepare(Owner::Shared(session)))
+    call::start(c"lock_try", session, context, |session| request.prepare(Owner::Shared(session)))
 }
 
 /// Like etcd_lock_acquire, with a new session that ends with the lock. `ttl_ms` is its TTL in milliseconds, as for
@@ -163,7 +164,9 @@ pub unsafe extern "C" fn etcd_client_lock(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let request = Request { mode: Mode::Wait, name, name_len, value, value_len };
-    run(client, context, lock, error, |owner| request.prepare(Owner::Private { client: owner.client.clone(), ttl_ms }))
+    run(c"client_lock", client, context, lock, error, |owner| {
+        request.prepare(Owner::Private { client: owner.client.clone(), ttl_ms })
+    })
 }
 
 /// Like etcd_lock_try, with a new session as in etcd_client_lock. The caller frees the lock with etcd_lock_free.
@@ -182,7 +185,9 @@ pub unsafe extern "C" fn etcd_client_try_lock(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     let request = Request { mode: Mode::Try, name, name_len, value, value_len };
-    run(client, context, lock, error, |owner| request.prepare(Owner::Private { client: owner.client.clone(), ttl_ms }))
+    run(c"client_try_lock", client, context, lock, error, |owner| {
+        request.prepare(Owner::Private { client: owner.client.clone(), ttl_ms })
+    })
 }
 
 /// Like etcd_future_take_response, for etcd_lock_acquire_async and etcd_lock_try_async. The caller frees the lock with
@@ -248,7 +253,7 @@ pub unsafe extern "C" fn etcd_lock_release(
     context: *const etcd_context,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(lock, context, error, Lock::release, call::no_value)
+    call::run(c"lock_release", lock, context, error, Lock::release, call::no_value)
 }
 
 /// Starts etcd_lock_release asynchronously; see etcd_kv_get_async. The lock is given up when this function returns.
@@ -259,7 +264,7 @@ pub unsafe extern "C" fn etcd_lock_release_async(
     lock: *mut etcd_lock,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(lock, context, Lock::release)
+    call::start(c"lock_release", lock, context, Lock::release)
 }
 
 /// Publishes another value, if the lock is still held in the store. The lock keeps its revision. A NULL context means
@@ -275,7 +280,14 @@ pub unsafe extern "C" fn etcd_lock_set_value(
     value_len: usize,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    call::run(lock, context, error, |lock| lock.set_value(strings::bytes("value", value, value_len)?), call::no_value)
+    call::run(
+        c"lock_set_value",
+        lock,
+        context,
+        error,
+        |lock| lock.set_value(strings::bytes("value", value, value_len)?),
+        call::no_value,
+    )
 }
 
 /// Starts etcd_lock_set_value asynchronously; see etcd_kv_get_async. Take the status with etcd_future_take.
@@ -286,7 +298,7 @@ pub unsafe extern "C" fn etcd_lock_set_value_async(
     value: *const c_char,
     value_len: usize,
 ) -> *mut etcd_future {
-    call::start(lock, context, |lock| lock.set_value(strings::bytes("value", value, value_len)?))
+    call::start(c"lock_set_value", lock, context, |lock| lock.set_value(strings::bytes("value", value, value_len)?))
 }
 
 /// Returns ETCD_OK while the lock is held. Sends nothing. When the session's time runs out, it reports the loss before
@@ -357,7 +369,7 @@ pub unsafe extern "C" fn etcd_lock_holder(
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
     let prepare = |_| lock::get_holder(strings::bytes("name", name, name_len)?);
-    call::run(client, context, error, prepare, |found, _| response::put(response, *found, false))
+    call::run(c"lock_holder", client, context, error, prepare, |found, _| response::put(response, *found, false))
 }
 
 /// Starts etcd_lock_holder asynchronously; see etcd_kv_get_async.
@@ -368,7 +380,7 @@ pub unsafe extern "C" fn etcd_lock_holder_async(
     name: *const c_char,
     name_len: usize,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| lock::get_holder(strings::bytes("name", name, name_len)?))
+    call::start(c"lock_holder", client, context, |_| lock::get_holder(strings::bytes("name", name, name_len)?))
 }
 
 /// Like etcd_lock_holder, but waits until the holder or its value has changed. `known_revision` is the mod revision of
@@ -391,7 +403,7 @@ pub unsafe extern "C" fn etcd_lock_observe(
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
     let prepare = |_| lock::observe_holder(strings::bytes("name", name, name_len)?, known_revision);
-    call::run(client, context, error, prepare, |found, _| response::put(response, *found, false))
+    call::run(c"lock_observe", client, context, error, prepare, |found, _| response::put(response, *found, false))
 }
 
 /// Starts etcd_lock_observe asynchronously; see etcd_kv_get_async. A NULL context means no time limit.
@@ -403,7 +415,14 @@ pub unsafe extern "C" fn etcd_lock_observe_async(
     name_len: usize,
     known_revision: i64,
 ) -> *mut etcd_future {
-    call::start(client, context, |_| lock::observe_holder(strings::bytes("name", name, name_len)?, known_revision))
+    call::start(c"lock_observe", client, context, |_| {
+        lock::observe_holder(strings::bytes("name", name, name_len)?, known_revision)
+    })
+}
+
+/// None for NULL.
+pub(super) unsafe fn optional_fence(lock: *const etcd_lock) -> Result<Option<Fence>> {
+    guard::optional("lock", lock)?.map(|handle| handle.lock.0.fence()).transpose()
 }
 
 unsafe fn set(fence: &mut Option<Fence>, lock: *const etcd_lock) -> Result<()> {

@@ -8,3 +8,4 @@ pub mod lock;
 pub mod mirror;
 pub mod registration;
 pub mod session;
+pub mod stm;

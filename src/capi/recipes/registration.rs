@@ -130,7 +130,7 @@ pub unsafe extern "C" fn etcd_registration_close(
 ) -> etcd_status {
     // A call that may not block must leave the registration as it is.
     let prepare = |registration| callback::check_may_block().and_then(|()| Registration::close(registration));
-    call::run(registration, context, error, prepare, call::no_value)
+    call::run(c"registration_close", registration, context, error, prepare, call::no_value)
 }
 
 /// Frees a registration. Its key is deleted in the background, unless another program has overwritten it;

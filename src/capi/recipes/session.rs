@@ -1,5 +1,6 @@
 //! Sessions: leases that renew themselves.
 
+use std::ffi::CStr;
 use std::ptr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -63,6 +64,7 @@ unsafe fn usable(session: *const etcd_session) -> Option<Arc<Session>> {
 }
 
 unsafe fn open(
+    operation: &'static CStr,
     client: *mut etcd_client,
     context: *const etcd_context,
     source: Source,
@@ -73,7 +75,7 @@ unsafe fn open(
     let prepare = |owner: Arc<ClientHandle>| {
         guard::present("session", session).map(|()| Session::open_call(owner.client.clone(), source))
     };
-    call::run(client, context, error, prepare, |new, finished| put(session, new, finished))
+    call::run(operation, client, context, error, prepare, |new, finished| put(session, new, finished))
 }
 
 /// Creates the context of a session or lock. `held` is None if that is NULL.
@@ -108,7 +110,7 @@ pub unsafe extern "C" fn etcd_session_new(
     session: *mut *mut etcd_session,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    open(client, context, Source::Grant { ttl_ms }, session, error)
+    open(c"session_new", client, context, Source::Grant { ttl_ms }, session, error)
 }
 
 /// Starts etcd_session_new asynchronously; see etcd_kv_get_async. Take the result with etcd_future_take_session. The
@@ -119,7 +121,9 @@ pub unsafe extern "C" fn etcd_session_new_async(
     context: *const etcd_context,
     ttl_ms: i64,
 ) -> *mut etcd_future {
-    call::start(client, context, |owner| Ok(Session::open_call(owner.client.clone(), Source::Grant { ttl_ms })))
+    call::start(c"session_new", client, context, |owner| {
+        Ok(Session::open_call(owner.client.clone(), Source::Grant { ttl_ms }))
+    })
 }
 
 /// Like etcd_session_new, for a lease that exists, such as one from before a restart. Renews it at once, and keeps its
@@ -137,7 +141,7 @@ pub unsafe extern "C" fn etcd_session_resume(
     session: *mut *mut etcd_session,
     error: *mut *mut etcd_error,
 ) -> etcd_status {
-    open(client, context, Source::Resume(lease), session, error)
+    open(c"session_resume", client, context, Source::Resume(lease), session, error)
 }
 
 /// Starts etcd_session_resume asynchronously; see etcd_session_new_async. The caller frees the future with
@@ -148,7 +152,9 @@ pub unsafe extern "C" fn etcd_session_resume_async(
     context: *const etcd_context,
     lease: i64,
 ) -> *mut etcd_future {
-    call::start(client, context, |owner| Ok(Session::open_call(owner.client.clone(), Source::Resume(lease))))
+    call::start(c"session_resume", client, context, |owner| {
+        Ok(Session::open_call(owner.client.clone(), Source::Resume(lease)))
+    })
 }
 
 /// Like etcd_future_take_response, for etcd_session_new_async and etcd_session_resume_async. The caller frees the
@@ -232,7 +238,7 @@ pub unsafe extern "C" fn etcd_session_close(
 ) -> etcd_status {
     // A call that may not block must leave the session as it is.
     let prepare = |session| callback::check_may_block().and_then(|()| Session::close_call(session));
-    call::run(session, context, error, prepare, call::no_value)
+    call::run(c"session_close", session, context, error, prepare, call::no_value)
 }
 
 /// Starts etcd_session_close asynchronously; see etcd_kv_get_async. The session has ended when this returns. If it is
@@ -243,7 +249,7 @@ pub unsafe extern "C" fn etcd_session_close_async(
     session: *mut etcd_session,
     context: *const etcd_context,
 ) -> *mut etcd_future {
-    call::start(session, context, Session::close_call)
+    call::start(c"session_close", session, context, Session::close_call)
 }
 
 /// Stops the renewal and leaves the lease, its keys and its locks in etcd, so that another process can call

@@ -5,6 +5,7 @@ use std::sync::Weak;
 use std::time::Instant;
 
 use crate::client::call::PendingResult;
+use crate::cluster::unavailable::may_be_starting;
 use crate::common::error::{Error, Result};
 use crate::common::status::Status;
 use crate::rt::clock;
@@ -44,6 +45,8 @@ pub struct Inbox {
     claims: usize,
     /// The claims of earlier calls are void.
     first_valid_claim: u64,
+    /// Whether calls wait through an outage. A callback still hears of it.
+    pub waits_for_ready: bool,
 }
 
 struct Failure {
@@ -136,7 +139,8 @@ impl Inbox {
         }
         let failure = self.failure.as_mut().filter(|failure| failure.is_final || !failure.is_reported)?;
         failure.is_reported = true;
-        Some(Err(failure.error.clone()))
+        let waits = self.waits_for_ready && !matches!(self.reader, Some((_, Reader::Callback)));
+        (!waits || !may_be_starting(&failure.error)).then(|| Err(failure.error.clone()))
     }
 
     /// Begins a wait for `poll_created`, and returns its argument.
@@ -152,7 +156,7 @@ impl Inbox {
         }
         let failure = self.failure.as_mut().filter(|_| self.failures > known_failures)?;
         failure.is_reported |= self.reader.is_none();
-        Some(Err(failure.error.clone()))
+        (!self.waits_for_ready || !may_be_starting(&failure.error)).then(|| Err(failure.error.clone()))
     }
 
     /// The error that has ended the watch, once the application has heard of it.

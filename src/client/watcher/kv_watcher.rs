@@ -23,7 +23,7 @@ use crate::rt::context::{Context, within};
 use crate::rt::future::{First, first};
 use crate::rt::{callback, clock, park};
 use crate::types::kv::events::{EventsClaim, Receive};
-use crate::types::kv::options::{Reports, WatchSettings, WatcherOptions};
+use crate::types::kv::options::{Reports, WatchSettings, WatcherOptions, conflict};
 use crate::types::kv::range::{KeyRange, UNBOUNDED};
 use crate::types::value::Value;
 use crate::v3::watch::kv_watch::{KvWatch, Update};
@@ -59,9 +59,13 @@ impl KvWatcher {
                 "the range is empty: _set_range_end must sort after the key",
             ));
         }
+        if options.settings.after_revision != 0 && options.settings.start_revision != 0 {
+            return Err(conflict("_set_after_revision", "_set_start_revision"));
+        }
         let settings = WatchSettings { reports: Reports::Progress, ..options.settings };
         let shared = Arc::new(SharedInbox::new(client.cluster.metrics.clone()));
-        shared.lock().advance(settings.after_revision);
+        shared.lock().advance(settings.after_revision.max(settings.start_revision - 1));
+        shared.lock().waits_for_ready = client.cluster.config.waits_for_ready;
         Ok(KvWatcher { lifecycle: Lifecycle::new(client)?, range, settings, shared })
     }
 

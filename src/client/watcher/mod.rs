@@ -22,6 +22,7 @@ use self::push::{Callback, Source};
 use super::Client;
 use super::dispatcher::Dispatcher;
 use crate::cluster::config::Protocol;
+use crate::cluster::unavailable::may_be_starting;
 use crate::cluster::watch::{Events, RETRY_BACKOFF, report};
 use crate::common::error::{Effect, Error, Result};
 use crate::common::status::Status;
@@ -83,7 +84,15 @@ impl Watcher {
     /// Returns None if the wait is interrupted or the queue is closed.
     async fn wait(&self, context: Option<&Context>) -> Option<Result<Response>> {
         let mut interrupted = std::pin::pin!(self.lifecycle.interrupted(context));
-        let mut event = std::pin::pin!(self.events.take());
+        let waits_for_ready = self.lifecycle.client.cluster.config.waits_for_ready;
+        let mut event = std::pin::pin!(async {
+            loop {
+                match self.events.take().await {
+                    Some(Err(outage)) if waits_for_ready && may_be_starting(&outage) => {}
+                    event => return event,
+                }
+            }
+        });
         match first(event.as_mut(), interrupted.as_mut()).await {
             First::Left(event) => event,
             First::Right(()) => None,

@@ -131,8 +131,8 @@ pub fn release_unused(attempt: EndpointAttempt<'_>, spares: &SpareLeases, lease:
 async fn revoke(api: Api, endpoint: Endpoint, id: i64) {
     let budget = Budget::default();
     let progress = Progress::default();
-    let credentials = api.config().credentials_at(&endpoint);
-    let (api, endpoint) = (&api, &endpoint);
+    let credentials = api.cluster().credentials_at(&endpoint);
+    let (api, endpoint, credentials) = (&api, &endpoint, credentials.as_ref());
     let attempt = EndpointAttempt { api, endpoint, credentials, budget: &budget, progress: &progress };
     let request = LeaseRevokeRequest { id };
     // The lease expires anyway, so this is not worth a login.

@@ -24,6 +24,7 @@ pub struct GrpcRequest {
     pub needs_leader: bool,
     /// Whether many such requests, from all clients, can keep a server too busy to answer a PING.
     pub is_costly: bool,
+    pub traceparent: Option<Arc<String>>,
 }
 
 /// The server, as the headers of a request name it.
@@ -43,6 +44,7 @@ impl GrpcRequest {
             is_streaming: false,
             needs_leader: false,
             is_costly: false,
+            traceparent: None,
         }
     }
 
@@ -55,6 +57,10 @@ impl GrpcRequest {
         encoder.add("user-agent", concat!("libetcd_client/", env!("CARGO_PKG_VERSION")));
         if self.needs_leader {
             encoder.add("hasleader", "true");
+        }
+        if let Some(traceparent) = &self.traceparent {
+            // It differs for each call, so like a secret it stays out of the table of headers.
+            encoder.add_secret("traceparent", traceparent.as_bytes());
         }
         if let Some(token) = &self.token {
             encoder.add_secret("token", token.as_bytes());

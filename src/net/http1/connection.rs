@@ -316,6 +316,9 @@ fn write_head(outgoing: &mut Vec<u8>, request: &Request, target: &Target, via: O
     if let Some(content_type) = request.content_type {
         push(&["\r\nContent-Type: ", content_type]);
     }
+    if let Some(traceparent) = &target.traceparent {
+        push(&["\r\ntraceparent: ", traceparent]);
+    }
     if let Some(credentials) = &target.credentials {
         push(&["\r\nAuthorization: ", credentials.basic()]);
     }

@@ -110,7 +110,7 @@ async fn take_turn(dispatcher: &Dispatcher, lock_key: &LockKey, mode: Mode) -> R
             return Ok(turn);
         }
         if mode == Mode::Try && lock_key.is_in_use() {
-            let KvResponse { buffer, root } =
+            let KvResponse { buffer, root, .. } =
                 *send_limited(dispatcher, &KvCall::Single(lock_key.key.queue.get_holder()?)).await?;
             if let Some(&entry) = root.entries.first() {
                 return Err(locked(Some(KeyValue { buffer, entry }), root.revision));

@@ -271,7 +271,7 @@ pub fn observe_holder(name: &[u8], known_revision: i64) -> Result<Call<Box<KvRes
 async fn wait_for_change(dispatcher: Dispatcher, queue: LockQueue, known_revision: i64) -> Result<Box<KvResponse>> {
     // After a restore, another holder or value can have the same revision.
     fn holder(response: &KvResponse) -> Option<(&[u8], &[u8], i64)> {
-        let KvResponse { buffer, root } = response;
+        let KvResponse { buffer, root, .. } = response;
         root.entries.first().map(|holder| (holder.key.of(buffer), holder.value.of(buffer), holder.mod_revision))
     }
     let (get, asked_at) = (KvCall::Single(queue.get_holder()?), clock::uptime());

@@ -80,7 +80,7 @@ pub struct Place {
 /// store is full.
 pub async fn read_place(dispatcher: &Dispatcher, key: &EntryKey, revision: i64) -> Result<Option<Place>> {
     let get = KvCall::Single(key.queue.get_last(2, revision)?);
-    let KvResponse { buffer, root } = *read_until_answered(dispatcher, &get).await?;
+    let KvResponse { buffer, root, .. } = *read_until_answered(dispatcher, &get).await?;
     let exists =
         root.entries.first().is_some_and(|own| own.create_revision == revision && own.key.of(&buffer) == key.bytes());
     let predecessor = root.entries.get(1).map(|&entry| KeyValue { buffer, entry });

@@ -92,7 +92,7 @@ fn run_query(tree: &Tree, revision: i64, range: &KeyRange<'_>, query: &Query) ->
     let (records, more) = if query.count_only { (Vec::new(), false) } else { select(tree, ranks, query)? };
     let (buffer, entries) = copy(&records, query.keys_only)?;
     let root = Part { revision, count, more, entries, ..Part::empty(PartKind::Get) };
-    Ok(KvResponse { buffer: buffer.into(), root })
+    Ok(KvResponse { buffer: buffer.into(), root, responder: Default::default() })
 }
 
 fn has_filters(query: &Query) -> bool {

@@ -40,7 +40,7 @@ impl RangeOptions {
 }
 
 #[cold]
-pub(super) fn conflict(one: &str, other: &str) -> Error {
+pub fn conflict(one: &str, other: &str) -> Error {
     Error::invalid_argument("options", format_args!("{one} and {other} exclude each other; use one of them"))
 }
 
@@ -140,6 +140,8 @@ pub struct WatcherOptions {
 pub struct WatchSettings {
     /// 0 means from now on.
     pub after_revision: i64,
+    /// The first revision to deliver, which the cluster need not have reached. 0 if it is not set.
+    pub start_revision: i64,
     /// Whether the whole state is delivered when there is no history to continue from.
     pub state: bool,
     pub prev_kv: bool,
@@ -164,6 +166,7 @@ impl Default for WatchSettings {
     fn default() -> WatchSettings {
         WatchSettings {
             after_revision: 0,
+            start_revision: 0,
             state: false,
             prev_kv: false,
             skip_puts: false,
@@ -176,11 +179,20 @@ impl Default for WatchSettings {
 
 impl WatchSettings {
     pub fn set_after_revision(&mut self, revision: i64) -> Result<()> {
-        if revision <= 0 {
-            let why = format_args!("is {revision}, but must be positive; omit it to watch from now on");
-            return Err(Error::invalid_argument("revision", why));
-        }
-        self.after_revision = revision;
+        self.after_revision = positive(revision)?;
         Ok(())
     }
+
+    pub fn set_start_revision(&mut self, revision: i64) -> Result<()> {
+        self.start_revision = positive(revision)?;
+        Ok(())
+    }
+}
+
+fn positive(revision: i64) -> Result<i64> {
+    if revision <= 0 {
+        let why = format_args!("is {revision}, but must be positive; omit it to watch from now on");
+        return Err(Error::invalid_argument("revision", why));
+    }
+    Ok(revision)
 }

@@ -1,6 +1,9 @@
 //! Ranges of keys in the form that etcd expects, and the namespace that a client puts before them.
 
 use std::borrow::Cow;
+use std::ops::Range;
+
+use bytes::Bytes;
 
 use crate::common::error::{Error, Result};
 use crate::common::memory;
@@ -118,6 +121,31 @@ impl Namespace {
             UNBOUNDED => [b"", &self.end],
             _ => [&self.prefix, end],
         }
+    }
+}
+
+/// The keys in the store that belong to receipts.
+pub type ReceiptRange = Range<Bytes>;
+
+/// Follows the application's prefix, which may have other keys too.
+const RECEIPT_FOLDER: &[u8] = b"etcd-receipt/";
+
+/// The prefix below which a client keeps its receipts, inside its namespace.
+#[derive(Debug, Clone)]
+pub struct ReceiptPrefix(Namespace);
+
+impl ReceiptPrefix {
+    pub fn new(prefix: &[u8]) -> Result<ReceiptPrefix> {
+        if prefix.is_empty() {
+            return Err(Error::invalid_argument("prefix", "is empty; name one such as \"receipts/\""));
+        }
+        Namespace::new(prefix).map(ReceiptPrefix)
+    }
+
+    pub fn in_store(&self, namespace: &Namespace) -> Result<ReceiptRange> {
+        let start = [namespace.prefix(), self.0.prefix(), RECEIPT_FOLDER].concat();
+        let end = prefix_end(&start)?;
+        Ok(start.into()..end.into())
     }
 }
 

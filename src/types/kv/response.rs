@@ -17,6 +17,15 @@ pub struct KvResponse {
     /// Holds the keys and values of all parts.
     pub buffer: Bytes,
     pub root: Part,
+    pub responder: Responder,
+}
+
+/// The member that has sent a response. All 0 if there is none, or it does not tell.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Responder {
+    pub cluster_id: u64,
+    pub member_id: u64,
+    pub raft_term: u64,
 }
 
 /// The result of a get from a mirror.

@@ -10,6 +10,9 @@ use crate::common::memory;
 /// The most levels below the outermost transaction. With its default `--max-txn-ops`, etcd accepts no more.
 pub const MAX_NESTING: usize = 128;
 
+/// etcd's default `--max-txn-ops`. The longest lists of all levels count together.
+pub const MAX_OPERATIONS: usize = 128;
+
 /// Far more than etcd accepts. Without a limit, nesting a transaction in itself would double its memory each time.
 const MAX_SIZE: usize = 256 << 20;
 

@@ -251,7 +251,8 @@ impl HttpWatch {
             is_stream: mode != RequestMode::Single,
         };
         let connect_timeout = [config.connect_timeout, self.options.idle_timeout].into_iter().flatten().min();
-        let limits = Limits { deadline: None, header_timeout: None, connect_timeout, may_hedge: false };
+        let limits =
+            Limits { deadline: None, header_timeout: None, connect_timeout, may_hedge: false, waits_for_ready: false };
         let mut round = endpoints.round();
         let mut call_log = CallLog::new(Effect::Read);
         let (opened, endpoint) = run_attempts(&attempt, &mut round, &limits, &mut call_log, &config.log).await?;

@@ -6,8 +6,8 @@ use bytes::Bytes;
 
 use super::decode::{Decoder, malformed};
 use super::encode::Layout;
-use super::leases;
 use super::request::{KvRequest, Rewrite};
+use super::{leases, receipt};
 use crate::cluster::config::Config;
 use crate::common::error::{Effect, Error, Result, ServerError};
 use crate::common::key_value::KeyValue;
@@ -26,6 +26,9 @@ pub async fn run(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
     record_native_call(api);
     if !request.leases.is_empty() {
         return boxed_cold(|| leases::run_with_leases(api, request)).await;
+    }
+    if request.receipt_write.is_some() {
+        return boxed_cold(|| async { receipt::send(&api.clone().with_shared_deadline(), request).await }).await;
     }
     api.run(request).await?.try_into()
 }
@@ -139,7 +142,7 @@ fn fence_failed(endpoint: &str) -> Error {
 
 /// The error of a compare-and-swap whose transaction read the key instead of writing it.
 #[cold]
-fn condition_failed(KvResponse { buffer, root }: KvResponse, expected: i64, endpoint: &str) -> Error {
+fn condition_failed(KvResponse { buffer, root, .. }: KvResponse, expected: i64, endpoint: &str) -> Error {
     let current = root.parts.first().and_then(|read| read.entries.first()).copied();
     let describe = |revision| match revision {
         0 => "no key".to_owned(),

@@ -7,7 +7,7 @@ use crate::common::key_value::{Entry, Span};
 use crate::common::memory;
 use crate::common::memory::SmallAllocations;
 use crate::types::kv::response::PartKind::{Delete, Get, Put, Txn};
-use crate::types::kv::response::{KvResponse, Part, PartKind};
+use crate::types::kv::response::{KvResponse, Part, PartKind, Responder};
 use crate::v3::wire::decode::DecodeError;
 use crate::v3::wire::reader::Field::{Delimited, Number};
 use crate::v3::wire::reader::Reader;
@@ -28,23 +28,29 @@ pub struct Decoder<'a> {
     /// The bytes that tables may still take. An entry takes up to ten times its encoded size.
     remaining: usize,
     tables: SmallAllocations,
+    responder: Responder,
 }
 
 impl<'a> Decoder<'a> {
     /// `limit` bounds the memory of the tables, unless they are small anyway.
     pub fn new(namespace: &'a [u8], limit: usize) -> Decoder<'a> {
-        Decoder { namespace, remaining: limit.max(memory::LARGE), tables: SmallAllocations::default() }
+        Decoder {
+            namespace,
+            remaining: limit.max(memory::LARGE),
+            tables: SmallAllocations::default(),
+            responder: Responder::default(),
+        }
     }
 
     /// Decodes a response with at most `nesting` levels of transactions below it. The revision is 0 without a header.
     pub fn decode(mut self, message: Bytes, kind: PartKind, nesting: usize) -> Result<KvResponse> {
         let mut root = self.read_root(Reader::new(&message).ok_or(DecodeError::TooLarge)?, kind, nesting)?;
         if root.entries.is_empty() && root.parts.is_empty() {
-            return Ok(KvResponse { buffer: Bytes::new(), root });
+            return Ok(KvResponse { buffer: Bytes::new(), root, responder: self.responder });
         }
         let mut buffer = into_mutable(message)?;
         finish(&mut root, &mut buffer);
-        Ok(KvResponse { buffer: buffer.freeze(), root })
+        Ok(KvResponse { buffer: buffer.freeze(), root, responder: self.responder })
     }
 
     /// Keeps the unfinished transactions in a list, because recursion this deep could overflow a small stack.
@@ -72,7 +78,9 @@ impl<'a> Decoder<'a> {
         while !reader.is_empty() {
             let (number, field) = reader.field().ok_or_else(invalid_field)?;
             match (part.kind, number, field) {
-                (_, 1, Delimited(header)) => read_revision(header, &mut part.revision).ok_or_else(invalid_field)?,
+                (_, 1, Delimited(header)) => {
+                    read_header(header, &mut part.revision, &mut self.responder).ok_or_else(invalid_field)?
+                }
                 (Get | Put, 2, Delimited(entry)) | (Delete, 3, Delimited(entry)) => {
                     if part.entries.is_empty() {
                         self.allocate_entries(part, 1 + count_fields(*reader, number))?;
@@ -162,10 +170,15 @@ fn read_operation(mut reader: Reader<'_>) -> Result<(PartKind, Reader<'_>)> {
     found.ok_or_else(|| malformed("an operation has no response"))
 }
 
-fn read_revision(mut header: Reader<'_>, revision: &mut i64) -> Option<()> {
+/// Only the outermost header names the member.
+fn read_header(mut header: Reader<'_>, revision: &mut i64, responder: &mut Responder) -> Option<()> {
     while !header.is_empty() {
-        if let (3, Number(number)) = header.field()? {
-            *revision = number;
+        match header.field()? {
+            (1, Number(id)) => responder.cluster_id = id.cast_unsigned(),
+            (2, Number(id)) => responder.member_id = id.cast_unsigned(),
+            (3, Number(number)) => *revision = number,
+            (4, Number(term)) => responder.raft_term = term.cast_unsigned(),
+            _ => {}
         }
     }
     Some(())

@@ -102,7 +102,7 @@ fn a_response_is_decoded_as_by_prost() {
         let (kind, message) = encode(&expected);
         let message = Bytes::from([UNKNOWN_FIELDS, &message].concat());
         let _shared = rng.bool().then(|| message.clone());
-        let KvResponse { buffer, root } = Decoder::new(namespace, LIMIT).decode(message, kind, 3).unwrap();
+        let KvResponse { buffer, root, .. } = Decoder::new(namespace, LIMIT).decode(message, kind, 3).unwrap();
         assert!(is_terminated(&root, &buffer) && agrees(&root, &buffer, namespace, &expected, 0), "seed {seed}");
     }
 }
@@ -123,7 +123,7 @@ fn a_damaged_response_is_refused_or_decoded_as_by_prost() {
             }
         }
         let expected = with_prost(kind, &message);
-        let Ok(KvResponse { buffer, root }) = Decoder::new(b"", LIMIT).decode(message.into(), kind, 3) else {
+        let Ok(KvResponse { buffer, root, .. }) = Decoder::new(b"", LIMIT).decode(message.into(), kind, 3) else {
             refused += 1;
             continue;
         };

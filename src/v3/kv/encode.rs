@@ -13,7 +13,7 @@ use crate::common::error::Result;
 use crate::types::kv::operation::{Action, Operand, Operation};
 use crate::types::kv::options::{Query, Sort, SortField};
 use crate::types::kv::range::Namespace;
-use crate::types::kv::txn::{Step, Txn, Visitor};
+use crate::types::kv::txn::{MAX_OPERATIONS, Step, Txn, Visitor};
 use crate::v3::wire::writer::Writer;
 
 /// More than the tags, lengths and numbers of any one operation take.
@@ -150,9 +150,6 @@ fn write_query(writer: &mut Writer, query: &Query) {
     writer.number(12, query.create_revisions.min);
     writer.number(13, query.create_revisions.max);
 }
-
-/// etcd's default `--max-txn-ops`. The longest lists of all levels count together.
-const MAX_OPERATIONS: usize = 128;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Layout {

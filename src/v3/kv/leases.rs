@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use tokio_util::sync::CancellationToken;
 
+use super::receipt;
 use super::request::{KvRequest, Rewrite};
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::random;
@@ -81,7 +82,7 @@ async fn grant_and_send(api: &Api, request: &KvRequest, granted: &mut Vec<i64>) 
         }
         result?;
     }
-    api.run(request).await?.try_into()
+    receipt::send(api, request).await
 }
 
 fn was_interrupted_in_flight(error: &Error) -> bool {

@@ -5,11 +5,13 @@
 //! Start reading at `request.rs`, then `call.rs`, which runs a request. `encode.rs` and `decode.rs` map the messages to
 //! the protobuf fields of `wire/writer.rs` and `wire/reader.rs`. They replace prost here, which would copy each
 //! argument and count a reference for each key and value. `leases.rs` grants and revokes the leases of puts with a TTL.
+//! `receipt.rs` sends a write through `v3/receipts`.
 
 mod call;
 pub mod decode;
 mod encode;
 mod leases;
+mod receipt;
 mod request;
 
 pub use self::call::{record_native_call, run};

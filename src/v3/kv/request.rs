@@ -16,6 +16,7 @@ use crate::types::kv::range::{KeyRange, Namespace};
 use crate::types::kv::response::{Part, PartKind};
 use crate::types::kv::txn::{Fence, Step, Txn, Visitor};
 use crate::v3::features::Feature;
+use crate::v3::receipts::write::Write;
 
 /// How the request differs from what the caller asked for. The response is converted back.
 #[derive(Clone, Copy)]
@@ -49,6 +50,10 @@ pub struct KvRequest {
     pub(super) outline: Outline,
     /// The leases that the message names, and that must be granted before it is sent.
     pub(super) leases: Vec<NewLease>,
+    /// The number of comparisons, operations and nested transactions.
+    pub(super) steps: usize,
+    /// Set if it is sent with a receipt.
+    pub(super) receipt_write: Option<Box<Write>>,
 }
 
 impl KvRequest {
@@ -63,6 +68,8 @@ impl KvRequest {
             needs: None,
             outline: Outline::default(),
             leases: Vec::new(),
+            steps: 0,
+            receipt_write: None,
         };
         request.message = match call {
             KvCall::Single(operation) => match operation.action.prev_revision() {
@@ -147,6 +154,7 @@ impl KvRequest {
         // etcd proposes every transaction with a nested one to the cluster.
         self.is_serializable &= self.nesting == 0;
         steps(&mut |step| {
+            self.steps += 1;
             let step = match step {
                 Step::Operation(operation) => self.register(operation)?.map(Step::Operation),
                 Step::Else => Some(Step::Else),

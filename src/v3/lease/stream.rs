@@ -69,7 +69,8 @@ impl Renewal {
 impl Renewals {
     /// `outdated` is a login that a member has just rejected.
     pub async fn open(api: Api, endpoint: Arc<Endpoint>, outdated: Option<Arc<Login>>) -> Result<Renewals> {
-        let (credentials, connect_timeout) = (api.config().credentials_at(&endpoint), api.config().connect_timeout);
+        let (credentials, connect_timeout) = (api.cluster().credentials_at(&endpoint), api.config().connect_timeout);
+        let credentials = credentials.as_ref();
         let budget = Budget { connect_timeout, may_resend: true, ..Budget::default() };
         let progress = Progress::default();
         let attempt =

@@ -103,7 +103,7 @@ impl Cursor {
         self.allocations.add(sizes.into_iter().filter(|size| *size <= memory::LARGE).sum(), "a page")?;
         let window_end = self.window_end();
         self.learn_from(&response);
-        let KvResponse { buffer, root: page } = &mut response;
+        let KvResponse { buffer, root: page, .. } = &mut response;
         self.truncate(page);
         match (page.entries.last().filter(|_| page.more), window_end) {
             (Some(last), _) => self.remainder.start_after(last.key.of(buffer))?,
@@ -124,7 +124,7 @@ impl Cursor {
         Ok((kept > 0).then_some(response))
     }
 
-    fn learn_from(&mut self, KvResponse { buffer, root }: &KvResponse) {
+    fn learn_from(&mut self, KvResponse { buffer, root, .. }: &KvResponse) {
         self.count.get_or_insert(root.count);
         if self.query.revision == 0 {
             self.query.revision = root.revision;

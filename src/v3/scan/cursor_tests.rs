@@ -61,7 +61,7 @@ impl Store {
             root.entries.push(Entry { key: span, mod_revision, ..Entry::default() });
             buffer.extend_from_slice(key);
         }
-        KvResponse { buffer: Bytes::from(buffer), root }
+        KvResponse { buffer: Bytes::from(buffer), root, responder: Default::default() }
     }
 
     fn scan(&self, end: RangeEnd<'_>, query: Query, page_len: i64) -> Run {

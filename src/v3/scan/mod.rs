@@ -127,7 +127,7 @@ impl Drop for Arrival<'_> {
 
 impl PageRequest<'_> {
     /// Any other response could make the scan repeat keys, or never end.
-    fn is_page(&self, KvResponse { buffer, root }: &KvResponse) -> bool {
+    fn is_page(&self, KvResponse { buffer, root, .. }: &KvResponse) -> bool {
         let mut keys = root.entries.iter().map(|entry| entry.key.of(buffer));
         let may_have_more = !root.entries.is_empty() && !self.range.is_single();
         (may_have_more || !root.more)

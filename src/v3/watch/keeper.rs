@@ -200,7 +200,8 @@ impl Keeper {
         let (api, login_refusal) = (&self.api, &self.login_refusal);
         let attempt = StreamAttempt { api, idle_timeout, key: &key, outdated: outdated.as_ref(), login_refusal };
         let connect_timeout = [config.connect_timeout, idle_timeout].into_iter().flatten().min();
-        let limits = Limits { deadline: None, header_timeout: None, connect_timeout, may_hedge: false };
+        let limits =
+            Limits { deadline: None, header_timeout: None, connect_timeout, may_hedge: false, waits_for_ready: false };
         let endpoints = self.api.cluster().ring.current();
         let mut call_log = CallLog::new(Effect::Read);
         let opened = run_attempts(&attempt, &mut endpoints.round(), &limits, &mut call_log, &config.log).await?;
@@ -279,8 +280,8 @@ impl Attempt for StreamAttempt<'_> {
 
 impl StreamAttempt<'_> {
     async fn open(&self, endpoint: &Endpoint, budget: &Budget, progress: &Progress) -> Result<OpenStream, Failed> {
-        let credentials = self.api.config().credentials_at(endpoint);
-        let attempt = EndpointAttempt { api: self.api, endpoint, credentials, budget, progress };
+        let credentials = self.api.cluster().credentials_at(endpoint);
+        let attempt = EndpointAttempt { api: self.api, endpoint, credentials: credentials.as_ref(), budget, progress };
         let max_response = response_limit(self.api.config());
         let purpose =
             Purpose { method: method::WATCH, needs_leader: true, max_response, phase: "in the middle of a watch" };

@@ -1,6 +1,9 @@
 //! Follows a range of keys for a watcher of the v3 API, a mirror, a lock or a registration. When its subscription ends,
 //! as after a reconnect, it registers a new one from its position. When the history after that position is gone, it
 //! reads the state again or ends.
+//!
+//! etcd reports no progress on a stream while one of its watches waits for a future revision. So a watch with a start
+//! revision begins from now on. It goes back if the cluster is past that revision, and otherwise drops the events before.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -156,6 +159,11 @@ impl KvWatch {
         }
     }
 
+    /// Whether it waits for its start revision. It needs no history until then.
+    fn is_before_start(&self) -> bool {
+        self.settings.start_revision > 0 && self.position() < (self.settings.start_revision - 1).max(1)
+    }
+
     /// Reads the state if that is due, and otherwise registers a subscription.
     async fn begin(&mut self) -> Result<Option<Update>> {
         faults::here(faults::Site::Follower, &self.history.range.key);
@@ -163,7 +171,9 @@ impl KvWatch {
             clock::sleep_until(self.register_at).await;
         }
         self.register_at = clock::read();
-        if self.settings.state && self.position() == 0 {
+        if self.is_before_start() {
+            (self.settings.after_revision, self.continuity) = (0, Continuity::new());
+        } else if self.settings.state && self.position() == 0 {
             self.continuity = Continuity::new();
             match Box::pin(self.history.read_state()).await {
                 Ok(state) if !Box::pin(self.continuity.check_state(&self.history, &state)).await => {}
@@ -224,6 +234,11 @@ impl KvWatch {
         if position == 0 {
             self.settings.after_revision =
                 if creation.revision > 0 { creation.revision } else { history.current_revision().await? };
+            if (1..=self.settings.after_revision).contains(&self.settings.start_revision) {
+                self.settings.after_revision = (self.settings.start_revision - 1).max(1);
+                self.release();
+                return Ok(None);
+            }
         } else if self.skips_history {
             if !continuity.may_skip_to(history, &self.settings, &creation).await {
                 self.release();
@@ -318,6 +333,10 @@ impl KvWatch {
     }
 
     fn on_lost(&mut self, lost: Lost) -> Option<Update> {
+        if self.is_before_start() {
+            self.pause(true);
+            return None;
+        }
         if !self.settings.state {
             self.release();
             self.final_error = Some(lost.error(self.position()));
@@ -330,7 +349,7 @@ impl KvWatch {
     /// Starts again with a state.
     fn forget_position(&mut self) {
         self.pause(true);
-        self.settings.after_revision = 0;
+        (self.settings.after_revision, self.settings.start_revision) = (0, 0);
     }
 
     /// Gives the subscription up, and delays the next one.

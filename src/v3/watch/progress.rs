@@ -148,7 +148,7 @@ impl Reporting {
         let watched =
             mirrors.next().filter(|_| self.reads_watched_key).map(|subscription| subscription.keys.start.clone());
         // The stream's own login may have expired, which its watches survive.
-        let login = api.config().credentials_at(&stream.endpoint).and_then(|user| api.state.logins.last(user));
+        let login = api.cluster().credentials_at(&stream.endpoint).and_then(|user| api.state.logins.last(&user));
         let read = SideRead::with_quorum(&stream.open.grpc, watched.unwrap_or(ABSENT_KEY.into()), login.as_deref())?;
         self.quorum_read = Some((read, stream.store_revision()));
         Ok(())

@@ -71,7 +71,7 @@ impl History {
         let (mut cursor, mut chunks) = (Cursor::new(&get, STATE_PAGE_KEYS, self.api.config().max_body)?, Vec::new());
         let _permit = permit(&self.api).await;
         let mut timeout = read_timeout(&self.api);
-        while let Some(KvResponse { buffer, root }) =
+        while let Some(KvResponse { buffer, root, .. }) =
             Box::pin(scan::next_page_patiently(&self.api, &mut cursor, &mut timeout))
                 .await
                 .map_err(timeout_as_outage)?

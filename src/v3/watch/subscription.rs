@@ -56,6 +56,8 @@ pub struct Subscription {
     pub keys: Range<Bytes>,
     /// 0 means from now on.
     pub start_revision: u64,
+    /// Events up to this revision are dropped.
+    skipped_through: i64,
     /// The time within which a stopped member must be noticed. None disables the checks.
     pub idle_timeout: Option<Duration>,
     pub prev_kv: bool,
@@ -135,10 +137,16 @@ impl Subscription {
 
     pub fn for_kv(keys: Range<Bytes>, settings: &WatchSettings, wants_fragments: bool) -> Subscription {
         let WatchSettings { after_revision, prev_kv, skip_puts, skip_deletes, idle_timeout, reports, .. } = *settings;
-        let start_revision = if after_revision == 0 { 0 } else { index(after_revision) + 1 };
+        let start_revision = match (after_revision, settings.start_revision) {
+            (0, _) => 0,
+            // Revision 1 has no events, but only a watch from there hears of a compaction at 2.
+            (1, 1) => 1,
+            _ => index(after_revision) + 1,
+        };
         Subscription {
             keys,
             start_revision,
+            skipped_through: settings.start_revision - 1,
             idle_timeout,
             prev_kv,
             skip_puts,
@@ -185,7 +193,7 @@ impl Subscription {
         let mut state = self.state.lock();
         state.id = Some(id);
         state.standing = Standing::new(after, now, self.skip_puts || self.skip_deletes, earlier_reports);
-        state.assembler = Assembler::after(i64::try_from(after).unwrap_or(i64::MAX));
+        state.assembler = Assembler::after(i64::try_from(after).unwrap_or(i64::MAX).max(self.skipped_through));
         let revision = if self.is_echoed_by(&header) { 0 } else { header.revision };
         self.push(state, SubscriptionUpdate::Created(ResponseHeader { revision, ..header }, endpoint, commits), 0);
     }

@@ -88,5 +88,6 @@ module EtcdClient
     PERMISSION_DENIED = 1050
     INVALID_AUTH_TOKEN = 1051
     CORRUPT = 1052
+    UNHEALTHY_CLUSTER = 1053
   end
 end

@@ -74,6 +74,7 @@ module EtcdClient
     # etcd_selection_mode
     SELECT_RANDOM = 0
     SELECT_LEADER = 1
+    SELECT_NEAREST = 2
 
     # etcd_log_level
     LOG_ERROR = 1

@@ -23,6 +23,9 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_config_set_keys_prefix: [%i[pointer string], :int32],
     etcd_config_set_v3_root: [%i[pointer string], :int32],
     etcd_config_set_namespace: [%i[pointer bytes size_t], :int32],
+    etcd_config_set_receipts: [%i[pointer bytes size_t], :int32],
+    etcd_config_set_wait_for_ready: [%i[pointer int], :int32],
+    etcd_config_set_operation_label: [%i[pointer int], :int32],
     etcd_config_set_proxy: [%i[pointer string], :int32],
     etcd_config_set_log: [%i[pointer int32 pointer pointer pointer], :int32],
     etcd_config_set_protocol: [%i[pointer int32], :int32],
@@ -69,12 +72,16 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_client_close: [%i[pointer int64 pointer], :int32],
     etcd_client_endpoints: [%i[pointer pointer pointer], :int32],
     etcd_client_set_endpoints: [%i[pointer pointer pointer], :int32],
+    etcd_client_set_credentials: [%i[pointer string string pointer], :int32],
     etcd_client_protocol: [[:pointer], :int32],
     etcd_client_sync: [%i[pointer pointer pointer], :int32],
     etcd_client_sync_async: [%i[pointer pointer], :pointer],
     etcd_client_auto_sync: [%i[pointer pointer int64 pointer], :int32],
     etcd_client_start_auto_sync: [%i[pointer int64 pointer], :int32],
     etcd_client_stop_auto_sync: [[:pointer], :int32],
+    etcd_config_read_env: [%i[pointer pointer pointer], :int32],
+    etcd_client_from_env: [%i[pointer pointer], :int32],
+    etcd_env_variable: [%i[string pointer pointer], :int32],
     etcd_client_version: [%i[pointer pointer pointer pointer], :int32],
     etcd_client_version_async: [%i[pointer pointer], :pointer],
     etcd_future_take_version: [%i[pointer pointer pointer], :int32],
@@ -89,6 +96,15 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_future_take_string: [%i[pointer pointer pointer pointer], :int32],
     etcd_client_metrics: [%i[pointer string pointer pointer pointer], :int32],
     etcd_client_on_reachability: [%i[pointer pointer int64 pointer pointer pointer pointer pointer], :int32],
+    etcd_config_set_hook: [%i[pointer pointer pointer pointer pointer], :int32],
+    etcd_call_operation: [[:pointer], :string],
+    etcd_call_endpoint: [[:pointer], :string],
+    etcd_call_attempts: [[:pointer], :int64],
+    etcd_call_status: [[:pointer], :int32],
+    etcd_call_error: [[:pointer], :pointer],
+    etcd_call_set_traceparent: [%i[pointer string], :int32],
+    etcd_call_set_data: [%i[pointer pointer], :int32],
+    etcd_call_data: [[:pointer], :pointer],
     etcd_discover_srv: [%i[pointer string string pointer pointer], :int32],
     etcd_discover_srv_at: [%i[pointer pointer string string pointer pointer], :int32],
     etcd_get_options_new: [[], :pointer],
@@ -167,6 +183,8 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_members_add: [%i[pointer pointer string pointer pointer], :int32],
     etcd_members_add_async: [%i[pointer pointer string], :pointer],
     etcd_members_add_learner: [%i[pointer pointer string pointer pointer], :int32],
+    etcd_members_add_with_urls: [%i[pointer pointer pointer int pointer pointer], :int32],
+    etcd_members_add_with_urls_async: [%i[pointer pointer pointer int], :pointer],
     etcd_members_promote: [%i[pointer pointer string pointer], :int32],
     etcd_members_remove: [%i[pointer pointer string pointer], :int32],
     etcd_members_remove_async: [%i[pointer pointer string], :pointer],
@@ -306,6 +324,7 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_kv_txn_if: [%i[pointer bytes size_t int32 int32 int64], :int32],
     etcd_kv_txn_if_value: [%i[pointer bytes size_t int32 bytes size_t], :int32],
     etcd_kv_txn_if_range: [%i[pointer bytes size_t bytes size_t int32 int32 int64], :int32],
+    etcd_kv_txn_if_range_value: [%i[pointer bytes size_t bytes size_t int32 bytes size_t], :int32],
     etcd_kv_txn_get: [%i[pointer bytes size_t pointer], :int32],
     etcd_kv_txn_put: [%i[pointer bytes size_t bytes size_t pointer], :int32],
     etcd_kv_txn_delete: [%i[pointer bytes size_t pointer], :int32],
@@ -322,6 +341,9 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_kv_compact: [%i[pointer pointer int64 int pointer], :int32],
     etcd_future_take_kv_response: [%i[pointer pointer pointer], :int32],
     etcd_kv_response_revision: [[:pointer], :int64],
+    etcd_kv_response_cluster_id: [[:pointer], :uint64],
+    etcd_kv_response_member_id: [[:pointer], :uint64],
+    etcd_kv_response_raft_term: [[:pointer], :uint64],
     etcd_kv_response_succeeded: [[:pointer], :bool],
     etcd_kv_response_len: [[:pointer], :size_t],
     etcd_kv_response_get: [%i[pointer size_t], :pointer],
@@ -373,6 +395,7 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_kv_watcher_options_set_from_key: [%i[pointer int], :int32],
     etcd_kv_watcher_options_set_range_end: [%i[pointer bytes size_t], :int32],
     etcd_kv_watcher_options_set_after_revision: [%i[pointer int64], :int32],
+    etcd_kv_watcher_options_set_start_revision: [%i[pointer int64], :int32],
     etcd_kv_watcher_options_set_state: [%i[pointer int], :int32],
     etcd_kv_watcher_options_set_prev_kv: [%i[pointer int], :int32],
     etcd_kv_watcher_options_set_skip_puts: [%i[pointer int], :int32],
@@ -436,7 +459,19 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_mirror_changed: [%i[pointer pointer int64 pointer pointer], :int32],
     etcd_mirror_replacements: [[:pointer], :int64],
     etcd_mirror_age_ms: [[:pointer], :int64],
-    etcd_mirror_free: [[:pointer], :void]
+    etcd_mirror_free: [[:pointer], :void],
+    etcd_kv_update: [%i[pointer pointer bytes size_t pointer pointer pointer pointer pointer], :int32],
+    etcd_kv_change_put: [%i[pointer bytes size_t], :int32],
+    etcd_kv_change_delete: [[:pointer], :int32],
+    etcd_kv_transact: [%i[pointer pointer pointer pointer pointer pointer pointer], :int32],
+    etcd_kv_stm_new: [%i[pointer pointer pointer pointer], :int32],
+    etcd_kv_stm_free: [[:pointer], :void],
+    etcd_kv_stm_get: [%i[pointer pointer bytes size_t pointer pointer], :int32],
+    etcd_kv_stm_get_async: [%i[pointer pointer bytes size_t], :pointer],
+    etcd_kv_stm_put: [%i[pointer bytes size_t bytes size_t pointer], :int32],
+    etcd_kv_stm_delete: [%i[pointer bytes size_t], :int32],
+    etcd_kv_stm_commit: [%i[pointer pointer pointer pointer], :int32],
+    etcd_kv_stm_commit_async: [%i[pointer pointer], :pointer]
   }.freeze
 
   # Those that may wait: Ruby's other threads have to run meanwhile.
@@ -444,16 +479,17 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_context_wait etcd_client_close etcd_client_sync etcd_client_auto_sync etcd_client_version etcd_client_health
     etcd_client_stats etcd_discover_srv etcd_discover_srv_at etcd_keys_get etcd_keys_set etcd_keys_create etcd_keys_update
     etcd_keys_create_in_order etcd_keys_delete etcd_keys_keep_alive etcd_watcher_next etcd_watcher_stop etcd_members_list
-    etcd_members_add etcd_members_add_learner etcd_members_promote etcd_members_remove etcd_members_update etcd_members_leader
-    etcd_auth_enable etcd_auth_disable etcd_auth_status etcd_auth_revision etcd_auth_user_add etcd_auth_user_add_without_password
-    etcd_auth_user_change_password etcd_auth_user_remove etcd_auth_user_get etcd_auth_user_list etcd_auth_user_grant
-    etcd_auth_user_revoke etcd_auth_role_add etcd_auth_role_remove etcd_auth_role_get etcd_auth_role_list etcd_auth_role_grant_kv
-    etcd_auth_role_revoke_kv etcd_auth_role_grant_range etcd_auth_role_revoke_range etcd_auth_role_ranges etcd_maintenance_status
-    etcd_maintenance_defragment etcd_maintenance_hash_kv etcd_maintenance_move_leader etcd_maintenance_snapshot
-    etcd_maintenance_alarms etcd_maintenance_disarm etcd_future_wait etcd_queue_poll etcd_kv_get etcd_kv_put etcd_kv_delete
-    etcd_kv_commit etcd_kv_compact etcd_kv_scan_next etcd_lease_grant etcd_lease_revoke etcd_lease_keep_alive etcd_lease_get
-    etcd_lease_list etcd_kv_watcher_ready etcd_kv_watcher_next etcd_kv_watcher_stop etcd_session_new etcd_session_resume
-    etcd_session_close etcd_registration_wait etcd_registration_close etcd_lock_acquire etcd_lock_try etcd_client_lock
-    etcd_client_try_lock etcd_lock_release etcd_lock_set_value etcd_lock_holder etcd_lock_observe etcd_mirror_wait etcd_mirror_changed
+    etcd_members_add etcd_members_add_learner etcd_members_add_with_urls etcd_members_promote etcd_members_remove etcd_members_update
+    etcd_members_leader etcd_auth_enable etcd_auth_disable etcd_auth_status etcd_auth_revision etcd_auth_user_add
+    etcd_auth_user_add_without_password etcd_auth_user_change_password etcd_auth_user_remove etcd_auth_user_get etcd_auth_user_list
+    etcd_auth_user_grant etcd_auth_user_revoke etcd_auth_role_add etcd_auth_role_remove etcd_auth_role_get etcd_auth_role_list
+    etcd_auth_role_grant_kv etcd_auth_role_revoke_kv etcd_auth_role_grant_range etcd_auth_role_revoke_range etcd_auth_role_ranges
+    etcd_maintenance_status etcd_maintenance_defragment etcd_maintenance_hash_kv etcd_maintenance_move_leader
+    etcd_maintenance_snapshot etcd_maintenance_alarms etcd_maintenance_disarm etcd_future_wait etcd_queue_poll etcd_kv_get etcd_kv_put
+    etcd_kv_delete etcd_kv_commit etcd_kv_compact etcd_kv_scan_next etcd_lease_grant etcd_lease_revoke etcd_lease_keep_alive
+    etcd_lease_get etcd_lease_list etcd_kv_watcher_ready etcd_kv_watcher_next etcd_kv_watcher_stop etcd_session_new
+    etcd_session_resume etcd_session_close etcd_registration_wait etcd_registration_close etcd_lock_acquire etcd_lock_try
+    etcd_client_lock etcd_client_try_lock etcd_lock_release etcd_lock_set_value etcd_lock_holder etcd_lock_observe etcd_mirror_wait
+    etcd_mirror_changed etcd_kv_update etcd_kv_transact etcd_kv_stm_get etcd_kv_stm_commit
   ].freeze
 end

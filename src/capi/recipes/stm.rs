@@ -1,0 +1,381 @@
+//! Read, change, write: the loops `etcd_kv_update` and `etcd_kv_transact`, and the steps that they are made of.
+
+use std::ffi::{c_char, c_void};
+use std::ptr;
+use std::sync::Arc;
+
+use super::lock::{etcd_lock, optional_fence};
+use crate::capi::border::call::Subject;
+use crate::capi::border::client_handle::{ClientHandle, Finished};
+use crate::capi::border::context::etcd_context;
+use crate::capi::border::error::etcd_error;
+use crate::capi::border::future::etcd_future;
+use crate::capi::border::key_value::etcd_kv;
+use crate::capi::border::{call, guard, key_value};
+use crate::capi::client::etcd_client;
+use crate::capi::kv::response::etcd_kv_response;
+use crate::capi::kv::write_options::etcd_kv_put_options;
+use crate::capi::kv::{arguments, response};
+use crate::capi::status::etcd_status;
+use crate::client::call::Call;
+use crate::common::error::{Error, Result};
+use crate::common::memory;
+use crate::common::status::Status;
+use crate::ffi::handle::{Handle, Object};
+use crate::ffi::{handle, out, panics, strings};
+use crate::recipes::stm::Stm;
+use crate::rt::callback;
+use crate::rt::context::Context;
+use crate::types::kv::KvCall;
+use crate::types::kv::operation::Operation;
+use crate::types::kv::response::KvResponse;
+
+/// The reads and writes of a function that changes keys depending on their values, like the STM of Go's client. All
+/// reads see one revision, and the writes wait for the commit. Keeps its client alive. May be used from many threads
+/// at once; its calls run one after another.
+///
+/// It remembers the first function that failed on it. The commit then writes nothing, and returns that error.
+pub struct etcd_kv_stm {
+    _opaque: [u8; 0],
+}
+
+#[derive(Clone)]
+pub struct StmHandle {
+    client: Arc<ClientHandle>,
+    stm: Arc<Stm>,
+}
+
+impl Handle for etcd_kv_stm {
+    type Value = StmHandle;
+    type Storage = handle::Boxed;
+    const TAG: u64 = 0x656b_7673_746d_3131;
+
+    fn is_inherited(handle: &StmHandle) -> bool {
+        handle.client.is_inherited()
+    }
+}
+
+impl Subject for etcd_kv_stm {
+    const ARGUMENT: &str = "stm";
+    type Object = Arc<Stm>;
+
+    fn share(handle: &StmHandle) -> (Arc<ClientHandle>, Arc<Stm>) {
+        (handle.client.clone(), handle.stm.clone())
+    }
+}
+
+/// What the function of etcd_kv_update wants done with its key. It is valid only during that function.
+pub struct etcd_kv_change {
+    _opaque: [u8; 0],
+}
+
+pub struct ChangeHandle {
+    stm: Arc<Stm>,
+    key: Vec<u8>,
+}
+
+impl Handle for etcd_kv_change {
+    type Value = ChangeHandle;
+    type Storage = handle::Embedded;
+    const TAG: u64 = 0x656b_7663_6861_6e67;
+}
+
+/// Decides on the new state of a key, with etcd_kv_change_put or etcd_kv_change_delete. Without either, the key stays as
+/// it is. `current` is borrowed, and is NULL if the key does not exist. Returns ETCD_OK, or another status to give up.
+///
+/// It runs on the calling thread, and may block and make calls. It may run many times, so it should have no other
+/// effect. It must not throw or longjmp.
+pub type etcd_kv_update_fn = Option<
+    unsafe extern "C" fn(user_data: *mut c_void, current: *const etcd_kv, change: *mut etcd_kv_change) -> etcd_status,
+>;
+
+/// Reads and writes through `stm`, which is borrowed, and passes `context` to its reads. Otherwise like
+/// etcd_kv_update_fn. It does not commit. If a read fails, it returns that status.
+pub type etcd_kv_transact_fn = Option<
+    unsafe extern "C" fn(user_data: *mut c_void, stm: *mut etcd_kv_stm, context: *const etcd_context) -> etcd_status,
+>;
+
+/// Reads a key, lets `fn` decide on its new state, and writes that unless somebody has changed the key meanwhile. After
+/// such a conflict it pauses for a random time and starts again, until the context ends. A NULL context means the
+/// client's request timeout for all of that. The key keeps its lease. Any number of threads may call it at once.
+///
+/// `lock` may be NULL. Otherwise it fences the write, as etcd_kv_put_options_set_lock does. `response` may be NULL. It
+/// is that of etcd_kv_stm_commit, and the caller frees it with etcd_kv_response_free.
+///
+/// A write with the outcome ETCD_MAYBE_APPLIED is reported and never repeated. With etcd_config_set_receipts, the call
+/// finds out what happened and goes on.
+///
+/// Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
+/// ETCD_ERR_INVALID_ARGUMENT: fn is NULL, lock is not a lock, or fn has returned a number that is no status.
+/// ETCD_ERR_DEADLINE_EXCEEDED: also if there were conflicts until the deadline.
+/// Any status that fn returns. Nothing was written.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_update(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    key: *const c_char,
+    key_len: usize,
+    lock: *const etcd_lock,
+    r#fn: etcd_kv_update_fn,
+    user_data: *mut c_void,
+    response: *mut *mut etcd_kv_response,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(response, ptr::null_mut());
+    call::with(client, context, error, |owner, context| {
+        let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
+        let key = memory::copy_bytes(strings::bytes("key", key, key_len)?, "a key")?;
+        let stm = Stm::new(owner.client.clone(), optional_fence(lock)?)?;
+        let change = Object::borrowed::<etcd_kv_change>(ChangeHandle { stm: stm.clone(), key });
+        repeat(&owner, &stm, context, response, &|| {
+            let get = stm.clone().get(&change.value().key, context.is_some())?;
+            let found = owner.run(c"kv_stm_get", get, context)?;
+            let current = found.root.entries.first().map(|entry| key_value::view(&found.buffer, *entry));
+            let current = current.as_ref().map_or(ptr::null(), handle::inside);
+            // SAFETY: the application has passed the function with this user data, and both objects outlive the call.
+            Ok(panics::as_the_host(|| unsafe {
+                function(user_data, current, handle::inside::<etcd_kv_change>(&change).cast_mut())
+            }))
+        })
+    })
+}
+
+/// Stores `value` in the key of etcd_kv_update. The value is copied. A later change replaces this one.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: change is NULL, or value is NULL with a nonzero length.
+/// ETCD_ERR_NO_MEMORY: out of memory for the copy.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_change_put(
+    change: *mut etcd_kv_change,
+    value: *const c_char,
+    value_len: usize,
+) -> etcd_status {
+    guard::status(|| {
+        let ChangeHandle { stm, key } = guard::required("change", change.cast_const())?;
+        stm.remember(
+            strings::bytes("value", value, value_len).and_then(|value| stm.put(&Operation::put(key, value, None)?)),
+        )
+    })
+}
+
+/// Deletes the key of etcd_kv_update.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: change is NULL.
+/// ETCD_ERR_NO_MEMORY: out of memory for a copy of the key.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_change_delete(change: *mut etcd_kv_change) -> etcd_status {
+    guard::status(|| {
+        let ChangeHandle { stm, key } = guard::required("change", change.cast_const())?;
+        stm.remember(stm.delete(key))
+    })
+}
+
+/// Like etcd_kv_update, for several keys: `fn` reads and writes with etcd_kv_stm_get, etcd_kv_stm_put and
+/// etcd_kv_stm_delete. Its writes are applied together, if none of the keys that it has read has changed.
+///
+/// Statuses as for etcd_kv_update and etcd_kv_stm_commit.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_transact(
+    client: *mut etcd_client,
+    context: *const etcd_context,
+    lock: *const etcd_lock,
+    r#fn: etcd_kv_transact_fn,
+    user_data: *mut c_void,
+    response: *mut *mut etcd_kv_response,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(response, ptr::null_mut());
+    call::with(client, context, error, |owner, context| {
+        let function = r#fn.ok_or_else(|| Error::invalid_argument("fn", "is NULL"))?;
+        let stm = Stm::new(owner.client.clone(), optional_fence(lock)?)?;
+        let lent = Object::borrowed::<etcd_kv_stm>(StmHandle { client: owner.clone(), stm: stm.clone() });
+        // A copy, because another thread may free the application's context during the call.
+        let lent_context = context.cloned().map(Object::borrowed::<etcd_context>);
+        let arguments = (
+            handle::inside::<etcd_kv_stm>(&lent).cast_mut(),
+            lent_context.as_ref().map_or(ptr::null(), handle::inside),
+        );
+        // SAFETY: the application has passed the function with this user data, and both objects outlive the call.
+        let run = || Ok(panics::as_the_host(|| unsafe { function(user_data, arguments.0, arguments.1) }));
+        repeat(&owner, &stm, context, response, &run)
+    })
+}
+
+/// Runs the application's function and commits, until there is no conflict.
+unsafe fn repeat(
+    owner: &Arc<ClientHandle>,
+    stm: &Arc<Stm>,
+    context: Option<&Context>,
+    response: *mut *mut etcd_kv_response,
+    function: &dyn Fn() -> Result<etcd_status>,
+) -> Result<()> {
+    callback::check_may_block()?;
+    loop {
+        let status = function()?;
+        owner.call(|_| Ok(()))?;
+        // The commit reports the failure of a read, and starts again if that was a conflict.
+        if status != Status::Ok.number() && stm.failure().is_none() {
+            let status =
+                Status::from_number(status).ok_or_else(|| Error::invalid_argument("fn", "has returned no status"))?;
+            return Err(Error::new(status, "the function has given up, so nothing was written"));
+        }
+        let finished = Finished { owner, is_write: true };
+        match finished.catch(|| {
+            put_commit(response, owner.run(c"kv_stm_commit", stm.clone().commit(context.is_some()), context)?, finished)
+        }) {
+            Err(conflict) if conflict.status() == Status::Condition => {}
+            result => return result,
+        }
+    }
+}
+
+unsafe fn put_commit(
+    output: *mut *mut etcd_kv_response,
+    committed: Box<KvResponse>,
+    finished: Finished<'_>,
+) -> Result<()> {
+    response::put(output, *committed, true).map_err(|error| finished.after_success(error))
+}
+
+/// Creates an STM for a program that runs the loop of etcd_kv_transact itself, as on an event loop: read, write, and
+/// commit, and all that again while the status is ETCD_ERR_CONDITION. `lock` may be NULL; otherwise it fences the
+/// commit. Sends nothing. The caller frees it with etcd_kv_stm_free. May be called from any thread and inside callbacks.
+///
+/// Pass the same context to all its calls. NULL means the client's request timeout, measured from now.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: client or stm is NULL, or lock is not a lock.
+/// ETCD_ERR_CLOSED: the client is closed, or the lock's session is detached.
+/// ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED, ETCD_ERR_PANIC.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_stm_new(
+    client: *mut etcd_client,
+    lock: *const etcd_lock,
+    stm: *mut *mut etcd_kv_stm,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(stm, ptr::null_mut());
+    call::with(client, ptr::null(), error, |owner, _| {
+        guard::present("stm", stm)?;
+        let new = Stm::new(owner.client.clone(), optional_fence(lock)?)?;
+        out::put(stm, handle::give(StmHandle { client: owner, stm: new }));
+        Ok(())
+    })
+}
+
+/// Frees an STM, and discards the writes that were not committed. NULL and a borrowed one are ignored. Calls in flight
+/// continue. May be called from any thread. In a forked child, an inherited one is left untouched.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_stm_free(stm: *mut etcd_kv_stm) {
+    guard::free(stm)
+}
+
+unsafe fn get(
+    stm: Arc<Stm>,
+    context: *const etcd_context,
+    key: *const c_char,
+    key_len: usize,
+) -> Result<Call<Box<KvResponse>>> {
+    stm.remember(strings::bytes("key", key, key_len).and_then(|key| stm.clone().get(key, !context.is_null())))
+}
+
+/// Reads one key. The first read is linearizable, and all others see its revision. After a put or delete of the key it
+/// returns that state, whose revisions, version and lease are 0. A missing key gives a response without key-values. The
+/// caller frees the response with etcd_kv_response_free. The read is repeated during an election.
+///
+/// Statuses as for etcd_kv_get, and:
+/// ETCD_ERR_CONDITION: that revision was compacted. Go on to etcd_kv_stm_commit, which begins the next run.
+/// ETCD_ERR_INVALID_ARGUMENT: stm is NULL or was committed.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_stm_get(
+    stm: *mut etcd_kv_stm,
+    context: *const etcd_context,
+    key: *const c_char,
+    key_len: usize,
+    response: *mut *mut etcd_kv_response,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(response, ptr::null_mut());
+    let put = |found: Box<KvResponse>, _: Finished<'_>| response::put(response, *found, false);
+    let status = call::run(c"kv_stm_get", stm, context, error, |stm| get(stm, context, key, key_len), put);
+    // A read can also fail before it starts or after it ends, and a function must not take that for a missing key.
+    if let Some(status) = Status::from_number(status).filter(|status| *status != Status::Ok) {
+        change(stm, |_| Err(Error::new(status, format!("a read has failed: {}", status.text().to_string_lossy()))));
+    }
+    status
+}
+
+/// Starts etcd_kv_stm_get asynchronously; see etcd_kv_get_async.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_stm_get_async(
+    stm: *mut etcd_kv_stm,
+    context: *const etcd_context,
+    key: *const c_char,
+    key_len: usize,
+) -> *mut etcd_future {
+    call::start(c"kv_stm_get", stm, context, |stm| get(stm, context, key, key_len))
+}
+
+unsafe fn change(stm: *mut etcd_kv_stm, body: impl FnOnce(&Stm) -> Result<()>) -> etcd_status {
+    call::with(stm, ptr::null(), ptr::null_mut(), |stm, _| stm.remember(body(&stm)))
+}
+
+/// Sets the value of a key at the commit. Both are copied. Sends nothing. The key keeps its lease, unless `options` has
+/// _set_lease or _set_ttl_ms, or the key was deleted before in this run. To keep it, the commit reads the key if the
+/// function has not. `options` may be NULL.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: stm is NULL or was committed, etcd_kv_put would refuse the arguments, or the options have
+/// _set_prev_kv, _set_ignore_value, _set_prev_revision or _set_lock.
+/// ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED, ETCD_ERR_PANIC, and the status of an earlier failure.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_stm_put(
+    stm: *mut etcd_kv_stm,
+    key: *const c_char,
+    key_len: usize,
+    value: *const c_char,
+    value_len: usize,
+    options: *const etcd_kv_put_options,
+) -> etcd_status {
+    change(stm, |stm| match arguments::put(key, key_len, value, value_len, options)? {
+        KvCall::Single(put) => stm.put(&put),
+        _ => Err(Error::invalid_argument("options", "_set_lock does not work here; give the lock to the whole call")),
+    })
+}
+
+/// Deletes a key at the commit. Sends nothing.
+///
+/// ETCD_ERR_INVALID_ARGUMENT: stm is NULL or was committed, or the key is empty.
+/// ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED, ETCD_ERR_PANIC, and the status of an earlier failure.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_stm_delete(stm: *mut etcd_kv_stm, key: *const c_char, key_len: usize) -> etcd_status {
+    change(stm, |stm| stm.delete(strings::bytes("key", key, key_len)?))
+}
+
+/// Applies the writes in one transaction, if none of the keys that were read has changed. `response` may be NULL, and
+/// the caller frees it with etcd_kv_response_free. Its revision is that of the writes. Without writes nothing is sent,
+/// no lock is checked, and the revision is that of the reads.
+///
+/// Statuses as for etcd_kv_commit, and:
+/// ETCD_ERR_CONDITION: a conflict. Nothing was changed, the call has paused, and the STM is empty for the next run. Any
+/// other status ends the STM.
+/// ETCD_ERR_API: ETCD_API_TOO_MANY_OPS if more keys were read, or more written, than etcd allows (by default 128).
+/// ETCD_ERR_INVALID_ARGUMENT: stm is NULL or was committed.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_stm_commit(
+    stm: *mut etcd_kv_stm,
+    context: *const etcd_context,
+    response: *mut *mut etcd_kv_response,
+    error: *mut *mut etcd_error,
+) -> etcd_status {
+    out::put(response, ptr::null_mut());
+    let put = |committed, finished: Finished<'_>| put_commit(response, committed, finished);
+    call::run(c"kv_stm_commit", stm, context, error, |stm| Ok(stm.commit(!context.is_null())), put)
+}
+
+/// Starts etcd_kv_stm_commit asynchronously; see etcd_kv_get_async.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_kv_stm_commit_async(
+    stm: *mut etcd_kv_stm,
+    context: *const etcd_context,
+) -> *mut etcd_future {
+    call::start(c"kv_stm_commit", stm, context, |stm| Ok(stm.commit(!context.is_null())))
+}

@@ -1,0 +1,91 @@
+use super::*;
+use crate::common::secrets::Credentials;
+
+fn read_from(variables: &[(&str, &str)], flags: &[&str]) -> Result<Config> {
+    let lookup = |wanted: &str| {
+        variables
+            .iter()
+            .find(|(name, _)| *name == wanted)
+            .map(|(_, value)| (*value).to_owned())
+            .ok_or(VarError::NotPresent)
+    };
+    let mut config = Config::default();
+    Source { flags, lookup: &lookup }.apply(&mut config)?;
+    config.complete().map(|()| config)
+}
+
+fn urls(variables: &[(&str, &str)], flags: &[&str]) -> String {
+    read_from(variables, flags).unwrap().endpoints.iter().map(|url| url.url()).collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn a_list_of_endpoints_is_read_however_an_env_file_has_it() {
+    for text in [
+        "a:1,[::1]:2",
+        " http://a:1 , [::1]:2 ,\r",
+        "\u{feff}\"a:1,[::1]:2\"\r\n",
+        "'a:1 [::1]:2' # both members",
+        "\"a:1\",\"[::1]:2\"",
+        "[\"http://a:1/\", '[::1]:2']",
+        "a:1\n[::1]:2\n",
+    ] {
+        assert_eq!(urls(&[("ETCDCTL_ENDPOINTS", text)], &[]), "http://a:1 http://[::1]:2", "{text:?}");
+    }
+}
+
+#[test]
+fn a_flag_beats_the_variable_of_etcdctl_and_that_beats_the_other_unless_it_is_empty() {
+    let both = [("ETCDCTL_ENDPOINTS", "a:1"), ("ETCD_ENDPOINTS", ":2")];
+    assert_eq!([urls(&both, &["--endpoints=c:3"]), urls(&both, &[])], ["http://c:3", "http://a:1"]);
+    assert_eq!(urls(&[("ETCDCTL_ENDPOINTS", "\"\"\r"), both[1]], &[]), "http://localhost:2");
+    assert_eq!(urls(&[], &[]), "http://127.0.0.1:2379");
+}
+
+#[test]
+fn only_a_wish_for_tls_makes_a_bare_address_encrypted() {
+    let with = |name, value| urls(&[("ETCD_ENDPOINTS", "a:1"), (name, value)], &[]);
+    assert_eq!(with("ETCDCTL_INSECURE_SKIP_TLS_VERIFY", "false"), "http://a:1");
+    assert_eq!(with("ETCDCTL_INSECURE_SKIP_TLS_VERIFY", "True\r"), "https://a:1");
+    assert_eq!(with("ETCDCTL_INSECURE_TRANSPORT", "'false'"), "https://a:1");
+}
+
+#[test]
+fn a_password_loses_only_its_quotes_and_its_line_end() {
+    for (user, password, expected) in [
+        ("ann", " p #w ", " p #w "),
+        ("'ann'\r", "\"p w\"\r", "p w"),
+        ("ann", "'\"p\"'", "\"p\""),
+        ("ann:p:w #\r", "", "p:w #"),
+    ] {
+        let config = read_from(&[("ETCDCTL_USER", user), ("ETCDCTL_PASSWORD", password)], &[]).unwrap();
+        assert!(config.credentials == Some(Credentials::new("ann", expected)), "{user:?} {password:?}");
+    }
+}
+
+#[test]
+fn durations_are_those_of_go() {
+    let config = read_from(&[("ETCDCTL_DIAL_TIMEOUT", "1m1.5s"), ("ETCDCTL_COMMAND_TIMEOUT", "0")], &[]).unwrap();
+    assert_eq!((config.connect_timeout, config.request_timeout), (Some(Duration::from_millis(61_500)), None));
+}
+
+#[test]
+fn a_bad_value_names_its_variable_and_shows_no_password() {
+    for (name, value) in [
+        ("ETCDCTL_ENDPOINTS", "ftp://ann:hush-hush@a:1"),
+        ("ETCD_ENDPOINTS", ","),
+        ("ETCD_ENDPOINTS", "http://a:1/v2/keys"),
+        ("ETCDCTL_DIAL_TIMEOUT", "5"),
+        ("ETCDCTL_COMMAND_TIMEOUT", "-1s"),
+        ("ETCDCTL_INSECURE_TRANSPORT", "perhaps"),
+        ("ETCDCTL_CACERT", "/no/such/file"),
+        ("ETCDCTL_CERT", "/no/such/file"),
+        ("ETCDCTL_KEY", "key.pem"),
+        ("ETCDCTL_USER", "hush-hush"),
+        ("ETCDCTL_USER", ":hush-hush"),
+    ] {
+        let error = read_from(&[(name, value)], &[]).err().expect(value);
+        assert!(error.message().starts_with(&format!("{name}: ")) && !error.message().contains("hush"), "{error}");
+    }
+    let error = read_from(&[], &["--pasword=hush"]).err().unwrap();
+    assert_eq!(error.message(), "flags: '--pasword' is unknown, or lacks its =VALUE");
+}

@@ -1,0 +1,329 @@
+//! Read, change, write: a software transaction over several keys, like the STM of Go's client.
+//!
+//! The application's function reads and writes through an `Stm`. All reads see one revision, and the writes wait for
+//! the commit, which applies them if nothing that was read has changed. After a conflict the function runs again. It is
+//! the caller who runs it, so it can be a callback, a block or a coroutine.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use bytes::Bytes;
+
+use crate::client::Client;
+use crate::client::call::Call;
+use crate::client::dispatcher::Dispatcher;
+use crate::cluster::call::{pause_after, unless_interrupted};
+use crate::common::error::{Error, Result};
+use crate::common::key_value::{Entry, KeyValue, Span};
+use crate::common::mutex::Mutex;
+use crate::common::simulation::{Branch, reach};
+use crate::common::status::Status;
+use crate::common::{memory, random};
+use crate::rt::clock;
+use crate::rt::context::{Context, within};
+use crate::rt::future::BoxFuture;
+use crate::types::kv::KvCall;
+use crate::types::kv::operation::{Action, Operand, Operation, Relation};
+use crate::types::kv::options::{PutOptions, Query};
+use crate::types::kv::range::KeyRange;
+use crate::types::kv::response::{KvResponse, Part, PartKind, Responder};
+use crate::types::kv::txn::{Fence, MAX_OPERATIONS, Txn};
+use crate::v3::refusal_code::RefusalCode;
+use crate::v3::retries::Retries;
+use crate::v3::{Api, kv};
+
+/// After a conflict, the pause is up to this many times the duration of the failed commit. It doubles from 2.
+const MAX_PAUSE_FACTOR: u32 = 32;
+const MIN_COMMIT_TIME: Duration = Duration::from_millis(1);
+const MAX_PAUSE: Duration = Duration::from_secs(1);
+
+pub struct Stm {
+    client: Arc<Client>,
+    /// For calls without a context: the request timeout, from the start of the first run.
+    default_deadline: Option<Instant>,
+    fence: Option<Fence>,
+    /// Held during a call, so that one of several concurrent reads chooses the revision.
+    turn: tokio::sync::Mutex<()>,
+    run: Mutex<Run>,
+}
+
+/// One run of the application's function.
+#[derive(Default)]
+struct Run {
+    conflicts: u32,
+    /// The keys that the run before has read. The first read fetches them too.
+    expected_keys: Vec<Vec<u8>>,
+    /// 0 before the first read.
+    revision: i64,
+    responder: Responder,
+    keys: BTreeMap<Vec<u8>, Key>,
+    /// Why this run cannot be committed.
+    failure: Option<Error>,
+}
+
+#[derive(Default)]
+struct Key {
+    /// What the store had at the run's revision, if that is known.
+    stored: Option<Option<KeyValue>>,
+    /// Whether the commit depends on that.
+    is_read: bool,
+    change: Option<Change>,
+}
+
+enum Change {
+    Put {
+        key_value: KeyValue,
+        /// None keeps the stored lease.
+        options: Option<PutOptions>,
+    },
+    Delete,
+}
+
+impl Stm {
+    /// Sends nothing.
+    pub fn new(client: Arc<Client>, fence: Option<Fence>) -> Result<Arc<Stm>> {
+        client.ensure_open()?;
+        let default_deadline = client.cluster.config.request_timeout.and_then(|limit| clock::read().checked_add(limit));
+        let (turn, run) = Default::default();
+        Ok(Arc::new(Stm { client, default_deadline, fence, turn, run }))
+    }
+
+    /// Keeps the first failure, so that a function that ignores one cannot commit.
+    pub fn remember<T>(&self, result: Result<T>) -> Result<T> {
+        result.inspect_err(|error| _ = self.run.lock().failure.get_or_insert_with(|| error.clone()))
+    }
+
+    pub fn failure(&self) -> Option<Error> {
+        self.run.lock().failure.clone()
+    }
+
+    /// Without a lease in `options`, the key keeps the one that it has.
+    pub fn put(&self, put: &Operation<'_>) -> Result<()> {
+        let Action::Put(options @ PutOptions { prev_kv: false, ignore_value: false, prev_revision: None, .. }) =
+            put.action
+        else {
+            let why = "only _set_lease, _set_ttl_ms and _set_ignore_lease work here; read the key for the rest";
+            return Err(Error::invalid_argument("options", why));
+        };
+        let key_value = pending(&put.range.key, put.value)?;
+        self.change(&put.range.key, |earlier| {
+            let options = match earlier {
+                _ if options.lease != 0 || options.ttl_seconds.is_some() => Some(options),
+                Some(Change::Put { options, .. }) => options,
+                Some(Change::Delete) => Some(PutOptions::default()),
+                None => None,
+            };
+            Change::Put { key_value, options }
+        })
+    }
+
+    pub fn delete(&self, key: &[u8]) -> Result<()> {
+        self.change(&KeyRange::single(key)?.key, |_| Change::Delete)
+    }
+
+    fn change(&self, key: &[u8], change: impl FnOnce(Option<Change>) -> Change) -> Result<()> {
+        let (key, mut run) = (memory::copy_bytes(key, "a key")?, self.run.lock());
+        run.check()?;
+        let key = run.keys.entry(key).or_default();
+        key.change = Some(change(key.change.take()));
+        Ok(())
+    }
+
+    /// `has_context` is whether the application has given the call one.
+    pub fn get(self: Arc<Stm>, key: &[u8], has_context: bool) -> Result<Call<Box<KvResponse>>> {
+        let key = memory::copy_bytes(&KeyRange::single(key)?.key, "a key")?;
+        let call = Call::read(move |dispatcher| async move {
+            let api = self.api(dispatcher, has_context);
+            let _turn = self.remember(self.take_turn(&api).await)?;
+            self.remember(self.read(&api, key).await)
+        });
+        Ok(call.native())
+    }
+
+    /// Fails with `Status::Condition` if the function has to run again. The pause for that is over by then.
+    pub fn commit(self: Arc<Stm>, has_context: bool) -> Call<Box<KvResponse>> {
+        let call = Call::write(move |dispatcher| async move {
+            let (api, started) = (self.api(dispatcher, has_context), clock::read());
+            let _turn = self.remember(self.take_turn(&api).await)?;
+            let result = match self.write(&api).await {
+                Err(conflict) if conflict.status() == Status::Condition => {
+                    let conflicts = self.run.lock().start_again();
+                    let why = Error::new(Status::Condition, format!("{conflicts} runs have each met a conflict"));
+                    self.remember(pause_after(&api.caller, why, pause(conflicts, clock::since(started))).await)?;
+                    return Err(conflict);
+                }
+                result => result,
+            };
+            let ended = || Error::invalid_argument("stm", "has been committed; make a new one");
+            *self.run.lock() =
+                Run { failure: Some(result.as_ref().err().cloned().unwrap_or_else(ended)), ..Run::default() };
+            result
+        });
+        call.native()
+    }
+
+    fn api(&self, dispatcher: Dispatcher, has_context: bool) -> Api {
+        let left =
+            self.default_deadline.filter(|_| !has_context).map(|end| end.saturating_duration_since(clock::read()));
+        let context: Option<Context> = within(dispatcher.caller.context.as_ref(), left);
+        dispatcher.with_context(context).into_native()
+    }
+
+    async fn take_turn(&self, api: &Api) -> Result<tokio::sync::MutexGuard<'_, ()>> {
+        unless_interrupted(api.caller.context.as_ref(), &api.cluster().closed, self.turn.lock()).await
+    }
+
+    async fn read(&self, api: &Api, key: Vec<u8>) -> Result<Box<KvResponse>> {
+        let wanted = {
+            let mut run = self.run.lock();
+            run.check()?;
+            let is_known = run.keys.get(&key).is_some_and(|known| known.stored.is_some() || known.change.is_some());
+            let mut wanted = if is_known { Vec::new() } else { std::mem::take(&mut run.expected_keys) };
+            if !is_known && !wanted.contains(&key) {
+                wanted.push(memory::copy_bytes(&key, "a key")?);
+            }
+            wanted
+        };
+        self.fetch(api, wanted).await?;
+        let mut run = self.run.lock();
+        let key = run.keys.entry(key).or_default();
+        key.is_read |= key.change.is_none();
+        let found = match &key.change {
+            Some(Change::Put { key_value, .. }) => Some(key_value.clone()),
+            Some(Change::Delete) => None,
+            None => key.stored.clone().flatten(),
+        };
+        let (buffer, entries) = found.map(|found| (found.buffer, vec![found.entry])).unwrap_or_default();
+        Ok(run.response(buffer, Part { count: entries.len() as i64, entries, ..Part::empty(PartKind::Get) }))
+    }
+
+    /// Reads keys at the run's revision. The first read is linearizable, and gives that revision.
+    async fn fetch(&self, api: &Api, keys: Vec<Vec<u8>>) -> Result<()> {
+        for keys in keys.chunks(MAX_OPERATIONS) {
+            let (revision, mut gets) = (self.run.lock().revision, Txn::default());
+            let get = |key| operation(key, Action::Get(Query { revision, ..Query::default() }), b"");
+            let request = &match keys {
+                [key] => self.client.kv_request(&KvCall::Single(get(key)?)),
+                _ => keys
+                    .iter()
+                    .try_for_each(|key| gets.add(&get(key)?))
+                    .and_then(|()| self.client.kv_request(&KvCall::Commit(&gets))),
+            }?;
+            let send = |api: Api| -> BoxFuture<'_, _> { Box::pin(async move { kv::run(&api, request).await }) };
+            let (response, _) = Retries::new().run(api, &send).await.map_err(as_conflict_if_revision_is_gone)?;
+            let KvResponse { buffer, root, responder } = *response;
+            let mut run = self.run.lock();
+            (run.revision, run.responder) = (if revision == 0 { root.revision } else { revision }, responder);
+            let parts = if root.parts.is_empty() { std::slice::from_ref(&root) } else { &root.parts };
+            for (key, part) in keys.iter().zip(parts) {
+                let stored = part.entries.first().map(|&entry| KeyValue { buffer: buffer.clone(), entry });
+                run.keys.entry(memory::copy_bytes(key, "a key")?).or_default().stored = Some(stored);
+            }
+        }
+        Ok(())
+    }
+
+    async fn write(&self, api: &Api) -> Result<Box<KvResponse>> {
+        let unknown_leases = self.run.lock().keys_of_unknown_leases()?;
+        self.fetch(api, unknown_leases).await?;
+        let Some(mut txn) = self.run.lock().transaction()? else {
+            // The reads were linearizable, and at one revision.
+            return Ok(self.run.lock().response(Bytes::new(), Part { succeeded: true, ..Part::empty(PartKind::Txn) }));
+        };
+        txn.fence = self.fence.as_ref().map(Fence::try_clone).transpose()?;
+        let response = kv::run(api, &self.client.request_with_receipt(&KvCall::Commit(&txn))?).await?;
+        if !response.root.succeeded {
+            reach(Branch::UpdateMeetsConflict);
+            return Err(Error::new(Status::Condition, "a key has changed since it was read; run the function again"));
+        }
+        Ok(response)
+    }
+}
+
+impl Run {
+    fn check(&self) -> Result<()> {
+        self.failure.clone().map_or(Ok(()), Err)
+    }
+
+    /// Returns the number of conflicts so far.
+    fn start_again(&mut self) -> u32 {
+        let read = std::mem::take(&mut self.keys).into_iter().filter(|(_, key)| key.is_read);
+        let expected_keys = read.map(|(name, _)| name).take(MAX_OPERATIONS - 1).collect();
+        *self = Run { conflicts: self.conflicts.saturating_add(1), expected_keys, ..Run::default() };
+        self.conflicts
+    }
+
+    /// The keys that a put must read to keep their lease. The commit then depends on them.
+    fn keys_of_unknown_leases(&mut self) -> Result<Vec<Vec<u8>>> {
+        self.check()?;
+        let mut unknown = Vec::new();
+        for (name, key) in &mut self.keys {
+            key.is_read |= matches!(key.change, Some(Change::Put { options: None, .. }));
+            if key.is_read && key.stored.is_none() {
+                memory::reserve(&mut unknown, 1, "a transaction")?;
+                unknown.push(memory::copy_bytes(name, "a key")?);
+            }
+        }
+        Ok(unknown)
+    }
+
+    /// None if the run changes nothing.
+    fn transaction(&self) -> Result<Option<Txn>> {
+        let (mut txn, mut has_writes) = (Txn::default(), false);
+        let stored = |key: &Key| key.stored.as_ref().and_then(|found| Some(found.as_ref()?.entry)).unwrap_or_default();
+        for (name, key) in self.keys.iter().filter(|(_, key)| key.is_read) {
+            let is_unchanged = Action::Compare(Relation::Equal, Operand::ModRevision(stored(key).mod_revision));
+            txn.add(&operation(name, is_unchanged, b"")?)?;
+        }
+        for (name, key) in &self.keys {
+            let (action, value) = match &key.change {
+                None => continue,
+                Some(Change::Delete) if key.is_read && stored(key).mod_revision == 0 => continue,
+                Some(Change::Delete) => (Action::Delete { prev_kv: false, prev_revision: None }, &b""[..]),
+                Some(Change::Put { key_value: KeyValue { buffer, entry }, options }) => {
+                    let keeping_lease = PutOptions { lease: stored(key).lease, ..PutOptions::default() };
+                    (Action::Put(options.unwrap_or(keeping_lease)), entry.value.of(buffer))
+                }
+            };
+            txn.add(&operation(name, action, value)?)?;
+            has_writes = true;
+        }
+        Ok(has_writes.then_some(txn))
+    }
+
+    fn response(&self, buffer: Bytes, root: Part) -> Box<KvResponse> {
+        Box::new(KvResponse { buffer, root: Part { revision: self.revision, ..root }, responder: self.responder })
+    }
+}
+
+fn operation<'a>(key: &'a [u8], action: Action, value: &'a [u8]) -> Result<Operation<'a>> {
+    Ok(Operation { action, range: KeyRange::single(key)?, value })
+}
+
+/// A put that waits for the commit, in the form in which a get returns it. It has no revisions yet.
+fn pending(key: &[u8], value: &[u8]) -> Result<KeyValue> {
+    let mut buffer = memory::vec_with_capacity(key.len() + value.len() + 2, "a value")?;
+    let [key, value] = [key, value].map(|bytes| {
+        let span = Span { start: buffer.len() as u32, len: bytes.len() as u32 };
+        buffer.extend_from_slice(bytes);
+        buffer.push(0);
+        span
+    });
+    Ok(KeyValue { buffer: buffer.into(), entry: Entry { key, value, ..Entry::default() } })
+}
+
+fn as_conflict_if_revision_is_gone(error: Error) -> Error {
+    match RefusalCode::Compacted.is_in(&error) || RefusalCode::FutureRevision.is_in(&error) {
+        true => {
+            Error::new(Status::Condition, "etcd no longer has the revision of the first read; run the function again")
+        }
+        false => error,
+    }
+}
+
+/// Random, so that the losers of a conflict do not meet again. In units of a commit, so that it fits any network.
+fn pause(conflicts: u32, commit_time: Duration) -> Duration {
+    let factor = 2_u32.saturating_pow(conflicts).min(MAX_PAUSE_FACTOR);
+    commit_time.max(MIN_COMMIT_TIME).saturating_mul(factor).min(MAX_PAUSE).mul_f64(random::generator().f64())
+}

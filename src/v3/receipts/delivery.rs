@@ -1,0 +1,296 @@
+//! Takes one write to a certain end. It is sent until etcd answers. If the answer is a refusal while another copy may
+//! still be on its way, the receipt is advanced without the write, which blocks that copy.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use prost::Message;
+
+use super::pool::{LEASE_TTL, NO_BRANCH, Reading, Receipt, Receipts};
+use super::replay;
+use super::request::{Answer, Request};
+use super::write::{Layout, Reply, Write, found, if_unchanged, operation, put_receipt};
+use crate::cluster::call::unless_interrupted;
+use crate::common::error::{Effect, Error, Outcome, Result, one_line};
+use crate::common::random;
+use crate::common::simulation::{Branch, reach};
+use crate::common::status::Status;
+use crate::rt::clock;
+use crate::rt::future::boxed_cold;
+use crate::v3::Api;
+use crate::v3::endpoint_attempt::decode_error;
+use crate::v3::features::Feature;
+use crate::v3::refusal_code::RefusalCode;
+use crate::v3::retries::Retries;
+use crate::v3::wire::decode::{Decode, DecodeError};
+use crate::v3::wire::messages::request_op::Request::RequestDeleteRange;
+use crate::v3::wire::messages::{
+    DeleteRangeRequest, KeyValue, LeaseGrantRequest, LeaseGrantResponse, RangeRequest, RangeResponse, RequestOp,
+    ResponseHeader, TxnResponse,
+};
+use crate::v3::wire::method;
+
+/// The response that etcd would have sent without a receipt.
+pub struct Delivered {
+    pub message: Bytes,
+    pub endpoint: Arc<str>,
+}
+
+/// `api` must have the deadline of the whole call. `needs` is the newest feature that the write itself uses.
+pub async fn deliver(api: &Api, write: &Write, needs: Option<Feature>) -> Result<Delivered> {
+    let mut delivery = Delivery { api, write, needs, retries: Retries::new(), receipt: None, is_in_doubt: false };
+    let result = delivery.run().await;
+    let Answer { response, endpoint, .. } = result.map_err(|error| match delivery.is_in_doubt {
+        true => error.with_outcome(Outcome::MaybeApplied),
+        false => error,
+    })?;
+    let outcome = if response.succeeded { Outcome::Applied } else { Outcome::MaybeApplied };
+    Ok(Delivered { message: write.encode_response(response).map_err(|error| error.with_outcome(outcome))?, endpoint })
+}
+
+struct Delivery<'a> {
+    api: &'a Api,
+    write: &'a Write,
+    needs: Option<Feature>,
+    retries: Retries,
+    /// Goes back to the pool however the call ends.
+    receipt: Option<Receipt>,
+    /// Whether a copy of the write may have run, or still can.
+    is_in_doubt: bool,
+}
+
+impl Drop for Delivery<'_> {
+    fn drop(&mut self) {
+        self.receipt.take().into_iter().for_each(|receipt| self.pool().put_back(receipt));
+    }
+}
+
+/// What the store had in place of the expected receipt.
+type Found = Answer<(ResponseHeader, Option<KeyValue>)>;
+
+impl<'a> Delivery<'a> {
+    fn pool(&self) -> &'a Receipts {
+        &self.api.state.receipts
+    }
+
+    async fn run(&mut self) -> Result<Answer<TxnResponse>> {
+        let mut has_lost_receipt = false;
+        loop {
+            let receipt = match self.receipt.take().or_else(|| self.pool().take_idle()) {
+                Some(receipt) => receipt,
+                None => boxed_cold(|| self.create_receipt()).await?,
+            };
+            let receipt = self.receipt.insert(Receipt { number: receipt.number + 1, ..receipt }).clone();
+            let (found, refusal) = match self.send(&receipt).await {
+                Ok(Ok(answer)) => return Ok(answer),
+                Ok(Err(found)) => (found, None),
+                Err(error) if !self.is_in_doubt || error.status().is_interruption() => return Err(error),
+                Err(error) => match boxed_cold(|| self.settle(&receipt, &error)).await {
+                    Ok(Some(found)) => (found, Some(error)),
+                    Ok(None) => {
+                        self.is_in_doubt = false;
+                        return Err(error.not_applied());
+                    }
+                    Err(unsettled) if unsettled.status().is_interruption() => return Err(unsettled),
+                    Err(_) => return Err(error),
+                },
+            };
+            let Answer { response: (header, found), endpoint, .. } = found;
+            match self.receipt.as_mut().map_or(Reading::Lost, |receipt| receipt.read(found.as_ref())) {
+                Reading::Ran { revision, branches } => {
+                    reach(Branch::ResponseIsRebuilt);
+                    self.is_in_doubt = false;
+                    let header = ResponseHeader { revision, ..header };
+                    let rebuilt = Box::pin(replay::rebuild(self.api, &mut self.retries, self.write, header, &branches));
+                    return Ok(Answer { response: rebuilt.await?, endpoint, has_late_copy: false });
+                }
+                Reading::Blocked => {
+                    reach(Branch::ReceiptShowsOtherWrite);
+                    self.is_in_doubt = false;
+                    refusal.map_or(Ok(()), |refusal| Err(refusal.not_applied()))?;
+                }
+                Reading::Lost => {
+                    reach(Branch::ReceiptIsLost);
+                    self.receipt = None;
+                    self.pool().forget_idle();
+                    if self.is_in_doubt {
+                        return Err(lost(&endpoint, "so the write may have been applied; read the keys to find out"));
+                    }
+                    if std::mem::replace(&mut has_lost_receipt, true) {
+                        let error = lost(&endpoint, "so nothing was changed; find what deletes the receipts");
+                        boxed_cold(|| self.retries.pause(self.api, error)).await?;
+                    }
+                }
+            }
+        }
+    }
+
+    /// Sends the write until etcd answers.
+    async fn send(&mut self, receipt: &Receipt) -> Result<Result<Answer<TxnResponse>, Found>> {
+        let mut lease = self.lease().await?;
+        loop {
+            let (txn, layout) = self.write.guard(receipt, lease);
+            let needs = self.needs.max((layout != Layout::Flat).then_some(Feature::NestedTransaction));
+            let request = Request::write(&txn, needs, self.write.permission_checks(layout))?;
+            let result = request.send::<TxnResponse>(self.api, &mut self.retries).await;
+            self.is_in_doubt |= request.is_refusal_ambiguous()
+                || result.as_ref().map_or_else(|error| error.outcome() != Outcome::NotApplied, |one| one.has_late_copy);
+            match result {
+                Ok(answer) => return self.interpret(answer, layout, lease),
+                // The refusal does not say which lease is missing. The receipt's own exists as long as the receipt.
+                Err(error) if lease != receipt.lease && RefusalCode::LeaseNotFound.is_in(&error) => {
+                    self.pool().retire_lease(lease);
+                    lease = receipt.lease;
+                }
+                Err(error) => return Err(explain_limit(error)),
+            }
+        }
+    }
+
+    fn interpret(
+        &mut self,
+        Answer { response, endpoint, has_late_copy }: Answer<TxnResponse>,
+        layout: Layout,
+        lease: i64,
+    ) -> Result<Result<Answer<TxnResponse>, Found>> {
+        let header = response.header.unwrap_or_default();
+        match self.write.reply(response, layout).filter(|_| header.revision > 0) {
+            Some(Reply::Ran(response)) => {
+                self.advance_receipt(header.revision, lease);
+                Ok(Ok(Answer { response, endpoint, has_late_copy }))
+            }
+            Some(Reply::Found(found)) => Ok(Err(Answer { response: (header, found), endpoint, has_late_copy })),
+            None => {
+                self.is_in_doubt = true;
+                Err(self.unexpected(&endpoint))
+            }
+        }
+    }
+
+    fn advance_receipt(&mut self, mod_revision: i64, lease: i64) {
+        if let Some(receipt) = &mut self.receipt {
+            (receipt.mod_revision, receipt.lease) = (mod_revision, lease);
+        }
+    }
+
+    /// Finds out what has become of a write that ended in `error`. Returns None if it has not run, and no longer can.
+    async fn settle(&mut self, receipt: &Receipt, error: &Error) -> Result<Option<Found>> {
+        reach(Branch::WriteIsSettled);
+        // A full store says so before or after it applies a write, so without another copy a read tells. That also
+        // works on the older servers that refuse every transaction then.
+        if RefusalCode::NoSpace.is_in(error) && error.outcome() == Outcome::NotApplied {
+            let get = RangeRequest { key: receipt.key.clone(), ..RangeRequest::default() };
+            let Answer { response, endpoint, has_late_copy } = self.ask::<RangeResponse>(method::RANGE, &get).await?;
+            let found = response.kvs.into_iter().next();
+            let has_changed = found.as_ref().is_none_or(|found| found.mod_revision != receipt.mod_revision);
+            let response = (response.header.unwrap_or_default(), found);
+            return Ok(has_changed.then_some(Answer { response, endpoint, has_late_copy }));
+        }
+        match self.if_unchanged(receipt, put_receipt(receipt, NO_BRANCH, receipt.lease)).await {
+            Err(error) if RefusalCode::NoSpace.is_in(&error) => {
+                let delete = DeleteRangeRequest { key: receipt.key.clone(), ..DeleteRangeRequest::default() };
+                let found = self.if_unchanged(receipt, operation(RequestDeleteRange(delete))).await?.err();
+                self.receipt.take_if(|_| found.is_none());
+                Ok(found)
+            }
+            result => Ok(result?.map(|revision| self.advance_receipt(revision, receipt.lease)).err()),
+        }
+    }
+
+    /// Runs one operation if the receipt is as expected, and returns its revision.
+    async fn if_unchanged(&mut self, receipt: &Receipt, operation: RequestOp) -> Result<Result<i64, Found>> {
+        let txn = if_unchanged(receipt, vec![operation]);
+        let Answer { response, endpoint, has_late_copy } = self.ask::<TxnResponse>(method::TXN, &txn).await?;
+        let header = response.header.unwrap_or_default();
+        if response.succeeded {
+            return Ok(Ok(header.revision));
+        }
+        let found = found(response).ok_or_else(|| self.unexpected(&endpoint))?;
+        Ok(Err(Answer { response: (header, found), endpoint, has_late_copy }))
+    }
+
+    /// A write cannot create its receipt: its late copy would run again after somebody has deleted that key.
+    async fn create_receipt(&mut self) -> Result<Receipt> {
+        let mut has_lost_lease = false;
+        loop {
+            let no_chance = || Error::new(Status::Internal, "the system has no random numbers for a receipt");
+            let name = format!("{:016x}", random::unique().ok_or_else(no_chance)?);
+            let (key, lease) = ([&self.write.reserved.start, name.as_bytes()].concat().into(), self.lease().await?);
+            let absent = Receipt { key, create_revision: 0, mod_revision: 0, lease, number: 0 };
+            let revision = match self.if_unchanged(&absent, put_receipt(&absent, NO_BRANCH, lease)).await {
+                Ok(Ok(revision)) => revision,
+                // Another copy of this request has created it.
+                Ok(Err(Answer { response: (_, Some(found)), .. })) => found.create_revision,
+                Ok(Err(Answer { endpoint, .. })) => return Err(self.unexpected(&endpoint)),
+                Err(error) if RefusalCode::LeaseNotFound.is_in(&error) => {
+                    self.pool().retire_lease(lease);
+                    if std::mem::replace(&mut has_lost_lease, true) {
+                        self.retries.pause(self.api, error).await?;
+                    }
+                    continue;
+                }
+                Err(error) => return Err(self.explain_permission(error)),
+            };
+            return Ok(Receipt { create_revision: revision, mod_revision: revision, ..absent });
+        }
+    }
+
+    async fn lease(&mut self) -> Result<i64> {
+        match self.pool().current_lease() {
+            Some(lease) => Ok(lease),
+            None => boxed_cold(|| self.grant_lease()).await,
+        }
+    }
+
+    async fn grant_lease(&mut self) -> Result<i64> {
+        let (pool, caller) = (self.pool(), &self.api.caller);
+        let _granting =
+            unless_interrupted(caller.context.as_ref(), &caller.cluster.closed, pool.granting.lock()).await?;
+        if let Some(lease) = pool.current_lease() {
+            return Ok(lease);
+        }
+        // A second copy of this request leaves a lease without keys, which expires.
+        let (request, asked_at) =
+            (LeaseGrantRequest { id: 0, ttl: LEASE_TTL.as_secs().cast_signed() }, clock::uptime());
+        let granted = self.ask::<LeaseGrantResponse>(method::LEASE_GRANT, &request).await?;
+        if granted.response.id == 0 {
+            return Err(self.unexpected(&granted.endpoint));
+        }
+        pool.add_lease(granted.response.id, asked_at);
+        Ok(granted.response.id)
+    }
+
+    async fn ask<T: Decode>(&mut self, method: &'static str, request: &impl Message) -> Result<Answer<T>> {
+        Request::auxiliary(method, request)?.send(self.api, &mut self.retries).await
+    }
+
+    fn explain_permission(&self, error: Error) -> Error {
+        if !RefusalCode::PermissionDenied.is_in(&error) {
+            return error;
+        }
+        let (prefix, url) = (String::from_utf8_lossy(&self.write.reserved.start), error.endpoint().unwrap_or_default());
+        error.with_message(format!(
+            "permission denied at {url} for the receipts below '{}', so the write was not sent; grant the user \
+             readwrite on that prefix, or name another prefix for receipts",
+            one_line(&prefix)
+        ))
+    }
+
+    fn unexpected(&self, endpoint: &str) -> Error {
+        let why = DecodeError::Malformed("it does not match a request about a receipt".to_owned());
+        decode_error(endpoint, method::TXN, why, Effect::Read, self.api.config().max_body)
+    }
+}
+
+fn explain_limit(error: Error) -> Error {
+    match RefusalCode::TooManyOps.is_in(&error) {
+        true => error.with_message(format!("{error}; a receipt counts as one operation, or two beside comparisons")),
+        false => error,
+    }
+}
+
+fn lost(endpoint: &str, consequence: &str) -> Error {
+    let why = "it has expired or was deleted, or the cluster was restored";
+    Error::new(Status::Io, format!("the receipt of this write is gone at {endpoint} ({why}), {consequence}"))
+        .at(endpoint)
+}

@@ -1,0 +1,112 @@
+//! Sends the requests of a write with a receipt, each until etcd answers.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use bytes::Bytes;
+use prost::Message;
+
+use crate::cluster::call::Answered;
+use crate::common::error::{Effect, Outcome, Result};
+use crate::net::grpc::message::encode;
+use crate::rt::future::{BoxFuture, boxed_cold};
+use crate::types::value::Value;
+use crate::v3::Api;
+use crate::v3::endpoint_attempt::{AttemptError, EndpointAttempt, decode};
+use crate::v3::features::Feature;
+use crate::v3::procedure::{Procedure, ProcedureFuture};
+use crate::v3::retries::Retries;
+use crate::v3::wire::decode::Decode;
+use crate::v3::wire::messages::{TxnRequest, TxnResponse};
+use crate::v3::wire::method;
+
+/// Safe to send twice.
+pub struct Request {
+    method: &'static str,
+    message: Bytes,
+    /// `Read` unless it can apply the caller's write.
+    effect: Effect,
+    needs: Option<Feature>,
+    /// Transactions that run nothing, but fail if the user lacks a permission that the request would not check.
+    permission_checks: Vec<TxnRequest>,
+    /// Whether etcd has sent a refusal that it also sends after applying a write.
+    is_refusal_ambiguous: AtomicBool,
+}
+
+pub struct Answer<T> {
+    pub response: T,
+    pub endpoint: Arc<str>,
+    /// Whether another copy of a write got no response.
+    pub has_late_copy: bool,
+}
+
+impl Request {
+    pub fn auxiliary(method: &'static str, request: &impl Message) -> Result<Request> {
+        let (needs, permission_checks, is_refusal_ambiguous) = Default::default();
+        Ok(Request {
+            method,
+            message: encode(request)?,
+            effect: Effect::Read,
+            needs,
+            permission_checks,
+            is_refusal_ambiguous,
+        })
+    }
+
+    pub fn write(txn: &TxnRequest, needs: Option<Feature>, permission_checks: Vec<TxnRequest>) -> Result<Request> {
+        Ok(Request {
+            effect: Effect::IdempotentWrite,
+            needs,
+            permission_checks,
+            ..Request::auxiliary(method::TXN, txn)?
+        })
+    }
+
+    /// The outcome of an error from `send` does not include this doubt.
+    pub fn is_refusal_ambiguous(&self) -> bool {
+        self.is_refusal_ambiguous.load(Ordering::Relaxed)
+    }
+
+    pub async fn send<T: Decode>(&self, api: &Api, retries: &mut Retries) -> Result<Answer<T>> {
+        let send = |api: Api| -> BoxFuture<'_, _> {
+            Box::pin(async move { api.run_at(&api.caller.all_endpoints(), self).await })
+        };
+        let (Answered { response, endpoint, outcome, .. }, earlier) = retries.run(api, &send).await?;
+        let response = decode(&endpoint, self.method, response.try_into()?, self.effect, api.config().max_body)?;
+        Ok(Answer { response, endpoint, has_late_copy: outcome.max(earlier) != Outcome::NotApplied })
+    }
+}
+
+impl Procedure for Request {
+    fn effect(&self) -> Effect {
+        self.effect
+    }
+
+    fn subject(&self) -> &[u8] {
+        &self.message
+    }
+
+    fn needs_quorum(&self) -> bool {
+        true
+    }
+
+    fn run<'a>(&'a self, attempt: EndpointAttempt<'a>) -> ProcedureFuture<'a> {
+        Box::pin(async move {
+            if let Some(feature) = self.needs {
+                boxed_cold(|| attempt.require(feature)).await?;
+            }
+            if !self.permission_checks.is_empty() && !boxed_cold(|| attempt.checks_nested_permissions()).await? {
+                for check in &self.permission_checks {
+                    boxed_cold(|| attempt.send_auxiliary::<TxnResponse>(method::TXN, check)).await?;
+                }
+            }
+            match attempt.send_encoded(self.method, self.message.clone(), self.effect).await {
+                Err(AttemptError::MaybeApplied(refusal)) => {
+                    self.is_refusal_ambiguous.store(true, Ordering::Relaxed);
+                    Err(AttemptError::Refused(refusal))
+                }
+                result => result.map(Value::Message),
+            }
+        })
+    }
+}

@@ -1,0 +1,85 @@
+//! Repeats a request until its call's deadline, for calls that must outlast an election or the death of a member.
+//! Failover alone gives up when each endpoint has failed once.
+
+use std::time::{Duration, Instant};
+
+use super::Api;
+use super::refusal_code::RefusalCode;
+use crate::cluster::call::pause_after;
+use crate::cluster::unavailable::timeout_as_outage;
+use crate::common::backoff::Backoff;
+use crate::common::error::{Error, Outcome, Result};
+use crate::common::status::Status;
+use crate::rt::clock;
+use crate::rt::context::{Context, within};
+use crate::rt::future::{BoxFuture, boxed_cold};
+
+const PAUSES: Backoff = Backoff::between(Duration::from_millis(10), Duration::from_millis(250));
+
+/// A member that is alive can still lose a request. The time doubles, so that a slow transfer gets through in the end.
+const FIRST_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// A call without a deadline begins no further try after this time.
+const MAX_WAIT: Duration = Duration::from_secs(60);
+
+/// The tries of one call.
+pub struct Retries {
+    pauses: Backoff,
+    timeout: Duration,
+    started: Instant,
+    /// Until then, a cluster that accepts no connection fails the call at once, as it fails any other.
+    has_met_cluster: bool,
+}
+
+impl Retries {
+    pub fn new() -> Retries {
+        Retries { pauses: PAUSES, timeout: FIRST_TIMEOUT, started: clock::now(), has_met_cluster: false }
+    }
+
+    /// Runs `send` until etcd answers. It must be safe to repeat. Also returns whether a write may have been applied by
+    /// a try that has failed.
+    pub async fn run<'a, T>(
+        &mut self,
+        api: &Api,
+        send: &(dyn Fn(Api) -> BoxFuture<'a, Result<T>> + Sync),
+    ) -> Result<(T, Outcome)> {
+        let (context, mut outcome) = (api.caller.context.as_ref(), Outcome::NotApplied);
+        loop {
+            let ends_sooner = context.and_then(Context::deadline).is_some_and(|end| end <= clock::now() + self.timeout);
+            let limited = within(context, Some(self.timeout).filter(|_| !ends_sooner));
+            let mut error = match send(api.with_context(limited)).await {
+                Ok(answer) => {
+                    self.has_met_cluster = true;
+                    return Ok((answer, outcome));
+                }
+                Err(error) => error,
+            };
+            outcome = outcome.max(error.outcome());
+            if error.status() == Status::DeadlineExceeded && context.is_none_or(|whole| whole.status() == Status::Ok) {
+                (error, self.timeout) = (timeout_as_outage(error), self.timeout.saturating_mul(2));
+            } else if !self.is_outage(&error) {
+                return Err(error.with_outcome(outcome));
+            }
+            self.has_met_cluster = true;
+            boxed_cold(|| self.pause(api, error.with_outcome(outcome))).await?;
+        }
+    }
+
+    /// Waits before the next try. Fails with `error` if there is none.
+    pub async fn pause(&mut self, api: &Api, error: Error) -> Result<()> {
+        let has_deadline = api.caller.context.as_ref().and_then(Context::deadline).is_some();
+        if !has_deadline && clock::since(self.started) >= MAX_WAIT {
+            return Err(error);
+        }
+        pause_after(&api.caller, error, self.pauses.next_pause()).await
+    }
+
+    fn is_outage(&self, error: &Error) -> bool {
+        let may_pass = |error: &Error| match error.status() {
+            Status::Io | Status::Timeout | Status::HttpStatus | Status::NoLeader => true,
+            Status::Connect | Status::Dns | Status::Tls => self.has_met_cluster,
+            _ => RefusalCode::TooManyRequests.is_in(error),
+        };
+        may_pass(error) || (error.status() == Status::Cluster && error.list().iter().any(may_pass))
+    }
+}
