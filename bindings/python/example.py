@@ -1,14 +1,12 @@
 """Sets a key, reads it back, asks for one that is not there, and sees its own writes in a watch. ETCD_ENDPOINTS says where the
 cluster is."""
-import os
-
 from etcd_client import Client, KeyNotFound
 
 DIRECTORY = "/example/python"
 
 
 def main() -> None:
-    with Client(os.environ.get("ETCD_ENDPOINTS", "http://127.0.0.1:2379")) as client:
+    with Client.from_env() as client:
         client.set(f"{DIRECTORY}/foo", "bar")
         got = client.get(f"{DIRECTORY}/foo", timeout=2)
         print(f"get: {got.node.key} is {got.node.value!r}")

@@ -1,6 +1,5 @@
 """A hundred sets and gets at once and a watch that sees them, all in one thread. ETCD_ENDPOINTS says where the cluster is."""
 import asyncio
-import os
 
 from etcd_client import AsyncClient
 
@@ -25,7 +24,7 @@ async def keys_seen(client: AsyncClient, after_index: int) -> set:
 
 
 async def main() -> None:
-    async with AsyncClient(os.environ.get("ETCD_ENDPOINTS", "http://127.0.0.1:2379")) as client:
+    async with AsyncClient.from_env() as client:
         begin = await client.set(f"{DIRECTORY}/begin")
         watching = asyncio.create_task(keys_seen(client, begin.index))
         await asyncio.gather(*(set_and_get(client, number) for number in range(COUNT)))

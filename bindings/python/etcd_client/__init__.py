@@ -50,6 +50,7 @@ from .errors import (
     UserNotFound,
     status_name,
 )
+from .hook import Hook, HookCall
 from .key_values import Batch, Event, KeyValue, KVResponse
 from .kv import KV, AsyncKV
 from .kv_watcher import AsyncKVWatcher, KVWatcher
@@ -61,6 +62,7 @@ from .mirror import AsyncMirror, Mirror
 from .registration import AsyncRegistration, Registration
 from .response import Node, Response
 from .sessions import AsyncSession, Session
+from .stm import STM, AsyncSTM
 from .txn import Txn
 from .watcher import Watcher
 
@@ -77,6 +79,7 @@ __all__ = [
     "AsyncMaintenance",
     "AsyncMirror",
     "AsyncRegistration",
+    "AsyncSTM",
     "AsyncSession",
     "AsyncWatcher",
     "Auth",
@@ -100,6 +103,8 @@ __all__ = [
     "Event",
     "EventIndexCleared",
     "FutureRevision",
+    "Hook",
+    "HookCall",
     "InvalidArgument",
     "InvalidResponse",
     "KV",
@@ -133,6 +138,7 @@ __all__ = [
     "Response",
     "RoleNotFound",
     "RolePaths",
+    "STM",
     "ServerVersion",
     "Session",
     "Settings",

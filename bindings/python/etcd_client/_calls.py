@@ -31,6 +31,7 @@ class Core:
     request_timeout: Optional[float]
     queue: Optional[LoopQueue] = None  #: only an AsyncClient has one
     closed: bool = False
+    hook_callbacks: object = None  #: C has only their addresses
 
     async def result(self, call: Call[T]) -> T:
         if isinstance(call, Threaded):

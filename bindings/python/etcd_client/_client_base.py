@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Callable, Optional
+from typing import TYPE_CHECKING, Any, Callable, Optional, TypeVar, Union
 
-from . import _logging
+from . import _logging, hook
 from ._arguments import Value, milliseconds, optional_text, sized, text
 from ._calls import Call, ClientPart, Core
 from ._config import Endpoints, Settings, new_client
+from ._environment import Environment
 from ._invoke import invoke, new_strings, obtain_strings, obtain_text
 from ._library import lib
 from ._request import take_nothing
@@ -15,17 +16,35 @@ from ._requests import Requests
 from .context import Context
 from .errors import DeadlineExceeded, check
 
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+C = TypeVar("C", bound="ClientBase")
+
 _DEFAULT_REQUEST_TIMEOUT = 5
 _DEFAULT_RELEASE_MS = 5000
 
 
 class ClientBase(ClientPart):
-    def __init__(self, endpoints: Endpoints, settings: Settings) -> None:
-        timeout = settings.get("request_timeout")
-        super().__init__(Core(new_client(endpoints, settings), _DEFAULT_REQUEST_TIMEOUT if timeout is None else timeout or None))
+    def __init__(self, endpoints: Union[Endpoints, Environment], settings: Settings) -> None:
+        callbacks = None if (function := settings.get("hook")) is None else hook.callbacks(function)
+        handle, timeout = new_client(endpoints, settings, callbacks), settings.get("request_timeout")
+        if timeout is None and isinstance(endpoints, Environment):
+            timeout = endpoints.request_timeout()
+        super().__init__(Core(handle, _DEFAULT_REQUEST_TIMEOUT if timeout is None else timeout or None, hook_callbacks=callbacks))
         self._requests = Requests(self._handle)
-        if settings.get("logger") is not None:
+        if settings.get("logger") is not None or callbacks is not None:
             _logging.clients[id(self._handle)] = self._handle
+
+    @classmethod
+    def from_env(cls: type[C], endpoints: Optional[Endpoints] = None, **settings: Unpack[Settings]) -> C:
+        """A client from etcdctl's ETCDCTL_* variables and ETCD_ENDPOINTS. An argument wins over its variable.
+
+        The error for a bad value names the variable. With ETCDCTL_DISCOVERY_SRV it blocks, to look up the endpoints in DNS.
+        """
+        constructor: Any = cls
+        client: C = constructor(Environment(endpoints), **settings)
+        return client
 
     @property
     def protocol(self) -> int:
@@ -40,6 +59,13 @@ class ClientBase(ClientPart):
     def set_endpoints(self, endpoints: Endpoints) -> None:
         urls = endpoints.split(",") if isinstance(endpoints, str) else endpoints
         invoke(lib.etcd_client_set_endpoints, self._handle, new_strings("endpoints", urls))
+
+    def set_credentials(self, user: str, password: str) -> None:
+        """Replaces the user name and password, from any thread. Sessions, locks and watchers go on.
+
+        It sends nothing, so it is not awaited, and a wrong password shows in the next call.
+        """
+        invoke(lib.etcd_client_set_credentials, self._handle, text("user", user), text("password", password))
 
     def start_auto_sync(self, interval: float) -> None:
         """Syncs now and every `interval` seconds, in the background."""

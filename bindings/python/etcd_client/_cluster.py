@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from typing import Literal, Optional
+from typing import Iterable, Literal, Optional
 
-from ._arguments import optional_text, text
+from ._arguments import flag, optional_text, text
 from ._calls import Call, ClientPart
 from ._handle import Handle
 from ._invoke import Texts, new_strings, obtain, obtain_strings, obtain_text
@@ -16,9 +16,12 @@ from .members import Member, copies_of
 
 
 def add_member(
-    self: ClientPart, peer_url: str, *, learner: bool = False, context: Optional[Context] = None, timeout: Optional[float] = None
+    self: ClientPart, peer_url: Texts, *, learner: bool = False, context: Optional[Context] = None, timeout: Optional[float] = None
 ) -> Call[Member]:
-    """Announces a member, which is started afterwards. A learner does not vote until it is promoted."""
+    """Announces a member, which is started afterwards. A learner does not vote until it is promoted. `peer_url` may be a list."""
+    if not isinstance(peer_url, (str, bytes)) and isinstance(peer_url, Iterable):
+        arguments = new_strings("peer_url", peer_url), flag(learner)
+        return self._request(lib.etcd_members_add_with_urls_async, lambda future: take_members(future)[0], context, timeout, *arguments)
     url = text("peer_url", peer_url)
     if not learner:
         return self._request(lib.etcd_members_add_async, lambda future: take_members(future)[0], context, timeout, url)

@@ -7,17 +7,19 @@ from typing import Any, Iterable, Literal, Optional, TypedDict, Union
 
 from . import _arguments, _constants
 from ._arguments import Value, choice, integer, optional_text, sized, text
+from ._environment import Environment
 from ._handle import Handle
 from ._invoke import obtain
 from ._library import lib
 from ._logging import as_logger
 from ._setters import Setters, apply, as_flag, as_integer, as_milliseconds, as_text
 from .errors import check
+from .hook import Hook
 
 #: URLs: one, several with commas between, or a list
 Endpoints = Union[str, Iterable[str]]
 
-_SELECTIONS = {"random": _constants.SELECT_RANDOM, "leader": _constants.SELECT_LEADER}
+_SELECTIONS = {"random": _constants.SELECT_RANDOM, "leader": _constants.SELECT_LEADER, "nearest": _constants.SELECT_NEAREST}
 _PROTOCOLS = {0: _constants.PROTOCOL_AUTO, 2: _constants.PROTOCOL_V2, 3: _constants.PROTOCOL_V3}
 
 
@@ -41,7 +43,7 @@ class Settings(TypedDict, total=False):
     server_name: Optional[str]
     insecure_skip_verify: bool
     proxy: Optional[str]  #: "": none, whatever the environment says
-    selection: Literal["random", "leader"]
+    selection: Literal["random", "leader", "nearest"]
     max_redirects: Optional[int]
     max_response_bytes: Optional[int]
     logger: Optional[logging.Logger]  #: its level is read when the client is made
@@ -51,6 +53,10 @@ class Settings(TypedDict, total=False):
     quorum_reads: bool
     refuse_isolated: Optional[bool]
     resend_sets: Optional[bool]
+    receipts: Optional[Value]  #: a prefix for a few keys, with which each write of `kv` is applied once or fails for certain
+    wait_for_ready: Optional[bool]  #: a call that no endpoint has taken tries again until its deadline
+    operation_label: Optional[bool]  #: the metrics of calls have the label "operation"
+    hook: Optional[Hook]  #: runs before each call, and returns None or the function to run after it
 
 
 _SETTERS: Setters = {
@@ -75,13 +81,20 @@ _SETTERS: Setters = {
     "quorum_reads": (lib.etcd_config_set_quorum_reads, as_flag),
     "refuse_isolated": (lib.etcd_config_set_refuse_isolated, as_flag),
     "resend_sets": (lib.etcd_config_set_resend_sets, as_flag),
+    "receipts": (lib.etcd_config_set_receipts, sized),
+    "wait_for_ready": (lib.etcd_config_set_wait_for_ready, as_flag),
+    "operation_label": (lib.etcd_config_set_operation_label, as_flag),
+    "hook": (lib.etcd_config_set_hook, lambda _name, callbacks: (*callbacks, None, None)),
 }
 
 
-def new_client(endpoints: Endpoints, settings: Settings) -> Handle:
-    remaining: dict[str, Any] = dict(settings)
+def new_client(endpoints: Union[Endpoints, Environment], settings: Settings, hook_callbacks: object) -> Handle:
+    remaining: dict[str, Any] = {**settings, "hook": hook_callbacks}
     with Handle(lib.etcd_config_free, lib.etcd_config_new()) as config:
-        _check(config, lib.etcd_config_add_endpoint(config, b",".join(_arguments.endpoints(endpoints))), "endpoints")
+        if isinstance(endpoints, Environment):
+            endpoints.read(config, remaining)
+        else:
+            _check(config, lib.etcd_config_add_endpoint(config, b",".join(_arguments.endpoints(endpoints))), "endpoints")
         _set_pairs(config, remaining)
         for name, value in remaining.items():
             _check(config, apply(config, _SETTERS, name, value), name)

@@ -59,6 +59,7 @@ class DeleteOptions(RangeOptions, WriteOptions, total=False):
 
 class WatchOptions(RangeOptions, total=False):
     after_revision: Optional[int]
+    start_revision: Optional[int]  #: the first revision to deliver; 1: the whole history; a future one is waited for
     state: bool  #: all keys come first, and again after a lost history
     prev_kv: bool
     skip_puts: bool
@@ -113,6 +114,7 @@ _WATCHER: Setters = {
     "from_key": (lib.etcd_kv_watcher_options_set_from_key, as_flag),
     "range_end": (lib.etcd_kv_watcher_options_set_range_end, sized),
     "after_revision": (lib.etcd_kv_watcher_options_set_after_revision, as_integer),
+    "start_revision": (lib.etcd_kv_watcher_options_set_start_revision, as_integer),
     "state": (lib.etcd_kv_watcher_options_set_state, as_flag),
     "prev_kv": (lib.etcd_kv_watcher_options_set_prev_kv, as_flag),
     "skip_puts": (lib.etcd_kv_watcher_options_set_skip_puts, as_flag),

@@ -20,7 +20,7 @@ _LEVELS = {
 _loggers: dict[int, logging.Logger] = {}
 _log = LogFn(lambda logger, level, message: _loggers[logger].log(_LEVELS[level], "%s", message.decode(errors="replace")))
 
-#: The open clients that have a logger, by the id of their handle
+#: The open clients that have a logger or a hook, by the id of their handle
 clients: dict[int, Handle] = {}
 
 

@@ -6,6 +6,7 @@ import asyncio
 import itertools
 from typing import Any, TypeVar
 
+from . import _interrupts
 from ._library import lib
 from ._readiness import add_reader, remove_reader
 from ._request import Request
@@ -41,6 +42,8 @@ class LoopQueue:
         number = next(self._numbers)  # a number, because an object's address in C would not keep it alive
         waiter = self._waiting[number] = self._loop.create_future()
         try:
+            if _interrupts.pending:
+                _interrupts.raise_pending()
             if self._queue is None:
                 raise of_status(Closed.status)
             check(lib.etcd_future_on_ready(request.future, self._queue, self._on_ready, number, None))
@@ -51,9 +54,14 @@ class LoopQueue:
             lib.etcd_future_cancel(request.handle)
             request.handle.free()
             del self._waiting[number]
+            if _interrupts.pending:
+                _interrupts.raise_pending()
 
     def _poll(self) -> int:
-        return int(lib.etcd_queue_poll(self._queue, 0, 0))
+        count = int(lib.etcd_queue_poll(self._queue, 0, 0))
+        if _interrupts.pending:  # from the hook of a cancelled call
+            _interrupts.raise_pending()
+        return count
 
     def _ready(self, number: int, _future: Any) -> None:
         waiter = self._waiting.get(number)

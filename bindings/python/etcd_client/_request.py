@@ -5,13 +5,13 @@ import threading
 from ctypes import byref, c_bool, c_void_p
 from typing import Callable, Generic, Optional, TypeVar
 
-from . import _constants, members, response
+from . import _constants, _interrupts, members, response
 from ._handle import Handle
 from ._invoke import obtain
 from ._library import lib
 from .context import SLICE_MS
-from .errors import check, of_status
-from .key_values import KVResponse, copy_response
+from .errors import Outcome, check, of_status
+from .key_values import KVResponse, copy_response, responder_of
 
 T = TypeVar("T")
 
@@ -29,14 +29,22 @@ class Request(Generic[T]):
         """Waits for the end of the call, with the interpreter's lock released, and frees it."""
         slice_ms = SLICE_MS if threading.current_thread() is threading.main_thread() else -1
         try:
-            while lib.etcd_future_wait(self.future, slice_ms) == _constants.ERR_NOT_READY:
+            if _interrupts.pending:
+                _interrupts.raise_pending()
+            while (status := lib.etcd_future_wait(self.future, slice_ms)) == _constants.ERR_NOT_READY:
                 pass
+            if status == _constants.ERR_WOULD_DEADLOCK:  # inside a hook, and the call has begun
+                error = of_status(status)
+                error.outcome = Outcome.MAYBE_APPLIED
+                raise error
             return self._take(self.future)
         except BaseException:
             lib.etcd_future_cancel(self.future)  # for a KeyboardInterrupt; what has ended stays as it is
             raise
         finally:
             self.handle.free()
+            if _interrupts.pending:
+                _interrupts.raise_pending()
 
     def take(self) -> T:
         """What a call that has ended has brought."""
@@ -54,7 +62,7 @@ def take_response(future: int) -> response.Response:
 
 def take_kv_response(future: int) -> KVResponse:
     with obtain(lib.etcd_future_take_kv_response, future, free=lib.etcd_kv_response_free) as handle:
-        return copy_response(handle)
+        return copy_response(handle, responder_of(handle))
 
 
 def take_members(future: int) -> list[members.Member]:

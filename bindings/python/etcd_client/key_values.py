@@ -31,6 +31,24 @@ class KVResponse:
     succeeded: bool  #: transaction: all comparisons held
     parts: tuple[KVResponse, ...]  #: transaction: the responses of the operations that ran
 
+    # No field, so that equality, repr and astuple do not depend on who has answered.
+    _responder = (0, 0, 0)
+
+    @property
+    def cluster_id(self) -> str:
+        """Of the cluster that has answered, in hexadecimal. Empty for a response from a mirror."""
+        return f"{self._responder[0]:x}" if self._responder[0] else ""
+
+    @property
+    def member_id(self) -> str:
+        """Of the member that has answered, as in `Member.id`. Empty for a response from a mirror."""
+        return f"{self._responder[1]:x}" if self._responder[1] else ""
+
+    @property
+    def raft_term(self) -> int:
+        """Of that member; it rises with each election. 0 for a response from a mirror."""
+        return self._responder[2]
+
     @property
     def kv(self) -> Optional[KeyValue]:
         """The first key-value, if there is one."""
@@ -76,16 +94,23 @@ def copy_kv(kv: Optional[int]) -> Optional[KeyValue]:
     )
 
 
-def copy_response(response: object) -> KVResponse:
+def responder_of(response: object) -> tuple[int, int, int]:
+    return lib.etcd_kv_response_cluster_id(response), lib.etcd_kv_response_member_id(response), lib.etcd_kv_response_raft_term(response)
+
+
+def copy_response(response: object, responder: Optional[tuple[int, int, int]] = None) -> KVResponse:
     parts = (lib.etcd_kv_response_part(response, index) for index in range(lib.etcd_kv_response_part_count(response)))
-    return KVResponse(
+    copy = KVResponse(
         revision=lib.etcd_kv_response_revision(response),
         kvs=tuple(kv for _, kv in _unpack(lib.etcd_kv_response_packed, response, lib.etcd_kv_response_len(response), "=6q")),
         count=lib.etcd_kv_response_count(response),
         more=lib.etcd_kv_response_more(response),
         succeeded=lib.etcd_kv_response_succeeded(response),
-        parts=tuple(map(copy_response, parts)),
+        parts=tuple(copy_response(part, responder) for part in parts),
     )
+    if responder is not None:
+        object.__setattr__(copy, "_responder", responder)
+    return copy
 
 
 def copy_batch(batch: Handle, prev_kv: bool) -> Batch:

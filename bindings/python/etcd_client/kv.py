@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, AsyncIterator, Iterator, Optional
 
+from . import stm
 from ._arguments import Value, flag, integer, sized
 from ._calls import Call, ClientPart, awaitable, blocking
 from ._invoke import obtain
@@ -99,6 +100,8 @@ class KV(ClientPart):
     delete = blocking(_delete)
     commit = blocking(_commit)
     compact = blocking(_compact)
+    update = stm.update
+    transact = stm.transact
 
     def scan(
         self,
@@ -125,6 +128,8 @@ class AsyncKV(ClientPart):
     delete = awaitable(_delete)
     commit = awaitable(_commit)
     compact = awaitable(_compact)
+    update = stm.update_async
+    transact = stm.transact_async
 
     def scan(
         self,

@@ -44,9 +44,12 @@ class Txn:
             return self._add(lib.etcd_kv_txn_if_range, *sized("key", key), *end_of_range(prefix, range_end), *comparison)
         return self._add(lib.etcd_kv_txn_if, *sized("key", key), *comparison)
 
-    def if_value(self, key: Value, operator: Operator, value: Value) -> Txn:
-        """Compares a value. It never holds for a missing key, not even with "!="."""
-        return self._add(lib.etcd_kv_txn_if_value, *sized("key", key), choice("operator", operator, _OPERATORS), *sized("value", value))
+    def if_value(self, key: Value, operator: Operator, value: Value, *, prefix: bool = False, range_end: Optional[Value] = None) -> Txn:
+        """Compares the value of a key, or of every key in a range. It never holds for a missing key or an empty range, even with "!="."""
+        comparison = choice("operator", operator, _OPERATORS), *sized("value", value)
+        if prefix or range_end is not None:
+            return self._add(lib.etcd_kv_txn_if_range_value, *sized("key", key), *end_of_range(prefix, range_end), *comparison)
+        return self._add(lib.etcd_kv_txn_if_value, *sized("key", key), *comparison)
 
     def get(self, key: Value, **options: Unpack[GetOptions]) -> Txn:
         return self._add(lib.etcd_kv_txn_get, *sized("key", key), get_options(options))

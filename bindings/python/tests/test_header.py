@@ -17,6 +17,8 @@ NOT_USED = {
     r"(response|kv_response|kv_events)_clone": "results are immutable copies",
     r"client_auto_sync": "start_auto_sync does it without occupying a thread",
     r"future_is_ready|queue_wakeup": "asyncio has its own tasks and loop",
+    r"kv_(update|transact|change_put|change_delete)": "the loop is in Python, so that Ctrl-C, exceptions and coroutines work",
+    r"client_from_env": "from_env also takes settings",
     r"kv_watcher_start": "a watcher is an iterator",
 }
 

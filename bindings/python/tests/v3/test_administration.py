@@ -32,6 +32,17 @@ class Administration(V3Test):
         self.assertEqual((self.client.leader().id, third, ()), (status.leader_id, status.revision, status.errors))
         self.assertEqual(second, maintenance.hash_kv().compact_revision)
 
+    def test_a_compaction_between_two_reads_runs_the_function_again(self) -> None:
+        kv, runs = self.client.kv, []
+
+        def read(stm: etcd_client.STM) -> object:
+            runs.append(stm.get("first"))
+            if len(runs) == 1:
+                kv.compact(kv.put("second", "new").revision)
+            return stm.get("second")
+
+        self.assertEqual((b"new", 2), (kv.transact(read), len(runs)))
+
     def test_a_snapshot_reports_progress_and_raises_its_failure(self) -> None:
         with tempfile.TemporaryDirectory() as folder:
             path, reports = Path(folder, "snapshot"), []
@@ -50,6 +61,14 @@ class Administration(V3Test):
             self.client.kv.put("settled", "")
             self.client.remove_member(learner.id)
             self.assertEqual(1, len(self.client.members()))
+
+    def test_a_member_may_have_several_peer_urls(self) -> None:
+        with SilentServer() as first, SilentServer() as second:
+            learner = self.client.add_member([first.url, second.url], learner=True)
+            self.client.kv.put("settled", "")
+            self.client.remove_member(learner.id)
+            self.client.kv.put("settled", "")
+            self.assertEqual((True, {first.url, second.url}), (learner.is_learner, set(learner.peer_urls)))
 
     def test_users_and_roles_are_managed(self) -> None:
         auth = self.client.auth
@@ -82,6 +101,10 @@ class Administration(V3Test):
         auth.change_password("root", "new")
         auth.enable()
         self.assertTrue(root.is_enabled())
+        self.assertRaises(etcd_client.Error, self.client.kv.get, "a")
+        self.client.set_credentials("root", "new")
+        self.assertIsNone(self.client.kv.get("missing").value)
+        self.client.set_credentials("", "")
         root.disable()
         self.assertFalse(auth.is_enabled())
         if not self.client.server_version().server.startswith("3.4."):

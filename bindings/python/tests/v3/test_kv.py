@@ -1,3 +1,5 @@
+import dataclasses
+
 import etcd_client
 from etcd_client import Code, InvalidArgument, KeyValue, Txn
 
@@ -64,6 +66,23 @@ class KeyValues(V3Test):
         with self.assertRaises(etcd_client.LeaseNotFound) as raised:
             leases.revoke(lease.id)
         self.assertEqual((Code.LEASE_NOT_FOUND, 5), (raised.exception.code, raised.exception.grpc_code))
+
+    def test_a_watch_starts_at_a_revision(self) -> None:
+        revisions = [self.kv.put("a", value).revision for value in "12"]
+        with self.kv.watch("a", start_revision=revisions[1]) as watcher:
+            self.assertEqual([b"2"], [event.kv.value for event in watcher.next(timeout=WAIT)])
+
+    def test_the_values_of_a_range_are_compared(self) -> None:
+        self.kv.commit(Txn().put("a1", "x").put("a2", "x").put("b", "y"))
+        ranges = {"prefix": True}, {"range_end": "b"}, {"range_end": "c"}
+        self.assertEqual([True, True, False], [self.kv.commit(Txn().if_value("a", "==", "x", **keys)).succeeded for keys in ranges])
+
+    def test_a_response_says_who_has_answered(self) -> None:
+        response = self.kv.commit(Txn().get("a"))
+        statuses = [self.client.maintenance.status(url) for url in self.client.endpoints]
+        for one in response, response.parts[0]:
+            self.assertIn((one.cluster_id, one.member_id, one.raft_term), [(s.cluster_id, s.member_id, s.raft_term) for s in statuses])
+        self.assertEqual(response, dataclasses.replace(response))
 
 
 class Watches(V3Test):

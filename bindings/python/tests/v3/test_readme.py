@@ -15,9 +15,9 @@ class Readme(V3Test):
         super().setUp()
         readme = (Path(__file__).parents[2] / "README.md").read_text(encoding="utf-8")
         readme = readme.replace('"http://127.0.0.1:2379"', f"{endpoints()!r}, namespace={self.namespace!r}, request_timeout=60")
-        self.first, self.lock, self.election, self.configuration, self.aio, self.keys = re.findall(
-            r"```python\n(.*?)```", readme, re.DOTALL
-        )
+        readme = readme.replace("from_env(", f"from_env(namespace={self.namespace!r}, request_timeout=60, ")
+        programs = re.findall(r"```python\n(.*?)```", readme, re.DOTALL)
+        self.first, self.lock, self.election, self.configuration, self.aio, *self.recipes, self.keys = programs
 
     def interrupt(self, child: "subprocess.Popen[str]") -> None:
         """Repeats Ctrl-C, because one that arrives in a finalizer of the standard library is lost."""
@@ -32,6 +32,10 @@ class Readme(V3Test):
         for source, expected in (self.first, "b'hello'"), (self.lock, "run 1"), (self.aio, "put b'jobs/1' b'new'"), (self.keys, "bar"):
             with program(source) as child:
                 self.assertEqual((expected + "\n", 0), (child.stdout.read(), child.wait()))
+
+    def test_updates_receipts_settings_and_the_hook_print_their_results(self) -> None:
+        with program("\n".join(self.recipes)) as child:
+            self.assertRegex(child.stdout.read(), r"\Ab'1'\n90\nTrue\nb'hello'\nkv_put ETCD_OK 1 http\S+ [\d.]+ s\n\Z")
 
     def test_the_leader_campaigns_again_after_a_loss_and_ends_on_ctrl_c(self) -> None:
         with program(self.election) as child:

@@ -1,0 +1,62 @@
+"""Combines the arguments of `from_env` with etcdctl's variables, which the library reads."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from ctypes import byref, string_at
+from typing import Any
+
+from . import _arguments
+from ._handle import Handle
+from ._invoke import invoke, new_strings
+from ._library import lib
+
+# The library sets two settings at once from these, so an argument takes the place of its variable.
+_REPLACED = {"cert_file": "cert", "key_file": "key"}
+# These are applied afterwards. Their variables are hidden, because they may be invalid, and a CA would be added.
+_HIDDEN = {
+    "username": ("user",),
+    "ca_file": ("cacert",),
+    "ca_pem": ("cacert",),
+    "cert_pem": ("cert", "key"),
+    "insecure_skip_verify": ("insecure-skip-tls-verify",),
+    "connect_timeout": ("dial-timeout",),
+    "request_timeout": ("command-timeout",),
+}
+_SECONDS = {"ns": 1e-9, "us": 1e-6, "µs": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600}
+
+
+class Environment:
+    """Takes the place of the endpoints in a client's constructor. `endpoints` are those that the caller has given."""
+
+    def __init__(self, endpoints: str | Iterable[str] | None) -> None:
+        self._endpoints = endpoints
+
+    def read(self, config: Handle, settings: dict[str, Any]) -> None:
+        """Applies the variables that no argument overrides, and leaves in `settings` what is still to be applied."""
+        flags = {flag: _arguments.text(name, value) for name, flag in _REPLACED.items() if (value := settings.pop(name, None)) is not None}
+        flags |= {flag: b"" for name, hidden in _HIDDEN.items() if settings.get(name) is not None for flag in hidden}
+        if self._endpoints is not None:
+            urls = b",".join(_arguments.endpoints(self._endpoints))
+            # An empty flag would fall back to ETCD_ENDPOINTS; a list without a URL is refused.
+            flags |= {"endpoints": urls or b",", "discovery-srv": b""}
+        if settings.get("password") is not None:
+            flags["password"] = _arguments.text("password", settings["password"])
+        elif settings.get("username") is not None:
+            settings["password"] = _variable("ETCDCTL_PASSWORD")
+        texts = [f"--{flag}={value.decode(errors='surrogateescape')}" for flag, value in flags.items()]
+        invoke(lib.etcd_config_read_env, config, new_strings("settings", texts))
+
+    def request_timeout(self) -> float | None:
+        """The seconds of ETCDCTL_COMMAND_TIMEOUT, or None. The library has checked it, but has no function that returns it."""
+        duration = _variable("ETCDCTL_COMMAND_TIMEOUT")
+        if not duration:
+            return None
+        return sum(float(number) * _SECONDS[unit] for number, unit in re.findall(r"([\d.]+)([^\d.]+)", duration))
+
+
+def _variable(name: str) -> str:
+    with Handle(lib.etcd_string_free) as value:
+        invoke(lib.etcd_env_variable, name.encode(), byref(value))
+        return string_at(value).decode() if value else ""

@@ -1,0 +1,126 @@
+"""The hook around each call."""
+
+import asyncio
+import contextvars
+import socket
+import sys
+import threading
+import unittest
+
+from etcd_client import AsyncClient, Canceled, ConditionFailed, Context
+
+from tests.cluster import Call, SilentServer, endpoints
+from tests.v3.support import WAIT, V3Test, program
+
+TRACEPARENT = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
+SPAN = contextvars.ContextVar("span", default=None)
+
+
+class Recorder:
+    """Notes each call that has ended, and where its two halves ran."""
+
+    def __init__(self):
+        self.calls, self.places = [], []
+
+    def __call__(self, _call):
+        began = threading.current_thread(), SPAN.get()
+
+        def after(call):
+            self.calls.append(call)
+            self.places += began, (threading.current_thread(), SPAN.get())
+
+        return after
+
+
+class Blocking(V3Test):
+    def test_the_hook_sees_each_call_on_the_calling_thread(self):
+        hook = Recorder()
+        client = self.new_client(hook=hook)
+        client.kv.put("a", "1")
+        self.assertRaises(ConditionFailed, client.kv.put, "a", "2", prev_revision=0)
+        client.leases.list()  # on a helper thread
+        self.assertEqual([(threading.current_thread(), None)] * 6, hook.places)
+        put, refused, leases = hook.calls
+        self.assertEqual(("kv_put", 1, "ETCD_OK", None), (put.operation, put.attempts, put.status_name, put.error))
+        self.assertIn(put.endpoint, client.endpoints)
+        self.assertEqual((ConditionFailed.status, b"1"), (refused.status, refused.error.kv.value))
+        self.assertEqual(("lease_list", 0), (leases.operation, leases.status))
+
+    def test_the_traceparent_is_sent(self):
+        with socket.create_server(("127.0.0.1", 0)) as server, Context() as context:
+            server.settimeout(WAIT)
+            url = f"http://127.0.0.1:{server.getsockname()[1]}"
+            client = self.new_client(url, protocol=2, hook=lambda call: setattr(call, "traceparent", TRACEPARENT))
+            call = Call(client.get, "/a", context=context)
+            with server.accept()[0] as connection, connection.makefile() as request:
+                self.assertIn(f"traceparent: {TRACEPARENT}\n", [line.lower() for line in iter(request.readline, "\n")])
+                context.cancel()
+                self.assertRaises(Canceled, call.result)
+
+    def test_a_failure_of_the_hook_is_logged_and_the_write_succeeds(self):
+        hooks = {
+            "ZeroDivisionError": lambda call: 1 / 0,
+            "KeyError": lambda call: lambda call: {}[0],
+            "traceparent: was not sent": lambda call: setattr(call, "traceparent", "wrong"),
+            "block": lambda call: self.kv.get("a"),
+        }
+        for message, hook in hooks.items():
+            with self.assertLogs("etcd_client") as logs:
+                self.new_client(hook=hook).kv.put("a", message)
+            self.assertIn(message, logs.output[0])
+            self.assertEqual(message.encode(), self.kv.get("a").value)
+        self.assertRaisesRegex(TypeError, "hook", self.new_client, hook=asyncio.sleep)
+
+    @unittest.skipIf(sys.platform == "win32", "it has no such timer")
+    def test_no_interrupt_is_lost_on_the_way_into_the_hook(self):
+        source = f"""
+from etcd_client import Client
+kv = Client({endpoints()!r}, hook=lambda call: lambda call: None).kv
+signal.signal(signal.SIGALRM, signal.default_int_handler)
+for number in range(150):
+    try:
+        signal.setitimer(signal.ITIMER_REAL, 0.0005 + number * 2e-6)
+        while signal.getitimer(signal.ITIMER_REAL)[0]:
+            kv.get("a")
+        kv.get("a")
+        print("lost")
+    except KeyboardInterrupt:
+        pass
+print("done")
+"""
+        with program(source) as child:
+            self.assertEqual("done\n", child.stdout.read())
+
+    def test_ctrl_c_inside_the_hook_ends_the_call(self):
+        def interrupt(_call):
+            raise KeyboardInterrupt
+
+        with SilentServer() as server:
+            client = self.new_client(server.url, hook=interrupt)
+            self.assertRaises(KeyboardInterrupt, client.kv.get, "a")
+            self.assertRaises(KeyboardInterrupt, client.leases.list)
+        self.assertRaises(KeyboardInterrupt, self.new_client(hook=lambda call: interrupt).kv.get, "a")
+        self.assertIsNone(self.kv.get("a").value)
+
+
+class Asyncio(V3Test, unittest.IsolatedAsyncioTestCase):
+    async def test_the_hook_sees_the_variables_of_the_calling_task(self):
+        asyncio.get_running_loop().slow_callback_duration = WAIT
+        hook = Recorder()
+        async with AsyncClient(endpoints(), namespace=self.namespace, request_timeout=WAIT, hook=hook) as client:
+            SPAN.set("mine")
+            await client.kv.update("a", lambda _: "1")
+            await client.leases.list()  # on a helper thread
+        self.assertEqual(["kv_stm_get", "kv_stm_commit", "lease_list"], [call.operation for call in hook.calls])
+        self.assertEqual([(threading.current_thread(), "mine")] * 6, hook.places)
+
+    async def test_the_hook_hears_the_end_of_a_cancelled_call(self):
+        asyncio.get_running_loop().slow_callback_duration = WAIT
+        ended = asyncio.Queue()
+        with SilentServer() as server:
+            async with AsyncClient(server.url, request_timeout=WAIT, hook=lambda call: ended.put_nowait) as client:
+                for call in client.kv.get("a"), client.leases.list():
+                    task = asyncio.create_task(call)
+                    await asyncio.sleep(0)
+                    task.cancel()
+                    self.assertIsNotNone((await asyncio.wait_for(ended.get(), WAIT)).error)
