@@ -22,6 +22,7 @@
 //     where a call waits for a change or a lock.
 //  7. A callback is any callable, and may be move-only. It is destroyed once, after its last call. If it throws inside
 //     queue::poll, poll rethrows the exception. Anywhere else std::terminate is called, as in a std::thread.
+//     The exception of a hook is only reported, and that of a job, an update or a transact reaches the caller.
 //
 // This header is not part of the ABI: each program compiles its own copy of it. It is joined from the files in
 // bindings/cpp/src: change those, and run `make cpp-header`.
@@ -38,6 +39,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <cstdio>
 #include <cstring>
 #include <exception>
 #include <initializer_list>
@@ -385,6 +387,7 @@ struct freer {
     void operator()(etcd_kv_put_options* object) const noexcept { etcd_kv_put_options_free(object); }
     void operator()(etcd_kv_response* object) const noexcept { etcd_kv_response_free(object); }
     void operator()(etcd_kv_scan* object) const noexcept { etcd_kv_scan_free(object); }
+    void operator()(etcd_kv_stm* object) const noexcept { etcd_kv_stm_free(object); }
     void operator()(etcd_kv_txn* object) const noexcept { etcd_kv_txn_free(object); }
     void operator()(etcd_kv_watcher* object) const noexcept { etcd_kv_watcher_free(object); }
     void operator()(etcd_kv_watcher_options* object) const noexcept { etcd_kv_watcher_options_free(object); }
@@ -1625,6 +1628,114 @@ private:
     }
 };
 
+// --- The hook around each call ---
+
+/// A call, as config::hook sees it. It and what it returns are valid only while that half of the hook runs.
+class call_view {
+public:
+    explicit call_view(etcd_call* borrowed) noexcept : call_(borrowed) {}
+
+    etcd_call* get() const noexcept { return call_; }
+
+    /// The name of the C function without "etcd_" and "_async", such as "kv_put". Static.
+    std::string_view operation() const noexcept { return detail::view_of(etcd_call_operation(call_)); }
+    /// The endpoint that answered, or else the last one that was tried. "" before the call, and if none was tried.
+    std::string_view endpoint() const noexcept { return detail::view_of(etcd_call_endpoint(call_)); }
+    /// The number of attempts at an endpoint; 0 before the call.
+    std::int64_t attempts() const noexcept { return etcd_call_attempts(call_); }
+    /// status::not_ready before the call, and if its future was destroyed before it ended.
+    etcd::status status() const noexcept { return etcd::status(etcd_call_status(call_)); }
+    /// Its status is ok before the call, and after a success.
+    error_view error() const noexcept { return error_view(etcd_call_error(call_)); }
+
+    /// Sends this header of W3C Trace Context with the call's requests. Fails with status::invalid_argument if the text
+    /// has another form, or the call has ended.
+    result<void> set_traceparent(std::string_view traceparent) const
+    {
+        const detail::text text(traceparent, "traceparent: it holds a NUL, which cannot be passed on");
+        if (text.refused().status != ETCD_OK) return etcd::error(text.refused());
+        const etcd_status set = etcd_call_set_traceparent(call_, text.c_str());
+        if (set != ETCD_OK) return etcd::error(set, nullptr, "etcd_call_set_traceparent");
+        return {};
+    }
+
+private:
+    etcd_call* call_;
+};
+
+namespace detail {
+
+/// Tracing must neither end the program nor hide whether a write happened, so an exception is only reported.
+template <class Function>
+void run_hook([[maybe_unused]] etcd_call* call, Function&& function) noexcept
+{
+#if ETCD_CLIENT_HPP_EXCEPTIONS
+    const auto report = [call](const char* what) {
+        std::fprintf(stderr, "etcd_client: the hook of %s threw an exception, which was ignored: %s\n",
+                     etcd_call_operation(call), what);
+    };
+    try {
+        function();
+    } catch (const std::exception& thrown) {
+        report(thrown.what());
+    } catch (...) {
+        report("it is no std::exception");
+    }
+#else
+    function();
+#endif
+}
+
+/// Stands for a half of a hook that was given as nullptr.
+struct no_half {
+    no_half(std::nullptr_t) noexcept {}
+    template <class... Arguments>
+    void operator()(const Arguments&...) const noexcept
+    {
+    }
+};
+
+template <class Function>
+using half = std::conditional_t<std::is_null_pointer_v<std::decay_t<Function>>, no_half, std::decay_t<Function>>;
+
+/// The two halves of a hook, and the C functions that call them.
+template <class Before, class After>
+struct hook {
+    static_assert(std::is_invocable_v<Before&, call_view>, "the first half of a hook takes an etcd::call_view");
+    using state = std::decay_t<std::invoke_result_t<Before&, call_view>>;
+
+    Before before;
+    After after;
+
+    static void pass_start(void* kept, etcd_call* call) noexcept
+    {
+        Before& function = static_cast<hook*>(kept)->before;
+        if (emptiness<Before>::of(function)) return;
+        run_hook(call, [&] {
+            if constexpr (std::is_void_v<state>) function(call_view(call));
+            else etcd_call_set_data(call, new state(function(call_view(call))));
+        });
+    }
+
+    static void pass_end(void* kept, etcd_call* call) noexcept
+    {
+        After& function = static_cast<hook*>(kept)->after;
+        run_hook(call, [&] {
+            if constexpr (std::is_void_v<state>) {
+                static_assert(std::is_invocable_v<After&, call_view>, "the second half of a hook takes an etcd::call_view");
+                if (!emptiness<After>::of(function)) function(call_view(call));
+            } else {
+                static_assert(std::is_invocable_v<After&, call_view, state&>,
+                              "the second half of a hook takes an etcd::call_view and a reference to what the first returns");
+                const std::unique_ptr<state> owned(static_cast<state*>(etcd_call_data(call)));
+                if (owned != nullptr && !emptiness<After>::of(function)) function(call_view(call), *owned);
+            }
+        });
+    }
+};
+
+} // namespace detail
+
 // --- Configuration ---
 
 /// A client configuration. It records the first rejected setting, and client::make returns that error, with the reason
@@ -1633,6 +1744,17 @@ class config : public detail::options<etcd_config> {
 public:
     config() : options(detail::allocated(etcd_config_new())) {}
     explicit config(etcd_config* adopted) noexcept : options(adopted) {}
+
+    /// Creates a configuration from etcdctl's variables and ETCD_ENDPOINTS (etcd_config_read_env). Setters that follow
+    /// replace what was read, but add_endpoint and add_ca_file add to it. Each of `flags`, such as "--endpoints=URL",
+    /// replaces its variable. Blocks only to look up ETCDCTL_DISCOVERY_SRV. The error of client::make names a bad variable.
+    static config from_env(const strings& flags = {})
+    {
+        config read;
+        read.refuse("etcd_config_read_env", flags.refused());
+        read.noted("etcd_config_read_env", etcd_config_read_env(read.get(), flags.get(), nullptr));
+        return read;
+    }
 
     /// Adds an endpoint or a comma-separated list of endpoints. Default: http://127.0.0.1:2379.
     config& add_endpoint(std::string_view url) &
@@ -1722,6 +1844,50 @@ public:
         return noted("etcd_config_set_namespace", etcd_config_set_namespace(get(), prefix.data(), prefix.size()));
     }
     config&& key_namespace(std::string_view prefix) && { return std::move(key_namespace(prefix)); }
+
+    /// Keeps a receipt for each write of the v3 API below this prefix, so that the write is safe to send again, and the
+    /// call knows whether it was applied. An empty prefix is rejected. Default: no receipts.
+    config& receipts(std::string_view prefix) &
+    {
+        // C would take the null pointer of an empty view for "no receipts".
+        return noted("etcd_config_set_receipts",
+                     etcd_config_set_receipts(get(), prefix.empty() ? "" : prefix.data(), prefix.size()));
+    }
+    config&& receipts(std::string_view prefix) && { return std::move(receipts(prefix)); }
+
+    /// Makes a call that no endpoint has taken try again until its deadline, as when the program starts before etcd.
+    config& wait_for_ready(bool on = true) &
+    {
+        return noted("etcd_config_set_wait_for_ready", etcd_config_set_wait_for_ready(get(), detail::flag(on)));
+    }
+    config&& wait_for_ready(bool on = true) && { return std::move(wait_for_ready(on)); }
+
+    /// Gives the metrics of calls the label "operation".
+    config& operation_label(bool on = true) &
+    {
+        return noted("etcd_config_set_operation_label", etcd_config_set_operation_label(get(), detail::flag(on)));
+    }
+    config&& operation_label(bool on = true) && { return std::move(operation_label(on)); }
+
+    /// Calls `before(etcd::call_view)` and `after(etcd::call_view)` around each call. Either may be nullptr. If `before`
+    /// returns something, such as a span, `after` gets a reference to it as a second argument, and it is then destroyed.
+    ///
+    /// Both must be thread-safe. They run on the calling thread, except that for a future `after` runs where the result
+    /// is taken or the future is destroyed. An exception is written to stderr and does not affect the call; if it has
+    /// left `after` without its second argument, `after` is skipped.
+    template <class Before, class After>
+    config& hook(Before&& before, After&& after) &
+    {
+        using halves = detail::hook<detail::half<Before>, detail::half<After>>;
+        auto* const kept = new halves{std::forward<Before>(before), std::forward<After>(after)};
+        return noted("etcd_config_set_hook",
+                     etcd_config_set_hook(get(), halves::pass_start, halves::pass_end, kept, detail::drop<halves>));
+    }
+    template <class Before, class After>
+    config&& hook(Before&& before, After&& after) &&
+    {
+        return std::move(hook(std::forward<Before>(before), std::forward<After>(after)));
+    }
 
     /// The HTTP proxy for all endpoints. By default it is read from the environment.
     config& proxy(std::string_view url) & { return pass("etcd_config_set_proxy", etcd_config_set_proxy, url); }
@@ -2598,6 +2764,12 @@ class kv_response_reader {
 public:
     /// The store's revision. After a write, it is the key's new mod revision.
     std::int64_t revision() const noexcept { return etcd_kv_response_revision(object()); }
+    /// The id of the cluster that has sent the response. 0 for a response from a mirror, as are the next two.
+    std::uint64_t cluster_id() const noexcept { return etcd_kv_response_cluster_id(object()); }
+    /// The id of the member that has sent it. member::id has the same number in hexadecimal.
+    std::uint64_t member_id() const noexcept { return etcd_kv_response_member_id(object()); }
+    /// That member's Raft term, which rises with each election.
+    std::uint64_t raft_term() const noexcept { return etcd_kv_response_raft_term(object()); }
     /// Whether all comparisons of a transaction held.
     bool succeeded() const noexcept { return etcd_kv_response_succeeded(object()); }
     /// The number of keys in the range of a get, whatever its limit, or the number of deleted keys.
@@ -3229,6 +3401,17 @@ public:
         return std::move(if_range(range, field, relation, number));
     }
 
+    /// Holds if it holds for the value of every key of the range. Never holds for a range without keys.
+    txn& if_range_value(const key_range& range, compare relation, bytes_view value) &
+    {
+        return add(etcd_kv_txn_if_range_value, range.key_.data(), range.key_.size(), range.end_data(), range.end_size(),
+                   relation, value.data(), value.size());
+    }
+    txn&& if_range_value(const key_range& range, compare relation, bytes_view value) &&
+    {
+        return std::move(if_range_value(range, relation, value));
+    }
+
     // Operations.
 
     txn& get(std::string_view key, const kv_get_options& settings = {}) &
@@ -3280,6 +3463,168 @@ private:
         function(get(), detail::to_c(arguments)...);
         return *this;
     }
+};
+
+/// Reads at one revision, and writes that wait for a commit, from kv_client::stm. It is for a program that runs the loop
+/// of kv_client::transact itself, as in a coroutine: read, write and commit, and all that again while the commit fails
+/// with status::condition. Commit also after a failed read: the commit reports it, or begins the next run.
+///
+/// Pass the same context to all its calls. Without one, they share the client's request timeout, measured from the
+/// creation. put and remove must not run at the same time as another of its functions.
+class stm : public detail::options<etcd_kv_stm> {
+public:
+    explicit stm(etcd_kv_stm* adopted) noexcept : options(adopted) {}
+
+    /// Reads one key, as the puts and removes of this run have left it. A missing key gives an empty response.
+    result<kv_response> get(std::string_view key, const etcd::context& context = {}) const
+    {
+        return detail::call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_stm_get), *this, context, key.data(), key.size());
+    }
+    future<kv_response> get_async(std::string_view key, const etcd::context& context = {}) const
+    {
+        return detail::begin_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_stm_get_async), *this, context,
+                                            key.data(), key.size());
+    }
+
+    /// Sets the value of a key at the commit, which also reports a mistake. The key keeps its lease, unless the options
+    /// have a lease or a TTL.
+    void put(std::string_view key, bytes_view value, const kv_put_options& settings = {}) noexcept
+    {
+        // The C object records a failed call itself, but cannot know that the options were moved from.
+        note("etcd_kv_stm_put", settings.refused().status, settings.refused().message);
+        etcd_kv_stm_put(get(), key.data(), key.size(), value.data(), value.size(), settings.get());
+    }
+
+    /// Deletes a key at the commit, which also reports a mistake (etcd_kv_stm_delete).
+    void remove(std::string_view key) noexcept { etcd_kv_stm_delete(get(), key.data(), key.size()); }
+
+    /// Applies the writes, if none of the keys that were read has changed. Otherwise it pauses, fails with
+    /// status::condition, and leaves the STM empty for the next run. Any other result ends the STM.
+    result<kv_response> commit(const etcd::context& context = {}) const
+    {
+        return detail::call_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_stm_commit), *this, context);
+    }
+    future<kv_response> commit_async(const etcd::context& context = {}) const
+    {
+        return detail::begin_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_stm_commit_async), *this, context);
+    }
+
+    /// The C object. (get(key) reads a key.)
+    etcd_kv_stm* get() const noexcept { return options::get(); }
+};
+
+namespace detail {
+
+/// The result for a function that returns a value, void or a result.
+template <class Returned>
+struct as_result {
+    static_assert(!std::is_same_v<Returned, error>, "to return an error, declare that the function returns an etcd::result");
+    using type = result<Returned>;
+};
+template <class Value>
+struct as_result<result<Value>> {
+    using type = result<Value>;
+};
+
+template <class Function, class Argument>
+using result_for = typename as_result<std::decay_t<std::invoke_result_t<Function&, Argument>>>::type;
+
+} // namespace detail
+
+/// One run of the function of kv_client::transact, which must not keep it or share it between threads. Its functions are
+/// those of stm, with the context of the whole call.
+class stm_run {
+public:
+    stm_run(const stm_run&) = delete;
+    stm_run& operator=(const stm_run&) = delete;
+
+    /// If it fails, return its error, or let value() throw it.
+    result<kv_response> get(std::string_view key)
+    {
+        auto found = stm_.get(key, context_);
+        if (found.error().status() == status::condition) is_outdated_ = true;
+        return found;
+    }
+    void put(std::string_view key, bytes_view value, const kv_put_options& options = {}) noexcept
+    {
+        stm_.put(key, value, options);
+    }
+    void remove(std::string_view key) noexcept { stm_.remove(key); }
+
+private:
+    friend class kv_client;
+    using maybe_value = std::optional<std::string>;
+
+    stm_run(stm& changes, const context& limit) noexcept : stm_(changes), context_(limit) {}
+
+    // The loop is here and not in etcd_kv_transact, so that no C frame lies between the function and its caller.
+    template <class Function>
+    static detail::result_for<Function, stm_run&> repeat(result<stm> made, Function& function, const context& limit)
+    {
+        if (!made) return made.error();
+        for (;;) {
+            stm_run run(*made, limit);
+            auto returned = run.result_of(function);
+            // The status alone would not do: the function's own calls can fail with status::condition too.
+            if (!returned.has_value() && !run.is_outdated_) return returned;
+            const auto committed = made->commit(limit);
+            if (committed) return returned;
+            if (committed.error().status() != status::condition) return committed.error();
+        }
+    }
+
+    template <class Function>
+    detail::result_for<Function, stm_run&> result_of(Function& function)
+    {
+#if ETCD_CLIENT_HPP_EXCEPTIONS
+        try {
+#endif
+            if constexpr (std::is_void_v<std::invoke_result_t<Function&, stm_run&>>) {
+                function(*this);
+                return {};
+            } else {
+                return function(*this);
+            }
+#if ETCD_CLIENT_HPP_EXCEPTIONS
+        } catch (const exception& thrown) {
+            if (!is_outdated_) throw;
+            return thrown.error();
+        }
+#endif
+    }
+
+    /// Turns the function of kv_client::update into one for kv_client::transact.
+    template <class Function>
+    static auto updating(std::string_view key, Function& function) noexcept
+    {
+        static_assert(std::is_invocable_v<Function&, maybe_value>, "the function of update takes a std::optional<std::string>");
+        return [key, &function](stm_run& run) -> result<maybe_value> {
+            const auto found = run.get(key);
+            if (!found) return found.error();
+            // It has a name, because the function may return a view of it.
+            maybe_value current = found->first_value();
+            return run.store(key, function(std::move(current)));
+        };
+    }
+
+    template <class Value>
+    result<maybe_value> store(std::string_view key, Value value)
+    {
+        maybe_value stored(std::move(value));
+        if (stored) put(key, *stored);
+        else remove(key);
+        return stored;
+    }
+    template <class Value>
+    result<maybe_value> store(std::string_view key, result<Value> returned)
+    {
+        if (!returned.has_value()) return returned.error();
+        return store(key, std::move(returned).value());
+    }
+
+    stm& stm_;
+    const context& context_;
+    bool is_outdated_ = false;
 };
 
 namespace detail {
@@ -3358,6 +3703,15 @@ public:
         return *this;
     }
     kv_watcher_options&& after_revision(std::int64_t number) && { return std::move(after_revision(number)); }
+
+    /// Starts with the changes of this revision itself, and waits for it if need be. 1 means the whole history. It is
+    /// rejected together with after_revision.
+    kv_watcher_options& start_revision(std::int64_t number) &
+    {
+        etcd_kv_watcher_options_set_start_revision(made(), number);
+        return *this;
+    }
+    kv_watcher_options&& start_revision(std::int64_t number) && { return std::move(start_revision(number)); }
 
     /// Delivers the whole state first, and again instead of an error if the history is lost.
     kv_watcher_options& state(bool on = true) &
@@ -3738,6 +4092,54 @@ public:
         return detail::begin_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_commit_async), client_, context, transaction);
     }
 
+    /// Passes the key's value to `function(std::optional<std::string>)`, stores what that returns, and returns it too.
+    /// Nothing stands for a missing key: returning it deletes. The key keeps its lease. Otherwise like transact.
+    template <class Function>
+    result<std::optional<std::string>> update(std::string_view key, Function&& function,
+                                              const etcd::context& context = {}) const
+    {
+        return transact(stm_run::updating(key, function), context);
+    }
+    template <class Function>
+    result<std::optional<std::string>> update(std::string_view key, Function&& function, const lock& held,
+                                              const etcd::context& context = {}) const
+    {
+        return transact(stm_run::updating(key, function), held, context);
+    }
+
+    /// Calls `function(etcd::stm_run&)` on this thread, applies its writes together, and returns what it returns. If a
+    /// key that it has read has changed meanwhile, it runs again, so it should have no other effect. The context, or
+    /// else the request timeout, limits all runs together.
+    ///
+    /// The function may return a value, void or a result. Its error or exception is passed on, and nothing is written.
+    template <class Function>
+    detail::result_for<Function, stm_run&> transact(Function&& function, const etcd::context& context = {}) const
+    {
+        return stm_run::repeat(stm(), function, context);
+    }
+    /// As above, but writes nothing, and fails with status::lease_lost, unless the lock is still held in the store.
+    template <class Function>
+    detail::result_for<Function, stm_run&> transact(Function&& function, const lock& held,
+                                                    const etcd::context& context = {}) const
+    {
+        return stm_run::repeat(stm(held), function, context);
+    }
+
+    /// Creates an STM, the form of transact for coroutines and event loops. Sends nothing.
+    result<etcd::stm> stm() const
+    {
+        return detail::call_c<etcd::stm>(ETCD_CLIENT_HPP_NAMED(etcd_kv_stm_new), client_, nullptr);
+    }
+    /// As above, with a lock that fences the commit.
+    result<etcd::stm> stm(const lock& held) const
+    {
+        // C would take it for "no lock", and write without a fence.
+        if (held.get() == nullptr) {
+            return error(detail::refusal{ETCD_ERR_INVALID_ARGUMENT, "the lock was moved or given away", "etcd_kv_stm_new"});
+        }
+        return detail::call_c<etcd::stm>(ETCD_CLIENT_HPP_NAMED(etcd_kv_stm_new), client_, held);
+    }
+
     /// Discards the history of the whole store before a revision. `physical` waits until it has left the database.
     result<void> compact(std::int64_t revision, bool physical = false, const etcd::context& context = {}) const
     {
@@ -3893,6 +4295,16 @@ public:
     }
     /// Creates a client with default settings for a comma-separated list of endpoints.
     static result<client> make(std::string_view endpoints) { return make(config().add_endpoint(endpoints)); }
+    /// Creates a client from etcdctl's variables and ETCD_ENDPOINTS. To add other settings, use config::from_env.
+    static result<client> from_env() { return detail::call_c<client>(ETCD_CLIENT_HPP_NAMED(etcd_client_from_env)); }
+
+    /// Replaces the user name and password. Sessions, locks and watchers go on. Sends nothing, so a wrong password shows
+    /// in the next call.
+    result<void> set_credentials(std::string_view username, std::string_view password) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_client_set_credentials), c(),
+                                    detail::text(username, user_has_nul), detail::text(password, password_has_nul));
+    }
 
     // Key-values and mirrors.
 
@@ -4206,6 +4618,20 @@ public:
     {
         return detail::call_c<members>(ETCD_CLIENT_HPP_NAMED(etcd_members_add_learner), c(), context,
                                        detail::text(peer_url, url_has_nul));
+    }
+
+    /// Like members_add, or with `learner` like members_add_learner, for a member with several peer URLs.
+    result<members> members_add_with_urls(const strings& peer_urls, bool learner = false,
+                                          const etcd::context& context = {}) const
+    {
+        return detail::call_c<members>(ETCD_CLIENT_HPP_NAMED(etcd_members_add_with_urls), c(), context, peer_urls,
+                                       detail::flag(learner));
+    }
+    future<members> members_add_with_urls_async(const strings& peer_urls, bool learner = false,
+                                                const etcd::context& context = {}) const
+    {
+        return detail::begin_c<members>(ETCD_CLIENT_HPP_NAMED(etcd_members_add_with_urls_async), c(), context, peer_urls,
+                                        detail::flag(learner));
     }
 
     /// Makes a learner a voting member.
@@ -4659,6 +5085,20 @@ private:
     static constexpr const char* prefix_has_nul = "prefix: it holds a NUL, which cannot be passed on";
     static constexpr const char* kind_has_nul = "kind: it holds a NUL, which cannot be passed on";
 };
+
+// --- The environment ---
+
+/// Reads a variable as config::from_env does, without the quotes, spaces and comment that an env file can leave in it.
+/// Gives nothing if it is unset or empty.
+inline result<std::optional<std::string>> env_variable(std::string_view name)
+{
+    char* value = nullptr;
+    const auto read = detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_env_variable),
+                                           detail::text(name, "name: it holds a NUL, which cannot be passed on"), &value);
+    if (!read) return read.error();
+    const std::unique_ptr<char, detail::freer> owned(value);
+    return value == nullptr ? std::nullopt : std::optional<std::string>(value);
+}
 
 // --- Discovery ---
 

@@ -1,4 +1,4 @@
-// Shared by the examples: create a client for ETCD_ENDPOINTS, and report a fatal error.
+// Shared by the examples: create a client from the environment, and report a fatal error.
 #ifndef EXAMPLE_HPP
 #define EXAMPLE_HPP
 
@@ -15,8 +15,7 @@ inline int give_up(const char* what, const etcd::error& error)
 
 inline etcd::client connect_to_cluster()
 {
-    const char* const endpoints = std::getenv("ETCD_ENDPOINTS");
-    auto client = etcd::client::make(endpoints ? endpoints : "http://127.0.0.1:2379");
+    auto client = etcd::client::from_env();
     if (!client) std::exit(give_up("client", client.error()));
     return std::move(client).value();
 }

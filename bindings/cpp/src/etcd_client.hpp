@@ -22,6 +22,7 @@
 //     where a call waits for a change or a lock.
 //  7. A callback is any callable, and may be move-only. It is destroyed once, after its last call. If it throws inside
 //     queue::poll, poll rethrows the exception. Anywhere else std::terminate is called, as in a std::thread.
+//     The exception of a hook is only reported, and that of a job, an update or a transact reaches the caller.
 //
 // This header is not part of the ABI: each program compiles its own copy of it. It is joined from the files in
 // bindings/cpp/src: change those, and run `make cpp-header`.
@@ -38,6 +39,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <cstdio>
 #include <cstring>
 #include <exception>
 #include <initializer_list>
@@ -98,6 +100,7 @@ inline namespace ETCD_CLIENT_HPP_NAMESPACE {
 #include "core/options.hpp"
 #include "keys/options.hpp"
 #include "core/callbacks.hpp"
+#include "client/hook.hpp"
 #include "client/config.hpp"
 #include "core/calls.hpp"
 #include "core/context.hpp"
@@ -111,6 +114,7 @@ inline namespace ETCD_CLIENT_HPP_NAMESPACE {
 #include "kv/lease.hpp"
 #include "kv/options.hpp"
 #include "kv/txn.hpp"
+#include "kv/stm.hpp"
 #include "kv/scan.hpp"
 #include "kv/watcher_options.hpp"
 #include "kv/watcher.hpp"
@@ -119,6 +123,7 @@ inline namespace ETCD_CLIENT_HPP_NAMESPACE {
 #include "cluster/permissions.hpp"
 #include "cluster/maintenance.hpp"
 #include "client/client.hpp"
+#include "client/environment.hpp"
 #include "cluster/discovery.hpp"
 
 } // namespace ETCD_CLIENT_HPP_NAMESPACE

@@ -97,6 +97,9 @@ static void auth_is_enabled_and_disabled(const etcd::client& client)
         CHECK_SUCCESS(is_async ? root->auth_enable_async().await() : root->auth_enable(), "auth is enabled");
         CHECK(client.auth_status().value() && client.auth_status_async().await().value(), "and says so");
         CHECK_FAILURE(etcd::status::auth, client.auth_disable(), "nobody else may disable it");
+        const auto changing = check::client();
+        CHECK(!changing.auth_user_list() && changing.set_credentials("root", "secret") && changing.auth_user_list(),
+              "a client gets credentials");
         CHECK_SUCCESS(is_async ? root->auth_disable_async().await() : root->auth_disable(), "root disables it");
     }
     CHECK(!client.auth_status().value(), "it is off");

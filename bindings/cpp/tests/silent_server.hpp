@@ -14,13 +14,16 @@
 
 class silent_server {
 public:
-    silent_server()
+    // One that refuses only keeps its port from other programs.
+    enum behaviour { listening, refusing };
+
+    explicit silent_server(behaviour kind = listening)
     {
         sockaddr_in address{};
         address.sin_family = AF_INET;
         address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
         socklen_t length = sizeof address;
-        if (bind(socket_, reinterpret_cast<sockaddr*>(&address), length) != 0 || listen(socket_, 16) != 0 ||
+        if (bind(socket_, reinterpret_cast<sockaddr*>(&address), length) != 0 || (kind == listening && listen(socket_, 16) != 0) ||
             getsockname(socket_, reinterpret_cast<sockaddr*>(&address), &length) != 0) {
             std::perror("a listening socket");
             std::exit(EXIT_FAILURE);
@@ -41,6 +44,17 @@ public:
             std::fputs("nobody connected within 30 s\n", stderr);
             std::exit(EXIT_FAILURE);
         }
+    }
+
+    // Takes a connection, and returns the headers of its HTTP/1.1 request.
+    std::string read_headers() const
+    {
+        wait_for_connection();
+        const int connection = accept(socket_, nullptr, nullptr);
+        std::string text;
+        for (char next = 0; text.find("\r\n\r\n") == std::string::npos && read(connection, &next, 1) == 1;) text += next;
+        close(connection);
+        return text;
     }
 
 private:

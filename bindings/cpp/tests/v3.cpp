@@ -10,20 +10,24 @@
 
 using namespace std::literals;
 
-static etcd::client client_in(std::string_view name)
+static etcd::config config_in(std::string_view name)
 {
     auto config = etcd::config().add_endpoint(check::endpoints()).protocol(etcd::protocol::v3).request_timeout(60s);
-    return etcd::client::make(config.key_namespace(check::key(name))).value();
+    return std::move(config).key_namespace(check::key(name));
 }
 
 #include "v3/cluster.hpp"
 #include "v3/coroutines.hpp"
+#include "v3/hooks.hpp"
 #include "v3/key_values.hpp"
 #include "v3/locks.hpp"
+#include "v3/settings.hpp"
+#include "v3/updates.hpp"
 #include "v3/watches.hpp"
 
 int main()
 {
+    clients_come_from_the_environment();
     int number = 0;
     for (const auto test : {
              values_are_any_bytes,
@@ -31,6 +35,14 @@ int main()
              transactions_compare_each_field,
              invalid_arguments_send_nothing,
              scans_end_after_an_error,
+             updates_read_and_write,
+             threads_count_exactly,
+             transactions_run_again,
+             only_outdated_reads_are_repeated,
+             mistakes_prevent_the_commit,
+             updates_are_fenced,
+             an_stm_has_futures,
+             watches_start_at_a_revision,
              watch_loops_end,
              watch_callbacks_get_batches,
              mirrors_read_like_maps,
@@ -41,12 +53,22 @@ int main()
              roles_have_ranges,
              members_are_maintained,
              outages_are_reported,
+             responses_name_their_member,
+             learners_have_several_urls,
+             writes_have_receipts_and_labels,
+             calls_wait_for_ready,
+             hooks_see_each_call,
+             hooks_send_a_traceparent,
+#if defined(__cpp_exceptions)
+             exceptions_of_hooks_are_reported,
+#endif
 #if __cplusplus >= 202002L
              coroutines_await_futures,
              destroying_a_coroutine_cancels_its_call,
+             coroutines_count_exactly,
 #endif
          }) {
-        const etcd::client client = client_in(std::to_string(++number) + "/");
+        const etcd::client client = etcd::client::make(config_in(std::to_string(++number) + "/")).value();
         test(client);
         client.kv().remove("", etcd::kv_delete_options().from_key()).value();
         client.close().value();

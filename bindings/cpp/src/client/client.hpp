@@ -21,6 +21,16 @@ public:
     }
     /// Creates a client with default settings for a comma-separated list of endpoints.
     static result<client> make(std::string_view endpoints) { return make(config().add_endpoint(endpoints)); }
+    /// Creates a client from etcdctl's variables and ETCD_ENDPOINTS. To add other settings, use config::from_env.
+    static result<client> from_env() { return detail::call_c<client>(ETCD_CLIENT_HPP_NAMED(etcd_client_from_env)); }
+
+    /// Replaces the user name and password. Sessions, locks and watchers go on. Sends nothing, so a wrong password shows
+    /// in the next call.
+    result<void> set_credentials(std::string_view username, std::string_view password) const
+    {
+        return detail::call_c<void>(ETCD_CLIENT_HPP_NAMED(etcd_client_set_credentials), c(),
+                                    detail::text(username, user_has_nul), detail::text(password, password_has_nul));
+    }
 
 #include "client/kv.inc"
 #include "client/leases.inc"

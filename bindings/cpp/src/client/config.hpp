@@ -7,6 +7,17 @@ public:
     config() : options(detail::allocated(etcd_config_new())) {}
     explicit config(etcd_config* adopted) noexcept : options(adopted) {}
 
+    /// Creates a configuration from etcdctl's variables and ETCD_ENDPOINTS (etcd_config_read_env). Setters that follow
+    /// replace what was read, but add_endpoint and add_ca_file add to it. Each of `flags`, such as "--endpoints=URL",
+    /// replaces its variable. Blocks only to look up ETCDCTL_DISCOVERY_SRV. The error of client::make names a bad variable.
+    static config from_env(const strings& flags = {})
+    {
+        config read;
+        read.refuse("etcd_config_read_env", flags.refused());
+        read.noted("etcd_config_read_env", etcd_config_read_env(read.get(), flags.get(), nullptr));
+        return read;
+    }
+
     /// Adds an endpoint or a comma-separated list of endpoints. Default: http://127.0.0.1:2379.
     config& add_endpoint(std::string_view url) &
     {
@@ -95,6 +106,50 @@ public:
         return noted("etcd_config_set_namespace", etcd_config_set_namespace(get(), prefix.data(), prefix.size()));
     }
     config&& key_namespace(std::string_view prefix) && { return std::move(key_namespace(prefix)); }
+
+    /// Keeps a receipt for each write of the v3 API below this prefix, so that the write is safe to send again, and the
+    /// call knows whether it was applied. An empty prefix is rejected. Default: no receipts.
+    config& receipts(std::string_view prefix) &
+    {
+        // C would take the null pointer of an empty view for "no receipts".
+        return noted("etcd_config_set_receipts",
+                     etcd_config_set_receipts(get(), prefix.empty() ? "" : prefix.data(), prefix.size()));
+    }
+    config&& receipts(std::string_view prefix) && { return std::move(receipts(prefix)); }
+
+    /// Makes a call that no endpoint has taken try again until its deadline, as when the program starts before etcd.
+    config& wait_for_ready(bool on = true) &
+    {
+        return noted("etcd_config_set_wait_for_ready", etcd_config_set_wait_for_ready(get(), detail::flag(on)));
+    }
+    config&& wait_for_ready(bool on = true) && { return std::move(wait_for_ready(on)); }
+
+    /// Gives the metrics of calls the label "operation".
+    config& operation_label(bool on = true) &
+    {
+        return noted("etcd_config_set_operation_label", etcd_config_set_operation_label(get(), detail::flag(on)));
+    }
+    config&& operation_label(bool on = true) && { return std::move(operation_label(on)); }
+
+    /// Calls `before(etcd::call_view)` and `after(etcd::call_view)` around each call. Either may be nullptr. If `before`
+    /// returns something, such as a span, `after` gets a reference to it as a second argument, and it is then destroyed.
+    ///
+    /// Both must be thread-safe. They run on the calling thread, except that for a future `after` runs where the result
+    /// is taken or the future is destroyed. An exception is written to stderr and does not affect the call; if it has
+    /// left `after` without its second argument, `after` is skipped.
+    template <class Before, class After>
+    config& hook(Before&& before, After&& after) &
+    {
+        using halves = detail::hook<detail::half<Before>, detail::half<After>>;
+        auto* const kept = new halves{std::forward<Before>(before), std::forward<After>(after)};
+        return noted("etcd_config_set_hook",
+                     etcd_config_set_hook(get(), halves::pass_start, halves::pass_end, kept, detail::drop<halves>));
+    }
+    template <class Before, class After>
+    config&& hook(Before&& before, After&& after) &&
+    {
+        return std::move(hook(std::forward<Before>(before), std::forward<After>(after)));
+    }
 
     /// The HTTP proxy for all endpoints. By default it is read from the environment.
     config& proxy(std::string_view url) & { return pass("etcd_config_set_proxy", etcd_config_set_proxy, url); }

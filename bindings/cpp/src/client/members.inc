@@ -62,6 +62,20 @@
                                        detail::text(peer_url, url_has_nul));
     }
 
+    /// Like members_add, or with `learner` like members_add_learner, for a member with several peer URLs.
+    result<members> members_add_with_urls(const strings& peer_urls, bool learner = false,
+                                          const etcd::context& context = {}) const
+    {
+        return detail::call_c<members>(ETCD_CLIENT_HPP_NAMED(etcd_members_add_with_urls), c(), context, peer_urls,
+                                       detail::flag(learner));
+    }
+    future<members> members_add_with_urls_async(const strings& peer_urls, bool learner = false,
+                                                const etcd::context& context = {}) const
+    {
+        return detail::begin_c<members>(ETCD_CLIENT_HPP_NAMED(etcd_members_add_with_urls_async), c(), context, peer_urls,
+                                        detail::flag(learner));
+    }
+
     /// Makes a learner a voting member.
     result<void> members_promote(std::string_view member_id, const etcd::context& context = {}) const
     {

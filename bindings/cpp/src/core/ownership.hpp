@@ -17,6 +17,7 @@ struct freer {
     void operator()(etcd_kv_put_options* object) const noexcept { etcd_kv_put_options_free(object); }
     void operator()(etcd_kv_response* object) const noexcept { etcd_kv_response_free(object); }
     void operator()(etcd_kv_scan* object) const noexcept { etcd_kv_scan_free(object); }
+    void operator()(etcd_kv_stm* object) const noexcept { etcd_kv_stm_free(object); }
     void operator()(etcd_kv_txn* object) const noexcept { etcd_kv_txn_free(object); }
     void operator()(etcd_kv_watcher* object) const noexcept { etcd_kv_watcher_free(object); }
     void operator()(etcd_kv_watcher_options* object) const noexcept { etcd_kv_watcher_options_free(object); }

@@ -54,6 +54,54 @@ public:
         return detail::begin_c<kv_response>(ETCD_CLIENT_HPP_NAMED(etcd_kv_commit_async), client_, context, transaction);
     }
 
+    /// Passes the key's value to `function(std::optional<std::string>)`, stores what that returns, and returns it too.
+    /// Nothing stands for a missing key: returning it deletes. The key keeps its lease. Otherwise like transact.
+    template <class Function>
+    result<std::optional<std::string>> update(std::string_view key, Function&& function,
+                                              const etcd::context& context = {}) const
+    {
+        return transact(stm_run::updating(key, function), context);
+    }
+    template <class Function>
+    result<std::optional<std::string>> update(std::string_view key, Function&& function, const lock& held,
+                                              const etcd::context& context = {}) const
+    {
+        return transact(stm_run::updating(key, function), held, context);
+    }
+
+    /// Calls `function(etcd::stm_run&)` on this thread, applies its writes together, and returns what it returns. If a
+    /// key that it has read has changed meanwhile, it runs again, so it should have no other effect. The context, or
+    /// else the request timeout, limits all runs together.
+    ///
+    /// The function may return a value, void or a result. Its error or exception is passed on, and nothing is written.
+    template <class Function>
+    detail::result_for<Function, stm_run&> transact(Function&& function, const etcd::context& context = {}) const
+    {
+        return stm_run::repeat(stm(), function, context);
+    }
+    /// As above, but writes nothing, and fails with status::lease_lost, unless the lock is still held in the store.
+    template <class Function>
+    detail::result_for<Function, stm_run&> transact(Function&& function, const lock& held,
+                                                    const etcd::context& context = {}) const
+    {
+        return stm_run::repeat(stm(held), function, context);
+    }
+
+    /// Creates an STM, the form of transact for coroutines and event loops. Sends nothing.
+    result<etcd::stm> stm() const
+    {
+        return detail::call_c<etcd::stm>(ETCD_CLIENT_HPP_NAMED(etcd_kv_stm_new), client_, nullptr);
+    }
+    /// As above, with a lock that fences the commit.
+    result<etcd::stm> stm(const lock& held) const
+    {
+        // C would take it for "no lock", and write without a fence.
+        if (held.get() == nullptr) {
+            return error(detail::refusal{ETCD_ERR_INVALID_ARGUMENT, "the lock was moved or given away", "etcd_kv_stm_new"});
+        }
+        return detail::call_c<etcd::stm>(ETCD_CLIENT_HPP_NAMED(etcd_kv_stm_new), client_, held);
+    }
+
     /// Discards the history of the whole store before a revision. `physical` waits until it has left the database.
     result<void> compact(std::int64_t revision, bool physical = false, const etcd::context& context = {}) const
     {

@@ -26,6 +26,12 @@ class kv_response_reader {
 public:
     /// The store's revision. After a write, it is the key's new mod revision.
     std::int64_t revision() const noexcept { return etcd_kv_response_revision(object()); }
+    /// The id of the cluster that has sent the response. 0 for a response from a mirror, as are the next two.
+    std::uint64_t cluster_id() const noexcept { return etcd_kv_response_cluster_id(object()); }
+    /// The id of the member that has sent it. member::id has the same number in hexadecimal.
+    std::uint64_t member_id() const noexcept { return etcd_kv_response_member_id(object()); }
+    /// That member's Raft term, which rises with each election.
+    std::uint64_t raft_term() const noexcept { return etcd_kv_response_raft_term(object()); }
     /// Whether all comparisons of a transaction held.
     bool succeeded() const noexcept { return etcd_kv_response_succeeded(object()); }
     /// The number of keys in the range of a get, whatever its limit, or the number of deleted keys.

@@ -73,6 +73,17 @@ public:
         return std::move(if_range(range, field, relation, number));
     }
 
+    /// Holds if it holds for the value of every key of the range. Never holds for a range without keys.
+    txn& if_range_value(const key_range& range, compare relation, bytes_view value) &
+    {
+        return add(etcd_kv_txn_if_range_value, range.key_.data(), range.key_.size(), range.end_data(), range.end_size(),
+                   relation, value.data(), value.size());
+    }
+    txn&& if_range_value(const key_range& range, compare relation, bytes_view value) &&
+    {
+        return std::move(if_range_value(range, relation, value));
+    }
+
     // Operations.
 
     txn& get(std::string_view key, const kv_get_options& settings = {}) &

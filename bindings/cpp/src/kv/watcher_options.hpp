@@ -36,6 +36,15 @@ public:
     }
     kv_watcher_options&& after_revision(std::int64_t number) && { return std::move(after_revision(number)); }
 
+    /// Starts with the changes of this revision itself, and waits for it if need be. 1 means the whole history. It is
+    /// rejected together with after_revision.
+    kv_watcher_options& start_revision(std::int64_t number) &
+    {
+        etcd_kv_watcher_options_set_start_revision(made(), number);
+        return *this;
+    }
+    kv_watcher_options&& start_revision(std::int64_t number) && { return std::move(start_revision(number)); }
+
     /// Delivers the whole state first, and again instead of an error if the history is lost.
     kv_watcher_options& state(bool on = true) &
     {

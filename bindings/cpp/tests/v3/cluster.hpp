@@ -42,6 +42,30 @@ static void members_are_maintained(const etcd::client& client)
     CHECK(client.metrics("app").value().find("\napp_") != std::string::npos, "metrics have their prefix");
 }
 
+static void responses_name_their_member(const etcd::client& client)
+{
+    const auto found = client.kv().get("a").value();
+    const auto status = client.maintenance_status("").value();
+    const auto number = [](std::string_view id) { return std::stoull(std::string(id), nullptr, 16); };
+    CHECK_EQUAL(number(status.member_id()), found.member_id(), "a response has the member's id");
+    CHECK_EQUAL(status.raft_term(), found.raft_term(), "its term");
+    const auto set = client.set(check::key("cluster"), "").value();
+    CHECK_EQUAL(number(set.cluster_id()), found.cluster_id(), "and the cluster's id");
+    client.remove(check::key("cluster")).value();
+}
+
+static void learners_have_several_urls(const etcd::client& client)
+{
+    const silent_server one(silent_server::refusing), two(silent_server::refusing), three(silent_server::refusing);
+    const auto added = client.members_add_with_urls({one.endpoint(), two.endpoint()}, true).value();
+    CHECK(added.front().peer_urls().size() == 2 && added.front().is_learner(), "a learner has two peer URLs");
+    // Old etcd can drop a member change that directly follows another.
+    client.kv().put("a", "1").value();
+    const auto refused = client.members_add_with_urls_async({three.endpoint()}, true).await().error();
+    CHECK_EQUAL(etcd::api_code::too_many_learners, refused.api_code(), "a future adds a learner too, which is one too many");
+    CHECK_SUCCESS(client.members_remove(added.front().id()), "it is removed");
+}
+
 static void outages_are_reported(const etcd::client&)
 {
     const silent_server server;

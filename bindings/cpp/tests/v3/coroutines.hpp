@@ -55,4 +55,25 @@ static void destroying_a_coroutine_cancels_its_call(const etcd::client& client)
     CHECK_SUCCESS(client.lock("job", {}, etcd::context::with_timeout(60s)), "a lock that it had won is released");
 }
 
+static task count_once(const etcd::client& client, const etcd::queue& queue, int& running)
+{
+    auto stm = client.kv().stm().value();
+    for (;;) {
+        const auto found = co_await etcd::resume_on(queue, stm.get_async("count"));
+        if (found) stm.put("count", std::to_string(std::stoi(found->first_value().value_or("0")) + 1));
+        const auto committed = co_await etcd::resume_on(queue, stm.commit_async());
+        if (committed.error().status() != etcd::status::condition) break;
+    }
+    running--;
+}
+
+static void coroutines_count_exactly(const etcd::client& client)
+{
+    const etcd::queue queue;
+    int running = 8;
+    for (int i = 0; i < 8; i++) count_once(client, queue, running);
+    while (running > 0) queue.poll_or_wait().value();
+    CHECK(client.kv().get("count").value().first_value() == "8", "coroutines lose no update");
+}
+
 #endif

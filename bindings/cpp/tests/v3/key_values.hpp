@@ -54,6 +54,8 @@ static void transactions_compare_each_field(const etcd::client& client)
     };
     CHECK(is_empty(etcd::key_range::single("a")) && is_empty(etcd::key_range::between("a", "ab")), "ranges without the key");
     CHECK(!is_empty(etcd::key_range::prefix("a")) && !is_empty(etcd::key_range::from_key("0")), "ranges with the key");
+    const auto all_are_two = etcd::txn().if_range_value(etcd::key_range::prefix("a"), compare::equal, "2");
+    CHECK(holds(all_are_two) && kv.put("ac", "3") && !holds(all_are_two), "each value of a range");
 
     const etcd::kv_response part = [&] {
         const auto response = kv.commit(etcd::txn().nested(etcd::txn().get("ab")).remove("ab")).value();

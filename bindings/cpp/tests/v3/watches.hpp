@@ -38,6 +38,16 @@ static void watch_loops_end(const etcd::client& client)
     CHECK(refused.api_code() == etcd::api_code::future_revision && refused.grpc_code() == 11, "a refusal has its codes");
 }
 
+static void watches_start_at_a_revision(const etcd::client& client)
+{
+    client.kv().put("a", "1").value();
+    const auto revision = client.kv().put("a", "2").value().revision();
+    client.kv().put("a", "3").value();
+    const auto watcher = client.kv().watch("a", etcd::kv_watcher_options().start_revision(revision)).value();
+    const auto batch = watcher.next().value();
+    CHECK_EQUAL("2", batch.front().value(), "the first change is that of the revision");
+}
+
 static void watch_callbacks_get_batches(const etcd::client& client)
 {
     using callback = std::function<void(const etcd::kv_watch_event&)>;
