@@ -8,6 +8,7 @@ static etcd_client *client;
 static etcd_watcher *watcher;
 static etcd_kv_watcher *kv_watcher;
 static etcd_kv_scan *scan;
+static etcd_kv_stm *stm;
 static etcd_context *context;
 static etcd_mirror *mirror;
 static etcd_response *response;
@@ -44,6 +45,13 @@ static int child(void)
     FORKED(etcd_kv_scan_next(scan, NULL, NULL, NULL));
     FORKED_ASYNC(etcd_kv_scan_next_async(scan, NULL));
     etcd_kv_scan_free(scan);
+    FORKED(etcd_kv_stm_get(stm, NULL, "a", 1, NULL, NULL));
+    FORKED_ASYNC(etcd_kv_stm_get_async(stm, NULL, "a", 1));
+    FORKED(etcd_kv_stm_put(stm, "a", 1, "v", 1, NULL));
+    FORKED(etcd_kv_stm_delete(stm, "a", 1));
+    FORKED(etcd_kv_stm_commit(stm, NULL, NULL, NULL));
+    FORKED_ASYNC(etcd_kv_stm_commit_async(stm, NULL));
+    etcd_kv_stm_free(stm);
     return inherited(client, watcher, context);
 }
 
@@ -135,6 +143,8 @@ int main(void)
     load_mirror();
     CHECK_STATUS(ETCD_OK, etcd_kv_watcher_new(client, "a", 1, NULL, &kv_watcher, &error), &error, "a native watcher in the parent");
     start_scan();
+    CHECK_STATUS(ETCD_OK, etcd_kv_stm_new(client, NULL, &stm, &error), &error, "an STM in the parent");
+    CHECK_STATUS(ETCD_OK, etcd_kv_stm_put(stm, test_key("stm"), ETCD_STRLEN, "v", 1, NULL), NULL, "its put");
 
     pid = fork();
     if (pid == 0) {
@@ -156,6 +166,8 @@ int main(void)
     etcd_mirror_free(mirror);
     etcd_kv_watcher_free(kv_watcher);
     finish_scan();
+    CHECK_STATUS(ETCD_OK, etcd_kv_stm_commit(stm, context, NULL, &error), &error, "the parent commits the STM that the child freed");
+    etcd_kv_stm_free(stm);
     remove_test_keys(client);
     remove_test_kvs(client);
     etcd_context_free(context);

@@ -15,6 +15,7 @@ static inline int inherited_client(etcd_client *client)
     etcd_members *members = NULL;
     etcd_watcher *watcher = NULL;
     etcd_kv_scan *scan = NULL;
+    etcd_kv_stm *stm = NULL;
     etcd_server_version *version = NULL;
     char *json = NULL;
     bool yes = false;
@@ -24,6 +25,7 @@ static inline int inherited_client(etcd_client *client)
     MUST(etcd_client_protocol(client) >= ETCD_PROTOCOL_AUTO);
     FORKED(etcd_client_endpoints(client, &out, NULL));
     FORKED(etcd_client_set_endpoints(client, list, NULL));
+    FORKED(etcd_client_set_credentials(client, "u", "p", NULL));
     FORKED(etcd_client_version(client, NULL, &version, NULL));
     FORKED(etcd_client_sync(client, NULL, NULL));
     FORKED(etcd_client_auto_sync(client, NULL, 1000, NULL));
@@ -56,9 +58,11 @@ static inline int inherited_client(etcd_client *client)
     FORKED(etcd_keys_delete(client, NULL, key, NULL, &response, NULL));
     FORKED(etcd_watcher_new(client, key, NULL, &watcher, NULL));
     FORKED(etcd_kv_scan_new(client, key, ETCD_STRLEN, NULL, 0, &scan, NULL));
+    FORKED(etcd_kv_stm_new(client, NULL, &stm, NULL));
     FORKED(etcd_members_list(client, NULL, &members, NULL));
     FORKED(etcd_members_leader(client, NULL, &members, NULL));
     FORKED(etcd_members_add(client, NULL, "http://127.0.0.1:1", &members, NULL));
+    FORKED(etcd_members_add_with_urls(client, NULL, list, 0, &members, NULL));
     FORKED(etcd_members_update(client, NULL, "1", list, NULL));
     FORKED(etcd_members_remove(client, NULL, "1", NULL));
     FORKED(etcd_auth_enable(client, NULL, NULL));
@@ -82,6 +86,18 @@ static inline int inherited_client(etcd_client *client)
     return 0;
 }
 
+static inline etcd_status never_updates(void *user_data, const etcd_kv *current, etcd_kv_change *change)
+{
+    (void)user_data, (void)current, (void)change;
+    _exit(99);
+}
+
+static inline etcd_status never_transacts(void *user_data, etcd_kv_stm *stm, const etcd_context *context)
+{
+    (void)user_data, (void)stm, (void)context;
+    _exit(99);
+}
+
 /* Either the client or the context is inherited. */
 static inline int inherited_kv(etcd_client *client, const etcd_context *context)
 {
@@ -91,6 +107,8 @@ static inline int inherited_kv(etcd_client *client, const etcd_context *context)
     FORKED(etcd_kv_put(client, context, key, ETCD_STRLEN, "v", 1, NULL, NULL, NULL));
     FORKED(etcd_kv_delete(client, context, key, ETCD_STRLEN, NULL, NULL, NULL));
     FORKED(etcd_kv_commit(client, context, txn, NULL, NULL));
+    FORKED(etcd_kv_update(client, context, key, ETCD_STRLEN, NULL, never_updates, NULL, NULL, NULL));
+    FORKED(etcd_kv_transact(client, context, NULL, never_transacts, NULL, NULL, NULL));
     FORKED(etcd_kv_compact(client, context, INT64_MAX, 0, NULL));
     FORKED_ASYNC(etcd_kv_get_async(client, context, key, ETCD_STRLEN, NULL));
     FORKED_ASYNC(etcd_kv_put_async(client, context, key, ETCD_STRLEN, "v", 1, NULL));

@@ -40,6 +40,7 @@ static inline int inherited_async(etcd_client *client, const etcd_context *conte
     FORKED_ASYNC(etcd_members_list_async(client, context));
     FORKED_ASYNC(etcd_members_leader_async(client, context));
     FORKED_ASYNC(etcd_members_add_async(client, context, "http://127.0.0.1:1"));
+    FORKED_ASYNC(etcd_members_add_with_urls_async(client, context, list, 0));
     FORKED_ASYNC(etcd_members_update_async(client, context, "1", list));
     FORKED_ASYNC(etcd_members_remove_async(client, context, "1"));
     FORKED_ASYNC(etcd_auth_enable_async(client, context));

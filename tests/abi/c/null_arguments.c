@@ -314,6 +314,8 @@ static void test_members(etcd_client *client)
     REFUSED("client", etcd_members_add(NULL, NULL, "http://127.0.0.1:1", &members, &error));
     REFUSED("peer_url", etcd_members_add(client, NULL, NULL, &members, &error));
     HARMLESS(etcd_members_add(nobody, NULL, "http://127.0.0.1:1", NULL, NULL) == ETCD_ERR_CLUSTER);
+    REFUSED("client", etcd_members_add_with_urls(NULL, NULL, urls, 0, &members, &error));
+    REFUSED("peer_urls", etcd_members_add_with_urls(client, NULL, NULL, 0, &members, &error));
     REFUSED("client", etcd_members_remove(NULL, NULL, "1", &error));
     REFUSED("member_id", etcd_members_remove(client, NULL, NULL, &error));
     HARMLESS(etcd_members_remove(nobody, NULL, "1", NULL) == ETCD_ERR_CLUSTER);

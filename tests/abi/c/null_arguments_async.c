@@ -60,6 +60,8 @@ static void test_members_and_monitoring(etcd_client *client)
     REFUSED_LATER("client", etcd_members_leader_async(NULL, NULL));
     REFUSED_LATER("client", etcd_members_add_async(NULL, NULL, "http://127.0.0.1:1"));
     REFUSED_LATER("peer_url", etcd_members_add_async(client, NULL, NULL));
+    REFUSED_LATER("client", etcd_members_add_with_urls_async(NULL, NULL, urls, 0));
+    REFUSED_LATER("peer_urls", etcd_members_add_with_urls_async(client, NULL, NULL, 0));
     REFUSED_LATER("client", etcd_members_remove_async(NULL, NULL, "1"));
     REFUSED_LATER("member_id", etcd_members_remove_async(client, NULL, NULL));
     REFUSED_LATER("client", etcd_members_update_async(NULL, NULL, "1", urls));

@@ -114,6 +114,7 @@ static void test_transactions(etcd_client *client)
     INVALID(etcd_kv_txn_if(NULL, "a", 1, ETCD_KV_VERSION, ETCD_EQUAL, 0));
     INVALID(etcd_kv_txn_if_value(NULL, "a", 1, ETCD_EQUAL, "v", 1));
     INVALID(etcd_kv_txn_if_range(NULL, "a", 1, "b", 1, ETCD_KV_VERSION, ETCD_EQUAL, 0));
+    INVALID(etcd_kv_txn_if_range_value(NULL, "a", 1, "b", 1, ETCD_EQUAL, "v", 1));
     INVALID(etcd_kv_txn_get(NULL, "a", 1, NULL));
     INVALID(etcd_kv_txn_put(NULL, "a", 1, "v", 1, NULL));
     INVALID(etcd_kv_txn_delete(NULL, "a", 1, NULL));
@@ -125,6 +126,9 @@ static void test_transactions(etcd_client *client)
     FAILS_COMMIT(etcd_kv_txn_if_value, "a", 1, ETCD_EQUAL, NULL, 1);
     FAILS_COMMIT(etcd_kv_txn_if_range, NULL, 1, "b", 1, ETCD_KV_VERSION, ETCD_EQUAL, 0);
     FAILS_COMMIT(etcd_kv_txn_if_range, "a", 1, NULL, 1, ETCD_KV_VERSION, ETCD_EQUAL, 0);
+    FAILS_COMMIT(etcd_kv_txn_if_range_value, NULL, 1, "b", 1, ETCD_EQUAL, "v", 1);
+    FAILS_COMMIT(etcd_kv_txn_if_range_value, "a", 1, NULL, 1, ETCD_EQUAL, "v", 1);
+    FAILS_COMMIT(etcd_kv_txn_if_range_value, "a", 1, "b", 1, ETCD_EQUAL, NULL, 1);
     FAILS_COMMIT(etcd_kv_txn_get, NULL, 0, NULL);
     FAILS_COMMIT(etcd_kv_txn_put, NULL, 0, "v", 1, NULL);
     FAILS_COMMIT(etcd_kv_txn_put, test_key("a"), ETCD_STRLEN, NULL, 1, NULL);
@@ -154,6 +158,9 @@ static void test_accessors(void)
 {
     size_t packed_len = 1, key_len = 1, value_len = 1;
     HARMLESS(etcd_kv_response_revision(NULL) == 0);
+    HARMLESS(etcd_kv_response_cluster_id(NULL) == 0);
+    HARMLESS(etcd_kv_response_member_id(NULL) == 0);
+    HARMLESS(etcd_kv_response_raft_term(NULL) == 0);
     HARMLESS(!etcd_kv_response_succeeded(NULL));
     HARMLESS(etcd_kv_response_len(NULL) == 0);
     HARMLESS(etcd_kv_response_get(NULL, 0) == NULL);

@@ -18,6 +18,7 @@ int main(void)
     INVALID(etcd_kv_watcher_options_set_from_key(NULL, 1));
     INVALID(etcd_kv_watcher_options_set_range_end(NULL, "b", 1));
     INVALID(etcd_kv_watcher_options_set_after_revision(NULL, 1));
+    INVALID(etcd_kv_watcher_options_set_start_revision(NULL, 1));
     INVALID(etcd_kv_watcher_options_set_state(NULL, 1));
     INVALID(etcd_kv_watcher_options_set_prev_kv(NULL, 1));
     INVALID(etcd_kv_watcher_options_set_skip_puts(NULL, 1));
