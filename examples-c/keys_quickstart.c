@@ -6,16 +6,11 @@
 
 int main(void)
 {
-    const char *endpoints = getenv("ETCD_ENDPOINTS");
-    if (endpoints == NULL) endpoints = "http://127.0.0.1:2379";
-
-    etcd_config *config = etcd_config_new();
     etcd_client *client = NULL;
     etcd_response *set = NULL, *got = NULL;
     etcd_error *error = NULL;
 
-    etcd_config_add_endpoint(config, endpoints); /* etcd_client_new reports an invalid URL */
-    etcd_status status = etcd_client_new(config, &client, &error);
+    etcd_status status = etcd_client_from_env(&client, &error);
 
     if (status == ETCD_OK) status = etcd_keys_set(client, NULL, "/foo", "bar", ETCD_STRLEN, NULL, &set, &error);
     if (status == ETCD_OK) {
@@ -32,12 +27,10 @@ int main(void)
         printf("Get:  key %s has the value %s\n", etcd_node_key(node, NULL), etcd_node_value(node, NULL));
     }
 
-    if (status != ETCD_OK)
-        fprintf(stderr, "%s: %s\n", etcd_status_name(status), error ? etcd_error_message(error) : endpoints);
+    if (status != ETCD_OK) fprintf(stderr, "%s: %s\n", etcd_status_name(status), etcd_error_message(error));
     etcd_error_free(error);
     etcd_response_free(got);
     etcd_response_free(set);
     etcd_client_free(client);
-    etcd_config_free(config);
     return status == ETCD_OK ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,41 +1,37 @@
-/* A counter that many programs can increment at once. It needs no get: a failed compare-and-swap returns the current state. */
+/* A counter that many programs can increment at once. With receipts, an increment counts exactly once, even if a member dies. */
 #include "example.h"
 
-/* `error` must not be NULL. After a failure, etcd_error_outcome says whether the increment may have happened. */
-static etcd_status increment(etcd_client *client, const char *key, long long *count, etcd_error **error)
+/* Runs again after a conflict, so it has no other effect than to note the count. */
+static etcd_status add_one(void *user_data, const etcd_kv *current, etcd_kv_change *change)
 {
-    etcd_kv_put_options *unchanged = etcd_kv_put_options_new();
-    int64_t revision = 0; /* the key does not exist */
-    etcd_status status;
+    long long *count = user_data;
+    char text[24];
 
-    *count = 1;
-    for (;;) {
-        char text[24];
-        snprintf(text, sizeof text, "%lld", *count);
-        etcd_kv_put_options_set_prev_revision(unchanged, revision);
-        status = etcd_kv_put(client, NULL, key, ETCD_STRLEN, text, ETCD_STRLEN, unchanged, NULL, error);
-        if (status != ETCD_ERR_CONDITION) break;
-
-        const etcd_kv *current = etcd_error_kv(*error);
-        revision = etcd_kv_mod_revision(current);
-        *count = current ? atoll(etcd_kv_value(current, NULL)) + 1 : 1;
-        etcd_error_free(*error);
-    }
-    etcd_kv_put_options_free(unchanged);
-    return status;
+    *count = current ? strtoll(etcd_kv_value(current, NULL), NULL, 10) + 1 : 1;
+    snprintf(text, sizeof text, "%lld", *count);
+    return etcd_kv_change_put(change, text, ETCD_STRLEN);
 }
 
 int main(void)
 {
-    etcd_client *client = connect_to_cluster();
+    etcd_config *config = etcd_config_new();
+    etcd_client *client = NULL;
     etcd_error *error = NULL;
 
+    must(etcd_config_read_env(config, NULL, &error), "settings", &error);
+    etcd_config_set_receipts(config, "/example/", ETCD_STRLEN); /* the client may keep a few keys there */
+    must(etcd_client_new(config, &client, &error), "client", &error);
+    etcd_config_free(config);
+
     for (int i = 0; i < 3; i++) {
-        long long count;
-        must(increment(client, "/example/visits", &count, &error), "increment", &error);
+        long long count = 0;
+        must(etcd_kv_update(client, NULL, "/example/visits", ETCD_STRLEN, NULL, add_one, &count, NULL, &error), "update", &error);
         printf("the counter is %lld\n", count);
     }
     must(etcd_kv_delete(client, NULL, "/example/visits", ETCD_STRLEN, NULL, NULL, &error), "delete", &error);
+
+    /* This removes the receipts, which otherwise expire after a minute. */
+    must(etcd_client_close(client, 5000, &error), "close", &error);
     etcd_client_free(client);
     return EXIT_SUCCESS;
 }

@@ -5,16 +5,11 @@
 
 int main(void)
 {
-    const char *endpoints = getenv("ETCD_ENDPOINTS");
-    if (endpoints == NULL) endpoints = "http://127.0.0.1:2379";
-
-    etcd_config *config = etcd_config_new();
     etcd_client *client = NULL;
     etcd_kv_response *got = NULL;
     etcd_error *error = NULL;
 
-    etcd_config_add_endpoint(config, endpoints); /* etcd_client_new reports an invalid URL */
-    etcd_status status = etcd_client_new(config, &client, &error);
+    etcd_status status = etcd_client_from_env(&client, &error);
     if (status == ETCD_OK) status = etcd_kv_put(client, NULL, "/foo", ETCD_STRLEN, "bar", ETCD_STRLEN, NULL, NULL, &error);
     if (status == ETCD_OK) status = etcd_kv_get(client, NULL, "/foo", ETCD_STRLEN, NULL, &got, &error);
     if (status != ETCD_OK) fprintf(stderr, "%s: %s\n", etcd_status_name(status), etcd_error_message(error));
@@ -25,6 +20,5 @@ int main(void)
     etcd_error_free(error);
     etcd_kv_response_free(got);
     etcd_client_free(client);
-    etcd_config_free(config);
     return status == ETCD_OK ? EXIT_SUCCESS : EXIT_FAILURE;
 }
