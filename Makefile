@@ -105,6 +105,12 @@ test-proxies: ## develop: Run the histories behind nginx and HAProxy, also over 
 		ETCD_FAULT_SECONDS=$${ETCD_FAULT_SECONDS:-30} RUST_TEST_THREADS=2 scripts/rust-tests histories -- proxies:: --include-ignored; \
 	done
 
+.PHONY: test-counter
+test-counter: ## develop: Let 16 threads count to 100,000 with receipts while members are killed, also behind HAProxy (long)
+	@scripts/install-missing gcc haproxy
+	ETCD_TEST_SERVER=$$(scripts/newest-etcd) ETCD_FAULT_COUNT=$${ETCD_FAULT_COUNT:-100000} \
+		cargo test --workspace --test histories counter:: -- --include-ignored --nocapture
+
 .PHONY: test-upgrade
 test-upgrade: ## develop: Upgrade clusters from 3.5 over 3.6 to 3.7 under load, for ETCD_FAULT_SECONDS (120)
 	@for version in 3.5 3.6 3.7; do scripts/etcd-version $$version >/dev/null || [ $$? -eq 3 ]; done
@@ -168,7 +174,7 @@ lock-contest: ## develop: Let 20 processes compete for a lock under faults, also
 faults: ## develop: Break real clusters under load, check the histories, and write docs/faults.md (20 minutes, as root)
 	@scripts/install-missing etcd gcc
 	@[ "$$(id -u)" -ne 0 ] || scripts/install-missing ip nft strace || true
-	ETCD_FAULT_SECONDS=$${ETCD_FAULT_SECONDS:-60} cargo test --workspace --test histories -- --include-ignored --skip locks::twenty --skip kv_watch:: --skip proxies::
+	ETCD_FAULT_SECONDS=$${ETCD_FAULT_SECONDS:-60} cargo test --workspace --test histories -- --include-ignored --skip locks::twenty --skip kv_watch:: --skip proxies:: --skip counter::
 	cargo test --workspace --test scripted shared_connections::idle -- --ignored
 	ETCD_FAULT_TABLE=1 cargo test --workspace --test recovery
 	cargo test --workspace --test histories kv_watch::table -- --ignored

@@ -2089,6 +2089,13 @@ etcd_status etcd_client_set_credentials(struct etcd_client *client,
                                         struct etcd_error **error);
 
 /**
+ * Returns the timeout of calls with a NULL context, in milliseconds, as after etcd_config_read_env. Returns 0 if there is
+ * none, and if client is NULL. May be called from any thread.
+ */
+ETCD_API
+int64_t etcd_client_request_timeout_ms(const struct etcd_client *client);
+
+/**
  * Returns the API that the client uses: ETCD_PROTOCOL_V2 or ETCD_PROTOCOL_V3. Returns ETCD_PROTOCOL_AUTO until a call
  * has detected the protocol (see etcd_config_set_protocol), and if client is NULL. Once known, the protocol never
  * changes. Sends no request. May be called from any thread.

@@ -49,7 +49,7 @@ SECTIONS = [
     ),
     Section(
         "etcd_client_new", "Clients", "make, close and free a client of an etcd cluster",
-        "etcd_client|etcd_client_(new|free|close|protocol|endpoints|set_endpoints|set_credentials)",
+        "etcd_client|etcd_client_(new|free|close|protocol|endpoints|set_endpoints|set_credentials|request_timeout_ms)",
     ),
     Section(
         "etcd_client_sync", "Endpoints of the cluster", "find the endpoints of a cluster, and keep them up to date",

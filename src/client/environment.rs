@@ -128,6 +128,8 @@ impl Source<'_> {
             let urls = entries(&list.value);
             (list, urls)
         } else {
+            // Without a scheme, as etcdctl has it, so that it follows the settings for TLS.
+            config.default_endpoint = "127.0.0.1:2379";
             return Ok(());
         };
         if urls.is_empty() {
@@ -232,17 +234,18 @@ impl Given {
 }
 
 /// Parses a duration as Go writes it.
-fn duration(mut text: &str) -> Option<Duration> {
+fn duration(text: &str) -> Option<Duration> {
     const UNITS: [(&str, f64); 7] =
-        [("ns", 1e-9), ("us", 1e-6), ("µs", 1e-6), ("ms", 1e-3), ("s", 1.0), ("m", 60.0), ("h", 3600.0)];
-    let mut seconds = 0.0;
-    while !(text.is_empty() || (text == "0" && seconds == 0.0)) {
+        [("ns", 1e-6), ("us", 1e-3), ("µs", 1e-3), ("ms", 1.0), ("s", 1e3), ("m", 6e4), ("h", 36e5)];
+    let (mut text, mut ms) = (text.strip_prefix('+').unwrap_or(text), 0.0);
+    while !(text.is_empty() || (text == "0" && ms == 0.0)) {
         let (number, rest) = text.split_at(text.find(|letter: char| !letter.is_ascii_digit() && letter != '.')?);
         let (rest, unit) = UNITS.iter().find_map(|(name, unit)| Some((rest.strip_prefix(name)?, unit)))?;
-        seconds += number.parse::<f64>().ok()? * unit;
+        ms += number.parse::<f64>().ok()? * unit;
         text = rest;
     }
-    Duration::try_from_secs_f64(seconds).ok()
+    // Rounded up, so that a short timeout does not become none.
+    Some(Duration::from_millis(ms.ceil() as u64))
 }
 
 #[cfg(test)]

@@ -47,6 +47,7 @@ fn only_a_wish_for_tls_makes_a_bare_address_encrypted() {
     assert_eq!(with("ETCDCTL_INSECURE_SKIP_TLS_VERIFY", "false"), "http://a:1");
     assert_eq!(with("ETCDCTL_INSECURE_SKIP_TLS_VERIFY", "True\r"), "https://a:1");
     assert_eq!(with("ETCDCTL_INSECURE_TRANSPORT", "'false'"), "https://a:1");
+    assert_eq!(urls(&[("ETCDCTL_INSECURE_TRANSPORT", "0")], &[]), "https://127.0.0.1:2379");
 }
 
 #[test]

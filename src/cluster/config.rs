@@ -20,8 +20,6 @@ use crate::types::kv::range::{Namespace, ReceiptPrefix};
 /// Keeps a broken server from exhausting memory. etcd's own responses are far smaller.
 const DEFAULT_MAX_BODY: usize = 256 << 20;
 
-const DEFAULT_ENDPOINT: &str = "http://127.0.0.1:2379";
-
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum SelectionMode {
     #[default]
@@ -68,6 +66,8 @@ impl Setting {
 #[derive(Clone)]
 pub struct Config {
     pub endpoints: Vec<Url>,
+    /// Applies if there is no other.
+    pub default_endpoint: &'static str,
     /// The settings whose latest value was rejected.
     rejected: Vec<(Setting, Error)>,
     /// The cluster takes them, because they can change later: see `Cluster::credentials`.
@@ -101,6 +101,7 @@ impl Default for Config {
     fn default() -> Config {
         Config {
             endpoints: Vec::new(),
+            default_endpoint: "http://127.0.0.1:2379",
             rejected: Vec::new(),
             credentials: None,
             request_timeout: Some(Duration::from_secs(5)),
@@ -163,7 +164,7 @@ impl Config {
             return Err(rejected.clone());
         }
         if self.endpoints.is_empty() {
-            self.add_endpoints(DEFAULT_ENDPOINT)?;
+            self.add_endpoints(self.default_endpoint)?;
         }
         let endpoints = std::mem::take(&mut self.endpoints);
         if endpoints.iter().any(|endpoint| endpoint.origin().scheme.is_encrypted()) {

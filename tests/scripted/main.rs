@@ -16,6 +16,7 @@ mod contexts;
 mod credentials;
 mod discovery;
 mod health;
+mod hooks;
 mod isolation;
 mod keep_alive;
 mod kv;

@@ -1,5 +1,6 @@
 //! Maintenance calls and learners: where requests go, and failures that a real etcd rarely shows.
 
+use etcd_client::capi::refusal_codes::ETCD_API_UNHEALTHY_CLUSTER;
 use etcd_client::capi::status::*;
 use etcd_client::testing::messages::*;
 use etcd_test_harness::{Client, Config, MemberStatus};
@@ -111,13 +112,16 @@ fn a_transfer_passes_followers_and_a_deposed_leader() {
 fn a_change_of_members_reports_its_outcome_and_is_sent_once() {
     let peer = refused_endpoint();
     for (answer, expected) in [
-        (GrpcReply::refusal(14, "etcdserver: unhealthy cluster"), (ETCD_ERR_MEMBERS, ETCD_NOT_APPLIED)),
-        (GrpcReply::head().close(), (ETCD_ERR_IO, ETCD_MAYBE_APPLIED)),
+        (
+            GrpcReply::refusal(14, "etcdserver: unhealthy cluster"),
+            (ETCD_ERR_MEMBERS, ETCD_API_UNHEALTHY_CLUSTER, ETCD_NOT_APPLIED),
+        ),
+        (GrpcReply::head().close(), (ETCD_ERR_IO, 0, ETCD_MAYBE_APPLIED)),
     ] {
         let (first, second) = (ScriptedGrpc::always(answer), ScriptedGrpc::always(reply(())));
         let client = || client(&[first.endpoint(), second.endpoint()]);
         for result in [client().members_add_learner(&peer.endpoint()).map(drop), client().members_promote("a")] {
-            assert_eq!(result.map_err(|failure| (failure.status, failure.outcome)), Err(expected));
+            assert_eq!(result.map_err(|failure| (failure.status, failure.api_code, failure.outcome)), Err(expected));
         }
     }
 }

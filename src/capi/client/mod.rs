@@ -32,6 +32,7 @@ use crate::cluster::config::{Config, Protocol, timeout_from_ms};
 use crate::common::error::Result;
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, out, process, strings};
+use crate::types::lease::to_ms;
 
 /// A client for one etcd cluster. May be used from many threads at once. Calls in flight keep it alive.
 pub struct etcd_client {
@@ -178,6 +179,13 @@ pub unsafe extern "C" fn etcd_client_set_credentials(
         let username = strings::optional_text("username", username)?.unwrap_or_default();
         owner.client.set_credentials(username, strings::optional_text("password", password)?.unwrap_or_default())
     })
+}
+
+/// Returns the timeout of calls with a NULL context, in milliseconds, as after etcd_config_read_env. Returns 0 if there is
+/// none, and if client is NULL. May be called from any thread.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_client_request_timeout_ms(client: *const etcd_client) -> i64 {
+    handle::borrow(client).and_then(|owner| owner.client.cluster.config.request_timeout).map_or(0, to_ms)
 }
 
 /// Returns the API that the client uses: ETCD_PROTOCOL_V2 or ETCD_PROTOCOL_V3. Returns ETCD_PROTOCOL_AUTO until a call

@@ -6,6 +6,7 @@
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, clippy::disallowed_methods)]
 
 mod client_log;
+mod counter;
 mod faults;
 mod forgotten_history;
 mod kv;

@@ -12,6 +12,11 @@ pub(crate) fn length() -> Duration {
     Duration::from_secs(number("ETCD_FAULT_SECONDS").unwrap_or(10))
 }
 
+/// How far the threads of `counter.rs` count.
+pub(crate) fn count() -> u64 {
+    number("ETCD_FAULT_COUNT").unwrap_or(1000)
+}
+
 /// Up to which level the clients of the loads log; None logs nothing.
 pub(crate) fn log_level() -> Option<i32> {
     number("ETCD_FAULT_LOG").map(|level| level as i32)

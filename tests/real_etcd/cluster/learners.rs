@@ -51,3 +51,15 @@ fn a_v2_client_adds_a_learner_but_does_not_list_it_as_one() {
         assert_eq!(members.iter().map(|member| member.is_learner).collect::<Vec<_>>(), [false, false]);
     }
 }
+
+#[test]
+fn a_new_member_or_learner_can_have_several_peer_urls() {
+    for is_learner in [false, true] {
+        let (server, peers) = (builder().extra_args(ANY_CHANGE).start(), [refused_endpoint(), refused_endpoint()]);
+        let (client, mut urls) = (config(&server).build(), peers.each_ref().map(|peer| peer.endpoint()));
+        assert_eq!(client.members_add_with_urls(&[], is_learner).expect_err("none").status, ETCD_ERR_INVALID_ARGUMENT);
+        let added = client.members_add_with_urls(&[&urls[0], &urls[1]], is_learner).expect("a member");
+        urls.sort();
+        assert_eq!((added.peer_urls, added.is_learner), (urls.to_vec(), is_learner));
+    }
+}

@@ -6,7 +6,7 @@ use etcd_test_harness::capi::refusal_codes::*;
 use etcd_test_harness::{Client, Context, KvGet, KvPut, KvWatch, Txn};
 use etcd_test_support::{EtcdServer, wait_until};
 
-use crate::kv::store::{assert_names, config, if_revision, refused, v3_only};
+use crate::kv::store::{assert_names, config, if_revision, invalid, refused, v3_only};
 use crate::kv::watchers::{assert_state, ready, text};
 
 pub(super) const PASSWORD: &str = "bobs-secret";
@@ -104,4 +104,21 @@ fn plain_calls_recover_from_a_token_of_a_replaced_cluster() {
     admin.auth().user_grant("root", &["root"]).expect("a grant");
     admin.auth().enable().expect("enabled");
     wait_until("both have logged in again", || is_answered() == [true; 2]);
+}
+
+#[test]
+fn a_new_password_keeps_a_lock_and_a_watcher() {
+    let (server, root) = start();
+    let in_url = server.endpoint().replace("://", &format!("://bob:{PASSWORD}@"));
+    let bob = etcd_test_harness::Config::new(&[in_url]).patient().build();
+    let (lock, watcher) =
+        (bob.lock(None, "/own/job", "", 60_000).expect("a lock"), ready(&bob, "/own/a", KvWatch::default()));
+    root.auth().user_change_password("bob", "a-newer-secret").expect("a change");
+    refused(bob.kv().put("/own/a", "1"), ETCD_API_AUTH_FAILED);
+    invalid(bob.set_credentials("b:ob", ""), "username");
+    bob.set_credentials("bob", "a-newer-secret").expect("new credentials");
+    server.restart();
+    wait_until("the fenced write passes", || bob.kv().put_fenced("/own/a", "2", &KvPut::default(), &lock).is_ok());
+    wait_until("the watcher is back", || watcher.result().is_ok_and(|batch| text(&batch.events[..1]) == "/own/a=2"));
+    assert_eq!(bob.get("/own/a").expect("the keys API has them too").value(), "2");
 }

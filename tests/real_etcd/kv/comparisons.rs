@@ -61,3 +61,14 @@ fn all_comparisons_must_hold() {
     let exists = |txn: Txn| txn.if_field("a", ETCD_KV_VERSION, ETCD_GREATER, 0);
     assert_eq!(holding(&store, |compare| exists(exists(Txn::new()).if_value("a", compare, "old"))), ["="]);
 }
+
+#[test]
+fn a_comparison_of_values_must_hold_for_every_key_of_a_range_that_has_any() {
+    let store = Store::with(&["p/a", "p/b"]);
+    store.oracle.put("p/c", "other");
+    let holds = |prefix, compare, value| {
+        store.kv().commit(&Txn::new().if_prefix_value(prefix, compare, value)).expect("a commit").succeeded
+    };
+    let found = [holds("p/", ETCD_GREATER, "o"), holds("p/", ETCD_EQUAL, "old"), holds("q/", ETCD_NOT_EQUAL, "old")];
+    assert_eq!(found, [true, false, false]);
+}

@@ -80,3 +80,13 @@ fn the_packed_block_has_all_numbers_and_then_all_keys_and_values() {
         etcd_kv_response_free(response);
     }
 }
+
+#[test]
+fn a_response_names_its_cluster_member_and_term_also_with_a_receipt() {
+    let store = Store::empty();
+    let header = &store.oracle.ask("/v3/maintenance/status", &serde_json::json!({}))["header"];
+    let expected = ["cluster_id", "member_id", "raft_term"]
+        .map(|name| header[name].as_str().expect(name).parse::<u64>().expect(name));
+    let with_receipts = crate::kv::store::config(&store.server).receipts("r/").build();
+    assert_eq!([store.kv(), with_receipts.kv()].map(|kv| kv.responder_of_put()), [expected; 2]);
+}

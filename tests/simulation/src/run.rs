@@ -4,7 +4,7 @@ use std::panic::{self, AssertUnwindSafe};
 use std::rc::Rc;
 use std::time::Duration;
 
-use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_AUTO;
+use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_AUTO, ETCD_SELECT_NEAREST};
 use etcd_test_harness::capi::status::ETCD_OK;
 use etcd_test_harness::{Client, Session};
 
@@ -14,7 +14,7 @@ use crate::load::{self, Program, Shared};
 use crate::machine::{self, Process, Thread};
 use crate::properties::watches::stored_summary;
 use crate::properties::{Check, Judge, Verdict, cost, holders};
-use crate::schedule::{Keys, LOAD_ENDS_AT, Load, Schedule};
+use crate::schedule::{Keys, LOAD_ENDS_AT, Load, Schedule, Settings};
 use crate::seams::Branches;
 use crate::trace::{self, Lines, Trace};
 use crate::world::{self, World};
@@ -55,7 +55,7 @@ impl Schedule {
 fn conduct(shared: &Rc<Shared>) {
     let (schedule, etcd, judge) = (&shared.schedule, &shared.world.etcd, &shared.judge);
     let processes: Vec<_> = (0..MAX_CLIENTS).map(World::start_process).collect();
-    let new_client = |number: usize| processes[number].enter(|| new_client(&shared.world, number));
+    let new_client = |number: usize| processes[number].enter(|| new_client(&shared.world, schedule.settings, number));
     let clients: Vec<_> = (0..MAX_CLIENTS).map(new_client).collect();
     let loads = start(shared, &processes, &clients);
     let have_ended = || loads.iter().all(Thread::has_ended);
@@ -121,13 +121,22 @@ fn close(shared: &Shared, processes: &[Process], clients: Vec<Rc<Client>>) {
 }
 
 /// The clients differ in their settings.
-fn new_client(world: &World, number: usize) -> Rc<Client> {
-    let config = match number {
+fn new_client(world: &World, settings: Settings, number: usize) -> Rc<Client> {
+    let mut config = match number {
         // A proxy for gRPC would not tell it that the cluster has no v2.
         1 if !world.setup.front.is_proxy() => world.config().protocol(ETCD_PROTOCOL_AUTO),
         2 => world.config().max_response_bytes(4 << 20),
         _ => world.config(),
     };
+    if settings.has_receipts(number) {
+        config = config.receipts("receipts/");
+    }
+    if settings.wait_for_ready {
+        config = config.wait_for_ready();
+    }
+    if settings.nearest {
+        config = config.selection_mode(ETCD_SELECT_NEAREST);
+    }
     Rc::new(config.build())
 }
 

@@ -73,6 +73,7 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
     etcd_client_endpoints: [%i[pointer pointer pointer], :int32],
     etcd_client_set_endpoints: [%i[pointer pointer pointer], :int32],
     etcd_client_set_credentials: [%i[pointer string string pointer], :int32],
+    etcd_client_request_timeout_ms: [[:pointer], :int64],
     etcd_client_protocol: [[:pointer], :int32],
     etcd_client_sync: [%i[pointer pointer pointer], :int32],
     etcd_client_sync_async: [%i[pointer pointer], :pointer],
@@ -476,15 +477,15 @@ module EtcdClient # rubocop:disable Metrics/ModuleLength
 
   # Those that may wait: Ruby's other threads have to run meanwhile.
   BLOCKING_FUNCTIONS = %i[
-    etcd_context_wait etcd_client_close etcd_client_sync etcd_client_auto_sync etcd_client_version etcd_client_health
-    etcd_client_stats etcd_discover_srv etcd_discover_srv_at etcd_keys_get etcd_keys_set etcd_keys_create etcd_keys_update
-    etcd_keys_create_in_order etcd_keys_delete etcd_keys_keep_alive etcd_watcher_next etcd_watcher_stop etcd_members_list
-    etcd_members_add etcd_members_add_learner etcd_members_add_with_urls etcd_members_promote etcd_members_remove etcd_members_update
-    etcd_members_leader etcd_auth_enable etcd_auth_disable etcd_auth_status etcd_auth_revision etcd_auth_user_add
-    etcd_auth_user_add_without_password etcd_auth_user_change_password etcd_auth_user_remove etcd_auth_user_get etcd_auth_user_list
-    etcd_auth_user_grant etcd_auth_user_revoke etcd_auth_role_add etcd_auth_role_remove etcd_auth_role_get etcd_auth_role_list
-    etcd_auth_role_grant_kv etcd_auth_role_revoke_kv etcd_auth_role_grant_range etcd_auth_role_revoke_range etcd_auth_role_ranges
-    etcd_maintenance_status etcd_maintenance_defragment etcd_maintenance_hash_kv etcd_maintenance_move_leader
+    etcd_context_wait etcd_client_close etcd_client_sync etcd_client_auto_sync etcd_config_read_env etcd_client_from_env
+    etcd_client_version etcd_client_health etcd_client_stats etcd_discover_srv etcd_discover_srv_at etcd_keys_get etcd_keys_set
+    etcd_keys_create etcd_keys_update etcd_keys_create_in_order etcd_keys_delete etcd_keys_keep_alive etcd_watcher_next
+    etcd_watcher_stop etcd_members_list etcd_members_add etcd_members_add_learner etcd_members_add_with_urls etcd_members_promote
+    etcd_members_remove etcd_members_update etcd_members_leader etcd_auth_enable etcd_auth_disable etcd_auth_status etcd_auth_revision
+    etcd_auth_user_add etcd_auth_user_add_without_password etcd_auth_user_change_password etcd_auth_user_remove etcd_auth_user_get
+    etcd_auth_user_list etcd_auth_user_grant etcd_auth_user_revoke etcd_auth_role_add etcd_auth_role_remove etcd_auth_role_get
+    etcd_auth_role_list etcd_auth_role_grant_kv etcd_auth_role_revoke_kv etcd_auth_role_grant_range etcd_auth_role_revoke_range
+    etcd_auth_role_ranges etcd_maintenance_status etcd_maintenance_defragment etcd_maintenance_hash_kv etcd_maintenance_move_leader
     etcd_maintenance_snapshot etcd_maintenance_alarms etcd_maintenance_disarm etcd_future_wait etcd_queue_poll etcd_kv_get etcd_kv_put
     etcd_kv_delete etcd_kv_commit etcd_kv_compact etcd_kv_scan_next etcd_lease_grant etcd_lease_revoke etcd_lease_keep_alive
     etcd_lease_get etcd_lease_list etcd_kv_watcher_ready etcd_kv_watcher_next etcd_kv_watcher_stop etcd_session_new

@@ -111,6 +111,16 @@ impl Config {
         self.change(|config| unsafe { etcd_config_set_request_timeout_ms(config, ms) })
     }
 
+    pub fn wait_for_ready(self) -> Config {
+        // SAFETY: the configuration is alive.
+        self.change(|config| unsafe { etcd_config_set_wait_for_ready(config, 1) })
+    }
+
+    pub fn operation_label(self) -> Config {
+        // SAFETY: the configuration is alive.
+        self.change(|config| unsafe { etcd_config_set_operation_label(config, 1) })
+    }
+
     pub fn quorum_reads(self, on: bool) -> Config {
         // SAFETY: the configuration is alive.
         self.change(|config| unsafe { etcd_config_set_quorum_reads(config, on.into()) })
@@ -285,6 +295,14 @@ impl Client {
 
     pub fn raw(&self) -> *mut etcd_client {
         self.0
+    }
+
+    pub fn set_credentials(&self, username: &str, password: &str) -> Result<(), Failure> {
+        let mut error = null_mut();
+        // SAFETY: the client is alive, the strings live for the call.
+        let status =
+            unsafe { etcd_client_set_credentials(self.0, c(username).as_ptr(), c(password).as_ptr(), &mut error) };
+        outcome(status, error)
     }
 
     /// For a free in another place.

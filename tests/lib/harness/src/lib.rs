@@ -10,6 +10,7 @@ mod client;
 mod cluster;
 mod error;
 mod future;
+mod hook;
 mod keep_alive;
 mod kv;
 mod lease;
@@ -29,9 +30,10 @@ pub use client::{Client, Config, Context};
 pub use cluster::discover;
 pub use error::Failure;
 pub use future::{Future, Queue, Told, take_response};
+pub use hook::{HookedCall, TRACEPARENT};
 pub use kv::{
     ETCD_PREFIX, ETCD_STRLEN, KeyValue, Kv, KvDelete, KvEvent, KvEvents, KvGet, KvPut, KvResponse, KvResult, KvWatch,
-    KvWatcher, Mirror, Scan, Txn, kv_result,
+    KvWatcher, Mirror, Scan, Stm, Txn, kv_result,
 };
 pub use lease::{Lease, LeaseInfo};
 pub use lock::Lock;

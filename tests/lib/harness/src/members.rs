@@ -73,6 +73,15 @@ impl Client {
         outcome(status, error).map(|()| one(take(members)))
     }
 
+    pub fn members_add_with_urls(&self, peer_urls: &[&str], learner: bool) -> Result<Member, Failure> {
+        let (urls, mut members, mut error) = (List::new(peer_urls), null_mut(), null_mut());
+        // SAFETY: everything lives for the call.
+        let status = unsafe {
+            etcd_members_add_with_urls(self.raw(), raw(None), urls.raw(), learner.into(), &mut members, &mut error)
+        };
+        outcome(status, error).map(|()| one(take(members)))
+    }
+
     pub fn members_promote(&self, id: &str) -> Result<(), Failure> {
         let mut error = null_mut();
         // SAFETY: everything lives for the call.

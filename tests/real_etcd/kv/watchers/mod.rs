@@ -4,6 +4,7 @@ mod batches;
 mod calls;
 mod history;
 mod sizes;
+mod start;
 
 use etcd_test_harness::capi::status::ETCD_ERR_CLUSTER;
 use etcd_test_harness::{Client, KvEvent, KvWatch, KvWatcher};

@@ -35,9 +35,9 @@ pub(super) fn run(program: &Program, pause_ms: u64, large_bytes: usize, limits: 
         };
         let result = match request {
             Request::Get { .. } => program.read("get", limit, call),
-            Request::Put { .. } => program.call("put", limit, call),
-            Request::Delete { .. } => program.call("delete", limit, call),
-            Request::Txn { .. } => program.call("commit", limit, call),
+            Request::Put { .. } => program.write("put", limit, call),
+            Request::Delete { .. } => program.write("delete", limit, call),
+            Request::Txn { .. } => program.write("commit", limit, call),
         };
         program.shared.effort.borrow_mut().bytes += large_bytes as u64 / 10;
         if let Outcome::Answered { revision, reply } = record(program, request, start, result) {

@@ -10,6 +10,7 @@ mod mirror;
 mod program;
 mod registration;
 mod shared;
+mod updates;
 mod watcher;
 
 use etcd_test_harness::{Kv, KvResult};
@@ -27,6 +28,7 @@ impl Program {
     pub fn run(&self) {
         match self.load.work {
             Work::Calls { pause_ms, large_bytes, limits } => calls::run(self, pause_ms, large_bytes, limits),
+            Work::Updates { pause_ms, limits } => updates::run(self, pause_ms, limits),
             Work::Burst { calls } => calls::burst(self, calls),
             Work::Fill { at_ms, keys, bytes } => calls::fill(self, at_ms, keys, bytes),
             Work::Scan { page_len } => calls::scan(self, page_len),

@@ -13,7 +13,7 @@ use super::shared::Shared;
 use crate::etcd::Etcd;
 use crate::network::Host;
 use crate::properties::trouble::Trouble;
-use crate::properties::{Check, Exception, Judge};
+use crate::properties::{Check, Exception, Judge, receipts};
 use crate::schedule::{HEALED_AT, Kind, LOAD_ENDS_AT, Limits, Load};
 use crate::trace::{self, Level};
 use crate::{machine, world};
@@ -36,6 +36,14 @@ pub(super) enum Limit {
 }
 
 impl Limit {
+    fn time(self) -> Option<Duration> {
+        match self {
+            Limit::Default => Some(REQUEST_TIMEOUT),
+            Limit::Null | Limit::NoDeadline => None,
+            Limit::Deadline(ms) | Limit::CancelAfter(ms) => Some(Duration::from_millis(ms)),
+        }
+    }
+
     /// The same, for a call that may take any length of time.
     pub(super) fn for_waiting(self) -> Limit {
         if matches!(self, Limit::Default | Limit::NoDeadline) { Limit::Null } else { self }
@@ -122,15 +130,13 @@ impl Program {
         limit: Limit,
         call: impl FnOnce(Option<&Context>) -> Result<T, Failure>,
     ) -> Result<T, Failure> {
-        let (context, time) = match limit {
-            Limit::Default => (None, Some(REQUEST_TIMEOUT)),
-            Limit::Null => (None, None),
-            Limit::NoDeadline => (Some(Rc::new(Context::new())), None),
-            Limit::Deadline(ms) => {
-                (Some(Rc::new(Context::with_timeout_ms(ms as i64))), Some(Duration::from_millis(ms)))
-            }
-            Limit::CancelAfter(ms) => (Some(cancelled_after(ms)), Some(Duration::from_millis(ms))),
+        let context = match limit {
+            Limit::Default | Limit::Null => None,
+            Limit::NoDeadline => Some(Rc::new(Context::new())),
+            Limit::Deadline(ms) => Some(Rc::new(Context::with_timeout_ms(ms as i64))),
+            Limit::CancelAfter(ms) => Some(cancelled_after(ms)),
         };
+        let time = limit.time();
         let (shared, began, calm) = (&self.shared, machine::now(), self.trouble().calm());
         let earlier_expiries = self.etcd().token_expiries.get();
         let result = shared.open_calls.watch(self.judge(), &self.load, name, time, || call(context.as_deref()));
@@ -168,6 +174,24 @@ impl Program {
                 self.report(Check::ReadTimesOut, format_args!("{name}: {}", failure.message));
             }
         })
+    }
+
+    /// Like `call`, for a write that gets a receipt if its client has any.
+    pub(super) fn write<T>(
+        &self,
+        name: &'static str,
+        limit: Limit,
+        call: impl FnOnce(Option<&Context>) -> Result<T, Failure>,
+    ) -> Result<T, Failure> {
+        let (began, client) = (machine::now(), self.load.client);
+        let result = self.call(name, limit, call);
+        if self.shared.schedule.settings.has_receipts(client) {
+            self.judge().count("writes with receipts", 1);
+            if let Err(failure @ Failure { outcome: ETCD_MAYBE_APPLIED, .. }) = &result {
+                receipts::check_doubt(&self.shared, client, began, limit.time(), failure);
+            }
+        }
+        result
     }
 
     /// What the faults that never heal add to each round trip of this client.

@@ -41,6 +41,11 @@ impl Calls {
         self.named.borrow_mut().push((name.to_owned(), result.as_ref().err().map(|failure| failure.outcome)));
     }
 
+    /// For a name that a run of an update has prepared, before it met a conflict.
+    pub fn add_unwritten(&self, name: &str) {
+        self.named.borrow_mut().push((name.to_owned(), Some(ETCD_NOT_APPLIED)));
+    }
+
     pub fn check(&self, etcd: &Etcd, judge: &Judge) {
         let clusters = etcd.clusters();
         let clusters: Vec<_> = histories(&clusters).collect();

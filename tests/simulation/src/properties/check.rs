@@ -21,6 +21,9 @@ checks! {
     Outcome = "calls" "the store does not have what a call has reported, or has more";
     Content = "calls" "a scan, a serializable get or a lock's holder differs from the store at its revision";
     UnexplainedError = "calls" "no fault explains an error";
+    LostUpdate = "calls" "a counter differs from the number of its updates";
+
+    NeedlessDoubt = "receipts" "a write may have been applied, although a quorum was in reach";
 
     Events = "watches" "an event is lost, doubled, out of order or wrong";
     Progress = "watches" "a watcher's revision has passed an event that it has not delivered";
@@ -90,4 +93,10 @@ pub enum Exception {
     TokenHasExpiredThrice,
     /// A key is kept alive only if its TTL leaves time for refreshes on new connections.
     TtlIsTooShortForLink,
+    /// A receipt has expired or was revoked, or the cluster was replaced.
+    ReceiptWasGone,
+    /// A write with a receipt was cancelled, or had a short deadline.
+    WriteWasInterrupted,
+    /// A write with a receipt reached no quorum in time.
+    QuorumWasOutOfReach,
 }

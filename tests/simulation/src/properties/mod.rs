@@ -1,14 +1,15 @@
-//! The eight properties. Each check compares what a client has said with what the model has committed.
+//! The nine properties. Each check compares what a client has said with what the model has committed.
 //!
 //! Start reading at `check.rs`, which lists what can be violated. `calls.rs`, `watches.rs`, `mirrors.rs`, `holders.rs`
-//! (locks and sessions), `returns.rs` and `cost.rs` have the checks. Each load in `load/` checks its own recovery, and
-//! asks `trouble.rs` whether a fault can excuse a failure.
+//! (locks and sessions), `receipts.rs`, `returns.rs` and `cost.rs` have the checks. Each load in `load/` checks its own
+//! recovery, and asks `trouble.rs` whether a fault can excuse a failure.
 
 pub mod calls;
 mod check;
 pub mod cost;
 pub mod holders;
 pub mod mirrors;
+pub mod receipts;
 pub mod returns;
 pub mod trouble;
 pub mod watches;

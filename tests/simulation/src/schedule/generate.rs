@@ -25,6 +25,7 @@ type Maker<T> = fn(&mut Generator) -> T;
 
 const WORKS: &[Maker<Work>] = &[
     Generator::calls,
+    |g| Work::Updates { pause_ms: g.pick(&[150, 400, 3000]), limits: g.limits() },
     |g| Work::Burst { calls: g.pick(&[20, 50, 100]) },
     |g| Work::Scan { page_len: g.pick(&[0, 0, 50]) },
     Generator::watcher,
@@ -92,7 +93,9 @@ impl Schedule {
         let clients = random.usize(2..=4);
         let mut generator = Generator { victim: random.usize(..clients), random, setup: Setup::default(), clients };
         generator.setup = generator.setup();
-        Schedule { seed, setup: generator.setup, loads: generator.loads(), faults: generator.faults() }
+        let mut one_of = |count| generator.random.u8(..count) == 0;
+        let settings = Settings { receipts: one_of(2), wait_for_ready: one_of(5), nearest: one_of(5) };
+        Schedule { seed, setup: generator.setup, settings, loads: generator.loads(), faults: generator.faults() }
     }
 
     /// One fault of each kind.

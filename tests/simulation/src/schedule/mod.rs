@@ -23,8 +23,25 @@ pub struct Schedule {
     /// Of the network, the members and the library.
     pub seed: u64,
     pub setup: Setup,
+    #[serde(default)]
+    pub settings: Settings,
     pub loads: Vec<Load>,
     pub faults: Vec<Fault>,
+}
+
+/// What the clients have switched on.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Settings {
+    pub receipts: bool,
+    pub wait_for_ready: bool,
+    pub nearest: bool,
+}
+
+impl Settings {
+    /// One client stays without, so that both kinds of write meet.
+    pub fn has_receipts(self, client: usize) -> bool {
+        self.receipts && client != 2
+    }
 }
 
 /// One thread of a program.
@@ -42,6 +59,11 @@ pub enum Work {
     Calls {
         pause_ms: u64,
         large_bytes: usize,
+        limits: Limits,
+    },
+    /// Raises counters that all such loads share.
+    Updates {
+        pause_ms: u64,
         limits: Limits,
     },
     /// Many asynchronous gets at once, every few seconds.
@@ -289,7 +311,8 @@ impl fmt::Display for Schedule {
         fn line(value: &impl Serialize) -> String {
             format().to_string_pretty(value, ron::ser::PrettyConfig::new().depth_limit(0)).expect("plain data")
         }
-        writeln!(out, "(\n    seed: {},\n    setup: {},\n    loads: [", self.seed, line(&self.setup))?;
+        writeln!(out, "(\n    seed: {},\n    setup: {},", self.seed, line(&self.setup))?;
+        writeln!(out, "    settings: {},\n    loads: [", line(&self.settings))?;
         self.loads.iter().try_for_each(|load| writeln!(out, "        {},", line(load)))?;
         writeln!(out, "    ],\n    faults: [")?;
         self.faults.iter().try_for_each(|fault| writeln!(out, "        {},", line(fault)))?;

@@ -37,6 +37,9 @@ fn simpler(schedule: &Schedule) -> Vec<Schedule> {
     add(&|schedule| schedule.setup.front = Front::Nothing);
     add(&|schedule| schedule.setup.version = Version::V3_7_4);
     add(&|schedule| schedule.setup.has_users = false);
+    add(&|schedule| schedule.settings.receipts = false);
+    add(&|schedule| schedule.settings.wait_for_ready = false);
+    add(&|schedule| schedule.settings.nearest = false);
     (0..schedule.loads.len()).for_each(|load| add(&|schedule| make_plain(&mut schedule.loads[load].work)));
     for fault in 0..schedule.faults.len() {
         add(&|schedule| {
@@ -49,7 +52,9 @@ fn simpler(schedule: &Schedule) -> Vec<Schedule> {
 fn make_plain(work: &mut Work) {
     match work {
         Work::Calls { large_bytes, limits, .. } => (*large_bytes, *limits) = (0, Limits::Default),
-        Work::Lock { limits, .. } | Work::KeysCalls { limits, .. } => *limits = Limits::Default,
+        Work::Lock { limits, .. } | Work::KeysCalls { limits, .. } | Work::Updates { limits, .. } => {
+            *limits = Limits::Default
+        }
         Work::Watcher(watching) => {
             (watching.events, watching.reader, watching.resumes_ms) = (Events::All, Reader::Blocking, None)
         }

@@ -4,6 +4,7 @@ mod mirror;
 mod options;
 mod response;
 mod scan;
+mod stm;
 mod txn;
 mod watcher;
 
@@ -11,6 +12,7 @@ pub use mirror::Mirror;
 pub use options::{KvDelete, KvGet, KvPut};
 pub use response::{KeyValue, KvResponse};
 pub use scan::Scan;
+pub use stm::Stm;
 pub use txn::Txn;
 pub use watcher::{KvEvent, KvEvents, KvWatch, KvWatcher};
 
@@ -19,9 +21,9 @@ use std::ptr::null_mut;
 
 use ::etcd_client::capi::border::context::etcd_context;
 use ::etcd_client::capi::border::error::etcd_error;
-use ::etcd_client::capi::client::config::etcd_config_set_namespace;
+use ::etcd_client::capi::client::config::{etcd_config_set_namespace, etcd_config_set_receipts};
 use ::etcd_client::capi::client::etcd_client;
-use ::etcd_client::capi::kv::response::etcd_kv_response;
+use ::etcd_client::capi::kv::response::*;
 use ::etcd_client::capi::kv::*;
 use ::etcd_client::capi::recipes::lock::*;
 
@@ -43,6 +45,11 @@ pub struct Kv<'a> {
 }
 
 impl Config {
+    pub fn receipts(self, prefix: &str) -> Config {
+        // SAFETY: the configuration is alive, the prefix lives for the call.
+        self.change(|config| unsafe { etcd_config_set_receipts(config, prefix.as_ptr().cast(), prefix.len()) })
+    }
+
     pub fn namespace(self, prefix: impl AsRef<[u8]>) -> Config {
         let (prefix, len) = bytes(&prefix);
         // SAFETY: the configuration is alive, the prefix lives for the call.
@@ -125,6 +132,30 @@ impl Kv<'_> {
         let (client, context) = self.handles();
         // SAFETY: everything lives for the call.
         kv_result(|out, error| unsafe { etcd_kv_commit(client, context, txn.raw(), out, error) })
+    }
+
+    /// The cluster id, member id and Raft term of the response to a put.
+    pub fn responder_of_put(&self) -> [u64; 3] {
+        let ((client, context), mut response) = (self.handles(), null_mut());
+        // SAFETY: everything lives for the calls; the response is freed after them.
+        unsafe {
+            let status = etcd_kv_put(
+                client,
+                context,
+                c"a".as_ptr(),
+                1,
+                c"".as_ptr(),
+                0,
+                std::ptr::null(),
+                &mut response,
+                null_mut(),
+            );
+            assert_eq!(status, 0);
+            let found = [etcd_kv_response_cluster_id, etcd_kv_response_member_id, etcd_kv_response_raft_term]
+                .map(|read| read(response));
+            etcd_kv_response_free(response);
+            found
+        }
     }
 
     pub fn compact(&self, revision: i64, physical: bool) -> Result<(), Failure> {

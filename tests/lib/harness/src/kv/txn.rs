@@ -58,6 +58,14 @@ impl Txn {
         self.add(|txn| unsafe { etcd_kv_txn_if_range(txn, key.0, key.1, null(), ETCD_PREFIX, field, compare, number) })
     }
 
+    pub fn if_prefix_value(self, key: impl AsRef<[u8]>, compare: i32, value: impl AsRef<[u8]>) -> Txn {
+        let (key, value) = (bytes(&key), bytes(&value));
+        // SAFETY: everything lives for the call.
+        self.add(|txn| unsafe {
+            etcd_kv_txn_if_range_value(txn, key.0, key.1, null(), ETCD_PREFIX, compare, value.0, value.1)
+        })
+    }
+
     pub fn get(self, key: impl AsRef<[u8]>) -> Txn {
         self.get_with(key, &KvGet::default())
     }

@@ -20,6 +20,7 @@ pub struct KvWatch<'a> {
     pub from_key: bool,
     pub range_end: Option<&'a [u8]>,
     pub after_revision: Option<i64>,
+    pub start_revision: Option<i64>,
     pub state: bool,
     pub prev_kv: bool,
     pub skip_puts: bool,
@@ -99,6 +100,9 @@ impl Kv<'_> {
             }
             if let Some(revision) = watch.after_revision {
                 etcd_kv_watcher_options_set_after_revision(options, revision);
+            }
+            if let Some(revision) = watch.start_revision {
+                etcd_kv_watcher_options_set_start_revision(options, revision);
             }
             if let Some(ms) = watch.idle_timeout_ms {
                 etcd_kv_watcher_options_set_idle_timeout_ms(options, ms);
