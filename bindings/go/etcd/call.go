@@ -40,7 +40,7 @@ func (c *Client) do(ctx context.Context, begin func(*C.etcd_context) *C.etcd_fut
 	if ctx.Err() != nil {
 		carried.end(ctx) // before the call, so that nothing is sent
 	}
-	future := begin(carried.c)
+	future := withHook(ctx, c.hook, func() cFuture { return begin(carried.c) })
 	if future == nil {
 		return statusError(ErrNoMemory)
 	}
@@ -86,7 +86,7 @@ func (c *Client) block(ctx context.Context, a *arguments, call func(cContext, cE
 		return statusError(ErrClosed)
 	}
 	defer c.calls.Done()
-	return blockUntil(ctx, nil, call)
+	return withHook(ctx, c.hook, func() error { return blockUntil(ctx, nil, call) })
 }
 
 // Makes a blocking call, and cancels it when ctx ends or stop is closed.

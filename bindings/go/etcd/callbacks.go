@@ -50,6 +50,18 @@ func goLogMessage(handle C.uintptr_t, level C.etcd_log_level, message *C.char) {
 	<-logged
 }
 
+//export goBeforeCall
+func goBeforeCall(thread C.uintptr_t, call *C.etcd_call) C.uintptr_t {
+	return C.uintptr_t(beforeCall(thread, call))
+}
+
+//export goAfterCall
+func goAfterCall(handle C.uintptr_t, call *C.etcd_call) {
+	hooked := cgo.Handle(handle)
+	defer hooked.Delete()
+	hooked.Value().(*hookedCall).end(call)
+}
+
 //export goDeleteHandle
 func goDeleteHandle(handle C.uintptr_t) { cgo.Handle(handle).Delete() }
 

@@ -15,6 +15,7 @@ type Client struct {
 	c     *C.etcd_client
 	queue *queue
 	ended chan struct{} // closed by the goroutine that polls the queue
+	hook  Hook
 
 	closeTimeout          time.Duration
 	closeTimeoutIsDefault bool
@@ -24,18 +25,24 @@ type Client struct {
 	calls  sync.WaitGroup
 }
 
-// New makes a client. It does not connect: that is for the first call.
+// New makes a client. It does not connect: that is for the first call. An endpoint without a scheme uses https.
 func New(config Config) (*Client, error) {
 	cConfig, err := config.c()
 	if err != nil {
 		return nil, err
 	}
 	defer C.etcd_config_free(cConfig)
+	// Any TLS setter makes a bare host:port use https. Programs that rely on that must not fall back to plain text.
+	C.etcd_config_set_insecure_skip_verify(cConfig, flag(config.InsecureSkipVerify))
+	return newClient(config, cConfig)
+}
+
+func newClient(config Config, cConfig *C.etcd_config) (*Client, error) {
 	queue, err := newQueue()
 	if err != nil {
 		return nil, err
 	}
-	client := &Client{queue: queue, ended: make(chan struct{}), closeTimeout: config.CloseTimeout}
+	client := &Client{queue: queue, ended: make(chan struct{}), hook: config.Hook, closeTimeout: config.CloseTimeout}
 	if client.closeTimeout <= 0 {
 		client.closeTimeout, client.closeTimeoutIsDefault = 5*time.Second, true
 	}
@@ -68,6 +75,17 @@ func (c *Client) enter() bool {
 	}
 	c.calls.Add(1)
 	return true
+}
+
+// SetCredentials replaces the user name and password; an empty name means none. Sessions, locks and watchers go on, and use the
+// new ones when they next log in. It sends nothing, so a wrong password shows in the next call.
+func (c *Client) SetCredentials(username, password string) error {
+	var a arguments
+	defer a.free()
+	cUsername, cPassword := a.text("user name", username), a.text("password", password)
+	return c.direct(&a, func(cErr cError) C.etcd_status {
+		return C.etcd_client_set_credentials(c.c, cUsername, cPassword, cErr)
+	})
 }
 
 // Close ends the calls in flight and the watches with ErrClosed, and frees the client. Later calls fail with ErrClosed.

@@ -44,6 +44,15 @@ type Config struct {
 	// return quickly and must not use the client.
 	Log      func(level LogLevel, message string)
 	LogLevel LogLevel
+
+	// Receipts is a prefix, inside the namespace, below which the client may keep a few keys. With them, it sends a write of KV
+	// again until it knows the outcome, and the write is applied at most once: etcd_config_set_receipts.
+	Receipts string
+
+	WaitForReady   bool // a call that no endpoint has taken tries again until its context ends
+	SelectNearest  bool // measure the endpoints, and use one that is clearly faster
+	OperationLabel bool // the metrics of calls have the label "operation"
+	Hook           Hook // runs around each call, for tracing
 }
 
 func (config Config) c() (*C.etcd_config, error) {
@@ -86,6 +95,12 @@ func (config Config) fill(c *C.etcd_config) error {
 	if config.SelectLeader {
 		set.by("selection mode", C.etcd_config_set_selection_mode(c, C.ETCD_SELECT_LEADER))
 	}
+	if config.SelectNearest {
+		if config.SelectLeader {
+			a.refuse("selection mode: SelectLeader and SelectNearest exclude each other; set one of them")
+		}
+		set.by("selection mode", C.etcd_config_set_selection_mode(c, C.ETCD_SELECT_NEAREST))
+	}
 	set.by("quorum reads", C.etcd_config_set_quorum_reads(c, flag(config.QuorumReads)))
 	if config.Proxy != "" {
 		set.by("proxy", C.etcd_config_set_proxy(c, a.text("proxy", config.Proxy)))
@@ -103,6 +118,14 @@ func (config Config) fillCalls(c *C.etcd_config, a *arguments, set *setter) {
 	set.by("protocol", C.etcd_config_set_protocol(c, C.etcd_protocol(config.Protocol)))
 	set.by("refuse isolated", C.etcd_config_set_refuse_isolated(c, flag(config.RefuseIsolated)))
 	set.by("resend sets", C.etcd_config_set_resend_sets(c, flag(!config.NoResendSets)))
+	set.by("wait for ready", C.etcd_config_set_wait_for_ready(c, flag(config.WaitForReady)))
+	set.by("operation label", C.etcd_config_set_operation_label(c, flag(config.OperationLabel)))
+	if config.Receipts != "" {
+		set.by("receipts", C.etcd_config_set_receipts(c, a.copy(config.Receipts), size(config.Receipts)))
+	}
+	if config.Hook != nil {
+		set.by("hook", setHook(c))
+	}
 	if config.MaxResponseBytes != 0 {
 		set.by("max response bytes", C.etcd_config_set_max_response_bytes(c, C.int64_t(config.MaxResponseBytes)))
 	}
@@ -130,7 +153,9 @@ func (config Config) fillTLS(c *C.etcd_config, a *arguments, set *setter) {
 	if config.SystemRoots {
 		set.by("system roots", C.etcd_config_set_system_roots(c, 1))
 	}
-	set.by("skip verify", C.etcd_config_set_insecure_skip_verify(c, flag(config.InsecureSkipVerify)))
+	if config.InsecureSkipVerify {
+		set.by("skip verify", C.etcd_config_set_insecure_skip_verify(c, 1))
+	}
 	if config.ServerName != "" {
 		set.by("server name", C.etcd_config_set_server_name(c, a.text("server name", config.ServerName)))
 	}

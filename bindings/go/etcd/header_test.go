@@ -10,7 +10,7 @@ import (
 
 // The functions that the package does not call, without "etcd_", by reason.
 var notCalled = map[string]string{
-	"a context.Context does it":       "config_set_request_timeout_ms future_cancel",
+	"a context.Context does it":       "config_set_request_timeout_ms client_request_timeout_ms future_cancel",
 	"Go's poller waits for the queue": "future_wait future_is_ready queue_handle",
 	"results are copied":              "response_clone response_json kv_response_clone kv_events_clone",
 	"errors.Is does it":               "error_is_key_not_found error_is_canceled error_is_deadline error_is_cluster",
@@ -19,6 +19,9 @@ var notCalled = map[string]string{
 	"StartAutoSync does it":           "client_auto_sync",
 	"Watcher uses a callback":         "watcher_next watcher_stop",
 	"KVWatcher uses futures":          "kv_watcher_start",
+	"Transact runs the loop in Go":    "kv_update kv_transact kv_change_put kv_change_delete",
+	"FromEnv also takes a Config":     "client_from_env",
+	"FromEnv reads the variables":     "env_variable",
 }
 
 // Finds the names of C functions, in their blocking or asynchronous form, outside comments.

@@ -14,10 +14,17 @@ type Cmp struct {
 	field    C.etcd_kv_field
 	operator string
 	operand  any
+	ofRange  bool // made by Values
 }
 
 // Value is the value of a key. For a missing key no comparison holds, not even "!=".
 func Value(key string) Cmp { return Cmp{key: key, field: C.ETCD_KV_VALUE} }
+
+// Values is the value of every key that begins with prefix, or of another range after WithRange. For a range without keys no
+// comparison holds.
+func Values(prefix string) Cmp {
+	return Cmp{key: prefix, field: C.ETCD_KV_VALUE, ofRange: true}.WithPrefix()
+}
 
 // KeyVersion is the version of a key, or 0 if it is missing.
 func KeyVersion(key string) Cmp { return Cmp{key: key, field: C.ETCD_KV_VERSION} }
@@ -31,8 +38,8 @@ func ModRevision(key string) Cmp { return Cmp{key: key, field: C.ETCD_KV_MOD_REV
 // LeaseValue is the lease of a key, or 0 if it has none.
 func LeaseValue(key string) Cmp { return Cmp{key: key, field: C.ETCD_KV_LEASE} }
 
-// Compare completes a comparison. The operator is "=", "!=", "<" or ">". The operand is a string or []byte for Value, and
-// otherwise a signed integer. Commit reports anything else as ErrInvalidArgument.
+// Compare completes a comparison. The operator is "=", "!=", "<" or ">". The operand is a string or []byte for Value and
+// Values, and otherwise a signed integer. Commit reports anything else as ErrInvalidArgument.
 func Compare(field Cmp, operator string, operand any) Cmp {
 	if bytes, ok := operand.([]byte); ok {
 		operand = string(bytes)
@@ -41,7 +48,7 @@ func Compare(field Cmp, operator string, operand any) Cmp {
 	return field
 }
 
-// WithRange demands that the comparison holds for all keys up to but excluding end. It does not apply to Value.
+// WithRange demands that the comparison holds for all keys up to but excluding end. It applies to Values, but not to Value.
 func (cmp Cmp) WithRange(end string) Cmp {
 	cmp.end = end
 	return cmp
@@ -59,8 +66,11 @@ func (cmp Cmp) add(txn *C.etcd_kv_txn, a *arguments) {
 	switch {
 	case !known:
 		a.refuse(fmt.Sprintf(`Compare: unknown operator %q; use "=", "!=", "<" or ">"`, cmp.operator))
-	case ofValue && cmp.end != "":
-		a.refuse("Compare: Value takes no range; compare each key")
+	case ofValue && cmp.end != "" && !cmp.ofRange:
+		a.refuse("Compare: Value takes no range; use Values")
+	case ofValue && cmp.end != "" && operand.Kind() == reflect.String:
+		value, valueLen := a.bytes(operand.String())
+		C.etcd_kv_txn_if_range_value(txn, key, keyLen, a.copy(cmp.end), size(cmp.end), operator, value, valueLen)
 	case ofValue && operand.Kind() == reflect.String:
 		C.etcd_kv_txn_if_value(txn, key, keyLen, operator, a.copy(operand.String()), size(operand.String()))
 	case ofValue || !operand.CanInt():

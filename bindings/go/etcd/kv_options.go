@@ -11,6 +11,7 @@ type OpOption struct {
 	put     func(putOptions, *arguments)
 	delete  func(deleteOptions, *arguments)
 	watcher func(watcherOptions, *arguments)
+	fence   func(*arguments) *C.etcd_lock // of Update and Transact
 }
 
 type (
@@ -57,6 +58,17 @@ func (a *arguments) deleteOptions(options []OpOption) deleteOptions {
 		option.delete(c, a)
 	}
 	return c
+}
+
+func (a *arguments) fence(options []OpOption) (lock *C.etcd_lock) {
+	for _, option := range options {
+		if option.fence == nil {
+			a.refuse(option.name + ": is not an option of Update or Transact")
+			break
+		}
+		lock = option.fence(a)
+	}
+	return lock
 }
 
 func (a *arguments) watcherOptions(options []OpOption) watcherOptions {

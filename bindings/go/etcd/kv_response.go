@@ -1,6 +1,15 @@
 package etcd
 
 // #include <etcd_client.h>
+//
+// typedef struct { int64_t revision; uint64_t cluster_id, member_id, raft_term; } response_header;
+//
+// // One call of C in place of four.
+// static response_header header_of(const etcd_kv_response *response)
+// {
+//     return (response_header){etcd_kv_response_revision(response), etcd_kv_response_cluster_id(response),
+//                              etcd_kv_response_member_id(response), etcd_kv_response_raft_term(response)};
+// }
 import "C"
 
 import "unsafe"
@@ -23,15 +32,24 @@ type KVResponse struct {
 	More      bool          // the limit left out keys
 	Succeeded bool          // false if a transaction ran its Else
 	Responses []*KVResponse // of a transaction: one for each operation that ran
+
+	// Who has sent the response. All are 0 from a mirror.
+	ClusterID uint64
+	MemberID  uint64 // Member.ID is the same number in hexadecimal
+	RaftTerm  uint64 // rises with each election
 }
 
 func copyKVResponse(c *C.etcd_kv_response) *KVResponse {
+	header := C.header_of(c)
 	response := &KVResponse{
-		Revision:  int64(C.etcd_kv_response_revision(c)),
+		Revision:  int64(header.revision),
 		Kvs:       make([]*KeyValue, C.etcd_kv_response_len(c)),
 		Count:     int64(C.etcd_kv_response_count(c)),
 		More:      bool(C.etcd_kv_response_more(c)),
 		Succeeded: bool(C.etcd_kv_response_succeeded(c)),
+		ClusterID: uint64(header.cluster_id),
+		MemberID:  uint64(header.member_id),
+		RaftTerm:  uint64(header.raft_term),
 	}
 	var block *packed
 	if len(response.Kvs) > 1 {

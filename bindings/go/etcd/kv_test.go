@@ -1,6 +1,7 @@
 package etcd_test
 
 import (
+	"strconv"
 	"testing"
 	"time"
 
@@ -85,4 +86,25 @@ func TestTheEndOfAPrefix(t *testing.T) {
 	for prefix, end := range map[string]string{"": "\x00", "\xff": "\x00", "a\xff": "b", "a\x7f": "a\x80"} {
 		wantEqual(t, etcd.GetPrefixRangeEnd(prefix), end)
 	}
+}
+
+func TestV3ATransactionComparesTheValuesOfARange(t *testing.T) {
+	client, ctx := v3Client(t), testContext(t)
+	putKeys(t, client, "a/1", "a/2", "b")
+	holds := func(cmp etcd.Cmp) bool { return try(client.KV().Txn(ctx).If(cmp).Commit()).ok(t).Succeeded }
+	wantEqual(t, holds(etcd.Compare(etcd.Values("a/"), "<", "a/3")), true)
+	wantEqual(t, holds(etcd.Compare(etcd.Values("a/"), "=", "a/1")), false)
+	wantEqual(t, holds(etcd.Compare(etcd.Values("a/"), "=", []byte("a/1")).WithRange("a/2")), true)
+	wantEqual(t, holds(etcd.Compare(etcd.Values(""), ">", "a")), true)
+	wantEqual(t, holds(etcd.Compare(etcd.Values("c/"), "!=", "")), false)
+}
+
+func TestV3AResponseSaysWhoHasSentIt(t *testing.T) {
+	config, ctx := v3Config(t), testContext(t)
+	config.Endpoints = config.Endpoints[:1]
+	client := clientWith(t, config)
+	response, status := try(client.KV().Get(ctx, "a")).ok(t), try(client.Status(ctx, config.Endpoints[0])).ok(t)
+	wantEqual(t, strconv.FormatUint(response.MemberID, 16), status.MemberID)
+	wantEqual(t, strconv.FormatUint(response.ClusterID, 16), status.ClusterID)
+	wantEqual(t, response.RaftTerm, status.RaftTerm)
 }

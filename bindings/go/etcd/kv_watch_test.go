@@ -75,3 +75,17 @@ func TestV3AMirrorFollowsUntilItIsClosed(t *testing.T) {
 	try(mirror.Get("c/1")).fails(t, etcd.ErrClosed)
 	wantEqual(t, mirror.Revision(), 0)
 }
+
+func TestV3AWatchWaitsForItsStartRevision(t *testing.T) {
+	client, ctx := v3Client(t), testContext(t)
+	start := putKeys(t, client, "a") + 3
+	responses := client.KV().Watch(ctx, "a", etcd.WithStartRev(start))
+	var first int64
+	for first < start {
+		first = putKeys(t, client, "a")
+	}
+	response := receive(t, responses)
+	wantError(t, response.Err(), nil)
+	wantEqual(t, response.Events[0].Kv.ModRevision, first)
+	try(client.KV().Watcher("a", etcd.WithStartRev(0))).fails(t, etcd.ErrInvalidArgument)
+}

@@ -80,6 +80,17 @@ func WithRev(revision int64) OpOption {
 	}
 }
 
+// WithStartRev starts a watch with the changes of a revision; 1 means the whole history. If the cluster has not reached the
+// revision, the watch waits for it, where WithRev fails with FutureRevision.
+func WithStartRev(revision int64) OpOption {
+	return OpOption{
+		name: "WithStartRev",
+		watcher: func(o watcherOptions, _ *arguments) {
+			C.etcd_kv_watcher_options_set_start_revision(o, C.int64_t(revision))
+		},
+	}
+}
+
 // SortTarget is the field by which WithSort orders keys.
 type SortTarget int32
 
@@ -206,12 +217,13 @@ func WithPrevRev(revision int64) OpOption {
 	}
 }
 
-// WithFence makes a put or delete fail with ErrLeaseLost unless the lock is still held in the store.
+// WithFence makes a put, delete, Update or Transact fail with ErrLeaseLost unless the lock is still held in the store.
 func WithFence(lock *Lock) OpOption {
 	return OpOption{
 		name:   "WithFence",
 		put:    func(o putOptions, a *arguments) { C.etcd_kv_put_options_set_lock(o, a.lock(lock)) },
 		delete: func(o deleteOptions, a *arguments) { C.etcd_kv_delete_options_set_lock(o, a.lock(lock)) },
+		fence:  func(a *arguments) *C.etcd_lock { return a.lock(lock) },
 	}
 }
 

@@ -64,6 +64,32 @@ func (c *Client) MemberAddAsLearner(ctx context.Context, peerURL string) (*Membe
 	return &takeMembers(added)[0], nil
 }
 
+// MemberAddWithURLs is MemberAdd for a member with several peer URLs.
+func (c *Client) MemberAddWithURLs(ctx context.Context, peerURLs []string) (*Member, error) {
+	return c.addMember(ctx, peerURLs, false)
+}
+
+// MemberAddAsLearnerWithURLs is MemberAddAsLearner for a member with several peer URLs.
+func (c *Client) MemberAddAsLearnerWithURLs(ctx context.Context, peerURLs []string) (*Member, error) {
+	return c.addMember(ctx, peerURLs, true)
+}
+
+func (c *Client) addMember(ctx context.Context, peerURLs []string, learner bool) (*Member, error) {
+	var a arguments
+	defer a.free()
+	cURLs := a.list("peer URLs", peerURLs)
+	if a.err != nil {
+		return nil, a.err
+	}
+	added, err := c.members(ctx, func(context cContext) cFuture {
+		return C.etcd_members_add_with_urls_async(c.c, context, cURLs, flag(learner))
+	})
+	if err != nil {
+		return nil, err
+	}
+	return &added[0], nil
+}
+
 // MemberPromote makes a learner a voting member. It fails with LearnerNotReady until the learner has caught up.
 func (c *Client) MemberPromote(ctx context.Context, id string) error {
 	var a arguments

@@ -13,7 +13,8 @@ import (
 // overwrites the key, it ends, and its calls fail with ErrCondition. For any number of goroutines.
 type Registration struct {
 	resource
-	c *C.etcd_registration
+	c    *C.etcd_registration
+	hook Hook
 }
 
 // Register starts a registration, and returns at once. The key outlasts the process by at most ttl; 0 means 60 s.
@@ -28,7 +29,7 @@ func (c *Client) Register(key, value string, ttl time.Duration) (*Registration, 
 	if err != nil {
 		return nil, err
 	}
-	r := &Registration{resource{closed: make(chan struct{})}, registration}
+	r := &Registration{resource{closed: make(chan struct{})}, registration, c.hook}
 	go func() {
 		select {
 		case <-r.closed:
@@ -58,6 +59,6 @@ func (r *Registration) SetValue(value string) error {
 func (r *Registration) Close(ctx context.Context) error {
 	defer r.close(func() { C.etcd_registration_free(r.c) })
 	return r.block(ctx, func(context cContext, cErr cError) C.etcd_status {
-		return C.etcd_registration_close(r.c, context, cErr)
+		return withHook(ctx, r.hook, func() C.etcd_status { return C.etcd_registration_close(r.c, context, cErr) })
 	})
 }

@@ -1,5 +1,5 @@
-// Sets a key, reads it back, asks for one that is not there, and sees its own writes in a watch. ETCD_ENDPOINTS says where
-// the cluster is.
+// Sets a key, reads it back, asks for one that is not there, and sees its own writes in a watch. ETCD_ENDPOINTS or the
+// variables of etcdctl say where the cluster is.
 package main
 
 import (
@@ -7,8 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"log"
-	"os"
-	"strings"
 	"time"
 
 	"example.org/etcd/etcd"
@@ -37,11 +35,7 @@ func watchOwnWrites(ctx context.Context, client *etcd.Client, afterIndex uint64)
 func run() error {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
-	var config etcd.Config
-	if endpoints := os.Getenv("ETCD_ENDPOINTS"); endpoints != "" {
-		config.Endpoints = strings.Split(endpoints, ",")
-	}
-	client, err := etcd.New(config)
+	client, err := etcd.FromEnv(etcd.Config{})
 	if err != nil {
 		return err
 	}

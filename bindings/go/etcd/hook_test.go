@@ -1,0 +1,115 @@
+package etcd_test
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"runtime/debug"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"example.org/etcd/etcd"
+)
+
+type spanKey struct{}
+
+func hookedClient(t *testing.T, hook etcd.Hook) *etcd.Client {
+	config := v3Config(t)
+	config.Hook = hook
+	return clientWith(t, config)
+}
+
+func goroutineID() string { return strings.Fields(string(debug.Stack()))[1] }
+
+func TestV3AHookSeesEachKindOfCall(t *testing.T) {
+	var seen []string
+	var last *etcd.Call
+	client := hookedClient(t, func(ctx context.Context, call *etcd.Call) func() {
+		span := ctx.Value(spanKey{})
+		return func() {
+			seen, last = append(seen, fmt.Sprint(span, " ", call.Operation, " ", call.Status.Name())), call
+		}
+	})
+	kv, ctx := client.KV(), context.WithValue(testContext(t), spanKey{}, "span")
+	try(kv.Update(ctx, "a", increment)).ok(t)
+	wantEqual(t, []any{last.Endpoint, last.Attempts, last.Err}, []any{v3Config(t).Endpoints[0], 1, nil})
+	wantError(t, kv.Compact(ctx, 1<<62, false), etcd.FutureRevision)
+	wantError(t, last.Err, etcd.FutureRevision)
+	wantError(t, try(client.Register("b", "", 0)).ok(t).Close(ctx), nil)
+	wantEqual(t, seen, []string{
+		"span kv_stm_get ETCD_OK", "span kv_stm_commit ETCD_OK", "span kv_compact ETCD_ERR_API", "span registration_close ETCD_OK",
+	})
+}
+
+func TestV3AHookHasTheGoroutineAndContextOfItsCaller(t *testing.T) {
+	const goroutines, rounds = 8, 10
+	var matches atomic.Int32
+	client := hookedClient(t, func(ctx context.Context, _ *etcd.Call) func() {
+		match := func() {
+			if ctx.Value(spanKey{}) == goroutineID() {
+				matches.Add(1)
+			}
+		}
+		match()
+		return match
+	})
+	ctx := testContext(t)
+	var results []<-chan error
+	for i := 0; i < goroutines; i++ {
+		results = append(results, inBackground(func() (err error) {
+			ctx := context.WithValue(ctx, spanKey{}, goroutineID())
+			for round := 0; round < rounds && err == nil; round++ {
+				_, err = client.KV().Get(ctx, "a")
+			}
+			return err
+		}))
+	}
+	for _, result := range results {
+		wantError(t, receive(t, result), nil)
+	}
+	wantEqual(t, matches.Load(), 2*goroutines*rounds)
+}
+
+func TestV3APanicInAHookIsLoggedAndTheWriteGoesOn(t *testing.T) {
+	var logged strings.Builder
+	defer log.SetOutput(log.Writer())
+	log.SetOutput(&logged)
+	client := hookedClient(t, func(_ context.Context, call *etcd.Call) func() {
+		if call.Operation == "kv_put" {
+			panic("first half")
+		}
+		return func() { panic("second half") }
+	})
+	putKeys(t, client, "a")
+	wantEqual(t, try(client.KV().Delete(testContext(t), "a")).ok(t).Count, 1)
+	wantEqual(t, strings.Contains(logged.String(), "kv_put: first half"), true)
+	wantEqual(t, strings.Contains(logged.String(), "kv_delete: second half"), true)
+}
+
+func TestV3TheCallsOfAHookGetNoHook(t *testing.T) {
+	var client *etcd.Client
+	var results []error
+	client = hookedClient(t, func(ctx context.Context, _ *etcd.Call) func() {
+		read := func() { results = append(results, try(client.KV().Get(ctx, "a")).err) }
+		read()
+		return read
+	})
+	putKeys(t, client, "a")
+	wantEqual(t, results, []error{nil, nil})
+}
+
+func TestAHookSetsTheTraceparent(t *testing.T) {
+	const traceparent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
+	url, requests := recordingServer(t)
+	var malformed, valid, late error
+	client := clientWith(t, etcd.Config{Endpoints: []string{url}, Protocol: 2, Hook: func(_ context.Context, call *etcd.Call) func() {
+		malformed, valid = call.SetTraceparent("00-1-2-01"), call.SetTraceparent(traceparent)
+		return func() { late = call.SetTraceparent(traceparent) }
+	}})
+	try(client.Get(testContext(t), "/a", nil)).ok(t)
+	wantEqual(t, receive(t, requests).Header.Get("traceparent"), traceparent)
+	wantError(t, malformed, etcd.ErrInvalidArgument)
+	wantError(t, valid, nil)
+	wantError(t, late, etcd.ErrInvalidArgument)
+}

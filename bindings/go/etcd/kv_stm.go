@@ -1,0 +1,149 @@
+package etcd
+
+// #include <etcd_client.h>
+import "C"
+
+import (
+	"context"
+	"errors"
+	"sync"
+)
+
+// Update reads a key, passes its value to change, and stores the result unless the key has changed meanwhile. It returns what
+// was stored. nil stands for a missing key: change gets it, and returns it to delete the key. An empty value is an empty slice
+// that is not nil. The key keeps its lease. Conflicts, errors and options are as for Transact.
+func (kv KV) Update(ctx context.Context, key string, change func(value []byte) ([]byte, error), options ...OpOption) ([]byte, error) {
+	if change == nil {
+		return nil, &Error{Status: ErrInvalidArgument, Message: "change: is nil"}
+	}
+	var stored []byte
+	_, err := kv.Transact(ctx, func(stm *STM) error {
+		current, err := stm.Get(key)
+		if err != nil {
+			return err
+		}
+		var value []byte
+		if current != nil {
+			value = current.Value
+		}
+		if stored, err = change(value); err != nil {
+			return err
+		}
+		if stored == nil {
+			stm.Delete(key)
+		} else {
+			stm.Put(key, string(stored))
+		}
+		return nil
+	}, options...)
+	if err != nil {
+		return nil, err
+	}
+	return stored, nil
+}
+
+// Transact runs apply, and commits its writes together if none of the keys that it has read has changed. After such a conflict it
+// pauses and runs apply again, until ctx ends. So apply, which runs on the caller's goroutine, should have no other effect than
+// to set variables. If it returns an error or panics, nothing is written, and the caller gets that error or panic.
+//
+// The only option is WithFence. The response has the revision of the writes; without writes nothing is sent, no lock is checked,
+// and the revision is that of the reads. A commit with the outcome MaybeApplied is reported and never repeated: see Config.Receipts.
+func (kv KV) Transact(ctx context.Context, apply func(stm *STM) error, options ...OpOption) (*KVResponse, error) {
+	var a arguments
+	defer a.free()
+	lock := a.fence(options)
+	if apply == nil {
+		a.refuse("apply: is nil")
+	}
+	var c *C.etcd_kv_stm
+	err := kv.client.direct(&a, func(cErr cError) C.etcd_status { return C.etcd_kv_stm_new(kv.client.c, lock, &c, cErr) })
+	if err != nil {
+		return nil, err
+	}
+	defer C.etcd_kv_stm_free(c)
+	for {
+		stm := &STM{resource: resource{closed: make(chan struct{})}, c: c, client: kv.client, ctx: ctx}
+		if err := stm.run(apply); err != nil {
+			return nil, err
+		}
+		response, err := kv.client.keyValues(ctx, &a, func(context cContext) cFuture { return C.etcd_kv_stm_commit_async(c, context) })
+		if !errors.Is(err, ErrCondition) {
+			return response, err
+		}
+	}
+}
+
+// STM has the reads and writes of one run of the function of KV.Transact, for any number of goroutines. When that function has
+// returned, Get fails with ErrClosed, and Put and Delete do nothing.
+//
+// After a failure of any of its methods, the run writes nothing, even if the function returns nil.
+type STM struct {
+	resource
+	c      *C.etcd_kv_stm
+	client *Client
+	ctx    context.Context
+
+	once    sync.Once
+	failure error // the first; the library does not learn of those that arise in Go
+}
+
+// Get reads a key, and returns nil if it is missing. All reads see one revision, that of the first, and the run's own writes,
+// whose revisions, version and lease are 0. Return its error from the function. That is ErrCondition if the revision was
+// compacted, and the function then runs again.
+func (s *STM) Get(key string) (found *KeyValue, err error) {
+	err = s.step(func(a *arguments) (err error) {
+		found, err = firstKeyValue(s.client.keyValues(s.ctx, a, func(context cContext) cFuture {
+			return C.etcd_kv_stm_get_async(s.c, context, a.copy(key), size(key))
+		}))
+		return err
+	})
+	return found, err
+}
+
+// Put sets a key at the commit. The key keeps its lease, unless there is WithLease or WithTTL, or the run has deleted it before.
+// Transact reports invalid arguments.
+func (s *STM) Put(key, value string, options ...OpOption) {
+	s.step(func(a *arguments) error {
+		if cOptions := a.putOptions(options); a.err == nil {
+			// The library remembers a failure, and the commit reports it with its reason.
+			C.etcd_kv_stm_put(s.c, a.copy(key), size(key), a.copy(value), size(value), cOptions)
+		}
+		return a.err
+	})
+}
+
+// Delete deletes a key at the commit. Transact reports an invalid key.
+func (s *STM) Delete(key string) {
+	s.step(func(a *arguments) error {
+		C.etcd_kv_stm_delete(s.c, a.copy(key), size(key))
+		return nil
+	})
+}
+
+func (s *STM) step(call func(*arguments) error) error {
+	return s.use(func() error {
+		var a arguments
+		defer a.free()
+		err := call(&a)
+		if err != nil {
+			s.once.Do(func() { s.failure = err })
+		}
+		return err
+	})
+}
+
+// Returns nil if the commit is next.
+func (s *STM) run(apply func(*STM) error) error {
+	err := func() error {
+		defer s.close(func() {}) // a goroutine that outlives the run must not reach the next one, or freed memory
+		return apply(s)
+	}()
+	switch {
+	case errors.Is(s.failure, ErrCondition):
+		return nil // whatever apply has made of it, the commit writes nothing and begins the next run
+	case err != nil:
+		return err
+	default:
+		return s.failure
+	}
+}

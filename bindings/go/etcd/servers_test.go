@@ -1,0 +1,66 @@
+package etcd_test
+
+import (
+	"context"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+)
+
+// A server that answers every get of the keys API, because etcd does not show the headers that it has received.
+func recordingServer(t *testing.T) (url string, requests <-chan *http.Request) {
+	received := make(chan *http.Request, 100)
+	server := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
+		received <- request.Clone(context.Background())
+		response.Header().Set("X-Etcd-Index", "1")
+		io.WriteString(response, `{"action":"get","node":{"key":"/a","value":""}}`)
+	}))
+	t.Cleanup(server.Close)
+	return server.URL, received
+}
+
+// A way to the real etcd that delays its answers, and drops each new connection for which isOpen says no.
+func relay(t *testing.T, delay time.Duration, isOpen func() bool) (url string) {
+	url, connections := silentServer(t)
+	ctx, address := testContext(t), strings.TrimPrefix(v3Config(t).Endpoints[0], "http://")
+	forward := func(client net.Conn) {
+		defer client.Close()
+		if !isOpen() {
+			return
+		}
+		server, err := net.Dial("tcp", address)
+		if err != nil {
+			return
+		}
+		go func() {
+			defer server.Close()
+			io.Copy(server, client)
+		}()
+		io.Copy(delayedWriter{client, delay}, server)
+	}
+	go func() {
+		for {
+			select {
+			case connection := <-connections:
+				go forward(connection)
+			case <-ctx.Done():
+				return
+			}
+		}
+	}()
+	return url
+}
+
+type delayedWriter struct {
+	io.Writer
+	delay time.Duration
+}
+
+func (w delayedWriter) Write(data []byte) (int, error) {
+	time.Sleep(w.delay)
+	return w.Writer.Write(data)
+}
