@@ -10,11 +10,26 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { DIAL_TIMEOUT_MS = 2000, COMMAND_TIMEOUT_MS = 5000, CLOSE_TIMEOUT_MS = 5000 };
+enum { DIAL_TIMEOUT_MS = 2000, CLOSE_TIMEOUT_MS = 5000 };
+
+/* It has no scheme, so the TLS flags apply to it. */
+static const char default_endpoint[] = "127.0.0.1:2379";
+
+/* The flags that etcd_config_read_env gets, each with etcdctl's exit code for a bad value. */
+static const struct {
+    enum flag flag;
+    int code;
+} library_flags[] = {
+    {ENDPOINTS, CTL_BAD_ARGUMENTS}, {CACERT, CTL_BAD_ARGUMENTS}, {CERT, CTL_BAD_ARGUMENTS}, {KEY, CTL_BAD_ARGUMENTS},
+    {DISCOVERY_SRV, CTL_ERROR}, {DISCOVERY_SRV_NAME, CTL_ERROR}, {INSECURE_DISCOVERY, CTL_ERROR}, {INSECURE_TRANSPORT, CTL_ERROR},
+    {SKIP_VERIFY, CTL_ERROR}, {DIAL_TIMEOUT, CTL_ERROR}, {COMMAND_TIMEOUT, CTL_ERROR},
+};
+
+enum { LIBRARY_FLAG_COUNT = sizeof library_flags / sizeof library_flags[0] };
 
 static const struct command_line *settings;
+static etcd_config *config;
 static etcd_client *shared_client;
-static char *typed_password;
 
 void configure_client(const struct command_line *line)
 {
@@ -23,46 +38,80 @@ void configure_client(const struct command_line *line)
 
 static void accept_flag(enum flag flag, etcd_status status)
 {
-    if (status != ETCD_OK) fail(CTL_BAD_ARGUMENTS, "--%s: %s", flag_descriptions[flag].name, etcd_status_text(status));
+    if (status != ETCD_OK) fail(CTL_BAD_ARGUMENTS, "%s: %s", flag_source(settings, flag), etcd_status_text(status));
 }
 
-char *endpoint_url(const char *endpoint)
+static void add_flag(etcd_strings *flags, enum flag flag, const char *value)
 {
-    bool has_tls = settings->flags[CACERT] || settings->flags[CERT] || is_off(settings, INSECURE_TRANSPORT) || is_on(settings, SKIP_VERIFY);
-    const char *scheme = strstr(endpoint, "://") ? "" : has_tls ? "https://" : "http://";
-    return text_printf("%s%s%s", scheme, *endpoint == ':' ? "localhost" : "", endpoint);
+    char *word = text_printf("--%s=%s", flag_descriptions[flag].name, value);
+    accept_flag(flag, etcd_strings_add(flags, word));
+    free(word);
 }
 
-static etcd_strings *discovered_endpoints(void)
+static etcd_strings *given_flags(void)
 {
-    etcd_strings *found = NULL, *accepted = etcd_strings_new();
+    etcd_strings *flags = etcd_strings_new();
+
+    for (size_t i = 0; i < LIBRARY_FLAG_COUNT; i++) {
+        enum flag flag = library_flags[i].flag;
+        const char *value = settings->flags[flag];
+        if (!value || is_from_variable(settings, flag)) continue;
+        /* The library would use the default, and --endpoints=$UNSET must not reach another cluster. */
+        if (*value == '\0' && flag != DISCOVERY_SRV_NAME) fail(library_flags[i].code, "%s needs a value", flag_source(settings, flag));
+        add_flag(flags, flag, value);
+    }
+    /* Hides the variable, because set_user reads it. */
+    add_flag(flags, USER, "");
+    return flags;
+}
+
+/* The library's message begins with the flag or the variable. */
+static int exit_code_of(const etcd_error *error)
+{
+    const char *message = etcd_error_message(error);
+
+    if (!message || strstr(message, "gives no endpoint")) return CTL_BAD_ARGUMENTS;
+    for (size_t i = 0; i < LIBRARY_FLAG_COUNT; i++)
+        if (starts_with(message, flag_source(settings, library_flags[i].flag))) return library_flags[i].code;
+    return CTL_BAD_ARGUMENTS;
+}
+
+/* Applies `flags`, and the variables of those that it lacks. Frees the list. */
+static void read_flags(etcd_strings *flags)
+{
     etcd_error *error = NULL;
+    etcd_status status = etcd_config_read_env(config, flags, &error);
 
-    check(etcd_discover_srv(NULL, settings->flags[DISCOVERY_SRV], settings->flags[DISCOVERY_SRV_NAME], &found, &error), &error);
-    for (size_t i = 0; i < etcd_strings_len(found); i++) {
-        const char *url = etcd_strings_get(found, i);
-        if (starts_with(url, "https://") || !is_off(settings, INSECURE_DISCOVERY)) add_string(accepted, url);
-    }
-    etcd_strings_free(found);
-    return accepted;
+    check_as(exit_code_of(error), status, &error);
+    etcd_strings_free(flags);
 }
 
-static etcd_strings *configured_endpoints(void)
+/* Commands print endpoints in the spelling and order of the user, which a client does not keep. */
+static etcd_strings *written_endpoints(void)
 {
-    const char *list = settings->flags[ENDPOINTS], *variable = getenv("ETCD_ENDPOINTS");
-    if (!list) list = variable && *variable ? variable : "127.0.0.1:2379";
+    char *list = settings->flags[ENDPOINTS] ? allocated(strdup(settings->flags[ENDPOINTS])) : read_variable("ETCD_ENDPOINTS");
+    etcd_strings *endpoints = split_list(list ? list : default_endpoint);
 
-    etcd_strings *endpoints = settings->flags[DISCOVERY_SRV] ? discovered_endpoints() : split_at_commas(list);
-    if (etcd_strings_len(endpoints) == 0) fail(CTL_BAD_ARGUMENTS, "there is no endpoint: name one with --endpoints");
-    for (size_t i = 0; i < etcd_strings_len(endpoints); i++) {
-        /* Commands print their endpoints. */
-        const char *endpoint = etcd_strings_get(endpoints, i);
-        if (strchr(endpoint, '@') && !starts_with(endpoint, "unix")) fail(CTL_BAD_ARGUMENTS, "an endpoint contains a user: use --user");
-    }
+    free(list);
     return endpoints;
 }
 
-static void set_user(etcd_config *config)
+/* Its password would be printed with the endpoint. */
+static void refuse_user_in_endpoint(void)
+{
+    const char *source = settings->flags[ENDPOINTS] ? flag_source(settings, ENDPOINTS) : "ETCD_ENDPOINTS";
+    etcd_strings *endpoints = written_endpoints();
+
+    for (size_t i = 0; i < etcd_strings_len(endpoints); i++) {
+        const char *endpoint = etcd_strings_get(endpoints, i);
+        if (strchr(endpoint, '@') && !starts_with(endpoint, "unix"))
+            fail(CTL_BAD_ARGUMENTS, "%s: an endpoint contains a user: use --user", source);
+    }
+    etcd_strings_free(endpoints);
+}
+
+/* The library would not ask for a missing password, and would remove the quotes from one in a variable. */
+static void set_user(void)
 {
     char *user = allocated(strdup(settings->flags[USER])), *colon = strchr(user, ':');
     const char *password = settings->flags[PASSWORD];
@@ -71,23 +120,13 @@ static void set_user(etcd_config *config)
         *colon = '\0';
         password = colon + 1;
     }
-    if (!password && !typed_password) typed_password = ask_password(user);
-    if (!password && !typed_password) fail(CTL_ERROR, "there is no terminal to ask for the password: set ETCDCTL_PASSWORD");
-    accept_flag(USER, etcd_config_set_credentials(config, user, password ? password : typed_password));
+    char *typed = password ? NULL : ask_password(user);
+    if (!password && !typed) fail(CTL_ERROR, "there is no terminal to ask for the password: set ETCDCTL_PASSWORD");
+    /* The name alone comes first, so that a failure is blamed on the right one. */
+    accept_flag(USER, etcd_config_set_credentials(config, user, ""));
+    accept_flag(settings->flags[PASSWORD] ? PASSWORD : USER, etcd_config_set_credentials(config, user, password ? password : typed));
+    if (typed) forget_password(typed);
     free(user);
-}
-
-static void set_tls(etcd_config *config)
-{
-    const char *const *flags = settings->flags;
-
-    if (flags[CACERT]) accept_flag(CACERT, etcd_config_add_ca_file(config, flags[CACERT]));
-    if (flags[KEY] && !flags[CERT]) fail(CTL_BAD_ARGUMENTS, "--key belongs to a --cert, which is missing");
-    if (flags[CERT]) accept_flag(CERT, etcd_config_set_client_cert_files(config, flags[CERT], flags[KEY]));
-    if (is_on(settings, SKIP_VERIFY)) accept_flag(SKIP_VERIFY, etcd_config_set_insecure_skip_verify(config, 1));
-    /* DNS is not authenticated, so the certificate must name the domain that the user gave. */
-    if (flags[DISCOVERY_SRV] && is_off(settings, INSECURE_DISCOVERY))
-        accept_flag(DISCOVERY_SRV, etcd_config_set_server_name(config, flags[DISCOVERY_SRV]));
 }
 
 static void print_log(void *user_data, etcd_log_level level, const char *message)
@@ -100,43 +139,49 @@ static void print_log(void *user_data, etcd_log_level level, const char *message
     funlockfile(stderr);
 }
 
-/* Frees `endpoints`. */
-static etcd_client *new_client(etcd_strings *endpoints)
+static void make_config(void)
 {
-    etcd_config *config = etcd_config_new();
-    etcd_client *created = NULL;
-    etcd_error *error = NULL;
     int64_t max_response = flag_number(settings, MAX_RECV_BYTES, 0);
 
-    for (size_t i = 0; i < etcd_strings_len(endpoints); i++) {
-        char *url = endpoint_url(etcd_strings_get(endpoints, i));
-        if (etcd_config_add_endpoint(config, url) != ETCD_OK) fail(CTL_BAD_ARGUMENTS, "'%s' is not the URL of an endpoint", url);
-        free(url);
-    }
-    etcd_strings_free(endpoints);
+    config = allocated(etcd_config_new());
     etcd_config_set_protocol(config, ETCD_PROTOCOL_V3);
-    accept_flag(DIAL_TIMEOUT, etcd_config_set_connect_timeout_ms(config, flag_duration_ms(settings, DIAL_TIMEOUT, DIAL_TIMEOUT_MS)));
-    accept_flag(COMMAND_TIMEOUT, etcd_config_set_request_timeout_ms(config, flag_duration_ms(settings, COMMAND_TIMEOUT, COMMAND_TIMEOUT_MS)));
+    etcd_config_add_endpoint(config, default_endpoint);
+    etcd_config_set_connect_timeout_ms(config, DIAL_TIMEOUT_MS);
     accept_flag(MAX_RECV_BYTES, etcd_config_set_max_response_bytes(config, max_response ? max_response : INT32_MAX));
     if (is_on(settings, DEBUG_LOG)) accept_flag(DEBUG_LOG, etcd_config_set_log(config, ETCD_LOG_DEBUG, print_log, NULL, NULL));
-    set_tls(config);
-    if (settings->flags[USER] && *settings->flags[USER]) set_user(config);
+    if (!settings->flags[DISCOVERY_SRV]) refuse_user_in_endpoint();
+    read_flags(given_flags());
+    if (settings->flags[USER] && *settings->flags[USER]) set_user();
+}
+
+static etcd_client *new_client(void)
+{
+    etcd_client *created = NULL;
+    etcd_error *error = NULL;
+
     check_as(CTL_BAD_ARGUMENTS, etcd_client_new(config, &created, &error), &error);
-    etcd_config_free(config);
     return created;
 }
 
 etcd_client *client(void)
 {
-    if (!shared_client) shared_client = new_client(configured_endpoints());
+    if (!shared_client) {
+        make_config();
+        shared_client = new_client();
+    }
     return shared_client;
 }
 
 etcd_client *client_of_endpoint(const char *endpoint)
 {
-    etcd_strings *only = etcd_strings_new();
-    add_string(only, endpoint);
-    return new_client(only);
+    /* The shared client comes first. Its configuration is then changed, which keeps the password and a discovery's server name. */
+    client();
+    etcd_strings *flags = given_flags();
+    add_flag(flags, DISCOVERY_SRV, "");
+    add_flag(flags, CACERT, "");
+    add_flag(flags, ENDPOINTS, endpoint);
+    read_flags(flags);
+    return new_client();
 }
 
 void close_client(void)
@@ -144,18 +189,37 @@ void close_client(void)
     /* The command has finished, so an error here is ignored. */
     if (shared_client) etcd_client_close(shared_client, CLOSE_TIMEOUT_MS, NULL);
     etcd_client_free(shared_client);
-    if (typed_password) forget_password(typed_password);
+    etcd_config_free(config);
+}
+
+static etcd_strings *urls_of(etcd_client *owner)
+{
+    etcd_strings *urls = NULL;
+    etcd_error *error = NULL;
+
+    check(etcd_client_endpoints(owner, &urls, &error), &error);
+    return urls;
+}
+
+char *url_of(etcd_client *member)
+{
+    etcd_strings *urls = urls_of(member);
+    char *url = allocated(strdup(etcd_strings_get(urls, 0)));
+
+    etcd_strings_free(urls);
+    return url;
 }
 
 etcd_strings *chosen_endpoints(void)
 {
-    if (!is_on(settings, CLUSTER)) return configured_endpoints();
+    etcd_client *shared = client(); /* this checks the endpoints */
+    if (!is_on(settings, CLUSTER)) return settings->flags[DISCOVERY_SRV] ? urls_of(shared) : written_endpoints();
 
     etcd_strings *endpoints = etcd_strings_new();
     etcd_members *members = NULL;
     etcd_error *error = NULL;
 
-    check(etcd_members_list(client(), NULL, &members, &error), &error);
+    check(etcd_members_list(shared, NULL, &members, &error), &error);
     for (size_t i = 0; i < etcd_members_len(members); i++) {
         const etcd_strings *urls = etcd_member_client_urls(etcd_members_get(members, i));
         for (size_t k = 0; k < etcd_strings_len(urls); k++) add_string(endpoints, etcd_strings_get(urls, k));

@@ -19,7 +19,7 @@ etcd_client *client_of_endpoint(const char *endpoint);
 /* Returns the endpoints as they were written, or with --cluster those of all members. The caller frees the list. */
 etcd_strings *chosen_endpoints(void);
 
-/* Adds the scheme to HOST:PORT. The caller frees the result. */
-char *endpoint_url(const char *endpoint);
+/* Returns the URL of a client that has one endpoint. The caller frees it. */
+char *url_of(etcd_client *member);
 
 #endif

@@ -8,6 +8,7 @@
 #include <ctype.h>
 #include <errno.h>
 #include <math.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -47,15 +48,56 @@ struct command_line split_command_line(int count, struct word *words)
     return line;
 }
 
+static const char *variable_name(enum flag flag)
+{
+    static char name[64];
+
+    snprintf(name, sizeof name, "ETCDCTL_%s", flag_descriptions[flag].name);
+    for (size_t i = 0; name[i]; i++) name[i] = (char)(name[i] == '-' ? '_' : toupper((unsigned char)name[i]));
+    return name;
+}
+
+char *read_variable(const char *name)
+{
+    char *value = NULL;
+    etcd_error *error = NULL;
+
+    check_as(CTL_BAD_ARGUMENTS, etcd_env_variable(name, &value, &error), &error);
+    char *copy = value ? allocated(strdup(value)) : NULL;
+    etcd_string_free(value);
+    return copy;
+}
+
 void read_environment(struct command_line *line)
 {
     for (enum flag flag = ENDPOINTS; flag < FIRST_COMMAND_FLAG; flag++) {
-        char *name = text_printf("ETCDCTL_%s", flag_descriptions[flag].name);
-        for (char *letter = name; *letter; letter++) *letter = *letter == '-' ? '_' : (char)toupper((unsigned char)*letter);
-        const char *value = getenv(name);
-        if (value && *value && !line->flags[flag]) line->flags[flag] = value;
-        free(name);
+        if (line->flags[flag]) continue;
+        const char *name = variable_name(flag), *exact = getenv(name);
+        if (!exact || *exact == '\0') continue;
+        /* As in etcdctl, quotes are part of a password. */
+        bool has_password = flag == PASSWORD || (flag == USER && strchr(exact, ':'));
+        line->flags[flag] = line->variables[flag] = has_password ? allocated(strdup(exact)) : read_variable(name);
     }
+}
+
+void free_command_line(struct command_line *line)
+{
+    free(line->joined_endpoints);
+    for (enum flag flag = ENDPOINTS; flag < FIRST_COMMAND_FLAG; flag++) free(line->variables[flag]);
+}
+
+bool is_from_variable(const struct command_line *line, enum flag flag)
+{
+    return flag < FIRST_COMMAND_FLAG && line->variables[flag];
+}
+
+const char *flag_source(const struct command_line *line, enum flag flag)
+{
+    static char name[64];
+
+    if (is_from_variable(line, flag)) return variable_name(flag);
+    snprintf(name, sizeof name, "--%s", flag_descriptions[flag].name);
+    return name;
 }
 
 int leading_flags(int count, char **words)
@@ -89,8 +131,8 @@ int flag_choice(const struct command_line *line, enum flag flag, const char *con
     if (!value || (known->value && *value == '\0')) return 0;
     for (int i = 0; choices[i]; i++)
         if (strcasecmp(choices[i], value) == 0) return i;
-    if (!known->value) fail(CTL_ERROR, "--%s takes true or false, not '%s'", known->name, value);
-    fail(CTL_BAD_FEATURE, "--%s %s cannot be '%s': %s", known->name, known->value, value, known->help);
+    if (!known->value) fail(CTL_ERROR, "%s takes true or false, not '%s'", flag_source(line, flag), value);
+    fail(CTL_BAD_FEATURE, "%s cannot be '%s': %s", flag_source(line, flag), value, known->help);
 }
 
 int64_t parse_number(const char *text, int base, const char *what, int code)
@@ -106,7 +148,7 @@ int64_t parse_number(const char *text, int base, const char *what, int code)
 
 int64_t flag_number(const struct command_line *line, enum flag flag, int64_t fallback)
 {
-    return line->flags[flag] ? parse_number(line->flags[flag], 10, flag_descriptions[flag].name, CTL_ERROR) : fallback;
+    return line->flags[flag] ? parse_number(line->flags[flag], 10, flag_source(line, flag), CTL_ERROR) : fallback;
 }
 
 /* Reads one number with its unit, as in 1m30s. Returns NAN if there is none. */
@@ -127,17 +169,16 @@ static double read_duration_ms(const char **text)
     return NAN;
 }
 
-int64_t flag_duration_ms(const struct command_line *line, enum flag flag, int64_t fallback)
+int64_t flag_duration_ms(const struct command_line *line, enum flag flag)
 {
     const char *rest = line->flags[flag];
     double ms = 0;
 
-    if (!rest) return fallback;
-    if (strcmp(rest, "0") == 0) return 0;
+    if (!rest || strcmp(rest, "0") == 0) return 0;
     do {
         ms += read_duration_ms(&rest);
         if (isnan(ms) || ms > 1e12)
-            fail(CTL_ERROR, "--%s: '%s' is not a duration such as 500ms or 1m30s", flag_descriptions[flag].name, line->flags[flag]);
+            fail(CTL_ERROR, "%s: '%s' is not a duration such as 500ms or 1m30s", flag_source(line, flag), line->flags[flag]);
     } while (*rest != '\0');
     /* Round up: a short timeout must not become 0, which means no limit. */
     return (int64_t)ceil(ms);

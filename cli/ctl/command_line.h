@@ -15,8 +15,9 @@ struct word {
 };
 
 struct command_line {
-    const char *flags[FLAG_COUNT]; /* NULL = not given */
-    char *joined_endpoints;        /* owned; set if --endpoints was repeated */
+    const char *flags[FLAG_COUNT];       /* NULL = not given */
+    char *joined_endpoints;              /* owned; set if --endpoints was repeated */
+    char *variables[FIRST_COMMAND_FLAG]; /* owned; set for a flag that was taken from its variable */
     struct word *arguments;
     int count;
     int literal_count; /* how many of the arguments came after "--" */
@@ -27,6 +28,14 @@ struct command_line split_command_line(int count, struct word *words);
 
 /* Takes the global flags that were not given from ETCDCTL_* variables. */
 void read_environment(struct command_line *line);
+void free_command_line(struct command_line *line);
+
+/* Returns a variable without what an env file adds, or NULL. The caller frees it. */
+char *read_variable(const char *name);
+
+bool is_from_variable(const struct command_line *line, enum flag flag);
+/* Returns "--NAME", or the variable that gave the value. It is valid until the next call. */
+const char *flag_source(const struct command_line *line, enum flag flag);
 
 /* Returns how many of the first words are known flags and their values. */
 int leading_flags(int count, char **words);
@@ -35,7 +44,8 @@ bool is_on(const struct command_line *line, enum flag flag);
 /* For a switch that is on by default. */
 bool is_off(const struct command_line *line, enum flag flag);
 int64_t flag_number(const struct command_line *line, enum flag flag, int64_t fallback);
-int64_t flag_duration_ms(const struct command_line *line, enum flag flag, int64_t fallback);
+/* For the calls that the client's request timeout does not limit. Returns 0 if the flag is not given. */
+int64_t flag_duration_ms(const struct command_line *line, enum flag flag);
 /* Returns the index of the value in `choices`, which ends with NULL. Ignores case. The first is the default. */
 int flag_choice(const struct command_line *line, enum flag flag, const char *const *choices);
 

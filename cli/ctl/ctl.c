@@ -28,10 +28,11 @@ bool ctl_has_command(const char *word)
 
 static int run_command(const struct command *command, struct command_line *line)
 {
-    const char *api = getenv("ETCDCTL_API");
+    char *api = read_variable("ETCDCTL_API");
 
     /* On etcd 3.4 and 3.5, such a script means another store. */
     if (api && strcmp(api, "2") == 0) fail(CTL_ERROR, "ETCDCTL_API is 2, but these are the commands of v3; see 'etcdc --help' for v2");
+    free(api);
     accept_command(command, line);
     read_environment(line);
     choose_format(line);
@@ -75,7 +76,7 @@ int ctl_main(int count, char **words, int position)
 
     struct command_line line = split_command_line(own_count, own);
     int code = run_line(&line);
-    free(line.joined_endpoints);
+    free_command_line(&line);
     free(own);
     flush_or_fail();
     return code;

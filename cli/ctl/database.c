@@ -34,7 +34,7 @@ static void *show_defragmentation(void *argument)
 
 static etcd_status defragment(struct defragmentation *work, etcd_client *member, etcd_error **error)
 {
-    char *url = endpoint_url(work->endpoint);
+    char *url = url_of(member);
     pthread_t thread;
     bool is_shown = isatty(STDERR_FILENO) && pthread_create(&thread, NULL, show_defragmentation, work) == 0;
     etcd_status status = etcd_maintenance_defragment(member, work->context, url, error);
@@ -47,7 +47,7 @@ static etcd_status defragment(struct defragmentation *work, etcd_client *member,
 
 int ctl_defrag(const struct command_line *line)
 {
-    int64_t timeout_ms = flag_duration_ms(line, COMMAND_TIMEOUT, 0);
+    int64_t timeout_ms = flag_duration_ms(line, COMMAND_TIMEOUT);
     etcd_strings *endpoints = chosen_endpoints();
     int code = CTL_OK;
 
@@ -90,7 +90,7 @@ int ctl_snapshot_save(const struct command_line *line)
     if (etcd_strings_len(endpoints) != 1) fail(CTL_INTERRUPTED, "a snapshot comes from one member: name only that one in --endpoints");
 
     const char *path = line->arguments[0].text;
-    char *url = endpoint_url(etcd_strings_get(endpoints, 0));
+    char *url = url_of(client());
     struct interruption interruption;
     etcd_member_status *member = NULL;
     etcd_error *error = NULL;
@@ -99,7 +99,7 @@ int ctl_snapshot_save(const struct command_line *line)
     /* Unlike the snapshot, this request has a timeout, which a silent member needs. */
     check_as(CTL_INTERRUPTED, etcd_maintenance_status(client(), NULL, url, &member, &error), &error);
     /* A signal must not leave the temporary file behind. */
-    catch_interruption(&interruption, flag_duration_ms(line, COMMAND_TIMEOUT, 0));
+    catch_interruption(&interruption, flag_duration_ms(line, COMMAND_TIMEOUT));
     etcd_status status =
         etcd_maintenance_snapshot(client(), interruption.context, url, path, isatty(STDERR_FILENO) ? show_snapshot : NULL, &shown_at, &error);
     free_interruption(&interruption);

@@ -35,6 +35,25 @@ struct header header_of(const etcd_member_status *status)
                            etcd_member_status_raft_term(status), etcd_member_status_revision(status)};
 }
 
+struct header header_of_kv(const etcd_kv_response *response)
+{
+    return (struct header){etcd_kv_response_cluster_id(response), etcd_kv_response_member_id(response),
+                           etcd_kv_response_raft_term(response), etcd_kv_response_revision(response)};
+}
+
+/* Unlike the status, this needs a quorum, but no permission. */
+static struct header header_of_empty_txn(void)
+{
+    etcd_kv_txn *txn = etcd_kv_txn_new();
+    etcd_kv_response *response = NULL;
+
+    etcd_kv_commit(client(), NULL, txn, &response, NULL);
+    struct header header = header_of_kv(response);
+    etcd_kv_response_free(response);
+    etcd_kv_txn_free(txn);
+    return header;
+}
+
 struct header current_header(void)
 {
     static struct header header;
@@ -42,8 +61,10 @@ struct header current_header(void)
 
     if (!was_asked) {
         etcd_member_status *status = NULL;
-        etcd_maintenance_status(client(), NULL, NULL, &status, NULL);
-        header = header_of(status);
+        etcd_error *error = NULL;
+        etcd_maintenance_status(client(), NULL, NULL, &status, &error);
+        header = etcd_error_api_code(error) == ETCD_API_PERMISSION_DENIED ? header_of_empty_txn() : header_of(status);
+        etcd_error_free(error);
         etcd_member_status_free(status);
         was_asked = true;
     }

@@ -84,7 +84,7 @@ void print_kv_response(enum operation_kind kind, const etcd_kv_response *respons
     int64_t revision = etcd_kv_response_revision(response);
 
     if (output.format != SIMPLE)
-        begin_response(is_part ? part_names[kind] : NULL, is_part ? (struct header){.revision = revision} : header_at(revision));
+        begin_response(is_part ? part_names[kind] : NULL, is_part ? (struct header){.revision = revision} : header_of_kv(response));
     if (kind == GET) print_get(response);
     if (kind == PUT) print_put(response);
     if (kind == DEL) print_del(response);

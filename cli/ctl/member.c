@@ -23,7 +23,7 @@ static const char *member_of(const struct command_line *line)
 
 static etcd_strings *peer_urls_of(const struct command_line *line)
 {
-    etcd_strings *urls = split_at_commas(line->flags[PEER_URLS] ? line->flags[PEER_URLS] : "");
+    etcd_strings *urls = split_list(line->flags[PEER_URLS] ? line->flags[PEER_URLS] : "");
     if (etcd_strings_len(urls) == 0) fail(CTL_BAD_ARGUMENTS, "--peer-urls is missing");
     return urls;
 }
@@ -126,9 +126,10 @@ static void print_variable(const char *name, const char *value)
 }
 
 /* Prints the variables with which the new member has to be started. */
-static void print_settings(const etcd_members *others, const char *name, const char *peer_url)
+static void print_settings(const etcd_members *others, const char *name, const etcd_strings *peer_urls)
 {
-    char *cluster = text_printf("%s=%s", name, peer_url);
+    char *separator = text_printf(",%s=", name), *own = text_joined(peer_urls, separator), *advertised = text_joined(peer_urls, ",");
+    char *cluster = text_printf("%s=%s", name, own);
 
     for (size_t i = 0; i < etcd_members_len(others); i++) {
         const etcd_member *member = etcd_members_get(others, i);
@@ -142,9 +143,12 @@ static void print_settings(const etcd_members *others, const char *name, const c
     putchar('\n');
     print_variable("ETCD_NAME", name);
     print_variable("ETCD_INITIAL_CLUSTER", cluster);
-    print_variable("ETCD_INITIAL_ADVERTISE_PEER_URLS", peer_url);
+    print_variable("ETCD_INITIAL_ADVERTISE_PEER_URLS", advertised);
     print_variable("ETCD_INITIAL_CLUSTER_STATE", "existing");
     free(cluster);
+    free(advertised);
+    free(own);
+    free(separator);
 }
 
 /* Adding or removing a member can take away the quorum or the endpoint, so what the output needs is fetched first. */
@@ -158,19 +162,16 @@ static etcd_members *members_before_change(void)
 int ctl_member_add(const struct command_line *line)
 {
     etcd_strings *urls = peer_urls_of(line);
-    const char *url = etcd_strings_get(urls, 0);
     bool is_learner = is_on(line, LEARNER);
-    if (etcd_strings_len(urls) > 1) fail(CTL_BAD_FEATURE, "member add takes one peer URL; add the others with 'member update'");
-
     etcd_members *others = members_before_change(), *added = NULL;
     etcd_error *error = NULL;
 
-    check((is_learner ? etcd_members_add_learner : etcd_members_add)(client(), NULL, url, &added, &error), &error);
+    check(etcd_members_add_with_urls(client(), NULL, urls, is_learner, &added, &error), &error);
     if (output.format == JSON) {
         print_json(others, etcd_members_get(added, 0), 0);
     } else {
         print_change(etcd_member_id(etcd_members_get(added, 0)), is_learner ? "added as learner to" : "added to");
-        print_settings(others, line->arguments[0].text, url);
+        print_settings(others, line->arguments[0].text, urls);
     }
     etcd_members_free(added);
     etcd_members_free(others);

@@ -55,12 +55,15 @@ void add_string(etcd_strings *list, const char *text)
     if (status != ETCD_OK) fail(CTL_BAD_ARGUMENTS, "names and URLs must be UTF-8: %s", etcd_status_text(status));
 }
 
-etcd_strings *split_at_commas(const char *text)
+etcd_strings *split_list(const char *text)
 {
+    static const char separators[] = ", \t\r\n\"'";
+    size_t length = strlen(text);
+    bool is_bracketed = text[0] == '[' && text[length - 1] == ']';
     etcd_strings *list = etcd_strings_new();
-    char *copy = allocated(strdup(text)), *rest = NULL;
+    char *copy = allocated(is_bracketed ? strndup(text + 1, length - 2) : strdup(text)), *rest = NULL;
 
-    for (char *item = strtok_r(copy, ", ", &rest); item; item = strtok_r(NULL, ", ", &rest)) add_string(list, item);
+    for (char *item = strtok_r(copy, separators, &rest); item; item = strtok_r(NULL, separators, &rest)) add_string(list, item);
     free(copy);
     return list;
 }

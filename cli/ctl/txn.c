@@ -181,7 +181,7 @@ static void print_txn(const etcd_kv_response *response, struct branch branch)
     bool succeeded = etcd_kv_response_succeeded(response);
 
     if (output.format == SIMPLE) puts(succeeded ? "SUCCESS" : "FAILURE");
-    else begin_response(NULL, header_at(etcd_kv_response_revision(response)));
+    else begin_response(NULL, header_of_kv(response));
     if (output.format == JSON) {
         json_flag("succeeded", succeeded);
         if (branch.count > 0) print_json_parts(response, branch);

@@ -20,12 +20,12 @@ static const char *type_name(const etcd_kv_events *events, size_t index)
     return etcd_kv_events_type(events, index) == ETCD_EVENT_PUT ? "PUT" : "DELETE";
 }
 
-static void print_json(const etcd_kv_events *events, size_t first)
+static void print_json(const etcd_kv_events *events)
 {
     json_open(NULL, '{');
     print_header("Header", header_at(etcd_kv_events_revision(events)));
     json_open("Events", '[');
-    for (size_t i = first; i < etcd_kv_events_len(events); i++) {
+    for (size_t i = 0; i < etcd_kv_events_len(events); i++) {
         json_open(NULL, '{');
         json_number("type", etcd_kv_events_type(events, i));
         print_kv("kv", etcd_kv_events_kv(events, i), false);
@@ -38,10 +38,10 @@ static void print_json(const etcd_kv_events *events, size_t first)
     json_close('}');
 }
 
-static void print_lines(const etcd_kv_events *events, size_t first)
+static void print_lines(const etcd_kv_events *events)
 {
     if (output.format == FIELDS) print_header(NULL, header_at(etcd_kv_events_revision(events)));
-    for (size_t i = first; i < etcd_kv_events_len(events); i++) {
+    for (size_t i = 0; i < etcd_kv_events_len(events); i++) {
         if (output.format == FIELDS) field("Type", "%s", type_name(events, i));
         else puts(type_name(events, i));
         print_kv(NULL, etcd_kv_events_prev_kv(events, i), true);
@@ -70,19 +70,6 @@ static void run_for_event(const struct command_line *line, const etcd_kv_events 
     if (code != 0) fail(CTL_ERROR, "%s failed with the exit code %d", program->text, code);
 }
 
-/* The library takes a revision that etcd has not reached for a lost history, whereas etcdctl waits for it. */
-static int64_t revision_before(int64_t first_revision, const char *key)
-{
-    etcd_kv_response *response = NULL;
-    etcd_error *error = NULL;
-
-    check(etcd_kv_get(client(), NULL, key, *key ? ETCD_STRLEN : 1, NULL, &response, &error), &error);
-    int64_t current = etcd_kv_response_revision(response);
-    etcd_kv_response_free(response);
-    /* Revision 1 is the empty store. */
-    return first_revision == 1 ? 1 : first_revision > current ? current : first_revision - 1;
-}
-
 static etcd_kv_watcher *new_watcher(struct command_line line, int64_t first_revision)
 {
     struct word variables[] = {{getenv("ETCDCTL_WATCH_KEY"), ETCD_STRLEN}, {getenv("ETCDCTL_WATCH_RANGE_END"), ETCD_STRLEN}};
@@ -101,7 +88,7 @@ static etcd_kv_watcher *new_watcher(struct command_line line, int64_t first_revi
     const char *key = line.arguments[0].text, *end = range_end_of(&line, 1, &end_length);
     etcd_kv_watcher_options_set_range_end(options, end, end_length);
     etcd_kv_watcher_options_set_prev_kv(options, is_on(&line, PREV_KV));
-    if (first_revision > 0) etcd_kv_watcher_options_set_after_revision(options, revision_before(first_revision, key));
+    if (first_revision > 0) etcd_kv_watcher_options_set_start_revision(options, first_revision);
     check_as(CTL_BAD_ARGUMENTS, etcd_kv_watcher_new(client(), key, ETCD_STRLEN, options, &watcher, &error), &error);
     etcd_kv_watcher_options_free(options);
     return watcher;
@@ -109,21 +96,19 @@ static etcd_kv_watcher *new_watcher(struct command_line line, int64_t first_revi
 
 int ctl_watch(const struct command_line *line)
 {
-    int64_t first_revision = flag_number(line, REV, 0);
-    etcd_kv_watcher *watcher = new_watcher(*line, first_revision);
+    etcd_kv_watcher *watcher = new_watcher(*line, flag_number(line, REV, 0));
 
     for (;;) {
         etcd_kv_events *events = NULL;
         etcd_error *error = NULL;
         etcd_status status = etcd_kv_watcher_next(watcher, NULL, &events, &error);
-        size_t first = 0, count = etcd_kv_events_len(events);
+        size_t count = etcd_kv_events_len(events);
 
         if (is_outage(status)) report("Warning", error);
         else check_as(CTL_INTERRUPTED, status, &error);
-        while (first < count && etcd_kv_mod_revision(etcd_kv_events_kv(events, first)) < first_revision) first++;
-        if (first < count) (output.format == JSON ? print_json : print_lines)(events, first);
+        if (count > 0) (output.format == JSON ? print_json : print_lines)(events);
         flush_or_fail();
-        for (size_t i = first; i < count && line->literal_count > 0; i++) run_for_event(line, events, i);
+        for (size_t i = 0; i < count && line->literal_count > 0; i++) run_for_event(line, events, i);
         etcd_kv_events_free(events);
     }
 }

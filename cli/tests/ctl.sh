@@ -19,7 +19,18 @@ ETCDCTL_API=2 etcdc ctl del a; expect_code 1
 etcdc ctl get a --print-value-only; expect_out 1
 etcdc ctl get a --pasword=secret; expect_code 1; [[ $err != *secret* ]] || fail "the message has the password"
 etcdc ctl get a --dial-timeout 5; expect_code 1; expect_err_has "not a duration"
+etcdc ctl get a --endpoints ''; expect_code 128
 etcdc ctl lease grant --help; expect_code 0; expect_out_has "lease grant SECONDS"
+
+# Variables are read as an env file leaves them, and a bad one is named.
+ETCDCTL_ENDPOINTS="\"$endpoints\" # ours"$'\r' ETCDCTL_WRITE_OUT=$'\'json\'\r' etcdc ctl get a; expect_code 0; expect_out_has '"count":1'
+ETCDCTL_ENDPOINTS='' ETCD_ENDPOINTS="[\"${endpoints#http://}\"]" etcdc ctl endpoint health; expect_code 0
+[[ $out == "${endpoints#http://} is healthy"* ]] || fail "expected the endpoint as it was written"
+for case in DIAL_TIMEOUT=5/1 INSECURE_TRANSPORT=perhaps/1 HEX=perhaps/1 MAX_RECV_BYTES=many/1 WRITE_OUT=yaml/4 CACERT=none.pem/128 \
+    KEY=key.pem/128 ENDPOINTS=no-port/128 "ENDPOINTS=ann:secret@${endpoints#http://}/128"; do
+    (export "ETCDCTL_${case%/*}"; etcdc ctl get a; expect_code "${case##*/}"; expect_err_has "Error: ETCDCTL_${case%%=*}"
+        [[ $err != *secret* ]] || fail "the message has the password")
+done
 
 # A waiter that is interrupted leaves the queue, and a holder that loses its lock stops its program.
 "$ETCDC" ctl lock job --ttl 60 -- sh -c 'echo "$ETCD_LOCK_KEY"; exec sleep 600' >"$SCRATCH/held" 2>"$SCRATCH/holder" &
