@@ -210,6 +210,11 @@ bench-locks: ## release: Measure the handover of a lock beside Go's Mutex, on a 
 	@scripts/install-missing gcc python3 go
 	$(WITH_PROFILE) $(BUILD) && benches/locks --write $(TARGET)/release
 
+.PHONY: bench-options
+bench-options: ## release: Measure receipts, updates beside Go's STM, the hook and the nearest member, on a quiet machine (3 minutes)
+	@scripts/install-missing gcc python3 go
+	$(WITH_PROFILE) $(BUILD) && benches/options --write $(TARGET)/release
+
 .PHONY: profile
 profile: ## release: Build into target/release with the call profile, as a release and the benchmarks do
 	$(WITH_PROFILE) $(BUILD)

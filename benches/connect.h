@@ -15,15 +15,24 @@ static inline void must(etcd_status status, const char *what, etcd_error *const 
     exit(EXIT_FAILURE);
 }
 
+static inline void ignore_call(void *user_data, etcd_call *call)
+{
+    (void)user_data;
+    (void)call;
+}
+
 static inline etcd_client *connect_client(const char *url, int argc, char **argv)
 {
-    const char *authority = text_argument(argc, argv, "ca", NULL);
+    const char *authority = text_argument(argc, argv, "ca", NULL), *receipts = text_argument(argc, argv, "receipts", NULL);
     etcd_config *config = etcd_config_new();
     etcd_client *client = NULL;
     etcd_error *error = NULL;
     must(etcd_config_add_endpoint(config, url), url, NULL);
     if (authority != NULL) must(etcd_config_add_ca_file(config, authority), authority, NULL);
     if (number_argument(argc, argv, "quorum", 0) != 0) must(etcd_config_set_quorum_reads(config, 1), "quorum", NULL);
+    if (receipts != NULL) must(etcd_config_set_receipts(config, receipts, ETCD_STRLEN), "receipts", NULL);
+    if (number_argument(argc, argv, "nearest", 0) != 0) must(etcd_config_set_selection_mode(config, ETCD_SELECT_NEAREST), "nearest", NULL);
+    if (number_argument(argc, argv, "hook", 0) != 0) must(etcd_config_set_hook(config, ignore_call, ignore_call, NULL, NULL), "hook", NULL);
     must(etcd_client_new(config, &client, &error), "client", &error);
     etcd_config_free(config);
     return client;

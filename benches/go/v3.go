@@ -4,20 +4,35 @@ package main
 
 import (
 	"context"
+	"strconv"
 
 	client "go.etcd.io/etcd/client/v3"
+	"go.etcd.io/etcd/client/v3/concurrency"
 )
 
 const childLength = 35
 
 func init() { callerOverV3 = overV3 }
 
+// addOne is the counterpart of benches/update.c.
+func addOne(stm concurrency.STM) error {
+	count, _ := strconv.Atoi(stm.Get("/bench/counter"))
+	stm.Put("/bench/counter", strconv.Itoa(count+1))
+	return nil
+}
+
 // overV3 makes the Go client of etcd v3 as it comes, and calls as a program does that was written for it: a directory is all
-// that begins with its name. Gets are linearizable with quorum=1.
+// that begins with its name. Gets are linearizable with quorum=1. With stm=1, each call raises one counter.
 func overV3(url string, arguments arguments) func(*caller) bool {
 	keys, err := client.New(client.Config{Endpoints: []string{url}})
 	if err != nil {
 		panic(err)
+	}
+	if arguments.number("stm", 0) != 0 {
+		return func(*caller) bool {
+			_, err := concurrency.NewSTM(keys, addOne)
+			return err == nil
+		}
 	}
 	var ofKey []client.OpOption
 	if arguments.number("quorum", 0) == 0 {
