@@ -1,10 +1,10 @@
-# Sets a key, reads it back, asks for one that is not there, and sees its own writes in a watch. ETCD_ENDPOINTS says where the
-# cluster is.
+# Sets a key, reads it back, asks for one that is not there, and sees its own writes in a watch. ETCD_ENDPOINTS or etcdctl's variables
+# say where the cluster is.
 require_relative "lib/etcd_client"
 
 DIRECTORY = "/example/ruby"
 
-EtcdClient::Client.open(ENV.fetch("ETCD_ENDPOINTS", "http://127.0.0.1:2379")) do |client|
+EtcdClient::Client.from_env do |client|
   client.set("#{DIRECTORY}/foo", "bar")
   got = client.get("#{DIRECTORY}/foo", timeout: 2)
   puts "get: #{got.node.key} is #{got.node.value.inspect}"

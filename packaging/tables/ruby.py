@@ -56,6 +56,8 @@ end
 
 # It has the parameters of a call that waits, but only registers a callback.
 NEVER_WAITS = {"etcd_client_on_reachability"}
+# They have neither a timeout nor a context, but may look up the endpoints in DNS.
+ALSO_WAIT = {"etcd_config_read_env", "etcd_client_from_env"}
 # JSON has no NUL, so its length is not needed.
 RETURNS_TEXT = {"etcd_response_json"}
 
@@ -73,6 +75,8 @@ def functions() -> str:
 
 def may_wait(function: api.Function) -> bool:
     """A call that waits has a timeout, or else a context to end it and an error to say so."""
+    if function.name in ALSO_WAIT:
+        return True
     types = {parameter.type for parameter in function.parameters}
     has_timeout = any(parameter.name == "timeout_ms" for parameter in function.parameters)
     return function.name not in NEVER_WAITS and (has_timeout or {"const etcd_context *", "etcd_error **"} <= types)

@@ -55,7 +55,11 @@ class AdministrationTest < V3Test
     root = connect(username: "root", password: "new").auth
     assert root.enabled?
     assert_operator root.revision, :>, 1 unless v3.server_version.server.start_with?("3.4")
-    assert_raises(EtcdClient::PermissionDenied) { connect(username: "bob", password: "old").kv["a"] }
+    bob = connect(username: "bob", password: "old")
+    assert_raises(EtcdClient::PermissionDenied) { bob.kv["a"] }
+    assert_raises(TypeError) { bob.set_credentials(nil, nil) }
+    bob.set_credentials("root", "new")
+    assert_nil bob.kv["only for root"]
   ensure
     root&.disable
   end
@@ -68,6 +72,11 @@ class AdministrationTest < V3Test
     # Old etcd can drop a member change that directly follows another, so a write comes between them.
     kv.put("a", "")
     v3.remove_member(learner.id)
+    kv.put("a", "")
+    both = v3.add_member([first, second], learner: true)
+    assert_equal [[first, second].sort, true], [both.peer_urls.sort, both.learner?]
+    kv.put("a", "")
+    v3.remove_member(both.id)
     kv.put("a", "")
     v3.update_member(v3.leader.id, [second])
     assert_equal [[second]], v3.members.map(&:peer_urls)
@@ -84,6 +93,16 @@ class AdministrationTest < V3Test
     status = maintenance.status(endpoint)
     assert_equal [v3.leader.id, revision + 1, false, []], [status.member_id, status.revision, status.learner?, status.errors]
     maintenance.move_leader(status.member_id)
+  end
+
+  def test_a_transact_runs_again_if_its_revision_was_compacted
+    runs = 0
+    kv.transact do |stm|
+      stm["first"]
+      kv.compact(Array.new(2) { kv.put("other", "").revision }.last) if (runs += 1) == 1
+      stm["second"] = "#{stm['second']}run #{runs}"
+    end
+    assert_equal "run 2", kv["second"]
   end
 
   def test_a_snapshot_reports_on_the_calling_thread

@@ -11,6 +11,9 @@ class HeaderTest < Minitest::Test
     /\Aetcd_future_take_(session|lock|string|strings|prefixes)\z/ => "the gem uses the blocking form of these calls",
     /\Aetcd_future_is_ready\z/ => "etcd_future_wait says it",
     /\Aetcd_client_auto_sync\z/ => "start_auto_sync, or sync in a loop",
+    /\Aetcd_kv_(update|transact|change_\w+)\z/ => "the gem runs the loop with an STM, so that no block runs inside C",
+    /\Aetcd_call_(set_)?data\z/ => "Call#data keeps a Ruby object",
+    /\Aetcd_client_from_env\z/ => "etcd_config_read_env allows other settings too",
     /\Aetcd_config_set_log\z/ => "threads of the library log, and they cannot call Fiddle"
   }.freeze
 

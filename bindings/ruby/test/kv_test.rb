@@ -56,6 +56,26 @@ class KVTest < V3Test
     assert_equal [true, false, 2], [response.succeeded?, response.parts[0].succeeded?, response.parts[0].parts[0].count]
   end
 
+  def test_the_values_of_a_range_are_compared
+    fill
+    holds = ->(*comparison, **range) { kv.transaction { |txn| txn.if("a", :value, *comparison, **range) }.succeeded? }
+    assert_equal [true, false], [holds.call(:<, "C", range_end: "c"), holds.call(:<, "C", from_key: true)]
+  end
+
+  def test_a_response_says_who_has_sent_it
+    response = kv.transaction { |txn| txn.put("a", "1") }
+    status = v3.maintenance.status
+    [response, response.parts.first].each do |part|
+      assert_equal [status.cluster_id, status.member_id, status.raft_term], [part.cluster_id, part.member_id, part.raft_term]
+    end
+    assert_nil(kv.mirror("a") { |mirror| mirror.wait(timeout: PATIENCE).get("a").member_id })
+  end
+
+  def test_a_watch_starts_with_a_revision
+    second = fill[1]
+    assert_equal "b", kv.watch("", prefix: true, start_revision: second) { |watcher| watcher.next(timeout: PATIENCE).first.key }
+  end
+
   def test_a_scan_shows_one_revision
     fill
     scan = kv.scan("", prefix: true, page_size: 1, timeout: PATIENCE)

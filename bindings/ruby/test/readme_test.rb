@@ -4,15 +4,18 @@ class ReadmeTest < V3Test
   # A line that the program of each section prints.
   LINES = {
     "Keys and values" => "changed", "A lock around a job" => "run 1", "A leader election with a job" => "leading",
-    "A configuration that reloads itself" => "level: debug", "Watching" => "delete demo/jobs/1", "The keys API" => "bar"
+    "A configuration that reloads itself" => "level: debug", "Watching" => "delete demo/jobs/1", "The keys API" => "bar",
+    "Read, change, write" => "moved 30", "Writes that happen exactly once" => "order 1", "Tracing" => "kv_put: ETCD_OK after 1 attempt",
+    "Settings from the environment" => "healthy: true"
   }.freeze
 
   File.read(File.expand_path("../README.md", __dir__)).split(/^## /).each do |section|
     title = section.lines.first.chomp
     program = section[/^```ruby\n(.*?)^```/m, 1] or next
 
-    define_method("test_#{title.downcase.tr(' ', '_')}") do
-      source = program.dup.sub!('"http://127.0.0.1:2379"', "#{ENDPOINTS.dump}, namespace: #{key.dump}, request_timeout: #{PATIENCE}")
+    define_method("test_#{title.downcase.delete(',').tr(' ', '_')}") do
+      settings = "#{ENDPOINTS.dump}, namespace: #{key.dump}, request_timeout: #{PATIENCE}"
+      source = program.dup.sub!('"http://127.0.0.1:2379"', settings) || program.dup.sub!("from_env(", "from_env(#{settings}, ")
       with_program(source) do |output, process|
         lines = []
         output.each_line(chomp: true) { |line| break if (lines << line).last == LINES.fetch(title) }

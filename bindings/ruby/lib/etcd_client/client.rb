@@ -24,14 +24,19 @@ module EtcdClient
       end
     end
 
+    # Like open, with the settings of etcdctl's variables (ETCDCTL_ENDPOINTS, ETCDCTL_USER, ...) and of ETCD_ENDPOINTS. Arguments win
+    # over them. The Error for a bad value names its variable. With ETCDCTL_DISCOVERY_SRV it waits for DNS.
+    def self.from_env(*endpoints, **settings, &block)
+      self.open(**Environment.settings(endpoints, settings), &block)
+    end
+
     # Endpoints are URLs, or lists of them; without an argument, the local one. A list that is given must not be empty.
     # Settings: username:, password:, cert_file:, key_file:, cert_pem:, key_pem:, and those of Config::SETTERS.
-    def initialize(*endpoints, **settings)
-      urls = endpoints.flatten
-      raise InvalidArgument, "endpoints: the list is empty; leave the argument out for the default" if urls.empty? && endpoints.any?
-
-      @pointer = Native.owned(Config.client(urls, **settings), :etcd_client_free)
-      @calls = Calls.new(@pointer, (settings[:request_timeout] || Config::REQUEST_TIMEOUT).nonzero?)
+    # before_call: and after_call: are called with a Call, on the thread that makes the call or takes the value of its Future.
+    def initialize(*endpoints, before_call: nil, after_call: nil, **settings)
+      @hook = Hook.of(before_call, after_call)
+      @pointer = Native.owned(Config.client(Config.urls(endpoints), @hook, **settings), :etcd_client_free)
+      @calls = Calls.new(@pointer, Rational(Native.etcd_client_request_timeout_ms(@pointer), 1000).nonzero?, @hook)
       @kv, @leases, @auth, @maintenance = [KV, Leases, Auth, Maintenance].map { |part| part.new(@calls) }
       @held = {}.compare_by_identity
       @closed = false
@@ -49,16 +54,24 @@ module EtcdClient
         Error.check_call { |error| Native.etcd_client_close(@pointer, 0, error) } unless timeout
       end
       @closed = true
+      Trace.end_abandoned if @hook
       nil
     end
 
     def closed? = @closed
 
+    # Replaces the user name and password, from any thread; an empty name means none. Sessions, locks and watchers go on. It sends
+    # nothing, so a wrong password shows in the next call.
+    def set_credentials(username, password)
+      texts = Arguments.text("username", username), Arguments.text("password", password)
+      Error.check_call { |error| Native.etcd_client_set_credentials(@pointer, *texts, error) }
+    end
+
     # Reads a key or lists a directory. Options: recursive:, sort:, quorum:.
     def get_async(key, timeout: nil, context: nil, **options)
       key = Arguments.text("key", key)
-      begin_call(timeout, context) do |limit|
-        Options.get(**options) { |native| Future.response(Native.etcd_keys_get_async(@pointer, limit, key, native)) }
+      Options.get(**options) do |native|
+        Future.response(@calls.start(:etcd_keys_get_async, key, native, timeout: timeout, context: context))
       end
     end
 
@@ -67,36 +80,29 @@ module EtcdClient
     # overrides the client's resend_sets:.
     def set_async(key, value = "", timeout: nil, context: nil, **options)
       key, value = Arguments.text("key", key), Arguments.bytes("value", value)
-      begin_call(timeout, context) do |limit|
-        Options.set(**options) do |native|
-          Future.response(Native.etcd_keys_set_async(@pointer, limit, key, value, value.bytesize, native))
-        end
+      Options.set(**options) do |native|
+        Future.response(@calls.start(:etcd_keys_set_async, key, value, value.bytesize, native, timeout: timeout, context: context))
       end
     end
 
     # Sets a key that must not exist.
     def create_async(key, value, timeout: nil, context: nil)
       key, value = Arguments.text("key", key), Arguments.bytes("value", value)
-      begin_call(timeout, context) do |limit|
-        Future.response(Native.etcd_keys_create_async(@pointer, limit, key, value, value.bytesize))
-      end
+      Future.response(@calls.start(:etcd_keys_create_async, key, value, value.bytesize, timeout: timeout, context: context))
     end
 
     # Sets a key that has to exist.
     def update_async(key, value, timeout: nil, context: nil)
       key, value = Arguments.text("key", key), Arguments.bytes("value", value)
-      begin_call(timeout, context) do |limit|
-        Future.response(Native.etcd_keys_update_async(@pointer, limit, key, value, value.bytesize))
-      end
+      Future.response(@calls.start(:etcd_keys_update_async, key, value, value.bytesize, timeout: timeout, context: context))
     end
 
     # Creates a key below a directory, whose name is greater than that of every one before. Options: ttl:.
     def create_in_order_async(directory, value, timeout: nil, context: nil, **options)
       directory, value = Arguments.text("directory", directory), Arguments.bytes("value", value)
-      begin_call(timeout, context) do |limit|
-        Options.create_in_order(**options) do |native|
-          Future.response(Native.etcd_keys_create_in_order_async(@pointer, limit, directory, value, value.bytesize, native))
-        end
+      Options.create_in_order(**options) do |native|
+        arguments = directory, value, value.bytesize, native
+        Future.response(@calls.start(:etcd_keys_create_in_order_async, *arguments, timeout: timeout, context: context))
       end
     end
 
@@ -104,8 +110,8 @@ module EtcdClient
     # prev_index:.
     def delete_async(key, timeout: nil, context: nil, **options)
       key = Arguments.text("key", key)
-      begin_call(timeout, context) do |limit|
-        Options.delete(**options) { |native| Future.response(Native.etcd_keys_delete_async(@pointer, limit, key, native)) }
+      Options.delete(**options) do |native|
+        Future.response(@calls.start(:etcd_keys_delete_async, key, native, timeout: timeout, context: context))
       end
     end
 
@@ -117,22 +123,22 @@ module EtcdClient
     end
 
     def members_async(timeout: nil, context: nil)
-      begin_call(timeout, context) { |limit| Future.members(Native.etcd_members_list_async(@pointer, limit)) }
+      Future.members(@calls.start(:etcd_members_list_async, timeout: timeout, context: context))
     end
 
     def server_version_async(timeout: nil, context: nil)
-      begin_call(timeout, context) { |limit| Future.version(Native.etcd_client_version_async(@pointer, limit)) }
+      Future.version(@calls.start(:etcd_client_version_async, timeout: timeout, context: context))
     end
 
     # Whether the member at an endpoint has a leader and can commit; nil asks the first that answers.
     def healthy_async(endpoint = nil, timeout: nil, context: nil)
       endpoint = Arguments.text("endpoint", endpoint) unless endpoint.nil?
-      begin_call(timeout, context) { |limit| Future.bool(Native.etcd_client_health_async(@pointer, limit, endpoint)) }
+      Future.bool(@calls.start(:etcd_client_health_async, endpoint, timeout: timeout, context: context))
     end
 
     # Takes the endpoints that the cluster advertises.
     def sync_async(timeout: nil, context: nil)
-      begin_call(timeout, context) { |limit| Future.nothing(Native.etcd_client_sync_async(@pointer, limit)) }
+      Future.nothing(@calls.start(:etcd_client_sync_async, timeout: timeout, context: context))
     end
 
     # The same calls, waited for.
@@ -176,12 +182,6 @@ module EtcdClient
 
     def stop_auto_sync
       Error.check(Native.etcd_client_stop_auto_sync(@pointer))
-    end
-
-    private
-
-    def begin_call(timeout, context, &block)
-      Context.limit(context, timeout, &block)
     end
   end
 end

@@ -15,6 +15,9 @@ module EtcdClient
       ca_file: %i[etcd_config_add_ca_file path],
       ca_pem: %i[etcd_config_add_ca_pem sized],
       namespace: %i[etcd_config_set_namespace sized],
+      receipts: %i[etcd_config_set_receipts sized],
+      wait_for_ready: %i[etcd_config_set_wait_for_ready flag],
+      operation_label: %i[etcd_config_set_operation_label flag],
       quorum_reads: %i[etcd_config_set_quorum_reads flag],
       system_roots: %i[etcd_config_set_system_roots flag],
       insecure_skip_verify: %i[etcd_config_set_insecure_skip_verify flag],
@@ -23,17 +26,30 @@ module EtcdClient
       max_response_bytes: %i[etcd_config_set_max_response_bytes integer],
       max_redirects: %i[etcd_config_set_max_redirects int32],
       protocol: %i[etcd_config_set_protocol choice],
+      selection: %i[etcd_config_set_selection_mode choice],
       selection_mode: %i[etcd_config_set_selection_mode choice]
     }.freeze
+    SELECTIONS = { random: Constants::SELECT_RANDOM, leader: Constants::SELECT_LEADER, nearest: Constants::SELECT_NEAREST }.freeze
     CHOICES = {
       protocol: { :auto => Constants::PROTOCOL_AUTO, 2 => Constants::PROTOCOL_V2, 3 => Constants::PROTOCOL_V3 },
-      selection_mode: { random: Constants::SELECT_RANDOM, leader: Constants::SELECT_LEADER }
+      selection: SELECTIONS,
+      selection_mode: SELECTIONS
     }.freeze
 
     class << self
-      # An etcd_client.
-      def client(endpoints, **settings)
+      # The URLs in the arguments of Client.new.
+      def urls(endpoints)
+        urls = endpoints.flatten
+        raise InvalidArgument, "endpoints: the list is empty; leave the argument out for the default" if urls.empty? && endpoints.any?
+
+        urls
+      end
+
+      # An etcd_client. With `etcdctl_flags`, it begins with etcdctl's variables.
+      def client(endpoints, hook = nil, etcdctl_flags: nil, **settings)
         config = Native.etcd_config_new
+        Error.check_call { |error| Native.etcd_config_read_env(config, Arguments.strings("flags", etcdctl_flags), error) } if etcdctl_flags
+        Trace.install(config) if hook
         urls = endpoints.map { |url| Arguments.text("endpoint", url) }.join(",")
         check(config, Native.etcd_config_add_endpoint(config, urls), "endpoints") unless endpoints.empty?
         fill(config, **settings)

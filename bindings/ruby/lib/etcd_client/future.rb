@@ -6,6 +6,11 @@ module EtcdClient
     SLICE_MS = 100
     NOT_READY = Constants::ERR_NOT_READY
 
+    # A client with a hook starts a call as a Trace, in place of an etcd_future.
+    def self.new(pointer, &take)
+      self == Future && pointer.is_a?(Trace) ? TracedFuture.new(pointer, &take) : super
+    end
+
     # The block takes what the call brings, once.
     def initialize(pointer, &take)
       raise NoMemoryError, "etcd_future" if pointer.nil?

@@ -42,14 +42,17 @@ module EtcdClient
       Native.etcd_kv_response_free(pointer)
     end
 
-    def initialize(pointer)
+    # A part gets the `responder` of its transaction.
+    def initialize(pointer, responder = nil)
+      @responder = responder || [Native.etcd_kv_response_cluster_id(pointer), Native.etcd_kv_response_member_id(pointer),
+                                 Native.etcd_kv_response_raft_term(pointer)].freeze
       @kvs = KeyValue.unpack(Output.bytes(:etcd_kv_response_packed, pointer), Native.etcd_kv_response_len(pointer), 6) { |kv| kv }
       @revision = Native.etcd_kv_response_revision(pointer)
       @count = Native.etcd_kv_response_count(pointer)
       @more = Native.etcd_kv_response_more(pointer)
       @succeeded = Native.etcd_kv_response_succeeded(pointer)
       @parts = Array.new(Native.etcd_kv_response_part_count(pointer)) do |index|
-        KVResponse.new(Native.etcd_kv_response_part(pointer, index))
+        KVResponse.new(Native.etcd_kv_response_part(pointer, index), @responder)
       end.freeze
       freeze
     end
@@ -59,6 +62,11 @@ module EtcdClient
 
     # The value of the first key, or nil.
     def value = kvs.first&.value
+
+    # Who has answered: the ids are hexadecimal, as Member#id is. Each is nil for a response from a Mirror.
+    def cluster_id = @responder[0].nonzero?&.to_s(16)
+    def member_id = @responder[1].nonzero?&.to_s(16)
+    def raft_term = @responder[2].nonzero?
 
     # Whether limit: has left keys out.
     def more? = @more

@@ -48,6 +48,29 @@ module EtcdClient
       commit(Transaction.new(&block), **options)
     end
 
+    # Yields the value of a key, or nil, and stores the block's String with the key's lease; nil deletes the key. Returns what it has
+    # stored. Otherwise like transact.
+    def update(key, **options)
+      raise ArgumentError, "no block given" unless block_given?
+
+      key = Arguments.bytes("key", key)
+      transact(**options) do |stm|
+        value = yield stm[key]
+        value.nil? ? stm.delete(key) : stm.put(key, value)
+        value
+      end
+    end
+
+    # Yields an STM on the calling thread, applies its writes together, and returns the block's value. If a key that was read has
+    # changed, it pauses and runs the block again; timeout: limits all runs together. Nothing is written if the block is left by an
+    # exception, break, return or throw. With lock: it raises LeaseLost unless etcd still has that lock.
+    def transact(lock: NO_LOCK, timeout: nil, context: nil, &block)
+      raise ArgumentError, "no block given" unless block
+
+      fence = Arguments.lock("lock", lock) unless lock.equal?(NO_LOCK)
+      STM.repeat(@calls, fence, timeout.nil? ? context : Context.new(context, timeout: timeout), &block)
+    end
+
     # Discards the history before a revision. physical: waits until it is gone from the disk.
     def compact(revision, physical: false, **limits)
       @calls.run(:etcd_kv_compact, Arguments.integer("revision", revision), Arguments.flag(physical), **limits)
@@ -74,8 +97,9 @@ module EtcdClient
       Native.free(scan) if scan
     end
 
-    # A KVWatcher of a key or a range. A block gets it, and stops it at its end. Options: after_revision:, prev_kv:, skip_puts:,
-    # skip_deletes:, idle_timeout:; state:, for a batch of all keys at the start and after a lost history.
+    # A KVWatcher of a key or a range. A block gets it, and stops it at its end. Options: after_revision:, or start_revision:,
+    # which includes that revision; prev_kv:, skip_puts:, skip_deletes:, idle_timeout:; state:, for a batch of all keys at the start and
+    # after a lost history.
     def watch(key, **options)
       watcher = KVWatcher.new(@calls, key, **options)
       block_given? ? yield(watcher) : watcher

@@ -44,6 +44,7 @@ module EtcdClient
       from_key: %i[etcd_kv_watcher_options_set_from_key flag],
       range_end: %i[etcd_kv_watcher_options_set_range_end sized],
       after_revision: %i[etcd_kv_watcher_options_set_after_revision integer],
+      start_revision: %i[etcd_kv_watcher_options_set_start_revision integer],
       state: %i[etcd_kv_watcher_options_set_state flag],
       prev_kv: %i[etcd_kv_watcher_options_set_prev_kv flag],
       skip_puts: %i[etcd_kv_watcher_options_set_skip_puts flag],

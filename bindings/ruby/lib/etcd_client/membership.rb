@@ -1,11 +1,15 @@
 module EtcdClient
   # The methods of Client that change the cluster's members. An `id` is that of a Member. A refusal is a MembersError.
   module Membership
-    # Returns the new Member. A learner does not vote until it is promoted.
+    # Returns the new Member, with one peer URL or an Array of them. A learner does not vote until it is promoted.
+    # After Code::UNHEALTHY_CLUSTER nothing was changed: try again in a few seconds.
     def add_member(peer_url, learner: false, **limits)
-      @calls.run(learner ? :etcd_members_add_learner : :etcd_members_add, Arguments.text("peer_url", peer_url), **limits) do |place|
-        Member.take(Native.object_in(place)).first
-      end
+      call = if peer_url.is_a?(Array)
+               [:etcd_members_add_with_urls, Arguments.strings("peer_url", peer_url), Arguments.flag(learner)]
+             else
+               [learner ? :etcd_members_add_learner : :etcd_members_add, Arguments.text("peer_url", peer_url)]
+             end
+      @calls.run(*call, **limits) { |place| Member.take(Native.object_in(place)).first }
     end
 
     def promote_member(id, **limits)

@@ -54,6 +54,11 @@ module EtcdClient
       pointer.read_bytes(length)
     end
 
+    # The UTF-8 up to the first NUL.
+    def self.text(pointer)
+      pointer.read_string.force_encoding(Encoding::UTF_8)
+    end
+
     # A C function without a result. Only a thread of Ruby may call it.
     def self.callback(types, &block)
       FFI::Function.new(:void, types, &block)

@@ -64,6 +64,11 @@ module EtcdClient
       pointer[0, length]
     end
 
+    # The UTF-8 up to the first NUL.
+    def self.text(pointer)
+      pointer.to_s.force_encoding(Encoding::UTF_8)
+    end
+
     # A C function without a result. Only a thread of Ruby may call it.
     def self.callback(types)
       Fiddle::Closure::BlockCaller.new(TYPES[:void], TYPES.values_at(*types)) do |*values|

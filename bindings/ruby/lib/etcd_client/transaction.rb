@@ -10,13 +10,14 @@ module EtcdClient
     end
 
     # Compares a key's :value, :version, :create_revision, :mod_revision or :lease, by :==, :!=, :< or :>. A missing key has the
-    # number 0, and no comparison of its value holds. prefix:, from_key: or range_end: compare a number of every key in the range.
+    # number 0, and no comparison of its value holds. prefix:, from_key: or range_end: compare every key in the range.
     def if(key, field, operator, operand, **range)
       key, operator = Arguments.sized("key", key), Arguments.choice("operator", operator, OPERATORS)
       if field == :value
-        raise InvalidArgument, "#{range.keys.first}: a value is compared for one key only" unless range.empty?
+        value = Arguments.sized("value", operand)
+        return add(:etcd_kv_txn_if_value, *key, operator, *value) if range.empty?
 
-        return add(:etcd_kv_txn_if_value, *key, operator, *Arguments.sized("value", operand))
+        return add(:etcd_kv_txn_if_range_value, *key, *Arguments.range_end(**range), operator, *value)
       end
       comparison = Arguments.choice("field", field, Arguments::FIELDS), operator,
                    field == :lease ? Arguments.lease(field, operand) : Arguments.integer(field, operand)

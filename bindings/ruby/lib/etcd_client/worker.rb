@@ -3,8 +3,9 @@ module EtcdClient
   module Worker
     class << self
       # Yields an etcd_context and a queue on the new thread, and returns the block's value. `on_report` gets the queue's entries on
-      # the calling thread. If that thread is interrupted, it cancels the context and waits for the block.
-      def run(context, timeout, on_report = nil)
+      # the calling thread. If that thread is interrupted, it cancels the context and waits for the block. `resume` is a Queue
+      # on which the block may wait for `on_report`, and is closed then.
+      def run(context, timeout, on_report = nil, resume = nil)
         limit = Context.new(context, timeout: timeout)
         reports = Queue.new
         thread = value = failure = nil
@@ -26,6 +27,7 @@ module EtcdClient
         value
       ensure
         limit&.cancel
+        resume&.close
         thread&.join
       end
 

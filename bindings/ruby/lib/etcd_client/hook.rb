@@ -1,0 +1,104 @@
+module EtcdClient
+  # One call, as a client's before_call: and after_call: see it. Both get the same object.
+  class Call
+    # The C function without "etcd_" and "_async", such as "kv_put".
+    attr_reader :operation
+    # The URL that answered, or else the last one that was tried, without credentials. nil before the call, and if none was tried.
+    attr_reader :endpoint
+    # The number of attempts at an endpoint: 0 before the call, and 1 for a request without a failover.
+    attr_reader :attempts
+    # The status of the C API: nil before the call, and 0 after a success.
+    attr_reader :status
+    # The Error of a call that has failed, or nil. It is NotReady if nobody waited for the end of the call.
+    attr_reader :error
+    # Set it in before_call: to send this header of W3C Trace Context with the call's requests.
+    attr_accessor :traceparent
+    # Set it in before_call: to keep anything for after_call:, such as a span.
+    attr_accessor :data
+
+    def initialize(operation)
+      @operation = operation
+      @attempts = 0
+    end
+
+    # The status as it is called in C, such as ETCD_OK; nil before the call.
+    def status_name = status && Native.etcd_status_name(status)
+
+    private
+
+    def copy_end(pointer)
+      @endpoint = Native.etcd_call_endpoint(pointer)
+      @attempts = Native.etcd_call_attempts(pointer)
+      error = Native.etcd_call_error(pointer)
+      @error = Error.copy_of(error) if error
+      # Last, because it tells other threads that the call has ended.
+      @status = Native.etcd_call_status(pointer)
+    end
+  end
+
+  # Runs the application's before_call: and after_call:, so that neither can change the outcome of a call.
+  class Hook
+    RUNNING = :etcd_client_hook
+
+    # nil if there is neither.
+    def self.of(before, after)
+      { before_call: before, after_call: after }.compact.each do |name, half|
+        raise TypeError, "#{name}: has to respond to call, as a Proc does, and #{half.class} does not" unless half.respond_to?(:call)
+      end
+      new(before, after) if before || after
+    end
+
+    # The hook for a call that begins now. A call from inside a hook gets an empty one, or it would call itself for ever.
+    def for_next_call = Thread.current[RUNNING] ? Hook.new(nil, nil) : self
+
+    def initialize(before, after)
+      @before = before
+      @after = after
+    end
+
+    # `pointer` is the etcd_call.
+    def before(call, pointer)
+      run("before_call", call) do
+        @before&.call(call)
+        text = Arguments.optional_text("traceparent", call.traceparent)
+        next if text.nil? || Native.etcd_call_set_traceparent(pointer, text).zero?
+
+        raise InvalidArgument, "traceparent: has to be 2, 32, 16 and 2 lower-case hexadecimal digits, with hyphens between them"
+      end
+    end
+
+    def after(call)
+      run("after_call", call) { @after&.call(call) }
+    end
+
+    private
+
+    # Interrupts wait, so that a Timeout of the caller is not taken for a failure of the hook.
+    def run(name, call, &half)
+      Thread.handle_interrupt(Object => :never) do
+        outer = Thread.current[RUNNING]
+        Thread.current[RUNNING] = true
+        failure = failure_of(&half)
+        warn "etcd_client: #{name} has failed for #{call.operation}, which does not affect the call: #{failure}" if failure
+      ensure
+        Thread.current[RUNNING] = outer
+      end
+    end
+
+    # Returns why the block did not end normally, or nil. Only the end of the program or of the thread passes.
+    def failure_of
+      jumped = true
+      yield
+      jumped = nil
+    rescue Exception => e # rubocop:disable Lint/RescueException
+      jumped = false
+      raise if e.is_a?(SystemExit) || e.is_a?(SignalException)
+
+      e.full_message(highlight: false)
+    ensure
+      # Nothing but a return stops a throw.
+      return "it was left by throw, break or return" if jumped && Thread.current.status != "aborting" # rubocop:disable Lint/EnsureReturn
+    end
+  end
+  private_constant :Hook
+end

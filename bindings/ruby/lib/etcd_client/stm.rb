@@ -1,0 +1,89 @@
+module EtcdClient
+  # The reads and writes of one run of the block of KV#transact, for any number of threads. All reads see one revision, and the
+  # writes wait for the end of the block. After one of them has failed, the run writes nothing, even if the block rescues the Error.
+  class STM
+    PUT = KVOptions::Kind.new(KVOptions::PUT.create, KVOptions::PUT.free, KVOptions::PUT.setters.slice(:lease, :ttl)).freeze
+    private_constant :PUT
+
+    # Yields an STM and commits it, until there is no conflict. `lock` is an etcd_lock or nil.
+    def self.repeat(calls, lock, context, &block)
+      pointer = Output.object { |*places| Native.etcd_kv_stm_new(calls.pointer, lock, *places) }
+      # Only the garbage collector frees it, because the block may have left it to another thread.
+      calls = calls.on(Native.owned(pointer, :etcd_kv_stm_free))
+      # Kernel#loop would swallow a StopIteration of the block.
+      committed, result = new(calls, context).send(:run, &block) until committed
+      result
+    end
+
+    def initialize(calls, context)
+      @calls = calls
+      @context = context
+      @conflicts = []
+      @ended = false
+    end
+
+    # The KeyValue of a key, or nil. After a put of the key it has the new value, and 0 for the revisions, the version and the lease.
+    def get(key)
+      key = Arguments.sized("key", key)
+      refuse_when_ended
+      finish(:etcd_kv_stm_get_async, *key).first
+    rescue ConditionFailed => e
+      @conflicts << e
+      raise
+    end
+
+    # The value of a key, or nil.
+    def [](key) = get(key)&.value
+
+    # The key keeps its lease, unless lease: or ttl: gives it another, or this run has deleted it.
+    def put(key, value, **options)
+      KVOptions.new(PUT, options).with { |native| change(:etcd_kv_stm_put, key, *Arguments.sized("value", value), native) }
+    end
+
+    def []=(key, value)
+      put(key, value)
+    end
+
+    def delete(key) = change(:etcd_kv_stm_delete, key)
+
+    private
+
+    # Returns whether the run was committed, and the block's value.
+    def run
+      begin
+        result = yield self
+      rescue ConditionFailed => e
+        # After a conflict of a read, the commit begins the next run. That of any other call is the block's own failure.
+        raise unless @conflicts.any? { |conflict| conflict.equal?(e) }
+      ensure
+        @ended = true
+      end
+      [commit, result]
+    end
+
+    def commit
+      finish(:etcd_kv_stm_commit_async)
+      true
+    rescue ConditionFailed
+      false
+    end
+
+    def change(function, key, *arguments)
+      refuse_when_ended
+      status = Native.send(function, @calls.pointer, *Arguments.sized("key", key), *arguments)
+      return if status.zero?
+
+      # A write tells only a status. The next read raises the reason, and sends nothing.
+      get(key)
+      Error.check(status)
+    end
+
+    def finish(function, *arguments)
+      Future.finish { Future.kv_response(@calls.start(function, *arguments, context: @context)) }
+    end
+
+    def refuse_when_ended
+      raise Closed, "the block of this STM has ended; use an STM only inside the block that gets it" if @ended
+    end
+  end
+end

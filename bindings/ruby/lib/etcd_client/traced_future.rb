@@ -1,0 +1,43 @@
+module EtcdClient
+  # A Future whose call has a hook. The second half runs on the thread that takes the result or frees it, outside the lock.
+  class TracedFuture < Future
+    def initialize(trace, &take) # rubocop:disable Lint/MissingSuper -- it would give the pointer to the garbage collector
+      @trace = trace
+      @pointer = trace.lend_to(self)
+      @take = take
+      @lock = Mutex.new
+    end
+
+    def value
+      super
+    ensure
+      @trace.finish
+    end
+
+    def free
+      Thread.handle_interrupt(Object => :never) do
+        @lock.synchronize do
+          @take = nil
+          ObjectSpace.undefine_finalizer(self)
+          @owned ? Native.free(@owned) : @trace.free
+        end
+        @trace.finish
+      end
+    end
+
+    private
+
+    def take
+      return unless @take
+
+      Thread.handle_interrupt(Object => :never) do
+        @owned = @trace.take { super() }
+        # It would keep alive all that the hook refers to, which may include this Future.
+        ObjectSpace.undefine_finalizer(self)
+      end
+      # It was raised on the worker.
+      @error&.set_backtrace(caller)
+    end
+  end
+  private_constant :TracedFuture
+end
