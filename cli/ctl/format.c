@@ -41,19 +41,6 @@ struct header header_of_kv(const etcd_kv_response *response)
                            etcd_kv_response_raft_term(response), etcd_kv_response_revision(response)};
 }
 
-/* Unlike the status, this needs a quorum, but no permission. */
-static struct header header_of_empty_txn(void)
-{
-    etcd_kv_txn *txn = etcd_kv_txn_new();
-    etcd_kv_response *response = NULL;
-
-    etcd_kv_commit(client(), NULL, txn, &response, NULL);
-    struct header header = header_of_kv(response);
-    etcd_kv_response_free(response);
-    etcd_kv_txn_free(txn);
-    return header;
-}
-
 struct header current_header(void)
 {
     static struct header header;
@@ -61,10 +48,8 @@ struct header current_header(void)
 
     if (!was_asked) {
         etcd_member_status *status = NULL;
-        etcd_error *error = NULL;
-        etcd_maintenance_status(client(), NULL, NULL, &status, &error);
-        header = etcd_error_api_code(error) == ETCD_API_PERMISSION_DENIED ? header_of_empty_txn() : header_of(status);
-        etcd_error_free(error);
+        etcd_maintenance_status(client(), NULL, NULL, &status, NULL);
+        header = header_of(status);
         etcd_member_status_free(status);
         was_asked = true;
     }

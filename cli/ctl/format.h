@@ -26,7 +26,7 @@ const char *bool_text(bool value);
 struct header header_of(const etcd_member_status *status);
 struct header header_of_kv(const etcd_kv_response *response);
 
-/* The library's other results have no header, so this asks a member for one, once. It is all 0 if that fails. */
+/* The library's other results have no header, so this asks a member for its status, once. It is all 0 if that fails. */
 struct header current_header(void);
 
 /* The same with a response's own revision. */
