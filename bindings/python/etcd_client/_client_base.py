@@ -21,17 +21,14 @@ if TYPE_CHECKING:
 
 C = TypeVar("C", bound="ClientBase")
 
-_DEFAULT_REQUEST_TIMEOUT = 5
 _DEFAULT_RELEASE_MS = 5000
 
 
 class ClientBase(ClientPart):
     def __init__(self, endpoints: Union[Endpoints, Environment], settings: Settings) -> None:
         callbacks = None if (function := settings.get("hook")) is None else hook.callbacks(function)
-        handle, timeout = new_client(endpoints, settings, callbacks), settings.get("request_timeout")
-        if timeout is None and isinstance(endpoints, Environment):
-            timeout = endpoints.request_timeout()
-        super().__init__(Core(handle, _DEFAULT_REQUEST_TIMEOUT if timeout is None else timeout or None, hook_callbacks=callbacks))
+        handle = new_client(endpoints, settings, callbacks)
+        super().__init__(Core(handle, lib.etcd_client_request_timeout_ms(handle) / 1000 or None, hook_callbacks=callbacks))
         self._requests = Requests(self._handle)
         if settings.get("logger") is not None or callbacks is not None:
             _logging.clients[id(self._handle)] = self._handle

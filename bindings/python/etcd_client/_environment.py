@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable
 from ctypes import byref, string_at
 from typing import Any
@@ -24,7 +23,6 @@ _HIDDEN = {
     "connect_timeout": ("dial-timeout",),
     "request_timeout": ("command-timeout",),
 }
-_SECONDS = {"ns": 1e-9, "us": 1e-6, "µs": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600}
 
 
 class Environment:
@@ -47,13 +45,6 @@ class Environment:
             settings["password"] = _variable("ETCDCTL_PASSWORD")
         texts = [f"--{flag}={value.decode(errors='surrogateescape')}" for flag, value in flags.items()]
         invoke(lib.etcd_config_read_env, config, new_strings("settings", texts))
-
-    def request_timeout(self) -> float | None:
-        """The seconds of ETCDCTL_COMMAND_TIMEOUT, or None. The library has checked it, but has no function that returns it."""
-        duration = _variable("ETCDCTL_COMMAND_TIMEOUT")
-        if not duration:
-            return None
-        return sum(float(number) * _SECONDS[unit] for number, unit in re.findall(r"([\d.]+)([^\d.]+)", duration))
 
 
 def _variable(name: str) -> str:
