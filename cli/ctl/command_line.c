@@ -7,7 +7,6 @@
 
 #include <ctype.h>
 #include <errno.h>
-#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -149,37 +148,4 @@ int64_t parse_number(const char *text, int base, const char *what, int code)
 int64_t flag_number(const struct command_line *line, enum flag flag, int64_t fallback)
 {
     return line->flags[flag] ? parse_number(line->flags[flag], 10, flag_source(line, flag), CTL_ERROR) : fallback;
-}
-
-/* Reads one number with its unit, as in 1m30s. Returns NAN if there is none. */
-static double read_duration_ms(const char **text)
-{
-    static const struct {
-        const char *name;
-        double ms;
-    } units[] = {{"ns", 1e-6}, {"us", 1e-3}, {"\xc2\xb5s", 1e-3}, {"ms", 1}, {"s", 1e3}, {"m", 6e4}, {"h", 36e5}};
-    char *end = NULL;
-    double number = strtod(*text, &end);
-
-    for (size_t i = 0; end != *text && number >= 0 && i < sizeof units / sizeof units[0]; i++) {
-        if (!starts_with(end, units[i].name)) continue;
-        *text = end + strlen(units[i].name);
-        return number * units[i].ms;
-    }
-    return NAN;
-}
-
-int64_t flag_duration_ms(const struct command_line *line, enum flag flag)
-{
-    const char *rest = line->flags[flag];
-    double ms = 0;
-
-    if (!rest || strcmp(rest, "0") == 0) return 0;
-    do {
-        ms += read_duration_ms(&rest);
-        if (isnan(ms) || ms > 1e12)
-            fail(CTL_ERROR, "%s: '%s' is not a duration such as 500ms or 1m30s", flag_source(line, flag), line->flags[flag]);
-    } while (*rest != '\0');
-    /* Round up: a short timeout must not become 0, which means no limit. */
-    return (int64_t)ceil(ms);
 }

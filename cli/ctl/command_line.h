@@ -44,8 +44,6 @@ bool is_on(const struct command_line *line, enum flag flag);
 /* For a switch that is on by default. */
 bool is_off(const struct command_line *line, enum flag flag);
 int64_t flag_number(const struct command_line *line, enum flag flag, int64_t fallback);
-/* For the calls that the client's request timeout does not limit. Returns 0 if the flag is not given. */
-int64_t flag_duration_ms(const struct command_line *line, enum flag flag);
 /* Returns the index of the value in `choices`, which ends with NULL. Ignores case. The first is the default. */
 int flag_choice(const struct command_line *line, enum flag flag, const char *const *choices);
 

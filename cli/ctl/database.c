@@ -20,6 +20,12 @@ struct defragmentation {
     etcd_context *context;
 };
 
+/* Returns 0 without --command-timeout: its default is too short for these commands. */
+static int64_t given_timeout_ms(const struct command_line *line)
+{
+    return line->flags[COMMAND_TIMEOUT] ? etcd_client_request_timeout_ms(client()) : 0;
+}
+
 /* etcd reports nothing until it has finished, so only the time can be shown. */
 static void *show_defragmentation(void *argument)
 {
@@ -47,7 +53,7 @@ static etcd_status defragment(struct defragmentation *work, etcd_client *member,
 
 int ctl_defrag(const struct command_line *line)
 {
-    int64_t timeout_ms = flag_duration_ms(line, COMMAND_TIMEOUT);
+    int64_t timeout_ms = given_timeout_ms(line);
     etcd_strings *endpoints = chosen_endpoints();
     int code = CTL_OK;
 
@@ -99,7 +105,7 @@ int ctl_snapshot_save(const struct command_line *line)
     /* Unlike the snapshot, this request has a timeout, which a silent member needs. */
     check_as(CTL_INTERRUPTED, etcd_maintenance_status(client(), NULL, url, &member, &error), &error);
     /* A signal must not leave the temporary file behind. */
-    catch_interruption(&interruption, flag_duration_ms(line, COMMAND_TIMEOUT));
+    catch_interruption(&interruption, given_timeout_ms(line));
     etcd_status status =
         etcd_maintenance_snapshot(client(), interruption.context, url, path, isatty(STDERR_FILENO) ? show_snapshot : NULL, &shown_at, &error);
     free_interruption(&interruption);

@@ -63,6 +63,11 @@ on_terminal snapshot save "$SCRATCH/backup"; expect_out_has "(100 %)"
 on_terminal defrag; expect_out_has "(1 of 1)"
 etcdc ctl snapshot save "$SCRATCH/backup"; expect_code 0; expect_err ""
 
+# A timeout that is given also limits defrag.
+freeze_etcd 0
+ETCDCTL_COMMAND_TIMEOUT=100ms etcdc ctl defrag; expect_code 1; expect_err_has "deadline"
+thaw_etcd 0
+
 etcdc ctl endpoint status --endpoints "127.0.0.1:1,$endpoints"; expect_code 1; expect_out_has "$endpoints, "; expect_err_has "127.0.0.1:1"
 etcdc ctl put large < <(head -c 1200000 /dev/zero); expect_code 1; expect_err_has "database space exceeded"
 etcdc ctl endpoint health; expect_code 1; expect_err_has "Active Alarm(s): NOSPACE"

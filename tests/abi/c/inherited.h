@@ -23,6 +23,7 @@ static inline int inherited_client(etcd_client *client)
     MUST(etcd_strings_add(list, "http://127.0.0.1:1") == ETCD_OK);
     FORKED(etcd_client_close(client, 1000, NULL));
     MUST(etcd_client_protocol(client) >= ETCD_PROTOCOL_AUTO);
+    MUST(etcd_client_request_timeout_ms(client) > 0);
     FORKED(etcd_client_endpoints(client, &out, NULL));
     FORKED(etcd_client_set_endpoints(client, list, NULL));
     FORKED(etcd_client_set_credentials(client, "u", "p", NULL));

@@ -153,6 +153,7 @@ static void test_client_functions(etcd_client *client)
     etcd_client_free(made);
 
     HARMLESS(etcd_client_protocol(NULL) == ETCD_PROTOCOL_AUTO);
+    HARMLESS(etcd_client_request_timeout_ms(NULL) == 0);
     REFUSED("client", etcd_client_endpoints(NULL, &endpoints, &error));
     REFUSED("endpoints", etcd_client_endpoints(client, NULL, &error));
     HARMLESS(etcd_client_endpoints(client, &endpoints, NULL) == ETCD_OK);
