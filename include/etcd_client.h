@@ -41,16 +41,11 @@
  *
  *     int main(void)
  *     {
- *         const char *endpoints = getenv("ETCD_ENDPOINTS");
- *         if (endpoints == NULL) endpoints = "http://127.0.0.1:2379";
- *
- *         etcd_config *config = etcd_config_new();
  *         etcd_client *client = NULL;
  *         etcd_kv_response *got = NULL;
  *         etcd_error *error = NULL;
  *
- *         etcd_config_add_endpoint(config, endpoints); // etcd_client_new reports an invalid URL
- *         etcd_status status = etcd_client_new(config, &client, &error);
+ *         etcd_status status = etcd_client_from_env(&client, &error);
  *         if (status == ETCD_OK) status = etcd_kv_put(client, NULL, "/foo", ETCD_STRLEN, "bar", ETCD_STRLEN, NULL, NULL, &error);
  *         if (status == ETCD_OK) status = etcd_kv_get(client, NULL, "/foo", ETCD_STRLEN, NULL, &got, &error);
  *         if (status != ETCD_OK) fprintf(stderr, "%s: %s\n", etcd_status_name(status), etcd_error_message(error));
@@ -61,7 +56,6 @@
  *         etcd_error_free(error);
  *         etcd_kv_response_free(got);
  *         etcd_client_free(client);
- *         etcd_config_free(config);
  *         return status == ETCD_OK ? EXIT_SUCCESS : EXIT_FAILURE;
  *     }
  *
@@ -673,7 +667,7 @@ typedef struct etcd_kv_scan etcd_kv_scan;
 /**
  * The reads and writes of a function that changes keys depending on their values, like the STM of Go's client. All
  * reads see one revision, and the writes wait for the commit. Keeps its client alive. May be used from many threads
- * at once; its calls run one after another.
+ * at once; its reads and commits run one after another. Commit only when all reads have ended.
  *
  * It remembers the first function that failed on it. The commit then writes nothing, and returns that error.
  */
@@ -1625,7 +1619,7 @@ ETCD_API etcd_status etcd_config_set_namespace(struct etcd_config *config, const
  *
  * Every such write then makes a revision, even if it changes nothing else. A delete of a range leaves out the receipts,
  * and a write of only receipts is refused. A receipt counts as one of a transaction's operations, or two beside
- * comparisons, and transactions nest at most 16 levels deep.
+ * comparisons, and a delete across the receipts as two. Transactions nest at most 16 levels deep.
  *
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or prefix is empty, NULL with a nonzero length, or longer than 64 KiB.
  * etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
@@ -1639,7 +1633,7 @@ etcd_status etcd_config_set_receipts(struct etcd_config *config,
  * If `on` is non-zero, a call that no endpoint has taken tries again until its context ends, as when the program starts
  * before etcd. Its error is then that of the context, and lists the last failure of each endpoint. This is safe for
  * writes too, because nothing was sent. The waits of a watcher also go on through an outage. Without a deadline, a
- * call waits until it is cancelled.
+ * call waits until it is cancelled. It keeps the endpoints with which it began.
  *
  * A call still fails at once if it names one member, or if every endpoint has a wrong certificate or is not etcd.
  * Default: 0, with which it fails with ETCD_ERR_CLUSTER when each endpoint has failed once.
@@ -6212,7 +6206,7 @@ ETCD_API void etcd_mirror_free(struct etcd_mirror *mirror);
  *
  * Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
  * ETCD_ERR_INVALID_ARGUMENT: fn is NULL, lock is not a lock, or fn has returned a number that is no status.
- * ETCD_ERR_DEADLINE_EXCEEDED: also if there were conflicts until the deadline.
+ * ETCD_ERR_DEADLINE_EXCEEDED: also if there were conflicts until the deadline. A distant client can keep losing to a near one.
  * Any status that fn returns. Nothing was written.
  */
 ETCD_API
@@ -6311,8 +6305,8 @@ struct etcd_future *etcd_kv_stm_get_async(struct etcd_kv_stm *stm,
  * _set_lease or _set_ttl_ms, or the key was deleted before in this run. To keep it, the commit reads the key if the
  * function has not. `options` may be NULL.
  *
- * ETCD_ERR_INVALID_ARGUMENT: stm is NULL or was committed, etcd_kv_put would refuse the arguments, or the options have
- * _set_prev_kv, _set_ignore_value, _set_prev_revision or _set_lock.
+ * ETCD_ERR_INVALID_ARGUMENT: stm is NULL or its commit has begun, etcd_kv_put would refuse the arguments, or the options
+ * have _set_prev_kv, _set_ignore_value, _set_prev_revision or _set_lock.
  * ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED, ETCD_ERR_PANIC, and the status of an earlier failure.
  */
 ETCD_API
@@ -6326,7 +6320,7 @@ etcd_status etcd_kv_stm_put(struct etcd_kv_stm *stm,
 /**
  * Deletes a key at the commit. Sends nothing.
  *
- * ETCD_ERR_INVALID_ARGUMENT: stm is NULL or was committed, or the key is empty.
+ * ETCD_ERR_INVALID_ARGUMENT: stm is NULL or its commit has begun, or the key is empty.
  * ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED, ETCD_ERR_PANIC, and the status of an earlier failure.
  */
 ETCD_API etcd_status etcd_kv_stm_delete(struct etcd_kv_stm *stm, const char *key, size_t key_len);

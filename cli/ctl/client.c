@@ -110,6 +110,36 @@ static void refuse_user_in_endpoint(void)
     etcd_strings_free(endpoints);
 }
 
+/* The library refuses a host without a scheme or a port, for which etcdctl takes the port of the scheme. */
+static char *with_scheme_if_no_port(const char *endpoint)
+{
+    const char *host_end = strrchr(endpoint, ']');
+    if (strchr(host_end ? host_end : endpoint, ':') || strstr(endpoint, "://")) return allocated(strdup(endpoint));
+
+    bool has_tls = settings->flags[CACERT] || settings->flags[CERT] || is_off(settings, INSECURE_TRANSPORT) || is_on(settings, SKIP_VERIFY);
+    return text_printf("%s://%s", has_tls ? "https" : "http", endpoint);
+}
+
+/* Adds the flag only if it changes the list, so that an error otherwise names the variable. */
+static etcd_strings *with_completed_endpoints(etcd_strings *flags)
+{
+    etcd_strings *written = written_endpoints(), *urls = etcd_strings_new();
+    bool has_changed = false;
+
+    for (size_t i = 0; i < etcd_strings_len(written); i++) {
+        char *url = with_scheme_if_no_port(etcd_strings_get(written, i));
+        has_changed |= strcmp(url, etcd_strings_get(written, i)) != 0;
+        add_string(urls, url);
+        free(url);
+    }
+    char *list = text_joined(urls, ",");
+    if (has_changed) add_flag(flags, ENDPOINTS, list);
+    free(list);
+    etcd_strings_free(urls);
+    etcd_strings_free(written);
+    return flags;
+}
+
 /* The library would not ask for a missing password, and would remove the quotes from one in a variable. */
 static void set_user(void)
 {
@@ -150,7 +180,7 @@ static void make_config(void)
     accept_flag(MAX_RECV_BYTES, etcd_config_set_max_response_bytes(config, max_response ? max_response : INT32_MAX));
     if (is_on(settings, DEBUG_LOG)) accept_flag(DEBUG_LOG, etcd_config_set_log(config, ETCD_LOG_DEBUG, print_log, NULL, NULL));
     if (!settings->flags[DISCOVERY_SRV]) refuse_user_in_endpoint();
-    read_flags(given_flags());
+    read_flags(with_completed_endpoints(given_flags()));
     if (settings->flags[USER] && *settings->flags[USER]) set_user();
 }
 
@@ -179,7 +209,9 @@ etcd_client *client_of_endpoint(const char *endpoint)
     etcd_strings *flags = given_flags();
     add_flag(flags, DISCOVERY_SRV, "");
     add_flag(flags, CACERT, "");
-    add_flag(flags, ENDPOINTS, endpoint);
+    char *url = with_scheme_if_no_port(endpoint);
+    add_flag(flags, ENDPOINTS, url);
+    free(url);
     read_flags(flags);
     return new_client();
 }

@@ -20,6 +20,8 @@ etcdc ctl get a --print-value-only; expect_out 1
 etcdc ctl get a --pasword=secret; expect_code 1; [[ $err != *secret* ]] || fail "the message has the password"
 etcdc ctl get a --dial-timeout 5; expect_code 1; expect_err_has "not a duration"
 etcdc ctl get a --endpoints ''; expect_code 128
+# The first endpoint is valid, so the error is about the second, and nothing is sent.
+etcdc ctl get a --endpoints no-port.invalid,bad:port; expect_code 128; expect_err_has bad:port
 etcdc ctl lease grant --help; expect_code 0; expect_out_has "lease grant SECONDS"
 
 # Variables are read as an env file leaves them, and a bad one is named.
@@ -27,7 +29,7 @@ ETCDCTL_ENDPOINTS="\"$endpoints\" # ours"$'\r' ETCDCTL_WRITE_OUT=$'\'json\'\r' e
 ETCDCTL_ENDPOINTS='' ETCD_ENDPOINTS="[\"${endpoints#http://}\"]" etcdc ctl endpoint health; expect_code 0
 [[ $out == "${endpoints#http://} is healthy"* ]] || fail "expected the endpoint as it was written"
 for case in DIAL_TIMEOUT=5/1 INSECURE_TRANSPORT=perhaps/1 HEX=perhaps/1 MAX_RECV_BYTES=many/1 WRITE_OUT=yaml/4 CACERT=none.pem/128 \
-    KEY=key.pem/128 ENDPOINTS=no-port/128 "ENDPOINTS=ann:secret@${endpoints#http://}/128"; do
+    KEY=key.pem/128 ENDPOINTS=bad:port/128 "ENDPOINTS=ann:secret@${endpoints#http://}/128"; do
     (export "ETCDCTL_${case%/*}"; etcdc ctl get a; expect_code "${case##*/}"; expect_err_has "Error: ETCDCTL_${case%%=*}"
         [[ $err != *secret* ]] || fail "the message has the password")
 done

@@ -94,11 +94,9 @@ impl Source<'_> {
                 set(&both, &|tls| tls.set_client_cert_files(Some(&both.value), key))?;
             }
         }
-        if self.switch("insecure-skip-tls-verify")? == Some(true) {
-            config.tls.mark_configured();
-            config.tls.set_insecure_skip_verify(true);
-        }
-        if self.switch("insecure-transport")? == Some(false) {
+        let skips_verify = self.switch("insecure-skip-tls-verify")?;
+        skips_verify.into_iter().for_each(|skip| config.tls.set_insecure_skip_verify(skip));
+        if self.switch("insecure-transport")? == Some(false) || skips_verify == Some(true) {
             config.tls.mark_configured();
         }
         Ok(())

@@ -171,8 +171,8 @@ pub async fn run_attempts<'r, A: Attempt>(
                 }
             }
             Event::AllFailed => {
-                let pause = failover.on_all_failed()?;
-                boxed_cold(|| clock::sleep(pause)).await;
+                failover.on_all_failed()?;
+                boxed_cold(|| failover.pause()).await;
                 (alive_check, next_attempt) = (None, failover.next_attempt());
             }
         }

@@ -28,8 +28,8 @@ const MIN_PROGRESS_BYTES: u64 = 64 << 10;
 /// How long a slow member has to respond to a liveness check.
 const ALIVE_CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// A call that waits for its cluster pauses for a quarter of the time that it has waited, within these limits.
-const MIN_READY_PAUSE: Duration = Duration::from_millis(20);
+/// A call that waits for its cluster pauses for half of the time that it has waited, within these limits.
+const MIN_READY_PAUSE: Duration = Duration::from_millis(50);
 const MAX_READY_PAUSE: Duration = Duration::from_millis(500);
 
 /// The time limits of a call.
@@ -403,19 +403,29 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
         Err(Error::new(Status::Timeout, text))
     }
 
-    /// Ends a round in which every endpoint has failed. Returns the pause before the next one, or the call's error.
-    pub fn on_all_failed(&mut self) -> Result<Duration> {
-        self.round.pin_after_start();
+    /// Ends a round in which every endpoint has failed. Returns the call's error, unless it waits for the next round.
+    pub fn on_all_failed(&mut self) -> Result<()> {
         let outcome = self.call_log.outcome();
         let error = cluster_unavailable(self.take_errors()).with_outcome(outcome);
+        self.round.fail(error.list());
         if !self.limits.waits_for_ready || !may_be_starting(&error) || self.attempt.has_fallback(&error) {
             return Err(error);
         }
-        let waited = clock::now().saturating_duration_since(*self.waiting_since.get_or_insert(clock::now()));
         self.call_log.last_round = Some(error);
-        self.round.restart();
         (self.newest, self.share, self.alive_check, self.quiet) = Default::default();
-        Ok((waited / 4).clamp(MIN_READY_PAUSE, MAX_READY_PAUSE).mul_f64(0.5 + random::generator().f64() / 2.0))
+        Ok(())
+    }
+
+    /// Waits until the next round is due.
+    pub async fn pause(&mut self) {
+        let since = *self.waiting_since.get_or_insert(clock::now());
+        loop {
+            let longest = (clock::since(since) / 2).clamp(MIN_READY_PAUSE, MAX_READY_PAUSE);
+            clock::sleep(longest.mul_f64(0.5 + random::generator().f64() / 2.0)).await;
+            if !self.round.endpoints().are_known_down() {
+                return self.round.restart();
+            }
+        }
     }
 
     /// The error for a write that must not be resent: that of the endpoint which has it, with all errors in its list.

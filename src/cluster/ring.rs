@@ -2,6 +2,7 @@
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
+use std::time::{Duration, Instant};
 
 use super::endpoint::Endpoint;
 use super::standings::Standings;
@@ -9,6 +10,10 @@ use crate::common::error::{Error, Result};
 use crate::common::mutex::Mutex;
 use crate::common::random;
 use crate::common::status::Status;
+use crate::rt::clock;
+
+/// For this long, a round without a connection stands for those of the other calls that wait for the cluster.
+const SHARED_ROUND: Duration = Duration::from_millis(200);
 
 /// A list of endpoints and its pin. A call keeps the list it started with, even if the list is replaced meanwhile.
 ///
@@ -21,6 +26,8 @@ pub struct Endpoints {
     preferred: usize,
     pin: AtomicUsize,
     standings: Mutex<Standings>,
+    /// The end of the last round in which no endpoint accepted a connection.
+    down_at: Mutex<Option<Instant>>,
 }
 
 impl Endpoints {
@@ -37,7 +44,13 @@ impl Endpoints {
         let count = preferred.len();
         let mut list = preferred;
         list.extend(last_resort);
-        Endpoints { list, preferred: count, pin: AtomicUsize::new(0), standings: Mutex::default() }
+        let (pin, standings, down_at) = Default::default();
+        Endpoints { list, preferred: count, pin, standings, down_at }
+    }
+
+    /// Whether a call has just got no connection at any endpoint, so that one that pauses need not try too.
+    pub fn are_known_down(&self) -> bool {
+        self.down_at.lock().is_some_and(|at| clock::since(at) < SHARED_ROUND)
     }
 
     pub(super) fn standings(&self) -> &Mutex<Standings> {
@@ -133,6 +146,10 @@ impl<'a> Round<'a> {
         order
     }
 
+    pub fn endpoints(&self) -> &'a Endpoints {
+        self.endpoints
+    }
+
     pub fn restart(&mut self) {
         *self = self.endpoints.round();
     }
@@ -160,8 +177,12 @@ impl<'a> Round<'a> {
         }
     }
 
-    /// Advances the pin after all endpoints have failed, so that later calls do not all start at the same one.
-    pub fn pin_after_start(&self) {
+    /// Ends a round in which all endpoints have failed. The pin advances, so that later calls do not all start at the
+    /// same one.
+    pub fn fail(&self, errors: &[Error]) {
+        if errors.iter().all(|error| matches!(error.status(), Status::Connect | Status::Dns)) {
+            *self.endpoints.down_at.lock() = Some(clock::now());
+        }
         if let Some(next) = self.endpoints.position(self.start, 1) {
             self.move_pin(next);
         }
@@ -265,7 +286,7 @@ mod tests {
         let endpoints = ring(3).current();
         let order = round_order(&endpoints);
         let rounds: Vec<_> = (0..10).map(|_| endpoints.round()).collect();
-        rounds.iter().for_each(Round::pin_after_start);
+        rounds.iter().for_each(|round| round.fail(&[]));
         assert_eq!(round_order(&endpoints)[0], order[1]);
     }
 

@@ -13,7 +13,7 @@ use bytes::Bytes;
 use crate::client::Client;
 use crate::client::call::Call;
 use crate::client::dispatcher::Dispatcher;
-use crate::cluster::call::{pause_after, unless_interrupted};
+use crate::cluster::call::unless_interrupted;
 use crate::common::error::{Error, Result};
 use crate::common::key_value::{Entry, KeyValue, Span};
 use crate::common::mutex::Mutex;
@@ -38,8 +38,12 @@ const MAX_PAUSE_FACTOR: u32 = 32;
 const MIN_COMMIT_TIME: Duration = Duration::from_millis(1);
 const MAX_PAUSE: Duration = Duration::from_secs(1);
 
+/// No run begins this many commits before the deadline, which would probably leave its own commit in doubt.
+const MIN_COMMITS_LEFT: u32 = 3;
+
 pub struct Stm {
     client: Arc<Client>,
+    started: Instant,
     /// For calls without a context: the request timeout, from the start of the first run.
     default_deadline: Option<Instant>,
     fence: Option<Fence>,
@@ -58,6 +62,9 @@ struct Run {
     revision: i64,
     responder: Responder,
     keys: BTreeMap<Vec<u8>, Key>,
+    /// The reads that were asked for and have not begun. One that is cancelled in a queue never does.
+    queued_reads: usize,
+    is_committing: bool,
     /// Why this run cannot be committed.
     failure: Option<Error>,
 }
@@ -84,9 +91,10 @@ impl Stm {
     /// Sends nothing.
     pub fn new(client: Arc<Client>, fence: Option<Fence>) -> Result<Arc<Stm>> {
         client.ensure_open()?;
-        let default_deadline = client.cluster.config.request_timeout.and_then(|limit| clock::read().checked_add(limit));
+        let started = clock::read();
+        let default_deadline = client.cluster.config.request_timeout.and_then(|limit| started.checked_add(limit));
         let (turn, run) = Default::default();
-        Ok(Arc::new(Stm { client, default_deadline, fence, turn, run }))
+        Ok(Arc::new(Stm { client, started, default_deadline, fence, turn, run }))
     }
 
     /// Keeps the first failure, so that a function that ignores one cannot commit.
@@ -125,6 +133,9 @@ impl Stm {
     fn change(&self, key: &[u8], change: impl FnOnce(Option<Change>) -> Change) -> Result<()> {
         let (key, mut run) = (memory::copy_bytes(key, "a key")?, self.run.lock());
         run.check()?;
+        if run.is_committing {
+            return Err(Error::invalid_argument("stm", "is being committed; wait for that"));
+        }
         let key = run.keys.entry(key).or_default();
         key.change = Some(change(key.change.take()));
         Ok(())
@@ -133,10 +144,12 @@ impl Stm {
     /// `has_context` is whether the application has given the call one.
     pub fn get(self: Arc<Stm>, key: &[u8], has_context: bool) -> Result<Call<Box<KvResponse>>> {
         let key = memory::copy_bytes(&KeyRange::single(key)?.key, "a key")?;
+        self.run.lock().queued_reads += 1;
         let call = Call::read(move |dispatcher| async move {
             let api = self.api(dispatcher, has_context);
             let _turn = self.remember(self.take_turn(&api).await)?;
-            self.remember(self.read(&api, key).await)
+            self.run.lock().begin_read();
+            self.remember(self.read(&api, key).await.map_err(|error| self.explain_deadline(error)))
         });
         Ok(call.native())
     }
@@ -148,12 +161,11 @@ impl Stm {
             let _turn = self.remember(self.take_turn(&api).await)?;
             let result = match self.write(&api).await {
                 Err(conflict) if conflict.status() == Status::Condition => {
-                    let conflicts = self.run.lock().start_again();
-                    let why = Error::new(Status::Condition, format!("{conflicts} runs have each met a conflict"));
-                    self.remember(pause_after(&api.caller, why, pause(conflicts, clock::since(started))).await)?;
+                    let paused = self.pause(&api, clock::since(started)).await;
+                    self.remember(paused.map_err(|error| self.explain_deadline(error)))?;
                     return Err(conflict);
                 }
-                result => result,
+                result => result.map_err(|error| self.explain_deadline(error)),
             };
             let ended = || Error::invalid_argument("stm", "has been committed; make a new one");
             *self.run.lock() =
@@ -161,6 +173,30 @@ impl Stm {
             result
         });
         call.native()
+    }
+
+    /// Prepares the next run after a conflict.
+    async fn pause(&self, api: &Api, commit_time: Duration) -> Result<()> {
+        let (context, conflicts) = (api.caller.context.as_ref(), self.run.lock().start_again());
+        let pause = pause_length(conflicts, commit_time);
+        let next_commit = clock::read() + pause + commit_time.saturating_mul(MIN_COMMITS_LEFT).min(MAX_PAUSE);
+        let is_too_late = context.and_then(Context::deadline).is_some_and(|deadline| deadline < next_commit);
+        let sleep = clock::sleep(if is_too_late { 3 * MAX_PAUSE } else { pause });
+        let paused = unless_interrupted(context, &api.cluster().closed, sleep).await;
+        self.run.lock().is_committing = false;
+        paused
+    }
+
+    /// The error of the last request alone would blame etcd.
+    fn explain_deadline(&self, error: Error) -> Error {
+        let (conflicts, ms) = (self.run.lock().conflicts, clock::since(self.started).as_millis());
+        if error.status() != Status::DeadlineExceeded || conflicts == 0 {
+            return error;
+        }
+        error.with_message(format!(
+            "no commit in {ms} ms, with {conflicts} lost to conflicts; allow more time, or have the writers take a lock \
+             (last step: {error})"
+        ))
     }
 
     fn api(&self, dispatcher: Dispatcher, has_context: bool) -> Api {
@@ -225,6 +261,7 @@ impl Stm {
     }
 
     async fn write(&self, api: &Api) -> Result<Box<KvResponse>> {
+        self.run.lock().begin_commit()?;
         let unknown_leases = self.run.lock().keys_of_unknown_leases()?;
         self.fetch(api, unknown_leases).await?;
         let Some(mut txn) = self.run.lock().transaction()? else {
@@ -246,17 +283,30 @@ impl Run {
         self.failure.clone().map_or(Ok(()), Err)
     }
 
+    fn begin_read(&mut self) {
+        self.queued_reads = self.queued_reads.saturating_sub(1);
+    }
+
+    fn begin_commit(&mut self) -> Result<()> {
+        self.check()?;
+        self.is_committing = true;
+        match self.queued_reads {
+            0 => Ok(()),
+            _ => Err(Error::new(Status::Canceled, "a read was given up or is still waiting, so nothing was written")),
+        }
+    }
+
     /// Returns the number of conflicts so far.
     fn start_again(&mut self) -> u32 {
         let read = std::mem::take(&mut self.keys).into_iter().filter(|(_, key)| key.is_read);
         let expected_keys = read.map(|(name, _)| name).take(MAX_OPERATIONS - 1).collect();
-        *self = Run { conflicts: self.conflicts.saturating_add(1), expected_keys, ..Run::default() };
+        let conflicts = self.conflicts.saturating_add(1);
+        *self = Run { conflicts, expected_keys, is_committing: true, ..Run::default() };
         self.conflicts
     }
 
     /// The keys that a put must read to keep their lease. The commit then depends on them.
     fn keys_of_unknown_leases(&mut self) -> Result<Vec<Vec<u8>>> {
-        self.check()?;
         let mut unknown = Vec::new();
         for (name, key) in &mut self.keys {
             key.is_read |= matches!(key.change, Some(Change::Put { options: None, .. }));
@@ -323,7 +373,7 @@ fn as_conflict_if_revision_is_gone(error: Error) -> Error {
 }
 
 /// Random, so that the losers of a conflict do not meet again. In units of a commit, so that it fits any network.
-fn pause(conflicts: u32, commit_time: Duration) -> Duration {
+fn pause_length(conflicts: u32, commit_time: Duration) -> Duration {
     let factor = 2_u32.saturating_pow(conflicts).min(MAX_PAUSE_FACTOR);
     commit_time.max(MIN_COMMIT_TIME).saturating_mul(factor).min(MAX_PAUSE).mul_f64(random::generator().f64())
 }

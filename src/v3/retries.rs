@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use super::Api;
 use super::refusal_code::RefusalCode;
 use crate::cluster::call::pause_after;
-use crate::cluster::unavailable::timeout_as_outage;
+use crate::cluster::unavailable::{may_be_starting, timeout_as_outage};
 use crate::common::backoff::Backoff;
 use crate::common::error::{Error, Outcome, Result};
 use crate::common::status::Status;
@@ -55,6 +55,8 @@ impl Retries {
                 Err(error) => error,
             };
             outcome = outcome.max(error.outcome());
+            // A refused connection hides the failure of the one that had the write.
+            self.has_met_cluster |= outcome != Outcome::NotApplied;
             if error.status() == Status::DeadlineExceeded && context.is_none_or(|whole| whole.status() == Status::Ok) {
                 (error, self.timeout) = (timeout_as_outage(error), self.timeout.saturating_mul(2));
             } else if !self.is_outage(&error) {
@@ -68,10 +70,14 @@ impl Retries {
     /// Waits before the next try. Fails with `error` if there is none.
     pub async fn pause(&mut self, api: &Api, error: Error) -> Result<()> {
         let has_deadline = api.caller.context.as_ref().and_then(Context::deadline).is_some();
-        if !has_deadline && clock::since(self.started) >= MAX_WAIT {
-            return Err(error);
+        let waits_for_ready = api.caller.waits_for_ready() && may_be_starting(&error);
+        while has_deadline || waits_for_ready || clock::since(self.started) < MAX_WAIT {
+            pause_after(&api.caller, error.clone(), self.pauses.next_pause()).await?;
+            if !api.cluster().ring.current().are_known_down() {
+                return Ok(());
+            }
         }
-        pause_after(&api.caller, error, self.pauses.next_pause()).await
+        Err(error)
     }
 
     fn is_outage(&self, error: &Error) -> bool {

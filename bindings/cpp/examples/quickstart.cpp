@@ -6,10 +6,8 @@
 
 int main()
 {
-    const char* const endpoints = std::getenv("ETCD_ENDPOINTS");
-
     try {
-        const auto client = etcd::client::make(endpoints ? endpoints : "http://127.0.0.1:2379").value();
+        const auto client = etcd::client::from_env().value();
 
         const auto set = client.set("/foo", "bar").value();
         std::cout << "Set:  action " << set.action_name() << ", index " << set.index() << ", cluster " << set.cluster_id() << '\n'

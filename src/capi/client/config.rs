@@ -295,7 +295,7 @@ pub unsafe extern "C" fn etcd_config_set_namespace(
 ///
 /// Every such write then makes a revision, even if it changes nothing else. A delete of a range leaves out the receipts,
 /// and a write of only receipts is refused. A receipt counts as one of a transaction's operations, or two beside
-/// comparisons, and transactions nest at most 16 levels deep.
+/// comparisons, and a delete across the receipts as two. Transactions nest at most 16 levels deep.
 ///
 /// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or prefix is empty, NULL with a nonzero length, or longer than 64 KiB.
 /// etcd_client_new then fails and reports the reason, unless a later call replaces the setting.
@@ -315,7 +315,7 @@ pub unsafe extern "C" fn etcd_config_set_receipts(
 /// If `on` is non-zero, a call that no endpoint has taken tries again until its context ends, as when the program starts
 /// before etcd. Its error is then that of the context, and lists the last failure of each endpoint. This is safe for
 /// writes too, because nothing was sent. The waits of a watcher also go on through an outage. Without a deadline, a
-/// call waits until it is cancelled.
+/// call waits until it is cancelled. It keeps the endpoints with which it began.
 ///
 /// A call still fails at once if it names one member, or if every endpoint has a wrong certificate or is not etcd.
 /// Default: 0, with which it fails with ETCD_ERR_CLUSTER when each endpoint has failed once.

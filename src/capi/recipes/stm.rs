@@ -32,7 +32,7 @@ use crate::types::kv::response::KvResponse;
 
 /// The reads and writes of a function that changes keys depending on their values, like the STM of Go's client. All
 /// reads see one revision, and the writes wait for the commit. Keeps its client alive. May be used from many threads
-/// at once; its calls run one after another.
+/// at once; its reads and commits run one after another. Commit only when all reads have ended.
 ///
 /// It remembers the first function that failed on it. The commit then writes nothing, and returns that error.
 pub struct etcd_kv_stm {
@@ -107,7 +107,7 @@ pub type etcd_kv_transact_fn = Option<
 ///
 /// Statuses as for etcd_kv_put, except ETCD_ERR_CONDITION, and:
 /// ETCD_ERR_INVALID_ARGUMENT: fn is NULL, lock is not a lock, or fn has returned a number that is no status.
-/// ETCD_ERR_DEADLINE_EXCEEDED: also if there were conflicts until the deadline.
+/// ETCD_ERR_DEADLINE_EXCEEDED: also if there were conflicts until the deadline. A distant client can keep losing to a near one.
 /// Any status that fn returns. Nothing was written.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_update(
@@ -221,7 +221,11 @@ unsafe fn repeat(
         }
         let finished = Finished { owner, is_write: true };
         match finished.catch(|| {
-            put_commit(response, owner.run(c"kv_stm_commit", stm.clone().commit(context.is_some()), context)?, finished)
+            put_commit(
+                response,
+                *owner.run(c"kv_stm_commit", stm.clone().commit(context.is_some()), context)?,
+                finished,
+            )
         }) {
             Err(conflict) if conflict.status() == Status::Condition => {}
             result => return result,
@@ -229,12 +233,8 @@ unsafe fn repeat(
     }
 }
 
-unsafe fn put_commit(
-    output: *mut *mut etcd_kv_response,
-    committed: Box<KvResponse>,
-    finished: Finished<'_>,
-) -> Result<()> {
-    response::put(output, *committed, true).map_err(|error| finished.after_success(error))
+unsafe fn put_commit(output: *mut *mut etcd_kv_response, committed: KvResponse, finished: Finished<'_>) -> Result<()> {
+    response::put(output, committed, true).map_err(|error| finished.after_success(error))
 }
 
 /// Creates an STM for a program that runs the loop of etcd_kv_transact itself, as on an event loop: read, write, and
@@ -323,8 +323,8 @@ unsafe fn change(stm: *mut etcd_kv_stm, body: impl FnOnce(&Stm) -> Result<()>) -
 /// _set_lease or _set_ttl_ms, or the key was deleted before in this run. To keep it, the commit reads the key if the
 /// function has not. `options` may be NULL.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: stm is NULL or was committed, etcd_kv_put would refuse the arguments, or the options have
-/// _set_prev_kv, _set_ignore_value, _set_prev_revision or _set_lock.
+/// ETCD_ERR_INVALID_ARGUMENT: stm is NULL or its commit has begun, etcd_kv_put would refuse the arguments, or the options
+/// have _set_prev_kv, _set_ignore_value, _set_prev_revision or _set_lock.
 /// ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED, ETCD_ERR_PANIC, and the status of an earlier failure.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_stm_put(
@@ -343,7 +343,7 @@ pub unsafe extern "C" fn etcd_kv_stm_put(
 
 /// Deletes a key at the commit. Sends nothing.
 ///
-/// ETCD_ERR_INVALID_ARGUMENT: stm is NULL or was committed, or the key is empty.
+/// ETCD_ERR_INVALID_ARGUMENT: stm is NULL or its commit has begun, or the key is empty.
 /// ETCD_ERR_NO_MEMORY, ETCD_ERR_FORKED, ETCD_ERR_PANIC, and the status of an earlier failure.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_stm_delete(stm: *mut etcd_kv_stm, key: *const c_char, key_len: usize) -> etcd_status {
@@ -367,7 +367,7 @@ pub unsafe extern "C" fn etcd_kv_stm_commit(
     error: *mut *mut etcd_error,
 ) -> etcd_status {
     out::put(response, ptr::null_mut());
-    let put = |committed, finished: Finished<'_>| put_commit(response, committed, finished);
+    let put = |committed: Box<KvResponse>, finished: Finished<'_>| put_commit(response, *committed, finished);
     call::run(c"kv_stm_commit", stm, context, error, |stm| Ok(stm.commit(!context.is_null())), put)
 }
 

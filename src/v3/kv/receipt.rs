@@ -8,7 +8,7 @@ use crate::rt::future::boxed_cold;
 use crate::types::kv::range::ReceiptRange;
 use crate::types::kv::response::{KvResponse, PartKind};
 use crate::v3::Api;
-use crate::v3::receipts::delivery::{Delivered, deliver};
+use crate::v3::receipts::delivery::{Delivered, deliver, deliver_once};
 use crate::v3::receipts::write::{MAX_NESTING, Write};
 use crate::v3::refusal_code::RefusalCode;
 
@@ -40,19 +40,24 @@ pub async fn send(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
         Err(error)
             if RefusalCode::NoSpace.is_in(&error) && error.outcome() == Outcome::NotApplied && !write.has_put() =>
         {
-            boxed_cold(|| delete_in_full_store(api, request)).await
+            boxed_cold(|| delete_in_full_store(api, request, write)).await
         }
         Err(error) => Err(error),
     }
 }
 
 /// Deletes are how a full store gets room again, so they cannot wait for a receipt.
-async fn delete_in_full_store(api: &Api, request: &KvRequest) -> Result<Box<KvResponse>> {
+async fn delete_in_full_store(api: &Api, request: &KvRequest, write: &Write) -> Result<Box<KvResponse>> {
     const WHY: &str = "the store is full, so this delete has no receipt";
     api.config().log.write(Level::Warn, WHY);
     let explain = |error: Error| match error.outcome() {
         Outcome::MaybeApplied => error.with_message(format!("{error}; {WHY}")),
         _ => error,
     };
-    api.run(request).await.map_err(explain)?.try_into()
+    match deliver_once(api, write, request.needs).await {
+        Ok(Some(Delivered { message, endpoint })) => request.result(message, api.config(), &endpoint).map(Box::new),
+        // The servers that say so of a delete take no transaction in a full store, and have not applied this one.
+        Err(error) if !RefusalCode::NoSpace.is_in(&error) => Err(explain(error)),
+        Ok(None) | Err(_) => api.run(request).await.map_err(explain)?.try_into(),
+    }
 }

@@ -38,7 +38,8 @@ pub struct Delivered {
 
 /// `api` must have the deadline of the whole call. `needs` is the newest feature that the write itself uses.
 pub async fn deliver(api: &Api, write: &Write, needs: Option<Feature>) -> Result<Delivered> {
-    let mut delivery = Delivery { api, write, needs, retries: Retries::new(), receipt: None, is_in_doubt: false };
+    let (receipt, is_in_doubt, has_late_copy) = Default::default();
+    let mut delivery = Delivery { api, write, needs, retries: Retries::new(), receipt, is_in_doubt, has_late_copy };
     let result = delivery.run().await;
     let Answer { response, endpoint, .. } = result.map_err(|error| match delivery.is_in_doubt {
         true => error.with_outcome(Outcome::MaybeApplied),
@@ -46,6 +47,16 @@ pub async fn deliver(api: &Api, write: &Write, needs: Option<Feature>) -> Result
     })?;
     let outcome = if response.succeeded { Outcome::Applied } else { Outcome::MaybeApplied };
     Ok(Delivered { message: write.encode_response(response).map_err(|error| error.with_outcome(outcome))?, endpoint })
+}
+
+/// Sends a delete once and without a receipt, but leaves out those of other writes. Returns None if it touches none.
+pub async fn deliver_once(api: &Api, write: &Write, needs: Option<Feature>) -> Result<Option<Delivered>> {
+    let Some(txn) = write.without_receipt() else { return Ok(None) };
+    let Answer { response, endpoint, .. } = Request::unguarded(&txn, needs)?.send_once::<TxnResponse>(api).await?;
+    let response =
+        write.as_asked(&write.txn, response).ok_or_else(|| unexpected(api, &endpoint, Effect::OneShotWrite))?;
+    let message = write.encode_response(response).map_err(|error| error.with_outcome(Outcome::MaybeApplied))?;
+    Ok(Some(Delivered { message, endpoint }))
 }
 
 struct Delivery<'a> {
@@ -57,6 +68,8 @@ struct Delivery<'a> {
     receipt: Option<Receipt>,
     /// Whether a copy of the write may have run, or still can.
     is_in_doubt: bool,
+    /// Whether one got no response.
+    has_late_copy: bool,
 }
 
 impl Drop for Delivery<'_> {
@@ -133,8 +146,10 @@ impl<'a> Delivery<'a> {
             let needs = self.needs.max((layout != Layout::Flat).then_some(Feature::NestedTransaction));
             let request = Request::write(&txn, needs, self.write.permission_checks(layout))?;
             let result = request.send::<TxnResponse>(self.api, &mut self.retries).await;
-            self.is_in_doubt |= request.is_refusal_ambiguous()
-                || result.as_ref().map_or_else(|error| error.outcome() != Outcome::NotApplied, |one| one.has_late_copy);
+            let has_late_copy =
+                result.as_ref().map_or_else(|error| error.outcome() != Outcome::NotApplied, |one| one.has_late_copy);
+            self.has_late_copy |= has_late_copy;
+            self.is_in_doubt |= has_late_copy || request.is_refusal_ambiguous();
             match result {
                 Ok(answer) => return self.interpret(answer, layout, lease),
                 // The refusal does not say which lease is missing. The receipt's own exists as long as the receipt.
@@ -178,7 +193,7 @@ impl<'a> Delivery<'a> {
         reach(Branch::WriteIsSettled);
         // A full store says so before or after it applies a write, so without another copy a read tells. That also
         // works on the older servers that refuse every transaction then.
-        if RefusalCode::NoSpace.is_in(error) && error.outcome() == Outcome::NotApplied {
+        if RefusalCode::NoSpace.is_in(error) && !self.has_late_copy {
             let get = RangeRequest { key: receipt.key.clone(), ..RangeRequest::default() };
             let Answer { response, endpoint, has_late_copy } = self.ask::<RangeResponse>(method::RANGE, &get).await?;
             let found = response.kvs.into_iter().next();
@@ -277,14 +292,18 @@ impl<'a> Delivery<'a> {
     }
 
     fn unexpected(&self, endpoint: &str) -> Error {
-        let why = DecodeError::Malformed("it does not match a request about a receipt".to_owned());
-        decode_error(endpoint, method::TXN, why, Effect::Read, self.api.config().max_body)
+        unexpected(self.api, endpoint, Effect::Read)
     }
+}
+
+fn unexpected(api: &Api, endpoint: &str, effect: Effect) -> Error {
+    let why = DecodeError::Malformed("it does not match a request about a receipt".to_owned());
+    decode_error(endpoint, method::TXN, why, effect, api.config().max_body)
 }
 
 fn explain_limit(error: Error) -> Error {
     match RefusalCode::TooManyOps.is_in(&error) {
-        true => error.with_message(format!("{error}; a receipt counts as one operation, or two beside comparisons")),
+        true => error.with_message(format!("{error}; a receipt counts as one operation, or two beside comparisons, and a delete across the receipts as two")),
         false => error,
     }
 }

@@ -119,7 +119,8 @@ impl Replay<'_> {
     }
 
     async fn put(&mut self, put: &PutRequest) -> Result<PutResponse> {
-        let prev_kv = match put.prev_kv {
+        // etcd overlooks that a delete of all keys from one on overlaps with a put.
+        let prev_kv = match put.prev_kv && !touches(&self.written, &put.key, &Bytes::new()) {
             true => self.read_before(RangeRequest { key: put.key.clone(), ..Default::default() }).await?.kvs.pop(),
             false => None,
         };

@@ -20,7 +20,7 @@ use crate::v3::wire::decode::Decode;
 use crate::v3::wire::messages::{TxnRequest, TxnResponse};
 use crate::v3::wire::method;
 
-/// Safe to send twice.
+/// Safe to send twice, unless it is `unguarded`.
 pub struct Request {
     method: &'static str,
     message: Bytes,
@@ -62,6 +62,10 @@ impl Request {
         })
     }
 
+    pub fn unguarded(txn: &TxnRequest, needs: Option<Feature>) -> Result<Request> {
+        Ok(Request { effect: Effect::OneShotWrite, needs, ..Request::auxiliary(method::TXN, txn)? })
+    }
+
     /// The outcome of an error from `send` does not include this doubt.
     pub fn is_refusal_ambiguous(&self) -> bool {
         self.is_refusal_ambiguous.load(Ordering::Relaxed)
@@ -71,7 +75,16 @@ impl Request {
         let send = |api: Api| -> BoxFuture<'_, _> {
             Box::pin(async move { api.run_at(&api.caller.all_endpoints(), self).await })
         };
-        let (Answered { response, endpoint, outcome, .. }, earlier) = retries.run(api, &send).await?;
+        let (answered, earlier) = retries.run(api, &send).await?;
+        self.decode(api, answered, earlier)
+    }
+
+    pub async fn send_once<T: Decode>(&self, api: &Api) -> Result<Answer<T>> {
+        self.decode(api, api.run_at(&api.caller.all_endpoints(), self).await?, Outcome::NotApplied)
+    }
+
+    fn decode<T: Decode>(&self, api: &Api, answered: Answered<Value>, earlier: Outcome) -> Result<Answer<T>> {
+        let Answered { response, endpoint, outcome, .. } = answered;
         let response = decode(&endpoint, self.method, response.try_into()?, self.effect, api.config().max_body)?;
         Ok(Answer { response, endpoint, has_late_copy: outcome.max(earlier) != Outcome::NotApplied })
     }
@@ -101,7 +114,7 @@ impl Procedure for Request {
                 }
             }
             match attempt.send_encoded(self.method, self.message.clone(), self.effect).await {
-                Err(AttemptError::MaybeApplied(refusal)) => {
+                Err(AttemptError::MaybeApplied(refusal)) if self.effect.may_resend() => {
                     self.is_refusal_ambiguous.store(true, Ordering::Relaxed);
                     Err(AttemptError::Refused(refusal))
                 }

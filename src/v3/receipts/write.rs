@@ -104,6 +104,13 @@ impl Write {
         (if_unchanged(receipt, mark(&[operation(RequestTxn(self.txn.clone()))], "")), Layout::Nested)
     }
 
+    /// The write with only its deletes changed. None if they need no change.
+    pub(super) fn without_receipt(&self) -> Option<TxnRequest> {
+        let TxnRequest { compare, success, failure } = &self.txn;
+        let (success, failure) = (self.sparing_receipts(success), self.sparing_receipts(failure));
+        Some(TxnRequest { compare: compare.clone(), success, failure }).filter(|txn| *txn != self.txn)
+    }
+
     /// Older servers check the permission to read a previous value only outside transactions.
     fn read_of_previous_value(&self) -> Option<RequestOp> {
         let put = requests(&self.txn.success).find_map(|request| match request {
@@ -189,7 +196,7 @@ impl Write {
     }
 
     /// Joins the pieces of each delete, and drops the response about the receipt.
-    fn as_asked(&self, txn: &TxnRequest, response: TxnResponse) -> Option<TxnResponse> {
+    pub(super) fn as_asked(&self, txn: &TxnRequest, response: TxnResponse) -> Option<TxnResponse> {
         let mut sent = response.responses.into_iter().map(|operation| operation.response);
         let mut responses = Vec::new();
         for request in requests(branch(txn, response.succeeded)) {

@@ -82,11 +82,12 @@ fn a_lost_response_is_rebuilt_as_etcd_would_have_sent_it() {
     if skips() {
         return;
     }
-    let writes: [fn(Kv<'_>) -> KvResult; 7] = [
+    let writes: [fn(Kv<'_>) -> KvResult; 8] = [
         |kv| kv.put_with("a", "new", &PUT_PREV),
         |kv| kv.put_async("b", "new", &KvPut { prev_revision: Some(0), ..PUT_PREV }).finish_kv(),
         |kv| kv.delete_with("", &delete_prev(KvDelete::from_key())),
         |kv| kv.delete_with("m/", &KvDelete::prefix()),
+        |kv| kv.commit(&Txn::new().delete_with("y", &KvDelete::from_key()).put_with("z", "new", &PUT_PREV)),
         |kv| {
             kv.commit(
                 &Txn::new().if_value("a", ETCD_EQUAL, "old").get("a").put("a", "new").get("a").otherwise().get("z"),
@@ -285,5 +286,6 @@ fn in_a_full_store_a_put_knows_its_outcome_and_deletes_still_work() {
     assert_eq!(old.kv().get_with("0", &KvGet::prefix()).expect("a get").count, stored);
     refused(new.kv().put("a", "1"), ETCD_API_NO_SPACE);
     assert_eq!(old.kv().delete("0000").expect("a delete").count, 1);
-    assert_eq!(new.kv().delete_with("0", &KvDelete::prefix()).expect("a delete").count, stored - 1);
+    assert_eq!(new.kv().delete_with("0", &KvDelete::from_key()).expect("a delete").count, stored - 1);
+    assert_eq!(new.kv().get_with("r/", &KvGet::prefix()).expect("a get").count, 1);
 }

@@ -107,16 +107,17 @@ fn a_run_that_fails_writes_nothing() {
     let lose_lock = |_| store.kv().delete(lock.key()).ok().map(|_| "lost".to_owned());
     not_applied(store.kv().update("a", Some(&lock), lose_lock), ETCD_ERR_LEASE_LOST);
 
-    let run = |then: &dyn Fn(&etcd_test_harness::Stm) -> Result<(), Failure>| {
+    let run = |then: &dyn Fn(&etcd_test_harness::Stm), result: Result<(), Failure>| {
         store.kv().transact(None, |stm| {
             stm.put("a", "failed");
-            then(stm)
+            then(stm);
+            result.clone()
         })
     };
-    not_applied(run(&|_| Err(Failure { status: ETCD_ERR_CONDITION, ..Failure::default() })), ETCD_ERR_CONDITION);
-    invalid(run(&|stm| Ok(stm.put_with("b", "", &KvPut { prev_kv: true, ..KvPut::default() }))), "options");
-    invalid(run(&|stm| Ok(drop(stm.get("")))), "key");
-    refused(run(&|stm| Ok((0..128).for_each(|key| stm.put(&key.to_string(), "")))), ETCD_API_TOO_MANY_OPS);
+    not_applied(run(&|_| (), Err(Failure { status: ETCD_ERR_CONDITION, ..Failure::default() })), ETCD_ERR_CONDITION);
+    invalid(run(&|stm| stm.put_with("b", "", &KvPut { prev_kv: true, ..KvPut::default() }), Ok(())), "options");
+    invalid(run(&|stm| drop(stm.get("")), Ok(())), "key");
+    refused(run(&|stm| (0..128).for_each(|key| stm.put(&key.to_string(), "")), Ok(())), ETCD_API_TOO_MANY_OPS);
     assert_eq!(store.content(), "a=held");
 }
 

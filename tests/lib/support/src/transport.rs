@@ -31,8 +31,8 @@ pub fn environment(endpoints: &[String]) -> Vec<(&'static str, String)> {
     let mut variables = vec![("ETCD_ENDPOINTS", endpoints.join(","))];
     if let Some(files) = encrypted() {
         let (certificate, key) = files.client_paths();
-        variables.extend([("ETCD_CA_FILE", files.ca_path()), ("ETCD_CERT_FILE", certificate), ("ETCD_KEY_FILE", key)]);
-        variables.extend([("ETCD_USERNAME", USER.to_owned()), ("ETCD_PASSWORD", PASSWORD.to_owned())]);
+        variables.extend([("ETCDCTL_CACERT", files.ca_path()), ("ETCDCTL_CERT", certificate), ("ETCDCTL_KEY", key)]);
+        variables.extend([("ETCDCTL_USER", USER.to_owned()), ("ETCDCTL_PASSWORD", PASSWORD.to_owned())]);
     }
     variables
 }

@@ -151,7 +151,9 @@ impl Program {
                 let level = if is_failure { Level::Notice } else { Level::Detail };
                 // A wait for a lock can use up the long deadline.
                 let is_excused = limit == Limit::Deadline(LONG_DEADLINE_MS) || self.trouble().has_silent_connections();
-                if is_failure && !is_excused && self.trouble().has_stayed(calm) {
+                if is_failure && message.contains("lost to conflicts") {
+                    self.judge().except(Exception::UpdateWasOutrun);
+                } else if is_failure && !is_excused && self.trouble().has_stayed(calm) {
                     self.report(Check::NeedlessFailure, format_args!("{name}: {message}"));
                 }
                 let outcome = ["", " (maybe applied)", " (applied)"][*outcome as usize];

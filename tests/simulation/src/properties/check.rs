@@ -99,4 +99,6 @@ pub enum Exception {
     WriteWasInterrupted,
     /// A write with a receipt reached no quorum in time.
     QuorumWasOutOfReach,
+    /// An update has lost to other writers until its deadline.
+    UpdateWasOutrun,
 }

@@ -18,6 +18,7 @@ mod scans;
 mod servers;
 mod sessions;
 mod silence;
+mod updates;
 mod watch_costs;
 mod watch_positions;
 mod watch_restores;

@@ -38,9 +38,12 @@ fn the_nearest_member_is_found_in_a_few_calls_and_then_costs_one_race_a_second()
             let client = nearest_client(world, &order);
             assert_eq!(members_of_calls(world, &client, 10, ms(0)).last(), Some(&0));
             members_of_calls(world, &client, 20, ms(10));
+            // The requests to the far members are still on their way.
+            world::sleep(ms(100));
             let races = times_of(world, AliveCheck).len() / 3;
             assert_eq!(members_of_calls(world, &client, 1000, ms(10)), [0]);
-            assert!(times_of(world, AliveCheck).len() / 3 - races <= 13);
+            let later_races = times_of(world, AliveCheck).len() / 3 - races;
+            assert!((9..=11).contains(&later_races), "{later_races} after {races}");
         });
     }
 }

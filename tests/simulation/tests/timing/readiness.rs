@@ -16,7 +16,8 @@ fn waiting_client(world: &World, members: &[usize]) -> Client {
 
 #[test]
 fn every_kind_of_call_waits_beyond_the_request_timeout() {
-    let calls: [fn(&Client, &Context) -> Result<(), Failure>; 6] = [
+    type Call = fn(&Client, &Context) -> Result<(), Failure>;
+    let calls: [Call; 6] = [
         |client, context| client.kv_with(Some(context)).put("a", "1").map(drop),
         |client, context| client.kv_with(Some(context)).update("a", None, |_| Some("1".into())).map(drop),
         |client, context| update(client, context).map(drop),
@@ -49,6 +50,17 @@ fn the_deadline_ends_the_wait_with_the_reasons_and_a_call_to_one_member_does_not
         assert_eq!((failure.status, failure.outcome, now()), (ETCD_ERR_DEADLINE_EXCEEDED, ETCD_NOT_APPLIED, ms(5000)));
         assert_eq!(failure.statuses(), [ETCD_ERR_CONNECT; 2]);
         assert!((20.0..80.0).contains(&client.metric("attempts_total")), "{}", client.metric("attempts_total"));
+    });
+}
+
+#[test]
+fn calls_that_wait_share_their_attempts() {
+    on_cluster(|world| {
+        world.etcd.kill(1);
+        let client = waiting_client(world, &[1]);
+        let calls: Vec<_> = (0..100).map(|_| client.kv().get_async("a", &Default::default())).collect();
+        calls.into_iter().for_each(|call| drop(call.finish_kv().expect_err("down")));
+        assert!(client.metric("attempts_total") <= 100.0 + 5.0 * 5.0, "{}", client.metric("attempts_total"));
     });
 }
 

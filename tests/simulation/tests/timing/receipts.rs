@@ -4,7 +4,7 @@ use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Context, KvPut};
 use etcd_test_simulation::etcd::Treatment::*;
 use etcd_test_simulation::etcd::{KeyRange, Refusal};
-use etcd_test_simulation::machine::now;
+use etcd_test_simulation::machine::{self, now};
 use etcd_test_simulation::world::{self, World};
 
 use crate::fixture::Asked::*;
@@ -48,6 +48,25 @@ fn a_write_outlasts_an_election_but_not_a_cluster_that_is_down_from_the_start() 
         let new = client_with(world, &[0], |config| config.receipts("r/"));
         let (failure, took) = timed(|| new.kv().put("k", "third").expect_err("down"));
         assert_eq!((failure.status, failure.outcome, took), (ETCD_ERR_CLUSTER, ETCD_NOT_APPLIED, ms(0)));
+    });
+}
+
+#[test]
+fn a_write_outlasts_a_restart_of_its_only_endpoint() {
+    on_cluster(|world| {
+        let (client, etcd, mut copies) = (client(world, &[1]), world.etcd.clone(), 0);
+        treat(world, move |_, asked| {
+            copies += usize::from(asked == Write);
+            if asked == Write && copies == 1 { Ignore } else { Serve }
+        });
+        machine::spawn(async move {
+            machine::sleep(ms(100)).await;
+            etcd.kill(1);
+            machine::sleep(ms(1000)).await;
+            etcd.start_again(1);
+        });
+        client.kv().put("k", "second").expect("the member is back in time");
+        assert_eq!(version(world), 2);
     });
 }
 

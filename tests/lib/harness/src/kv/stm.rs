@@ -9,7 +9,7 @@ use ::etcd_client::capi::recipes::stm::*;
 use ::etcd_client::capi::status::ETCD_OK;
 
 use super::{KeyValue, Kv, KvPut, KvResult, bytes, kv_result};
-use crate::{Failure, Lock};
+use crate::{Failure, Future, Lock};
 
 type UpdateFunction<'a> = &'a mut dyn FnMut(Option<String>) -> Option<String>;
 type TransactFunction<'a> = &'a mut dyn FnMut(&Stm) -> Result<(), Failure>;
@@ -61,6 +61,11 @@ impl Stm {
         // SAFETY: everything lives for the call.
         let found = kv_result(|out, error| unsafe { etcd_kv_stm_get(self.0, self.1, key.0, key.1, out, error) })?;
         Ok(found.kvs.into_iter().next().map(text))
+    }
+
+    pub fn get_async(&self, key: &str) -> Future {
+        // SAFETY: everything lives for the call.
+        Future::of(unsafe { etcd_kv_stm_get_async(self.0, self.1, key.as_ptr().cast(), key.len()) })
     }
 
     /// The commit reports a failure.
