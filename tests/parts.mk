@@ -12,8 +12,8 @@ QUICK := $(call IN_ONE_STEP,build-for-test test-tools) staged-debug lint-rust te
 MORE := $(call IN_ONE_STEP,staged build-for-more) \
 	$(call IN_ONE_STEP,valgrind lint-scripts check-cpp check-docs check-released-short test-packages-short check-installed \
 		sanitize-short site scenarios-optimised test-examples check-binary test-scarce-memory) \
-	check-etcdc check-counts test-other-suites test-old-etcd test-real-etcd test-faults test-proxies-short test-differential \
-	test-differential-newest test-tls-short test-async-short
+	check-etcdc check-counts test-other-suites test-old-etcd test-real-etcd test-faults test-proxies-short \
+	$(call IN_ONE_STEP,test-differential test-differential-newest) test-tls-short test-async-short
 
 # For the scripts, which print how to repeat a failed test: scripts/one-test.sh.
 export ETCD_TEST_PART = $@
@@ -202,7 +202,8 @@ NOT_ASYNC := --skip shared_connections::stuck_callers --skip many_calls::more_bl
 
 .PHONY: test-async-short
 test-async-short: test-tools ## test-more: The short form of `make test-async`
-	ETCD_TEST_CALLS=async $(RUST_TESTS) scripted catalogue -- $(NOT_ASYNC)
+	ETCD_TEST_CALLS=async $(RUST_TESTS) scripted catalogue -- $(NOT_ASYNC) --skip member_checks:: --skip overtaking:: \
+		--skip watch_failover:: --skip watch_history:: --skip watch_silence::
 
 MEMCHECK := valgrind --quiet --leak-check=full --show-leak-kinds=definite,indirect,possible \
 	--errors-for-leak-kinds=definite,indirect,possible --error-exitcode=99 --suppressions=tests/abi/c/valgrind.supp

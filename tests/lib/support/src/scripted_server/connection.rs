@@ -78,8 +78,11 @@ impl Connection {
             let mut buffer = vec![0; (cut.after - self.received.len()).min(64 * 1024)];
             let count = self.stream().read(&mut buffer).map_err(|_| Over)?;
             self.received.extend_from_slice(&buffer[..count]);
-            if count == 0 || matches!(Request::parse(&self.received, self.number), Parsed::Nonsense) {
-                return Err(Over);
+            match Request::parse(&self.received, self.number) {
+                Parsed::Part if count > 0 => {}
+                // A probe can be shorter than the request that is to be cut.
+                Parsed::Whole(_) => break,
+                Parsed::Part | Parsed::Nonsense => return Err(Over),
             }
         }
         if let Parsed::Whole(request) = Request::parse(&self.received, self.number) {
