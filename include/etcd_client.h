@@ -6182,7 +6182,8 @@ ETCD_API int64_t etcd_mirror_replacements(const struct etcd_mirror *mirror);
  * Returns the milliseconds since the mirror was last known to have all that the cluster had committed, including any
  * time for which the machine was suspended. While its connections work, that stays below 5000, or what
  * etcd_config_set_max_mirror_age_ms says, even if nothing changes. The time that a state or a burst of changes takes to
- * arrive comes on top. Returns -1 before the first state, for NULL, and in a forked child.
+ * arrive comes on top, and so do a few round trips of a link that has just become slower. Returns -1 before the first
+ * state, for NULL, and in a forked child.
  */
 ETCD_API int64_t etcd_mirror_age_ms(const struct etcd_mirror *mirror);
 

@@ -106,7 +106,7 @@ pub type LastCheck = tokio::sync::Mutex<Option<Check>>;
 const BACKOFF: Backoff = Backoff::between(Duration::from_millis(500), Duration::from_secs(30));
 
 /// The shortest wait that counts against an endpoint. A shorter one only shows that the call had little time.
-pub const MIN_SILENCE: Duration = Duration::from_millis(200);
+const MIN_SILENCE: Duration = Duration::from_millis(200);
 
 /// A cancellation has many causes, so an endpoint is silent only when calls have been cancelled there for this long
 /// without any response.

@@ -10,9 +10,10 @@ use std::time::{Duration, Instant};
 
 use super::attempt::{Attempt, Failed};
 use super::call_log::{CallLog, VisitNumber, with_configured_url};
-use super::endpoint::{Endpoint, MIN_SILENCE, Symptom};
+use super::endpoint::{Endpoint, Symptom};
 use super::ring::Round;
 use super::unavailable::{cluster_unavailable, may_be_starting};
+use super::watch::MIN_CHECK_TIMEOUT;
 use crate::common::error::{Error, Result};
 use crate::common::log::{Level, Log};
 use crate::common::random;
@@ -267,7 +268,7 @@ impl<'a, 'r, A: Attempt> Failover<'a, 'r, A> {
     /// that by the end of the share, unless that is too soon for a healthy member.
     fn on_check_due(&mut self, timeout: Duration) -> OnTimeout<'r> {
         match self.newest.filter(|newest| !self.call_log.is_unsent(*newest)) {
-            Some(newest) => self.check_alive(newest, timeout.max(MIN_SILENCE)),
+            Some(newest) => self.check_alive(newest, timeout.max(MIN_CHECK_TIMEOUT)),
             None => {
                 self.share = clock::now().checked_add(timeout);
                 OnTimeout::Wait

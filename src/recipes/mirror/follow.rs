@@ -28,6 +28,7 @@ use crate::types::kv::KvCall;
 use crate::types::kv::events::Events;
 use crate::types::kv::operation::{Action, Operand, Operation, Relation};
 use crate::types::kv::options::{Query, Reports, WatchSettings};
+use crate::types::kv::range::KeyRange;
 use crate::types::kv::response::Part;
 use crate::types::kv::txn::Txn;
 use crate::v3::kv::KvRequest;
@@ -268,6 +269,11 @@ async fn unchanged_until(replica: &Replica, api: &Api, snapshot: &Snapshot) -> R
     let is_not_newer = Action::Compare(Relation::Less, Operand::ModRevision(snapshot.revision.saturating_add(1)));
     let mut txn = Txn::default();
     txn.add(&Operation { action: is_not_newer, ..count(replica) })?;
+    // The read may reach a restored cluster before the watch has noticed that its own is gone.
+    if let Some(newest) = snapshot.tree.newest() {
+        let action = Action::Compare(Relation::Equal, Operand::ModRevision(newest.entry().mod_revision));
+        txn.add(&Operation { action, range: KeyRange::single(newest.key())?, value: b"" })?;
+    }
     txn.add(&count(replica))?;
     let response = read(api, &KvCall::Commit(&txn)).await?;
     let is_as_large = response.parts.first().is_some_and(|part| part.count == snapshot.tree.len() as i64);

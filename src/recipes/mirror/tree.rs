@@ -65,6 +65,15 @@ impl Tree {
         self.0.visit(ranks, visitor);
     }
 
+    /// The record with the highest mod revision. Reads all of them.
+    pub fn newest(&self) -> Option<&Record> {
+        let mut newest = None;
+        self.visit(0..self.len(), &mut |records| {
+            newest = records.iter().chain(newest).max_by_key(|record| record.entry().mod_revision);
+        });
+        newest
+    }
+
     /// Inserts or replaces the record of `key`. `None` removes it.
     pub fn set(&mut self, key: &[u8], record: Option<Record>) {
         let root = Arc::make_mut(&mut self.0);

@@ -194,7 +194,7 @@ impl Keeper {
     async fn open(&mut self) -> Result<(OpenStream, Arc<Endpoint>), Error> {
         let config = self.api.config();
         let idle_timeout = shortest_idle_timeout(self.waiting.iter());
-        let outdated = self.setbacks.outdated.take();
+        let outdated = self.setbacks.outdated.clone();
         let mut keys = self.waiting.iter().map(|waiting| &waiting.keys.start);
         let key = keys.find(|key| key.len() <= MAX_PROBE_KEY_LEN).cloned().unwrap_or(ABSENT_KEY.into());
         let (api, login_refusal) = (&self.api, &self.login_refusal);
@@ -205,6 +205,8 @@ impl Keeper {
         let endpoints = self.api.cluster().ring.current();
         let mut call_log = CallLog::new(Effect::Read);
         let opened = run_attempts(&attempt, &mut endpoints.round(), &limits, &mut call_log, &config.log).await?;
+        // Only now, because a login that has failed has replaced nothing.
+        self.setbacks.outdated = None;
         call_log.take_errors(Status::Timeout, "").into_iter().for_each(|error| self.setbacks.failures.record(error));
         Ok(opened)
     }

@@ -243,7 +243,7 @@ static void test_bad_config(void)
     CHECK(etcd_config_set_header_timeout_ms(config, -1) == ETCD_ERR_INVALID_ARGUMENT, "a negative header timeout is refused");
     CHECK(etcd_config_set_connect_timeout_ms(config, -1) == ETCD_ERR_INVALID_ARGUMENT, "a negative connect timeout is refused");
     CHECK(etcd_config_set_max_redirects(config, -1) == ETCD_ERR_INVALID_ARGUMENT, "a negative redirect limit is refused");
-    CHECK(etcd_config_set_selection_mode(config, 2) == ETCD_ERR_INVALID_ARGUMENT, "an unknown selection mode is refused");
+    CHECK(etcd_config_set_selection_mode(config, 99) == ETCD_ERR_INVALID_ARGUMENT, "an unknown selection mode is refused");
     CHECK(etcd_config_set_selection_mode(config, ETCD_SELECT_LEADER) == ETCD_OK, "a known one is taken");
     CHECK(etcd_config_set_protocol(config, 1) == ETCD_ERR_INVALID_ARGUMENT, "an unknown protocol is refused");
     CHECK(etcd_config_set_log(config, 5, NULL, NULL, NULL) == ETCD_ERR_INVALID_ARGUMENT, "an unknown log level is refused");

@@ -28,6 +28,9 @@ macro_rules! schedules {
 }
 
 schedules! {
+    a_write_with_little_time_gives_up_a_distant_member,
+    logins_that_fail_use_up_those_of_a_watch_stream,
+    a_restored_cluster_confirms_a_mirror_with_as_many_keys,
     two_rebuilt_clusters_have_the_same_last_put,
     first_watchers_leave_their_v2_connections_open,
     each_login_goes_to_an_isolated_member_behind_a_balancer,

@@ -62,7 +62,6 @@ class Blocking(V3Test):
             "ZeroDivisionError": lambda call: 1 / 0,
             "KeyError": lambda call: lambda call: {}[0],
             "traceparent: was not sent": lambda call: setattr(call, "traceparent", "wrong"),
-            "block": lambda call: self.kv.get("a"),
         }
         for message, hook in hooks.items():
             with self.assertLogs("etcd_client") as logs:
@@ -70,6 +69,13 @@ class Blocking(V3Test):
             self.assertIn(message, logs.output[0])
             self.assertEqual(message.encode(), self.kv.get("a").value)
         self.assertRaisesRegex(TypeError, "hook", self.new_client, hook=asyncio.sleep)
+
+    def test_a_hook_cannot_wait_for_a_call(self):
+        # With a server that answers, the call could end before its wait begins.
+        with SilentServer() as server, self.new_client(server.url) as silent, self.assertLogs("etcd_client") as logs:
+            self.new_client(hook=lambda call: silent.kv.get("a")).kv.put("a", "1")
+        self.assertIn("block", logs.output[0].splitlines()[-1])
+        self.assertEqual(b"1", self.kv.get("a").value)
 
     @unittest.skipIf(sys.platform == "win32", "it has no such timer")
     def test_no_interrupt_is_lost_on_the_way_into_the_hook(self):

@@ -48,6 +48,9 @@ pub(super) fn run(program: &Program, keys: Keys, renews_ms: Option<u64>) {
                 || machine::now() > catching_up.0 + MAX_CATCHING_UP;
             // A stream that has lost only its requests is left when its events pause, however late that is.
             let max_age_ms = if program.trouble().has_silent_connections() { 2 * MAX_AGE_MS } else { MAX_AGE_MS };
+            // The reads that were planned for a faster link come late once: docs/guide/mirror.md.
+            let round_trip = program.trouble().new_round_trip(Duration::from_millis(MAX_AGE_MS as u64));
+            let max_age_ms = max_age_ms + 3 * round_trip.as_millis() as i64;
             if has_caught_up && program.trouble().calm().is_some() && mirrored.mirror.age_ms() >= max_age_ms {
                 program.report_late(Check::MirrorBehind, "its age has reached its bound while nothing was wrong");
             }

@@ -22,6 +22,8 @@ struct State {
     /// Of the periods that have ended.
     total: Duration,
     has_silent_connections: bool,
+    /// When a link last became slower, and its round trip.
+    slowed: (Duration, Duration),
 }
 
 /// One period without faults.
@@ -36,6 +38,9 @@ fn is_harmless(fault: &Fault) -> bool {
 impl Trouble {
     pub fn begin(&self, fault: &Fault) {
         let state = &mut *self.0.borrow_mut();
+        if let Kind::Latency { round_trip_ms, .. } = fault.kind {
+            state.slowed = (machine::now(), Duration::from_millis(round_trip_ms));
+        }
         if !is_harmless(fault) {
             state.changed_at = if state.active == 0 { machine::now() } else { state.changed_at };
             (state.begun, state.active) = (state.begun + 1, state.active + 1);
@@ -67,6 +72,12 @@ impl Trouble {
     /// An idle one fails the next call that uses it, however late that is.
     pub fn has_silent_connections(&self) -> bool {
         self.0.borrow().has_silent_connections
+    }
+
+    /// The round trip of a link that has become slower within this time, or else zero.
+    pub fn new_round_trip(&self, within: Duration) -> Duration {
+        let (slowed_at, round_trip) = self.0.borrow().slowed;
+        if machine::now() < slowed_at + within { round_trip } else { Duration::ZERO }
     }
 
     pub fn faults(&self) -> u64 {
