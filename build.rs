@@ -81,6 +81,7 @@ const SECTIONS: &[&str] = &[
     "refusal_codes",
     "version",
     "client/config",
+    "client/log",
     "client/tls",
     "border/context",
     "border/error",

@@ -554,6 +554,16 @@
 #define ETCD_API_UNHEALTHY_CLUSTER 1053
 
 /**
+ * What etcd_mirror_value returns for a key that does not exist.
+ */
+#define ETCD_MIRROR_MISSING -1
+
+/**
+ * What etcd_mirror_value returns where etcd_mirror_get would fail. That call gives the reason.
+ */
+#define ETCD_MIRROR_FAILED -2
+
+/**
  * A list of raised alarms. Immutable: any number of threads may read it.
  */
 typedef struct etcd_alarms etcd_alarms;
@@ -808,6 +818,11 @@ typedef int32_t etcd_status;
 typedef int32_t etcd_selection_mode;
 
 /**
+ * The etcd API that a client uses: ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2 or ETCD_PROTOCOL_V3.
+ */
+typedef int32_t etcd_protocol;
+
+/**
  * A log level, from ETCD_LOG_ERROR to ETCD_LOG_DEBUG. Each level includes the ones before it.
  */
 typedef int32_t etcd_log_level;
@@ -826,9 +841,9 @@ typedef void (*etcd_log_fn)(void *user_data, etcd_log_level level, const char *m
 typedef void (*etcd_drop_fn)(void *user_data);
 
 /**
- * The etcd API that a client uses: ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2 or ETCD_PROTOCOL_V3.
+ * The language or command whose user reads a message: one of the ETCD_LANGUAGE_ constants.
  */
-typedef int32_t etcd_protocol;
+typedef int32_t etcd_language;
 
 /**
  * Called when a context has ended. `reason` has the status that etcd_context_status returns. It is never NULL, and is
@@ -1227,6 +1242,21 @@ typedef etcd_status (*etcd_kv_transact_fn)(void *user_data, struct etcd_kv_stm *
 #define ETCD_SELECT_NEAREST 2
 
 /**
+ * Uses v2 if the server offers it, otherwise v3. The first call detects which.
+ */
+#define ETCD_PROTOCOL_AUTO 0
+
+/**
+ * etcd's v2 API.
+ */
+#define ETCD_PROTOCOL_V2 2
+
+/**
+ * etcd's v3 API, served by etcd 3.3 and later.
+ */
+#define ETCD_PROTOCOL_V3 3
+
+/**
  * Logs operations that the library could not perform.
  */
 #define ETCD_LOG_ERROR 1
@@ -1247,19 +1277,34 @@ typedef etcd_status (*etcd_kv_transact_fn)(void *user_data, struct etcd_kv_stm *
 #define ETCD_LOG_DEBUG 4
 
 /**
- * Uses v2 if the server offers it, otherwise v3. The first call detects which.
+ * Advice names the functions of this header.
  */
-#define ETCD_PROTOCOL_AUTO 0
+#define ETCD_LANGUAGE_C 0
 
 /**
- * etcd's v2 API.
+ * Advice names the methods of etcd_client.hpp.
  */
-#define ETCD_PROTOCOL_V2 2
+#define ETCD_LANGUAGE_CPP 1
 
 /**
- * etcd's v3 API, served by etcd 3.3 and later.
+ * Advice names the fields and functions of the Go package.
  */
-#define ETCD_PROTOCOL_V3 3
+#define ETCD_LANGUAGE_GO 2
+
+/**
+ * Advice names the arguments and methods of the Python package.
+ */
+#define ETCD_LANGUAGE_PYTHON 3
+
+/**
+ * Advice names the arguments and methods of the Ruby package.
+ */
+#define ETCD_LANGUAGE_RUBY 4
+
+/**
+ * Advice names the flags and commands of etcdc.
+ */
+#define ETCD_LANGUAGE_ETCDC 5
 
 /**
  * Sets the key whether or not it exists.
@@ -1665,20 +1710,6 @@ ETCD_API etcd_status etcd_config_set_operation_label(struct etcd_config *config,
 ETCD_API etcd_status etcd_config_set_proxy(struct etcd_config *config, const char *url);
 
 /**
- * Sends log messages up to `level` to `fn`, with `user_data`. A NULL fn disables logging. `drop` may be NULL. It is
- * called exactly once with user_data, when neither this configuration nor a client created from it can log any more,
- * or when this call fails. The library never writes to stdout or stderr.
- *
- * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the level is unknown.
- */
-ETCD_API
-etcd_status etcd_config_set_log(struct etcd_config *config,
-                                etcd_log_level level,
-                                etcd_log_fn fn,
-                                void *user_data,
-                                etcd_drop_fn drop);
-
-/**
  * Selects the etcd API. With the default, ETCD_PROTOCOL_AUTO, the first call detects it and etcd_client_protocol
  * returns the result.
  *
@@ -1727,6 +1758,45 @@ ETCD_API etcd_status etcd_config_set_refuse_isolated(struct etcd_config *config,
  * ETCD_ERR_INVALID_ARGUMENT: config is NULL.
  */
 ETCD_API etcd_status etcd_config_set_resend_sets(struct etcd_config *config, int on);
+
+/**
+ * Sends log messages up to `level` to `fn`, with `user_data`. A NULL fn disables logging. `drop` may be NULL. It is
+ * called exactly once with user_data, when neither this configuration nor a client created from it can log any more,
+ * or when this call fails. The library never writes to stdout or stderr.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the level is unknown.
+ */
+ETCD_API
+etcd_status etcd_config_set_log(struct etcd_config *config,
+                                etcd_log_level level,
+                                etcd_log_fn fn,
+                                void *user_data,
+                                etcd_drop_fn drop);
+
+/**
+ * Like etcd_config_set_log, but `fn` runs in etcd_queue_poll, for a language that the library's threads cannot call.
+ * `drop` can still run on any thread. A NULL queue means etcd_config_set_log.
+ *
+ * At most 1000 messages wait in the queue. Further ones are discarded, and a warning before the next one that fits
+ * gives their number. Nothing is logged after the queue was freed, or in a child that has inherited it.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the level is unknown.
+ * ETCD_ERR_FORKED: the queue was created before fork().
+ */
+ETCD_API
+etcd_status etcd_config_set_log_on_queue(struct etcd_config *config,
+                                         etcd_log_level level,
+                                         struct etcd_queue *queue,
+                                         etcd_log_fn fn,
+                                         void *user_data,
+                                         etcd_drop_fn drop);
+
+/**
+ * Sets the language in whose words log messages give advice; see etcd_error_message_in. Default: ETCD_LANGUAGE_C.
+ *
+ * ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the language is unknown.
+ */
+ETCD_API etcd_status etcd_config_set_log_language(struct etcd_config *config, etcd_language language);
 
 /**
  * Trusts the certificate authorities in a PEM file. A server's self-signed certificate also counts as an authority.
@@ -1898,6 +1968,17 @@ ETCD_API const char *etcd_error_message(const struct etcd_error *error);
  * the message if the error has no list, and NULL if error is NULL.
  */
 ETCD_API const char *etcd_error_detail(const struct etcd_error *error);
+
+/**
+ * Like etcd_error_message, but its advice names what the user of `language` would write, such as ca_file= in Python
+ * for etcd_config_add_ca_file. An unknown language counts as ETCD_LANGUAGE_C.
+ */
+ETCD_API const char *etcd_error_message_in(const struct etcd_error *error, etcd_language language);
+
+/**
+ * Like etcd_error_detail, in the words of etcd_error_message_in.
+ */
+ETCD_API const char *etcd_error_detail_in(const struct etcd_error *error, etcd_language language);
 
 /**
  * Returns the URL of the endpoint that failed, without credentials, or NULL if the error concerns none or several.
@@ -6146,6 +6227,19 @@ etcd_status etcd_mirror_get(struct etcd_mirror *mirror,
                             const struct etcd_kv_get_options *options,
                             struct etcd_kv_response **response,
                             struct etcd_error **error);
+
+/**
+ * Copies the value of one key, for languages in which each call is expensive. Returns its length in bytes,
+ * ETCD_MIRROR_MISSING or ETCD_MIRROR_FAILED. If the length is above `capacity` or `buffer` is NULL, nothing is copied:
+ * call again with more room, and check again, since the value may have changed. No NUL is appended. All else is as in
+ * etcd_mirror_get.
+ */
+ETCD_API
+int64_t etcd_mirror_value(const struct etcd_mirror *mirror,
+                          const char *key,
+                          size_t key_len,
+                          char *buffer,
+                          size_t capacity);
 
 /**
  * Returns the revision up to which the mirror has all changes. It also rises while only other keys change, and falls

@@ -84,5 +84,5 @@ impl Dispatcher {
 
 fn member_id(id: &str) -> Result<u64> {
     parse_id(id)
-        .ok_or_else(|| Error::invalid_argument("member_id", "is not a hexadecimal id, as etcd_member_id returns"))
+        .ok_or_else(|| Error::invalid_argument("member_id", "is not a hexadecimal id, as «etcd_member_id» returns"))
 }

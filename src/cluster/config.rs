@@ -8,6 +8,7 @@ use std::time::Duration;
 use super::endpoint::Endpoint;
 use super::trace::Hook;
 use crate::common::error::{Error, Result};
+use crate::common::language::Language;
 use crate::common::log::Log;
 use crate::common::secrets::Credentials;
 use crate::net::proxy::ProxySetting;
@@ -91,6 +92,7 @@ pub struct Config {
     pub tls: TlsSettings,
     pub protocol: Protocol,
     pub log: Log,
+    pub log_language: Language,
     /// Whether plain reads avoid members that are cut off from the majority.
     pub refuse_isolated: bool,
     /// The maximum size of a response body, in bytes.
@@ -121,6 +123,7 @@ impl Default for Config {
             tls: TlsSettings::default(),
             protocol: Protocol::Auto,
             log: Log::default(),
+            log_language: Language::C,
             refuse_isolated: false,
             max_body: DEFAULT_MAX_BODY,
         }

@@ -89,7 +89,7 @@ impl Cluster {
             .chain(in_urls)
             .chain(proxies.credentials())
             .for_each(|user| secrets.add_credentials(user));
-        config.log = with_clock_update(config.log.redacted(&secrets));
+        config.log = with_clock_update(config.log.translated(config.log_language).redacted(&secrets));
         let ring = Ring::new(config.endpoints.iter().cloned().map(Endpoint::new).map(Arc::new).collect())?;
         let tls = Tls::new(config.tls.clone(), config.log.clone())?;
         let metrics = Arc::new(Metrics::new(config.has_operation_label));

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::language::Language;
 use super::secrets::Secrets;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -36,6 +37,14 @@ impl Log {
             let sink: Sink = Arc::new(move |level, message| {
                 sink(level, secrets.redact(message).as_deref().unwrap_or(message));
             });
+            (max_level, sink)
+        }))
+    }
+
+    /// Wraps the sink so that advice is in the words of `language`.
+    pub fn translated(self, language: Language) -> Log {
+        Log(self.0.map(|(max_level, sink)| {
+            let sink: Sink = Arc::new(move |level, message| sink(level, &language.translate(message)));
             (max_level, sink)
         }))
     }

@@ -151,7 +151,7 @@ fn drop_probe(mut probe: Vec<u8>) {
 
 /// The message for a body larger than `max_body`, with advice on raising the limit.
 pub fn over_limit_message(max_body: usize) -> String {
-    format!("over the limit of {max_body} bytes; etcd_config_set_max_response_bytes sets another one")
+    format!("over the limit of {max_body} bytes; «etcd_config_set_max_response_bytes» sets another one")
 }
 
 /// The most memory that is reserved for a body before it arrives.

@@ -6,8 +6,9 @@
 //!
 //! Start reading at `error.rs`, which also defines `Effect`: whether a request is safe to send again. `status.rs` lists
 //! every status. `memory.rs` turns a failed allocation into an error. `secrets.rs` and `redacted_url.rs` keep passwords
-//! and tokens out of messages. `backoff.rs` computes the pauses between retries. For tests, `faults.rs` injects
-//! panics, and `simulation.rs` has the seams for a simulated clock and network.
+//! and tokens out of messages. `language.rs` has each language's words for their advice. `backoff.rs` computes the
+//! pauses between retries. For tests, `faults.rs` injects panics, and
+//! `simulation.rs` has the seams for a simulated clock and network.
 #![forbid(unsafe_code)]
 
 pub mod backoff;
@@ -16,6 +17,7 @@ pub mod faults;
 #[cfg(any(test, feature = "test-fuzz"))]
 pub mod fuzz;
 pub mod key_value;
+pub mod language;
 pub mod log;
 pub mod memory;
 pub mod metrics;

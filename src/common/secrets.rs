@@ -8,6 +8,7 @@ use std::sync::Arc;
 use base64::Engine as _;
 
 use super::error::one_line;
+use super::language;
 use super::memory;
 use super::mutex::Mutex;
 
@@ -71,8 +72,14 @@ impl Secrets {
         let Ok(mut redacted) = memory::string_with_capacity(text.len(), "an error") else {
             return Some(REDACTED.to_owned());
         };
-        let mut hidden_until = 0;
+        let (mut hidden_until, mut name_until) = (0, 0);
         for (start, letter) in text.char_indices() {
+            // The library's own names quote no secret, and could not be translated with a gap.
+            name_until = name_until.max(start + language::marked_len(text.get(start..).unwrap_or_default()));
+            if start < name_until {
+                redacted.push(letter);
+                continue;
+            }
             if is_fragment(start) {
                 if start >= hidden_until {
                     redacted.push_str(REDACTED);

@@ -102,7 +102,7 @@ fn refusals<'a>(explain: &'a (dyn Fn(&Refusal) -> Option<V2Error> + Sync)) -> Re
 fn explain(refusal: &Refusal) -> Option<V2Error> {
     let contains = |part: &str| refusal.message.contains(part);
     let conflict = |message: &str| {
-        let advice = "etcd_members_list shows which member has it";
+        let advice = "«etcd_members_list» shows which member has it";
         Some(V2Error { http_status: 409, message: message.to_owned(), advice })
     };
     match () {
@@ -124,7 +124,7 @@ fn explain_with_id(refusal: &Refusal, id: &str) -> Option<V2Error> {
 }
 
 fn no_such_member(id: &str) -> V2Error {
-    let advice = "etcd_members_list shows the members and their ids";
+    let advice = "«etcd_members_list» shows the members and their ids";
     V2Error { http_status: 404, message: format!("No such member: {id}"), advice }
 }
 

@@ -61,7 +61,9 @@ impl V2Error {
     pub fn error(self, status: Status, endpoint: &str, cause: String) -> Error {
         let V2Error { http_status, message, advice } = self;
         let separator = if advice.is_empty() { "" } else { "; " };
-        let text = format!("{} at {endpoint}{separator}{advice}", message.trim_end_matches('.'));
+        // Scripts search for etcd's own text.
+        let own = if cause.is_empty() || cause == message { String::new() } else { format!(" ({cause})") };
+        let text = format!("{} at {endpoint}{own}{separator}{advice}", message.trim_end_matches('.'));
         let server = ServerError { message, cause, ..ServerError::default() };
         Error::new(status, text).with_server(server).at(endpoint).with_http_status(http_status)
     }

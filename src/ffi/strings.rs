@@ -71,7 +71,7 @@ pub unsafe fn bytes<'a>(argument: &str, bytes: *const c_char, len: usize) -> Res
     if len > MAX_BYTES {
         if len == PREFIX {
             let why = "has the length ETCD_PREFIX, which is only for a NULL range_end; give its real length, and select \
-                       a prefix with the option _set_prefix";
+                       a prefix with the option «_set_prefix»";
             return Err(Error::invalid_argument(argument, why));
         }
         let why = format_args!("a length of {len} bytes is more than the {MAX_BYTES} that are accepted");

@@ -116,6 +116,10 @@ impl Connector {
         advice::connection_failure(origin, error, self.tls.settings())
     }
 
+    pub fn offers_certificate(&self, origin: &Origin) -> bool {
+        origin.scheme.is_encrypted() && self.tls.settings().has_identity()
+    }
+
     /// A plain request that got no response may have reached a TLS port. Probes for that, and if so replaces the error.
     pub async fn explain_failure(&self, unexplained: Failure, origin: &Origin) -> Failure {
         let (Failure::NotSent(error) | Failure::Unknown(error)) = &unexplained;

@@ -151,7 +151,7 @@ impl Url {
         // The path appears in messages, so it must not hold a password.
         let user = path.split('/').next().and_then(|first| first.split_once('@'));
         if user.is_some_and(|(user, _)| user.contains(':')) {
-            return Err("has a user name, which etcd_config_set_credentials takes for a socket".into());
+            return Err("has a user name, which «etcd_config_set_credentials» takes for a socket".into());
         }
         let origin = Origin { scheme, address: Address::Unix { path: absolute_socket_path(path) } };
         Ok(Url {

@@ -111,7 +111,7 @@ impl Stm {
         let Action::Put(options @ PutOptions { prev_kv: false, ignore_value: false, prev_revision: None, .. }) =
             put.action
         else {
-            let why = "only _set_lease, _set_ttl_ms and _set_ignore_lease work here; read the key for the rest";
+            let why = "only «_set_lease», «_set_ttl_ms» and «_set_ignore_lease» work here; read the key for the rest";
             return Err(Error::invalid_argument("options", why));
         };
         let key_value = pending(&put.range.key, put.value)?;

@@ -30,7 +30,7 @@ impl End {
         let (status, text) = match self {
             End::Lost => (Status::LeaseLost, "the session or lock was lost; stop the work that it protects"),
             End::Released => (Status::LeaseLost, "the session or lock was closed or released before; get a new one"),
-            End::Detached => (Status::Closed, "the session was detached; etcd_session_resume continues its lease"),
+            End::Detached => (Status::Closed, "the session was detached; «etcd_session_resume» continues its lease"),
         };
         Error::new(status, text)
     }

@@ -68,7 +68,7 @@ pub fn store_refusal(server: ServerError, endpoint: &str) -> Error {
 
 /// The advice for "Insufficient credentials", which etcd reports for missing, unknown and unprivileged users alike.
 pub const NEEDS_ROOT_ADVICE: &str = "auth is enabled and this call needs a user with the role root: \
-                              check name and password that etcd_config_set_credentials got";
+                              check name and password that «etcd_config_set_credentials» got";
 
 fn api_message(server: &ServerError, endpoint: &str) -> String {
     let advice = advice(server.code);

@@ -253,11 +253,11 @@ fn advice(http_status: u16, server: &ServerError) -> &'static str {
     let mentions = |text: &str| server.message.contains(text);
     match http_status {
         401 => api_code::NEEDS_ROOT_ADVICE,
-        _ if mentions("No root user") => "call etcd_auth_user_add for the user root first",
+        _ if mentions("No root user") => "call «etcd_auth_user_add» for the user root first",
         _ if mentions("delete root user") => "disable auth first",
         _ if mentions("is root role") => "the role root may do everything and cannot be changed or removed",
-        404 if mentions("Role") => "add it with etcd_auth_role_add; if a user has a role that is gone, revoke it",
-        404 if mentions("User") => "etcd_auth_user_list shows the users",
+        404 if mentions("Role") => "add it with «etcd_auth_role_add»; if a user has a role that is gone, revoke it",
+        404 if mentions("User") => "«etcd_auth_user_list» shows the users",
         409 if mentions("Granting duplicate") => "it was granted already; none of the list was granted by this call",
         409 if mentions("Revoking ungranted") => "it is not granted; none of the list was revoked by this call",
         400 if mentions("Role not updated") => "none of the prefixes was granted with that permission",
@@ -272,7 +272,7 @@ pub async fn add_user(caller: Caller, user: String, get: Request, put: Request) 
     if let Some(endpoint) = run_and_decode(caller.clone(), get, user_exists).await? {
         let text = format!(
             "auth: User {user} already exists at {endpoint}; its password was kept: \
-             change it with etcd_auth_user_change_password"
+             change it with «etcd_auth_user_change_password»"
         );
         return Err(already_exists(&user, text, &endpoint).with_http_status(409));
     }
@@ -292,7 +292,7 @@ fn already_exists(user: &str, text: String, endpoint: &str) -> Error {
 fn overwritten(user: &str, info: RequestInfo<'_>) -> Error {
     let text = format!(
         "auth: User {user} already exists at {}; it was made by another client at the same moment, and this call \
-         has replaced its password: agree on one, and set it with etcd_auth_user_change_password",
+         has replaced its password: agree on one, and set it with «etcd_auth_user_change_password»",
         info.endpoint
     );
     already_exists(user, text, info.endpoint).with_outcome(Outcome::Applied)

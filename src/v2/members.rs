@@ -91,8 +91,8 @@ fn expect_status(response: &HttpResponse, info: RequestInfo<'_>, success: &[u16]
 fn advice(http_status: u16, _: &ServerError) -> &'static str {
     match http_status {
         401 => api_code::NEEDS_ROOT_ADVICE,
-        404 => "etcd_members_list shows the members and their ids",
-        409 => "etcd_members_list shows which member has it",
+        404 => "«etcd_members_list» shows the members and their ids",
+        409 => "«etcd_members_list» shows which member has it",
         _ => "",
     }
 }

@@ -39,7 +39,7 @@ pub fn grpc_only_error(target: &Target) -> Error {
     let origin = target.origin.to_string();
     let text = format!(
         "v2 API is not served by {origin}: it passes requests on to a gRPC server (HTTP 415); let the client speak v3 \
-         (etcd_config_set_protocol), or give it etcd's own endpoints"
+         («etcd_config_set_protocol»), or give it etcd's own endpoints"
     );
     Error::new(Status::ApiNotServed, text).at(&origin).with_http_status(415)
 }
@@ -54,7 +54,7 @@ pub fn may_be_grpc_only(error: &Error) -> bool {
 /// Adds advice for an error of which `may_be_grpc_only` is true.
 pub fn with_protocol_advice(error: &Error) -> Error {
     error.with_message(format!(
-        "{}. This request used etcd's v2 API; behind a proxy that serves only gRPC, choose v3 with etcd_config_set_protocol",
+        "{}. This request used etcd's v2 API; behind a proxy that serves only gRPC, choose v3 with «etcd_config_set_protocol»",
         error.message()
     ))
 }
@@ -64,7 +64,7 @@ pub fn error(target: &Target, version: Option<&str>) -> Error {
     let shown = version.map(|version| format!(" (etcd {version})")).unwrap_or_default();
     let advice = match version.and_then(major_and_minor) {
         Some(version) if version >= (3, 6) => {
-            "etcd 3.6 removed it; let the client speak v3 (etcd_config_set_protocol), or use a server up to 3.5, started with \
+            "etcd 3.6 removed it; let the client speak v3 («etcd_config_set_protocol»), or use a server up to 3.5, started with \
              --enable-v2=true"
         }
         Some(version) if version >= (3, 4) => "it is switched off; start etcd with --enable-v2=true",

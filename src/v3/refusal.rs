@@ -90,9 +90,12 @@ pub fn auth_failure_message(refusal: &Refusal, endpoint: &str, advice: &str) -> 
     match &refusal.explanation {
         Some(meaning) => format!("{meaning} at {endpoint} ({})", refusal.message),
         None if refusal.message.contains("user name is empty") => {
-            format!("a user name and a password are wanted at {endpoint}; etcd_config_set_credentials takes them")
+            let own = &refusal.message;
+            format!(
+                "a user name and a password are wanted at {endpoint} ({own}); give them with «etcd_config_set_credentials»"
+            )
         }
-        None => format!("{} at {endpoint}; {advice}", refusal.message.trim_start_matches("etcdserver: ")),
+        None => format!("{} at {endpoint}; {advice}", refusal.message),
     }
 }
 

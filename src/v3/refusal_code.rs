@@ -138,15 +138,15 @@ refusals! {
     UnhealthyCluster = 1053: "etcdserver: unhealthy cluster", [14; 4], Refused
         => "start the members that are down, and try again in some seconds";
     MemberExists = 1027: "etcdserver: member ID already exist", [9; 4], Refused
-        => "etcd_members_list shows which member has it";
+        => "«etcd_members_list» shows which member has it";
     PeerUrlExists = 1028: "etcdserver: Peer URLs already exists", [9; 4], Refused
-        => "etcd_members_list shows which member has it";
+        => "«etcd_members_list» shows which member has it";
     MemberBadUrls = 1009: "etcdserver: given member URLs are invalid", [3; 4], Refused
         => "give peer URLs such as https://host:2380";
     TooManyLearners = 1032: "etcdserver: too many learner members in cluster", [9; 4], Refused
         => "promote or remove a learner first";
     MemberNotFound = 1025: "etcdserver: member not found", [5; 4], Refused
-        => "etcd_members_list shows the members and their ids";
+        => "«etcd_members_list» shows the members and their ids";
     // The longer text comes first, because it contains the shorter one.
     LearnerNotReady = 1031:
         "etcdserver: can only promote a learner member which is in sync with leader", [9; 4], Refused
@@ -157,7 +157,7 @@ refusals! {
         => "check that all members belong to one cluster";
     // Maintenance.
     NotLeader = 1043: "etcdserver: not leader", [9; 4], Refused
-        => "ask the member that etcd_members_leader names";
+        => "ask the member that «etcd_members_leader» names";
     BadLeaderTransferee = 1046: "etcdserver: bad leader transferee", [9; 4], Refused
         => "name a voting member";
     DowngradeVersionFormat = 1017: "etcdserver: wrong downgrade target version format", [0, 3, 3, 3], Refused
@@ -172,37 +172,37 @@ refusals! {
         => "there is nothing to cancel";
     // Users and roles.
     RootUserMissing = 1034: "etcdserver: root user does not exist", [9; 4], Refused
-        => "call etcd_auth_user_add for the user root first";
+        => "call «etcd_auth_user_add» for the user root first";
     RootRoleMissing = 1035: "etcdserver: root user does not have root role", [9; 4], Refused
-        => "grant it with etcd_auth_user_grant";
+        => "grant it with «etcd_auth_user_grant»";
     UserExists = 1036: "etcdserver: user name already exists", [9; 4], Refused
         => "choose another name";
     UserEmpty = 1011: "etcdserver: user name is empty", [3; 4], Refused
         // The Maintenance service of older versions does not translate this, nor the two below that are like it.
         | "auth: user name is empty", [2, 2, 0, 0], Refused
-        => "give a user name and a password with etcd_config_set_credentials";
+        => "give a user name and a password with «etcd_config_set_credentials»";
     UserNotFound = 1037: "etcdserver: user name not found", [9; 4], Refused
-        => "etcd_auth_user_list shows the users";
+        => "«etcd_auth_user_list» shows the users";
     RoleExists = 1038: "etcdserver: role name already exists", [9; 4], Refused
         => "choose another name";
     RoleNotFound = 1039: "etcdserver: role name not found", [9; 4], Refused
-        => "add it with etcd_auth_role_add";
+        => "add it with «etcd_auth_role_add»";
     RoleEmpty = 1012: "etcdserver: role name is empty", [3; 4], Refused
         => "give the role a name";
     AuthFailed = 1013: "etcdserver: authentication failed, invalid user ID or password", [3; 4], Refused
         | "auth: authentication failed, password was given for no password user", [2; 4], Refused
-        => "check what etcd_config_set_credentials got";
+        => "check what «etcd_config_set_credentials» got";
     AuthNotEnabled = 1042: "etcdserver: authentication is not enabled", [9; 4], Refused
-        => "enable it with etcd_auth_enable";
+        => "enable it with «etcd_auth_enable»";
     PermissionNotGiven = 1014: "etcdserver: permission not given", [3; 4], Refused
         => "name the keys and the permission to grant";
     PermissionDenied = 1050: "etcdserver: permission denied", [7; 4], Refused
         | "auth: permission denied", [2, 2, 0, 0], Refused
         => "grant one of the user's roles a permission for all keys of the request";
     PermissionNotGranted = 1041: "etcdserver: permission is not granted to the role", [9; 4], Refused
-        => "etcd_auth_role_get shows the role's permissions";
+        => "«etcd_auth_role_get» shows the role's permissions";
     RoleNotGranted = 1040: "etcdserver: role is not granted to the user", [9; 4], Refused
-        => "etcd_auth_user_get shows the user's roles";
+        => "«etcd_auth_user_get» shows the user's roles";
     InvalidAuthManagement = 1015: "etcdserver: invalid auth management", [3; 4], Refused
         => "leave the user root and its role as they are, and grant only ranges that end after their start";
     InvalidAuthToken = 1051: "etcdserver: invalid auth token", [16; 4], Refused

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use etcd_test_harness::capi::admin::roles::{ETCD_READ, ETCD_WRITE};
 use etcd_test_harness::capi::border::error::{etcd_error, etcd_error_free, etcd_error_message};
-use etcd_test_harness::capi::client::config::{ETCD_LOG_DEBUG, etcd_config_set_log};
+use etcd_test_harness::capi::client::log::{ETCD_LOG_DEBUG, etcd_config_set_log};
 use etcd_test_harness::capi::keys::etcd_keys_set;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Delete, Get, Set, Watch, discover};

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_client::capi::client::config::ETCD_LOG_WARN;
+use etcd_client::capi::client::log::ETCD_LOG_WARN;
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Context};
 use etcd_test_on_both_protocols::on_both_protocols;

@@ -2,7 +2,8 @@
 
 use std::ffi::CString;
 
-use etcd_test_harness::capi::client::config::{ETCD_LOG_DEBUG, etcd_config_set_credentials};
+use etcd_test_harness::capi::client::config::etcd_config_set_credentials;
+use etcd_test_harness::capi::client::log::ETCD_LOG_DEBUG;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure};
 use etcd_test_support::{Reply, ScriptedServer, refused_endpoint};

@@ -4,7 +4,7 @@ use std::ffi::{CStr, c_char, c_void};
 use std::process::Command;
 use std::sync::{Arc, Mutex};
 
-use etcd_test_harness::capi::client::config::*;
+use etcd_test_harness::capi::client::log::*;
 use etcd_test_harness::{Client, Config, Set};
 use etcd_test_on_both_protocols::on_both_protocols;
 use etcd_test_support::{Reply, ScriptedServer, refused_endpoint};

@@ -4,7 +4,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 use std::time::Duration;
 
-use etcd_test_harness::capi::client::config::{ETCD_LOG_DEBUG, ETCD_PROTOCOL_V3, etcd_config_set_protocol};
+use etcd_test_harness::capi::client::config::{ETCD_PROTOCOL_V3, etcd_config_set_protocol};
+use etcd_test_harness::capi::client::log::ETCD_LOG_DEBUG;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Watch};
 use etcd_test_support::{Gate, GrpcReply, ScriptedGrpc, wait_until};

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::thread;
 use std::time::Duration;
 
-use etcd_client::capi::client::config::ETCD_LOG_WARN;
+use etcd_client::capi::client::log::ETCD_LOG_WARN;
 use etcd_test_harness::{Client, Context, Failure, Get, Response};
 use etcd_test_support::{Place, Reply, ScriptedServer, wait_until};
 

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_client::capi::client::config::{ETCD_LOG_WARN, etcd_config_set_log};
+use etcd_client::capi::client::log::{ETCD_LOG_WARN, etcd_config_set_log};
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Client, Config, Context, Failure, Get, Response, Set};
 use etcd_test_on_both_protocols::on_both_protocols;

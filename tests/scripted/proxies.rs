@@ -2,7 +2,8 @@
 
 use std::process::Command;
 
-use etcd_test_harness::capi::client::config::{ETCD_LOG_DEBUG, etcd_config_set_proxy};
+use etcd_test_harness::capi::client::config::etcd_config_set_proxy;
+use etcd_test_harness::capi::client::log::ETCD_LOG_DEBUG;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config};
 use etcd_test_on_both_protocols::on_both_protocols;

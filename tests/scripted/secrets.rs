@@ -6,6 +6,7 @@ use std::ffi::{CString, c_char};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use etcd_test_harness::capi::client::config::*;
+use etcd_test_harness::capi::client::log::*;
 use etcd_test_harness::{Client, Config, Failure, Watch};
 use etcd_test_support::{ConnectProxy, GrpcReply, Reply, ScriptedGrpc, ScriptedServer, refused_endpoint};
 use serde_json::json;

@@ -7,6 +7,7 @@ use std::process::Command;
 use std::sync::Arc;
 
 use etcd_test_harness::capi::client::config::*;
+use etcd_test_harness::capi::client::log::*;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config, Failure};
 use etcd_test_on_both_protocols::on_both_protocols;

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicI32, AtomicPtr, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::thread;
 
-use etcd_client::capi::client::config::{ETCD_LOG_DEBUG, etcd_config_set_log};
+use etcd_client::capi::client::log::{ETCD_LOG_DEBUG, etcd_config_set_log};
 use etcd_client::capi::keys::watcher::etcd_watcher;
 use etcd_client::capi::status::*;
 use etcd_test_harness::{Failure, Watch};

@@ -6,6 +6,7 @@ use std::ptr;
 use super::guard;
 use crate::capi::status::etcd_status;
 use crate::common::error::{Error, Result};
+use crate::common::language;
 use crate::common::status::Status;
 use crate::ffi::handle::{Boxed, Handle};
 use crate::ffi::{handle, panics};
@@ -90,7 +91,7 @@ pub(crate) unsafe fn optional<'a, T, H: Handle<Value = Builder<T>>>(
 fn unusable(argument: &str, status: Status, why: &str) -> Error {
     // Nesting a failed transaction again and again must not make the message grow.
     const MAX_QUOTED: usize = 400;
-    let start = why.char_indices().nth_back(MAX_QUOTED).map_or(0, |(start, _)| start);
-    let omitted = if start > 0 { "..." } else { "" };
-    Error::new(status, format!("{argument}: {omitted}{}", why.get(start..).unwrap_or_default()))
+    let quoted = language::tail(why, MAX_QUOTED);
+    let omitted = if quoted.len() < why.len() { "..." } else { "" };
+    Error::new(status, format!("{argument}: {omitted}{quoted}"))
 }

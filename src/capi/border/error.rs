@@ -3,10 +3,13 @@
 use std::ffi::{CString, c_char};
 use std::ptr;
 
+use once_cell::race::OnceBox;
+
 use super::key_value::{EntryView, etcd_kv};
 use super::{guard, key_value};
 use crate::capi::status::{etcd_outcome, etcd_status};
 use crate::common::error::{Error, Outcome};
+use crate::common::language::Language;
 use crate::common::status::Status;
 use crate::ffi::handle;
 use crate::ffi::handle::{Handle, Object};
@@ -21,8 +24,9 @@ pub struct etcd_error {
 /// An error with its strings converted for C.
 pub struct ErrorText {
     error: Error,
-    message: CString,
-    detail: CString,
+    /// For C. The other languages get theirs when they ask.
+    wording: Wording,
+    translations: [OnceBox<Wording>; Language::ALL.len()],
     endpoint: Option<CString>,
     api_message: Option<CString>,
     api_cause: Option<CString>,
@@ -30,6 +34,34 @@ pub struct ErrorText {
     /// Points into `error`.
     key_value: Option<Object<EntryView>>,
 }
+
+struct Wording {
+    message: CString,
+    detail: CString,
+}
+
+impl Wording {
+    fn new(error: &Error, language: Language) -> Wording {
+        let translated = |text: &str| c_string(&language.translate(text));
+        Wording { message: translated(error.message()), detail: translated(&error.detail()) }
+    }
+}
+
+/// The language or command whose user reads a message: one of the ETCD_LANGUAGE_ constants.
+pub type etcd_language = i32;
+
+/// Advice names the functions of this header.
+pub const ETCD_LANGUAGE_C: etcd_language = 0;
+/// Advice names the methods of etcd_client.hpp.
+pub const ETCD_LANGUAGE_CPP: etcd_language = 1;
+/// Advice names the fields and functions of the Go package.
+pub const ETCD_LANGUAGE_GO: etcd_language = 2;
+/// Advice names the arguments and methods of the Python package.
+pub const ETCD_LANGUAGE_PYTHON: etcd_language = 3;
+/// Advice names the arguments and methods of the Ruby package.
+pub const ETCD_LANGUAGE_RUBY: etcd_language = 4;
+/// Advice names the flags and commands of etcdc.
+pub const ETCD_LANGUAGE_ETCDC: etcd_language = 5;
 
 impl Handle for etcd_error {
     type Value = ErrorText;
@@ -40,8 +72,8 @@ impl Handle for etcd_error {
 impl ErrorText {
     pub(crate) fn new(error: Error) -> ErrorText {
         ErrorText {
-            message: c_string(error.message()),
-            detail: c_string(&error.detail()),
+            wording: Wording::new(&error, Language::C),
+            translations: Default::default(),
             endpoint: error.endpoint().map(c_string),
             api_message: error.server().and_then(|server| non_empty(&server.message)),
             api_cause: error.server().and_then(|server| non_empty(&server.cause)),
@@ -54,12 +86,22 @@ impl ErrorText {
             error,
         }
     }
+
+    fn wording_in(&self, language: etcd_language) -> &Wording {
+        let translated = Language::from_number(language).and_then(|language| {
+            let translate = || Box::new(Wording::new(&self.error, language));
+            guard::infallible(None, || Some(self.translations.get(language as usize)?.get_or_init(translate)))
+        });
+        translated.unwrap_or(&self.wording)
+    }
 }
 
 fn non_empty(text: &str) -> Option<CString> {
     // The error must be reported even if there is no memory for its full text.
-    (!text.is_empty())
-        .then(|| large_c_string(text, "an error").unwrap_or_else(|no_memory| c_string(no_memory.message())))
+    (!text.is_empty()).then(|| {
+        large_c_string(text, "an error")
+            .unwrap_or_else(|no_memory| c_string(&Language::C.translate(no_memory.message())))
+    })
 }
 
 pub fn give(error: Error) -> *mut etcd_error {
@@ -80,14 +122,27 @@ pub unsafe extern "C" fn etcd_error_status(error: *const etcd_error) -> etcd_sta
 /// failed, it names a few of them and each reason once; etcd_error_detail lists them all.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_message(error: *const etcd_error) -> *const c_char {
-    read(error, ptr::null(), |text| Some(text.message.as_ptr()))
+    read(error, ptr::null(), |text| Some(text.wording.message.as_ptr()))
 }
 
 /// Returns one line per endpoint tried ("error #0: ..." and so on), like the Go client's ClusterError.Detail(). Returns
 /// the message if the error has no list, and NULL if error is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_error_detail(error: *const etcd_error) -> *const c_char {
-    read(error, ptr::null(), |text| Some(text.detail.as_ptr()))
+    read(error, ptr::null(), |text| Some(text.wording.detail.as_ptr()))
+}
+
+/// Like etcd_error_message, but its advice names what the user of `language` would write, such as ca_file= in Python
+/// for etcd_config_add_ca_file. An unknown language counts as ETCD_LANGUAGE_C.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_error_message_in(error: *const etcd_error, language: etcd_language) -> *const c_char {
+    read(error, ptr::null(), |text| Some(text.wording_in(language).message.as_ptr()))
+}
+
+/// Like etcd_error_detail, in the words of etcd_error_message_in.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_error_detail_in(error: *const etcd_error, language: etcd_language) -> *const c_char {
+    read(error, ptr::null(), |text| Some(text.wording_in(language).detail.as_ptr()))
 }
 
 /// Returns the URL of the endpoint that failed, without credentials, or NULL if the error concerns none or several.

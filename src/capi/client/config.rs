@@ -1,21 +1,15 @@
 //! The client configuration.
 
-use std::ffi::{c_char, c_int, c_void};
-use std::sync::Arc;
+use std::ffi::{c_char, c_int};
 
 use crate::capi::border::guard;
 use crate::capi::border::guard::change;
-use crate::capi::border::queue::{UserData, etcd_drop_fn};
 use crate::capi::status::etcd_status;
 use crate::cluster::config;
 use crate::cluster::config::{Config, Protocol, SelectionMode, Setting};
 use crate::common::error::{Error, Result};
-use crate::common::faults;
-use crate::common::faults::Site;
-use crate::common::log::{Level, Log, Sink};
 use crate::ffi::handle::Handle;
 use crate::ffi::{handle, strings};
-use crate::rt::callback;
 use crate::types::kv::range::{Namespace, ReceiptPrefix};
 
 /// A client configuration. Use it from one thread at a time. etcd_client_new copies it, so the caller always frees it.
@@ -39,18 +33,6 @@ pub const ETCD_SELECT_LEADER: etcd_selection_mode = 1;
 /// Like ETCD_SELECT_RANDOM, but the client measures the endpoints beside its calls, and pins one that is clearly faster.
 pub const ETCD_SELECT_NEAREST: etcd_selection_mode = 2;
 
-/// A log level, from ETCD_LOG_ERROR to ETCD_LOG_DEBUG. Each level includes the ones before it.
-pub type etcd_log_level = i32;
-
-/// Logs operations that the library could not perform.
-pub const ETCD_LOG_ERROR: etcd_log_level = 1;
-/// Logs endpoint failures.
-pub const ETCD_LOG_WARN: etcd_log_level = 2;
-/// Logs changes to the endpoints.
-pub const ETCD_LOG_INFO: etcd_log_level = 3;
-/// Logs every attempt as a cURL command, without credentials.
-pub const ETCD_LOG_DEBUG: etcd_log_level = 4;
-
 /// The etcd API that a client uses: ETCD_PROTOCOL_AUTO, ETCD_PROTOCOL_V2 or ETCD_PROTOCOL_V3.
 pub type etcd_protocol = i32;
 
@@ -60,11 +42,6 @@ pub const ETCD_PROTOCOL_AUTO: etcd_protocol = 0;
 pub const ETCD_PROTOCOL_V2: etcd_protocol = 2;
 /// etcd's v3 API, served by etcd 3.3 and later.
 pub const ETCD_PROTOCOL_V3: etcd_protocol = 3;
-
-/// Receives a log message: one line of UTF-8 without credentials, valid only during the callback. Runs on the calling
-/// thread or on a library thread. Blocking calls inside it return ETCD_ERR_WOULD_DEADLOCK.
-pub type etcd_log_fn =
-    Option<unsafe extern "C" fn(user_data: *mut c_void, level: etcd_log_level, message: *const c_char)>;
 
 /// Like `change`, for a setting that determines the client's destination or identity. A rejected value is recorded so
 /// that `etcd_client_new` fails; a missing argument is not.
@@ -348,44 +325,6 @@ pub unsafe extern "C" fn etcd_config_set_operation_label(config: *mut etcd_confi
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_config_set_proxy(config: *mut etcd_config, url: *const c_char) -> etcd_status {
     change_critical(config, Setting::Proxy, true, |config| config.set_proxy(strings::optional_text("url", url)?))
-}
-
-/// Sends log messages up to `level` to `fn`, with `user_data`. A NULL fn disables logging. `drop` may be NULL. It is
-/// called exactly once with user_data, when neither this configuration nor a client created from it can log any more,
-/// or when this call fails. The library never writes to stdout or stderr.
-///
-/// ETCD_ERR_INVALID_ARGUMENT: config is NULL, or the level is unknown.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn etcd_config_set_log(
-    config: *mut etcd_config,
-    level: etcd_log_level,
-    r#fn: etcd_log_fn,
-    user_data: *mut c_void,
-    drop: etcd_drop_fn,
-) -> etcd_status {
-    // Created first, so that `drop` is called on every path.
-    let user_data = UserData::new(user_data, drop);
-    let body = |config: &mut Config| {
-        let unknown = || Error::invalid_argument("level", format_args!("{level} is not a log level"));
-        let level = Level::from_number(level).ok_or_else(unknown)?;
-        config.log = match r#fn {
-            None => Log::default(),
-            Some(function) => Log::new(level, sink(function, user_data)),
-        };
-        Ok(())
-    };
-    change(config, body)
-}
-
-type LogFunction = unsafe extern "C" fn(user_data: *mut c_void, level: etcd_log_level, message: *const c_char);
-
-fn sink(function: LogFunction, user_data: UserData) -> Sink {
-    Arc::new(move |level, message| {
-        faults::here(Site::Log, message.as_bytes());
-        let message = strings::c_string(message);
-        // SAFETY: the application registered the function with this user data, which this closure keeps alive.
-        callback::inside(|| unsafe { function(user_data.pointer(), level as i32, message.as_ptr()) });
-    })
 }
 
 /// Selects the etcd API. With the default, ETCD_PROTOCOL_AUTO, the first call detects it and etcd_client_protocol

@@ -9,6 +9,7 @@ pub mod config;
 pub mod discovery;
 pub mod environment;
 pub mod hook;
+pub mod log;
 pub mod monitoring;
 pub mod tls;
 

@@ -76,7 +76,7 @@ pub(crate) fn operand(field: etcd_kv_field, number: i64) -> Result<Operand> {
         ETCD_KV_CREATE_REVISION => Ok(Operand::CreateRevision(number)),
         ETCD_KV_MOD_REVISION => Ok(Operand::ModRevision(number)),
         ETCD_KV_LEASE => Ok(Operand::Lease(number)),
-        ETCD_KV_VALUE => Err(Error::invalid_argument("field", "a value is not a number; use etcd_kv_txn_if_value")),
+        ETCD_KV_VALUE => Err(Error::invalid_argument("field", "a value is not a number; use «etcd_kv_txn_if_value»")),
         _ => Err(unexpected("field", field, "ETCD_KV_VERSION, _CREATE_REVISION, _MOD_REVISION or _LEASE")),
     }
 }

@@ -69,7 +69,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_range_end(
     range_end: *const c_char,
     range_end_len: usize,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_get_options_set_range_end", |options| {
+    builder::change(options, "«etcd_kv_get_options_set_range_end»", |options| {
         options.range.set_end(arguments::range_end(range_end, range_end_len)?)
     })
 }
@@ -86,7 +86,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_after_key(
     key: *const c_char,
     key_len: usize,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_get_options_set_after_key", |options| {
+    builder::change(options, "«etcd_kv_get_options_set_after_key»", |options| {
         options.after_key = memory::copy_bytes(strings::bytes("key", key, key_len)?, "a key")?;
         Ok(())
     })
@@ -97,7 +97,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_after_key(
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or limit is negative.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_get_options_set_limit(options: *mut etcd_kv_get_options, limit: i64) -> etcd_status {
-    builder::change(options, "etcd_kv_get_options_set_limit", |options| {
+    builder::change(options, "«etcd_kv_get_options_set_limit»", |options| {
         options.query.limit = non_negative("limit", limit)?;
         Ok(())
     })
@@ -111,7 +111,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_revision(
     options: *mut etcd_kv_get_options,
     revision: i64,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_get_options_set_revision", |options| {
+    builder::change(options, "«etcd_kv_get_options_set_revision»", |options| {
         options.query.revision = non_negative("revision", revision)?;
         Ok(())
     })
@@ -127,7 +127,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_sort(
     field: etcd_kv_field,
     descending: c_int,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_get_options_set_sort", |options| {
+    builder::change(options, "«etcd_kv_get_options_set_sort»", |options| {
         options.query.sort = Some(Sort { field: arguments::sort_field(field)?, descending: descending != 0 });
         Ok(())
     })
@@ -177,7 +177,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_mod_revisions(
     min: i64,
     max: i64,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_get_options_set_mod_revisions", |options| {
+    builder::change(options, "«etcd_kv_get_options_set_mod_revisions»", |options| {
         options.query.mod_revisions = revisions(min, max)?;
         Ok(())
     })
@@ -193,7 +193,7 @@ pub unsafe extern "C" fn etcd_kv_get_options_set_create_revisions(
     min: i64,
     max: i64,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_get_options_set_create_revisions", |options| {
+    builder::change(options, "«etcd_kv_get_options_set_create_revisions»", |options| {
         options.query.create_revisions = revisions(min, max)?;
         Ok(())
     })

@@ -61,7 +61,7 @@ pub unsafe extern "C" fn etcd_kv_txn_if(
     compare: etcd_compare,
     number: i64,
 ) -> etcd_status {
-    builder::change(txn, "etcd_kv_txn_if", |txn| {
+    builder::change(txn, "«etcd_kv_txn_if»", |txn| {
         let range = KeyRange::single(strings::bytes("key", key, key_len)?)?;
         txn.add(&Operation { action: Action::Compare(relation(compare)?, operand(field, number)?), range, value: b"" })
     })
@@ -82,7 +82,7 @@ pub unsafe extern "C" fn etcd_kv_txn_if_value(
     value: *const c_char,
     value_len: usize,
 ) -> etcd_status {
-    builder::change(txn, "etcd_kv_txn_if_value", |txn| {
+    builder::change(txn, "«etcd_kv_txn_if_value»", |txn| {
         let range = KeyRange::single(strings::bytes("key", key, key_len)?)?;
         let value = strings::bytes("value", value, value_len)?;
         txn.add(&Operation { action: Action::Compare(relation(compare)?, Operand::Value), range, value })
@@ -107,7 +107,7 @@ pub unsafe extern "C" fn etcd_kv_txn_if_range(
     compare: etcd_compare,
     number: i64,
 ) -> etcd_status {
-    builder::change(txn, "etcd_kv_txn_if_range", |txn| {
+    builder::change(txn, "«etcd_kv_txn_if_range»", |txn| {
         let end = arguments::range_end(range_end, range_end_len)?;
         let range = KeyRange::new(strings::bytes("key", key, key_len)?, end)?;
         txn.add(&Operation { action: Action::Compare(relation(compare)?, operand(field, number)?), range, value: b"" })
@@ -131,7 +131,7 @@ pub unsafe extern "C" fn etcd_kv_txn_if_range_value(
     value: *const c_char,
     value_len: usize,
 ) -> etcd_status {
-    builder::change(txn, "etcd_kv_txn_if_range_value", |txn| {
+    builder::change(txn, "«etcd_kv_txn_if_range_value»", |txn| {
         let end = arguments::range_end(range_end, range_end_len)?;
         let range = KeyRange::new(strings::bytes("key", key, key_len)?, end)?;
         let value = strings::bytes("value", value, value_len)?;
@@ -150,7 +150,7 @@ pub unsafe extern "C" fn etcd_kv_txn_get(
     key_len: usize,
     options: *const etcd_kv_get_options,
 ) -> etcd_status {
-    builder::change(txn, "etcd_kv_txn_get", |txn| txn.add(&arguments::get(key, key_len, options)?))
+    builder::change(txn, "«etcd_kv_txn_get»", |txn| txn.add(&arguments::get(key, key_len, options)?))
 }
 
 /// Adds a put to the current branch. `options` may be NULL. With _set_ttl_ms, each commit takes a new lease, and
@@ -168,7 +168,7 @@ pub unsafe extern "C" fn etcd_kv_txn_put(
     value_len: usize,
     options: *const etcd_kv_put_options,
 ) -> etcd_status {
-    builder::change(txn, "etcd_kv_txn_put", |txn| {
+    builder::change(txn, "«etcd_kv_txn_put»", |txn| {
         txn.add_write(&arguments::put(key, key_len, value, value_len, options)?)
     })
 }
@@ -185,7 +185,7 @@ pub unsafe extern "C" fn etcd_kv_txn_delete(
     key_len: usize,
     options: *const etcd_kv_delete_options,
 ) -> etcd_status {
-    builder::change(txn, "etcd_kv_txn_delete", |txn| txn.add_write(&arguments::delete(key, key_len, options)?))
+    builder::change(txn, "«etcd_kv_txn_delete»", |txn| txn.add_write(&arguments::delete(key, key_len, options)?))
 }
 
 /// Adds a copy of `nested` to the current branch. Its comparisons see the store as it was before the outermost
@@ -197,7 +197,7 @@ pub unsafe extern "C" fn etcd_kv_txn_delete(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_txn_txn(txn: *mut etcd_kv_txn, nested: *const etcd_kv_txn) -> etcd_status {
     let is_same = ptr::eq(txn, nested);
-    builder::change(txn, "etcd_kv_txn_txn", |txn| {
+    builder::change(txn, "«etcd_kv_txn_txn»", |txn| {
         // A transaction that is nested in itself must not be borrowed a second time.
         if is_same { txn.add_nested(&txn.try_clone()?) } else { txn.add_nested(builder::required("nested", nested)?) }
     })
@@ -209,5 +209,5 @@ pub unsafe extern "C" fn etcd_kv_txn_txn(txn: *mut etcd_kv_txn, nested: *const e
 /// ETCD_ERR_NO_MEMORY: the transaction could not grow.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_txn_else(txn: *mut etcd_kv_txn) -> etcd_status {
-    builder::change(txn, "etcd_kv_txn_else", Txn::start_else)
+    builder::change(txn, "«etcd_kv_txn_else»", Txn::start_else)
 }

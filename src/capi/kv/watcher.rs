@@ -314,7 +314,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_range_end(
     range_end: *const c_char,
     range_end_len: usize,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_watcher_options_set_range_end", |options| {
+    builder::change(options, "«etcd_kv_watcher_options_set_range_end»", |options| {
         options.range.set_end(arguments::range_end(range_end, range_end_len)?)
     })
 }
@@ -328,7 +328,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_after_revision(
     options: *mut etcd_kv_watcher_options,
     revision: i64,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_watcher_options_set_after_revision", |options| {
+    builder::change(options, "«etcd_kv_watcher_options_set_after_revision»", |options| {
         options.settings.set_after_revision(revision)
     })
 }
@@ -343,7 +343,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_start_revision(
     options: *mut etcd_kv_watcher_options,
     revision: i64,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_watcher_options_set_start_revision", |options| {
+    builder::change(options, "«etcd_kv_watcher_options_set_start_revision»", |options| {
         options.settings.set_start_revision(revision)
     })
 }
@@ -405,7 +405,7 @@ pub unsafe extern "C" fn etcd_kv_watcher_options_set_idle_timeout_ms(
     options: *mut etcd_kv_watcher_options,
     ms: i64,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_watcher_options_set_idle_timeout_ms", |options| {
+    builder::change(options, "«etcd_kv_watcher_options_set_idle_timeout_ms»", |options| {
         options.settings.idle_timeout = timeout_from_ms("ms", ms)?;
         Ok(())
     })

@@ -45,7 +45,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_free(options: *mut etcd_kv_put_opti
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or lease is 0.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_put_options_set_lease(options: *mut etcd_kv_put_options, lease: i64) -> etcd_status {
-    builder::change(options, "etcd_kv_put_options_set_lease", |Fenced { options, .. }| options.set_lease(lease))
+    builder::change(options, "«etcd_kv_put_options_set_lease»", |Fenced { options, .. }| options.set_lease(lease))
 }
 
 /// Makes the key expire after `ttl_ms` milliseconds, rounded up to seconds and to etcd's minimum (2 s by default). Each
@@ -56,7 +56,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_lease(options: *mut etcd_kv_put
 /// ETCD_ERR_INVALID_ARGUMENT: options is NULL, or ttl_ms is 0 or negative.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn etcd_kv_put_options_set_ttl_ms(options: *mut etcd_kv_put_options, ttl_ms: i64) -> etcd_status {
-    builder::change(options, "etcd_kv_put_options_set_ttl_ms", |Fenced { options, .. }| options.set_ttl_ms(ttl_ms))
+    builder::change(options, "«etcd_kv_put_options_set_ttl_ms»", |Fenced { options, .. }| options.set_ttl_ms(ttl_ms))
 }
 
 /// If `on` is nonzero, the response holds the key-value that the put replaced, if there was one.
@@ -101,7 +101,7 @@ pub unsafe extern "C" fn etcd_kv_put_options_set_prev_revision(
     options: *mut etcd_kv_put_options,
     revision: i64,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_put_options_set_prev_revision", |Fenced { options, .. }| {
+    builder::change(options, "«etcd_kv_put_options_set_prev_revision»", |Fenced { options, .. }| {
         options.prev_revision = Some(non_negative("revision", revision)?);
         Ok(())
     })
@@ -170,7 +170,7 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_range_end(
     range_end: *const c_char,
     range_end_len: usize,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_delete_options_set_range_end", |Fenced { options, .. }| {
+    builder::change(options, "«etcd_kv_delete_options_set_range_end»", |Fenced { options, .. }| {
         options.range.set_end(arguments::range_end(range_end, range_end_len)?)
     })
 }
@@ -196,7 +196,7 @@ pub unsafe extern "C" fn etcd_kv_delete_options_set_prev_revision(
     options: *mut etcd_kv_delete_options,
     revision: i64,
 ) -> etcd_status {
-    builder::change(options, "etcd_kv_delete_options_set_prev_revision", |Fenced { options, .. }| {
+    builder::change(options, "«etcd_kv_delete_options_set_prev_revision»", |Fenced { options, .. }| {
         options.prev_revision = Some(non_negative("revision", revision)?);
         Ok(())
     })

@@ -59,7 +59,7 @@ impl Subject for etcd_mirror {
 }
 
 /// Returns `default` for a mirror that cannot be used.
-unsafe fn inspect(mirror: *const etcd_mirror, default: i64, read: fn(&Mirror) -> Option<i64>) -> i64 {
+unsafe fn inspect(mirror: *const etcd_mirror, default: i64, read: impl FnOnce(&Mirror) -> Option<i64>) -> i64 {
     let handle = handle::borrow(mirror).filter(|handle| !handle.client.is_inherited());
     guard::infallible(None, || read(&handle?.mirror)).unwrap_or(default)
 }
@@ -144,6 +144,36 @@ pub unsafe extern "C" fn etcd_mirror_get(
             LocalResponse::Range(range) => response::put(response, range, false)?,
         }
         Ok(())
+    })
+}
+
+/// What etcd_mirror_value returns for a key that does not exist.
+pub const ETCD_MIRROR_MISSING: i64 = -1;
+/// What etcd_mirror_value returns where etcd_mirror_get would fail. That call gives the reason.
+pub const ETCD_MIRROR_FAILED: i64 = -2;
+
+/// Copies the value of one key, for languages in which each call is expensive. Returns its length in bytes,
+/// ETCD_MIRROR_MISSING or ETCD_MIRROR_FAILED. If the length is above `capacity` or `buffer` is NULL, nothing is copied:
+/// call again with more room, and check again, since the value may have changed. No NUL is appended. All else is as in
+/// etcd_mirror_get.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn etcd_mirror_value(
+    mirror: *const etcd_mirror,
+    key: *const c_char,
+    key_len: usize,
+    buffer: *mut c_char,
+    capacity: usize,
+) -> i64 {
+    inspect(mirror, ETCD_MIRROR_FAILED, |mirror| {
+        let copy = |value: &[u8]| {
+            if value.len() <= capacity && !buffer.is_null() {
+                // SAFETY: the caller has given that much room.
+                unsafe { ptr::copy_nonoverlapping(value.as_ptr(), buffer.cast(), value.len()) };
+            }
+            value.len() as i64
+        };
+        let found = mirror.read_value(strings::bytes("key", key, key_len).ok()?, copy).ok()?;
+        Some(found.unwrap_or(ETCD_MIRROR_MISSING))
     })
 }
 

@@ -337,7 +337,7 @@ pub unsafe extern "C" fn etcd_kv_stm_put(
 ) -> etcd_status {
     change(stm, |stm| match arguments::put(key, key_len, value, value_len, options)? {
         KvCall::Single(put) => stm.put(&put),
-        _ => Err(Error::invalid_argument("options", "_set_lock does not work here; give the lock to the whole call")),
+        _ => Err(Error::invalid_argument("options", "«_set_lock» does not work here; give the lock to the whole call")),
     })
 }
 

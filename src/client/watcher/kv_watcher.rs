@@ -56,11 +56,11 @@ impl KvWatcher {
         if !matches!(&*range.end, [] | UNBOUNDED) && range.end <= range.key {
             return Err(Error::invalid_argument(
                 "options",
-                "the range is empty: _set_range_end must sort after the key",
+                "the range is empty: «_set_range_end» must sort after the key",
             ));
         }
         if options.settings.after_revision != 0 && options.settings.start_revision != 0 {
-            return Err(conflict("_set_after_revision", "_set_start_revision"));
+            return Err(conflict("«_set_after_revision»", "«_set_start_revision»"));
         }
         let settings = WatchSettings { reports: Reports::Progress, ..options.settings };
         let shared = Arc::new(SharedInbox::new(client.cluster.metrics.clone()));

@@ -155,16 +155,16 @@ impl Subject<'_> {
             () if contains("user name already exists") => v2_error(
                 409,
                 format!("auth: User {user} already exists."),
-                "its password was kept: change it with etcd_auth_user_change_password",
+                "its password was kept: change it with «etcd_auth_user_change_password»",
             ),
             () if contains("user name not found") => {
-                v2_error(404, format!("auth: User {user} does not exist."), "etcd_auth_user_list shows the users")
+                v2_error(404, format!("auth: User {user} does not exist."), "«etcd_auth_user_list» shows the users")
             }
             () if contains("role name already exists") => {
                 v2_error(409, format!("auth: Role {role} already exists."), "")
             }
             () if contains("role name not found") => {
-                v2_error(404, format!("auth: Role {role} does not exist."), "add it with etcd_auth_role_add")
+                v2_error(404, format!("auth: Role {role} does not exist."), "add it with «etcd_auth_role_add»")
             }
             () if contains("role is not granted") => {
                 v2_error(409, format!("auth: Revoking ungranted role {role} for user {user}"), "")
@@ -172,7 +172,7 @@ impl Subject<'_> {
             () if contains("root user does not exist") => v2_error(
                 409,
                 "auth: No root user available, please create one".to_owned(),
-                "call etcd_auth_user_add for the user root first",
+                "call «etcd_auth_user_add» for the user root first",
             ),
             () if contains("invalid auth management") && role.is_empty() => {
                 v2_error(403, "auth: Cannot delete root user while auth is enabled.".to_owned(), "disable auth first")

@@ -64,7 +64,7 @@ pub async fn grant(api: Api, user: String, roles: Vec<String>) -> Result<()> {
     for role in &roles {
         let subject = Subject { user: &user, role };
         if !known.contains(role) {
-            let advice = "add it with etcd_auth_role_add";
+            let advice = "add it with «etcd_auth_role_add»";
             let error = subject.refuse(&endpoint, 404, format!("auth: Role {role} does not exist."), advice);
             return Err(error.with_api_code(RefusalCode::RoleNotFound.number()));
         }

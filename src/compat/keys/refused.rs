@@ -114,7 +114,7 @@ pub fn with_limit_advice(refusal: Refusal, endpoint: &Endpoint, tree_key: &TreeK
 /// ancestors.
 pub fn with_permission_hint(error: Error, refusal: &Refusal) -> Error {
     let hint = "check user name, password and the role's permissions; where they end at a prefix, name it by \
-                etcd_config_set_v3_root, and the keys as seen from there";
+                «etcd_config_set_v3_root», and the keys as seen from there";
     let text = refusal::auth_failure_message(refusal, error.endpoint().unwrap_or_default(), hint);
     error.with_message(text).with_grpc_code(refusal.code.0)
 }

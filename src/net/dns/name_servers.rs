@@ -48,7 +48,7 @@ impl NameServers {
         use crate::net::dns::network_adapters;
 
         let failed = |why: &dyn std::fmt::Display| {
-            Error::new(Status::Dns, format!("{why}; name the name servers with etcd_discover_srv_at"))
+            Error::new(Status::Dns, format!("{why}; name the name servers with «etcd_discover_srv_at»"))
         };
         let addresses = network_adapters::name_servers().map_err(|why| failed(&why))?;
         match addresses.is_empty() {

@@ -66,3 +66,11 @@ impl From<Violation> for ConnectionError {
         ConnectionError::Malformed(violation.0.to_owned())
     }
 }
+
+/// An HTTP/2 server always sends its settings first. Go's HTTP/1.1 server closes without a response.
+pub const CLOSED_BEFORE_SETTINGS: &str = "the server closed it without a word of HTTP/2; if this port is for HTTP alone, gRPC is at the URLs of etcd's \
+                        --listen-client-urls";
+
+pub fn is_closed_at_once(cause: &io::Error) -> bool {
+    cause.kind() == io::ErrorKind::UnexpectedEof && cause.to_string() == CLOSED_BEFORE_SETTINGS
+}

@@ -10,7 +10,7 @@ use bytes::Bytes;
 use super::call::{Call, CallResult};
 use super::channel::{Availability, Channel, SILENCE_LIMIT, Sharing};
 use super::channels::Found;
-use super::error::ConnectionError;
+use super::error::{ConnectionError, is_closed_at_once};
 use super::request::{Authority, GrpcRequest};
 use super::status::{Code, Refusal};
 use super::stream::{MAX_SMALL_REQUEST, Stream};
@@ -157,8 +157,13 @@ impl Sender<'_> {
             ConnectionError::NotTaken(why) => error(Status::Io, format!("{origin}: {why}")),
             ConnectionError::Socket(cause) => {
                 let tls_error = self.connector.tls_failure(&target.origin, &cause);
-                tls_error
-                    .unwrap_or_else(|| error(Status::Io, format!("{origin}: the connection broke {phase}: {cause}")))
+                tls_error.unwrap_or_else(|| {
+                    // etcd checks its list of revoked certificates after the handshake, and then sends no alert.
+                    let may_be_revoked = is_closed_at_once(&cause) && self.connector.offers_certificate(&target.origin);
+                    let other =
+                        if may_be_revoked { "; or it has refused the client certificate as revoked" } else { "" };
+                    error(Status::Io, format!("{origin}: the connection broke {phase}: {cause}{other}"))
+                })
             }
             ConnectionError::Silent(limit) => error(
                 Status::Timeout,

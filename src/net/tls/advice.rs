@@ -140,11 +140,11 @@ fn describe_alert(alert: AlertDescription, settings: &TlsSettings) -> String {
     let Some(identity) = &settings.identity else {
         return match alert {
             Alert::CertificateRequired | Alert::BadCertificate | Alert::NoCertificate => format!(
-                "the server demands a client certificate (alert {name}); give one with etcd_config_set_client_cert_files"
+                "the server demands a client certificate (alert {name}); give one with «etcd_config_set_client_cert_files»"
             ),
             Alert::HandshakeFailure | Alert::CertificateUnknown | Alert::AccessDenied => format!(
                 "the server refused the handshake (alert {name}); it may demand a client certificate: give one with \
-                 etcd_config_set_client_cert_files"
+                 «etcd_config_set_client_cert_files»"
             ),
             _ => describe_general_alert(alert),
         };
@@ -182,7 +182,7 @@ fn describe_general_alert(alert: AlertDescription) -> String {
         Alert::ProtocolVersion => format!("the server speaks neither TLS 1.2 nor TLS 1.3 (alert {name})"),
         Alert::UnrecognisedName => {
             format!(
-                "the server does not know the name that it was asked for (alert {name}); set the right one with etcd_config_set_server_name"
+                "the server does not know the name that it was asked for (alert {name}); set the right one with «etcd_config_set_server_name»"
             )
         }
         _ => format!("the server ended the TLS connection with the alert {name}"),
@@ -243,7 +243,7 @@ fn describe_certificate_failure(error: &CertificateError, settings: &TlsSettings
         }
         CertificateError::Other(cause) if cause.to_string().contains("CaUsedAsEndEntity") => {
             "the server's certificate is one for signing others; if it is the right one, give it itself with \
-             etcd_config_add_ca_file"
+             «etcd_config_add_ca_file»"
                 .into()
         }
         CertificateError::Other(cause) if cause.to_string().contains("UnsupportedCertVersion") => {
@@ -266,9 +266,9 @@ fn unusable_signature(algorithm: &[u8]) -> String {
 
 fn unknown_authority(settings: &TlsSettings) -> String {
     let trusted = match (settings.authorities.is_empty(), settings.wants_system_roots()) {
-        (true, _) => "trusted are the authorities of this system; give the CA with etcd_config_add_ca_file",
+        (true, _) => "trusted are the authorities of this system; give the CA with «etcd_config_add_ca_file»",
         (false, true) => "trusted are the CA that was given and the authorities of this system",
-        (false, false) => "only the CA given with etcd_config_add_ca_file or etcd_config_add_ca_pem is trusted",
+        (false, false) => "only the CA given with «etcd_config_add_ca_file» or «etcd_config_add_ca_pem» is trusted",
     };
     format!("the server's certificate is signed by an unknown authority ({trusted})")
 }
@@ -284,7 +284,7 @@ fn wrong_name(expected: &ServerName<'_>, presented: &[String]) -> String {
     let names: Vec<_> = presented.iter().map(|name| format!("'{}'", bare_name(name))).collect();
     format!(
         "the server's certificate is not for '{expected}': it is for {}; if that is the right server, say its name with \
-         etcd_config_set_server_name",
+         «etcd_config_set_server_name»",
         names.join(", ")
     )
 }

@@ -79,7 +79,7 @@ impl Tls {
         if settings.skip_verify {
             log.write(
                 Level::Warn,
-                "the certificates of the servers are not verified (etcd_config_set_insecure_skip_verify): whoever is \
+                "the certificates of the servers are not verified («etcd_config_set_insecure_skip_verify»): whoever is \
                  on the way can read and change everything",
             );
         }
@@ -130,7 +130,7 @@ impl Tls {
             Address::Unix { .. } => "localhost",
         };
         ServerName::try_from(host.trim_end_matches('.').to_owned()).map_err(|_| {
-            format!("'{host}' is no name that a certificate can have; set one with etcd_config_set_server_name")
+            format!("'{host}' is no name that a certificate can have; set one with «etcd_config_set_server_name»")
         })
     }
 
@@ -203,7 +203,7 @@ impl Tls {
             if roots.is_empty() {
                 let why = system.errors.first().map(|error| format!(" ({error})")).unwrap_or_default();
                 return Err(format!(
-                    "this system has no certificate authorities{why}; give the CA with etcd_config_add_ca_file"
+                    "this system has no certificate authorities{why}; give the CA with «etcd_config_add_ca_file»"
                 ));
             }
         }

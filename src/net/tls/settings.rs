@@ -52,6 +52,10 @@ impl TlsSettings {
         !self.authorities.is_empty()
     }
 
+    pub fn has_identity(&self) -> bool {
+        self.identity.is_some()
+    }
+
     pub fn set_system_roots(&mut self, on: bool) {
         self.system_roots = Some(on);
     }
@@ -165,8 +169,8 @@ fn checked_path(argument: &str, path: &str) -> Result<PathBuf> {
         return Err(Error::invalid_argument(argument, "is empty"));
     }
     if pem::resembles_pem(path) {
-        let why = "is PEM itself, where the path of its file is wanted; etcd_config_add_ca_pem and \
-                   etcd_config_set_client_cert_pem take the text";
+        let why = "is PEM itself, where the path of its file is wanted; «etcd_config_add_ca_pem» and \
+                   «etcd_config_set_client_cert_pem» take the text";
         return Err(Error::invalid_argument(argument, why));
     }
     Ok(std::path::absolute(path).unwrap_or_else(|_| path.into()))

@@ -227,12 +227,13 @@ fn explain(session: &Session, error: Error) -> Error {
 }
 
 fn while_waiting(error: Error) -> Error {
-    error.with_message(format!("{error}, while somebody else held the lock; etcd_lock_holder tells who"))
+    error.with_message(format!("{error}, while somebody else held the lock; «etcd_lock_holder» tells who"))
 }
 
 #[cold]
 fn locked(holder: Option<KeyValue>, revision: i64) -> Error {
-    let text = "somebody else holds the lock; etcd_error_kv has the holder's key, and etcd_lock_acquire waits for it";
+    let text =
+        "somebody else holds the lock; «etcd_error_kv» has the holder's key, and «etcd_lock_acquire» waits for it";
     let server = ServerError { index: index(revision), ..ServerError::default() };
     Error::new(Status::Locked, text).with_server(server).with_key_value(holder)
 }

@@ -75,6 +75,13 @@ impl Mirror {
         self.replica.get(key, options)
     }
 
+    /// Passes the value of a key to `read`, without a copy. Returns None if the key is missing.
+    pub fn read_value<T>(&self, key: &[u8], read: impl FnOnce(&[u8]) -> T) -> Result<Option<T>> {
+        self.client.poison().check()?;
+        self.client.ensure_open()?;
+        self.replica.read_value(key, read)
+    }
+
     pub fn revision(&self) -> i64 {
         self.replica.snapshots.read(|view| view.snapshot.revision)
     }

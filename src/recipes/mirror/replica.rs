@@ -7,7 +7,7 @@ use std::pin::pin;
 
 use super::follow;
 use super::follow::Demand;
-use super::snapshot::{Snapshots, View};
+use super::snapshot::{Snapshot, Snapshots, View};
 use super::tree::{Record, Tree};
 use crate::common::error::{Error, Result};
 use crate::common::key_value::{Entry, KeyValue, Span};
@@ -52,21 +52,14 @@ impl Replica {
         let range = match options {
             None => KeyRange::single(key)?,
             Some(options) if options.query.revision != 0 => {
-                let why = "_set_revision needs the history, which a mirror does not keep; use etcd_kv_get";
+                let why = "«_set_revision» needs the history, which a mirror does not keep; use «etcd_kv_get»";
                 return Err(Error::invalid_argument("options", why));
             }
             Some(_) => Operation::get(key, options)?.range,
         };
-        if !self.covers(key, &range) {
-            let why = "the key or its range is not completely below the prefix of the mirror; pass the whole key, \
-                       including the prefix, or use etcd_kv_get";
-            return Err(Error::invalid_argument("key", why));
-        }
+        self.check_covers(key, &range)?;
         self.snapshots.read(|View { snapshot, buffers, .. }| {
-            let (tree, revision) = (&snapshot.tree, snapshot.revision);
-            if revision == 0 {
-                return Err(Error::new(Status::NotReady, "the mirror has no state yet; call etcd_mirror_wait first"));
-            }
+            let (tree, revision) = (tree_of(snapshot)?, snapshot.revision);
             if let Some(GetOptions { query, .. }) = options
                 && (!range.is_single() || query.keys_only || query.count_only || has_filters(query))
             {
@@ -77,11 +70,32 @@ impl Replica {
         })
     }
 
+    pub fn read_value<T>(&self, key: &[u8], read: impl FnOnce(&[u8]) -> T) -> Result<Option<T>> {
+        self.check_covers(key, &KeyRange::single(key)?)?;
+        self.snapshots.read(|view| Ok(tree_of(&view.snapshot)?.get(key).map(|record| read(record.value()))))
+    }
+
+    fn check_covers(&self, key: &[u8], range: &KeyRange<'_>) -> Result<()> {
+        if !self.covers(key, range) {
+            let why = "the key or its range is not completely below the prefix of the mirror; pass the whole key, \
+                       including the prefix, or use «etcd_kv_get»";
+            return Err(Error::invalid_argument("key", why));
+        }
+        Ok(())
+    }
+
     /// `key` is the start of `range` before `_set_after_key` moved it, perhaps into the prefix or past its end.
     fn covers(&self, key: &[u8], range: &KeyRange<'_>) -> bool {
         (key.starts_with(&self.prefix) || range.key.starts_with(&self.prefix))
             && (range.is_single() || self.end == UNBOUNDED || (range.end != UNBOUNDED && *range.end <= *self.end))
     }
+}
+
+fn tree_of(snapshot: &Snapshot) -> Result<&Tree> {
+    if snapshot.revision == 0 {
+        return Err(Error::new(Status::NotReady, "the mirror has no state yet; call «etcd_mirror_wait» first"));
+    }
+    Ok(&snapshot.tree)
 }
 
 const WHAT: &str = "an answer";
@@ -153,7 +167,8 @@ fn copy<'a>(records: &[&'a Record], keys_only: bool) -> Result<(Vec<u8>, Vec<Ent
     let value = |record: &'a Record| if keys_only { b"".as_slice() } else { record.value() };
     let size: usize = records.iter().map(|record| record.key().len() + value(record).len() + 2).sum();
     if u32::try_from(size).is_err() {
-        let text = "the response would have 4 GiB or more; read the range in parts, with _set_limit and _set_after_key";
+        let text =
+            "the response would have 4 GiB or more; read the range in parts, with «_set_limit» and «_set_after_key»";
         return Err(Error::new(Status::TooLarge, text));
     }
     let mut buffer = memory::vec_with_capacity(size, WHAT)?;

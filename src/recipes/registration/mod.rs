@@ -213,7 +213,7 @@ fn closed() -> Error {
 
 fn overwritten(found: KeyValue) -> Error {
     let text =
-        "another program has overwritten the key, which has ended the registration; etcd_error_kv has what it wrote";
+        "another program has overwritten the key, which has ended the registration; «etcd_error_kv» has what it wrote";
     let server = ServerError { index: index(found.entry.mod_revision), ..ServerError::default() };
     Error::new(Status::Condition, text).with_server(server).with_key_value(Some(found))
 }

@@ -26,6 +26,11 @@ impl HostQueue {
         self.queue.poll(timeout, max_callbacks)
     }
 
+    /// Returns the job if the queue was freed.
+    pub fn push(self: &Arc<Self>, job: Job) -> Result<(), Job> {
+        self.queue.push(job).map(|()| deferred::wake_after_ready_tasks(self.clone().into()))
+    }
+
     pub fn wakeup(&self) {
         self.queue.wakeup();
     }
@@ -92,10 +97,9 @@ impl CallbackTarget {
 impl Executor for CallbackTarget {
     fn push(&self, job: Job) {
         let Some(queue) = &self.queue else { return self.thread.push(job) };
-        match queue.queue.push(job) {
-            Ok(()) => deferred::wake_after_ready_tasks(queue.clone().into()),
-            // The queue was freed. Dropping the job runs application code, which must stay off I/O threads.
-            Err(rejected) => self.thread.push(Box::new(move || drop(rejected))),
+        if let Err(rejected) = queue.push(job) {
+            // Dropping the job runs application code, which must stay off I/O threads.
+            self.thread.push(Box::new(move || drop(rejected)));
         }
     }
 }

@@ -64,7 +64,7 @@ impl<'a> Operation<'a> {
         let mut range = KeyRange::new(key, options.range.end()?)?;
         if !options.after_key.is_empty() {
             if range.is_single() {
-                let why = "_set_after_key needs a range; add _set_prefix, _set_from_key or _set_range_end";
+                let why = "«_set_after_key» needs a range; add «_set_prefix», «_set_from_key» or «_set_range_end»";
                 return Err(Error::invalid_argument("options", why));
             }
             range.start_after(&options.after_key)?;
@@ -75,8 +75,8 @@ impl<'a> Operation<'a> {
     pub fn put(key: &'a [u8], value: &'a [u8], options: Option<&PutOptions>) -> Result<Operation<'a>> {
         let options = options.copied().unwrap_or_default();
         match options.ttl_seconds {
-            Some(_) if options.lease != 0 => Err(conflict("_set_ttl_ms", "_set_lease")),
-            Some(_) if options.ignore_lease => Err(conflict("_set_ttl_ms", "_set_ignore_lease")),
+            Some(_) if options.lease != 0 => Err(conflict("«_set_ttl_ms»", "«_set_lease»")),
+            Some(_) if options.ignore_lease => Err(conflict("«_set_ttl_ms»", "«_set_ignore_lease»")),
             _ => Ok(Operation { action: Action::Put(options), range: KeyRange::single(key)?, value }),
         }
     }
@@ -87,13 +87,13 @@ impl<'a> Operation<'a> {
             None => (RangeEnd::Key(b""), false, None),
         };
         if key.is_empty() && matches!(end, RangeEnd::Prefix) {
-            let why = "is empty, so _set_prefix would delete every key; if that is intended, use _set_from_key";
+            let why = "is empty, so «_set_prefix» would delete every key; if that is intended, use «_set_from_key»";
             return Err(Error::invalid_argument("key", why));
         }
         let range = KeyRange::new(key, end)?;
         if prev_revision.is_some() && !range.is_single() {
-            let why = "_set_prev_revision guards one key, so it excludes _set_prefix, _set_from_key and _set_range_end; \
-                       use etcd_kv_txn_if_range";
+            let why = "«_set_prev_revision» guards one key, so it excludes «_set_prefix», «_set_from_key» and «_set_range_end»; \
+                       use «etcd_kv_txn_if_range»";
             return Err(Error::invalid_argument("options", why));
         }
         Ok(Operation { action: Action::Delete { prev_kv, prev_revision }, range, value: b"" })

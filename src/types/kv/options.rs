@@ -32,9 +32,9 @@ impl RangeOptions {
             (false, false, end) => Ok(end),
             (true, false, RangeEnd::Key([]) | RangeEnd::Prefix) => Ok(RangeEnd::Prefix),
             (false, true, RangeEnd::Key([] | UNBOUNDED)) => Ok(RangeEnd::Key(UNBOUNDED)),
-            (true, true, _) => Err(conflict("_set_prefix", "_set_from_key")),
-            (true, false, _) => Err(conflict("_set_prefix", "_set_range_end")),
-            (false, true, _) => Err(conflict("_set_from_key", "_set_range_end")),
+            (true, true, _) => Err(conflict("«_set_prefix»", "«_set_from_key»")),
+            (true, false, _) => Err(conflict("«_set_prefix»", "«_set_range_end»")),
+            (false, true, _) => Err(conflict("«_set_from_key»", "«_set_range_end»")),
         }
     }
 }

@@ -64,7 +64,7 @@ impl Txn {
             return Err(Error::invalid_argument("txn", "comparisons must come before all operations and before else"));
         }
         if operation.action.prev_revision().is_some() {
-            let why = "_set_prev_revision does not work in a transaction; compare ETCD_KV_MOD_REVISION instead";
+            let why = "«_set_prev_revision» does not work in a transaction; compare «ETCD_KV_MOD_REVISION» instead";
             return Err(Error::invalid_argument("options", why));
         }
         let pieces = [&*operation.range.key, &*operation.range.end, operation.value];
@@ -81,7 +81,7 @@ impl Txn {
     /// Adds a put or a delete.
     pub fn add_write(&mut self, write: &KvCall<'_>) -> Result<()> {
         let KvCall::Single(operation) = write else {
-            let why = "_set_lock does not work on an operation of a transaction; use etcd_kv_txn_set_lock";
+            let why = "«_set_lock» does not work on an operation of a transaction; use «etcd_kv_txn_set_lock»";
             return Err(Error::invalid_argument("options", why));
         };
         self.add(operation)
@@ -89,7 +89,7 @@ impl Txn {
 
     pub fn add_nested(&mut self, nested: &Txn) -> Result<()> {
         if nested.fence.is_some() {
-            let why = "has a lock; call etcd_kv_txn_set_lock on the outermost transaction instead";
+            let why = "has a lock; call «etcd_kv_txn_set_lock» on the outermost transaction instead";
             return Err(Error::invalid_argument("nested", why));
         }
         if nested.nesting >= MAX_NESTING {

@@ -150,7 +150,7 @@ fn condition_failed(KvResponse { buffer, root, .. }: KvResponse, expected: i64, 
     };
     let (expected, found) = (describe(expected), describe(current.map_or(0, |entry| entry.mod_revision)));
     let text = format!(
-        "the write expected {expected} but found {found} at {endpoint}, and changed nothing; etcd_error_kv has the \
+        "the write expected {expected} but found {found} at {endpoint}, and changed nothing; «etcd_error_kv» has the \
          current state for another try"
     );
     let server = ServerError { index: index(root.revision), ..ServerError::default() };

@@ -45,11 +45,11 @@ impl Cursor {
         let query = match get.action {
             Action::Get(Query { sort: Some(_), .. }) => {
                 return refuse(
-                    "a scan refuses _set_sort, because its pages come in the order of keys; use etcd_kv_get",
+                    "a scan refuses «_set_sort», because its pages come in the order of keys; use «etcd_kv_get»",
                 );
             }
             Action::Get(query) if !query.count_only => query,
-            _ => return refuse("a scan refuses _set_count_only; use etcd_kv_get"),
+            _ => return refuse("a scan refuses «_set_count_only»; use «etcd_kv_get»"),
         };
         Ok(Cursor {
             remainder: get.range.try_to_owned()?,

@@ -276,7 +276,7 @@ impl Lost {
         };
         let text = format!(
             "the watch cannot continue after revision {position}: {why}; read the keys and watch again, as \
-             etcd_kv_watcher_options_set_state does"
+             «etcd_kv_watcher_options_set_state» does"
         );
         let message = format!("etcdserver: mvcc: required revision {what}");
         let server = ServerError { code: code.number(), message, cause: String::new(), index };

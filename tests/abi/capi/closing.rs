@@ -4,8 +4,8 @@ use std::ffi::{c_char, c_void};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use etcd_test_harness::capi::client::config::{ETCD_LOG_DEBUG, etcd_config_set_log};
 use etcd_test_harness::capi::client::etcd_client_close;
+use etcd_test_harness::capi::client::log::{ETCD_LOG_DEBUG, etcd_config_set_log};
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::{Client, Config};
 use etcd_test_support::{Gate, Place, Reply, ScriptedServer};

@@ -8,6 +8,7 @@ use std::thread;
 use etcd_test_harness::capi::border::context::*;
 use etcd_test_harness::capi::border::strings::*;
 use etcd_test_harness::capi::client::config::*;
+use etcd_test_harness::capi::client::log::*;
 use etcd_test_harness::capi::client::*;
 use etcd_test_harness::capi::keys::options::*;
 use etcd_test_harness::capi::keys::*;

@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicPtr, AtomicUsize, Ordering};
 
 use etcd_test_harness::capi::border::strings::etcd_strings_free;
 use etcd_test_harness::capi::client::config::*;
+use etcd_test_harness::capi::client::log::*;
 use etcd_test_harness::capi::client::monitoring::*;
 use etcd_test_harness::capi::client::*;
 use etcd_test_harness::capi::keys::*;

@@ -7,6 +7,7 @@ use etcd_test_harness::capi::border::context::*;
 use etcd_test_harness::capi::border::error::*;
 use etcd_test_harness::capi::border::strings::*;
 use etcd_test_harness::capi::client::config::*;
+use etcd_test_harness::capi::client::log::*;
 use etcd_test_harness::capi::client::monitoring::*;
 use etcd_test_harness::capi::client::*;
 use etcd_test_harness::capi::keys::options::*;

@@ -6,7 +6,7 @@ use std::sync::Mutex;
 use std::thread;
 use std::time::Duration;
 
-use etcd_test_harness::capi::client::config::{ETCD_LOG_DEBUG, ETCD_LOG_ERROR, etcd_config_set_log};
+use etcd_test_harness::capi::client::log::{ETCD_LOG_DEBUG, ETCD_LOG_ERROR, etcd_config_set_log};
 use etcd_test_harness::capi::keys::etcd_keys_get;
 use etcd_test_harness::capi::status::*;
 use etcd_test_harness::faults::{Site, panic_once};

@@ -4,6 +4,7 @@ use std::ptr::{null, null_mut};
 
 use etcd_test_harness::capi::border::strings::*;
 use etcd_test_harness::capi::client::config::*;
+use etcd_test_harness::capi::client::log::*;
 use etcd_test_harness::capi::client::tls::*;
 use etcd_test_harness::capi::client::*;
 use etcd_test_harness::capi::keys::options::*;

@@ -4,7 +4,7 @@ use std::ffi::{CStr, c_char, c_void};
 use std::ptr::null_mut;
 
 use etcd_test_harness::Config;
-use etcd_test_harness::capi::client::config::*;
+use etcd_test_harness::capi::client::log::*;
 
 use crate::settings::{elapsed, log_level};
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 use std::{ptr, thread};
 
 use etcd_test_harness::Config;
-use etcd_test_harness::capi::client::config::{ETCD_LOG_WARN, etcd_config_set_log};
+use etcd_test_harness::capi::client::log::{ETCD_LOG_WARN, etcd_config_set_log};
 use etcd_test_harness::capi::status::*;
 use etcd_test_support::{Gate, GrpcReply, ScriptedGrpc, holds_unless_stalled};
 

@@ -5,7 +5,7 @@ use std::sync::atomic::Ordering::SeqCst;
 use std::sync::atomic::{AtomicBool, AtomicUsize};
 use std::time::{Duration, Instant};
 
-use etcd_client::capi::client::config::{ETCD_LOG_DEBUG, etcd_config_set_log};
+use etcd_client::capi::client::log::{ETCD_LOG_DEBUG, etcd_config_set_log};
 use etcd_test_support::{Gate, ScriptedGrpc, holds_unless_stalled, stage};
 
 use super::stopping::{Moment, Thread, holds_within};

@@ -5,7 +5,8 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use etcd_test_harness::Config;
-use etcd_test_harness::capi::client::config::{ETCD_LOG_INFO, ETCD_PROTOCOL_V3, etcd_config_set_log};
+use etcd_test_harness::capi::client::config::ETCD_PROTOCOL_V3;
+use etcd_test_harness::capi::client::log::{ETCD_LOG_INFO, etcd_config_set_log};
 use serde::{Deserialize, Serialize};
 
 use crate::etcd::{Etcd, PASSWORD, USER, Version};

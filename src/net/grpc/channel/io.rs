@@ -19,7 +19,7 @@ use crate::common::memory;
 use crate::common::simulation::{Branch, reach};
 use crate::ffi::thread::Blocked;
 use crate::net::grpc::connection::MAX_OUTPUT;
-use crate::net::grpc::error::ConnectionError;
+use crate::net::grpc::error::{CLOSED_BEFORE_SETTINGS, ConnectionError};
 use crate::net::grpc::stream::Stream;
 use crate::net::socket::{IdleState, Socket};
 use crate::rt::clock;
@@ -242,10 +242,6 @@ const INPUT_SIZE: usize = 64 << 10;
 const LARGE_INPUT_SIZE: usize = 256 << 10;
 
 const CLOSED: &str = "the server closed it";
-
-/// An HTTP/2 server always sends its settings first. Go's HTTP/1.1 server closes without a response.
-const CLOSED_BEFORE_SETTINGS: &str = "the server closed it without a word of HTTP/2; if this port is for HTTP alone, gRPC is at the URLs of etcd's \
-                        --listen-client-urls";
 
 pub struct BufferedSocket {
     socket: Socket,
