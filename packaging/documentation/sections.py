@@ -26,7 +26,7 @@ SECTIONS = [
     ),
     Section(
         "etcd_config_new", "Configuration", "endpoints, credentials, time limits and the log of a client",
-        "etcd_config|etcd_config_(new|free|add_endpoint|set_(credentials|.*timeout_ms|selection_mode|max_.*|keys_prefix|v3_root|proxy|log"
+        "etcd_config|etcd_config_(new|free|add_endpoint|set_(credentials|.*timeout_ms|selection_mode|max_.*|keys_prefix|v3_root|proxy|log.*"
         "|protocol|namespace|wait_for_ready))|etcd_selection_mode|ETCD_SELECT_.*|etcd_log_.*|ETCD_LOG_.*|etcd_protocol|ETCD_PROTOCOL_.*"
         "|etcd_drop_fn",
     ),
@@ -45,7 +45,7 @@ SECTIONS = [
     Section("etcd_context_new", "Contexts", "cancel calls and limit their time", "etcd_context|etcd_context_.*"),
     Section(
         "etcd_error_status", "Errors", "what went wrong, where, and whether a write happened",
-        "etcd_error|etcd_error_.*|etcd_outcome|ETCD_(NOT_|MAYBE_)?APPLIED|ETCD_API_.*",
+        "etcd_error|etcd_error_.*|etcd_outcome|ETCD_(NOT_|MAYBE_)?APPLIED|ETCD_API_.*|etcd_language|ETCD_LANGUAGE_.*",
     ),
     Section(
         "etcd_client_new", "Clients", "make, close and free a client of an etcd cluster",
@@ -103,7 +103,7 @@ SECTIONS = [
         "etcd_kv_update", "Key-value: updates", "change keys depending on their values",
         "etcd_kv_(update|transact|change|stm)(?!.*_async).*",
     ),
-    Section("etcd_mirror_new", "Key-value: mirrors", "read from a local copy of a prefix", "etcd_mirror.*"),
+    Section("etcd_mirror_new", "Key-value: mirrors", "read from a local copy of a prefix", "etcd_mirror.*|ETCD_MIRROR_.*"),
     Section("etcd_kv_scan_new", "Key-value: scans", "read a large range page by page", "etcd_kv_scan(?!.*_async).*"),
     Section(
         "etcd_kv_response_get", "Key-value: responses", "read the response to a key-value call",

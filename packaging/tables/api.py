@@ -26,9 +26,10 @@ ENUMERATIONS = {
     "compare": r"ETCD_(EQUAL|GREATER|LESS|NOT_EQUAL)",
     "event_type": r"ETCD_EVENT_(\w+)",
     "alarm_type": r"ETCD_ALARM_(\w+)",
+    "language": r"ETCD_LANGUAGE_(\w+)",
 }
-# Special values of a size_t.
-LENGTHS = r"ETCD_(STRLEN|PREFIX)"
+# Special values of a length.
+LENGTHS = r"ETCD_(STRLEN|PREFIX|MIRROR_\w+)"
 # Left out, because the packages ask the loaded library for its version.
 VERSIONS = r"ETCD_CLIENT_(VERSION\w*)"
 

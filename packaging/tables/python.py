@@ -2,7 +2,7 @@
 
 from . import api
 
-FOLDER = "bindings/python/etcd_client"
+FOLDER = "bindings/python/libetcd_client"
 
 SIGNATURES = '''\
 # {notice}
