@@ -307,6 +307,16 @@ enum class alarm_type : etcd_alarm_type {
     corrupt = ETCD_ALARM_CORRUPT,
 };
 
+/// In whose words a message gives advice. Errors and logs of this header use language::cpp.
+enum class language : etcd_language {
+    c = ETCD_LANGUAGE_C,
+    cpp = ETCD_LANGUAGE_CPP,
+    go = ETCD_LANGUAGE_GO,
+    python = ETCD_LANGUAGE_PYTHON,
+    ruby = ETCD_LANGUAGE_RUBY,
+    etcdc = ETCD_LANGUAGE_ETCDC,
+};
+
 // --- The order of a sort, the names of statuses, and the library's version. ---
 
 enum class sort_order { ascending, descending };

@@ -218,3 +218,13 @@ enum class alarm_type : etcd_alarm_type {
     no_space = ETCD_ALARM_NOSPACE,
     corrupt = ETCD_ALARM_CORRUPT,
 };
+
+/// In whose words a message gives advice. Errors and logs of this header use language::cpp.
+enum class language : etcd_language {
+    c = ETCD_LANGUAGE_C,
+    cpp = ETCD_LANGUAGE_CPP,
+    go = ETCD_LANGUAGE_GO,
+    python = ETCD_LANGUAGE_PYTHON,
+    ruby = ETCD_LANGUAGE_RUBY,
+    etcdc = ETCD_LANGUAGE_ETCDC,
+};

@@ -110,9 +110,19 @@ module EtcdClient
     ALARM_NOSPACE = 1
     ALARM_CORRUPT = 2
 
+    # etcd_language
+    LANGUAGE_C = 0
+    LANGUAGE_CPP = 1
+    LANGUAGE_GO = 2
+    LANGUAGE_PYTHON = 3
+    LANGUAGE_RUBY = 4
+    LANGUAGE_ETCDC = 5
+
     # Special lengths
     STRLEN = SIZE_MAX
     PREFIX = SIZE_MAX - 1
+    MIRROR_MISSING = -1
+    MIRROR_FAILED = -2
 
     # The name of each value, at that index.
     OUTCOMES = %i[not_applied maybe_applied applied].freeze
