@@ -1,6 +1,6 @@
 """Sets a key, reads it back, asks for one that is not there, and sees its own writes in a watch. ETCD_ENDPOINTS says where the
 cluster is."""
-from etcd_client import Client, KeyNotFound
+from libetcd_client import Client, KeyNotFound
 
 DIRECTORY = "/example/python"
 

@@ -1,7 +1,7 @@
 """A hundred sets and gets at once and a watch that sees them, all in one thread. ETCD_ENDPOINTS says where the cluster is."""
 import asyncio
 
-from etcd_client import AsyncClient
+from libetcd_client import AsyncClient
 
 DIRECTORY = "/example/asyncio"
 COUNT = 100

@@ -9,8 +9,8 @@ import socket
 import sys
 import threading
 
-import etcd_client
-from etcd_client import Client, Context, Error
+import libetcd_client
+from libetcd_client import Client, Context, Error
 
 prefix = ""
 client: Client
@@ -82,12 +82,12 @@ def has_three_numbers(version):
 
 def version():
     scenario("version")
-    statement("the version has three numbers", has_three_numbers(etcd_client.library_version()))
-    major, minor, patch = map(int, re.findall(r"\d+", etcd_client.library_version())[:3])
-    number = etcd_client.library_version_number()
+    statement("the version has three numbers", has_three_numbers(libetcd_client.library_version()))
+    major, minor, patch = map(int, re.findall(r"\d+", libetcd_client.library_version())[:3])
+    number = libetcd_client.library_version_number()
     statement("the number is that of the text", number == major << 16 | minor << 8 | patch)
-    print(etcd_client.status_name(200))
-    print(etcd_client.status_name(12345))
+    print(libetcd_client.status_name(200))
+    print(libetcd_client.status_name(12345))
 
 
 def set_and_get():
@@ -124,7 +124,7 @@ def values():
 def missing_key():
     scenario("missing key")
     error = result(client.get, prefix + "/nothing/below")
-    statement("it is a missing key", isinstance(error, etcd_client.KeyNotFound))
+    statement("it is a missing key", isinstance(error, libetcd_client.KeyNotFound))
     statement("the HTTP status is 404", error.http_status == 404)
     statement("the index is greater than 0", error.api_index > 0)
     statement("the endpoint is named", error.endpoint is not None)
@@ -234,7 +234,7 @@ def deadline():
         result(waiting.get, "/a", timeout=0.1)
         error = result(waiting.set, "/a", "1", timeout=0.1)
     statement("it is a deadline error", isinstance(error, TimeoutError))
-    statement("it is no cancellation", not isinstance(error, etcd_client.Canceled))
+    statement("it is no cancellation", not isinstance(error, libetcd_client.Canceled))
     statement("one endpoint is listed", len(error.endpoints) == 1)
 
 
@@ -251,7 +251,7 @@ def cancel():
         canceller.start()
         error = result(waiting.get, "/a", context=context)
         canceller.join()
-        statement("it is a cancellation", isinstance(error, etcd_client.Canceled))
+        statement("it is a cancellation", isinstance(error, libetcd_client.Canceled))
         result(waiting.set, "/a", "1", context=context)
 
 

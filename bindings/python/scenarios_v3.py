@@ -5,7 +5,7 @@ import sys
 from contextlib import contextmanager
 from typing import Iterable, Iterator, Optional
 
-from etcd_client import Batch, Client, ConditionFailed, Error, KeyValue, KVResponse, LeaseLost, Txn
+from libetcd_client import Batch, Client, ConditionFailed, Error, KeyValue, KVResponse, LeaseLost, Txn
 
 TTL = 600
 

@@ -5,7 +5,7 @@ import threading
 import time
 import unittest
 
-from etcd_client import Client
+from libetcd_client import Client
 
 
 def endpoints():

@@ -3,8 +3,8 @@ import unittest
 from decimal import Decimal
 from fractions import Fraction
 
-import etcd_client
-from etcd_client import AsyncClient, Client, Context
+import libetcd_client
+from libetcd_client import AsyncClient, Client, Context
 from tests.cluster import ClusterTest, endpoints
 
 NO_INDEX = 2**64, 2**64 + 3, -(2**64), -1, 2.0, 2.9, float("nan"), float("inf"), Decimal(2)
@@ -22,7 +22,7 @@ class Arguments(ClusterTest):
         client = self.client()
         client.set(self.key, "old")
         for index in NO_INDEX + NO_NUMBER:
-            kind = TypeError if index in NO_NUMBER else etcd_client.InvalidArgument
+            kind = TypeError if index in NO_NUMBER else libetcd_client.InvalidArgument
             with self.subTest(index=index):
                 self.refused(kind, "prev_index", lambda: client.set(self.key, "new", prev_index=index))
                 self.refused(kind, "prev_index", lambda: client.delete(self.key, prev_index=index))
@@ -33,11 +33,11 @@ class Arguments(ClusterTest):
         async def check():
             async with AsyncClient(endpoints()) as client:
                 for index in NO_INDEX:
-                    with self.assertRaisesRegex(etcd_client.InvalidArgument, "^prev_index: "):
+                    with self.assertRaisesRegex(libetcd_client.InvalidArgument, "^prev_index: "):
                         await client.set(self.key, "new", prev_index=index)
-                    with self.assertRaisesRegex(etcd_client.InvalidArgument, "^prev_index: "):
+                    with self.assertRaisesRegex(libetcd_client.InvalidArgument, "^prev_index: "):
                         await client.delete(self.key, prev_index=index)
-                    with self.assertRaisesRegex(etcd_client.InvalidArgument, "^after_index: "):
+                    with self.assertRaisesRegex(libetcd_client.InvalidArgument, "^after_index: "):
                         client.watch(self.key, after_index=index)
 
         self.client().set(self.key, "old")
@@ -47,14 +47,14 @@ class Arguments(ClusterTest):
     def test_the_greatest_index_is_compared(self):
         client = self.client()
         client.set(self.key, "old")
-        with self.assertRaises(etcd_client.CompareFailed) as raised:
+        with self.assertRaises(libetcd_client.CompareFailed) as raised:
             client.set(self.key, "new", prev_index=2**64 - 1)
         self.assertIn("18446744073709551615", raised.exception.api_cause)
 
     def test_a_time_that_does_not_fit_is_named(self):
         client = self.client()
         for seconds in NO_SECONDS + tuple(no_number for no_number in NO_NUMBER if no_number is not None):
-            kind = TypeError if seconds in NO_NUMBER else etcd_client.InvalidArgument
+            kind = TypeError if seconds in NO_NUMBER else libetcd_client.InvalidArgument
             with self.subTest(seconds=seconds):
                 self.refused(kind, "ttl", lambda: client.set(self.key, "1", ttl=seconds))
                 self.refused(kind, "ttl", lambda: client.create_in_order(self.key, "1", ttl=seconds))
@@ -63,7 +63,7 @@ class Arguments(ClusterTest):
                 self.refused(kind, "timeout", lambda: Context(timeout=seconds))
                 self.refused(kind, "request_timeout", lambda: Client(endpoints(), request_timeout=seconds))
                 self.refused(kind, "connect_timeout", lambda: Client(endpoints(), connect_timeout=seconds))
-        with self.assertRaises(etcd_client.KeyNotFound):
+        with self.assertRaises(libetcd_client.KeyNotFound):
             client.get(self.key)
 
     def test_any_kind_of_number_is_a_time(self):
@@ -97,18 +97,18 @@ class Arguments(ClusterTest):
         client = self.client()
         client.set(self.key + "/below", "1")
         client.delete(self.key, recursive=2**32)  # of which C would see 0
-        with self.assertRaises(etcd_client.KeyNotFound):
+        with self.assertRaises(libetcd_client.KeyNotFound):
             client.get(self.key)
 
     def test_no_endpoints_are_not_the_local_ones(self):
         for nothing in [], (), iter(()):
-            self.refused(etcd_client.InvalidArgument, "endpoints", lambda: Client(nothing))
+            self.refused(libetcd_client.InvalidArgument, "endpoints", lambda: Client(nothing))
         for other in None, 5, b"http://127.0.0.1:1", [None], [b"http://127.0.0.1:1"]:
             self.refused(TypeError, "endpoints", lambda: Client(other))
         self.assertEqual(("http://127.0.0.1:2379",), Client().endpoints)
 
     def test_a_number_that_is_no_status_has_no_name(self):
-        self.refused(etcd_client.InvalidArgument, "status", lambda: etcd_client.status_name(2**32 + 1))
+        self.refused(libetcd_client.InvalidArgument, "status", lambda: libetcd_client.status_name(2**32 + 1))
 
 
 if __name__ == "__main__":

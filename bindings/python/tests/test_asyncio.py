@@ -1,8 +1,8 @@
 import asyncio
 import unittest
 
-import etcd_client
-from etcd_client import AsyncClient
+import libetcd_client
+from libetcd_client import AsyncClient
 from tests.cluster import ClusterTest, endpoints
 
 
@@ -55,7 +55,7 @@ class Asyncio(unittest.IsolatedAsyncioTestCase, ClusterTest):
 
     async def test_timeouts_of_both_kinds(self):
         client, _ = await self.silent_client()
-        with self.assertRaises(etcd_client.DeadlineExceeded):
+        with self.assertRaises(libetcd_client.DeadlineExceeded):
             await client.get("/a", timeout=0.05)
         with self.assertRaises(asyncio.TimeoutError):
             await asyncio.wait_for(client.get("/a"), 0.05)
@@ -66,7 +66,7 @@ class Asyncio(unittest.IsolatedAsyncioTestCase, ClusterTest):
         await connections.get()
         await client.close()
         for ended in call, client.get("/a"):
-            with self.assertRaises(etcd_client.Closed):
+            with self.assertRaises(libetcd_client.Closed):
                 await ended
 
     async def test_a_watch_misses_nothing(self):
@@ -92,7 +92,7 @@ class Asyncio(unittest.IsolatedAsyncioTestCase, ClusterTest):
                 await asyncio.wait_for(watcher.next(), 0.05)
             await self.cluster.set(self.key, "1")
             self.assertEqual("1", (await asyncio.wait_for(watcher.next(), 30)).node.value)
-        with self.assertRaises(etcd_client.Closed):
+        with self.assertRaises(libetcd_client.Closed):
             await watcher.next()
 
     async def test_closing_the_client_ends_the_watch(self):
@@ -101,7 +101,7 @@ class Asyncio(unittest.IsolatedAsyncioTestCase, ClusterTest):
         await asyncio.sleep(0)
         await self.cluster.close()
         for task in waiting:
-            with self.assertRaises(etcd_client.Closed):
+            with self.assertRaises(libetcd_client.Closed):
                 await asyncio.wait_for(task, 10)
 
     async def test_several_tasks_may_wait_for_one_watch_and_each_event_goes_to_one(self):
@@ -116,7 +116,7 @@ class Asyncio(unittest.IsolatedAsyncioTestCase, ClusterTest):
                 self.assertTrue(woken, "a task that waits is not woken")
                 done |= woken
             self.assertEqual(["1", "2"], sorted(task.result().node.value for task in done))
-        with self.assertRaises(etcd_client.Closed):
+        with self.assertRaises(libetcd_client.Closed):
             await asyncio.wait_for(waiting.pop(), 10)
 
 

@@ -1,6 +1,6 @@
 import unittest
 
-import etcd_client
+import libetcd_client
 from tests.cluster import ClusterTest
 
 ANY_BYTES = bytes(range(256)) + "é".encode()
@@ -11,7 +11,7 @@ class BinaryValues(ClusterTest):
         client = self.client()
         client.set(self.key, "text")
         if client.protocol == 2:
-            with self.assertRaises(etcd_client.InvalidArgument):
+            with self.assertRaises(libetcd_client.InvalidArgument):
                 client.set(self.key, ANY_BYTES)
             return
         client.set(self.key, ANY_BYTES)

@@ -4,8 +4,8 @@ import sys
 import time
 import unittest
 
-import etcd_client
-from etcd_client import Client, Context, Outcome
+import libetcd_client
+from libetcd_client import Client, Context, Outcome
 from tests.cluster import Call, ClusterTest
 
 
@@ -34,7 +34,7 @@ class Calls(ClusterTest):
     def test_a_timeout_ends_a_call(self):
         client = Client(self.silent_server().url)
         began = time.monotonic()
-        with self.assertRaises(etcd_client.DeadlineExceeded) as raised:
+        with self.assertRaises(libetcd_client.DeadlineExceeded) as raised:
             client.set("/a", "1", timeout=0.05)
         self.assertTrue(0.045 <= time.monotonic() - began < 5)
         self.assertIsInstance(raised.exception, TimeoutError)
@@ -49,7 +49,7 @@ class Calls(ClusterTest):
         server.accept()
         self.assertTrue(call.is_alive())
         context.cancel()
-        with self.assertRaises(etcd_client.Canceled):
+        with self.assertRaises(libetcd_client.Canceled):
             call.result()
 
     def test_the_end_of_a_context_block_cancels_what_goes_on(self):
@@ -59,9 +59,9 @@ class Calls(ClusterTest):
             call = Call(client.get, "/a", context=context)
             server.accept()
             self.assertIsNone(context.error)
-        with self.assertRaises(etcd_client.Canceled):
+        with self.assertRaises(libetcd_client.Canceled):
             call.result()
-        self.assertIsInstance(context.error, etcd_client.Canceled)
+        self.assertIsInstance(context.error, libetcd_client.Canceled)
 
     def test_many_threads_share_a_client(self):
         client = self.client()
@@ -75,9 +75,9 @@ class Calls(ClusterTest):
         server.accept()
         client.close()
         client.close()
-        with self.assertRaises(etcd_client.Closed):
+        with self.assertRaises(libetcd_client.Closed):
             call.result()
-        with self.assertRaises(etcd_client.Closed):
+        with self.assertRaises(libetcd_client.Closed):
             client.get("/a")
 
     def test_ctrl_c_ends_a_call_in_the_main_thread(self):
@@ -92,7 +92,7 @@ class Calls(ClusterTest):
         server = self.silent_server()
         # A program that was started in the background may ignore Ctrl-C from the start.
         handled = "import signal; signal.signal(signal.SIGINT, signal.default_int_handler)"
-        program = f"{handled}; from etcd_client import Client; client = Client('{server.url}', request_timeout=30); {call}"
+        program = f"{handled}; from libetcd_client import Client; client = Client('{server.url}', request_timeout=30); {call}"
         child = subprocess.Popen([sys.executable, "-c", program], stderr=subprocess.PIPE)
         server.accept()
         child.send_signal(signal.SIGINT)
@@ -102,8 +102,8 @@ class Calls(ClusterTest):
 
 class Library(unittest.TestCase):
     def test_the_number_is_that_of_the_text(self):
-        major, minor, patch = map(int, etcd_client.library_version().split("."))
-        self.assertEqual(major << 16 | minor << 8 | patch, etcd_client.library_version_number())
+        major, minor, patch = map(int, libetcd_client.library_version().split("."))
+        self.assertEqual(major << 16 | minor << 8 | patch, libetcd_client.library_version_number())
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 import unittest
 
-import etcd_client
-from etcd_client import Client
+import libetcd_client
+from libetcd_client import Client
 
 
 class Config(unittest.TestCase):
@@ -32,13 +32,13 @@ class Config(unittest.TestCase):
             "v3 root: root: '/../above' climbs out": {"v3_root": "/../above"},
             "client certificate: cert_path: ": {"cert_file": "-----BEGIN CERTIFICATE-----"},
         }.items():
-            with self.assertRaises(etcd_client.Error) as raised:
+            with self.assertRaises(libetcd_client.Error) as raised:
                 Client(**settings)
             self.assertIn(name, str(raised.exception))
 
     def test_a_password_in_a_url_that_is_refused_does_not_show(self):
         for url in "http://bob:correct-horse", "ftp://bob:correct-horse@127.0.0.1:1":
-            with self.assertRaises(etcd_client.InvalidArgument) as raised:
+            with self.assertRaises(libetcd_client.InvalidArgument) as raised:
                 Client(["http://127.0.0.1:1", url])
             self.assertNotIn("horse", str(raised.exception))
 

@@ -2,7 +2,7 @@ import gc
 import sys
 import unittest
 
-from etcd_client._handle import Handle
+from libetcd_client._handle import Handle
 
 
 class Handles(unittest.TestCase):

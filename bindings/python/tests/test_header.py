@@ -4,8 +4,8 @@ import re
 import unittest
 from pathlib import Path
 
-import etcd_client
-from etcd_client._signatures import SIGNATURES
+import libetcd_client
+from libetcd_client._signatures import SIGNATURES
 
 # A blocking function whose _async form is used needs no entry.
 NOT_USED = {
@@ -29,7 +29,7 @@ def public(kind: type) -> set[str]:
 
 class Header(unittest.TestCase):
     def test_every_function_is_used_or_has_a_reason(self) -> None:
-        sources = (path.read_text(encoding="utf-8") for path in Path(etcd_client.__file__).parent.glob("*.py"))
+        sources = (path.read_text(encoding="utf-8") for path in Path(libetcd_client.__file__).parent.glob("*.py"))
         used = {name for source in sources for name in re.findall(r"lib\.(etcd_\w+)", source)}
         unused = {name for name in SIGNATURES if not {name, name + "_async"} & used}
         excused = {name for name in SIGNATURES if re.fullmatch(f"etcd_({'|'.join(NOT_USED)})", name)}
@@ -37,6 +37,6 @@ class Header(unittest.TestCase):
         self.assertLessEqual(used - set(SIGNATURES), {"etcd_queue_handle"}, "the header has no such function")
 
     def test_blocking_and_asyncio_classes_have_the_same_names(self) -> None:
-        for name in etcd_client.__all__:
+        for name in libetcd_client.__all__:
             if name.startswith("Async"):
-                self.assertEqual(public(getattr(etcd_client, name.removeprefix("Async"))), public(getattr(etcd_client, name)), name)
+                self.assertEqual(public(getattr(libetcd_client, name.removeprefix("Async"))), public(getattr(libetcd_client, name)), name)

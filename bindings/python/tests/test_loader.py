@@ -7,7 +7,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-import etcd_client
+import libetcd_client
 
 NAME = "libetcd_client.so.0"
 
@@ -22,15 +22,15 @@ class Loader(unittest.TestCase):
     def setUp(self) -> None:
         self.folder = Path(tempfile.mkdtemp()).resolve()
         self.addCleanup(shutil.rmtree, self.folder)
-        shutil.copytree(Path(etcd_client.__file__).parent, self.folder / "etcd_client")
-        self.named, self.bundled, self.system = (self.folder / place / NAME for place in ("named", "etcd_client", "system"))
+        shutil.copytree(Path(libetcd_client.__file__).parent, self.folder / "libetcd_client")
+        self.named, self.bundled, self.system = (self.folder / place / NAME for place in ("named", "libetcd_client", "system"))
         for copy in self.named, self.bundled, self.system:
             copy.parent.mkdir(exist_ok=True)
             shutil.copy(library_in(Path("/proc/self/maps").read_text()), copy)
 
     def run_import(self, named: str = "") -> "subprocess.CompletedProcess[str]":
         environment = {**os.environ, "ETCD_CLIENT_LIBRARY": named, "LD_LIBRARY_PATH": str(self.system.parent)}
-        command = [sys.executable, "-c", "import etcd_client; print(open('/proc/self/maps').read())"]
+        command = [sys.executable, "-c", "import libetcd_client; print(open('/proc/self/maps').read())"]
         return subprocess.run(command, cwd=self.folder, env=environment, capture_output=True, text=True, check=False)
 
     def test_the_variable_comes_first(self) -> None:

@@ -3,8 +3,8 @@ import gc
 import os
 import unittest
 
-import etcd_client
-from etcd_client import AsyncClient
+import libetcd_client
+from libetcd_client import AsyncClient
 from tests.cluster import ClusterTest, endpoints
 
 COUNT = 50
@@ -38,7 +38,7 @@ class Memory(ClusterTest):
             for _ in range(count):
                 client.get(self.key)
                 # The cause has the whole value.
-                with self.assertRaises(etcd_client.CompareFailed):
+                with self.assertRaises(libetcd_client.CompareFailed):
                     client.set(self.key, "", prev_value="other")
 
         self.check_that_nothing_stays(work)

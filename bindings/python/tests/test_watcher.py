@@ -3,7 +3,7 @@ import threading
 import time
 import unittest
 
-import etcd_client
+import libetcd_client
 from tests.cluster import Call, ClusterTest
 
 
@@ -28,29 +28,29 @@ class Watches(ClusterTest):
                 client = self.client()
                 begin = client.set(self.key, "begin")
                 watcher = client.watch(self.key, after_index=begin.index)
-                with self.assertRaises(etcd_client.DeadlineExceeded):
+                with self.assertRaises(libetcd_client.DeadlineExceeded):
                     next_ = Call(watcher.next, timeout=0.25).result if in_thread else lambda: watcher.next(timeout=0.25)
                     next_()
                 client.set(self.key, "1")
                 self.assertEqual("1", watcher.next(timeout=30).node.value)
 
     def test_a_context_ends_the_wait(self):
-        context = etcd_client.Context(timeout=0.25)
-        with self.assertRaises(etcd_client.DeadlineExceeded):
+        context = libetcd_client.Context(timeout=0.25)
+        with self.assertRaises(libetcd_client.DeadlineExceeded):
             self.client().watch(self.key).next(context=context)
 
     def test_the_error_tells_how_long_the_whole_wait_was(self):
         for in_thread in False, True:
             for how in "timeout", "deadline", "cancel":
                 with self.subTest(in_thread=in_thread, how=how):
-                    watcher, context = self.client().watch(self.key), etcd_client.Context()
-                    options = {"context": etcd_client.Context(timeout=0.25)} if how == "deadline" else {"context": context}
+                    watcher, context = self.client().watch(self.key), libetcd_client.Context()
+                    options = {"context": libetcd_client.Context(timeout=0.25)} if how == "deadline" else {"context": context}
                     if how == "timeout":
                         options["timeout"] = 0.25
                     elif how == "cancel":
                         threading.Timer(0.25, context.cancel).start()
                     began = time.perf_counter()
-                    with self.assertRaises(etcd_client.Canceled if how == "cancel" else etcd_client.DeadlineExceeded) as raised:
+                    with self.assertRaises(libetcd_client.Canceled if how == "cancel" else libetcd_client.DeadlineExceeded) as raised:
                         Call(watcher.next, **options).result() if in_thread else watcher.next(**options)
                     told = re.search(r"after (\d+) ms of waiting for an event of " + self.key, str(raised.exception))
                     self.assertTrue(150 <= int(told[1]) <= (time.perf_counter() - began) * 1000, str(raised.exception))
@@ -60,7 +60,7 @@ class Watches(ClusterTest):
         call = Call(list, watcher)
         watcher.stop()
         self.assertEqual([], call.result())
-        with self.assertRaises(etcd_client.Closed):
+        with self.assertRaises(libetcd_client.Closed):
             watcher.next()
 
     def test_other_threads_run_while_it_waits(self):

@@ -11,7 +11,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, Callable, Iterator
 
-from etcd_client import Client
+from libetcd_client import Client
 
 from tests.cluster import endpoints
 

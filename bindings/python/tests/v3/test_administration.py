@@ -2,8 +2,8 @@ import tempfile
 from contextlib import ExitStack
 from pathlib import Path
 
-import etcd_client
-from etcd_client import Code, RangePermission
+import libetcd_client
+from libetcd_client import Code, RangePermission
 
 from tests.cluster import SilentServer
 from tests.v3.support import V3Test, private_etcd
@@ -24,7 +24,7 @@ class Administration(V3Test):
         kv, maintenance = self.client.kv, self.client.maintenance
         first, second, third = (kv.put("a", value).revision for value in "123")
         kv.compact(second, physical=True)
-        self.assertRaises(etcd_client.Compacted, kv.get, "a", revision=first)
+        self.assertRaises(libetcd_client.Compacted, kv.get, "a", revision=first)
         maintenance.defragment(self.url)
         maintenance.disarm()
         status = maintenance.status(self.url)
@@ -35,7 +35,7 @@ class Administration(V3Test):
     def test_a_compaction_between_two_reads_runs_the_function_again(self) -> None:
         kv, runs = self.client.kv, []
 
-        def read(stm: etcd_client.STM) -> object:
+        def read(stm: libetcd_client.STM) -> object:
             runs.append(stm.get("first"))
             if len(runs) == 1:
                 kv.compact(kv.put("second", "new").revision)
@@ -54,7 +54,7 @@ class Administration(V3Test):
         with SilentServer() as peer:
             learner = self.client.add_member(peer.url, learner=True)
             self.assertTrue(learner.is_learner)
-            with self.assertRaises(etcd_client.MembersError) as raised:
+            with self.assertRaises(libetcd_client.MembersError) as raised:
                 self.client.promote_member(learner.id)
             self.assertEqual(Code.LEARNER_NOT_READY, raised.exception.code)
             # Old etcd can drop a member change that directly follows another, so a write comes between them.
@@ -87,8 +87,8 @@ class Administration(V3Test):
         self.assertEqual(([], ()), (auth.role_ranges("reader"), auth.user_roles("service")))
         auth.remove_user("service")
         auth.remove_role("reader")
-        self.assertRaises(etcd_client.UserNotFound, auth.user_roles, "service")
-        self.assertRaises(etcd_client.RoleNotFound, auth.role_ranges, "reader")
+        self.assertRaises(libetcd_client.UserNotFound, auth.user_roles, "service")
+        self.assertRaises(libetcd_client.RoleNotFound, auth.role_ranges, "reader")
 
     def test_peer_urls_are_updated(self) -> None:
         with SilentServer() as peer:
@@ -101,7 +101,7 @@ class Administration(V3Test):
         auth.change_password("root", "new")
         auth.enable()
         self.assertTrue(root.is_enabled())
-        self.assertRaises(etcd_client.Error, self.client.kv.get, "a")
+        self.assertRaises(libetcd_client.Error, self.client.kv.get, "a")
         self.client.set_credentials("root", "new")
         self.assertIsNone(self.client.kv.get("missing").value)
         self.client.set_credentials("", "")

@@ -1,7 +1,7 @@
 import asyncio
 import unittest
 
-from etcd_client import AsyncClient, Closed, LeaseLost, Txn
+from libetcd_client import AsyncClient, Closed, LeaseLost, Txn
 
 from tests.cluster import endpoints
 from tests.v3.support import WAIT, V3Test

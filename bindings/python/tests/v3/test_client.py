@@ -4,8 +4,8 @@ import logging
 import socket
 from unittest.mock import patch
 
-import etcd_client
-from etcd_client import AsyncClient, Context, DeadlineExceeded
+import libetcd_client
+from libetcd_client import AsyncClient, Context, DeadlineExceeded
 
 from tests.cluster import Call, SilentServer, endpoints
 from tests.v3.support import WAIT, V3Test, until
@@ -15,7 +15,7 @@ class Clients(V3Test):
     def test_close_waits_on_only_after_its_default_limit(self) -> None:
         for timeout, limits in (None, [5000, 0]), (2, [2000]):
             client = self.new_client()
-            with patch("etcd_client._client_base.invoke", side_effect=[DeadlineExceeded("late"), None]) as invoke:
+            with patch("libetcd_client._client_base.invoke", side_effect=[DeadlineExceeded("late"), None]) as invoke:
                 client.close(timeout)
             self.assertEqual(limits, [call.args[2] for call in invoke.call_args_list])
 
@@ -34,7 +34,7 @@ class Clients(V3Test):
     def test_an_outage_and_its_end_are_reported(self) -> None:
         client = self.new_client(self.refusing_url())
         changes = client.reachability(0.05, context=Context(timeout=WAIT))
-        self.assertIsInstance(next(changes).reason, etcd_client.Error)
+        self.assertIsInstance(next(changes).reason, libetcd_client.Error)
         client.set_endpoints(endpoints())
         self.assertTrue(next(changes).reachable)
         client.close()
@@ -63,28 +63,28 @@ class Clients(V3Test):
             ("cert_pem", "x"),
             ("proxy", "ftp://"),
         ):
-            self.assertRaises(etcd_client.Error, self.new_client, **{name: value})
+            self.assertRaises(libetcd_client.Error, self.new_client, **{name: value})
 
     def test_a_key_is_kept_alive_until_the_context_ends(self) -> None:
         key = "/" + self.namespace + "alive"
         self.client.set(key, "mine", ttl=300)
-        self.assertRaises(etcd_client.CompareFailed, self.client.keep_alive, key, 900, prev_value="other", timeout=WAIT)
+        self.assertRaises(libetcd_client.CompareFailed, self.client.keep_alive, key, 900, prev_value="other", timeout=WAIT)
         with Context() as context:
             call = Call(self.client.keep_alive, key, 900, context=context)
             until(lambda: self.client.get(key).node.ttl > 300)
-        self.assertRaises(etcd_client.Canceled, call.result)
+        self.assertRaises(libetcd_client.Canceled, call.result)
 
     def test_statistics_exist_over_v2(self) -> None:
         self.client.get("/")
         if self.client.protocol == 2:
             self.assertIn("getsSuccess", json.loads(self.client.stats("store")))
         else:
-            self.assertRaises(etcd_client.Unsupported, self.client.stats, "store")
+            self.assertRaises(libetcd_client.Unsupported, self.client.stats, "store")
 
     def test_discovery_asks_the_named_server(self) -> None:
         with socket.socket(type=socket.SOCK_DGRAM) as server, Context() as context:
             server.bind(("127.0.0.1", 0))
             server.settimeout(WAIT)
-            call = Call(etcd_client.discover_srv, "example.test", name_servers=f"127.0.0.1:{server.getsockname()[1]}", context=context)
+            call = Call(libetcd_client.discover_srv, "example.test", name_servers=f"127.0.0.1:{server.getsockname()[1]}", context=context)
             self.assertIn(b"\x07example\x04test", server.recv(512).lower())
-        self.assertRaises(etcd_client.Error, call.result)
+        self.assertRaises(libetcd_client.Error, call.result)

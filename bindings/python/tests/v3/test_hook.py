@@ -7,7 +7,7 @@ import sys
 import threading
 import unittest
 
-from etcd_client import AsyncClient, Canceled, ConditionFailed, Context
+from libetcd_client import AsyncClient, Canceled, ConditionFailed, Context
 
 from tests.cluster import Call, SilentServer, endpoints
 from tests.v3.support import WAIT, V3Test, program
@@ -80,7 +80,7 @@ class Blocking(V3Test):
     @unittest.skipIf(sys.platform == "win32", "it has no such timer")
     def test_no_interrupt_is_lost_on_the_way_into_the_hook(self):
         source = f"""
-from etcd_client import Client
+from libetcd_client import Client
 kv = Client({endpoints()!r}, hook=lambda call: lambda call: None).kv
 signal.signal(signal.SIGALRM, signal.default_int_handler)
 for number in range(150):

@@ -1,7 +1,7 @@
 import dataclasses
 
-import etcd_client
-from etcd_client import Code, InvalidArgument, KeyValue, Txn
+import libetcd_client
+from libetcd_client import Code, InvalidArgument, KeyValue, Txn
 
 from tests.cluster import Call
 from tests.v3.support import WAIT, V3Test
@@ -14,7 +14,7 @@ class KeyValues(V3Test):
         self.assertEqual((b"", None), (self.kv.get(key).value, self.kv.get("missing").value))
         modified = self.kv.put(key, key[::-1], ignore_lease=True)
         expected = KeyValue(key, key[::-1], 2, created.revision, modified.revision, lease)
-        with self.assertRaises(etcd_client.ConditionFailed) as raised:
+        with self.assertRaises(libetcd_client.ConditionFailed) as raised:
             self.kv.delete(key, prev_revision=created.revision)
         self.assertEqual((expected, expected), (self.kv.get(key).kv, raised.exception.kv))
 
@@ -63,7 +63,7 @@ class KeyValues(V3Test):
         self.assertEqual(lease, leases.keep_alive(lease.id))
         self.assertIn(lease.id, leases.list())
         leases.revoke(lease.id)
-        with self.assertRaises(etcd_client.LeaseNotFound) as raised:
+        with self.assertRaises(libetcd_client.LeaseNotFound) as raised:
             leases.revoke(lease.id)
         self.assertEqual((Code.LEASE_NOT_FOUND, 5), (raised.exception.code, raised.exception.grpc_code))
 
@@ -128,4 +128,4 @@ class Watches(V3Test):
             with self.client.mirror("m/") as mirror:
                 calls = Call(mirror.wait, 2**62), Call(mirror.changed, mirror.revision), Call(read)
             for call in calls:
-                self.assertRaises(etcd_client.Closed, call.result)
+                self.assertRaises(libetcd_client.Closed, call.result)

@@ -1,7 +1,7 @@
 import gc
 import signal
 
-from etcd_client import ConditionFailed, DeadlineExceeded, LeaseLost, Locked, Txn
+from libetcd_client import ConditionFailed, DeadlineExceeded, LeaseLost, Locked, Txn
 
 from tests.cluster import Call, endpoints
 from tests.v3.support import WAIT, V3Test, program
@@ -42,8 +42,8 @@ class Locks(V3Test):
         self.until_queued(0)
 
     def test_a_timeout_and_ctrl_c_leave_the_queue(self) -> None:
-        source = f"import etcd_client; client = etcd_client.Client({endpoints()!r}, namespace={self.namespace!r})\n"
-        source += f"try: client.lock('job', ttl=600)\nexcept KeyboardInterrupt: print('ended'); etcd_client.Context().wait({WAIT})"
+        source = f"import libetcd_client; client = libetcd_client.Client({endpoints()!r}, namespace={self.namespace!r})\n"
+        source += f"try: client.lock('job', ttl=600)\nexcept KeyboardInterrupt: print('ended'); libetcd_client.Context().wait({WAIT})"
         with self.client.lock("job"), program(source) as child:
             self.until_queued(2)
             child.send_signal(signal.SIGINT)

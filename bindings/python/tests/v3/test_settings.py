@@ -5,7 +5,7 @@ import os
 import socket
 from unittest import mock
 
-from etcd_client import AsyncClient, Client, ClusterError, Context, DeadlineExceeded, InvalidArgument
+from libetcd_client import AsyncClient, Client, ClusterError, Context, DeadlineExceeded, InvalidArgument
 
 from tests.cluster import Call, SilentServer, endpoints
 from tests.v3.support import V3Test

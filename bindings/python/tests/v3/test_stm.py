@@ -5,7 +5,7 @@ import signal
 import threading
 import unittest
 
-from etcd_client import AsyncClient, Canceled, ConditionFailed, Context, DeadlineExceeded, InvalidArgument, LeaseLost
+from libetcd_client import AsyncClient, Canceled, ConditionFailed, Context, DeadlineExceeded, InvalidArgument, LeaseLost
 
 from tests.cluster import Call, SilentServer, endpoints
 from tests.v3.support import WAIT, V3Test, program
@@ -90,7 +90,7 @@ class Blocking(V3Test):
         self.assertNotEqual(b"mine", self.kv.get("a").value)
 
     def test_ctrl_c_ends_an_update(self):
-        source = "from etcd_client import Client; Client({!r}).kv.update('a', print, timeout=600)"
+        source = "from libetcd_client import Client; Client({!r}).kv.update('a', print, timeout=600)"
         with SilentServer() as server, program(source.format(server.url)) as child:
             server.accept()
             child.send_signal(signal.SIGINT)
