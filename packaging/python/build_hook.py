@@ -54,11 +54,11 @@ class BundleLibrary(BuildHookInterface):  # type: ignore[type-arg]  # not generi
         files = {file: f"{name}.dist-info/licenses/{file.name}" for file in sorted(documents.glob("*-LICENCES.*"))}
         files.update({file: f"{name}.dist-info/sboms/{file.name}" for file in sorted(documents.glob("*.cdx.json"))})
         if platform.startswith("win"):
-            return {tree / "bin/etcd_client.dll": "etcd_client/etcd_client.dll", **files}
+            return {tree / "bin/etcd_client.dll": "libetcd_client/etcd_client.dll", **files}
         here = Path(self.root, "packaging/python")
         return {
-            tree / "lib/libetcd_client.so.0": "etcd_client/libetcd_client.so.0",
-            tree / "bin/etcdc": "etcd_client/etcdc",
+            tree / "lib/libetcd_client.so.0": "libetcd_client/libetcd_client.so.0",
+            tree / "bin/etcdc": "libetcd_client/etcdc",
             here / "etcdc_launcher.py": "_etcdc_launcher.py",
             **{tree / file: f"{name}.data/data/{file}" for file in ETCDC_DATA},
             # [project.scripts] would also add the command to the wheels that have no etcdc.

@@ -5,7 +5,7 @@ import os
 import uuid
 from importlib.metadata import version
 
-from etcd_client import AsyncClient, Client, library_version
+from libetcd_client import AsyncClient, Client, library_version
 
 ENDPOINTS = os.environ["ETCD_ENDPOINTS"]
 KEY = f"/packages/python-{uuid.uuid4()}"
